@@ -50,6 +50,7 @@
 %ignore motet_discovery_set;
 %ignore motet_discovery_request_complete;
 %rename("$ignore", regextarget=1, %$isfunction) "^motet_lease_request_";
+%rename("$ignore", regextarget=1, %$isfunction) "^motet_cluster_state";
 %ignore motet_utf8_valid;
 %ignore motet_schemas_compare;
 #ifndef SWIGPYTHON /* its decoder does not make all these checks */

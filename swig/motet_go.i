@@ -12,7 +12,6 @@
 
 %handle(motet_batch_t)
 %handle(motet_bytes_t)
-%handle(motet_cluster_state_t)
 %handle(motet_config_t)
 %handle(motet_dispatcher_t)
 %handle(motet_error_t)
@@ -21,7 +20,6 @@
 %handle(motet_log_t)
 %handle(motet_log_line_t)
 %handle(motet_message_t)
-%handle(motet_peers_t)
 %handle(motet_process_kit_t)
 %handle(motet_props_t)
 %handle(motet_ref_t)

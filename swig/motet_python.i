@@ -149,9 +149,7 @@ static void TYPE##_destroy(PyObject *capsule) {
 %motet_handle(motet_props_t, motet_props_free(handle))
 %motet_handle(motet_ref_t, motet_ref_free(handle))
 %motet_handle(motet_span_t, motet_span_end(handle, MOTET_OK, nullptr))
-%motet_handle(motet_cluster_state_t, motet_cluster_state_free(handle))
 %motet_handle(motet_quorum_lease_t, motet_quorum_lease_free(handle))
-%motet_handle(motet_peers_t, motet_peers_free(handle))
 %motet_handle(motet_testkit_t, motet_testkit_free(handle))
 %motet_handle(motet_process_kit_t, motet_process_kit_free(handle))
 /* Freeing a system that was not closed waits for its threads. */
@@ -165,9 +163,7 @@ static void TYPE##_destroy(PyObject *capsule) {
 %ignore motet_props_free;
 %ignore motet_ref_free;
 %ignore motet_system_free;
-%ignore motet_cluster_state_free;
 %ignore motet_quorum_lease_free;
-%ignore motet_peers_free;
 %ignore motet_testkit_free;
 %ignore motet_process_kit_free;
 %ignore motet_bytes_data;

@@ -75,37 +75,17 @@ func (c Cluster) SetDiscovery(discovery Discovery) error {
 	return takeError(raw.Discovery_set_polled(c.system.dispatcher))
 }
 
+// clusterReport is the result of motet_cluster_report().
+type clusterReport struct {
+	State      ClusterState
+	Data       map[string]map[string][]byte
+	Suspicions []Suspicion
+}
+
 // State returns the present state of the cluster, as this node sees it.
 func (c Cluster) State() (ClusterState, error) {
-	var handle uintptr
-	if err := takeError(raw.Cluster_state(c.system.handle, &handle)); err != nil {
-		return ClusterState{}, err
-	}
-	defer raw.Cluster_state_free(handle)
-	state := ClusterState{Leader: raw.Cluster_state_leader(handle), RoleLeaders: map[string]string{}}
-	for i := int64(0); i < raw.Cluster_state_size(handle); i++ {
-		m := Member{
-			Address: raw.Cluster_state_address(handle, i),
-			UID:     raw.Cluster_state_uid(handle, i),
-			Status:  raw.Cluster_state_status(handle, i),
-
-			UpNumber: raw.Cluster_state_up_number(handle, i),
-			Version:  raw.Cluster_state_version(handle, i),
-		}
-		if roles := raw.Cluster_state_roles(handle, i); roles != "" {
-			m.Roles = strings.Split(roles, ",")
-		}
-		for _, role := range m.Roles {
-			if leader := raw.Cluster_state_role_leader(handle, role); leader != "" {
-				state.RoleLeaders[role] = leader
-			}
-		}
-		if raw.Cluster_state_reachable(handle, i) == 0 {
-			state.Unreachable = append(state.Unreachable, m.Address)
-		}
-		state.Members = append(state.Members, m)
-	}
-	return state, nil
+	report, err := readReport[clusterReport](c.system, raw.Cluster_report)
+	return report.State, err
 }
 
 // SetData shares a small value of this node with all members, such as the port of another service, or replaces it. It
@@ -121,56 +101,31 @@ func (c Cluster) RemoveData(key string) error {
 
 // Data returns the data of all members that have some, by address: data[address]["port"].
 func (c Cluster) Data() (map[string]map[string][]byte, error) {
-	var handle uintptr
-	if err := takeError(raw.Cluster_state(c.system.handle, &handle)); err != nil {
-		return nil, err
-	}
-	defer raw.Cluster_state_free(handle)
-	data := map[string]map[string][]byte{}
-	for i := int64(0); i < raw.Cluster_state_size(handle); i++ {
-		values := map[string][]byte{}
-		for key := raw.Cluster_state_data_key(handle, i, 0); key != ""; {
-			var made uintptr
-			if err := takeError(raw.Cluster_state_data(handle, i, key, &made)); err != nil {
-				return nil, err
+	report, err := readReport[clusterReport](c.system, raw.Cluster_report)
+	for _, values := range report.Data {
+		for key, value := range values {
+			if value == nil { // Empty bytes are decoded as nil, which would look like a missing key.
+				values[key] = []byte{}
 			}
-			takeBytes(made, func(value []byte) { values[key] = append([]byte{}, value...) })
-			key = raw.Cluster_state_data_key(handle, i, int64(len(values)))
-		}
-		if len(values) > 0 {
-			data[raw.Cluster_state_address(handle, i)] = values
 		}
 	}
-	return data, nil
+	return report.Data, err
 }
 
 // Suspicions returns the present suspicions, with their reasons.
 func (c Cluster) Suspicions() ([]Suspicion, error) {
-	var handle uintptr
-	if err := takeError(raw.Cluster_state(c.system.handle, &handle)); err != nil {
-		return nil, err
-	}
-	defer raw.Cluster_state_free(handle)
-	var suspicions []Suspicion
-	for i := int64(0); i < raw.Cluster_state_suspicions(handle); i++ {
-		suspicions = append(suspicions, Suspicion{
-			Monitor: raw.Cluster_state_suspicion_monitor(handle, i),
-			Subject: raw.Cluster_state_suspicion_subject(handle, i),
-			Reason:  raw.Cluster_state_suspicion_reason(handle, i),
-		})
-	}
-	return suspicions, nil
+	report, err := readReport[clusterReport](c.system, raw.Cluster_report)
+	return report.Suspicions, err
 }
 
-// Snapshot returns all that this node knows about its cluster, as JSON. motet_cluster_state_json() in
+// Snapshot returns all that this node knows about its cluster, as JSON. motet_cluster_snapshot() in
 // motet/cluster.h lists the keys.
-func (c Cluster) Snapshot() (json.RawMessage, error) {
-	var handle uintptr
-	if err := takeError(raw.Cluster_state(c.system.handle, &handle)); err != nil {
-		return nil, err
+func (c Cluster) Snapshot() (snapshot json.RawMessage, err error) {
+	var made uintptr
+	if err = takeError(raw.Cluster_snapshot(c.system.handle, &made)); err == nil {
+		takeBytes(made, func(data []byte) { snapshot = append(snapshot, data...) })
 	}
-	defer raw.Cluster_state_free(handle)
-	return json.RawMessage(raw.Cluster_state_json(handle)), nil
+	return snapshot, err
 }
 
 // Members returns the present members, as this node sees them, in the order of their addresses.

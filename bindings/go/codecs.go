@@ -54,6 +54,15 @@ func takeBytes(handle uintptr, use func(data []byte)) {
 	use(unsafe.Slice(raw.Bytes_data(handle), int(raw.Bytes_size(handle))))
 }
 
+// readReport calls a function of the C interface that reports about a system in MessagePack, and decodes the result.
+func readReport[T any](s *System, call func(system uintptr, out *uintptr) uintptr) (report T, err error) {
+	var made uintptr
+	if err = takeError(call(s.handle, &made)); err == nil {
+		takeBytes(made, func(data []byte) { err = s.decodePayload(data, reflect.ValueOf(&report)) })
+	}
+	return report, err
+}
+
 // encodeWith encodes a value with a codec other than MessagePack.
 func encodeWith(codec string, value any) (*payload, error) {
 	if codec == "json" {

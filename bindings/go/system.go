@@ -331,24 +331,7 @@ type Peer struct {
 }
 
 // Peers returns all nodes with which this system has exchanged data or tried to, in the order of their addresses.
-func (s *System) Peers() ([]Peer, error) {
-	var handle uintptr
-	if err := takeError(raw.System_peers(s.handle, &handle)); err != nil {
-		return nil, err
-	}
-	defer raw.Peers_free(handle)
-	var peers []Peer
-	for i := int64(0); i < raw.Peers_count(handle); i++ {
-		peers = append(peers, Peer{
-			Address: raw.Peers_address(handle, i),
-			State:   raw.Peers_state(handle, i),
-			UID:     raw.Peers_uid(handle, i),
-			Phi:     raw.Peers_phi(handle, i),
-			Queued:  raw.Peers_queued(handle, i),
-		})
-	}
-	return peers, nil
-}
+func (s *System) Peers() ([]Peer, error) { return readReport[[]Peer](s, raw.System_peers) }
 
 // ReloadKeys reads remote.curve.key-file and remote.curve.authorized-keys-file again. A node whose key was removed from
 // the authorized keys file is ignored from then on. A node whose key was added can connect.

@@ -1,8 +1,7 @@
 #include <motet/cluster.h>
 
-#include <algorithm>
-#include <iterator>
 #include <map>
+#include <msgpack.hpp>
 #include <string>
 #include <vector>
 
@@ -10,10 +9,12 @@
 #include "core/base/config/value.h"
 #include "core/base/thread.h"
 #include "core/cluster/driver/cluster.h"
+#include "core/cluster/state/event_body.h"
 #include "core/cluster/state/snapshot_json.h"
 
 using motet::Address;
 using motet::Cluster;
+using motet::ClusterSnapshot;
 using motet::Code;
 using motet::Member;
 using motet::Milestone;
@@ -28,28 +29,9 @@ struct motet_cluster_picture {
     struct Entry {
         std::string address;
         std::string status;
-        std::string roles;
-        std::string version;
-        uint64_t uid;
-        uint32_t up_number;
-        bool reachable;
-        bool seen;
-        motet::MemberData data;
     };
-    struct Suspicion {
-        std::string monitor;
-        std::string subject;
-        std::string reason;
-    };
-    explicit motet_cluster_picture(const motet::ClusterSnapshot &snapshot);
-
     std::vector<Entry> members;
-    std::vector<Suspicion> suspicions;
-    std::map<std::string, std::string> role_leaders;
     std::string leader;
-    std::string own_status;
-    std::string json;
-    bool converged;
 };
 
 namespace {
@@ -71,20 +53,54 @@ motet_error_t *command(motet_system_t *system, const char *address, Command what
     });
 }
 
-// Returns an element of a list of a state by its index; nullptr if there is none.
-template <typename Element>
-const Element *element(const motet_cluster_state_t *state, const std::vector<Element> motet_cluster_picture::*list,
-                       int64_t index) {
-    const bool there = state != nullptr && index >= 0 && index < static_cast<int64_t>((state->*list).size());
-    return there ? &(state->*list)[static_cast<size_t>(index)] : nullptr;
-}
-
+// Returns a member of a state by its index; nullptr if there is none.
 const motet_cluster_picture::Entry *entry(const motet_cluster_state_t *state, int64_t index) {
-    return element(state, &motet_cluster_picture::members, index);
+    return index >= 0 && index < motet_cluster_state_size(state) ? &state->members[static_cast<size_t>(index)]
+                                                                 : nullptr;
 }
 
-const motet_cluster_picture::Suspicion *suspicion(const motet_cluster_state_t *state, int64_t index) {
-    return element(state, &motet_cluster_picture::suspicions, index);
+// Stores in *out what describe() creates from the present state of the cluster.
+template <typename Description, typename Describe>
+motet_error_t *describe_cluster(motet_system_t *system, Description **out, Describe describe) {
+    return guard([&]() -> Status {
+        if (out == nullptr) {
+            return null_argument("out");
+        }
+        *out = nullptr;
+        Result<Ptr<Cluster>> cluster = find_cluster(system);
+        if (!cluster.ok()) {
+            return std::move(cluster.status());
+        }
+        *out = new Description{describe(cluster.value()->snapshot())};
+        return {};
+    });
+}
+
+motet_cluster_picture picture_of(const ClusterSnapshot &snapshot) {
+    motet_cluster_picture picture{{}, snapshot.leader ? snapshot.leader->text() : ""};
+    for (const Member &member : snapshot.members) {
+        picture.members.push_back({member.node.address.text(), status_name(member.status)});
+    }
+    return picture;
+}
+
+std::string encode_cluster_report(const ClusterSnapshot &snapshot) {
+    std::map<std::string, std::map<std::string, std::vector<char>>> data;  // a vector of char is packed as bytes
+    for (const Member &member : snapshot.members) {
+        for (const auto &[key, value] : member.data) {
+            data[member.node.address.text()][key].assign(value.begin(), value.end());
+        }
+    }
+    std::vector<std::map<std::string, std::string>> suspicions;
+    for (const motet::Suspicion &known : snapshot.suspicions()) {
+        suspicions.push_back(
+            {{"monitor", known.observer.text()}, {"subject", known.subject.text()}, {"reason", known.reason()}});
+    }
+    msgpack::sbuffer buffer;
+    msgpack::packer packer(buffer);
+    packer.pack_map(3).pack("data").pack(data).pack("suspicions").pack(suspicions).pack("state");
+    const motet::ByteVector state = encode_state(snapshot);
+    return std::string(buffer.data(), buffer.size()).append(state.begin(), state.end());
 }
 
 // A function of the program that must be called once. Its argument is released with the last reference.
@@ -124,33 +140,7 @@ motet_error_t *call_at(motet_system_t *system, Milestone milestone, motet_cluste
     });
 }
 
-std::string with_commas(const std::vector<std::string> &roles) {
-    std::string text;
-    for (const std::string &role : roles) {
-        text += (text.empty() ? "" : ",") + role;
-    }
-    return text;
-}
-
 }  // namespace
-
-motet_cluster_picture::motet_cluster_picture(const motet::ClusterSnapshot &snapshot)
-    : leader(snapshot.leader ? snapshot.leader->text() : ""),
-      own_status(status_name(snapshot.own() != nullptr ? snapshot.own()->status : motet::MemberStatus::removed)),
-      json(to_json(snapshot)), converged(snapshot.own() != nullptr && snapshot.blockers.empty()) {
-    for (const Member &member : snapshot.members) {
-        members.push_back({member.node.address.text(), status_name(member.status), with_commas(member.roles),
-                           member.version, member.uid(), member.up_number,
-                           snapshot.unreachable.count(member.uid()) == 0, snapshot.seen.count(member.uid()) != 0,
-                           member.data});
-    }
-    for (const motet::Suspicion &known : snapshot.suspicions()) {
-        suspicions.push_back({known.observer.text(), known.subject.text(), known.reason()});
-    }
-    for (const auto &[role, address] : snapshot.role_leaders) {
-        role_leaders[role] = address.text();
-    }
-}
 
 Result<Ptr<Cluster>> motet::capi::find_cluster(const motet_system_t *system) {
     Result<Ptr<Node>> node = find_node(system);
@@ -276,19 +266,16 @@ motet_error_t *motet_cluster_remove_data(motet_system_t *system, const char *key
     });
 }
 
+motet_error_t *motet_cluster_report(motet_system_t *system, motet_bytes_t **out) {
+    return describe_cluster(system, out, encode_cluster_report);
+}
+
+motet_error_t *motet_cluster_snapshot(motet_system_t *system, motet_bytes_t **out) {
+    return describe_cluster(system, out, [](const ClusterSnapshot &snapshot) { return to_json(snapshot); });
+}
+
 motet_error_t *motet_cluster_state(motet_system_t *system, motet_cluster_state_t **out) {
-    return guard([&]() -> Status {
-        if (out == nullptr) {
-            return null_argument("out");
-        }
-        *out = nullptr;
-        Result<Ptr<Cluster>> cluster = find_cluster(system);
-        if (!cluster.ok()) {
-            return std::move(cluster.status());
-        }
-        *out = new motet_cluster_picture(cluster.value()->snapshot());
-        return {};
-    });
+    return describe_cluster(system, out, picture_of);
 }
 
 int64_t motet_cluster_state_size(const motet_cluster_state_t *state) {
@@ -303,103 +290,6 @@ const char *motet_cluster_state_address(const motet_cluster_state_t *state, int6
 const char *motet_cluster_state_status(const motet_cluster_state_t *state, int64_t index) {
     const auto *member = entry(state, index);
     return member != nullptr ? member->status.c_str() : nullptr;
-}
-
-const char *motet_cluster_state_roles(const motet_cluster_state_t *state, int64_t index) {
-    const auto *member = entry(state, index);
-    return member != nullptr ? member->roles.c_str() : nullptr;
-}
-
-uint64_t motet_cluster_state_uid(const motet_cluster_state_t *state, int64_t index) {
-    const auto *member = entry(state, index);
-    return member != nullptr ? member->uid : 0;
-}
-
-int32_t motet_cluster_state_reachable(const motet_cluster_state_t *state, int64_t index) {
-    const auto *member = entry(state, index);
-    return member != nullptr && member->reachable ? 1 : 0;
-}
-
-const char *motet_cluster_state_version(const motet_cluster_state_t *state, int64_t index) {
-    const auto *member = entry(state, index);
-    return member != nullptr ? member->version.c_str() : nullptr;
-}
-
-int64_t motet_cluster_state_up_number(const motet_cluster_state_t *state, int64_t index) {
-    const auto *member = entry(state, index);
-    return member != nullptr ? member->up_number : 0;
-}
-
-int32_t motet_cluster_state_seen(const motet_cluster_state_t *state, int64_t index) {
-    const auto *member = entry(state, index);
-    return member != nullptr && member->seen ? 1 : 0;
-}
-
-const char *motet_cluster_state_data_key(const motet_cluster_state_t *state, int64_t index, int64_t entry_index) {
-    const auto *member = entry(state, index);
-    if (member == nullptr || entry_index < 0 || entry_index >= static_cast<int64_t>(member->data.size())) {
-        return nullptr;
-    }
-    return std::next(member->data.begin(), entry_index)->first.c_str();
-}
-
-motet_error_t *motet_cluster_state_data(const motet_cluster_state_t *state, int64_t index, const char *key,
-                                        motet_bytes_t **out) {
-    return guard([&]() -> Status {
-        if (key == nullptr || out == nullptr) {
-            return null_argument(key == nullptr ? "key" : "out");
-        }
-        *out = nullptr;
-        const auto *member = entry(state, index);
-        if (member == nullptr) {
-            return {Code::NOT_FOUND, "the state has no member with the index " + std::to_string(index)};
-        }
-        const auto found = member->data.find(key);
-        if (found == member->data.end()) {
-            return {Code::NOT_FOUND, member->address + " has no data with the key \"" + key + "\""};
-        }
-        *out = new motet_bytes{found->second};
-        return {};
-    });
-}
-
-const char *motet_cluster_state_own_status(const motet_cluster_state_t *state) {
-    return state != nullptr ? state->own_status.c_str() : "removed";
-}
-
-int32_t motet_cluster_state_converged(const motet_cluster_state_t *state) {
-    return state != nullptr && state->converged ? 1 : 0;
-}
-
-int64_t motet_cluster_state_suspicions(const motet_cluster_state_t *state) {
-    return state != nullptr ? static_cast<int64_t>(state->suspicions.size()) : 0;
-}
-
-const char *motet_cluster_state_suspicion_monitor(const motet_cluster_state_t *state, int64_t index) {
-    const auto *known = suspicion(state, index);
-    return known != nullptr ? known->monitor.c_str() : nullptr;
-}
-
-const char *motet_cluster_state_suspicion_subject(const motet_cluster_state_t *state, int64_t index) {
-    const auto *known = suspicion(state, index);
-    return known != nullptr ? known->subject.c_str() : nullptr;
-}
-
-const char *motet_cluster_state_suspicion_reason(const motet_cluster_state_t *state, int64_t index) {
-    const auto *known = suspicion(state, index);
-    return known != nullptr ? known->reason.c_str() : nullptr;
-}
-
-const char *motet_cluster_state_role_leader(const motet_cluster_state_t *state, const char *role) {
-    if (state == nullptr || role == nullptr) {
-        return nullptr;
-    }
-    const auto found = state->role_leaders.find(role);
-    return found != state->role_leaders.end() ? found->second.c_str() : nullptr;
-}
-
-const char *motet_cluster_state_json(const motet_cluster_state_t *state) {
-    return state != nullptr ? state->json.c_str() : "{}";
 }
 
 const char *motet_cluster_state_leader(const motet_cluster_state_t *state) {

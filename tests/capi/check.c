@@ -1,8 +1,6 @@
 #define _POSIX_C_SOURCE 200809L
 #include "check.h"
 
-#include <msgpack.h>
-
 #include <stdarg.h>
 #include <time.h>
 
@@ -160,19 +158,36 @@ const record_t *probe_expect(probe_t *probe, int index) {
 }
 
 /* Returns the value of a field. It is valid as long as "kept" exists. */
+const msgpack_object *map_value(const msgpack_object *map, const char *key) {
+    CHECK(map == NULL || map->type == MSGPACK_OBJECT_MAP);
+    for (uint32_t i = 0; map != NULL && i < map->via.map.size; i++) {
+        const msgpack_object_kv *entry = &map->via.map.ptr[i];
+        if (entry->key.type == MSGPACK_OBJECT_STR && entry->key.via.str.size == strlen(key) &&
+            memcmp(entry->key.via.str.ptr, key, strlen(key)) == 0) {
+            return &entry->val;
+        }
+    }
+    return NULL;
+}
+
+bool reports(motet_error_t *(*report)(motet_system_t *, motet_bytes_t **), motet_system_t *system, const char *text) {
+    motet_bytes_t *packed = NULL, *json = NULL;
+    CHECK_OK(report(system, &packed));
+    CHECK_OK(motet_json_from_msgpack(motet_bytes_data(packed), motet_bytes_size(packed), &json));
+    const bool found = strstr((const char *)motet_bytes_data(json), text) != NULL;
+    motet_bytes_free(json);
+    motet_bytes_free(packed);
+    return found;
+}
+
 static msgpack_object find_field(msgpack_unpacked *kept, const record_t *record, const char *field) {
     msgpack_unpacked_init(kept);
     CHECK(msgpack_unpack_next(kept, record->data, record->size, NULL) == MSGPACK_UNPACK_SUCCESS);
-    CHECK(kept->data.type == MSGPACK_OBJECT_MAP);
-    msgpack_object_map map = kept->data.via.map;
-    for (uint32_t i = 0; i < map.size; i++) {
-        msgpack_object_str key = map.ptr[i].key.via.str;
-        if (map.ptr[i].key.type == MSGPACK_OBJECT_STR && key.size == strlen(field) &&
-            memcmp(key.ptr, field, key.size) == 0) {
-            return map.ptr[i].val;
-        }
+    const msgpack_object *value = map_value(&kept->data, field);
+    if (value == NULL) {
+        fail_at(__FILE__, __LINE__, field);
     }
-    fail_at(__FILE__, __LINE__, field);
+    return *value;
 }
 
 int64_t record_number(const record_t *record, const char *field) {

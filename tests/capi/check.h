@@ -5,6 +5,7 @@
 
 #include <motet/binding/binding.h>
 
+#include <msgpack.h>
 #include <stdatomic.h>
 #include <stdbool.h>
 #include <stdint.h>
@@ -113,6 +114,12 @@ const record_t *probe_expect(probe_t *probe, int index);
 /* Returns a field of the payload, which is a MessagePack map. Fails if there is none. The caller frees the text. */
 int64_t record_number(const record_t *record, const char *field);
 char *record_text(const record_t *record, const char *field);
+
+/* Returns the value of a key in a map; NULL if there is none, or if map is NULL. */
+const msgpack_object *map_value(const msgpack_object *map, const char *key);
+
+/* Returns whether a report in MessagePack contains a text when it is written as JSON. */
+bool reports(motet_error_t *(*report)(motet_system_t *, motet_bytes_t **), motet_system_t *system, const char *text);
 
 /* Returns how many messages of a type the probe has got. */
 int probe_count(probe_t *probe, motet_type_t type);

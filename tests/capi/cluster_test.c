@@ -1,6 +1,7 @@
 /* Membership: joining, state, events and leaving, and what is refused. */
 #include "check.h"
 
+#include <inttypes.h>
 #include <motet/testkit.h>
 
 static motet_system_t *start_member(const char *role) {
@@ -58,18 +59,16 @@ static void two_members_agree_on_the_state(void) {
     CHECK(motet_cluster_state_leader(state) != NULL);
     bool found = false;
     for (int64_t i = 0; i < motet_cluster_state_size(state); i++) {
-        CHECK(motet_cluster_state_reachable(state, i) == 1);
-        if (strcmp(motet_cluster_state_address(state, i), address) == 0) {
-            found = true;
-            CHECK_TEXT("alto,backend", motet_cluster_state_roles(state, i));
-            CHECK(motet_cluster_state_uid(state, i) == motet_system_uid(second));
-        }
+        found |= strcmp(motet_cluster_state_address(state, i), address) == 0;
     }
     CHECK(found);
     CHECK(motet_cluster_state_address(state, 2) == NULL && motet_cluster_state_status(state, -1) == NULL);
-    CHECK(motet_cluster_state_roles(state, 2) == NULL && motet_cluster_state_uid(state, 2) == 0);
-    CHECK(motet_cluster_state_reachable(state, 2) == 0);
     motet_cluster_state_free(state);
+    char member[256];
+    snprintf(member, sizeof member, "\"address\":\"%s\",\"uid\":%" PRIu64 ",", address, motet_system_uid(second));
+    CHECK(reports(motet_cluster_report, first, member));
+    CHECK(reports(motet_cluster_report, first, "\"roles\":[\"alto\",\"backend\"]"));
+    CHECK(reports(motet_cluster_report, first, "\"unreachable\":[]"));
     free(address);
     end_system(second);
     end_system(first);
@@ -230,26 +229,25 @@ static void a_downed_node_that_stays_gets_the_end_of_its_membership(void) {
     probe_free(probe);
 }
 
-static void a_state_tells_more_in_fields_and_as_json(void) {
+static bool snapshot_has(motet_system_t *system, const char *text) {
+    motet_bytes_t *json = NULL;
+    CHECK_OK(motet_cluster_snapshot(system, &json));
+    const bool found = strstr((const char *)motet_bytes_data(json), text) != NULL;
+    motet_bytes_free(json);
+    return found;
+}
+
+static void report_snapshot_and_metrics_describe_the_cluster(void) {
     motet_system_t *first = start_first("seed");
-    motet_cluster_state_t *state = NULL;
-    CHECK_OK(motet_cluster_state(first, &state));
     char *address = address_of(first);
-    CHECK_TEXT("up", motet_cluster_state_own_status(state));
-    CHECK(motet_cluster_state_converged(state) == 1);
-    CHECK_TEXT("0.0.0", motet_cluster_state_version(state, 0));
-    CHECK(motet_cluster_state_up_number(state, 0) == 1 && motet_cluster_state_seen(state, 0) == 1);
-    CHECK_TEXT(address, motet_cluster_state_role_leader(state, "seed"));
-    CHECK(motet_cluster_state_role_leader(state, "none") == NULL);
-    CHECK(motet_cluster_state_suspicions(state) == 0);
-    CHECK(motet_cluster_state_suspicion_monitor(state, 0) == NULL);
-    CHECK(motet_cluster_state_suspicion_subject(state, 0) == NULL);
-    CHECK(motet_cluster_state_suspicion_reason(state, 0) == NULL);
-    const char *json = motet_cluster_state_json(state);
-    CHECK(json[0] == '{' && json[strlen(json) - 1] == '}');
-    CHECK(strstr(json, address) != NULL && strstr(json, "\"roles\":[\"seed\"]") != NULL);
-    CHECK(strstr(json, "\"converged\":true") != NULL);
-    motet_cluster_state_free(state);
+    char leaders[256];
+    snprintf(leaders, sizeof leaders, "\"role_leaders\":{\"seed\":\"%s\"}", address);
+    CHECK(reports(motet_cluster_report, first, leaders));
+    CHECK(reports(motet_cluster_report, first, "\"up_number\":1,\"version\":\"0.0.0\""));
+    CHECK(reports(motet_cluster_report, first, "\"data\":{},\"suspicions\":[]"));
+    CHECK(snapshot_has(first, address) && snapshot_has(first, "\"roles\":[\"seed\"]"));
+    CHECK(snapshot_has(first, "\"converged\":true") && snapshot_has(first, "\"seen\":true"));
+    CHECK_ERROR(MOTET_E_INVALID, "out", motet_cluster_report(first, NULL));
     static char metrics[65536];
     const int64_t length = motet_system_metrics(first, metrics, sizeof metrics);
     CHECK(length > 0 && length == (int64_t)strlen(metrics));
@@ -263,20 +261,17 @@ static void a_state_tells_more_in_fields_and_as_json(void) {
 
 /* Returns whether a system sees a value in the data of the member at an address. */
 static bool has_data(motet_system_t *system, const char *address, const char *key, const char *value) {
-    motet_cluster_state_t *state = NULL;
-    CHECK_OK(motet_cluster_state(system, &state));
-    bool found = false;
-    for (int64_t i = 0; i < motet_cluster_state_size(state); i++) {
-        motet_bytes_t *bytes = NULL;
-        if (strcmp(motet_cluster_state_address(state, i), address) == 0) {
-            motet_error_t *error = motet_cluster_state_data(state, i, key, &bytes);
-            found = error == NULL && motet_bytes_size(bytes) == strlen(value) &&
-                    memcmp(motet_bytes_data(bytes), value, strlen(value)) == 0;
-            motet_error_free(error);
-            motet_bytes_free(bytes);
-        }
-    }
-    motet_cluster_state_free(state);
+    motet_bytes_t *report = NULL;
+    CHECK_OK(motet_cluster_report(system, &report));
+    msgpack_unpacked kept;
+    msgpack_unpacked_init(&kept);
+    CHECK(msgpack_unpack_next(&kept, (const char *)motet_bytes_data(report), motet_bytes_size(report), NULL) ==
+          MSGPACK_UNPACK_SUCCESS);
+    const msgpack_object *data = map_value(map_value(map_value(&kept.data, "data"), address), key);
+    const bool found = data != NULL && data->type == MSGPACK_OBJECT_BIN && data->via.bin.size == strlen(value) &&
+                       memcmp(data->via.bin.ptr, value, strlen(value)) == 0;
+    msgpack_unpacked_destroy(&kept);
+    motet_bytes_free(report);
     return found;
 }
 
@@ -288,17 +283,7 @@ static void member_data_reach_all_members(void) {
     CHECK_OK(motet_cluster_set_data(first, "empty", NULL, 0));
     motet_system_t *second = start_second(first, "backend");
     CHECK_SOON(has_data(second, address, "port", "80"));
-    motet_cluster_state_t *state = NULL;
-    CHECK_OK(motet_cluster_state(first, &state));
-    const int64_t own = strcmp(motet_cluster_state_address(state, 0), address) == 0 ? 0 : 1;
-    CHECK_TEXT("empty", motet_cluster_state_data_key(state, own, 0));
-    CHECK_TEXT("port", motet_cluster_state_data_key(state, own, 1));
-    CHECK(motet_cluster_state_data_key(state, own, 2) == NULL && motet_cluster_state_data_key(state, 9, 0) == NULL);
-    motet_bytes_t *bytes = NULL;
-    CHECK_ERROR(MOTET_E_NOT_FOUND, "\"none\"", motet_cluster_state_data(state, own, "none", &bytes));
-    CHECK_ERROR(MOTET_E_NOT_FOUND, "9", motet_cluster_state_data(state, 9, "port", &bytes));
-    CHECK_ERROR(MOTET_E_INVALID, "key", motet_cluster_state_data(state, own, NULL, &bytes));
-    motet_cluster_state_free(state);
+    CHECK(has_data(first, address, "empty", "") && !has_data(first, address, "none", ""));
     CHECK_ERROR(MOTET_E_INVALID, "0 bytes", motet_cluster_set_data(first, "", port, sizeof port));
     CHECK_ERROR(MOTET_E_INVALID, "reserved", motet_cluster_set_data(first, "motet.paths", port, sizeof port));
     uint8_t large[2048] = {0};
@@ -326,20 +311,17 @@ static void a_suspicion_has_a_reason(void) {
     }
     motet_config_free(config);
     CHECK_CODE(MOTET_OK, motet_testkit_crash(kit, 3));
-    motet_cluster_state_t *state = NULL;
-    for (int i = 0; i < 600 && motet_cluster_state_suspicions(state) < 2; i++) {
-        motet_cluster_state_free(state);
-        CHECK_CODE(MOTET_OK, motet_testkit_advance(kit, 100000000));
-        CHECK_OK(motet_cluster_state(systems[0], &state));
+    for (int monitor = 1; monitor <= 2; monitor++) {
+        char text[128];
+        snprintf(text, sizeof text, "{\"monitor\":\"motet.tcp://motet@10.0.0.%d:2551\",\"reason\":\"", monitor);
+        for (int i = 0; !reports(motet_cluster_report, systems[0], text); i++) {
+            CHECK(i < 600);
+            CHECK_CODE(MOTET_OK, motet_testkit_advance(kit, 100000000));
+        }
     }
-    CHECK(motet_cluster_state_suspicions(state) == 2);
-    for (int64_t i = 0; i < 2; i++) {
-        CHECK_TEXT("motet.tcp://motet@10.0.0.3:2551", motet_cluster_state_suspicion_subject(state, i));
-        CHECK(strstr(motet_cluster_state_suspicion_monitor(state, i), "motet.tcp://") != NULL);
-        CHECK(strstr(motet_cluster_state_suspicion_reason(state, i), " ms") != NULL);
-    }
-    CHECK(motet_cluster_state_converged(state) == 0);
-    motet_cluster_state_free(state);
+    CHECK(reports(motet_cluster_report, systems[0], "\"subject\":\"motet.tcp://motet@10.0.0.3:2551\""));
+    CHECK(reports(motet_cluster_report, systems[0], " ms"));
+    CHECK(snapshot_has(systems[0], "\"converged\":false"));
     CHECK_OK(motet_cluster_down(systems[0], "motet.tcp://motet@10.0.0.3:2551"));
     motet_system_free(systems[2]);
     end_system(systems[1]);
@@ -620,14 +602,7 @@ static void a_child_in_a_partition_is_reached_by_key_and_path(void) {
 
 static void a_null_state_is_empty(void) {
     CHECK(motet_cluster_state_size(NULL) == 0 && motet_cluster_state_address(NULL, 0) == NULL);
-    CHECK(motet_cluster_state_status(NULL, 0) == NULL && motet_cluster_state_roles(NULL, 0) == NULL);
-    CHECK(motet_cluster_state_uid(NULL, 0) == 0 && motet_cluster_state_reachable(NULL, 0) == 0);
-    CHECK(motet_cluster_state_leader(NULL) == NULL && motet_cluster_state_role_leader(NULL, "a") == NULL);
-    CHECK(motet_cluster_state_version(NULL, 0) == NULL && motet_cluster_state_up_number(NULL, 0) == 0);
-    CHECK(motet_cluster_state_seen(NULL, 0) == 0 && motet_cluster_state_converged(NULL) == 0);
-    CHECK(motet_cluster_state_suspicions(NULL) == 0);
-    CHECK_TEXT("removed", motet_cluster_state_own_status(NULL));
-    CHECK_TEXT("{}", motet_cluster_state_json(NULL));
+    CHECK(motet_cluster_state_status(NULL, 0) == NULL && motet_cluster_state_leader(NULL) == NULL);
     motet_cluster_state_free(NULL);
 }
 
@@ -640,7 +615,7 @@ int main(int argc, char **argv) {
         TEST(callbacks_come_once_when_up_and_when_removed),
         TEST(the_state_can_be_told_as_events),
         TEST(a_downed_node_that_stays_gets_the_end_of_its_membership),
-        TEST(a_state_tells_more_in_fields_and_as_json),
+        TEST(report_snapshot_and_metrics_describe_the_cluster),
         TEST(member_data_reach_all_members),
         TEST(a_suspicion_has_a_reason),
         TEST(the_whole_cluster_prepares_its_end),

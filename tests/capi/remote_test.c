@@ -180,21 +180,13 @@ static void peers_are_reported(void) {
     motet_system_t *there = start_node(NULL, NULL);
     motet_ref_t *local = spawn(there, "answerer", answer, NULL);
     motet_ref_t *remote = as_seen_by(here, local);
-    motet_peers_t *peers = NULL;
+    motet_bytes_t *peers = NULL;
     free(ask(remote, motet_system_type(here, "test.Far"), "x"));
-    CHECK_OK(motet_system_peers(here, &peers));
-    CHECK(motet_peers_count(peers) == 1);
-    char address[256];
+    char address[256], expected[512];
     motet_system_address(there, address, sizeof address);
-    CHECK_TEXT(address, motet_peers_address(peers, 0));
-    CHECK_TEXT("active", motet_peers_state(peers, 0));
-    CHECK(motet_peers_uid(peers, 0) == motet_system_uid(there));
-    CHECK(motet_peers_phi(peers, 0) == 0);
-    CHECK(motet_peers_queued(peers, 0) == 0);
-    CHECK(motet_peers_address(peers, 1) == NULL && motet_peers_state(peers, -1) == NULL);
-    CHECK(motet_peers_uid(peers, 1) == 0 && motet_peers_phi(NULL, 0) == 0 && motet_peers_queued(peers, 9) == 0);
-    motet_peers_free(peers);
-    motet_peers_free(NULL);
+    snprintf(expected, sizeof expected, "[{\"address\":\"%s\",\"state\":\"active\",\"uid\":%llu,\"phi\":0", address,
+             (unsigned long long)motet_system_uid(there));
+    CHECK(reports(motet_system_peers, here, expected) && reports(motet_system_peers, here, "\"queued\":0}]"));
     CHECK_ERROR(MOTET_E_INVALID, "out", motet_system_peers(here, NULL));
     motet_ref_free(local);
     motet_ref_free(remote);

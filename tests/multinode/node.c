@@ -12,6 +12,7 @@
 #define _DEFAULT_SOURCE
 #include <inttypes.h>
 #include <malloc.h>
+#include <msgpack.h>
 #include <pthread.h>
 #include <stdatomic.h>
 #include <stdio.h>
@@ -102,22 +103,45 @@ static void *send_all(void *argument) {
     return NULL;
 }
 
+/* Returns a field of the first peer in the list; an empty text if there is no peer. */
+static msgpack_object of_peer(const msgpack_object_array *peers, const char *field) {
+    for (uint32_t i = 0; peers->size > 0 && i < peers->ptr[0].via.map.size; i++) {
+        const msgpack_object_kv *entry = &peers->ptr[0].via.map.ptr[i];
+        if (entry->key.via.str.size == strlen(field) && memcmp(entry->key.via.str.ptr, field, strlen(field)) == 0) {
+            return entry->val;
+        }
+    }
+    return (msgpack_object){.type = MSGPACK_OBJECT_STR, .via.str = {0, ""}};
+}
+
+/* A whole number is packed as an integer, even if its field can have fractions. */
+static double number_of(msgpack_object value) {
+    return value.type == MSGPACK_OBJECT_POSITIVE_INTEGER ? (double)value.via.u64
+           : value.type == MSGPACK_OBJECT_FLOAT64        ? value.via.f64
+                                                         : 0;
+}
+
 static void print_stats(void) {
     motet_dead_letters_t *letters = NULL;
-    motet_peers_t *peers = NULL;
+    motet_bytes_t *report = NULL;
     must(motet_system_dead_letters(system_, &letters));
-    must(motet_system_peers(system_, &peers));
-    const double phi = motet_peers_count(peers) > 0 ? motet_peers_phi(peers, 0) : 0.0;
+    must(motet_system_peers(system_, &report));
+    msgpack_unpacked kept;
+    msgpack_unpacked_init(&kept);
+    msgpack_unpack_next(&kept, (const char *)motet_bytes_data(report), motet_bytes_size(report), NULL);
+    const msgpack_object_array *peers = &kept.data.via.array;
+    const msgpack_object_str state = of_peer(peers, "state").via.str;
+    const double phi = number_of(of_peer(peers, "phi"));
     printf("{\"sending\": %ld, \"accepted\": %ld, \"refused\": %ld, \"received\": %ld, \"disorder\": %ld, "
            "\"terminated\": %ld, \"quarantined\": %ld, \"dead\": %" PRIu64
-           ", \"state\": \"%s\", \"phi\": %f, \"queued\": %" PRIu64 "}\n",
+           ", \"state\": \"%.*s\", \"phi\": %f, \"queued\": %" PRIu64 "}\n",
            (long)sending, (long)accepted, (long)refused, (long)received, (long)disorder, (long)terminated,
-           (long)quarantined, motet_dead_letters_total(letters, 0),
-           motet_peers_count(peers) > 0 ? motet_peers_state(peers, 0) : "",
+           (long)quarantined, motet_dead_letters_total(letters, 0), (int)state.size, state.ptr,
            phi < 1e6 ? phi : 1e6, /* JSON has no infinity */
-           motet_peers_count(peers) > 0 ? motet_peers_queued(peers, 0) : 0);
+           (uint64_t)number_of(of_peer(peers, "queued")));
     motet_dead_letters_free(letters);
-    motet_peers_free(peers);
+    msgpack_unpacked_destroy(&kept);
+    motet_bytes_free(report);
 }
 
 static void start(int argc, char **argv) {

@@ -115,7 +115,7 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_cluster_wait_up(motet_
  *
  * motet_cluster_set_data() sets a value of this node, or replaces it. motet_cluster_remove_data() removes it, and does
  * nothing if there is none. Both may be called before the node joins. The data are copied. Subscribers of
- * "cluster" on all members receive MOTET_TYPE_MEMBER_DATA_CHANGED.
+ * "cluster" on all members receive MOTET_TYPE_MEMBER_DATA_CHANGED, and motet_cluster_report() has the values.
  *
  *   limit        size
  *   key          1 to 64 bytes of UTF-8; keys that begin with "motet." are reserved, and programs do not see them
@@ -131,77 +131,41 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
 motet_cluster_set_data(motet_system_t *system, const char *key, MOTET_NULLABLE const uint8_t *data, size_t size);
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_cluster_remove_data(motet_system_t *system, const char *key);
 
-/* Returns the present state as this node sees it. Free it with motet_cluster_state_free(). Errors: INVALID_STATE,
- * CLOSED. Since 0.1. */
+/* Returns the members and the leader as this node sees them now. motet_cluster_report() has more details. Free the
+ * state with motet_cluster_state_free(). Errors: INVALID_STATE, CLOSED. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_cluster_state(motet_system_t *system,
                                                                         MOTET_OWNED motet_cluster_state_t **out);
 
 /* Returns the number of members. Since 0.1. */
 MOTET_API int64_t motet_cluster_state_size(const motet_cluster_state_t *state);
 
-/* Return the address, status, roles (with commas between them) and uid of a member. index: from 0, in the order of
- * addresses. NULL or 0 if the index is too large. Valid as long as the state. Since 0.1. */
+/* Return the address and the status of a member. index: from 0, in the order of addresses. NULL if the index is too
+ * large. Valid as long as the state. Since 0.1. */
 MOTET_API MOTET_BORROWED MOTET_NULLABLE const char *motet_cluster_state_address(const motet_cluster_state_t *state,
                                                                                 int64_t index);
 MOTET_API MOTET_BORROWED MOTET_NULLABLE const char *motet_cluster_state_status(const motet_cluster_state_t *state,
                                                                                int64_t index);
-MOTET_API MOTET_BORROWED MOTET_NULLABLE const char *motet_cluster_state_roles(const motet_cluster_state_t *state,
-                                                                              int64_t index);
-MOTET_API uint64_t motet_cluster_state_uid(const motet_cluster_state_t *state, int64_t index);
 
-/* Returns 1 if the member can be reached, else 0. Since 0.1. */
-MOTET_API int32_t motet_cluster_state_reachable(const motet_cluster_state_t *state, int64_t index);
+/* Returns the address of the leader; NULL if there is none. Valid as long as the state. Since 0.1. */
+MOTET_API MOTET_BORROWED MOTET_NULLABLE const char *motet_cluster_state_leader(const motet_cluster_state_t *state);
 
-/* Return for the member with this index:
+/* Frees a state. Since 0.1. */
+MOTET_API void motet_cluster_state_free(MOTET_TAKES MOTET_NULLABLE motet_cluster_state_t *state);
+
+/* Returns the details of the present state, as a map in MessagePack. Later versions can add keys, so skip unknown ones.
  *
- *   version    the version of its application (cluster.version); NULL if the index is too large. Valid as long as the
- *              state
- *   up_number  its age: 1 is the oldest member; 0 before it is up
- *   seen       1 if it is known to have seen this state, else 0
+ *   state       the payload of a MOTET_TYPE_CLUSTER_STATE (motet/types.h): members with their roles and uids,
+ *               unreachable members, and leaders
+ *   data        {address: {key: bytes}}: the member data of all members that have some
+ *   suspicions  [{monitor, subject, reason}]: the address of a member that suspects another one, the address of that
+ *               one, and a description. A single suspicion does not make a member unreachable
  *
- * Since 0.1.
+ * Free the result with motet_bytes_free(). Errors: INVALID_STATE, CLOSED. Since 0.1.
  */
-MOTET_API MOTET_BORROWED MOTET_NULLABLE const char *motet_cluster_state_version(const motet_cluster_state_t *state,
-                                                                                int64_t index);
-MOTET_API int64_t motet_cluster_state_up_number(const motet_cluster_state_t *state, int64_t index);
-MOTET_API int32_t motet_cluster_state_seen(const motet_cluster_state_t *state, int64_t index);
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_cluster_report(motet_system_t *system,
+                                                                         MOTET_OWNED motet_bytes_t **out);
 
-/* Returns a key of the member's data. index: of the member. entry: from 0, in the order of the keys. NULL if an index
- * is too large. Valid as long as the state. Since 0.1. */
-MOTET_API MOTET_BORROWED MOTET_NULLABLE const char *motet_cluster_state_data_key(const motet_cluster_state_t *state,
-                                                                                 int64_t index, int64_t entry);
-
-/* Returns the value of a key in the member's data. Free it with motet_bytes_free(). Errors: NOT_FOUND (no such member
- * or key), INVALID. Since 0.1. */
-MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_cluster_state_data(const motet_cluster_state_t *state,
-                                                                             int64_t index, const char *key,
-                                                                             MOTET_OWNED motet_bytes_t **out);
-
-/* Returns the status of this node; "removed" if it is not a member, or no longer one. Valid as long as the state. Since
- * 0.1. */
-MOTET_API MOTET_BORROWED const char *motet_cluster_state_own_status(const motet_cluster_state_t *state);
-
-/* Returns 1 if the cluster has converged: all members have seen this state, and none is unreachable. Else 0. Since 0.1.
- */
-MOTET_API int32_t motet_cluster_state_converged(const motet_cluster_state_t *state);
-
-/* Return the number of suspicions, and for each one, from index 0: the address of the member that suspects (monitor),
- * the address of the suspected member (subject), and the reason. NULL if the index is too large. A single suspicion
- * does not make a member unreachable. Valid as long as the state. Since 0.1. */
-MOTET_API int64_t motet_cluster_state_suspicions(const motet_cluster_state_t *state);
-MOTET_API MOTET_BORROWED MOTET_NULLABLE const char *
-motet_cluster_state_suspicion_monitor(const motet_cluster_state_t *state, int64_t index);
-MOTET_API MOTET_BORROWED MOTET_NULLABLE const char *
-motet_cluster_state_suspicion_subject(const motet_cluster_state_t *state, int64_t index);
-MOTET_API MOTET_BORROWED MOTET_NULLABLE const char *
-motet_cluster_state_suspicion_reason(const motet_cluster_state_t *state, int64_t index);
-
-/* Returns the address of the leader of the members with a role; NULL if there is none. Valid as long as the state.
- * Since 0.1. */
-MOTET_API MOTET_BORROWED MOTET_NULLABLE const char *motet_cluster_state_role_leader(const motet_cluster_state_t *state,
-                                                                                    const char *role);
-
-/* Returns the state as a JSON object. Valid as long as the state.
+/* Returns all that this node knows about its cluster as a JSON object, for operators and their tools.
  *
  *   self, uid, status     this node
  *   cluster               the id of the cluster; null if there is none
@@ -217,15 +181,11 @@ MOTET_API MOTET_BORROWED MOTET_NULLABLE const char *motet_cluster_state_role_lea
  *                         probably this node
  *   ignored               {reason: number}: packets that this node has ignored
  *
- * A uid has 64 bits, and is therefore a string. Since 0.1.
+ * A uid has 64 bits, and is therefore a string. Free the result with motet_bytes_free(). Errors: INVALID_STATE, CLOSED.
+ * Since 0.1.
  */
-MOTET_API MOTET_BORROWED const char *motet_cluster_state_json(const motet_cluster_state_t *state);
-
-/* Returns the address of the leader; NULL if there is none. Valid as long as the state. Since 0.1. */
-MOTET_API MOTET_BORROWED MOTET_NULLABLE const char *motet_cluster_state_leader(const motet_cluster_state_t *state);
-
-/* Frees a state. Since 0.1. */
-MOTET_API void motet_cluster_state_free(MOTET_TAKES MOTET_NULLABLE motet_cluster_state_t *state);
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_cluster_snapshot(motet_system_t *system,
+                                                                           MOTET_OWNED motet_bytes_t **out);
 
 #ifdef __cplusplus
 }

@@ -57,12 +57,12 @@ Answer metrics(motet_system_t *system) {
 }
 
 Answer members(motet_system_t *system) {
-    motet_cluster_state_t *state = nullptr;
-    if (motet_error_t *error = motet_cluster_state(system, &state)) {
+    motet_bytes_t *json = nullptr;
+    if (motet_error_t *error = motet_cluster_snapshot(system, &json)) {
         return failed(error);
     }
-    Answer answer{200, std::string(motet_cluster_state_json(state)) + "\n", "application/json"};
-    motet_cluster_state_free(state);
+    Answer answer{200, std::string(reinterpret_cast<const char *>(motet_bytes_data(json))) + "\n", "application/json"};
+    motet_bytes_free(json);
     return answer;
 }
 

@@ -18,7 +18,6 @@
 #include <motet/quorum_lease.hpp>
 #include <motet/signals.hpp>
 
-#include <algorithm>
 #include <chrono>
 #include <functional>
 #include <map>
@@ -40,6 +39,7 @@ struct Suspicion {
     std::string monitor;
     std::string subject;
     std::string reason;
+    MOTET_FIELDS(monitor, subject, reason)
 };
 
 // What a subscriber of "cluster" receives first: one ClusterState, or the events that lead to this state.
@@ -105,7 +105,7 @@ class Cluster {
     }
 
     // The present state as this node sees it.
-    [[nodiscard]] cluster::ClusterState state() const;
+    [[nodiscard]] cluster::ClusterState state() const { return report().state; }
 
     // Shares a small value of this node with all members, such as the port of another service, or replaces it. See
     // motet/cluster.h for the limits. It may be called before the node joins.
@@ -122,19 +122,22 @@ class Cluster {
     [[nodiscard]] std::map<std::string, MemberData> data() const;
 
     // The present suspicions, with their reasons.
-    [[nodiscard]] std::vector<Suspicion> suspicions() const;
+    [[nodiscard]] std::vector<Suspicion> suspicions() const { return report().suspicions; }
 
-    // The present state as JSON. See motet_cluster_state_json().
-    [[nodiscard]] std::string state_json() const { return motet_cluster_state_json(read_state().get()); }
+    // The present state as JSON. See motet_cluster_snapshot().
+    [[nodiscard]] std::string state_json() const {
+        return detail::made_text([&](motet_bytes_t **out) { return motet_cluster_snapshot(system_, out); });
+    }
 
   private:
-    using RawState = std::unique_ptr<motet_cluster_state_t, decltype(&motet_cluster_state_free)>;
+    struct Report {
+        cluster::ClusterState state;
+        std::map<std::string, std::map<std::string, std::vector<char>>> data;
+        std::vector<Suspicion> suspicions;
+        MOTET_FIELDS(state, data, suspicions)
+    };
 
-    [[nodiscard]] RawState read_state() const {
-        motet_cluster_state_t *raw = nullptr;
-        detail::check(motet_cluster_state(system_, &raw));
-        return {raw, motet_cluster_state_free};
-    }
+    [[nodiscard]] Report report() const { return detail::read_report<Report>(system_, motet_cluster_report); }
 
     using CallBack = motet_error_t *(*)(motet_system_t *, motet_cluster_fn, void *, motet_release_fn);
     void call_back(CallBack at, std::function<void()> call) const {
@@ -146,20 +149,6 @@ class Cluster {
 
     motet_system_t *system_;
 };
-
-namespace detail {
-
-inline std::vector<std::string> split_roles(const std::string &joined) {
-    std::vector<std::string> roles;
-    for (std::size_t start = 0; start < joined.size();) {
-        std::size_t end = std::min(joined.find(',', start), joined.size());
-        roles.push_back(joined.substr(start, end - start));
-        start = end + 1;
-    }
-    return roles;
-}
-
-}  // namespace detail
 
 inline void Cluster::join_seeds(const std::vector<std::string> &seeds) const {
     std::string joined;
@@ -202,57 +191,14 @@ inline void Cluster::set_discovery(std::shared_ptr<Discovery> discovery) const {
                                       [](void *argument) { delete static_cast<Kept *>(argument); }));
 }
 
-inline cluster::ClusterState Cluster::state() const {
-    const RawState state = read_state();
-    motet_cluster_state_t *raw = state.get();
-    cluster::ClusterState result;
-    for (std::int64_t index = 0; index < motet_cluster_state_size(raw); ++index) {
-        cluster::Member member;
-        member.address = motet_cluster_state_address(raw, index);
-        member.uid = motet_cluster_state_uid(raw, index);
-        member.status = motet_cluster_state_status(raw, index);
-        member.roles = detail::split_roles(motet_cluster_state_roles(raw, index));
-        member.up_number = motet_cluster_state_up_number(raw, index);
-        member.version = motet_cluster_state_version(raw, index);
-        if (motet_cluster_state_reachable(raw, index) == 0) {
-            result.unreachable.push_back(member.address);
-        }
-        for (const std::string &role : member.roles) {
-            if (const char *leader = motet_cluster_state_role_leader(raw, detail::to_text(role))) {
-                result.role_leaders[role] = leader;
-            }
-        }
-        result.members.push_back(std::move(member));
-    }
-    if (const char *leader = motet_cluster_state_leader(raw)) {
-        result.leader = leader;
-    }
-    return result;
-}
-
 inline std::map<std::string, MemberData> Cluster::data() const {
-    const RawState state = read_state();
     std::map<std::string, MemberData> data;
-    for (std::int64_t index = 0; index < motet_cluster_state_size(state.get()); ++index) {
-        const char *key = nullptr;
-        for (std::int64_t entry = 0; (key = motet_cluster_state_data_key(state.get(), index, entry)) != nullptr;
-             ++entry) {
-            data[motet_cluster_state_address(state.get(), index)][key] = detail::made_text(
-                [&](motet_bytes_t **out) { return motet_cluster_state_data(state.get(), index, key, out); });
+    for (const auto &[address, values] : report().data) {
+        for (const auto &[key, value] : values) {
+            data[address][key].assign(value.begin(), value.end());
         }
     }
     return data;
-}
-
-inline std::vector<Suspicion> Cluster::suspicions() const {
-    const RawState state = read_state();
-    std::vector<Suspicion> suspicions;
-    for (std::int64_t index = 0; index < motet_cluster_state_suspicions(state.get()); ++index) {
-        suspicions.push_back({motet_cluster_state_suspicion_monitor(state.get(), index),
-                              motet_cluster_state_suspicion_subject(state.get(), index),
-                              motet_cluster_state_suspicion_reason(state.get(), index)});
-    }
-    return suspicions;
 }
 
 }  // namespace motet

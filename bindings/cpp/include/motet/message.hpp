@@ -116,6 +116,14 @@ namespace detail {
 // Whether the payload is the value of the only field.
 template <Sendable T> constexpr bool is_one_field() { return codec_of<T>() == "utf8" || codec_of<T>() == "raw"; }
 
+// Calls a function of the C interface that reports about a system in MessagePack, and decodes the result.
+template <class Value, class Make> Value read_report(motet_system_t *system, Make *make) {
+    motet_bytes_t *out = nullptr;
+    check(make(system, &out));
+    const std::unique_ptr<motet_bytes_t, FreeBytes> made(out);
+    return decode<Value>(system, Bytes(motet_bytes_data(out), motet_bytes_size(out)), "a report of the engine");
+}
+
 // Converts bytes with a function of the C interface. Passes the result to use(), and returns what that returns.
 template <class Convert, class Use> auto converted(Convert *convert, Bytes bytes, Use &&use) {
     motet_bytes_t *out = nullptr;

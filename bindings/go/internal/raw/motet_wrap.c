@@ -3449,332 +3449,33 @@ motet_error_t *_wrap_cluster_remove_data_raw(motet_system_t *_swig_go_0, _gostri
 }
 
 
-motet_error_t *_wrap_cluster_state_raw(motet_system_t *_swig_go_0, motet_cluster_state_t **_swig_go_1) {
+motet_error_t *_wrap_cluster_report_raw(motet_system_t *_swig_go_0, motet_bytes_t **_swig_go_1) {
   motet_system_t *arg1 = (motet_system_t *) 0 ;
-  motet_cluster_state_t **arg2 = (motet_cluster_state_t **) 0 ;
+  motet_bytes_t **arg2 = (motet_bytes_t **) 0 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_system_t **)&_swig_go_0; 
-  arg2 = *(motet_cluster_state_t ***)&_swig_go_1; 
+  arg2 = *(motet_bytes_t ***)&_swig_go_1; 
   
-  result = (motet_error_t *)motet_cluster_state(arg1,arg2);
+  result = (motet_error_t *)motet_cluster_report(arg1,arg2);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
   return _swig_go_result;
 }
 
 
-long long _wrap_cluster_state_size_raw(motet_cluster_state_t *_swig_go_0) {
-  motet_cluster_state_t *arg1 = (motet_cluster_state_t *) 0 ;
-  int64_t result;
-  long long _swig_go_result;
-  
-  arg1 = *(motet_cluster_state_t **)&_swig_go_0; 
-  
-  result = (int64_t)motet_cluster_state_size((struct motet_cluster_picture const *)arg1);
-  _swig_go_result = result; 
-  return _swig_go_result;
-}
-
-
-_gostring_ _wrap_cluster_state_address_raw(motet_cluster_state_t *_swig_go_0, long long _swig_go_1) {
-  motet_cluster_state_t *arg1 = (motet_cluster_state_t *) 0 ;
-  int64_t arg2 ;
-  char *result = 0 ;
-  _gostring_ _swig_go_result;
-  
-  arg1 = *(motet_cluster_state_t **)&_swig_go_0; 
-  arg2 = (int64_t)_swig_go_1; 
-  
-  result = (char *)motet_cluster_state_address((struct motet_cluster_picture const *)arg1,arg2);
-  _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
-  return _swig_go_result;
-}
-
-
-_gostring_ _wrap_cluster_state_status_raw(motet_cluster_state_t *_swig_go_0, long long _swig_go_1) {
-  motet_cluster_state_t *arg1 = (motet_cluster_state_t *) 0 ;
-  int64_t arg2 ;
-  char *result = 0 ;
-  _gostring_ _swig_go_result;
-  
-  arg1 = *(motet_cluster_state_t **)&_swig_go_0; 
-  arg2 = (int64_t)_swig_go_1; 
-  
-  result = (char *)motet_cluster_state_status((struct motet_cluster_picture const *)arg1,arg2);
-  _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
-  return _swig_go_result;
-}
-
-
-_gostring_ _wrap_cluster_state_roles_raw(motet_cluster_state_t *_swig_go_0, long long _swig_go_1) {
-  motet_cluster_state_t *arg1 = (motet_cluster_state_t *) 0 ;
-  int64_t arg2 ;
-  char *result = 0 ;
-  _gostring_ _swig_go_result;
-  
-  arg1 = *(motet_cluster_state_t **)&_swig_go_0; 
-  arg2 = (int64_t)_swig_go_1; 
-  
-  result = (char *)motet_cluster_state_roles((struct motet_cluster_picture const *)arg1,arg2);
-  _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
-  return _swig_go_result;
-}
-
-
-long long _wrap_cluster_state_uid_raw(motet_cluster_state_t *_swig_go_0, long long _swig_go_1) {
-  motet_cluster_state_t *arg1 = (motet_cluster_state_t *) 0 ;
-  int64_t arg2 ;
-  uint64_t result;
-  long long _swig_go_result;
-  
-  arg1 = *(motet_cluster_state_t **)&_swig_go_0; 
-  arg2 = (int64_t)_swig_go_1; 
-  
-  result = (uint64_t)motet_cluster_state_uid((struct motet_cluster_picture const *)arg1,arg2);
-  _swig_go_result = result; 
-  return _swig_go_result;
-}
-
-
-intgo _wrap_cluster_state_reachable_raw(motet_cluster_state_t *_swig_go_0, long long _swig_go_1) {
-  motet_cluster_state_t *arg1 = (motet_cluster_state_t *) 0 ;
-  int64_t arg2 ;
-  int32_t result;
-  intgo _swig_go_result;
-  
-  arg1 = *(motet_cluster_state_t **)&_swig_go_0; 
-  arg2 = (int64_t)_swig_go_1; 
-  
-  result = (int32_t)motet_cluster_state_reachable((struct motet_cluster_picture const *)arg1,arg2);
-  _swig_go_result = result; 
-  return _swig_go_result;
-}
-
-
-_gostring_ _wrap_cluster_state_version_raw(motet_cluster_state_t *_swig_go_0, long long _swig_go_1) {
-  motet_cluster_state_t *arg1 = (motet_cluster_state_t *) 0 ;
-  int64_t arg2 ;
-  char *result = 0 ;
-  _gostring_ _swig_go_result;
-  
-  arg1 = *(motet_cluster_state_t **)&_swig_go_0; 
-  arg2 = (int64_t)_swig_go_1; 
-  
-  result = (char *)motet_cluster_state_version((struct motet_cluster_picture const *)arg1,arg2);
-  _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
-  return _swig_go_result;
-}
-
-
-long long _wrap_cluster_state_up_number_raw(motet_cluster_state_t *_swig_go_0, long long _swig_go_1) {
-  motet_cluster_state_t *arg1 = (motet_cluster_state_t *) 0 ;
-  int64_t arg2 ;
-  int64_t result;
-  long long _swig_go_result;
-  
-  arg1 = *(motet_cluster_state_t **)&_swig_go_0; 
-  arg2 = (int64_t)_swig_go_1; 
-  
-  result = (int64_t)motet_cluster_state_up_number((struct motet_cluster_picture const *)arg1,arg2);
-  _swig_go_result = result; 
-  return _swig_go_result;
-}
-
-
-intgo _wrap_cluster_state_seen_raw(motet_cluster_state_t *_swig_go_0, long long _swig_go_1) {
-  motet_cluster_state_t *arg1 = (motet_cluster_state_t *) 0 ;
-  int64_t arg2 ;
-  int32_t result;
-  intgo _swig_go_result;
-  
-  arg1 = *(motet_cluster_state_t **)&_swig_go_0; 
-  arg2 = (int64_t)_swig_go_1; 
-  
-  result = (int32_t)motet_cluster_state_seen((struct motet_cluster_picture const *)arg1,arg2);
-  _swig_go_result = result; 
-  return _swig_go_result;
-}
-
-
-_gostring_ _wrap_cluster_state_data_key_raw(motet_cluster_state_t *_swig_go_0, long long _swig_go_1, long long _swig_go_2) {
-  motet_cluster_state_t *arg1 = (motet_cluster_state_t *) 0 ;
-  int64_t arg2 ;
-  int64_t arg3 ;
-  char *result = 0 ;
-  _gostring_ _swig_go_result;
-  
-  arg1 = *(motet_cluster_state_t **)&_swig_go_0; 
-  arg2 = (int64_t)_swig_go_1; 
-  arg3 = (int64_t)_swig_go_2; 
-  
-  result = (char *)motet_cluster_state_data_key((struct motet_cluster_picture const *)arg1,arg2,arg3);
-  _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
-  return _swig_go_result;
-}
-
-
-motet_error_t *_wrap_cluster_state_data_raw(motet_cluster_state_t *_swig_go_0, long long _swig_go_1, _gostring_ _swig_go_2, motet_bytes_t **_swig_go_3) {
-  motet_cluster_state_t *arg1 = (motet_cluster_state_t *) 0 ;
-  int64_t arg2 ;
-  char *arg3 = (char *) 0 ;
-  motet_bytes_t **arg4 = (motet_bytes_t **) 0 ;
+motet_error_t *_wrap_cluster_snapshot_raw(motet_system_t *_swig_go_0, motet_bytes_t **_swig_go_1) {
+  motet_system_t *arg1 = (motet_system_t *) 0 ;
+  motet_bytes_t **arg2 = (motet_bytes_t **) 0 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
-  arg1 = *(motet_cluster_state_t **)&_swig_go_0; 
-  arg2 = (int64_t)_swig_go_1; 
+  arg1 = *(motet_system_t **)&_swig_go_0; 
+  arg2 = *(motet_bytes_t ***)&_swig_go_1; 
   
-  arg3 = (char *)malloc(_swig_go_2.n + 1);
-  memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
-  arg3[_swig_go_2.n] = '\0';
-  
-  arg4 = *(motet_bytes_t ***)&_swig_go_3; 
-  
-  result = (motet_error_t *)motet_cluster_state_data((struct motet_cluster_picture const *)arg1,arg2,(char const *)arg3,arg4);
+  result = (motet_error_t *)motet_cluster_snapshot(arg1,arg2);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free(arg3); 
   return _swig_go_result;
-}
-
-
-_gostring_ _wrap_cluster_state_own_status_raw(motet_cluster_state_t *_swig_go_0) {
-  motet_cluster_state_t *arg1 = (motet_cluster_state_t *) 0 ;
-  char *result = 0 ;
-  _gostring_ _swig_go_result;
-  
-  arg1 = *(motet_cluster_state_t **)&_swig_go_0; 
-  
-  result = (char *)motet_cluster_state_own_status((struct motet_cluster_picture const *)arg1);
-  _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
-  return _swig_go_result;
-}
-
-
-intgo _wrap_cluster_state_converged_raw(motet_cluster_state_t *_swig_go_0) {
-  motet_cluster_state_t *arg1 = (motet_cluster_state_t *) 0 ;
-  int32_t result;
-  intgo _swig_go_result;
-  
-  arg1 = *(motet_cluster_state_t **)&_swig_go_0; 
-  
-  result = (int32_t)motet_cluster_state_converged((struct motet_cluster_picture const *)arg1);
-  _swig_go_result = result; 
-  return _swig_go_result;
-}
-
-
-long long _wrap_cluster_state_suspicions_raw(motet_cluster_state_t *_swig_go_0) {
-  motet_cluster_state_t *arg1 = (motet_cluster_state_t *) 0 ;
-  int64_t result;
-  long long _swig_go_result;
-  
-  arg1 = *(motet_cluster_state_t **)&_swig_go_0; 
-  
-  result = (int64_t)motet_cluster_state_suspicions((struct motet_cluster_picture const *)arg1);
-  _swig_go_result = result; 
-  return _swig_go_result;
-}
-
-
-_gostring_ _wrap_cluster_state_suspicion_monitor_raw(motet_cluster_state_t *_swig_go_0, long long _swig_go_1) {
-  motet_cluster_state_t *arg1 = (motet_cluster_state_t *) 0 ;
-  int64_t arg2 ;
-  char *result = 0 ;
-  _gostring_ _swig_go_result;
-  
-  arg1 = *(motet_cluster_state_t **)&_swig_go_0; 
-  arg2 = (int64_t)_swig_go_1; 
-  
-  result = (char *)motet_cluster_state_suspicion_monitor((struct motet_cluster_picture const *)arg1,arg2);
-  _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
-  return _swig_go_result;
-}
-
-
-_gostring_ _wrap_cluster_state_suspicion_subject_raw(motet_cluster_state_t *_swig_go_0, long long _swig_go_1) {
-  motet_cluster_state_t *arg1 = (motet_cluster_state_t *) 0 ;
-  int64_t arg2 ;
-  char *result = 0 ;
-  _gostring_ _swig_go_result;
-  
-  arg1 = *(motet_cluster_state_t **)&_swig_go_0; 
-  arg2 = (int64_t)_swig_go_1; 
-  
-  result = (char *)motet_cluster_state_suspicion_subject((struct motet_cluster_picture const *)arg1,arg2);
-  _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
-  return _swig_go_result;
-}
-
-
-_gostring_ _wrap_cluster_state_suspicion_reason_raw(motet_cluster_state_t *_swig_go_0, long long _swig_go_1) {
-  motet_cluster_state_t *arg1 = (motet_cluster_state_t *) 0 ;
-  int64_t arg2 ;
-  char *result = 0 ;
-  _gostring_ _swig_go_result;
-  
-  arg1 = *(motet_cluster_state_t **)&_swig_go_0; 
-  arg2 = (int64_t)_swig_go_1; 
-  
-  result = (char *)motet_cluster_state_suspicion_reason((struct motet_cluster_picture const *)arg1,arg2);
-  _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
-  return _swig_go_result;
-}
-
-
-_gostring_ _wrap_cluster_state_role_leader_raw(motet_cluster_state_t *_swig_go_0, _gostring_ _swig_go_1) {
-  motet_cluster_state_t *arg1 = (motet_cluster_state_t *) 0 ;
-  char *arg2 = (char *) 0 ;
-  char *result = 0 ;
-  _gostring_ _swig_go_result;
-  
-  arg1 = *(motet_cluster_state_t **)&_swig_go_0; 
-  
-  arg2 = (char *)malloc(_swig_go_1.n + 1);
-  memcpy(arg2, _swig_go_1.p, _swig_go_1.n);
-  arg2[_swig_go_1.n] = '\0';
-  
-  
-  result = (char *)motet_cluster_state_role_leader((struct motet_cluster_picture const *)arg1,(char const *)arg2);
-  _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
-  free(arg2); 
-  return _swig_go_result;
-}
-
-
-_gostring_ _wrap_cluster_state_json_raw(motet_cluster_state_t *_swig_go_0) {
-  motet_cluster_state_t *arg1 = (motet_cluster_state_t *) 0 ;
-  char *result = 0 ;
-  _gostring_ _swig_go_result;
-  
-  arg1 = *(motet_cluster_state_t **)&_swig_go_0; 
-  
-  result = (char *)motet_cluster_state_json((struct motet_cluster_picture const *)arg1);
-  _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
-  return _swig_go_result;
-}
-
-
-_gostring_ _wrap_cluster_state_leader_raw(motet_cluster_state_t *_swig_go_0) {
-  motet_cluster_state_t *arg1 = (motet_cluster_state_t *) 0 ;
-  char *result = 0 ;
-  _gostring_ _swig_go_result;
-  
-  arg1 = *(motet_cluster_state_t **)&_swig_go_0; 
-  
-  result = (char *)motet_cluster_state_leader((struct motet_cluster_picture const *)arg1);
-  _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
-  return _swig_go_result;
-}
-
-
-void _wrap_cluster_state_free_raw(motet_cluster_state_t *_swig_go_0) {
-  motet_cluster_state_t *arg1 = (motet_cluster_state_t *) 0 ;
-  
-  arg1 = *(motet_cluster_state_t **)&_swig_go_0; 
-  
-  motet_cluster_state_free(arg1);
-  
 }
 
 
@@ -3831,116 +3532,18 @@ void _wrap_quorum_lease_free_raw(motet_quorum_lease_t *_swig_go_0) {
 }
 
 
-motet_error_t *_wrap_system_peers_raw(motet_system_t *_swig_go_0, motet_peers_t **_swig_go_1) {
+motet_error_t *_wrap_system_peers_raw(motet_system_t *_swig_go_0, motet_bytes_t **_swig_go_1) {
   motet_system_t *arg1 = (motet_system_t *) 0 ;
-  motet_peers_t **arg2 = (motet_peers_t **) 0 ;
+  motet_bytes_t **arg2 = (motet_bytes_t **) 0 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_system_t **)&_swig_go_0; 
-  arg2 = *(motet_peers_t ***)&_swig_go_1; 
+  arg2 = *(motet_bytes_t ***)&_swig_go_1; 
   
   result = (motet_error_t *)motet_system_peers(arg1,arg2);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
   return _swig_go_result;
-}
-
-
-long long _wrap_peers_count_raw(motet_peers_t *_swig_go_0) {
-  motet_peers_t *arg1 = (motet_peers_t *) 0 ;
-  int64_t result;
-  long long _swig_go_result;
-  
-  arg1 = *(motet_peers_t **)&_swig_go_0; 
-  
-  result = (int64_t)motet_peers_count((struct motet_peers const *)arg1);
-  _swig_go_result = result; 
-  return _swig_go_result;
-}
-
-
-_gostring_ _wrap_peers_address_raw(motet_peers_t *_swig_go_0, long long _swig_go_1) {
-  motet_peers_t *arg1 = (motet_peers_t *) 0 ;
-  int64_t arg2 ;
-  char *result = 0 ;
-  _gostring_ _swig_go_result;
-  
-  arg1 = *(motet_peers_t **)&_swig_go_0; 
-  arg2 = (int64_t)_swig_go_1; 
-  
-  result = (char *)motet_peers_address((struct motet_peers const *)arg1,arg2);
-  _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
-  return _swig_go_result;
-}
-
-
-_gostring_ _wrap_peers_state_raw(motet_peers_t *_swig_go_0, long long _swig_go_1) {
-  motet_peers_t *arg1 = (motet_peers_t *) 0 ;
-  int64_t arg2 ;
-  char *result = 0 ;
-  _gostring_ _swig_go_result;
-  
-  arg1 = *(motet_peers_t **)&_swig_go_0; 
-  arg2 = (int64_t)_swig_go_1; 
-  
-  result = (char *)motet_peers_state((struct motet_peers const *)arg1,arg2);
-  _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
-  return _swig_go_result;
-}
-
-
-long long _wrap_peers_uid_raw(motet_peers_t *_swig_go_0, long long _swig_go_1) {
-  motet_peers_t *arg1 = (motet_peers_t *) 0 ;
-  int64_t arg2 ;
-  uint64_t result;
-  long long _swig_go_result;
-  
-  arg1 = *(motet_peers_t **)&_swig_go_0; 
-  arg2 = (int64_t)_swig_go_1; 
-  
-  result = (uint64_t)motet_peers_uid((struct motet_peers const *)arg1,arg2);
-  _swig_go_result = result; 
-  return _swig_go_result;
-}
-
-
-double _wrap_peers_phi_raw(motet_peers_t *_swig_go_0, long long _swig_go_1) {
-  motet_peers_t *arg1 = (motet_peers_t *) 0 ;
-  int64_t arg2 ;
-  double result;
-  double _swig_go_result;
-  
-  arg1 = *(motet_peers_t **)&_swig_go_0; 
-  arg2 = (int64_t)_swig_go_1; 
-  
-  result = (double)motet_peers_phi((struct motet_peers const *)arg1,arg2);
-  _swig_go_result = result; 
-  return _swig_go_result;
-}
-
-
-long long _wrap_peers_queued_raw(motet_peers_t *_swig_go_0, long long _swig_go_1) {
-  motet_peers_t *arg1 = (motet_peers_t *) 0 ;
-  int64_t arg2 ;
-  uint64_t result;
-  long long _swig_go_result;
-  
-  arg1 = *(motet_peers_t **)&_swig_go_0; 
-  arg2 = (int64_t)_swig_go_1; 
-  
-  result = (uint64_t)motet_peers_queued((struct motet_peers const *)arg1,arg2);
-  _swig_go_result = result; 
-  return _swig_go_result;
-}
-
-
-void _wrap_peers_free_raw(motet_peers_t *_swig_go_0) {
-  motet_peers_t *arg1 = (motet_peers_t *) 0 ;
-  
-  arg1 = *(motet_peers_t **)&_swig_go_0; 
-  
-  motet_peers_free(arg1);
-  
 }
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import itertools
 import json
 from collections.abc import AsyncIterator, Callable, Iterable
 from dataclasses import dataclass
@@ -15,6 +14,7 @@ from motet._base.codes import Code
 from motet._base.errors import ClosedError, TimeoutError, make_error
 from motet._features.discovery import Discovery
 from motet._features.lease import Lease
+from motet._messages.messages import read
 from motet._refs.refs import LOOK
 from motet._signals import cluster_messages
 from motet._signals.cluster_messages import *  # noqa: F403
@@ -37,6 +37,15 @@ class Suspicion:
     monitor: str
     subject: str
     reason: str
+
+
+@dataclass(frozen=True, slots=True)
+class _Report:
+    """The result of motet_cluster_report()."""
+
+    state: ClusterState
+    data: dict[str, dict[str, bytes]]
+    suspicions: tuple[Suspicion, ...]
 
 
 class QuorumLease:
@@ -160,18 +169,7 @@ class Cluster:
 
     def state(self) -> ClusterState:
         """Returns the present state as this node sees it."""
-        state = _native.cluster_state(self._node.handle)
-        indices = range(_native.cluster_state_size(state))
-        members = tuple(_member(state, index) for index in indices)
-        lost = tuple(members[index].address for index in indices if not _native.cluster_state_reachable(state, index))
-        roles = sorted({role for member in members for role in member.roles})
-        leaders = {role: _native.cluster_state_role_leader(state, role) for role in roles}
-        return ClusterState(
-            members,
-            lost,
-            _native.cluster_state_leader(state),
-            {role: leader for role, leader in leaders.items() if leader is not None},
-        )
+        return self._report().state
 
     def set_data(self, key: str, value: bytes) -> None:
         """Shares a small value of this node with all members, such as the port of another service, or replaces it.
@@ -186,35 +184,21 @@ class Cluster:
 
     def data(self) -> dict[str, dict[str, bytes]]:
         """Returns the data of all members that have some, by address: `data()[address]["port"]`."""
-        state = _native.cluster_state(self._node.handle)
-        data: dict[str, dict[str, bytes]] = {}
-        for index in range(_native.cluster_state_size(state)):
-            for entry in itertools.count():
-                key = _native.cluster_state_data_key(state, index, entry)
-                if key is None:
-                    break
-                values = data.setdefault(_native.cluster_state_address(state, index), {})
-                values[key] = _native.cluster_state_data(state, index, key)
-        return data
+        return self._report().data
 
     def suspicions(self) -> tuple[Suspicion, ...]:
         """Returns the present suspicions. A single suspicion does not make a member unreachable."""
-        state = _native.cluster_state(self._node.handle)
-        return tuple(
-            Suspicion(
-                _native.cluster_state_suspicion_monitor(state, index),
-                _native.cluster_state_suspicion_subject(state, index),
-                _native.cluster_state_suspicion_reason(state, index),
-            )
-            for index in range(_native.cluster_state_suspicions(state))
-        )
+        return self._report().suspicions
+
+    def _report(self) -> _Report:
+        return read(_Report, self._node.codec.unpack(_native.cluster_report(self._node.handle)))
 
     def snapshot(self) -> dict[str, Any]:
         """Returns all that this node knows about its cluster.
 
-        `motet_cluster_state_json` in motet/cluster.h lists the keys.
+        `motet_cluster_snapshot` in motet/cluster.h lists the keys.
         """
-        snapshot: dict[str, Any] = json.loads(_native.cluster_state_json(_native.cluster_state(self._node.handle)))
+        snapshot: dict[str, Any] = json.loads(_native.cluster_snapshot(self._node.handle))
         return snapshot
 
     async def events(self, *, initial_state_as_events: bool = False) -> AsyncIterator[ClusterEvent]:
@@ -277,15 +261,3 @@ class _Listener(Actor):
                 self._call()
             except Exception:
                 context.system._node.log.exception("the function that waited for %s failed", self._wanted.__name__)
-
-
-def _member(state: Any, index: int) -> Member:
-    roles = _native.cluster_state_roles(state, index)
-    return Member(
-        _native.cluster_state_address(state, index),
-        _native.cluster_state_uid(state, index),
-        _native.cluster_state_status(state, index),
-        roles=tuple(roles.split(",")) if roles else (),
-        up_number=_native.cluster_state_up_number(state, index),
-        version=_native.cluster_state_version(state, index),
-    )

@@ -29,7 +29,7 @@ from motet._features.changes import TIMEOUT
 from motet._features.events import Events
 from motet._features.shutdown import Shutdown, ShutdownReason
 from motet._features.trace import Span, TraceBridge
-from motet._messages.messages import all_types
+from motet._messages.messages import all_types, read
 from motet._refs.refs import LOOK, ActorRef
 from motet._refs.scope import outside_spans
 from motet._runtime.log import LogReader
@@ -230,17 +230,7 @@ class System:
 
     def peers(self) -> tuple[Peer, ...]:
         """Returns all nodes with which this system has exchanged data or tried to, in the order of their addresses."""
-        peers = _native.system_peers(self._node.handle)
-        return tuple(
-            Peer(
-                _native.peers_address(peers, index),
-                _native.peers_state(peers, index),
-                _native.peers_uid(peers, index),
-                _native.peers_phi(peers, index),
-                _native.peers_queued(peers, index),
-            )
-            for index in range(_native.peers_count(peers))
-        )
+        return tuple(read(Peer, peer) for peer in self._node.codec.unpack(_native.system_peers(self._node.handle)))
 
     def reload_keys(self) -> None:
         """Reads remote.curve.key-file and remote.curve.authorized-keys-file again.

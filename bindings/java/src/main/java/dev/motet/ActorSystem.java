@@ -8,7 +8,6 @@ import dev.motet.topic.Service;
 import dev.motet.topic.Topic;
 import java.lang.ref.Reference;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -232,22 +231,9 @@ public final class ActorSystem implements AutoCloseable {
 
     /** Returns all nodes with which this system has exchanged data or tried to, in the order of their addresses. */
     public List<Peer> peers() {
-        long[] out = new long[1];
-        Motet.system_peers(handle, out);
-        try {
-            List<Peer> peers = new ArrayList<>();
-            for (long i = 0; i < Motet.peers_count(out[0]); i++) {
-                peers.add(new Peer(
-                        Motet.peers_address(out[0], i),
-                        Motet.peers_state(out[0], i),
-                        Motet.peers_uid(out[0], i),
-                        Motet.peers_phi(out[0], i),
-                        Motet.peers_queued(out[0], i)));
-            }
-            return peers;
-        } finally {
-            Motet.peers_free(out[0]);
-        }
+        long[] made = new long[1];
+        Motet.system_peers(handle, made);
+        return List.of((Peer[]) Decoder.decode(Codecs.take(made[0]), Peer[].class, this::ref));
     }
 
     /**

@@ -7,14 +7,12 @@ import dev.motet.cluster.MemberRemoved;
 import dev.motet.cluster.MemberUp;
 import dev.motet.internal.ffi.Motet;
 import java.lang.ref.Reference;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongFunction;
 
 /**
  * The membership of a system in a cluster: which nodes belong to it, which of them are up, and which can be reached.
@@ -178,25 +176,7 @@ public final class Cluster {
 
     /** Returns the present state as this node sees it. */
     public ClusterState state() {
-        return read(state -> {
-            List<Member> members = new ArrayList<>();
-            List<String> unreachable = new ArrayList<>();
-            Map<String, String> roleLeaders = new TreeMap<>();
-            for (long i = 0; i < Motet.cluster_state_size(state); i++) {
-                Member member = member(state, i);
-                members.add(member);
-                if (Motet.cluster_state_reachable(state, i) == 0) {
-                    unreachable.add(member.address());
-                }
-                for (String role : member.roles()) {
-                    String leader = Motet.cluster_state_role_leader(state, role);
-                    if (leader != null) {
-                        roleLeaders.put(role, leader);
-                    }
-                }
-            }
-            return new ClusterState(members, unreachable, Motet.cluster_state_leader(state), roleLeaders);
-        });
+        return report().state();
     }
 
     /**
@@ -215,62 +195,30 @@ public final class Cluster {
 
     /** Returns the data of all members that have some, by address: {@code data().get(address).get("port")}. */
     public Map<String, Map<String, byte[]>> data() {
-        return read(state -> {
-            Map<String, Map<String, byte[]>> data = new TreeMap<>();
-            for (long i = 0; i < Motet.cluster_state_size(state); i++) {
-                String key;
-                for (long entry = 0; (key = Motet.cluster_state_data_key(state, i, entry)) != null; entry++) {
-                    long[] made = new long[1];
-                    Motet.cluster_state_data(state, i, key, made);
-                    data.computeIfAbsent(Motet.cluster_state_address(state, i), address -> new TreeMap<>())
-                            .put(key, Codecs.take(made[0]));
-                }
-            }
-            return data;
-        });
+        return report().data();
     }
 
     /** Returns the present suspicions, with their reasons. */
     public List<Suspicion> suspicions() {
-        return read(state -> {
-            List<Suspicion> suspicions = new ArrayList<>();
-            for (long i = 0; i < Motet.cluster_state_suspicions(state); i++) {
-                suspicions.add(new Suspicion(
-                        Motet.cluster_state_suspicion_monitor(state, i),
-                        Motet.cluster_state_suspicion_subject(state, i),
-                        Motet.cluster_state_suspicion_reason(state, i)));
-            }
-            return suspicions;
-        });
+        return report().suspicions();
     }
 
     /**
-     * Returns all that this node knows about its cluster, as JSON. {@code motet_cluster_state_json()} in
+     * Returns all that this node knows about its cluster, as JSON. {@code motet_cluster_snapshot()} in
      * motet/cluster.h lists the keys.
      */
     public String stateJson() {
-        return read(Motet::cluster_state_json);
+        long[] made = new long[1];
+        Motet.cluster_snapshot(system.handle(), made);
+        return new String(Codecs.take(made[0]), StandardCharsets.UTF_8);
     }
 
-    private <T> T read(LongFunction<T> reader) {
-        long[] out = new long[1];
-        Motet.cluster_state(system.handle(), out);
-        try {
-            return reader.apply(out[0]);
-        } finally {
-            Motet.cluster_state_free(out[0]);
-        }
-    }
+    /** The result of motet_cluster_report(). */
+    private record Report(ClusterState state, Map<String, Map<String, byte[]>> data, List<Suspicion> suspicions) {}
 
-    private static Member member(long state, long index) {
-        String roles = Motet.cluster_state_roles(state, index);
-        return new Member(
-                Motet.cluster_state_address(state, index),
-                Motet.cluster_state_uid(state, index),
-                Motet.cluster_state_status(state, index),
-                null,
-                roles == null || roles.isEmpty() ? List.of() : List.of(roles.split(",")),
-                Motet.cluster_state_up_number(state, index),
-                Motet.cluster_state_version(state, index));
+    private Report report() {
+        long[] made = new long[1];
+        Motet.cluster_report(system.handle(), made);
+        return (Report) Decoder.decode(Codecs.take(made[0]), Report.class, system::ref);
     }
 }

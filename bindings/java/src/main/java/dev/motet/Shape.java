@@ -40,7 +40,7 @@ final class Shape {
                             + " is not a record: send a record (in Kotlin a @JvmRecord), or Message(type, value) with a map");
         }
         this.type = type;
-        signal = Signal.class.isAssignableFrom(type) || type == Member.class;
+        signal = Signal.class.isAssignableFrom(type) || type == Member.class || type == Peer.class;
         parts = type.getRecordComponents();
         annotations = new Annotations[parts.length];
         nullable = new boolean[parts.length];
