@@ -367,8 +367,7 @@ int32_t motet_dispatcher_unhandled(motet_dispatcher_t *dispatcher, uint64_t acto
 int32_t motet_dispatcher_late_reply(motet_dispatcher_t *dispatcher, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size);
 int32_t motet_dispatcher_stash(motet_dispatcher_t *dispatcher, uint64_t actor, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
 int64_t motet_dispatcher_unstash_all(motet_dispatcher_t *dispatcher, uint64_t actor);
-motet_error_t *motet_dispatcher_timer(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t key, int64_t delay_ns, int64_t interval_ns, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
-motet_error_t *motet_dispatcher_timer_fixed_rate(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t key, int64_t delay_ns, int64_t interval_ns, motet_type_t type, const uint8_t *data, size_t size);
+motet_error_t *motet_dispatcher_timer(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t key, int64_t delay_ns, int64_t interval_ns, int32_t fixed_rate, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
 motet_error_t *motet_dispatcher_timer_cancel(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t key);
 motet_error_t *motet_dispatcher_receive_timeout(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t timeout_ns);
 motet_error_t *motet_shutdown_add_polled(motet_dispatcher_t *dispatcher, const char *phase, const char *name, uint64_t *task);

@@ -308,7 +308,6 @@ static void TYPE##_destroy(PyObject *capsule) {
 %nothread motet_dispatcher_stash;
 %nothread motet_dispatcher_unstash_all;
 %nothread motet_dispatcher_timer;
-%nothread motet_dispatcher_timer_fixed_rate;
 %nothread motet_dispatcher_timer_cancel;
 %nothread motet_dispatcher_receive_timeout;
 %nothread motet_shutdown_reason;

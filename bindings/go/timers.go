@@ -60,11 +60,11 @@ func (c *Context) startTimer(key int64, delay, interval time.Duration, fixedRate
 	}
 	data := makePayload(binary.LittleEndian.AppendUint64([]byte{tickMark}, uint64(key)))
 	defer data.free()
+	fixed := 0
 	if fixedRate {
-		err = takeError(raw.Dispatcher_timer_fixed_rate(s.dispatcher, actor, key, int64(delay), int64(interval), number, data.Bytes()))
-	} else {
-		err = takeError(raw.Dispatcher_timer(s.dispatcher, actor, key, int64(delay), int64(interval), number, data.Bytes(), data.trace(c.trace)))
+		fixed = 1
 	}
+	err = takeError(raw.Dispatcher_timer(s.dispatcher, actor, key, int64(delay), int64(interval), fixed, number, data.Bytes(), data.trace(c.trace)))
 	if err != nil {
 		return err
 	}

@@ -63,23 +63,6 @@ motet_error_t *change_timers(const motet_dispatcher_t *dispatcher, uint64_t acto
     });
 }
 
-motet_error_t *start_timer(const motet_dispatcher_t *dispatcher, uint64_t actor, int64_t key,
-                           const motet::TimerPlan &plan, motet_type_t type, const uint8_t *data, size_t size,
-                           const motet::TraceContext &trace) {
-    return change_timers(dispatcher, actor, [&](motet::ActorTimers &timers) -> Status {
-        if (!motet::is_sendable(type)) {
-            return {Code::INVALID, "type " + std::to_string(type) + " is none that can be sent"};
-        }
-        if (data == nullptr && size > 0) {
-            return null_argument("data");
-        }
-        if (size > motet::kMaxPayloadSize) {
-            return {Code::TOO_LARGE, "a message of " + std::to_string(size) + " bytes"};
-        }
-        return timers.start(key, plan, type, to_bytes(data, size), trace);
-    });
-}
-
 // Returns the code of check_question(). A timeout that is too long counts as the longest one.
 int32_t question_code(const motet_ref_t *target, motet_type_t type, const uint8_t *data, size_t size,
                       int64_t timeout_ms, const uint8_t *trace, size_t trace_size) {
@@ -214,17 +197,24 @@ int64_t motet_dispatcher_unstash_all(motet_dispatcher_t *dispatcher, uint64_t ac
 }
 
 motet_error_t *motet_dispatcher_timer(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t key, int64_t delay_ns,
-                                      int64_t interval_ns, motet_type_t type, const uint8_t *data, size_t size,
-                                      const uint8_t *trace, size_t trace_size) {
-    return is_trace(trace, trace_size) ? start_timer(dispatcher, actor, key, {delay_ns, interval_ns, false}, type, data,
-                                                     size, to_trace(trace, trace_size))
-                                       : guard([] { return Status(Code::INVALID, "trace is not a trace context"); });
-}
-
-motet_error_t *motet_dispatcher_timer_fixed_rate(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t key,
-                                                 int64_t delay_ns, int64_t interval_ns, motet_type_t type,
-                                                 const uint8_t *data, size_t size) {
-    return start_timer(dispatcher, actor, key, {delay_ns, interval_ns, true}, type, data, size, {});
+                                      int64_t interval_ns, int32_t fixed_rate, motet_type_t type, const uint8_t *data,
+                                      size_t size, const uint8_t *trace, size_t trace_size) {
+    return change_timers(dispatcher, actor, [&](motet::ActorTimers &timers) -> Status {
+        if (!motet::is_sendable(type)) {
+            return {Code::INVALID, "type " + std::to_string(type) + " is none that can be sent"};
+        }
+        if (!is_trace(trace, trace_size)) {
+            return bad_trace(trace_size);
+        }
+        if (data == nullptr && size > 0) {
+            return null_argument("data");
+        }
+        if (size > motet::kMaxPayloadSize) {
+            return {Code::TOO_LARGE, "a message of " + std::to_string(size) + " bytes"};
+        }
+        return timers.start(key, {delay_ns, interval_ns, fixed_rate != 0}, type, to_bytes(data, size),
+                            to_trace(trace, trace_size));
+    });
 }
 
 motet_error_t *motet_dispatcher_timer_cancel(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t key) {

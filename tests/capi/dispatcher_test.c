@@ -466,7 +466,7 @@ static void routees_of_a_balancing_pool_take_from_one_mailbox(void) {
 }
 
 static motet_error_t *start_ticks(polled_t *polled, uint64_t actor, int64_t interval_ns) {
-    return motet_dispatcher_timer(polled->dispatcher, actor, 1, 0, interval_ns,
+    return motet_dispatcher_timer(polled->dispatcher, actor, 1, 0, interval_ns, 0,
                                   motet_system_type(polled->system, "test.Tick"), (const uint8_t *)"x", 1, NULL, 0);
 }
 
@@ -477,9 +477,10 @@ static void timers_tick_until_they_are_cancelled(void) {
     motet_ref_t *ref = spawn_polled(&polled, 5, "clock");
     CHECK_CODE(MOTET_TYPE_PRE_START, next(&polled)->type);
     CHECK_ERROR(MOTET_E_INVALID, "the interval of timer 1", start_ticks(&polled, 5, -1));
-    CHECK_ERROR(MOTET_E_INVALID, "type 1 ", motet_dispatcher_timer(polled.dispatcher, 5, 1, 0, 0, 1, NULL, 0, NULL, 0));
+    CHECK_ERROR(MOTET_E_INVALID, "type 1 ",
+                motet_dispatcher_timer(polled.dispatcher, 5, 1, 0, 0, 0, 1, NULL, 0, NULL, 0));
     CHECK_ERROR(MOTET_E_INVALID, "trace",
-                motet_dispatcher_timer(polled.dispatcher, 5, 1, 0, 0, tick, NULL, 0, (const uint8_t *)"x", 1));
+                motet_dispatcher_timer(polled.dispatcher, 5, 1, 0, 0, 0, tick, NULL, 0, (const uint8_t *)"x", 1));
     CHECK_ERROR(MOTET_E_NOT_FOUND, "while it runs", start_ticks(&polled, 6, 0));
     CHECK_OK(start_ticks(&polled, 5, 1000));
     motet_batch_complete(polled.batch);
@@ -521,7 +522,7 @@ static void an_idle_actor_is_told_so(void) {
     CHECK_CODE(MOTET_TYPE_PRE_START, next(&polled)->type);
     CHECK_ERROR(MOTET_E_INVALID, "a receive timeout", motet_dispatcher_receive_timeout(polled.dispatcher, 5, -1));
     CHECK_OK(motet_dispatcher_receive_timeout(polled.dispatcher, 5, 1000000));
-    CHECK_OK(motet_dispatcher_timer_fixed_rate(polled.dispatcher, 5, 1, 0, 100000, polled.type, NULL, 0));
+    CHECK_OK(motet_dispatcher_timer(polled.dispatcher, 5, 1, 0, 100000, 1, polled.type, NULL, 0, NULL, 0));
     motet_batch_complete(polled.batch);
     while (next(&polled)->type != MOTET_TYPE_RECEIVE_TIMEOUT) { /* ticks do not count as messages */
         motet_batch_complete(polled.batch);

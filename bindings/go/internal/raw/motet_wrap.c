@@ -2319,17 +2319,18 @@ long long _wrap_dispatcher_unstash_all_raw(motet_dispatcher_t *_swig_go_0, long 
 }
 
 
-motet_error_t *_wrap_dispatcher_timer_raw(motet_dispatcher_t *_swig_go_0, long long _swig_go_1, long long _swig_go_2, long long _swig_go_3, long long _swig_go_4, intgo _swig_go_5, _goslice_ _swig_go_6, _goslice_ _swig_go_7) {
+motet_error_t *_wrap_dispatcher_timer_raw(motet_dispatcher_t *_swig_go_0, long long _swig_go_1, long long _swig_go_2, long long _swig_go_3, long long _swig_go_4, intgo _swig_go_5, intgo _swig_go_6, _goslice_ _swig_go_7, _goslice_ _swig_go_8) {
   motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
   uint64_t arg2 ;
   int64_t arg3 ;
   int64_t arg4 ;
   int64_t arg5 ;
-  motet_type_t arg6 ;
-  uint8_t *arg7 = (uint8_t *) 0 ;
-  size_t arg8 ;
-  uint8_t *arg9 = (uint8_t *) 0 ;
-  size_t arg10 ;
+  int32_t arg6 ;
+  motet_type_t arg7 ;
+  uint8_t *arg8 = (uint8_t *) 0 ;
+  size_t arg9 ;
+  uint8_t *arg10 = (uint8_t *) 0 ;
+  size_t arg11 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
@@ -2338,46 +2339,18 @@ motet_error_t *_wrap_dispatcher_timer_raw(motet_dispatcher_t *_swig_go_0, long l
   arg3 = (int64_t)_swig_go_2; 
   arg4 = (int64_t)_swig_go_3; 
   arg5 = (int64_t)_swig_go_4; 
-  arg6 = (motet_type_t)_swig_go_5; 
+  arg6 = (int32_t)_swig_go_5; 
+  arg7 = (motet_type_t)_swig_go_6; 
   
-  arg7 = (uint8_t *)_swig_go_6.array;
-  arg8 = (size_t)_swig_go_6.len;
-  
-  
-  arg9 = (uint8_t *)_swig_go_7.array;
-  arg10 = (size_t)_swig_go_7.len;
+  arg8 = (uint8_t *)_swig_go_7.array;
+  arg9 = (size_t)_swig_go_7.len;
   
   
-  result = (motet_error_t *)motet_dispatcher_timer(arg1,arg2,arg3,arg4,arg5,arg6,(unsigned char const *)arg7,arg8,(unsigned char const *)arg9,arg10);
-  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  return _swig_go_result;
-}
-
-
-motet_error_t *_wrap_dispatcher_timer_fixed_rate_raw(motet_dispatcher_t *_swig_go_0, long long _swig_go_1, long long _swig_go_2, long long _swig_go_3, long long _swig_go_4, intgo _swig_go_5, _goslice_ _swig_go_6) {
-  motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
-  uint64_t arg2 ;
-  int64_t arg3 ;
-  int64_t arg4 ;
-  int64_t arg5 ;
-  motet_type_t arg6 ;
-  uint8_t *arg7 = (uint8_t *) 0 ;
-  size_t arg8 ;
-  motet_error_t *result = 0 ;
-  motet_error_t *_swig_go_result;
-  
-  arg1 = *(motet_dispatcher_t **)&_swig_go_0; 
-  arg2 = (uint64_t)_swig_go_1; 
-  arg3 = (int64_t)_swig_go_2; 
-  arg4 = (int64_t)_swig_go_3; 
-  arg5 = (int64_t)_swig_go_4; 
-  arg6 = (motet_type_t)_swig_go_5; 
-  
-  arg7 = (uint8_t *)_swig_go_6.array;
-  arg8 = (size_t)_swig_go_6.len;
+  arg10 = (uint8_t *)_swig_go_8.array;
+  arg11 = (size_t)_swig_go_8.len;
   
   
-  result = (motet_error_t *)motet_dispatcher_timer_fixed_rate(arg1,arg2,arg3,arg4,arg5,arg6,(unsigned char const *)arg7,arg8);
+  result = (motet_error_t *)motet_dispatcher_timer(arg1,arg2,arg3,arg4,arg5,arg6,arg7,(unsigned char const *)arg8,arg9,(unsigned char const *)arg10,arg11);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
   return _swig_go_result;
 }

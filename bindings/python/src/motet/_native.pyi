@@ -373,12 +373,10 @@ def dispatcher_timer(
     key: int,
     delay_ns: int,
     interval_ns: int,
+    fixed_rate: int,
     type: int,
     data: Bytes,
     trace: Bytes,
-) -> None: ...
-def dispatcher_timer_fixed_rate(
-    dispatcher: DispatcherHandle, actor: int, key: int, delay_ns: int, interval_ns: int, type: int, data: Bytes
 ) -> None: ...
 def dispatcher_timer_cancel(dispatcher: DispatcherHandle, actor: int, key: int) -> None: ...
 def dispatcher_receive_timeout(dispatcher: DispatcherHandle, actor: int, timeout_ns: int) -> None: ...

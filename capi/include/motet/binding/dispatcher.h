@@ -101,18 +101,15 @@ MOTET_API int64_t motet_dispatcher_unstash_all(motet_dispatcher_t *dispatcher, u
  * these functions work between the poll that delivered a message for the actor and its completion.
  *
  * A message of a timer is always the only delivery for its actor in a batch, because an earlier delivery could cancel
- * the timer. trace: the trace context for a message that is sent once.
+ * the timer. fixed_rate: 1 for a timer like that of motet_context_timer_fixed_rate(), else 0. trace: the trace context
+ * for a message that is sent once.
  *
  * Errors: INVALID, TOO_LARGE, NOT_FOUND (no delivery of the actor is being handled), CLOSED. Since 0.1.
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
 motet_dispatcher_timer(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t key, int64_t delay_ns,
-                       int64_t interval_ns, motet_type_t type, MOTET_NULLABLE const uint8_t *data, size_t size,
-                       MOTET_NULLABLE const uint8_t *trace, size_t trace_size);
-MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
-motet_dispatcher_timer_fixed_rate(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t key, int64_t delay_ns,
-                                  int64_t interval_ns, motet_type_t type, MOTET_NULLABLE const uint8_t *data,
-                                  size_t size);
+                       int64_t interval_ns, int32_t fixed_rate, motet_type_t type, MOTET_NULLABLE const uint8_t *data,
+                       size_t size, MOTET_NULLABLE const uint8_t *trace, size_t trace_size);
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_dispatcher_timer_cancel(motet_dispatcher_t *dispatcher,
                                                                                   uint64_t actor, int64_t key);
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *

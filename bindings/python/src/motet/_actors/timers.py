@@ -37,18 +37,9 @@ class Timers:
         number = self._numbers.get(key, self._last + 1)
         node = self._cell.node
         source = node.codec.snapshot(message)
-        timer = (
-            node.dispatcher,
-            self._cell.number,
-            number,
-            _nanoseconds(delay),
-            _nanoseconds(interval or 0),
-            node.tick_type,
-        )
-        if fixed_rate:
-            _native.dispatcher_timer_fixed_rate(*timer, number.to_bytes(8, "little"))
-        else:
-            _native.dispatcher_timer(*timer, number.to_bytes(8, "little"), trace)
+        plan = _nanoseconds(delay), _nanoseconds(interval or 0), int(fixed_rate)
+        tick = node.tick_type, number.to_bytes(8, "little"), trace
+        _native.dispatcher_timer(node.dispatcher, self._cell.number, number, *plan, *tick)
         self._last = max(self._last, number)
         self._numbers[key] = number
         self._timers[number] = (key, source, interval is None)

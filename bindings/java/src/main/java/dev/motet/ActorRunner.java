@@ -346,13 +346,9 @@ final class ActorRunner {
             boolean fixedRate,
             byte[] payload,
             byte[] trace) {
-        if (fixedRate) {
-            Motet.dispatcher_timer_fixed_rate(
-                    dispatcher, actor, number, nanos(delay), nanos(interval), tickType, payload);
-        } else {
-            long pause = interval == null ? 0 : nanos(interval);
-            Motet.dispatcher_timer(dispatcher, actor, number, nanos(delay), pause, tickType, payload, trace);
-        }
+        long pause = interval == null ? 0 : nanos(interval);
+        Motet.dispatcher_timer(
+                dispatcher, actor, number, nanos(delay), pause, fixedRate ? 1 : 0, tickType, payload, trace);
     }
 
     void cancelTimer(long actor, long number) {
