@@ -411,8 +411,6 @@ func TestAPoolOfAsManyAsItTakes(t *testing.T) {
 		return len(routeesOf(t, pool)) > 1
 	})
 	close(all.gate)
-	exploring := routing.OptimalSizeExploring{LowerBound: 2, UpperBound: 3, ActionInterval: time.Minute, OptimizationRange: 4}
-	wantRoutees(t, spawnRouter(t, system, Pool(all.props(), routing.RoundRobin{}, exploring), ""), 2)
 }
 
 func ExamplePool() {

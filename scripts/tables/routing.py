@@ -18,8 +18,6 @@ OWNERS = {
     "kHashing": "consistent-hashing",
     "kAdaptive": "adaptive",
     "kResizing": "pools with a resizer",
-    "kPressure": "the resizer pressure",
-    "kExploring": "the resizer optimal-size-exploring",
 }
 
 

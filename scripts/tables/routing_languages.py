@@ -6,7 +6,7 @@ from tables.python import docstring
 from tables.text import camel, lower_first, mark, table, upper_first, wrap
 
 MARK = upper_first(mark("core/features/router/routing.def"))
-CHRONO = {"h": "std::chrono::hours", "s": "std::chrono::seconds", "ms": "std::chrono::milliseconds"}
+CHRONO = {"s": "std::chrono::seconds", "ms": "std::chrono::milliseconds"}
 JAVA_UNITS = {"h": "ofHours", "s": "ofSeconds", "ms": "ofMillis"}
 
 
@@ -64,7 +64,7 @@ def python_class(choice):
         default = field.default or "None"
         meaning = field.meaning
         if field.type == "Nanos":
-            seconds = field.duration[0] * {"h": 3_600_000, "s": 1000, "ms": 1}[field.duration[1]] / 1000
+            seconds = field.duration[0] * {"s": 1000, "ms": 1}[field.duration[1]] / 1000
             default, meaning = (
                 f'field(default={seconds}, metadata={{"unit": "seconds"}})',
                 meaning.replace("time", "time in seconds", 1),

@@ -318,7 +318,7 @@ static void what_makes_no_router_is_refused(void) {
         {"router.interval", "often", "a duration above 0"},
         {"router.virtual-nodes-factor", "0", "from 1 to 10000"},
         {"router.hash-key", "", "name of a field"},
-        {"router.resizer", "on", "off, pressure or optimal-size-exploring"},
+        {"router.resizer", "on", "off or pressure"},
         {"router.resizer.lower-bound", "0", "from 1 to 1000000"},
         {"router.resizer.backoff-rate", "2", "from 0 to 1"},
     };

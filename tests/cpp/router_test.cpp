@@ -78,7 +78,6 @@ TEST(CppRouter, APoolResizesItself) {
     EXPECT_EQ(routees(motet::pool(worker(), motet::routing::Balancing{},
                                   motet::routing::Pressure{.lower_bound = 3, .upper_bound = 3, .rampup_rate = 0.25})),
               3u);
-    EXPECT_EQ(routees(motet::pool(worker(), motet::routing::Random{}, motet::routing::OptimalSizeExploring{})), 1u);
     system.close(patience);
 }
 

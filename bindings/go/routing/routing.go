@@ -15,7 +15,7 @@ type Logic interface {
 	Settings() map[string]string
 }
 
-// Size is the number of routees of a pool: Instances; or a resizer, Pressure or OptimalSizeExploring.
+// Size is the number of routees of a pool: Instances, or the resizer Pressure.
 type Size interface {
 	// Settings returns the properties that describe it.
 	Settings() map[string]string

@@ -315,8 +315,6 @@ def test_a_pool_of_as_many_as_it_takes():
             await asyncio.sleep(0.005)
         Worker.gate.set()
         await asyncio.gather(*waiting)
-        exploring = routing.OptimalSizeExploring(lower_bound=2, upper_bound=3, action_interval=60)
-        assert len(await routees_of(system.spawn(pool_of(instances=exploring)))) == 2
 
     run_local(main)
 

@@ -87,29 +87,11 @@
  *   router.resizer.lower-bound (1)           the smallest size. router.instances must not be below it
  *   router.resizer.upper-bound (10)          the largest size. router.instances must not be above it
  *   router.resizer.messages-per-resize (10)  the number of messages after which the size is checked
- *
- * For the resizer pressure:
- *
- *   router.resizer.pressure-threshold (1)   the number of waiting messages with which a routee counts as busy; 0: it is
- *                                           busy while it handles a message
- *   router.resizer.rampup-rate (0.2)        the share by which the pool grows when all routees are busy
- *   router.resizer.backoff-threshold (0.3)  the share of busy routees below which the pool shrinks
- *   router.resizer.backoff-rate (0.1)       the share by which it shrinks
- *
- * For the resizer optimal-size-exploring:
- *
- *   router.resizer.action-interval (5s)                    the time between two changes
- *   router.resizer.downsize-after-underutilized-for (72h)  the time after which the pool shrinks if not all routees
- *                                                          were busy
- *   router.resizer.downsize-ratio (0.8)                    the size to which an underutilized pool shrinks, as a share
- *                                                          of the largest number of busy routees
- *   router.resizer.chance-of-exploration (0.4)             the probability that a new size is tried. Otherwise the pool
- *                                                          moves towards the best known size nearby
- *   router.resizer.explore-step-size (0.1)                 the largest change of the size for a try, as a share
- *   router.resizer.chance-of-ramping-down-when-full (0.2)  the probability that a smaller size is tried
- *   router.resizer.optimization-range (16)                 the number of sizes around the present one that are compared
- *   router.resizer.weight-of-latest-metric (0.5)           the weight of the last measurement, compared with the
- *                                                          earlier ones
+ *   router.resizer.pressure-threshold (1)    the number of waiting messages with which a routee counts as busy; 0: it
+ *                                            is busy while it handles a message
+ *   router.resizer.rampup-rate (0.2)         the share by which the pool grows when all routees are busy
+ *   router.resizer.backoff-threshold (0.3)   the share of busy routees below which the pool shrinks
+ *   router.resizer.backoff-rate (0.1)        the share by which it shrinks
  *
  * Configuration: settings such as actor.deployment."/service/worker"."router.instances" set the same properties for the
  * actor at this path, and override the code. If they contain "router", they replace the router of the code with all of

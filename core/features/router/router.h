@@ -55,9 +55,8 @@ class Router : public Routing {
     // Returns whether its routees share a mailbox.
     bool shares_mailbox() const { return mailbox_ != nullptr; }
 
-    // Returns the load of each routee, and the number of all messages to a pool with a resizer.
+    // Returns the load of each routee.
     std::vector<Load> loads() const;
-    uint64_t messages() const { return messages_.load(std::memory_order_relaxed); }
 
     // Requests a check by the router's actor soon: of the size of a pool, the actors at the paths of a group, or the
     // nodes for routees. Several requests cause one check.

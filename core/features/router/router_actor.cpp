@@ -1,6 +1,7 @@
 #include "core/features/router/router_actor.h"
 
 #include <algorithm>
+#include <optional>
 #include <set>
 
 #include "core/features/router/pools.h"
@@ -35,7 +36,7 @@ class RouterActor final : public Behavior {
                 std::shared_ptr<ClusterRoutees> cluster)
         : self_(self), router_(static_cast<Router &>(*self.routing())), pool_(!settings.group),
           make_routee_(std::move(make_routee)), cluster_(std::move(cluster)),
-          resizer_(make_resizer(settings.resizer, self.incarnation())),
+          resizer_(settings.resizer.kind == ResizerKind::off ? std::nullopt : std::optional(settings.resizer)),
           least_(resizer_ ? settings.resizer.lower_bound : 1),
           most_(resizer_ ? settings.resizer.upper_bound : kMaxPoolSize),
           pools_(pool_ ? self.system().extensions().find<Pools>() : nullptr) {
@@ -78,7 +79,7 @@ class RouterActor final : public Behavior {
     const bool pool_;
     const RouteeFactory make_routee_;  // for a pool outside of a cluster
     const std::shared_ptr<ClusterRoutees> cluster_;
-    const std::unique_ptr<Resizer> resizer_;
+    const std::optional<ResizerSettings> resizer_;
     const int64_t least_;  // the smallest size of a pool
     const int64_t most_;
     const Ptr<Pools> pools_;    // none for a group, and in a system without a node
@@ -177,7 +178,7 @@ void RouterActor::check() {
     }
     start_again();
     if (resizer_ && !has_starting_routee()) {
-        resize(resizer_->change(router_.loads(), router_.messages(), self_.system().clock().now().mono));
+        resize(size_change(*resizer_, router_.loads()));
     }
 }
 

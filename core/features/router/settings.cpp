@@ -116,10 +116,6 @@ constexpr Owner kCluster{"a router with router.cluster = on", [](const Settings 
 constexpr Owner kClusterPool{"a pool with router.cluster = on",
                              [](const Settings &s) { return s.cluster && !s.group; }};
 constexpr Owner kAny{"any router", [](const Settings &) { return true; }};
-constexpr Owner kPressure{"a pool whose resizer is pressure",
-                          [](const Settings &s) { return !s.group && s.resizer.kind == ResizerKind::pressure; }};
-constexpr Owner kExploring{"a pool whose resizer is optimal-size-exploring",
-                           [](const Settings &s) { return !s.group && s.resizer.kind == ResizerKind::optimal_size; }};
 
 // The destination of a property: a boolean, a number or share with bounds, a duration above 0, or a function.
 using Switch = bool &(*)(Settings &);
@@ -228,7 +224,7 @@ Status RouterSettings::check() const {
         if (given.contains(property.key) && !property.owner.is(*this)) {
             return contradiction(std::string(property.key) + " is set, which is for " +
                                  std::string(property.owner.name) + ", but router is " + name() +
-                                 (kResizing.is(*this) || group ? "" : " without such a resizer"));
+                                 (kResizing.is(*this) || group ? "" : " without a resizer"));
         }
     }
     if (logic == Logic::balancing && (!nodes.empty() || cluster)) {

@@ -143,46 +143,4 @@ struct Pressure {
     }
 };
 
-// Looks for the size with the highest throughput.
-//
-//   lower_bound                       the smallest size. router.instances must not be below it
-//   upper_bound                       the largest size. router.instances must not be above it
-//   action_interval                   the time between two changes
-//   downsize_after_underutilized_for  the time after which the pool shrinks if not all routees were busy
-//   downsize_ratio                    the size to which an underutilized pool shrinks, as a share of the largest number
-//                                     of busy routees
-//   chance_of_exploration             the probability that a new size is tried. Otherwise the pool moves towards the
-//                                     best known size nearby
-//   explore_step_size                 the largest change of the size for a try, as a share
-//   chance_of_ramping_down_when_full  the probability that a smaller size is tried
-//   optimization_range                the number of sizes around the present one that are compared
-//   weight_of_latest_metric           the weight of the last measurement, compared with the earlier ones
-struct OptimalSizeExploring {
-    int lower_bound = 1;
-    int upper_bound = 10;
-    nanoseconds action_interval = std::chrono::seconds(5);
-    nanoseconds downsize_after_underutilized_for = std::chrono::hours(72);
-    double downsize_ratio = 0.8;
-    double chance_of_exploration = 0.4;
-    double explore_step_size = 0.1;
-    double chance_of_ramping_down_when_full = 0.2;
-    int optimization_range = 16;
-    double weight_of_latest_metric = 0.5;
-
-    static constexpr const char *resizer = "optimal-size-exploring";
-
-    void describe(Props &props) const {
-        detail::set_if_given(props, "router.resizer.lower-bound", lower_bound);
-        detail::set_if_given(props, "router.resizer.upper-bound", upper_bound);
-        detail::set_if_given(props, "router.resizer.action-interval", action_interval);
-        detail::set_if_given(props, "router.resizer.downsize-after-underutilized-for", downsize_after_underutilized_for);
-        detail::set_if_given(props, "router.resizer.downsize-ratio", downsize_ratio);
-        detail::set_if_given(props, "router.resizer.chance-of-exploration", chance_of_exploration);
-        detail::set_if_given(props, "router.resizer.explore-step-size", explore_step_size);
-        detail::set_if_given(props, "router.resizer.chance-of-ramping-down-when-full", chance_of_ramping_down_when_full);
-        detail::set_if_given(props, "router.resizer.optimization-range", optimization_range);
-        detail::set_if_given(props, "router.resizer.weight-of-latest-metric", weight_of_latest_metric);
-    }
-};
-
 }  // namespace motet::routing

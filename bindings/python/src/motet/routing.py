@@ -15,7 +15,6 @@ __all__ = [
     "Broadcast",
     "ConsistentHashing",
     "Logic",
-    "OptimalSizeExploring",
     "Pressure",
     "Random",
     "Resizer",
@@ -131,30 +130,3 @@ class Pressure(Resizer):
     backoff_rate: float = 0.1
     #: The number of messages after which the size is checked.
     messages_per_resize: int = 10
-
-
-@dataclass(frozen=True, slots=True)
-class OptimalSizeExploring(Resizer):
-    """Looks for the size with the highest throughput."""
-
-    name = "optimal-size-exploring"
-    #: The smallest size. router.instances must not be below it.
-    lower_bound: int = 1
-    #: The largest size. router.instances must not be above it.
-    upper_bound: int = 10
-    #: The time in seconds between two changes.
-    action_interval: float = field(default=5.0, metadata={"unit": "seconds"})
-    #: The time in seconds after which the pool shrinks if not all routees were busy.
-    downsize_after_underutilized_for: float = field(default=259200.0, metadata={"unit": "seconds"})
-    #: The size to which an underutilized pool shrinks, as a share of the largest number of busy routees.
-    downsize_ratio: float = 0.8
-    #: The probability that a new size is tried. Otherwise the pool moves towards the best known size nearby.
-    chance_of_exploration: float = 0.4
-    #: The largest change of the size for a try, as a share.
-    explore_step_size: float = 0.1
-    #: The probability that a smaller size is tried.
-    chance_of_ramping_down_when_full: float = 0.2
-    #: The number of sizes around the present one that are compared.
-    optimization_range: int = 16
-    #: The weight of the last measurement, compared with the earlier ones.
-    weight_of_latest_metric: float = 0.5

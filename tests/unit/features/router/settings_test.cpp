@@ -60,7 +60,6 @@ TEST(RouterSettingsTest, APoolBeginsWithinTheBoundsOfItsResizer) {
     EXPECT_EQ(settings.first_size(), 3);
     EXPECT_TRUE(set_all(settings, {{"router.instances", "7"}}).ok());
     EXPECT_EQ(settings.first_size(), 7);
-    EXPECT_TRUE(set_all(settings, {{"router.resizer", "optimal-size-exploring"}}).ok());
 }
 
 TEST(RouterSettingsTest, ValuesAreReadAndKeptWhenOneIsBad) {
@@ -96,12 +95,11 @@ TEST(RouterSettingsTest, EachErrorNamesTheAcceptedValues) {
         {"router.cluster", "yes", "on or off"},
         {"router.use-roles", "a,,b", "roles with commas"},
         {"router.max-instances-per-node", "0", "from 1 to 10000"},
-        {"router.resizer", "on", "off, pressure or optimal-size-exploring"},
+        {"router.resizer", "on", "off or pressure"},
         {"router.resizer.lower-bound", "0", "a whole number from 1 to 1000000"},
         {"router.resizer.pressure-threshold", "-1", "a whole number from 0 to 1000000"},
         {"router.resizer.rampup-rate", "fast", "a number from 0 to 100"},
         {"router.resizer.backoff-rate", "1.5", "a number from 0 to 1"},
-        {"router.resizer.action-interval", "0s", "a duration above 0"},
     };
     for (const auto &bad : kBad) {
         Status status = settings.set(bad.key, bad.value);
@@ -146,11 +144,8 @@ TEST(RouterSettingsTest, ConflictingSettingsAreRefused) {
     EXPECT_NE(
         refusal({{"router", "random-pool"}, {"router.resizer", "pressure"}, {"router.instances", "11"}}).find("11"),
         std::string::npos);
-    EXPECT_NE(
-        refusal(
-            {{"router", "random-pool"}, {"router.resizer", "pressure"}, {"router.resizer.explore-step-size", "0.2"}})
-            .find("optimal-size-exploring"),
-        std::string::npos);
+    EXPECT_NE(refusal({{"router", "random-pool"}, {"router.resizer.rampup-rate", "0.2"}}).find("without a resizer"),
+              std::string::npos);
 }
 
 TEST(RouterSettingsTest, InAClusterTheMembersDecideWhereRouteesAre) {

@@ -36,8 +36,7 @@ public final class Routing {
 
     /** Changes the number of routees of a pool, within limits. */
     public sealed interface Resizer
-            permits Pressure,
-                    OptimalSizeExploring {
+            permits Pressure {
         /** Returns the properties of this resizer. */
         Map<String, String> settings();
     }
@@ -272,126 +271,6 @@ public final class Routing {
                     "router.resizer.backoff-threshold", backoffThreshold,
                     "router.resizer.backoff-rate", backoffRate,
                     "router.resizer.messages-per-resize", messagesPerResize);
-        }
-    }
-
-    /**
-     * Looks for the size with the highest throughput.
-     *
-     * @param lowerBound the smallest size. router.instances must not be below it (default: 1)
-     * @param upperBound the largest size. router.instances must not be above it (default: 10)
-     * @param actionInterval the time between two changes (default: 5s)
-     * @param downsizeAfterUnderutilizedFor the time after which the pool shrinks if not all routees were busy (default:
-     * 72h)
-     * @param downsizeRatio the size to which an underutilized pool shrinks, as a share of the largest number of busy
-     * routees (default: 0.8)
-     * @param chanceOfExploration the probability that a new size is tried. Otherwise the pool moves towards the best
-     * known size nearby (default: 0.4)
-     * @param exploreStepSize the largest change of the size for a try, as a share (default: 0.1)
-     * @param chanceOfRampingDownWhenFull the probability that a smaller size is tried (default: 0.2)
-     * @param optimizationRange the number of sizes around the present one that are compared (default: 16)
-     * @param weightOfLatestMetric the weight of the last measurement, compared with the earlier ones (default: 0.5)
-     */
-    public record OptimalSizeExploring(
-            int lowerBound,
-            int upperBound,
-            Duration actionInterval,
-            Duration downsizeAfterUnderutilizedFor,
-            double downsizeRatio,
-            double chanceOfExploration,
-            double exploreStepSize,
-            double chanceOfRampingDownWhenFull,
-            int optimizationRange,
-            double weightOfLatestMetric)
-            implements Resizer {
-        /** All components have their defaults. */
-        public OptimalSizeExploring() {
-            this(1, 10, Duration.ofSeconds(5), Duration.ofHours(72), 0.8, 0.4, 0.1, 0.2, 16, 0.5);
-        }
-
-        /** The other components have their defaults. */
-        public OptimalSizeExploring(int lowerBound, int upperBound) {
-            this(lowerBound, upperBound, Duration.ofSeconds(5), Duration.ofHours(72), 0.8, 0.4, 0.1, 0.2, 16, 0.5);
-        }
-
-        /** Returns a copy with another value of this component. */
-        public OptimalSizeExploring withActionInterval(Duration actionInterval) {
-            return new OptimalSizeExploring(
-                    lowerBound, upperBound, actionInterval, downsizeAfterUnderutilizedFor, downsizeRatio,
-                    chanceOfExploration, exploreStepSize, chanceOfRampingDownWhenFull, optimizationRange,
-                    weightOfLatestMetric);
-        }
-
-        /** Returns a copy with another value of this component. */
-        public OptimalSizeExploring withDownsizeAfterUnderutilizedFor(Duration downsizeAfterUnderutilizedFor) {
-            return new OptimalSizeExploring(
-                    lowerBound, upperBound, actionInterval, downsizeAfterUnderutilizedFor, downsizeRatio,
-                    chanceOfExploration, exploreStepSize, chanceOfRampingDownWhenFull, optimizationRange,
-                    weightOfLatestMetric);
-        }
-
-        /** Returns a copy with another value of this component. */
-        public OptimalSizeExploring withDownsizeRatio(double downsizeRatio) {
-            return new OptimalSizeExploring(
-                    lowerBound, upperBound, actionInterval, downsizeAfterUnderutilizedFor, downsizeRatio,
-                    chanceOfExploration, exploreStepSize, chanceOfRampingDownWhenFull, optimizationRange,
-                    weightOfLatestMetric);
-        }
-
-        /** Returns a copy with another value of this component. */
-        public OptimalSizeExploring withChanceOfExploration(double chanceOfExploration) {
-            return new OptimalSizeExploring(
-                    lowerBound, upperBound, actionInterval, downsizeAfterUnderutilizedFor, downsizeRatio,
-                    chanceOfExploration, exploreStepSize, chanceOfRampingDownWhenFull, optimizationRange,
-                    weightOfLatestMetric);
-        }
-
-        /** Returns a copy with another value of this component. */
-        public OptimalSizeExploring withExploreStepSize(double exploreStepSize) {
-            return new OptimalSizeExploring(
-                    lowerBound, upperBound, actionInterval, downsizeAfterUnderutilizedFor, downsizeRatio,
-                    chanceOfExploration, exploreStepSize, chanceOfRampingDownWhenFull, optimizationRange,
-                    weightOfLatestMetric);
-        }
-
-        /** Returns a copy with another value of this component. */
-        public OptimalSizeExploring withChanceOfRampingDownWhenFull(double chanceOfRampingDownWhenFull) {
-            return new OptimalSizeExploring(
-                    lowerBound, upperBound, actionInterval, downsizeAfterUnderutilizedFor, downsizeRatio,
-                    chanceOfExploration, exploreStepSize, chanceOfRampingDownWhenFull, optimizationRange,
-                    weightOfLatestMetric);
-        }
-
-        /** Returns a copy with another value of this component. */
-        public OptimalSizeExploring withOptimizationRange(int optimizationRange) {
-            return new OptimalSizeExploring(
-                    lowerBound, upperBound, actionInterval, downsizeAfterUnderutilizedFor, downsizeRatio,
-                    chanceOfExploration, exploreStepSize, chanceOfRampingDownWhenFull, optimizationRange,
-                    weightOfLatestMetric);
-        }
-
-        /** Returns a copy with another value of this component. */
-        public OptimalSizeExploring withWeightOfLatestMetric(double weightOfLatestMetric) {
-            return new OptimalSizeExploring(
-                    lowerBound, upperBound, actionInterval, downsizeAfterUnderutilizedFor, downsizeRatio,
-                    chanceOfExploration, exploreStepSize, chanceOfRampingDownWhenFull, optimizationRange,
-                    weightOfLatestMetric);
-        }
-
-        @Override
-        public Map<String, String> settings() {
-            return present(
-                    "router.resizer", "optimal-size-exploring",
-                    "router.resizer.lower-bound", lowerBound,
-                    "router.resizer.upper-bound", upperBound,
-                    "router.resizer.action-interval", actionInterval,
-                    "router.resizer.downsize-after-underutilized-for", downsizeAfterUnderutilizedFor,
-                    "router.resizer.downsize-ratio", downsizeRatio,
-                    "router.resizer.chance-of-exploration", chanceOfExploration,
-                    "router.resizer.explore-step-size", exploreStepSize,
-                    "router.resizer.chance-of-ramping-down-when-full", chanceOfRampingDownWhenFull,
-                    "router.resizer.optimization-range", optimizationRange,
-                    "router.resizer.weight-of-latest-metric", weightOfLatestMetric);
         }
     }
 

@@ -327,13 +327,11 @@ class RouterTest {
                     return routeesOf(pool).size() > 1;
                 },
                 "growing");
-        Routing.Resizer exploring = new Routing.OptimalSizeExploring(2, 3)
-                .withActionInterval(Duration.ofMinutes(1))
-                .withDownsizeRatio(1e-4);
-        assertEquals("1.0E-4", exploring.settings().get("router.resizer.downsize-ratio"));
+        Routing.Resizer slow = new Routing.Pressure(2, 3).withRampupRate(1e-4);
+        assertEquals("1.0E-4", slow.settings().get("router.resizer.rampup-rate"));
         assertEquals(
                 2,
-                routeesOf(system.spawn(Props.pool(worker(), new Routing.RoundRobin(), exploring)))
+                routeesOf(system.spawn(Props.pool(worker(), new Routing.RoundRobin(), slow)))
                         .size());
     }
 }
