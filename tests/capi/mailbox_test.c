@@ -34,8 +34,7 @@ static motet_ref_t *spawn_busy(motet_system_t *system, const char *mailbox, gate
 }
 
 static void test_priorities(void) {
-    motet_system_t *system = start_system("actor.mailbox.triage.priorities", "m.Urgent=-1,m.Bulk=5",
-                                          "actor.mailbox.triage.control-types", "m.Control", NULL);
+    motet_system_t *system = start_system("actor.mailbox.triage.priorities", "m.Urgent=-1,m.Bulk=5,m.Control=-2", NULL);
     gate_t gate = {.probe = probe_new(system)};
     motet_ref_t *ref = spawn_busy(system, "triage", &gate);
     const char *const types[] = {"m.Bulk", "m.Plain", "m.Urgent", "m.Control", "m.Plain"};

@@ -235,8 +235,7 @@ int32_t handle_work(motet_context_t *context, const motet_message_t *message, In
     // Messages that the routees of a pool pass on take several ways.
     if (work.to == body.actor.number || again || !work.to_pool) {
         // Ordered within its type: by this mailbox, or by the one that passed it on.
-        const bool by_type = !std::strcmp(self.kind.name, "priority") || !std::strcmp(self.kind.name, "control") ||
-                             work.to != body.actor.number;
+        const bool by_type = !std::strcmp(self.kind.name, "priority") || work.to != body.actor.number;
         body.arrives(work, by_type ? motet_message_type(message) : 0);
     }
     if (work.action == stash && !again && motet_context_stash(context) == MOTET_OK) {
@@ -319,7 +318,6 @@ const std::vector<Kind> &kinds() {
         {"failing-sender", false, {{"mailbox", "failing-sender"}}},
         {"stopping", false, {{"mailbox", "stopping"}}},
         {"priority", false, {{"mailbox", "priority"}}},
-        {"control", false, {{"mailbox", "control"}}},
         {"resuming", false, {{"supervision.directive", "resume"}}},
         {"mortal", false, {{"supervision.max-retries", "1"}}},
         {"frail", false, {{"supervision.directive", "stop"}}},

@@ -59,7 +59,6 @@ void begin(Cast &cast, Stage &stage) {
         {"actor.mailbox.stopping.overflow", "stop"},
         {"actor.mailbox.priority.priorities", "stress.Urgent=-1"},
         {"actor.mailbox.priority.high-watermark", "3"},
-        {"actor.mailbox.control.control-types", "stress.Urgent"},
         {"dead-letters.history-size", "1000000"}};
     motet_config_t *config = motet_config_new();
     for (const auto &[key, value] : kSettings) {

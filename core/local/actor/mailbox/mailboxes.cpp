@@ -79,13 +79,6 @@ Result<MailboxSettings> Mailboxes::of(const Props &props) const {
         }
         settings.priorities[type.value()] = std::stoll(item.substr(equal + 1));
     }
-    for (const std::string &item : config_.list("actor.mailbox.<name>.control-types", name)) {
-        Result<TypeId> type = types_.intern(item);
-        if (!type.ok()) {
-            return std::move(type.status());
-        }
-        settings.priorities[type.value()] = INT64_MIN;
-    }
     return settings;
 }
 
