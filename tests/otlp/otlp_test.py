@@ -67,14 +67,14 @@ class WithCollector(unittest.TestCase):
 
 class Spans(WithCollector):
     def system(self, collector, **settings):
-        endpoint = f"http://127.0.0.1:{collector if isinstance(collector, int) else collector.server_port}/v1/traces"
+        endpoint = f"http://127.0.0.1:{collector if isinstance(collector, int) else collector.server_port}"
         return motet.System(
             {
                 "remote.enabled": False,
                 "log.level": "off",
                 "trace.export": "otlp",
                 "trace.flush-interval": "10ms",
-                "trace.otlp.endpoint": endpoint,
+                "otlp.endpoint": endpoint,
                 **settings,
             }
         )
@@ -84,7 +84,7 @@ class Spans(WithCollector):
 
     def test_a_collector_gets_what_is_recorded(self):
         collector = Collector()
-        with self.system(collector, **{"trace.otlp.headers": "x-key=1=2,x-tenant=shop"}) as system:
+        with self.system(collector, **{"otlp.headers": "x-key=1=2,x-tenant=shop"}) as system:
             with system.span("one"):
                 pass
             self.wait_for(lambda: collector.spans() == ["one"])
@@ -138,14 +138,14 @@ class Spans(WithCollector):
                 self.assertEqual(self.lost(system), lost)
 
     def test_lost_spans_are_counted(self):
-        with self.system(reserve_port(self), **{"trace.otlp.timeout": "300ms"}) as system:
+        with self.system(reserve_port(self), **{"otlp.timeout": "300ms"}) as system:
             with system.span("lost"):
                 pass
             self.wait_for(lambda: self.lost(system) == 1)
 
     def test_a_collector_that_hangs_does_not_hold_up_the_end(self):
         collector = Collector(delay=PATIENCE)
-        with self.system(collector, **{"trace.otlp.timeout": "1h"}) as system:
+        with self.system(collector, **{"otlp.timeout": "1h"}) as system:
             for _ in range(2000):
                 with system.span("never taken"):
                     pass
@@ -159,8 +159,8 @@ class Spans(WithCollector):
             ("ca-file", "/no/such/file", "/no/such/file"),
         ):
             with self.assertRaisesRegex(motet.Error, named) as refused:
-                self.system(1, **{f"trace.otlp.{key}": value})
-            self.assertIn(f"trace.otlp.{key}", str(refused.exception))
+                self.system(1, **{f"otlp.{key}": value})
+            self.assertIn(f"otlp.{key}", str(refused.exception))
 
 
 def attributes_of(owner):
@@ -197,13 +197,13 @@ class Metrics(WithCollector):
     LOST = 'motet_dead_letters_total{cause="STOPPED"}'
 
     def system(self, collector, log=None, **settings):
-        endpoint = f"http://127.0.0.1:{collector.server_port}/v1/metrics"
+        endpoint = f"http://127.0.0.1:{collector.server_port}/"
         return motet.System(
             {
                 "log.level": "info" if log else "off",
                 "metrics.export": "otlp",
                 "metrics.interval": "50ms",
-                "metrics.otlp.endpoint": endpoint,
+                "otlp.endpoint": endpoint,
                 **settings,
             },
             log=log,
@@ -238,7 +238,7 @@ class Metrics(WithCollector):
 
     def test_the_start_and_the_end_are_exported(self):
         collector = Collector()
-        with self.system(collector, **{"metrics.interval": "1h", "metrics.otlp.headers": "x-tenant=shop"}) as system:
+        with self.system(collector, **{"metrics.interval": "1h", "otlp.headers": "x-tenant=shop"}) as system:
             self.wait_for(lambda: collector.requests)
             system.ref("/user/missing").tell(motet.Message("test.Number", 1))
             address = system.address
@@ -283,18 +283,18 @@ class Metrics(WithCollector):
             system.ref("/user/missing").tell(motet.Message("test.Number", 1))
             self.wait_for(lambda: len(lines()) >= 2 and samples_of(collector.requests[-1][3])[self.LOST] == 1)
             failed, recovered = lines()
-        self.assertRegex(failed, r"not exported: .*metrics\.otlp\.endpoint.* 400")
+        self.assertRegex(failed, r"not exported: .*otlp\.endpoint.* 400")
         self.assertIn("exported again", recovered)
 
     def test_a_collector_that_hangs_does_not_hold_up_the_end(self):
-        with self.system(Collector(delay=PATIENCE), **{"metrics.otlp.timeout": "1h"}):
+        with self.system(Collector(delay=PATIENCE), **{"otlp.timeout": "1h"}):
             begun = time.monotonic()
         self.assertLess(time.monotonic() - begun, PATIENCE / 2)
 
     def test_a_wrong_setting_is_refused_at_the_start(self):
-        for key, value, named in (("endpoint", "127.0.0.1:4318", "/v1/metrics"), ("headers", "secret", "name=value")):
-            with self.assertRaisesRegex(motet.Error, f"metrics.otlp.{key}.*{named}"):
-                self.system(Collector(), **{f"metrics.otlp.{key}": value})
+        for key, value, named in (("endpoint", "127.0.0.1:4318", "http://"), ("headers", "secret", "name=value")):
+            with self.assertRaisesRegex(motet.Error, f"otlp.{key}.*{named}"):
+                self.system(Collector(), **{f"otlp.{key}": value})
 
 
 if __name__ == "__main__":

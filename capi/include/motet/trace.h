@@ -12,7 +12,7 @@
  *     motet_error_free(error);
  *
  * The setting trace.export decides where finished spans go. "file": to trace.file, as OTLP JSON with one object per
- * line. "otlp": to the collector at trace.otlp.endpoint.
+ * line. "otlp": to the collector at otlp.endpoint.
  *
  * A trace context has MOTET_TRACE_SIZE bytes. This layout will not change:
  *

@@ -29,28 +29,21 @@ std::string read_headers(const std::string &text, std::vector<std::string> &head
     return "";
 }
 
-// The values of the settings of a signal.
-struct Destination {
-    std::string endpoint;
-    std::string headers;
-    std::string ca_file;
-    Nanos timeout;
-};
-
 // Returns the problem with a setting, without the prefix of its key.
-std::string read_settings(const Destination &given, SenderSettings &settings) {
-    settings.endpoint = given.endpoint;
-    settings.ca_file = given.ca_file;
-    settings.timeout = std::chrono::milliseconds(given.timeout / kMillisecond);
-    if (settings.endpoint.rfind("http://", 0) != 0 && settings.endpoint.rfind("https://", 0) != 0) {
-        const bool secret = settings.endpoint.find('@') != std::string::npos;  // it can contain a password
-        return "endpoint: " + (secret ? "the value" : "\"" + settings.endpoint + "\"") +
-               " does not begin with http:// or https://, as http://127.0.0.1:4318" + settings.signal.path + " does";
+std::string read_settings(const Config &config, SenderSettings &settings) {
+    const std::string base = config.text("otlp.endpoint");
+    if (!base.starts_with("http://") && !base.starts_with("https://")) {
+        const bool secret = base.find('@') != std::string::npos;  // it can contain a password
+        return "endpoint: " + (secret ? "the value" : "\"" + base + "\"") +
+               " does not begin with http:// or https://, as http://127.0.0.1:4318 does";
     }
+    settings.endpoint = base.substr(0, base.find_last_not_of('/') + 1) + settings.signal.path;
+    settings.ca_file = config.text("otlp.ca-file");
+    settings.timeout = std::chrono::milliseconds(config.duration("otlp.timeout") / kMillisecond);
     if (!settings.ca_file.empty() && access(settings.ca_file.c_str(), R_OK) != 0) {
         return "ca-file: the file " + settings.ca_file + " cannot be read";
     }
-    return read_headers(given.headers, settings.headers);
+    return read_headers(config.text("otlp.headers"), settings.headers);
 }
 
 class Collector final : public OtlpSink {
@@ -72,15 +65,15 @@ class Collector final : public OtlpSink {
     Sender sender_;
 };
 
-Result<std::unique_ptr<OtlpSink>> open_collector(Signal signal, const Destination &given) {
+Result<std::unique_ptr<OtlpSink>> open_collector(Signal signal, const Config &config) {
     static const CURLcode ready = curl_global_init(CURL_GLOBAL_DEFAULT);
     if (ready != CURLE_OK) {
         return Status(Code::NO_MEMORY, "libcurl cannot be used");
     }
     SenderSettings settings;
     settings.signal = signal;
-    if (const std::string wrong = read_settings(given, settings); !wrong.empty()) {
-        return Status(Code::BAD_VALUE, without_secrets(signal.settings + wrong));
+    if (const std::string wrong = read_settings(config, settings); !wrong.empty()) {
+        return Status(Code::BAD_VALUE, without_secrets("otlp." + wrong));
     }
     return std::unique_ptr<OtlpSink>(std::make_unique<Collector>(std::move(settings)));
 }
@@ -89,17 +82,13 @@ Result<std::unique_ptr<OtlpSink>> open_collector(Signal signal, const Destinatio
 
 Status export_spans(Node &node) {
     const Config &config = node.system().config();
-    Result<std::unique_ptr<OtlpSink>> collector =
-        open_collector(kSpans, {config.text("trace.otlp.endpoint"), config.text("trace.otlp.headers"),
-                                config.text("trace.otlp.ca-file"), config.duration("trace.otlp.timeout")});
+    Result<std::unique_ptr<OtlpSink>> collector = open_collector(kSpans, config);
     return collector.ok() ? node.export_spans(std::move(collector.value())) : std::move(collector.status());
 }
 
 Status export_metrics(Node &node) {
     const Config &config = node.system().config();
-    Result<std::unique_ptr<OtlpSink>> collector =
-        open_collector(kMetrics, {config.text("metrics.otlp.endpoint"), config.text("metrics.otlp.headers"),
-                                  config.text("metrics.otlp.ca-file"), config.duration("metrics.otlp.timeout")});
+    Result<std::unique_ptr<OtlpSink>> collector = open_collector(kMetrics, config);
     if (!collector.ok()) {
         return std::move(collector.status());
     }

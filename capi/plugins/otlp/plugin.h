@@ -1,5 +1,5 @@
 // Sends the spans and the metrics of a node to a collector, until the node ends.
-// Knows: the settings trace.otlp.* and metrics.*. Must never know: the content of spans and metrics.
+// Knows: the settings otlp.* and metrics.*. Must never know: the content of spans and metrics.
 #pragma once
 
 #include "core/node/node.h"

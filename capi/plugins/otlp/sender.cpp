@@ -89,9 +89,7 @@ Outcome Sender::read_success(size_t &lost) const {
 }
 
 // Returns the subject of an error message.
-std::string Sender::collector() const {
-    return "the collector at " + settings_.endpoint + " (" + settings_.signal.settings + "endpoint) ";
-}
+std::string Sender::collector() const { return "the collector at " + settings_.endpoint + " (otlp.endpoint) "; }
 
 // Returns a CURLcode; CURLE_OPERATION_TIMEDOUT after the deadline.
 int Sender::perform(Clock::time_point deadline) {

@@ -26,12 +26,11 @@ struct Outcome {
 
 // What differs between spans and metrics.
 struct Signal {
-    const char *settings;  // the prefix of their keys
-    const char *path;      // the usual one of an endpoint
+    const char *path;      // what OTLP appends to the URL of the collector
     const char *rejected;  // the field in which a collector counts what it has refused
 };
-constexpr Signal kSpans = {"trace.otlp.", "/v1/traces", "rejectedSpans"};
-constexpr Signal kMetrics = {"metrics.otlp.", "/v1/metrics", "rejectedDataPoints"};
+constexpr Signal kSpans = {"/v1/traces", "rejectedSpans"};
+constexpr Signal kMetrics = {"/v1/metrics", "rejectedDataPoints"};
 
 struct SenderSettings {
     Signal signal = kSpans;
