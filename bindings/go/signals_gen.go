@@ -530,33 +530,33 @@ type Listing struct {
 	Actors []*Ref `msgpack:"actors"`
 }
 
-// GetLoads requests one figure of the load of all members. The reply is a Loads.
+// GetLoads requests one metric of the load of all members. The reply is a Loads.
 type GetLoads struct {
-	// Figure is the name of the figure: cpu, memory, waiting, or one of the program.
-	Figure string `msgpack:"figure"`
+	// Metric is the name of the metric: cpu, memory, waiting, or one of the program.
+	Metric string `msgpack:"metric"`
 }
 
-// WatchLoads makes /system/load send the Loads of a figure to an actor: now and after each interval with a change,
+// WatchLoads makes /system/load send the Loads of a metric to an actor: now and after each interval with a change,
 // until the actor stops. The request has no reply.
 type WatchLoads struct {
-	// Figure is the name of the figure.
-	Figure string `msgpack:"figure"`
+	// Metric is the name of the metric.
+	Metric string `msgpack:"metric"`
 	// Watcher is an actor on the node that receives this request.
 	Watcher *Ref `msgpack:"watcher"`
 }
 
-// SetLoad sets a figure of the program for this node. The request has no reply.
+// SetLoad sets a metric of the program for this node. The request has no reply.
 type SetLoad struct {
-	// Figure is the name of the figure: 1 to 32 letters, digits and -_..
-	Figure string `msgpack:"figure"`
+	// Metric is the name of the metric: 1 to 32 letters, digits and -_..
+	Metric string `msgpack:"metric"`
 	// Value is 0 or more. A larger value stands for more load.
 	Value int64 `msgpack:"value"`
 }
 
-// Loads is the reply to GetLoads, and the message for the watchers of a figure.
+// Loads is the reply to GetLoads, and the message for the watchers of a metric.
 type Loads struct {
-	// Figure is the name of the figure.
-	Figure string `msgpack:"figure"`
+	// Metric is the name of the metric.
+	Metric string `msgpack:"metric"`
 	// Values are its values, by the addresses of the members that are reachable and have one.
 	Values map[string]int64 `msgpack:"values"`
 }

@@ -49,7 +49,7 @@ func TestChangesOfAServiceHaveItsActors(t *testing.T) {
 	}
 }
 
-func TestAFigureOfTheLoadCanBeRead(t *testing.T) {
+func TestAMetricOfTheLoadCanBeRead(t *testing.T) {
 	system := start(t, map[string]string{"cluster.load.interval": "1s"})
 	if err := system.Cluster().Join(system.Address()); err != nil {
 		t.Fatal(err)

@@ -26,13 +26,13 @@ func main() {
 
 	there, err := second.Ref("/system/load")
 	check(err)
-	check(there.Tell(ctx, motet.SetLoad{Figure: "gpu", Value: 80}))
+	check(there.Tell(ctx, motet.SetLoad{Metric: "gpu", Value: 80}))
 	here, err := first.Ref("/system/load")
 	check(err)
 	var loads motet.Loads
 	for len(loads.Values) == 0 {
 		time.Sleep(100 * time.Millisecond)
-		loads, err = motet.Ask[motet.Loads](ctx, here, motet.GetLoads{Figure: "gpu"})
+		loads, err = motet.Ask[motet.Loads](ctx, here, motet.GetLoads{Metric: "gpu"})
 		check(err)
 	}
 	fmt.Println("gpu of the second node:", loads.Values[second.Address()])

@@ -63,7 +63,7 @@ static void loads_can_be_read(void) {
     motet_ref_t *load = ref_at(system, "/system/load");
     probe_t *asker = probe_new(system);
     static const char request[] = "\x81\xa6"
-                                  "figure\xa3"
+                                  "metric\xa3"
                                   "cpu";
     CHECK_CODE(MOTET_OK, motet_ref_tell(load, asker->ref, MOTET_TYPE_GET_LOADS, (const uint8_t *)request,
                                         sizeof request - 1, NULL, 0));

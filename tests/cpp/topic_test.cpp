@@ -54,7 +54,7 @@ TEST(CppServices, ChangesHaveItsActors) {
     system.close(patience);
 }
 
-TEST(CppLoads, FigureOfTheProgramCanBeRead) {
+TEST(CppLoads, MetricOfTheProgramCanBeRead) {
     motet::System system(motet::Config().set("log.level", "error").set("cluster.load.interval", "1s"));
     system.cluster().join(system.address());
     system.cluster().wait_up(patience);

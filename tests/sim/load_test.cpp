@@ -40,14 +40,14 @@ class Workers final : public TroubledCluster {
         EXPECT_EQ(router.tell(job_, bytes(std::to_string(now())), nullptr, {}), Code::OK);
     }
 
-    void set(uint8_t node, const std::string &figure, int64_t value) {
+    void set(uint8_t node, const std::string &metric, int64_t value) {
         const ByteVector request = encode_value(
-            [&](BodyPacker &packer) { packer.pack_map(2).pack("figure").pack(figure).pack("value").pack(value); });
+            [&](BodyPacker &packer) { packer.pack_map(2).pack("metric").pack(metric).pack("value").pack(value); });
         (void)nodes[node]->system().resolve(kLoadPath).value()->tell(types::set_load, request, nullptr, {});
     }
 
     // Returns the values that a watcher has received last.
-    std::shared_ptr<Values> watch(System &system, const std::string &figure) {
+    std::shared_ptr<Values> watch(System &system, const std::string &metric) {
         const auto values = std::make_shared<Values>();
         const Ptr<Props> watches = props([values](Context &, const Envelope &envelope) {
             if (envelope.type() == types::loads) {
@@ -56,7 +56,7 @@ class Workers final : public TroubledCluster {
             return Code::OK;
         });
         const std::string path = system.spawn(*system.user_guardian(), watches, "", false).value()->full_path();
-        (void)system.resolve(kLoadPath).value()->tell(types::watch_loads, encode_watch_loads(figure, path), nullptr,
+        (void)system.resolve(kLoadPath).value()->tell(types::watch_loads, encode_watch_loads(metric, path), nullptr,
                                                       {});
         return values;
     }
@@ -113,9 +113,9 @@ TEST(Loads, AdaptiveRouterRelievesASlowMember) {
     EXPECT_LT(average_delay("adaptive-group") * 20, average_delay("round-robin-group"));
 }
 
-TEST(Loads, RouterWeighsByAFigureOfTheProgram) {
+TEST(Loads, RouterWeighsByAMetricOfTheProgram) {
     Workers cluster(1);
-    const Ptr<Cell> router = cluster.spawn_router({{"router", "adaptive-group"}, {"router.figures", "gpu"}}).value();
+    const Ptr<Cell> router = cluster.spawn_router({{"router", "adaptive-group"}, {"router.metrics", "gpu"}}).value();
     cluster.set(1, "gpu", 0);
     cluster.set(2, "gpu", 30);  // the third member counts as 15
     cluster.run_for(3 * kSecond);
@@ -151,7 +151,7 @@ TEST(Loads, AdaptiveRouterNeedsClusterAndInterval) {
     EXPECT_FALSE(cluster.nodes[1]->system().guardians().system()->children().find("load"));
 }
 
-TEST(Loads, FiguresSpreadAndEndWithTheirMember) {
+TEST(Loads, MetricsSpreadAndEndWithTheirMember) {
     Workers cluster(1, 8);
     Config config;
     ASSERT_TRUE(config.set("system.name", "Sim").ok() && config.set("log.level", "off").ok());
@@ -176,24 +176,24 @@ TEST(Loads, FiguresSpreadAndEndWithTheirMember) {
     cluster.simulation.crash(99);
 }
 
-TEST(Loads, FigureThatNoMemberSetsIsReported) {
+TEST(Loads, MetricThatNoMemberSetsIsReported) {
     Workers cluster(1, 2, "1s", "warning");
     testing::internal::CaptureStderr();
-    EXPECT_TRUE(cluster.spawn_router({{"router", "adaptive-group"}, {"router.figures", "cpu, gpu, typo"}}).ok());
+    EXPECT_TRUE(cluster.spawn_router({{"router", "adaptive-group"}, {"router.metrics", "cpu, gpu, typo"}}).ok());
     cluster.set(2, "gpu", 1);
     cluster.run_for(60 * kSecond);
     const std::string log = testing::internal::GetCapturedStderr();
-    EXPECT_NE(log.find("figure \"typo\""), std::string::npos) << log;
-    EXPECT_EQ(log.find("figure"), log.rfind("figure")) << log;
+    EXPECT_NE(log.find("metric \"typo\""), std::string::npos) << log;
+    EXPECT_EQ(log.find("metric"), log.rfind("metric")) << log;
 }
 
-TEST(Loads, InvalidFiguresAreDeadLetters) {
+TEST(Loads, InvalidMetricsAreDeadLetters) {
     Workers cluster(1, 1);
     cluster.set(1, "cpu", 1);
     cluster.set(1, "two words", 1);
     cluster.set(1, "negative", -1);
-    for (int figure = 0; figure < 17; ++figure) {
-        cluster.set(1, "f" + std::to_string(figure), 1);
+    for (int metric = 0; metric < 17; ++metric) {
+        cluster.set(1, "f" + std::to_string(metric), 1);
     }
     cluster.set(1, "f0", 2);
     cluster.run_for(kSecond);

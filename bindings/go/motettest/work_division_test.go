@@ -82,7 +82,7 @@ func TestAdaptiveRouterSendsLessToABusyMember(t *testing.T) {
 			spawn(t, member, "locator", locator)
 			load, err := member.Ref("/system/load")
 			if err == nil {
-				err = load.Tell(ctx, motet.SetLoad{Figure: "gpu", Value: gpu})
+				err = load.Tell(ctx, motet.SetLoad{Metric: "gpu", Value: gpu})
 			}
 			if err != nil {
 				t.Fatal(err)
@@ -90,7 +90,7 @@ func TestAdaptiveRouterSendsLessToABusyMember(t *testing.T) {
 			return member
 		}
 		idle, busy := startWorker(0), startWorker(80)
-		props := motet.Group(routing.Adaptive{Figures: "gpu"}, "/user/locator").AcrossCluster(motet.ClusterRouterOptions{})
+		props := motet.Group(routing.Adaptive{Metrics: "gpu"}, "/user/locator").AcrossCluster(motet.ClusterRouterOptions{})
 		router := spawnWith(t, idle, "", props)
 		kit.Advance(time.Minute)
 		// The weights are 1 and 1/9.

@@ -30,9 +30,9 @@ func (SmallestMailbox) Name() string { return "smallest-mailbox" }
 // Adaptive chooses each routee in turn, but those on members with more load less often. Needs router.cluster and
 // cluster.load.interval.
 type Adaptive struct {
-	// Figures is the figures of the load that count, with commas between them: cpu, memory, waiting, or those of the
+	// Metrics is the metrics of the load that count, with commas between them: cpu, memory, waiting, or those of the
 	// program. Without it, they are cpu and waiting.
-	Figures string
+	Metrics string
 }
 
 // Name is "adaptive".
@@ -41,7 +41,7 @@ func (Adaptive) Name() string { return "adaptive" }
 // Settings returns the properties that describe it.
 func (a Adaptive) Settings() map[string]string {
 	return property.Set{}.
-		Put("router.figures", a.Figures)
+		Put("router.metrics", a.Metrics)
 }
 
 // Balancing chooses the first routee that is idle: all routees share one mailbox, with the limit of their props. Only

@@ -77,7 +77,7 @@ def test_a_client_publishes_and_reads_the_load():
                 load.tell(motet.load.WatchLoads("gpu", watcher.ref))
                 while (await watcher.expect(motet.load.Loads, 60)).values != {member.address: 70}:
                     pass
-                for figure, least in ("cpu", 0), ("memory", 1):
-                    assert least <= (await load.ask(motet.load.GetLoads(figure), 60)).values[member.address] <= 100
+                for metric, least in ("cpu", 0), ("memory", 1):
+                    assert least <= (await load.ask(motet.load.GetLoads(metric), 60)).values[member.address] <= 100
 
     asyncio.run(main())

@@ -79,7 +79,7 @@
  *
  * For adaptive:
  *
- *   router.figures  the figures of the load that count, with commas between them: cpu, memory, waiting, or those of the
+ *   router.metrics  the metrics of the load that count, with commas between them: cpu, memory, waiting, or those of the
  *                   program. Without it, they are cpu and waiting
  *
  * For pools with a resizer:

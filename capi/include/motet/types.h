@@ -463,30 +463,30 @@
 
 /* Load of members. Programs exchange these messages with "/system/load". */
 
-/* Requests one figure of the load of all members. The reply is a Loads.
+/* Requests one metric of the load of all members. The reply is a Loads.
  *
- *   figure  text: the name of the figure: cpu, memory, waiting, or one of the program
+ *   metric  text: the name of the metric: cpu, memory, waiting, or one of the program
  */
 #define MOTET_TYPE_GET_LOADS 103
 
-/* Makes /system/load send the Loads of a figure to an actor: now and after each interval with a change, until the actor
+/* Makes /system/load send the Loads of a metric to an actor: now and after each interval with a change, until the actor
  * stops. The request has no reply.
  *
- *   figure   text: the name of the figure
+ *   metric   text: the name of the metric
  *   watcher  actor reference: an actor on the node that receives this request
  */
 #define MOTET_TYPE_WATCH_LOADS 104
 
-/* Sets a figure of the program for this node. The request has no reply.
+/* Sets a metric of the program for this node. The request has no reply.
  *
- *   figure  text: the name of the figure: 1 to 32 letters, digits and -_.
+ *   metric  text: the name of the metric: 1 to 32 letters, digits and -_.
  *   value   integer: 0 or more. A larger value stands for more load
  */
 #define MOTET_TYPE_SET_LOAD 105
 
-/* The reply to GetLoads, and the message for the watchers of a figure.
+/* The reply to GetLoads, and the message for the watchers of a metric.
  *
- *   figure  text: the name of the figure
+ *   metric  text: the name of the metric
  *   values  map of integers: its values, by the addresses of the members that are reachable and have one
  */
 #define MOTET_TYPE_LOADS 106

@@ -21,8 +21,8 @@ namespace {
 constexpr int64_t kLoadTimer = 1;
 constexpr size_t kLoadFanOut = 3;  // members that get a message in each interval
 constexpr size_t kMaxLoadWatches = 100'000;
-constexpr int kLoadPatience = 10;  // intervals in which a watched figure must get a value
-constexpr size_t kMaxOwnFigures = kMaxFigures - 3;
+constexpr int kLoadPatience = 10;  // intervals in which a watched metric must get a value
+constexpr size_t kMaxOwnMetrics = kMaxLoadMetrics - 3;
 
 class LoadActor final : public Behavior {
   public:
@@ -37,7 +37,7 @@ class LoadActor final : public Behavior {
     struct Watch {
         Ptr<Cell> watcher;
         std::map<std::string, int64_t> sent;
-        int patience = kLoadPatience;  // intervals until a warning; 0: there was one, or the figure has had a value
+        int patience = kLoadPatience;  // intervals until a warning; 0: there was one, or the metric has had a value
     };
 
     void follow_members();
@@ -45,10 +45,10 @@ class LoadActor final : public Behavior {
     void send_gossip(const Address &to, Bytes gossip);
     Status receive_gossip(Context &context, const Envelope &envelope);
     Status serve(Context &context, const Envelope &request);
-    Status set(const std::string &figure, const Field &value);
-    Status watch(const std::string &figure, const Field &watcher);
+    Status set(const std::string &metric, const Field &value);
+    Status watch(const std::string &metric, const Field &watcher);
     void notify_watchers();
-    void warn_if_unknown(const std::string &figure, Watch &watch, const FigureValues &values);
+    void warn_if_unknown(const std::string &metric, Watch &watch, const MetricValues &values);
 
     Cell &self_;
     System &system_;
@@ -58,8 +58,8 @@ class LoadActor final : public Behavior {
     LoadTable table_;
     LoadMeter meter_;
     uint64_t nodes_version_ = 0;
-    size_t own_figures_ = 0;
-    std::map<std::string, std::vector<Watch>> watches_;  // by figure
+    size_t own_metrics_ = 0;
+    std::map<std::string, std::vector<Watch>> watches_;  // by metric
     size_t watch_count_ = 0;
 };
 
@@ -105,8 +105,8 @@ void LoadActor::follow_members() {
 
 // Members do not know the clients, so a client asks one of them.
 void LoadActor::tick() {
-    for (const auto &[figure, value] : meter_.measure(system_)) {
-        table_.set(figure, value);
+    for (const auto &[metric, value] : meter_.measure(system_)) {
+        table_.set(metric, value);
     }
     std::vector<const Address *> others;
     for (const auto &[uid, address] : table_.members()) {
@@ -141,40 +141,40 @@ Status LoadActor::receive_gossip(Context &context, const Envelope &envelope) {
 }
 
 Status LoadActor::serve(Context &context, const Envelope &request) {
-    const auto fields = find_fields(request.payload(), {"figure", "value", "watcher"});
+    const auto fields = find_fields(request.payload(), {"metric", "value", "watcher"});
     if (!fields || !(*fields)[0].is(Field::Kind::text)) {
-        return Status(Code::MALFORMED, "expected a map with a figure, which is a text");
+        return Status(Code::MALFORMED, "expected a map with a metric, which is a text");
     }
-    const std::string figure((*fields)[0].bytes);
-    if (!is_figure_name(figure)) {
-        return Status(Code::INVALID, "the figure " + excerpt(figure) + " is not 1 to 32 letters, digits and -_.");
+    const std::string metric((*fields)[0].bytes);
+    if (!is_load_metric(metric)) {
+        return Status(Code::INVALID, "the metric " + excerpt(metric) + " is not 1 to 32 letters, digits and -_.");
     }
     if (request.type() == types::get_loads) {
-        (void)context.reply(types::loads, encode_loads(table_.values_of(figure)));
+        (void)context.reply(types::loads, encode_loads(table_.values_of(metric)));
         return {};
     }
-    return request.type() == types::set_load ? set(figure, (*fields)[1]) : watch(figure, (*fields)[2]);
+    return request.type() == types::set_load ? set(metric, (*fields)[1]) : watch(metric, (*fields)[2]);
 }
 
-Status LoadActor::set(const std::string &figure, const Field &value) {
-    if (LoadMeter::measures(figure)) {
-        return Status(Code::INVALID, "the engine measures \"" + figure + "\"; use another name");
+Status LoadActor::set(const std::string &metric, const Field &value) {
+    if (LoadMeter::measures(metric)) {
+        return Status(Code::INVALID, "the engine measures \"" + metric + "\"; use another name");
     }
     if (!value.is(Field::Kind::integer) || value.integer > INT64_MAX) {
-        return Status(Code::INVALID, "the value of \"" + figure + "\" is not a whole number of 0 or more");
+        return Status(Code::INVALID, "the value of \"" + metric + "\" is not a whole number of 0 or more");
     }
-    if (!table_.own().contains(figure)) {
-        if (own_figures_ == kMaxOwnFigures) {
-            return Status(Code::TOO_LARGE, "\"" + figure + "\": this node has " + std::to_string(kMaxOwnFigures) +
-                                               " figures of the program already");
+    if (!table_.own().contains(metric)) {
+        if (own_metrics_ == kMaxOwnMetrics) {
+            return Status(Code::TOO_LARGE, "\"" + metric + "\": this node has " + std::to_string(kMaxOwnMetrics) +
+                                               " metrics of the program already");
         }
-        ++own_figures_;
+        ++own_metrics_;
     }
-    table_.set(figure, static_cast<int64_t>(value.integer));
+    table_.set(metric, static_cast<int64_t>(value.integer));
     return {};
 }
 
-Status LoadActor::watch(const std::string &figure, const Field &watcher) {
+Status LoadActor::watch(const std::string &metric, const Field &watcher) {
     const Result<Ref> found = watcher.is(Field::Kind::ref) ? system_.resolve(watcher.bytes) : Ref();
     const Ptr<Cell> actor(found.ok() ? Cell::from(found.value().get()) : nullptr);
     if (!actor) {
@@ -183,9 +183,9 @@ Status LoadActor::watch(const std::string &figure, const Field &watcher) {
     if (watch_count_ >= kMaxLoadWatches) {
         return Status(Code::QUEUE_FULL, "this node has " + std::to_string(kMaxLoadWatches) + " watches already");
     }
-    FigureValues values = table_.values_of(figure);
+    MetricValues values = table_.values_of(metric);
     (void)actor->tell(types::loads, encode_loads(values), &self_, {});
-    std::vector<Watch> &watches = watches_[figure];
+    std::vector<Watch> &watches = watches_[metric];
     watch_count_ -= std::erase_if(watches, [&](const Watch &other) { return other.watcher == actor; });
     watches.push_back({actor, std::move(values.by_address)});
     ++watch_count_;
@@ -194,12 +194,12 @@ Status LoadActor::watch(const std::string &figure, const Field &watcher) {
 
 // A watcher with a full mailbox gets the values of a later interval.
 void LoadActor::notify_watchers() {
-    for (auto &[figure, watches] : watches_) {
+    for (auto &[metric, watches] : watches_) {
         watch_count_ -= std::erase_if(watches, [](const Watch &ended) { return ended.watcher->stopped(); });
-        const FigureValues values = table_.values_of(figure);
+        const MetricValues values = table_.values_of(metric);
         const ByteVector payload = encode_loads(values);
         for (Watch &one : watches) {
-            warn_if_unknown(figure, one, values);
+            warn_if_unknown(metric, one, values);
             if (one.sent != values.by_address && MailboxLoad(*one.watcher).is_writable(payload.size()) &&
                 one.watcher->tell(types::loads, payload, &self_, {}) == Code::OK) {
                 one.sent = values.by_address;
@@ -210,12 +210,12 @@ void LoadActor::notify_watchers() {
 }
 
 // A program can invent any name, so a wrong one shows only in this way.
-void LoadActor::warn_if_unknown(const std::string &figure, Watch &watch, const FigureValues &values) {
-    if (!values.by_address.empty() || LoadMeter::measures(figure)) {
+void LoadActor::warn_if_unknown(const std::string &metric, Watch &watch, const MetricValues &values) {
+    if (!values.by_address.empty() || LoadMeter::measures(metric)) {
         watch.patience = 0;
     } else if (watch.patience > 0 && !table_.members().empty() && --watch.patience == 0) {
-        if (const std::optional<std::string> more = system_.log().admit("figures", system_.clock().mono())) {
-            system_.log().warning(watch.watcher->path() + " uses the load figure \"" + figure +
+        if (const std::optional<std::string> more = system_.log().admit("metrics", system_.clock().mono())) {
+            system_.log().warning(watch.watcher->path() + " uses the load metric \"" + metric +
                                   "\", but no member has set it; the engine measures only cpu, memory and waiting" +
                                   *more);
         }

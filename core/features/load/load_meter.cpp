@@ -46,12 +46,12 @@ static int64_t measure_memory() {
                     percent_of(resident * static_cast<uint64_t>(sysconf(_SC_PAGESIZE)), memory_limit()));
 }
 
-Figures LoadMeter::measure(System &system) {
-    Figures figures = {{"waiting", count_waiting(system)}};
+LoadMetrics LoadMeter::measure(System &system) {
+    LoadMetrics metrics = {{"waiting", count_waiting(system)}};
     if (system.driver()) {
-        return figures;
+        return metrics;
     }
-    figures["memory"] = measure_memory();
+    metrics["memory"] = measure_memory();
     uint64_t busy = 0;
     uint64_t all = 0;
     std::ifstream times("/proc/stat");  // "cpu user nice system idle iowait irq softirq steal"
@@ -62,11 +62,11 @@ Figures LoadMeter::measure(System &system) {
         busy += column == 3 || column == 4 ? 0 : ticks;
     }
     if (all > all_ticks_) {
-        figures["cpu"] = percent_of(busy - std::min(busy, busy_ticks_), all - all_ticks_);
+        metrics["cpu"] = percent_of(busy - std::min(busy, busy_ticks_), all - all_ticks_);
         busy_ticks_ = busy;
         all_ticks_ = all;
     }
-    return figures;
+    return metrics;
 }
 
 }  // namespace motet

@@ -1,4 +1,4 @@
-// LoadMeter measures the figures of the engine: cpu, memory and waiting.
+// LoadMeter measures the metrics of the engine: cpu, memory and waiting.
 // Knows: the files of the operating system, the actors of this node. Must never know: other nodes.
 #pragma once
 
@@ -9,13 +9,13 @@ namespace motet {
 
 class LoadMeter {
   public:
-    static bool measures(std::string_view figure) {
-        return figure == "cpu" || figure == "memory" || figure == "waiting";
+    static bool measures(std::string_view metric) {
+        return metric == "cpu" || metric == "memory" || metric == "waiting";
     }
 
-    // Returns the present figures. cpu is for the time since the last call. A simulated node has only waiting, because
+    // Returns the present metrics. cpu is for the time since the last call. A simulated node has only waiting, because
     // the machine is not part of the simulation.
-    Figures measure(System &system);
+    LoadMetrics measure(System &system);
 
   private:
     uint64_t busy_ticks_ = 0;

@@ -8,17 +8,17 @@
 
 namespace motet {
 
-bool is_figure_name(std::string_view text) {
-    return !text.empty() && text.size() <= kMaxFigureName &&
+bool is_load_metric(std::string_view text) {
+    return !text.empty() && text.size() <= kMaxLoadMetricName &&
            text.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.") == text.npos;
 }
 
 size_t LoadSample::size() const {
     constexpr size_t kAroundSample = 22;  // two numbers, and the headers of an array and a map
-    constexpr size_t kAroundFigure = 11;  // a number, and the header of a text
+    constexpr size_t kAroundMetric = 11;  // a number, and the header of a text
     size_t size = kAroundSample;
-    for (const auto &[name, value] : figures) {
-        size += kAroundFigure + name.size();
+    for (const auto &[name, value] : metrics) {
+        size += kAroundMetric + name.size();
     }
     return size;
 }
@@ -27,20 +27,20 @@ ByteVector encode_load_gossip(const LoadGossip &gossip) {
     return encode_value([&](BodyPacker &packer) {
         packer.pack_array(2).pack(gossip.wants_reply).pack_array(static_cast<uint32_t>(gossip.samples.size()));
         for (const LoadSample &sample : gossip.samples) {
-            packer.pack_array(3).pack(sample.uid).pack(sample.number).pack(sample.figures);
+            packer.pack_array(3).pack(sample.uid).pack(sample.number).pack(sample.metrics);
         }
     });
 }
 
-ByteVector encode_loads(const FigureValues &values) {
+ByteVector encode_loads(const MetricValues &values) {
     return encode_value([&](BodyPacker &packer) {
-        packer.pack_map(2).pack("figure").pack(values.figure).pack("values").pack(values.by_address);
+        packer.pack_map(2).pack("metric").pack(values.metric).pack("values").pack(values.by_address);
     });
 }
 
-ByteVector encode_watch_loads(const std::string &figure, const std::string &watcher) {
+ByteVector encode_watch_loads(const std::string &metric, const std::string &watcher) {
     return encode_value([&](BodyPacker &packer) {
-        packer.pack_map(2).pack("figure").pack(figure).pack("watcher").pack_ext(watcher.size(), kRefExtension);
+        packer.pack_map(2).pack("metric").pack(metric).pack("watcher").pack_ext(watcher.size(), kRefExtension);
         packer.pack_ext_body(watcher.data(), static_cast<uint32_t>(watcher.size()));
     });
 }
@@ -55,7 +55,7 @@ static msgpack::object_handle unpack_load(Bytes bytes) {
 
 std::optional<LoadGossip> decode_load_gossip(Bytes bytes) {
     using Parts = std::vector<msgpack::object>;
-    const auto is_valid = [](const auto &figure) { return is_figure_name(figure.first) && figure.second >= 0; };
+    const auto is_valid = [](const auto &metric) { return is_load_metric(metric.first) && metric.second >= 0; };
     if (bytes.size() > kMaxLoadGossip) {
         return std::nullopt;
     }
@@ -64,11 +64,11 @@ std::optional<LoadGossip> decode_load_gossip(Bytes bytes) {
         const auto parts = handle->as<Parts>();
         LoadGossip gossip{.wants_reply = parts.at(0).as<bool>()};
         for (const Parts &sample : parts.at(1).as<std::vector<Parts>>()) {
-            auto figures = sample.at(2).as<Figures>();
-            if (figures.size() > kMaxFigures || !std::all_of(figures.begin(), figures.end(), is_valid)) {
+            auto metrics = sample.at(2).as<LoadMetrics>();
+            if (metrics.size() > kMaxLoadMetrics || !std::all_of(metrics.begin(), metrics.end(), is_valid)) {
                 return std::nullopt;
             }
-            gossip.samples.push_back({sample.at(0).as<uint64_t>(), sample.at(1).as<uint64_t>(), std::move(figures)});
+            gossip.samples.push_back({sample.at(0).as<uint64_t>(), sample.at(1).as<uint64_t>(), std::move(metrics)});
         }
         return gossip;
     } catch (const std::exception &) {  // from msgpack or at()
@@ -76,11 +76,11 @@ std::optional<LoadGossip> decode_load_gossip(Bytes bytes) {
     }
 }
 
-std::optional<FigureValues> decode_loads(Bytes bytes) {
+std::optional<MetricValues> decode_loads(Bytes bytes) {
     try {
         const msgpack::object_handle handle = unpack_load(bytes);
         const auto fields = handle->as<std::map<std::string, msgpack::object>>();
-        FigureValues values{fields.at("figure").as<std::string>(),
+        MetricValues values{fields.at("metric").as<std::string>(),
                             fields.at("values").as<std::map<std::string, int64_t>>()};
         const auto is_negative = [](const auto &value) { return value.second < 0; };
         return std::any_of(values.by_address.begin(), values.by_address.end(), is_negative)

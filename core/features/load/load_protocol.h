@@ -11,20 +11,20 @@
 
 namespace motet {
 
-constexpr size_t kMaxFigures = 19;  // of one node: 3 of the engine, and 16 of the program
-constexpr size_t kMaxFigureName = 32;
+constexpr size_t kMaxLoadMetrics = 19;  // of one node: 3 of the engine, and 16 of the program
+constexpr size_t kMaxLoadMetricName = 32;
 constexpr size_t kMaxLoadGossip = 8192;  // bytes
 
-using Figures = std::map<std::string, int64_t>;  // by their names
+using LoadMetrics = std::map<std::string, int64_t>;  // by their names
 
-// Returns whether a text can be the name of a figure.
-bool is_figure_name(std::string_view text);
+// Returns whether a text can be the name of a metric.
+bool is_load_metric(std::string_view text);
 
 // The load of one node at one time.
 struct LoadSample {
     uint64_t uid = 0;
     uint64_t number = 0;  // rises with each change
-    Figures figures = {};
+    LoadMetrics metrics = {};
 
     // Returns the largest number of bytes that it takes in a LoadGossip.
     size_t size() const;
@@ -36,17 +36,17 @@ struct LoadGossip {
 };
 
 // The content of a Loads.
-struct FigureValues {
-    std::string figure;
+struct MetricValues {
+    std::string metric;
     std::map<std::string, int64_t> by_address;
 };
 
 ByteVector encode_load_gossip(const LoadGossip &gossip);
-ByteVector encode_loads(const FigureValues &values);
-ByteVector encode_watch_loads(const std::string &figure, const std::string &watcher);
+ByteVector encode_loads(const MetricValues &values);
+ByteVector encode_watch_loads(const std::string &metric, const std::string &watcher);
 
 // These return nothing for other bytes, and for a negative value.
 std::optional<LoadGossip> decode_load_gossip(Bytes bytes);
-std::optional<FigureValues> decode_loads(Bytes bytes);
+std::optional<MetricValues> decode_loads(Bytes bytes);
 
 }  // namespace motet

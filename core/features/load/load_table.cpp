@@ -10,8 +10,8 @@ void LoadTable::set_members(std::map<uint64_t, Address> members) {
     std::erase_if(others_, [this](const auto &other) { return !members_.contains(other.first); });
 }
 
-void LoadTable::set(const std::string &figure, int64_t value) {
-    const auto [stored, is_new] = own_.figures.try_emplace(figure, value);
+void LoadTable::set(const std::string &metric, int64_t value) {
+    const auto [stored, is_new] = own_.metrics.try_emplace(metric, value);
     if (is_new || std::exchange(stored->second, value) != value) {
         ++own_.number;
     }
@@ -50,12 +50,12 @@ std::vector<LoadSample> LoadTable::next_samples(size_t max_size) {
     return samples;
 }
 
-FigureValues LoadTable::values_of(const std::string &figure) const {
-    FigureValues values{figure, {}};
+MetricValues LoadTable::values_of(const std::string &metric) const {
+    MetricValues values{metric, {}};
     const auto add = [&](const LoadSample &sample) {
         const auto member = members_.find(sample.uid);
-        const auto value = sample.figures.find(figure);
-        if (member != members_.end() && value != sample.figures.end()) {
+        const auto value = sample.metrics.find(metric);
+        if (member != members_.end() && value != sample.metrics.end()) {
             values.by_address[member->second.text()] = value->second;
         }
     };

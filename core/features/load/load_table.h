@@ -2,7 +2,7 @@
 //
 // The load is not part of the state of the cluster, because each change of that state postpones convergence.
 //
-// Pure. Knows: members, samples. Must never know: actors, how figures are measured.
+// Pure. Knows: members, samples. Must never know: actors, how metrics are measured.
 #pragma once
 
 #include <map>
@@ -22,9 +22,9 @@ class LoadTable {
     void set_members(std::map<uint64_t, Address> members);
     const std::map<uint64_t, Address> &members() const { return members_; }
 
-    // Sets a figure of this node.
-    void set(const std::string &figure, int64_t value);
-    const Figures &own() const { return own_.figures; }
+    // Sets a metric of this node.
+    void set(const std::string &metric, int64_t value);
+    const LoadMetrics &own() const { return own_.metrics; }
 
     // Keeps the samples of members that are newer than the known ones.
     void merge(const std::vector<LoadSample> &samples);
@@ -33,7 +33,7 @@ class LoadTable {
     // fit, they take turns.
     std::vector<LoadSample> next_samples(size_t max_size);
 
-    FigureValues values_of(const std::string &figure) const;
+    MetricValues values_of(const std::string &metric) const;
 
   private:
     struct Known {

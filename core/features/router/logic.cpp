@@ -112,7 +112,7 @@ class Adaptive final : public RoutingLogic {
   public:
     void arrange(Routees &routees) const override {
         std::vector<double> weights(routees.size(), 1);
-        for (const auto &[figure, values] : routees.loads) {
+        for (const auto &[metric, values] : routees.loads) {
             weigh(routees, values, weights);
         }
         routees.weights.resize(weights.size());
@@ -128,7 +128,7 @@ class Adaptive final : public RoutingLogic {
     }
 
   private:
-    static constexpr double kHalving = 10;  // the value of a figure that halves a weight
+    static constexpr double kHalving = 10;  // the value of a metric that halves a weight
 
     // A member without a value counts as the average of the others.
     static void weigh(const Routees &routees, const std::map<std::string, int64_t> &values,

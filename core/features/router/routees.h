@@ -44,7 +44,7 @@ struct Routees {
     std::string last_error;  // of a routee that failed in its start
 
     // Only for the logic adaptive.
-    std::map<std::string, std::map<std::string, int64_t>> loads;  // by figure and address
+    std::map<std::string, std::map<std::string, int64_t>> loads;  // by metric and address
     std::vector<double> weights;                                  // for each routee, the sum up to and including it
 
     bool empty() const { return list.empty(); }

@@ -89,10 +89,10 @@ void Router::note_failure(const std::string &reason) {
     routees_.change([&](Routees &all) { all.last_error = reason; });
 }
 
-void Router::set_loads(FigureValues values) {
-    if (std::find(settings_.figures.begin(), settings_.figures.end(), values.figure) != settings_.figures.end()) {
+void Router::set_loads(MetricValues values) {
+    if (std::find(settings_.metrics.begin(), settings_.metrics.end(), values.metric) != settings_.metrics.end()) {
         routees_.change([&](Routees &all) {
-            all.loads[values.figure] = std::move(values.by_address);
+            all.loads[values.metric] = std::move(values.by_address);
             logic_->arrange(all);
         });
     }

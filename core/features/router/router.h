@@ -46,8 +46,8 @@ class Router : public Routing {
     // Stores why a routee has failed in its start. The reason is reported while there are no routees.
     void note_failure(const std::string &reason);
 
-    // Replaces the values of one figure of the load.
-    void set_loads(FigureValues values);
+    // Replaces the values of one metric of the load.
+    void set_loads(MetricValues values);
 
     // Searches again for the actors at the paths of a group.
     void refresh();

@@ -100,7 +100,7 @@ Code RouterActor::receive(Context &context, const Envelope &envelope) {
     case types::adjust_pool_size:
         return adjust(envelope);
     case types::loads:
-        if (std::optional<FigureValues> values = decode_loads(envelope.payload())) {
+        if (std::optional<MetricValues> values = decode_loads(envelope.payload())) {
             router_.set_loads(std::move(*values));
             return Code::OK;
         }

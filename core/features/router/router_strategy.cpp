@@ -129,8 +129,8 @@ void follow_changes(Cell &router, const RouterSettings &settings) {
     router.system().events().subscribe(kClusterEvents, router);
     if (settings.logic == Logic::adaptive) {
         const Ref load = router.system().resolve(kLoadPath).value();
-        for (const std::string &figure : settings.figures) {
-            (void)load->tell(types::watch_loads, encode_watch_loads(figure, router.full_path()), nullptr, {});
+        for (const std::string &metric : settings.metrics) {
+            (void)load->tell(types::watch_loads, encode_watch_loads(metric, router.full_path()), nullptr, {});
         }
     }
 }

@@ -79,9 +79,9 @@ bool set_hash_key(Settings &settings, std::string_view text) {
     return !text.empty();
 }
 
-bool set_figures(Settings &settings, std::string_view text) {
-    settings.figures = parse_list(text);
-    return !settings.figures.empty() && std::all_of(settings.figures.begin(), settings.figures.end(), is_figure_name);
+bool set_metrics(Settings &settings, std::string_view text) {
+    settings.metrics = parse_list(text);
+    return !settings.metrics.empty() && std::all_of(settings.metrics.begin(), settings.metrics.end(), is_load_metric);
 }
 
 bool set_resizer(Settings &settings, std::string_view text) {

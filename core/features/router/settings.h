@@ -38,8 +38,8 @@ struct RouterSettings {
     ResizerSettings resizer;                   // for a pool
     std::set<std::string, std::less<>> given;  // the keys that were set
 
-    // For adaptive: the figures of the load.
-    std::vector<std::string> figures = {"cpu", "waiting"};
+    // For adaptive: the metrics of the load.
+    std::vector<std::string> metrics = {"cpu", "waiting"};
 
     // "round-robin-pool"
     std::string name() const;

@@ -37,15 +37,15 @@ struct SmallestMailbox {
 
 // Each routee in turn, but those on members with more load less often. Needs router.cluster and cluster.load.interval.
 //
-//   figures  the figures of the load that count, with commas between them: cpu, memory, waiting, or those of the
+//   metrics  the metrics of the load that count, with commas between them: cpu, memory, waiting, or those of the
 //            program. Without it, they are cpu and waiting
 struct Adaptive {
-    std::string figures = {};
+    std::string metrics = {};
 
     static constexpr const char *name = "adaptive";
 
     void describe(Props &props) const {
-        detail::set_if_given(props, "router.figures", figures);
+        detail::set_if_given(props, "router.metrics", metrics);
     }
 };
 

@@ -661,47 +661,47 @@ struct Listing {
 
 namespace motet::load {
 
-// Requests one figure of the load of all members. The reply is a Loads.
+// Requests one metric of the load of all members. The reply is a Loads.
 //
-//   figure  the name of the figure: cpu, memory, waiting, or one of the program
+//   metric  the name of the metric: cpu, memory, waiting, or one of the program
 struct GetLoads {
-    std::string figure;
-    MOTET_FIELDS(figure)
-    MOTET_DEFAULTS(figure)
+    std::string metric;
+    MOTET_FIELDS(metric)
+    MOTET_DEFAULTS(metric)
 };
 
-// Makes /system/load send the Loads of a figure to an actor: now and after each interval with a change, until the actor
+// Makes /system/load send the Loads of a metric to an actor: now and after each interval with a change, until the actor
 // stops. The request has no reply.
 //
-//   figure   the name of the figure
+//   metric   the name of the metric
 //   watcher  an actor on the node that receives this request
 struct WatchLoads {
-    std::string figure;
+    std::string metric;
     Ref watcher;
-    MOTET_FIELDS(figure, watcher)
-    MOTET_DEFAULTS(figure, watcher)
+    MOTET_FIELDS(metric, watcher)
+    MOTET_DEFAULTS(metric, watcher)
 };
 
-// Sets a figure of the program for this node. The request has no reply.
+// Sets a metric of the program for this node. The request has no reply.
 //
-//   figure  the name of the figure: 1 to 32 letters, digits and -_.
+//   metric  the name of the metric: 1 to 32 letters, digits and -_.
 //   value   0 or more. A larger value stands for more load
 struct SetLoad {
-    std::string figure;
+    std::string metric;
     std::int64_t value = 0;
-    MOTET_FIELDS(figure, value)
-    MOTET_DEFAULTS(figure, value)
+    MOTET_FIELDS(metric, value)
+    MOTET_DEFAULTS(metric, value)
 };
 
-// The reply to GetLoads, and the message for the watchers of a figure.
+// The reply to GetLoads, and the message for the watchers of a metric.
 //
-//   figure  the name of the figure
+//   metric  the name of the metric
 //   values  its values, by the addresses of the members that are reachable and have one
 struct Loads {
-    std::string figure;
+    std::string metric;
     std::map<std::string, std::int64_t> values;
-    MOTET_FIELDS(figure, values)
-    MOTET_DEFAULTS(figure, values)
+    MOTET_FIELDS(metric, values)
+    MOTET_DEFAULTS(metric, values)
 };
 
 }  // namespace motet::load

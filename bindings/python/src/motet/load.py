@@ -20,41 +20,41 @@ __all__ = [
 
 @dataclass(frozen=True, slots=True)
 class GetLoads(Signal):
-    """Requests one figure of the load of all members. The reply is a Loads."""
+    """Requests one metric of the load of all members. The reply is a Loads."""
 
-    #: The name of the figure: cpu, memory, waiting, or one of the program.
-    figure: str
+    #: The name of the metric: cpu, memory, waiting, or one of the program.
+    metric: str
 
 
 @dataclass(frozen=True, slots=True)
 class WatchLoads(Signal):
-    """Makes /system/load send the Loads of a figure to an actor: now and after each interval with a change, until the
+    """Makes /system/load send the Loads of a metric to an actor: now and after each interval with a change, until the
     actor stops.
 
     The request has no reply.
     """
 
-    #: The name of the figure.
-    figure: str
+    #: The name of the metric.
+    metric: str
     #: An actor on the node that receives this request.
     watcher: ActorRef
 
 
 @dataclass(frozen=True, slots=True)
 class SetLoad(Signal):
-    """Sets a figure of the program for this node. The request has no reply."""
+    """Sets a metric of the program for this node. The request has no reply."""
 
-    #: The name of the figure: 1 to 32 letters, digits and -_..
-    figure: str
+    #: The name of the metric: 1 to 32 letters, digits and -_..
+    metric: str
     #: 0 or more. A larger value stands for more load.
     value: int = 0
 
 
 @dataclass(frozen=True, slots=True)
 class Loads(Signal):
-    """The reply to GetLoads, and the message for the watchers of a figure."""
+    """The reply to GetLoads, and the message for the watchers of a metric."""
 
-    #: The name of the figure.
-    figure: str
+    #: The name of the metric.
+    metric: str
     #: Its values, by the addresses of the members that are reachable and have one.
     values: dict[str, int] = field(default_factory=dict)

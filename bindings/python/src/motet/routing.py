@@ -57,9 +57,9 @@ class Adaptive(Logic):
     """
 
     name = "adaptive"
-    #: The figures of the load that count, with commas between them: cpu, memory, waiting, or those of the program.
+    #: The metrics of the load that count, with commas between them: cpu, memory, waiting, or those of the program.
     #: Without it, they are cpu and waiting.
-    figures: str | None = None
+    metrics: str | None = None
 
 
 @dataclass(frozen=True, slots=True)

@@ -71,10 +71,10 @@ public final class Routing {
      * Each routee in turn, but those on members with more load less often. Needs router.cluster and
      * cluster.load.interval.
      *
-     * @param figures the figures of the load that count, with commas between them: cpu, memory, waiting, or those of
+     * @param metrics the metrics of the load that count, with commas between them: cpu, memory, waiting, or those of
      * the program. Without it, they are cpu and waiting
      */
-    public record Adaptive(String figures) implements Logic {
+    public record Adaptive(String metrics) implements Logic {
         /** All components have their defaults. */
         public Adaptive() {
             this(null);
@@ -88,7 +88,7 @@ public final class Routing {
         @Override
         public Map<String, String> settings() {
             return present(
-                    "router.figures", figures);
+                    "router.metrics", metrics);
         }
     }
 

@@ -70,7 +70,7 @@ class TopicTest {
     }
 
     @Test
-    void figureOfTheProgramCanBeRead() throws Exception {
+    void metricOfTheProgramCanBeRead() throws Exception {
         try (ActorSystem system = ActorSystem.start(
                 new Config().set("cluster.load.interval", "1s").set("log.level", "off"))) {
             system.cluster().join(system.address());
