@@ -64,7 +64,7 @@ nav:
           - durable-actors.md
           - work-queues.md
           - replicated-map.md
-          - merging-data.md
+          - crdts.md
           - handles.md
       - Guides:
           - testkit.md
@@ -132,7 +132,7 @@ nav:
       - State:
           - internals/store.md
           - internals/replicated-map.md
-          - internals/merging-data.md
+          - internals/crdts.md
       - Project:
           - source/CONTRIBUTING.md
           - releasing.md

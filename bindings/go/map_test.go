@@ -31,7 +31,7 @@ func succeed(t *testing.T, errs ...error) {
 	}
 }
 
-func wantValue[T any](t *testing.T, of merging[T], want T) {
+func wantValue[T any](t *testing.T, of crdt[T], want T) {
 	t.Helper()
 	if got, err := of.Get(within(t), All); err != nil || !reflect.DeepEqual(got, want) {
 		t.Fatalf("%#v, %v; wanted %#v", got, err, want)
@@ -93,18 +93,18 @@ func TestValuesWithOneKeyAreSeparate(t *testing.T) {
 	ctx := context.Background()
 	counter, items, paid, note := shop.Counter("a"), shop.Set("a"), shop.Flag("a"), shop.LWWRegister("a")
 	succeed(t, shop.Flag("a/below").Set(ctx, true, Local))
-	wantValue(t, paid.merging, false)
+	wantValue(t, paid.crdt, false)
 	succeed(t, counter.Add(ctx, -3, Majority), items.Add(ctx, "tea", ""), items.Add(ctx, "milk", Local),
 		items.Remove(ctx, "tea", All), paid.Set(ctx, true, Local), note.Set(ctx, "ring", Local))
-	wantValue(t, counter.merging, -3)
-	wantValue(t, items.merging, []string{"milk"})
-	wantValue(t, paid.merging, true)
-	wantValue(t, note.merging, "ring")
-	wantValue(t, shop.Data("a").merging, MergedData{
+	wantValue(t, counter.crdt, -3)
+	wantValue(t, items.crdt, []string{"milk"})
+	wantValue(t, paid.crdt, true)
+	wantValue(t, note.crdt, "ring")
+	wantValue(t, shop.Data("a").crdt, MergedData{
 		"a", map[string]int64{"a": -3}, map[string][]string{"a": {"milk"}}, []string{"a", "a/below"}, map[string]string{"a": "ring"},
 	})
 	succeed(t, shop.Data("a").Remove(ctx, Local))
-	wantValue(t, counter.merging, 0)
+	wantValue(t, counter.crdt, 0)
 	wantCode(t, counter.Add(ctx, 1, "most"), ErrInvalid)
 }
 

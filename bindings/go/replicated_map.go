@@ -8,8 +8,8 @@ import (
 )
 
 // ReplicatedMap is a copy of a replicated map, an eventually consistent store. System.ReplicatedMap returns it. It
-// has entries, whose values are messages, and data that merges: counters, sets, flags and registers.
-// docs/replicated-map.md and docs/merging-data.md have the guarantees and limits.
+// has entries, whose values are messages, and CRDTs: counters, sets, flags and registers.
+// docs/replicated-map.md and docs/crdts.md have the guarantees and limits.
 //
 // Its methods can be called from any goroutine, and in handlers. They ask, so they return the errors of Ask. An actor
 // that must not wait can tell PutEntry and the other messages to Ref.
@@ -100,35 +100,35 @@ func (m ReplicatedMap) subscribe(request any) func(*Context) error {
 	}
 }
 
-// merging is a value that merges.
-type merging[T any] struct {
+// crdt is a CRDT.
+type crdt[T any] struct {
 	in   ReplicatedMap
 	key  string
 	read func(MergedData) T
 }
 
 // Get returns the value, merged from these copies.
-func (m merging[T]) Get(ctx context.Context, consistency Consistency) (T, error) {
+func (m crdt[T]) Get(ctx context.Context, consistency Consistency) (T, error) {
 	data, err := requestOf[MergedData](ctx, m.in.ref, GetData{m.key, consistency})
 	return m.read(data), err
 }
 
 // Changes subscribes to the value until ctx ends: the present one, and then each new one.
-func (m merging[T]) Changes(ctx context.Context) (*Changes[T], error) {
+func (m crdt[T]) Changes(ctx context.Context) (*Changes[T], error) {
 	return subscribeTo(ctx, m.in.ref, m.in.subscribe(SubscribeData{m.key}), m.read, nil)
 }
 
-func (m merging[T]) change(ctx context.Context, request any) error {
+func (m crdt[T]) change(ctx context.Context, request any) error {
 	_, err := requestOf[DataUpdated](ctx, m.in.ref, request)
 	return err
 }
 
 // Counter is a counter of 64 bits, which starts at 0. Concurrent additions all count.
-type Counter struct{ merging[int64] }
+type Counter struct{ crdt[int64] }
 
 // Counter returns the counter at a key: 1 to 1,024 bytes, without a slash at the end.
 func (m ReplicatedMap) Counter(key string) Counter {
-	return Counter{merging[int64]{m, key, func(data MergedData) int64 { return data.Counters[key] }}}
+	return Counter{crdt[int64]{m, key, func(data MergedData) int64 { return data.Counters[key] }}}
 }
 
 // Add adds an amount; a negative one subtracts. Do not repeat it after a timeout, because both could count.
@@ -137,11 +137,11 @@ func (c Counter) Add(ctx context.Context, amount int64, consistency Consistency)
 }
 
 // ReplicatedSet is a set of texts, which starts empty. Its value is sorted. An addition wins over a concurrent removal.
-type ReplicatedSet struct{ merging[[]string] }
+type ReplicatedSet struct{ crdt[[]string] }
 
 // Set returns the set at a key.
 func (m ReplicatedMap) Set(key string) ReplicatedSet {
-	return ReplicatedSet{merging[[]string]{m, key, func(data MergedData) []string { return data.Sets[key] }}}
+	return ReplicatedSet{crdt[[]string]{m, key, func(data MergedData) []string { return data.Sets[key] }}}
 }
 
 // Add adds an element of up to 1,024 bytes.
@@ -155,13 +155,13 @@ func (s ReplicatedSet) Remove(ctx context.Context, element string, consistency C
 }
 
 // Flag is a flag, which starts off. Of concurrent changes, on wins.
-type Flag struct{ merging[bool] }
+type Flag struct{ crdt[bool] }
 
 // Flag returns the flag at a key.
 func (m ReplicatedMap) Flag(key string) Flag {
 	// The keys are sorted, so this one comes before those below it.
 	isOn := func(data MergedData) bool { return len(data.Flags) > 0 && data.Flags[0] == key }
-	return Flag{merging[bool]{m, key, isOn}}
+	return Flag{crdt[bool]{m, key, isOn}}
 }
 
 // Set switches the flag on or off.
@@ -170,11 +170,11 @@ func (f Flag) Set(ctx context.Context, on bool, consistency Consistency) error {
 }
 
 // LWWRegister is a register with a text; "" until it is set. The last writer wins.
-type LWWRegister struct{ merging[string] }
+type LWWRegister struct{ crdt[string] }
 
 // LWWRegister returns the register at a key.
 func (m ReplicatedMap) LWWRegister(key string) LWWRegister {
-	return LWWRegister{merging[string]{m, key, func(data MergedData) string { return data.Registers[key] }}}
+	return LWWRegister{crdt[string]{m, key, func(data MergedData) string { return data.Registers[key] }}}
 }
 
 // Set stores a text of up to 1 MiB.
@@ -183,11 +183,11 @@ func (r LWWRegister) Set(ctx context.Context, value string, consistency Consiste
 }
 
 // Data is all counters, sets, flags and registers at a key and below it.
-type Data struct{ merging[MergedData] }
+type Data struct{ crdt[MergedData] }
 
 // Data returns the data at a key and below it, as one value; "" for all keys.
 func (m ReplicatedMap) Data(key string) Data {
-	return Data{merging[MergedData]{m, key, func(data MergedData) MergedData { return data }}}
+	return Data{crdt[MergedData]{m, key, func(data MergedData) MergedData { return data }}}
 }
 
 // Remove removes the values that this copy has. The keys can be used again.

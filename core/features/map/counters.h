@@ -4,7 +4,7 @@
 //
 // Knows: the parts of counters. Must never know: how parts reach other copies, and which nodes are members.
 //
-// See docs/internals/merging-data.md.
+// See docs/internals/crdts.md.
 #pragma once
 
 #include "core/base/random.h"

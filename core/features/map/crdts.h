@@ -1,10 +1,10 @@
-// Crdts changes and reads the data that merges in one copy of a replicated map: counters, sets, flags and registers.
+// Crdts changes and reads the CRDTs in one copy of a replicated map: counters, sets, flags and registers.
 // A change writes a few parts, which are its delta. A value is a function of its parts. So copies with the same parts
 // have the same values.
 //
 // Knows: which parts a change writes. Must never know: how parts reach other copies, and the users of the map.
 //
-// See docs/internals/merging-data.md.
+// See docs/internals/crdts.md.
 // Source: M. Shapiro et al., "A comprehensive study of Convergent and Commutative Replicated Data Types", 2011.
 #pragma once
 

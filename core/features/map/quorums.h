@@ -5,7 +5,7 @@
 //
 // Knows: the peers by their uids. Must never know: how they are reached, and the meaning of parts.
 //
-// See docs/internals/merging-data.md.
+// See docs/internals/crdts.md.
 #pragma once
 
 #include "core/features/map/replica.h"

@@ -1,5 +1,5 @@
 // Replicated map: an eventually consistent store. Every node that uses it holds a full copy. docs/replicated-map.md and
-// docs/merging-data.md have the guarantees and limits, and motet/handle.hpp what all handles share.
+// docs/crdts.md have the guarantees and limits, and motet/handle.hpp what all handles share.
 //
 //     motet::map::ReplicatedMap shop = system.replicated_map("shop"); // on each node, under the same name
 //     shop.put("bread", Price{250}).get();
@@ -35,11 +35,10 @@ template <Sendable Request> std::function<Code(Context &)> subscribing(const Ref
 
 namespace motet::map {
 
-// A value that merges. Its consistency names the copies that have a change, or are merged, before the future completes.
-template <class Self, class Value> class Merging : public Handle<Self> {
+// A CRDT. Its consistency names the copies that have a change, or are merged, before the future completes.
+template <class Self, class Value> class Crdt : public Handle<Self> {
   public:
-    Merging(motet::detail::Requests requests, std::string key)
-        : Handle<Self>(std::move(requests)), key_(std::move(key)) {}
+    Crdt(motet::detail::Requests requests, std::string key) : Handle<Self>(std::move(requests)), key_(std::move(key)) {}
 
     // Returns the value.
     [[nodiscard]] Future<Value> get(Consistency consistency = Consistency::local) const {
@@ -61,9 +60,9 @@ template <class Self, class Value> class Merging : public Handle<Self> {
 };
 
 // A counter of 64 bits, which starts at 0. Concurrent additions all count.
-class Counter : public Merging<Counter, std::int64_t> {
+class Counter : public Crdt<Counter, std::int64_t> {
   public:
-    using Merging::Merging;
+    using Crdt::Crdt;
 
     // Adds an amount; a negative one subtracts. Do not repeat it after a timeout, because both could count.
     [[nodiscard]] Future<DataUpdated> add(std::int64_t amount, Consistency consistency = Consistency::local) const {
@@ -71,7 +70,7 @@ class Counter : public Merging<Counter, std::int64_t> {
     }
 
   private:
-    friend Merging;
+    friend Crdt;
     static std::int64_t read(const MergedData &data) {
         const auto found = data.counters.find(data.key);
         return found == data.counters.end() ? 0 : found->second;
@@ -79,9 +78,9 @@ class Counter : public Merging<Counter, std::int64_t> {
 };
 
 // A set of texts, which starts empty. An addition wins over a concurrent removal.
-class ReplicatedSet : public Merging<ReplicatedSet, std::set<std::string>> {
+class ReplicatedSet : public Crdt<ReplicatedSet, std::set<std::string>> {
   public:
-    using Merging::Merging;
+    using Crdt::Crdt;
 
     // Adds an element of up to 1,024 bytes.
     [[nodiscard]] Future<DataUpdated> add(const std::string &element,
@@ -96,7 +95,7 @@ class ReplicatedSet : public Merging<ReplicatedSet, std::set<std::string>> {
     }
 
   private:
-    friend Merging;
+    friend Crdt;
     static std::set<std::string> read(const MergedData &data) {
         const auto found = data.sets.find(data.key);
         return found == data.sets.end() ? std::set<std::string>()
@@ -105,9 +104,9 @@ class ReplicatedSet : public Merging<ReplicatedSet, std::set<std::string>> {
 };
 
 // A flag, which starts off. Of concurrent changes, on wins.
-class Flag : public Merging<Flag, bool> {
+class Flag : public Crdt<Flag, bool> {
   public:
-    using Merging::Merging;
+    using Crdt::Crdt;
 
     // Switches the flag on or off.
     [[nodiscard]] Future<DataUpdated> set(bool on, Consistency consistency = Consistency::local) const {
@@ -115,16 +114,16 @@ class Flag : public Merging<Flag, bool> {
     }
 
   private:
-    friend Merging;
+    friend Crdt;
     static bool read(const MergedData &data) {
         return std::find(data.flags.begin(), data.flags.end(), data.key) != data.flags.end();
     }
 };
 
 // A register with a text; empty until it is set. The last writer wins.
-class LwwRegister : public Merging<LwwRegister, std::optional<std::string>> {
+class LwwRegister : public Crdt<LwwRegister, std::optional<std::string>> {
   public:
-    using Merging::Merging;
+    using Crdt::Crdt;
 
     // Stores a text of up to 1 MiB.
     [[nodiscard]] Future<DataUpdated> set(const std::string &value,
@@ -133,7 +132,7 @@ class LwwRegister : public Merging<LwwRegister, std::optional<std::string>> {
     }
 
   private:
-    friend Merging;
+    friend Crdt;
     static std::optional<std::string> read(const MergedData &data) {
         const auto found = data.registers.find(data.key);
         return found == data.registers.end() ? std::nullopt : std::optional(found->second);
@@ -141,9 +140,9 @@ class LwwRegister : public Merging<LwwRegister, std::optional<std::string>> {
 };
 
 // All counters, sets, flags and registers at a key and below it.
-class Data : public Merging<Data, MergedData> {
+class Data : public Crdt<Data, MergedData> {
   public:
-    using Merging::Merging;
+    using Crdt::Crdt;
 
     // Removes those that this copy has. The keys can be used again.
     [[nodiscard]] Future<DataUpdated> remove(Consistency consistency = Consistency::local) const {
@@ -151,7 +150,7 @@ class Data : public Merging<Data, MergedData> {
     }
 
   private:
-    friend Merging;
+    friend Crdt;
     static MergedData read(const MergedData &data) { return data; }
 };
 

@@ -8,7 +8,7 @@
 
 Handles can be used in handlers and on any event loop. Their methods ask, so they raise the errors of `ActorRef.ask`.
 An actor that must not wait can tell the messages of this module to `ReplicatedMap.ref`.
-docs/replicated-map.md and docs/merging-data.md have the guarantees and limits.
+docs/replicated-map.md and docs/crdts.md have the guarantees and limits.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ _T = TypeVar("_T")
 class ReplicatedMap:
     """A copy of a replicated map: `system.replicated_map(name)`.
 
-    It has entries, whose values are messages, and data that merges: counters, sets, flags and registers.
+    It has entries, whose values are messages, and CRDTs: counters, sets, flags and registers.
     """
 
     #: The actor of the copy.
@@ -124,8 +124,8 @@ class ReplicatedMap:
 
 
 @dataclass(frozen=True)
-class _Merging(Generic[_T]):
-    """A value that merges."""
+class _Crdt(Generic[_T]):
+    """A CRDT."""
 
     map: ReplicatedMap
     key: str
@@ -145,7 +145,7 @@ class _Merging(Generic[_T]):
         raise NotImplementedError
 
 
-class Counter(_Merging[int]):
+class Counter(_Crdt[int]):
     """A counter of 64 bits, which starts at 0. Concurrent additions all count."""
 
     async def add(self, amount: int, consistency: Consistency = Consistency.LOCAL) -> None:
@@ -156,7 +156,7 @@ class Counter(_Merging[int]):
         return data.counters.get(self.key, 0)
 
 
-class ReplicatedSet(_Merging[frozenset[str]]):
+class ReplicatedSet(_Crdt[frozenset[str]]):
     """A set of texts, which starts empty. An addition wins over a concurrent removal."""
 
     async def add(self, element: str, consistency: Consistency = Consistency.LOCAL) -> None:
@@ -171,7 +171,7 @@ class ReplicatedSet(_Merging[frozenset[str]]):
         return frozenset(data.sets.get(self.key, ()))
 
 
-class Flag(_Merging[bool]):
+class Flag(_Crdt[bool]):
     """A flag, which starts off. Of concurrent changes, on wins."""
 
     async def set(self, on: bool, consistency: Consistency = Consistency.LOCAL) -> None:
@@ -182,7 +182,7 @@ class Flag(_Merging[bool]):
         return self.key in data.flags
 
 
-class LwwRegister(_Merging[str | None]):
+class LwwRegister(_Crdt[str | None]):
     """A register with a text; None until it is set. The last writer wins."""
 
     async def set(self, value: str, consistency: Consistency = Consistency.LOCAL) -> None:
@@ -193,7 +193,7 @@ class LwwRegister(_Merging[str | None]):
         return data.registers.get(self.key)
 
 
-class Data(_Merging[MergedData]):
+class Data(_Crdt[MergedData]):
     """All counters, sets, flags and registers at a key and below it."""
 
     async def remove(self, consistency: Consistency = Consistency.LOCAL) -> None:

@@ -1,4 +1,4 @@
-// Mesh is a few copies of a replicated map with data that merges. A test delivers their messages and counts the ticks.
+// Mesh is a few copies of a replicated map with CRDTs. A test delivers their messages and counts the ticks.
 #pragma once
 
 #include <gtest/gtest.h>

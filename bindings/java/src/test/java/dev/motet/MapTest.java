@@ -10,10 +10,10 @@ import dev.motet.internal.ffi.Motet;
 import dev.motet.map.AddToCounter;
 import dev.motet.map.Consistency;
 import dev.motet.map.Counter;
+import dev.motet.map.Crdt;
 import dev.motet.map.DataUpdated;
 import dev.motet.map.Entry;
 import dev.motet.map.MergedData;
-import dev.motet.map.Merging;
 import dev.motet.map.ReplicatedMap;
 import dev.motet.map.SubscribeEntries;
 import dev.motet.testkit.Probe;
@@ -79,7 +79,7 @@ class MapTest {
     @Test
     void valuesWithOneKeyAreSeparate() {
         withShop(shop -> {
-            List<Merging<?>> values = List.of(shop.counter("a"), shop.set("a"), shop.flag("a"), shop.lwwRegister("a"));
+            List<Crdt<?>> values = List.of(shop.counter("a"), shop.set("a"), shop.flag("a"), shop.lwwRegister("a"));
             shop.counter("a").add(-3, Consistency.MAJORITY).join();
             shop.set("a").add("tea").join();
             shop.set("a").add("milk").join();

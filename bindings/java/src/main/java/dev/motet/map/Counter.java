@@ -4,7 +4,7 @@ import dev.motet.internal.Target;
 import java.util.concurrent.CompletableFuture;
 
 /** A counter of 64 bits, which starts at 0. Concurrent additions all count. */
-public final class Counter extends Merging<Long> {
+public final class Counter extends Crdt<Long> {
     Counter(Target target, String key) {
         super(target, key);
     }

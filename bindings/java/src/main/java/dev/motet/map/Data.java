@@ -4,7 +4,7 @@ import dev.motet.internal.Target;
 import java.util.concurrent.CompletableFuture;
 
 /** All counters, sets, flags and registers at a key and below it. */
-public final class Data extends Merging<MergedData> {
+public final class Data extends Crdt<MergedData> {
     Data(Target target, String key) {
         super(target, key);
     }

@@ -4,7 +4,7 @@ import dev.motet.internal.Target;
 import java.util.concurrent.CompletableFuture;
 
 /** A flag, which starts off. Of concurrent changes, on wins. */
-public final class Flag extends Merging<Boolean> {
+public final class Flag extends Crdt<Boolean> {
     Flag(Target target, String key) {
         super(target, key);
     }

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** A register with a text; empty until it is set. The last writer wins. */
-public final class LwwRegister extends Merging<Optional<String>> {
+public final class LwwRegister extends Crdt<Optional<String>> {
     LwwRegister(Target target, String key) {
         super(target, key);
     }

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** A sorted set of texts, which starts empty. An addition wins over a concurrent removal. */
-public final class ReplicatedSet extends Merging<Set<String>> {
+public final class ReplicatedSet extends Crdt<Set<String>> {
     ReplicatedSet(Target target, String key) {
         super(target, key);
     }

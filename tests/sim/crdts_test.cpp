@@ -111,7 +111,7 @@ class DataCluster final : public TroubledCluster {
 };
 
 // Each addition has a digit of its own in base 4. So the value shows how often each one was counted.
-TEST(MergingData, NoAdditionIsLostOrDoubled) {
+TEST(SimulatedCrdts, NoAdditionIsLostOrDoubled) {
     struct Addition {
         uint8_t node;
         int start;
@@ -159,7 +159,7 @@ TEST(MergingData, NoAdditionIsLostOrDoubled) {
     }
 }
 
-TEST(MergingData, OnlyTheLargerSideHasAMajority) {
+TEST(SimulatedCrdts, OnlyTheLargerSideHasAMajority) {
     DataCluster cluster(1, {{"cluster.downing.stable-after", "300s"}});
     EXPECT_EQ(cluster.await(cluster.count(1, "n", 1, "all")).type, types::data_updated);
     cluster.simulation.network.split({1, 2, 3}, {4, 5});
@@ -176,7 +176,7 @@ TEST(MergingData, OnlyTheLargerSideHasAMajority) {
     EXPECT_EQ(cluster.await(cluster.send(5, types::get_data, "n", "all")).counter("n"), 2223);
 }
 
-TEST(MergingData, RemovedNodeLeavesItsAmountAndNoShare) {
+TEST(SimulatedCrdts, RemovedNodeLeavesItsAmountAndNoShare) {
     DataCluster cluster(1);
     for (uint8_t number = 1; number <= DataCluster::kSize; ++number) {
         cluster.await(cluster.count(number, "n", 1, "all"));
@@ -193,7 +193,7 @@ TEST(MergingData, RemovedNodeLeavesItsAmountAndNoShare) {
 }
 
 // The writer crashes before node 3 has its changes, so they arrive through a comparison.
-TEST(MergingData, NotificationContinuesTheTraceOfTheWriter) {
+TEST(SimulatedCrdts, NotificationContinuesTheTraceOfTheWriter) {
     DataCluster cluster(1);
     const DataReply &entry = cluster.send(3, types::subscribe_entries, "", "local", "prefix", std::string());
     const DataReply &pushed = cluster.send(2, types::subscribe_entries, "", "local", "prefix", std::string());
@@ -214,7 +214,7 @@ TEST(MergingData, NotificationContinuesTheTraceOfTheWriter) {
     EXPECT_EQ(entry.count, 1) << "a counter is not an entry";
 }
 
-TEST(MergingData, ClientOnlyReadsItsCopy) {
+TEST(SimulatedCrdts, ClientOnlyReadsItsCopy) {
     constexpr uint8_t kClientNumber = 99;
     DataCluster cluster(1);
     cluster.start_client(kClientNumber);
@@ -226,7 +226,7 @@ TEST(MergingData, ClientOnlyReadsItsCopy) {
     cluster.simulation.crash(kClientNumber);
 }
 
-TEST(MergingData, ReadHasASizeLimit) {
+TEST(SimulatedCrdts, ReadHasASizeLimit) {
     DataCluster cluster(1, {{"remote.max-message-size", "2MiB"}});
     for (const uint8_t number : {2, 3, 4, 5}) {
         cluster.simulation.network.cut(1, number);
@@ -247,7 +247,7 @@ TEST(MergingData, ReadHasASizeLimit) {
     EXPECT_EQ(cluster.seen[1]->type, types::merged_data);
 }
 
-TEST(MergingData, NodeThatWasRemovedRejectsChanges) {
+TEST(SimulatedCrdts, NodeThatWasRemovedRejectsChanges) {
     for (const bool is_cut_off : {false, true}) {
         DataCluster cluster(1, {{"shutdown.when-downed", "off"}});
         cluster.await(cluster.count(5, "n", 1, "all"));
@@ -266,7 +266,7 @@ TEST(MergingData, NodeThatWasRemovedRejectsChanges) {
     }
 }
 
-TEST(MergingData, RejectedTellLogsItsReason) {
+TEST(SimulatedCrdts, RejectedTellLogsItsReason) {
     DataCluster cluster(1, {{"log.category.actor", "info"}});
     testing::internal::CaptureStderr();
     const ByteVector request = encode_value([](BodyPacker &packer) { packer.pack_map(1).pack("key").pack("a/"); });
@@ -276,7 +276,7 @@ TEST(MergingData, RejectedTellLogsItsReason) {
     EXPECT_NE(log.find("without a slash at the end"), std::string::npos) << log;
 }
 
-TEST(MergingData, InvalidRequestFailsAndChangesNothing) {
+TEST(SimulatedCrdts, InvalidRequestFailsAndChangesNothing) {
     DataCluster cluster(1, {{"remote.max-message-size", "4KiB"}});
     const auto code = [&](const DataReply &reply) { return cluster.await(reply).code(); };
     for (const std::string &key : {std::string(), std::string("a/"), std::string("\xff"), std::string(1025, 'k')}) {

@@ -11,11 +11,11 @@ import java.util.concurrent.Flow;
  *
  * @param <T> the type of the value
  */
-public abstract sealed class Merging<T> permits Counter, ReplicatedSet, Flag, LwwRegister, Data {
+public abstract sealed class Crdt<T> permits Counter, ReplicatedSet, Flag, LwwRegister, Data {
     final Target target;
     final String key;
 
-    Merging(Target target, String key) {
+    Crdt(Target target, String key) {
         this.target = target;
         this.key = Objects.requireNonNull(key, "key");
     }
