@@ -43,7 +43,7 @@ class System {
     motet_ref_t *spawn(motet_receive_fn receive, void *state, const char *name = nullptr) {
         motet_props_t *props = motet_props_new(receive, state);
         motet_ref_t *ref = nullptr;
-        check(motet_system_spawn(handle_, props, name, &ref));
+        check(motet_system_spawn(handle_, props, name, nullptr, 0, &ref));
         motet_props_free(props);
         return ref;
     }

@@ -234,8 +234,7 @@ int32_t motet_ref_tell(const motet_ref_t *target, const motet_ref_t *sender, mot
 int32_t motet_ref_reply(const motet_ref_t *self, const motet_ref_t *asker, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
 int32_t motet_ref_wait_writable(const motet_ref_t *target, size_t size, int64_t timeout_ms);
 int32_t motet_ref_notify_writable(const motet_ref_t *target, size_t size, const motet_ref_t *actor);
-int32_t motet_ref_stop(const motet_ref_t *ref);
-int32_t motet_ref_stop_in_trace(const motet_ref_t *ref, const uint8_t *trace, size_t trace_size);
+int32_t motet_ref_stop(const motet_ref_t *ref, const uint8_t *trace, size_t trace_size);
 typedef struct motet_message motet_message_t;
 motet_type_t motet_message_type(const motet_message_t *message);
 const uint8_t *motet_message_data(const motet_message_t *message);
@@ -254,9 +253,8 @@ motet_props_t *motet_props_of_type(const char *type, const uint8_t *data, size_t
 motet_error_t *motet_system_register_actor(motet_system_t *system, const char *type, const motet_props_t *props);
 motet_error_t *motet_props_set(motet_props_t *props, const char *key, const char *value);
 void motet_props_free(motet_props_t *props);
-motet_error_t *motet_system_spawn(motet_system_t *system, const motet_props_t *props, const char *name, motet_ref_t **out);
-motet_error_t *motet_ref_spawn(const motet_ref_t *parent, const motet_props_t *props, const char *name, motet_ref_t **out);
-motet_error_t *motet_system_spawn_in_trace(motet_system_t *system, const motet_ref_t *parent, const motet_props_t *props, const char *name, const uint8_t *trace, size_t trace_size, motet_ref_t **out);
+motet_error_t *motet_system_spawn(motet_system_t *system, const motet_props_t *props, const char *name, const uint8_t *trace, size_t trace_size, motet_ref_t **out);
+motet_error_t *motet_ref_spawn(const motet_ref_t *parent, const motet_props_t *props, const char *name, const uint8_t *trace, size_t trace_size, motet_ref_t **out);
 motet_error_t *motet_ref_child(const motet_ref_t *parent, const char *name, motet_ref_t **out);
 int64_t motet_ref_children(const motet_ref_t *parent, motet_ref_t **out, size_t capacity);
 int32_t motet_ref_watch(const motet_ref_t *watcher, const motet_ref_t *target);

@@ -64,7 +64,7 @@ int32_t print_event(motet_context_t *context, const motet_message_t *message, vo
 motet_error_t *print_events(const NodeOptions &options, motet_system_t *system) {
     motet_props_t *props = motet_props_new(print_event, const_cast<NodeOptions *>(&options));
     motet_ref_t *printer = nullptr;
-    motet_error_t *error = motet_system_spawn(system, props, "events", &printer);
+    motet_error_t *error = motet_system_spawn(system, props, "events", nullptr, 0, &printer);
     motet_props_free(props);
     if (error == nullptr) {
         error = motet_system_subscribe(system, printer, "cluster");

@@ -30,10 +30,7 @@
 %ignore motet_props_new;
 %ignore motet_props_state;
 %ignore motet_future_then;
-/* Functions that the languages do not use, or use through a dispatcher or with a trace. */
-%ignore motet_system_spawn;
-%ignore motet_ref_spawn;
-%ignore motet_ref_stop;
+/* Functions that the languages do not use, or use through a dispatcher. */
 %ignore motet_ref_graceful_stop;
 %ignore motet_system_resolve;
 %ignore motet_call_enter;

@@ -280,7 +280,7 @@ static void TYPE##_destroy(PyObject *capsule) {
 %nothread motet_ref_hash;
 %nothread motet_ref_watch;
 %nothread motet_ref_unwatch;
-%nothread motet_ref_stop_in_trace;
+%nothread motet_ref_stop;
 %nothread motet_trace_import;
 %nothread motet_trace_baggage_header;
 %nothread motet_quorum_lease_epoch;

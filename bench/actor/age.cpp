@@ -29,7 +29,7 @@ double churn_time(int past) {
     motet_props_t *props = motet_props_new(nullptr, nullptr);
     motet_ref_t *map = nullptr;
     check(motet_props_set(props, "replicated-map", "on"));
-    check(motet_system_spawn(stage.get(), props, "map", &map));
+    check(motet_system_spawn(stage.get(), props, "map", nullptr, 0, &map));
     motet_props_free(props);
     const std::string key = packed("key") + packed("online");
     const auto come_and_go = [&](int first, int end) {

@@ -46,7 +46,7 @@ int32_t tell(motet_context_t *context, const motet_ref_t *target, motet_type_t t
 }
 
 int32_t end_with(motet_context_t *context, int64_t sum) {
-    motet_ref_stop(motet_context_self(context));
+    motet_ref_stop(motet_context_self(context), nullptr, 0);
     return tell(context, motet_context_parent(context), tree->stage.credit, Sum{sum});
 }
 
@@ -55,7 +55,7 @@ int32_t divide(motet_context_t *context, Node &node, const Task &task) {
     for (int64_t i = 0; i < kFanOut; ++i) {
         motet_ref_t *child = nullptr;
         int64_t leaves = task.leaves / kFanOut;
-        check(motet_ref_spawn(motet_context_self(context), tree->props, nullptr, &child));
+        check(motet_ref_spawn(motet_context_self(context), tree->props, nullptr, nullptr, 0, &child));
         int32_t code = tell(context, child, tree->stage.ball, Task{task.first + i * leaves, leaves});
         motet_ref_free(child);
         if (code != MOTET_OK) {
@@ -84,7 +84,7 @@ int32_t keep_result(motet_context_t *context, const motet_message_t *message, vo
     motet_type_t type = motet_message_type(message);
     if (type == tree->stage.ball) {
         motet_ref_t *child = nullptr;
-        check(motet_ref_spawn(motet_context_self(context), tree->props, nullptr, &child));
+        check(motet_ref_spawn(motet_context_self(context), tree->props, nullptr, nullptr, 0, &child));
         int32_t code = tell(context, child, tree->stage.ball, Task{0, kLeaves});
         motet_ref_free(child);
         return code;

@@ -33,14 +33,14 @@ int32_t begin_or_end(motet_context_t *context, const motet_message_t *message, v
 void spawn_batch(Parent &parent) {
     for (int64_t i = 0; i < kBatch; ++i) {
         motet_ref_t *child = nullptr;
-        check(motet_ref_spawn(parent.self, parent.child, nullptr, &child));
+        check(motet_ref_spawn(parent.self, parent.child, nullptr, nullptr, 0, &child));
         parent.children.push_back(child);
     }
 }
 
 void stop_batch(Parent &parent) {
     for (motet_ref_t *child : parent.children) {
-        check(int64_t{motet_ref_stop(child)});
+        check(int64_t{motet_ref_stop(child, nullptr, 0)});
         motet_ref_free(child);
     }
     parent.children.clear();

@@ -37,7 +37,7 @@ class EchoNode {
             check(motet_cluster_join(system.get(), seed.empty() ? address.data() : seed.c_str()));
             check(motet_cluster_wait_up(system.get(), kPatience));
         }
-        check(motet_system_spawn(system.get(), props, "echo", &echo));
+        check(motet_system_spawn(system.get(), props, "echo", nullptr, 0, &echo));
         motet_props_free(props);
     }
     ~EchoNode() { motet_ref_free(echo); }

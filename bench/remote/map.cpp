@@ -15,7 +15,7 @@ motet_ref_t *spawn_map(const System &node) {
     motet_props_t *props = motet_props_new(nullptr, nullptr);
     motet_ref_t *map = nullptr;
     check(motet_props_set(props, "replicated-map", "on"));
-    check(motet_system_spawn(node.get(), props, "map", &map));
+    check(motet_system_spawn(node.get(), props, "map", nullptr, 0, &map));
     motet_props_free(props);
     return map;
 }

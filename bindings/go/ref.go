@@ -279,7 +279,7 @@ func (r *Ref) StopContext(ctx context.Context) error {
 		return err
 	}
 	defer r.release()
-	return codeError(raw.Ref_stop_in_trace(handle, r.system.traceOf(ctx).bytes()), func() string { return fmt.Sprintf("stopping %s", r) })
+	return codeError(raw.Ref_stop(handle, r.system.traceOf(ctx).bytes()), func() string { return fmt.Sprintf("stopping %s", r) })
 }
 
 // readText returns a text of any length that a function of the C interface writes to a buffer.

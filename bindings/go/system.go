@@ -249,7 +249,11 @@ func (s *System) create(from spawner, described uintptr, props Props, name strin
 		return 0, err
 	}
 	var handle uintptr
-	if err := takeError(raw.System_spawn_in_trace(s.handle, from.parent, described, name, from.trace, &handle)); err != nil {
+	spawn, below := raw.Ref_spawn, from.parent
+	if below == 0 {
+		spawn, below = raw.System_spawn, s.handle
+	}
+	if err := takeError(spawn(below, described, name, from.trace, &handle)); err != nil {
 		return 0, err
 	}
 	return handle, nil

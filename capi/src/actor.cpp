@@ -53,10 +53,16 @@ void handle_with(motet_props_t &description, Ptr<Handler> handler) {
     }
 }
 
-Status spawn_below(Cell &parent, const motet_props_t *props, const char *name, motet_ref_t **out) {
+Status spawn_below(Cell &parent, const motet_props_t *props, const char *name, const uint8_t *trace, size_t trace_size,
+                   motet_ref_t **out) {
     if (out != nullptr) {
         *out = nullptr;
     }
+    if (!is_trace(trace, trace_size)) {
+        return bad_trace(trace_size);
+    }
+    const motet::TraceContext context = to_trace_or_current(trace, trace_size);
+    const motet::CurrentTrace current(context);
     std::atomic_ref(props->used).store(true, std::memory_order_relaxed);  // several threads can spawn with them
     Result<Ptr<Cell>> cell =
         parent.system().spawn(parent, props->props, name == nullptr ? std::string() : name, name != nullptr);
@@ -201,7 +207,7 @@ motet_error_t *motet_props_set(motet_props_t *props, const char *key, const char
 void motet_props_free(motet_props_t *props) { delete props; }
 
 motet_error_t *motet_system_spawn(motet_system_t *system, const motet_props_t *props, const char *name,
-                                  motet_ref_t **out) {
+                                  const uint8_t *trace, size_t trace_size, motet_ref_t **out) {
     return guard([&]() -> Status {
         if (props == nullptr) {
             return null_argument("props");
@@ -211,12 +217,13 @@ motet_error_t *motet_system_spawn(motet_system_t *system, const motet_props_t *p
             return std::move(node.status());
         }
         Ptr<Cell> user = node.value()->system().user_guardian();
-        return user ? spawn_below(*user, props, name, out) : Status(Code::CLOSED, "the system is closed");
+        return user ? spawn_below(*user, props, name, trace, trace_size, out)
+                    : Status(Code::CLOSED, "the system is closed");
     });
 }
 
 motet_error_t *motet_ref_spawn(const motet_ref_t *parent, const motet_props_t *props, const char *name,
-                               motet_ref_t **out) {
+                               const uint8_t *trace, size_t trace_size, motet_ref_t **out) {
     return guard([&]() -> Status {
         if (parent == nullptr || props == nullptr) {
             return null_argument(parent == nullptr ? "parent" : "props");
@@ -225,19 +232,8 @@ motet_error_t *motet_ref_spawn(const motet_ref_t *parent, const motet_props_t *p
         if (cell == nullptr) {
             return not_of_this_node(parent);
         }
-        return spawn_below(*cell, props, name, out);
+        return spawn_below(*cell, props, name, trace, trace_size, out);
     });
-}
-
-motet_error_t *motet_system_spawn_in_trace(motet_system_t *system, const motet_ref_t *parent,
-                                           const motet_props_t *props, const char *name, const uint8_t *trace,
-                                           size_t trace_size, motet_ref_t **out) {
-    if (!is_trace(trace, trace_size)) {
-        return guard([&] { return bad_trace(trace_size); });
-    }
-    const motet::TraceContext context = to_trace(trace, trace_size);
-    const motet::CurrentTrace current(context);
-    return parent == nullptr ? motet_system_spawn(system, props, name, out) : motet_ref_spawn(parent, props, name, out);
 }
 
 motet_error_t *motet_ref_child(const motet_ref_t *parent, const char *name, motet_ref_t **out) {

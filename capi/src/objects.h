@@ -118,6 +118,9 @@ inline Status bad_trace(size_t size) {
 inline TraceContext to_trace(const uint8_t *trace, size_t size) {
     return size == 0 ? TraceContext() : TraceContext::from_local_bytes(trace, size);
 }
+inline TraceContext to_trace_or_current(const uint8_t *trace, size_t size) {
+    return size == 0 ? CurrentTrace::get() : to_trace(trace, size);
+}
 
 // Returns the options of a stream, without on_item.
 inline AskOptions stream_options(int64_t timeout_ms, int64_t window, int64_t silence_ms, const ActorRef *within) {

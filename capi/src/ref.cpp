@@ -137,23 +137,14 @@ int32_t motet_ref_notify_writable(const motet_ref_t *target, size_t size, const 
     });
 }
 
-int32_t motet_ref_stop(const motet_ref_t *ref) {
+int32_t motet_ref_stop(const motet_ref_t *ref, const uint8_t *trace, size_t trace_size) {
     return guard_number([&]() -> int32_t {
         motet::Cell *cell = ref == nullptr ? nullptr : to_cell(ref);
-        if (cell == nullptr || cell->tree().is_system_actor()) {
+        if (cell == nullptr || cell->tree().is_system_actor() || !is_trace(trace, trace_size)) {
             return MOTET_E_INVALID;
         }
         cell->deliver_system(new motet::SystemMessage{
-            .kind = motet::SystemKind::stop, .subject = {}, .trace = motet::CurrentTrace::get()});
+            .kind = motet::SystemKind::stop, .subject = {}, .trace = to_trace_or_current(trace, trace_size)});
         return MOTET_OK;
     });
-}
-
-int32_t motet_ref_stop_in_trace(const motet_ref_t *ref, const uint8_t *trace, size_t trace_size) {
-    if (!is_trace(trace, trace_size)) {
-        return MOTET_E_INVALID;
-    }
-    const motet::TraceContext context = to_trace(trace, trace_size);
-    const motet::CurrentTrace current(context);
-    return motet_ref_stop(ref);
 }

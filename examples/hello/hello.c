@@ -75,7 +75,7 @@ int main(void) {
     motet_config_t *config = motet_config_new();
     check(motet_config_declare(config, greet_schema));
     check(motet_system_start(config, &system));
-    check(motet_system_spawn(system, props, "greeter", &greeter));
+    check(motet_system_spawn(system, props, "greeter", NULL, 0, &greeter));
 
     msgpack_sbuffer request;
     pack(&request, "name", "%.*s", 5, "world");

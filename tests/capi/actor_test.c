@@ -56,7 +56,7 @@ static motet_ref_t *spawn_life(motet_system_t *system, life_t *life, const char 
         CHECK_OK(motet_props_set(props, key, value));
     }
     motet_ref_t *ref = NULL;
-    CHECK_OK(motet_system_spawn(system, props, NULL, &ref));
+    CHECK_OK(motet_system_spawn(system, props, NULL, NULL, 0, &ref));
     motet_props_free(props);
     return ref;
 }
@@ -66,11 +66,11 @@ static void signals_report_start_and_stop(void) {
     life_t life = {.probe = probe_new(system)};
     motet_ref_t *ref = spawn_life(system, &life, NULL, NULL);
     CHECK_SOON(atomic_load(&life.pre_start) == 1);
-    CHECK_CODE(MOTET_OK, motet_ref_stop(ref));
+    CHECK_CODE(MOTET_OK, motet_ref_stop(ref, NULL, 0));
     CHECK_SOON(atomic_load(&life.released) == 1);
     CHECK(atomic_load(&life.created) == 1 && atomic_load(&life.destroyed) == 1 && atomic_load(&life.post_stop) == 1);
     CHECK(atomic_load(&life.pre_restart) == 0 && atomic_load(&life.post_restart) == 0);
-    CHECK_CODE(MOTET_OK, motet_ref_stop(ref));
+    CHECK_CODE(MOTET_OK, motet_ref_stop(ref, NULL, 0));
     motet_ref_free(ref);
     end_system(system);
     probe_free(life.probe);
@@ -139,14 +139,14 @@ static void names_are_checked(void) {
     life_t life = {.probe = probe_new(system)};
     motet_props_t *props = motet_props_new(receive, &life);
     motet_ref_t *ref = NULL;
-    CHECK_OK(motet_system_spawn(system, props, "alto", &ref));
-    CHECK_ERROR(MOTET_E_ALREADY_EXISTS, "alto", motet_system_spawn(system, props, "alto", NULL));
-    CHECK_ERROR(MOTET_E_BAD_NAME, "al/to", motet_system_spawn(system, props, "al/to", NULL));
-    CHECK_ERROR(MOTET_E_BAD_NAME, "$a", motet_system_spawn(system, props, "$a", NULL));
-    CHECK_ERROR(MOTET_E_BAD_NAME, "", motet_system_spawn(system, props, "", NULL));
-    CHECK_ERROR(MOTET_E_BAD_NAME, "a b", motet_system_spawn(system, props, "a b", NULL));
-    CHECK_OK(motet_ref_spawn(ref, props, "tenor", NULL));
-    CHECK_ERROR(MOTET_E_ALREADY_EXISTS, "tenor", motet_ref_spawn(ref, props, "tenor", NULL));
+    CHECK_OK(motet_system_spawn(system, props, "alto", NULL, 0, &ref));
+    CHECK_ERROR(MOTET_E_ALREADY_EXISTS, "alto", motet_system_spawn(system, props, "alto", NULL, 0, NULL));
+    CHECK_ERROR(MOTET_E_BAD_NAME, "al/to", motet_system_spawn(system, props, "al/to", NULL, 0, NULL));
+    CHECK_ERROR(MOTET_E_BAD_NAME, "$a", motet_system_spawn(system, props, "$a", NULL, 0, NULL));
+    CHECK_ERROR(MOTET_E_BAD_NAME, "", motet_system_spawn(system, props, "", NULL, 0, NULL));
+    CHECK_ERROR(MOTET_E_BAD_NAME, "a b", motet_system_spawn(system, props, "a b", NULL, 0, NULL));
+    CHECK_OK(motet_ref_spawn(ref, props, "tenor", NULL, 0, NULL));
+    CHECK_ERROR(MOTET_E_ALREADY_EXISTS, "tenor", motet_ref_spawn(ref, props, "tenor", NULL, 0, NULL));
     motet_props_free(props);
     motet_ref_free(ref);
     end_system(system);
@@ -157,7 +157,7 @@ static void props_are_checked(void) {
     motet_system_t *system = start_system(NULL);
     motet_ref_t *ref = NULL;
     motet_props_t *empty = motet_props_new(NULL, NULL);
-    CHECK_ERROR(MOTET_E_INVALID, "", motet_system_spawn(system, empty, "a", &ref));
+    CHECK_ERROR(MOTET_E_INVALID, "", motet_system_spawn(system, empty, "a", NULL, 0, &ref));
     motet_props_free(empty);
     motet_props_t *props = motet_props_new(receive, NULL);
     CHECK_ERROR(MOTET_E_UNKNOWN_KEY, "colour", motet_props_set(props, "colour", "red"));
@@ -170,9 +170,9 @@ static void props_are_checked(void) {
     CHECK_ERROR(MOTET_E_INVALID, "key", motet_props_set(props, NULL, "a"));
     CHECK_ERROR(MOTET_E_INVALID, "value", motet_props_set(props, "mailbox", NULL));
     CHECK_ERROR(MOTET_E_INVALID, "props", motet_props_set(NULL, "mailbox", "a"));
-    CHECK_ERROR(MOTET_E_INVALID, "parent", motet_ref_spawn(NULL, props, "a", &ref));
+    CHECK_ERROR(MOTET_E_INVALID, "parent", motet_ref_spawn(NULL, props, "a", NULL, 0, &ref));
     CHECK_OK(motet_props_set(props, "dispatcher", "nowhere"));
-    CHECK_ERROR(MOTET_E_BAD_VALUE, "nowhere", motet_system_spawn(system, props, "a", &ref));
+    CHECK_ERROR(MOTET_E_BAD_VALUE, "nowhere", motet_system_spawn(system, props, "a", NULL, 0, &ref));
     motet_props_free(props);
     motet_props_free(NULL);
     end_system(system);
@@ -190,7 +190,7 @@ static void the_engines_own_actors_cannot_be_stopped(void) {
     motet_system_t *system = start_system(NULL);
     motet_ref_t *user = NULL;
     CHECK_OK(motet_system_resolve(system, "/user", PATIENCE_MS, &user));
-    CHECK_CODE(MOTET_E_INVALID, motet_ref_stop(user));
+    CHECK_CODE(MOTET_E_INVALID, motet_ref_stop(user, NULL, 0));
     CHECK_CODE(MOTET_OK, motet_ref_tell(user, NULL, MOTET_TYPE_POISON_PILL, NULL, 0, NULL, 0));
     CHECK_CODE(MOTET_OK, motet_ref_tell(user, NULL, MOTET_TYPE_KILL, NULL, 0, NULL, 0));
     motet_ref_t *again = NULL;
@@ -214,7 +214,7 @@ static void an_actor_that_cannot_start_stops(void) {
     motet_props_t *props = motet_props_new(receive, NULL);
     motet_props_state(props, refuse_to_start, NULL, NULL, NULL);
     motet_ref_t *ref = NULL;
-    CHECK_OK(motet_system_spawn(system, props, "forgetful", &ref));
+    CHECK_OK(motet_system_spawn(system, props, "forgetful", NULL, 0, &ref));
     motet_props_free(props);
     CHECK_CODE(MOTET_OK, motet_ref_watch(probe->ref, ref));
     CHECK_CODE(MOTET_TYPE_TERMINATED, probe_expect(probe, 0)->type);
@@ -268,7 +268,7 @@ static void the_end_of_a_watched_actor_is_told_once(void) {
     motet_ref_t *two = spawn_life(system, &life, NULL, NULL);
     CHECK_CODE(MOTET_OK, motet_ref_watch(watcher->ref, one));
     CHECK_CODE(MOTET_OK, motet_ref_watch(watcher->ref, one));
-    motet_ref_stop(one);
+    motet_ref_stop(one, NULL, 0);
     const record_t *record = probe_expect(watcher, 0);
     CHECK_CODE(MOTET_TYPE_TERMINATED, record->type);
     CHECK(motet_ref_equal(record->sender, one));
@@ -276,7 +276,7 @@ static void the_end_of_a_watched_actor_is_told_once(void) {
     CHECK_CODE(0, record_number(record, "address_terminated"));
     /* The second Terminated message comes after any duplicate of the first one. */
     CHECK_CODE(MOTET_OK, motet_ref_watch(watcher->ref, two));
-    motet_ref_stop(two);
+    motet_ref_stop(two, NULL, 0);
     record = probe_expect(watcher, 1);
     CHECK(motet_ref_equal(record->sender, two));
     CHECK(atomic_load(&watcher->count) == 2);
@@ -300,7 +300,7 @@ static int32_t watch_sender(motet_context_t *context, const motet_message_t *mes
         return motet_ref_watch(self, motet_message_sender(message));
     }
     if (motet_message_type(message) == motet_system_type(system, "test.Unwatch")) {
-        motet_ref_stop(motet_message_sender(message));
+        motet_ref_stop(motet_message_sender(message), NULL, 0);
         return motet_ref_unwatch(self, motet_message_sender(message));
     }
     return motet_context_forward(context, ((probe_t *)state)->ref);
@@ -331,7 +331,7 @@ static void unhandled_terminated_stops_the_watcher(void) {
     motet_ref_t *deaf = spawn(system, "deaf", answer, NULL);
     motet_ref_t *target = spawn(system, "target", answer, NULL);
     CHECK_CODE(MOTET_OK, motet_ref_watch(deaf, target));
-    CHECK_CODE(MOTET_OK, motet_ref_stop(target));
+    CHECK_CODE(MOTET_OK, motet_ref_stop(target, NULL, 0));
     motet_type_t question = motet_system_type(system, "test.Question");
     CHECK_SOON(motet_ref_tell(deaf, NULL, question, NULL, 0, NULL, 0) == MOTET_E_STOPPED);
     motet_ref_free(deaf);
@@ -347,7 +347,7 @@ static int32_t parent(motet_context_t *context, const motet_message_t *message, 
     motet_props_t *props = motet_props_new(receive, NULL);
     motet_props_state(props, create, destroy, state, release);
     motet_ref_t *child = NULL;
-    CHECK_OK(motet_ref_spawn(motet_context_self(context), props, "child", &child));
+    CHECK_OK(motet_ref_spawn(motet_context_self(context), props, "child", NULL, 0, &child));
     motet_props_free(props);
     char path[256];
     int64_t size = motet_ref_path(child, path, sizeof path);
@@ -366,11 +366,11 @@ static void children_stop_before_their_parent(void) {
     free(path);
     CHECK_SOON(atomic_load(&life.pre_start) == 1);
     CHECK_CODE(MOTET_OK, motet_ref_watch(probe->ref, ref));
-    CHECK_CODE(MOTET_OK, motet_ref_stop(ref));
+    CHECK_CODE(MOTET_OK, motet_ref_stop(ref, NULL, 0));
     CHECK_CODE(MOTET_TYPE_TERMINATED, probe_expect(probe, 0)->type);
     CHECK(atomic_load(&life.post_stop) == 1);
     motet_props_t *props = motet_props_new(receive, NULL);
-    CHECK_ERROR(MOTET_E_STOPPED, "parent", motet_ref_spawn(ref, props, "late", NULL));
+    CHECK_ERROR(MOTET_E_STOPPED, "parent", motet_ref_spawn(ref, props, "late", NULL, 0, NULL));
     motet_props_free(props);
     motet_ref_free(ref);
     end_system(system);

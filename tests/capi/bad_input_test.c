@@ -33,13 +33,13 @@ static void names(void) {
         motet_ref_t *ref = NULL;
         char named[100];
         snprintf(named, sizeof named, "actor name \"%.50s", bad[i]);
-        CHECK_ERROR(MOTET_E_BAD_NAME, named, motet_system_spawn(system, props, bad[i], &ref));
-        CHECK_ERROR(MOTET_E_BAD_NAME, named, motet_ref_spawn(parent, props, bad[i], &ref));
+        CHECK_ERROR(MOTET_E_BAD_NAME, named, motet_system_spawn(system, props, bad[i], NULL, 0, &ref));
+        CHECK_ERROR(MOTET_E_BAD_NAME, named, motet_ref_spawn(parent, props, bad[i], NULL, 0, &ref));
         CHECK(ref == NULL);
     }
-    CHECK_ERROR(MOTET_E_ALREADY_EXISTS, "\"parent\"", motet_system_spawn(system, props, "parent", NULL));
-    CHECK_OK(motet_ref_spawn(parent, props, "child", NULL));
-    CHECK_ERROR(MOTET_E_ALREADY_EXISTS, "\"child\"", motet_ref_spawn(parent, props, "child", NULL));
+    CHECK_ERROR(MOTET_E_ALREADY_EXISTS, "\"parent\"", motet_system_spawn(system, props, "parent", NULL, 0, NULL));
+    CHECK_OK(motet_ref_spawn(parent, props, "child", NULL, 0, NULL));
+    CHECK_ERROR(MOTET_E_ALREADY_EXISTS, "\"child\"", motet_ref_spawn(parent, props, "child", NULL, 0, NULL));
     motet_props_free(props);
     motet_ref_free(parent);
     end_system(system);
@@ -57,7 +57,7 @@ static void unknown_names(void) {
     for (size_t i = 0; i < COUNT(bad); i++) {
         motet_props_t *props = motet_props_new(ignore, NULL);
         CHECK_OK(motet_props_set(props, bad[i].key, bad[i].value));
-        CHECK_ERROR(bad[i].code, bad[i].named, motet_system_spawn(system, props, NULL, NULL));
+        CHECK_ERROR(bad[i].code, bad[i].named, motet_system_spawn(system, props, NULL, NULL, 0, NULL));
         motet_props_free(props);
     }
     end_system(system);
@@ -140,12 +140,12 @@ static void no_behavior(void) {
     motet_ref_t *parent = spawn(system, "parent", ignore, NULL);
     motet_props_t *props = motet_props_new(NULL, NULL);
     CHECK_ERROR(MOTET_E_INVALID, "\"idle\": its props have no behavior",
-                motet_system_spawn(system, props, "idle", NULL));
-    CHECK_ERROR(MOTET_E_INVALID, "no behavior", motet_ref_spawn(parent, props, NULL, NULL));
-    CHECK_ERROR(MOTET_E_INVALID, "props", motet_system_spawn(system, NULL, "idle", NULL));
+                motet_system_spawn(system, props, "idle", NULL, 0, NULL));
+    CHECK_ERROR(MOTET_E_INVALID, "no behavior", motet_ref_spawn(parent, props, NULL, NULL, 0, NULL));
+    CHECK_ERROR(MOTET_E_INVALID, "props", motet_system_spawn(system, NULL, "idle", NULL, 0, NULL));
     motet_props_free(props);
     motet_props_t *stale = motet_props_new_polled(NULL, 1);
-    CHECK_ERROR(MOTET_E_INVALID, "no behavior", motet_system_spawn(system, stale, "idle", NULL));
+    CHECK_ERROR(MOTET_E_INVALID, "no behavior", motet_system_spawn(system, stale, "idle", NULL, 0, NULL));
     motet_props_free(stale);
     motet_ref_free(parent);
     end_system(system);
@@ -227,7 +227,7 @@ static void closed_refs(void) {
     motet_props_t *props = motet_props_new(ignore, NULL);
     motet_props_t *pool_props = motet_props_new(ignore, NULL);
     CHECK_OK(motet_props_set(pool_props, "router", "round-robin-pool"));
-    CHECK_OK(motet_system_spawn(closed, pool_props, "pool", &pool));
+    CHECK_OK(motet_system_spawn(closed, pool_props, "pool", NULL, 0, &pool));
     motet_props_free(pool_props);
     motet_ref_t *selection = NULL;
     CHECK_OK(motet_system_ref(closed, "/user/d*", &selection));
@@ -247,13 +247,13 @@ static void closed_refs(void) {
         CHECK_CODE(MOTET_OK, motet_ref_unwatch(probe->ref, gone[i]));
         CHECK_CODE(MOTET_E_STOPPED, tell(gone[i], MOTET_TYPE_POISON_PILL, NULL));
     }
-    CHECK_CODE(MOTET_OK, motet_ref_stop(dead));
-    CHECK_CODE(MOTET_E_INVALID, motet_ref_stop(selection));
+    CHECK_CODE(MOTET_OK, motet_ref_stop(dead, NULL, 0));
+    CHECK_CODE(MOTET_E_INVALID, motet_ref_stop(selection, NULL, 0));
     CHECK_CODE(MOTET_E_STOPPED, motet_ref_watch(dead, other));
     CHECK_CODE(MOTET_E_STOPPED, motet_ref_watch(dead, probe->ref));
     CHECK_CODE(MOTET_OK, motet_ref_unwatch(dead, other));
-    CHECK_ERROR(MOTET_E_CLOSED, "\"child\"", motet_ref_spawn(dead, props, "child", &ref));
-    CHECK_ERROR(MOTET_E_CLOSED, "freed", motet_system_spawn(closed, props, "child", &ref));
+    CHECK_ERROR(MOTET_E_CLOSED, "\"child\"", motet_ref_spawn(dead, props, "child", NULL, 0, &ref));
+    CHECK_ERROR(MOTET_E_CLOSED, "freed", motet_system_spawn(closed, props, "child", NULL, 0, &ref));
     CHECK_ERROR(MOTET_E_CLOSED, "freed", motet_system_ref(closed, "/user/dead", &ref));
 
     /* The watcher of a stopped actor is notified. */
@@ -264,14 +264,14 @@ static void closed_refs(void) {
     /* An actor that has stopped in a running system. */
     motet_ref_t *stopped = spawn(living, "stopped", ignore, NULL);
     CHECK_CODE(MOTET_OK, motet_ref_watch(probe->ref, stopped));
-    CHECK_CODE(MOTET_OK, motet_ref_stop(stopped));
+    CHECK_CODE(MOTET_OK, motet_ref_stop(stopped, NULL, 0));
     CHECK(probe_expect(probe, 1)->type == MOTET_TYPE_TERMINATED);
     CHECK_CODE(MOTET_E_STOPPED, motet_ref_watch(stopped, probe->ref));
-    CHECK_ERROR(MOTET_E_STOPPED, "\"child\"", motet_ref_spawn(stopped, props, "child", &ref));
+    CHECK_ERROR(MOTET_E_STOPPED, "\"child\"", motet_ref_spawn(stopped, props, "child", NULL, 0, &ref));
     CHECK_OK(motet_ref_ask(stopped, word, NULL, 0, 1000, NULL, 0, &future));
     CHECK_ERROR(MOTET_E_STOPPED, "/user/stopped", motet_future_wait(future));
     motet_future_free(future);
-    CHECK_OK(motet_system_spawn(living, props, "stopped", &ref));
+    CHECK_OK(motet_system_spawn(living, props, "stopped", NULL, 0, &ref));
 
     motet_ref_free(ref);
     motet_ref_free(stopped);

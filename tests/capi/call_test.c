@@ -132,7 +132,7 @@ static void timeout_names_the_routee(route_t *route) {
         motet_ref_t *pool = NULL;
         CHECK_OK(motet_props_set(props, "router", logics[i]));
         CHECK_OK(motet_props_set(props, "router.instances", "1"));
-        CHECK_OK(motet_system_spawn(home_of_receiver(route), props, logics[i], &pool));
+        CHECK_OK(motet_system_spawn(home_of_receiver(route), props, logics[i], NULL, 0, &pool));
         motet_props_free(props);
         motet_ref_t *target = seen_by(route->nodes[CALLER], pool);
         expect_timeout(send_job(route, target, 2000), "is at ", home_of_receiver(route),
@@ -255,7 +255,7 @@ static void polled_actor_gets_a_batch(void) {
     motet_props_t *props = motet_props_new_polled(polled.dispatcher, 1);
     CHECK_OK(motet_props_set(props, "batch-size", "3"));
     motet_ref_t *actor = NULL;
-    CHECK_OK(motet_system_spawn(polled.system, props, "model", &actor));
+    CHECK_OK(motet_system_spawn(polled.system, props, "model", NULL, 0, &actor));
     motet_props_free(props);
     expect(&polled, 1, MOTET_TYPE_PRE_START);
     motet_future_t *futures[5];
@@ -312,7 +312,7 @@ static void take_batches(route_t *route, const char *router) {
         CHECK_OK(motet_props_set(props, "router.instances", "2"));
     }
     motet_ref_t *actor = NULL;
-    CHECK_OK(motet_system_spawn(route->nodes[CALLER], props, NULL, &actor));
+    CHECK_OK(motet_system_spawn(route->nodes[CALLER], props, NULL, NULL, 0, &actor));
     motet_props_free(props);
     motet_future_t *futures[JOBS];
     for (int i = 0; i < JOBS; i++) {

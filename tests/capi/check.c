@@ -101,7 +101,7 @@ int64_t members_of(motet_system_t *system) {
 motet_ref_t *spawn(motet_system_t *system, const char *name, motet_receive_fn receive, void *state) {
     motet_props_t *props = motet_props_new(receive, state);
     motet_ref_t *ref = NULL;
-    CHECK_OK(motet_system_spawn(system, props, name, &ref));
+    CHECK_OK(motet_system_spawn(system, props, name, NULL, 0, &ref));
     motet_props_free(props);
     return ref;
 }

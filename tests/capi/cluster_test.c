@@ -549,7 +549,7 @@ static motet_ref_t *spawn_singleton(motet_system_t *system, motet_receive_fn rec
     CHECK_OK(motet_props_set(props, "singleton", "on"));
     CHECK_OK(motet_props_set(props, "singleton.role", "seed"));
     motet_ref_t *ref = NULL;
-    CHECK_OK(motet_system_spawn(system, props, "till", &ref));
+    CHECK_OK(motet_system_spawn(system, props, "till", NULL, 0, &ref));
     motet_props_free(props);
     return ref;
 }
@@ -576,7 +576,7 @@ static int32_t have_a_cart(motet_context_t *context, const motet_message_t *mess
     (void)state;
     if (motet_message_type(message) == MOTET_TYPE_PRE_START) {
         motet_props_t *props = motet_props_new(echo, NULL);
-        CHECK_OK(motet_ref_spawn(motet_context_self(context), props, "cart", NULL));
+        CHECK_OK(motet_ref_spawn(motet_context_self(context), props, "cart", NULL, 0, NULL));
         motet_props_free(props);
     }
     return MOTET_OK;
@@ -588,7 +588,7 @@ static void a_child_in_a_partition_is_reached_by_key_and_path(void) {
     CHECK_OK(motet_props_set(props, "partitions", "4"));
     CHECK_OK(motet_props_set(props, "partitions.key", "customer"));
     motet_ref_t *customers = NULL;
-    CHECK_OK(motet_system_spawn(system, props, "customers", &customers));
+    CHECK_OK(motet_system_spawn(system, props, "customers", NULL, 0, &customers));
     motet_props_free(props);
     /* {key: 7, path: "cart", type: "test.Word", payload: the text "hi"} */
     char *answer = ask(customers, MOTET_TYPE_CHILD_ENVELOPE,

@@ -131,7 +131,7 @@ static motet_ref_t *spawn_relay(relay_t *relay, const char *key, const char *val
         CHECK_OK(motet_props_set(props, key, value));
     }
     motet_ref_t *ref = NULL;
-    CHECK_OK(motet_system_spawn(relay->world->system, props, NULL, &ref));
+    CHECK_OK(motet_system_spawn(relay->world->system, props, NULL, NULL, 0, &ref));
     motet_props_free(props);
     expect_instance(relay->world);
     return ref;
@@ -145,7 +145,7 @@ static relay_t to_the_probe(const world_t *world) {
 /* Stops the actor with all its waiting messages, and waits until its states are freed. */
 static void end_relay(relay_t *relay, motet_ref_t *ref) {
     motet_future_t *future = NULL;
-    CHECK_CODE(MOTET_OK, motet_ref_stop(ref));
+    CHECK_CODE(MOTET_OK, motet_ref_stop(ref, NULL, 0));
     CHECK_OK(motet_ref_graceful_stop(ref, MOTET_TYPE_POISON_PILL, NULL, 0, PATIENCE_MS, &future));
     CHECK_OK(motet_future_wait(future));
     motet_future_free(future);
@@ -349,7 +349,7 @@ static void becomes_another(const world_t *world) {
     size_t back = motet_message_type(motet_probe_message(world->probe, 0)) == world->word ? 0 : 1;
     CHECK_CODE(MOTET_OK, tell(motet_message_sender(motet_probe_message(world->probe, back)), world->word, "go"));
     CHECK_OK(motet_probe_expect(world->probe, world->other, PATIENCE_MS));
-    motet_ref_stop(ref);
+    motet_ref_stop(ref, NULL, 0);
     CHECK_SOON(atomic_load(&turner.alive) == 0);
     motet_ref_free(ref);
 }

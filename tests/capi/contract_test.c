@@ -262,7 +262,7 @@ static void router_finds_its_key_in_any_spelling(void) {
     CHECK_OK(motet_props_set(props, "router.instances", "50"));
     CHECK_OK(motet_props_set(props, "router.hash-key", "user_id"));
     motet_ref_t *router = NULL;
-    CHECK_OK(motet_system_spawn(system, props, "router", &router));
+    CHECK_OK(motet_system_spawn(system, props, "router", NULL, 0, &router));
     const motet_type_t word = motet_system_type(system, "t.Word");
     char *exact = ask(router, word, "\x81\xa7user_id\x07");
     char *folded = ask(router, word, "\x82\xa4user\x01\xa6UserID\x07");

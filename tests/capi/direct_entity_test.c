@@ -53,7 +53,7 @@ static motet_ref_t *spawn_with(polled_t *polled, const char *const *properties) 
     for (; *properties != NULL; properties += 2) {
         CHECK_OK(motet_props_set(props, properties[0], properties[1]));
     }
-    CHECK_OK(motet_system_spawn(polled->system, props, "orders", &ref));
+    CHECK_OK(motet_system_spawn(polled->system, props, "orders", NULL, 0, &ref));
     motet_props_free(props);
     pass_ms(5000);
     return ref;
@@ -250,7 +250,7 @@ static void the_successor_of_an_entity_gets_its_direct_messages_in_order(void) {
         expect_work(&polled, number);
     }
     CHECK(ready(&polled) == NULL);
-    CHECK_CODE(MOTET_OK, motet_ref_stop(successor.self)); /* it is the only one that could reply */
+    CHECK_CODE(MOTET_OK, motet_ref_stop(successor.self, NULL, 0)); /* it is the only one that could reply */
     (void)complete(&polled, take(&polled, MOTET_DELIVERY_MESSAGE)->actor, 1);
     CHECK_CODE(MOTET_E_STOPPED, take(&polled, MOTET_DELIVERY_FAILURE)->type);
     end_cluster(&polled);
@@ -379,7 +379,7 @@ static void an_ask_that_was_handed_over_ends_like_any_other(void) {
     }
 
     motet_direct_unanswered(plain, asks[4]);
-    CHECK_CODE(MOTET_OK, motet_ref_stop(plain));
+    CHECK_CODE(MOTET_OK, motet_ref_stop(plain, NULL, 0));
     expect_failure(&polled, 4, MOTET_E_STOPPED, "has stopped before it had answered");
     end_cluster(&polled);
     for (size_t i = 0; i < 5; i++) {

@@ -66,7 +66,7 @@ static void only_plain_actors_of_the_dispatcher_accept_direct_messages(void) {
     motet_props_t *props = motet_props_new_polled(polled.dispatcher, 2);
     motet_ref_t *special = NULL;
     CHECK_OK(motet_props_set(props, "mailbox", "old"));
-    CHECK_OK(motet_system_spawn(polled.system, props, "special", &special));
+    CHECK_OK(motet_system_spawn(polled.system, props, "special", NULL, 0, &special));
     CHECK_CODE(0, motet_direct_actor(polled.dispatcher, special));
     CHECK_CODE(0, motet_direct_state(special));
     CHECK_CODE(MOTET_E_INVALID, motet_direct_open(special));
@@ -119,7 +119,7 @@ static void a_poison_pill_waits_for_earlier_direct_messages(void) {
 static void a_stop_interrupts_the_loan(void) {
     polled_t polled = begin();
     motet_ref_t *actor = spawn_lent(&polled);
-    CHECK_CODE(MOTET_OK, motet_ref_stop(actor));
+    CHECK_CODE(MOTET_OK, motet_ref_stop(actor, NULL, 0));
     CHECK((state_of(actor) & MOTET_DIRECT_INTERRUPTED) != 0);
     CHECK_CODE(MOTET_OK, complete(&polled, 0));
     expect(&polled, ACTOR, MOTET_TYPE_POST_STOP);
@@ -217,7 +217,7 @@ static void the_thread_that_asks_takes_the_reply_itself(void) {
     CHECK_CODE(MOTET_OK,
                motet_dispatcher_ask(polled.dispatcher, silent, 1, polled.type, NULL, 0, PATIENCE_MS, NULL, NULL, 0));
     CHECK_CODE(0, motet_dispatcher_await(polled.dispatcher, polled.batch, 1, 1));
-    CHECK_CODE(MOTET_OK, motet_ref_stop(silent));
+    CHECK_CODE(MOTET_OK, motet_ref_stop(silent, NULL, 0));
     expect(&polled, ACTOR, MOTET_TYPE_POST_STOP);
     CHECK_CODE(MOTET_DELIVERY_FAILURE, next(&polled)->kind);
     CHECK_CODE(0, motet_dispatcher_await(polled.dispatcher, polled.batch, 1, INT64_MAX / 2000000)); /* does not wait */

@@ -26,7 +26,7 @@ static motet_ref_t *spawn_on(motet_system_t *system, const char *dispatcher, con
         CHECK_OK(motet_props_set(props, "dispatcher", dispatcher));
     }
     motet_ref_t *ref = NULL;
-    CHECK_OK(motet_system_spawn(system, props, name, &ref));
+    CHECK_OK(motet_system_spawn(system, props, name, NULL, 0, &ref));
     motet_props_free(props);
     return ref;
 }
@@ -73,7 +73,7 @@ static void test_the_thread_of_a_pinned_actor_ends_with_it(void) {
         motet_ref_t *ref = spawn_on(system, "pinned", "one", &place);
         CHECK_CODE(MOTET_OK, motet_ref_watch(probe->ref, ref));
         handle(ref, &place, 1);
-        CHECK_CODE(MOTET_OK, motet_ref_stop(ref));
+        CHECK_CODE(MOTET_OK, motet_ref_stop(ref, NULL, 0));
         CHECK(probe_expect(probe, i)->type == MOTET_TYPE_TERMINATED);
         motet_ref_free(ref);
     }
@@ -94,7 +94,7 @@ static void test_configuration_decides_by_path(void) {
     const char *const names[] = {"a", "b", "odd"};
     for (int i = 0; i < 3; ++i) {
         motet_props_t *props = motet_props_new(note_thread, &places[i]);
-        CHECK_OK(motet_ref_spawn(service, props, names[i], &refs[i]));
+        CHECK_OK(motet_ref_spawn(service, props, names[i], NULL, 0, &refs[i]));
         motet_props_free(props);
         handle(refs[i], &places[i], 1);
     }

@@ -106,7 +106,7 @@ static void a_failure_is_supervised_and_the_rest_goes_back(void) {
     CHECK_CODE(polled.type, got->type);
     CHECK(motet_batch_arena(polled.batch)[got->data_offset] == '2');
     CHECK_CODE(MOTET_OK, motet_dispatcher_complete(polled.dispatcher, 3, 1, MOTET_OK, NULL));
-    CHECK_CODE(MOTET_OK, motet_ref_stop(ref));
+    CHECK_CODE(MOTET_OK, motet_ref_stop(ref, NULL, 0));
     expect(&polled, 3, MOTET_TYPE_POST_STOP);
     motet_ref_free(ref);
     end(&polled);
@@ -156,7 +156,7 @@ static void what_was_not_begun_before_a_stop_goes_back(void) {
     }
     take_together(&polled, 5, 3);
     CHECK_CODE(0, motet_ref_interrupted(ref));
-    CHECK_CODE(MOTET_OK, motet_ref_stop(ref));
+    CHECK_CODE(MOTET_OK, motet_ref_stop(ref, NULL, 0));
     CHECK_CODE(1, motet_ref_interrupted(ref));
     CHECK_CODE(MOTET_OK, motet_dispatcher_complete(polled.dispatcher, 5, 1, MOTET_OK, NULL));
     expect(&polled, 5, MOTET_TYPE_POST_STOP);
@@ -344,7 +344,7 @@ static void actors_are_made_by_the_name_of_their_type(void) {
     motet_props_t *registered = motet_props_new_polled(polled.dispatcher, 0);
     CHECK_OK(motet_system_register_actor(polled.system, "test.Worker", registered));
     motet_ref_t *refs[2] = {NULL, NULL};
-    CHECK_ERROR(MOTET_E_INVALID, "number 0", motet_system_spawn(polled.system, registered, NULL, refs));
+    CHECK_ERROR(MOTET_E_INVALID, "number 0", motet_system_spawn(polled.system, registered, NULL, NULL, 0, refs));
     motet_props_free(registered);
     motet_props_t *of_one = motet_props_new_polled(polled.dispatcher, 5);
     CHECK_ERROR(MOTET_E_INVALID, "of one actor", motet_system_register_actor(polled.system, "test.One", of_one));
@@ -356,7 +356,7 @@ static void actors_are_made_by_the_name_of_their_type(void) {
     motet_props_t *props = motet_props_of_type("test.Worker", (const uint8_t *)"hi", 2);
     uint64_t numbers[2];
     for (int i = 0; i < 2; i++) {
-        CHECK_OK(motet_system_spawn(polled.system, props, NULL, &refs[i]));
+        CHECK_OK(motet_system_spawn(polled.system, props, NULL, NULL, 0, &refs[i]));
         const motet_delivery_t *got = next(&polled);
         CHECK_CODE(MOTET_TYPE_PRE_START, got->type);
         CHECK(got->data_size == sizeof told - 1);
@@ -380,7 +380,7 @@ static motet_ref_t *spawn_pool(polled_t *polled, uint64_t number, const char *lo
     motet_ref_t *pool = NULL;
     CHECK_OK(motet_props_set(props, "router", logic));
     CHECK_OK(motet_props_set(props, "router.instances", instances));
-    CHECK_OK(motet_system_spawn(polled->system, props, NULL, &pool));
+    CHECK_OK(motet_system_spawn(polled->system, props, NULL, NULL, 0, &pool));
     motet_props_free(props);
     return pool;
 }
@@ -413,7 +413,8 @@ static void routees_have_numbers_of_their_own(void) {
     begin_routees(&polled, numbers, 3);
     motet_props_t *taken = motet_props_new_polled(polled.dispatcher, 7);
     motet_ref_t *none = NULL;
-    CHECK_ERROR(MOTET_E_INVALID, "another living actor", motet_system_spawn(polled.system, taken, NULL, &none));
+    CHECK_ERROR(MOTET_E_INVALID, "another living actor",
+                motet_system_spawn(polled.system, taken, NULL, NULL, 0, &none));
     for (int i = 0; i < 6; i++) {
         tell(pool, polled.type, "x");
         expect(&polled, numbers[i % 3], polled.type);
@@ -423,7 +424,7 @@ static void routees_have_numbers_of_their_own(void) {
     CHECK_CODE(MOTET_OK, motet_dispatcher_complete(polled.dispatcher, numbers[0], 0, MOTET_E_FAILED, "as told"));
     expect(&polled, numbers[0], MOTET_TYPE_PRE_RESTART);
     expect(&polled, numbers[0], MOTET_TYPE_POST_RESTART);
-    CHECK_CODE(MOTET_OK, motet_ref_stop(pool));
+    CHECK_CODE(MOTET_OK, motet_ref_stop(pool, NULL, 0));
     for (int i = 0; i < 3; i++) {
         const motet_delivery_t *got = next(&polled);
         CHECK_CODE(MOTET_TYPE_POST_STOP, got->type);
@@ -432,7 +433,7 @@ static void routees_have_numbers_of_their_own(void) {
     }
     the_end_of_a_router_is_told(&polled);
     motet_ref_free(pool);
-    CHECK_OK(motet_system_spawn(polled.system, taken, NULL, &none));
+    CHECK_OK(motet_system_spawn(polled.system, taken, NULL, NULL, 0, &none));
     motet_props_free(taken);
     motet_ref_free(none);
     end(&polled);

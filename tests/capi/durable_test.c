@@ -19,7 +19,7 @@ static motet_ref_t *spawn_durable(const world_t *world, motet_props_t *props, co
     motet_ref_t *ref = NULL;
     CHECK_OK(motet_props_set(props, "durable", "on"));
     CHECK_OK(motet_props_set(props, "durable.version", version));
-    CHECK_OK(motet_system_spawn(world->system, props, "account", &ref));
+    CHECK_OK(motet_system_spawn(world->system, props, "account", NULL, 0, &ref));
     motet_props_free(props);
     return ref;
 }
@@ -69,7 +69,7 @@ static void run(const world_t *world, const motet_ref_t *actor, script_fn handle
 static void run_in_new(const world_t *world, const char *version, script_fn handler) {
     motet_ref_t *actor = spawn_scripted(world, version);
     run(world, actor, handler);
-    CHECK_CODE(MOTET_OK, motet_ref_stop(actor));
+    CHECK_CODE(MOTET_OK, motet_ref_stop(actor, NULL, 0));
     CHECK_CODE(MOTET_OK, motet_testkit_advance(world->kit, 30 * SECOND_NS));
     motet_ref_free(actor);
 }

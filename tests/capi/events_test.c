@@ -196,7 +196,7 @@ static void configuration_makes_routers(void) {
     motet_ref_free(ref);
     motet_props_t *props = motet_props_new(count_one, &tuned);
     CHECK_OK(motet_props_set(props, "router", "broadcast-pool"));
-    CHECK_OK(motet_system_spawn(system, props, "tuned", &ref));
+    CHECK_OK(motet_system_spawn(system, props, "tuned", NULL, 0, &ref));
     motet_props_free(props);
     CHECK_CODE(MOTET_OK, tell(ref, word, NULL));
     CHECK_SOON(atomic_load(&tuned) == 4);

@@ -11,7 +11,7 @@ static int32_t ignore(motet_context_t *context, const motet_message_t *message, 
 static motet_ref_t *spawn_child(const motet_ref_t *parent, const char *name) {
     motet_props_t *props = motet_props_new(ignore, NULL);
     motet_ref_t *ref = NULL;
-    CHECK_OK(motet_ref_spawn(parent, props, name, &ref));
+    CHECK_OK(motet_ref_spawn(parent, props, name, NULL, 0, &ref));
     motet_props_free(props);
     return ref;
 }
@@ -39,7 +39,7 @@ static void a_path_is_resolved(const world_t *world) {
                     motet_system_resolve(world->system, nobodies[i], PATIENCE_MS, &found));
         CHECK(found == NULL);
     }
-    motet_ref_stop(b);
+    motet_ref_stop(b, NULL, 0);
     motet_future_t *future = NULL;
     CHECK_OK(motet_ref_graceful_stop(b, MOTET_TYPE_POISON_PILL, NULL, 0, PATIENCE_MS, &future));
     CHECK_OK(motet_future_wait(future));

@@ -86,9 +86,9 @@ static void use_inherited_objects(void *argument) {
     motet_batch_t *batch = motet_batch_new();
     motet_log_line_t *line = NULL;
     motet_future_t *answer = NULL;
-    CHECK_ERROR(MOTET_E_FORKED, "after the fork", motet_system_spawn(of->system, props, NULL, NULL));
+    CHECK_ERROR(MOTET_E_FORKED, "after the fork", motet_system_spawn(of->system, props, NULL, NULL, 0, NULL));
     motet_props_t *polled = motet_props_new_polled(of->dispatcher, 1);
-    CHECK_ERROR(MOTET_E_FORKED, "after the fork", motet_system_spawn(of->system, polled, NULL, NULL));
+    CHECK_ERROR(MOTET_E_FORKED, "after the fork", motet_system_spawn(of->system, polled, NULL, NULL, 0, NULL));
     motet_props_free(polled);
     CHECK_ERROR(MOTET_E_FORKED, "", motet_system_close(of->system, PATIENCE_MS));
     CHECK_ERROR(MOTET_E_FORKED, "", motet_system_wait(of->system, -1));
@@ -96,7 +96,7 @@ static void use_inherited_objects(void *argument) {
     CHECK_ERROR(MOTET_E_FORKED, "", motet_future_wait(of->future));
     CHECK_ERROR(MOTET_E_FORKED, "", motet_log_take(of->log, -1, &line));
     CHECK_CODE(MOTET_E_FORKED, tell(of->ref, of->type, NULL));
-    CHECK_CODE(MOTET_E_FORKED, motet_ref_stop(of->ref));
+    CHECK_CODE(MOTET_E_FORKED, motet_ref_stop(of->ref, NULL, 0));
     CHECK_CODE(MOTET_E_FORKED, motet_dispatcher_poll(of->dispatcher, batch, 1, -1));
     CHECK(motet_system_uid(of->system) == 0);
     CHECK(motet_ref_path(of->ref, NULL, 0) > 0); /* a system of the child can use this path to reach the actor */
@@ -162,7 +162,7 @@ static void fork_in_a_handler_can_start_a_system(void) {
     motet_props_t *props = motet_props_new(fork_and_answer, NULL);
     motet_ref_t *ref = NULL;
     motet_future_t *answer = NULL;
-    CHECK_OK(motet_system_spawn(system, props, NULL, &ref));
+    CHECK_OK(motet_system_spawn(system, props, NULL, NULL, 0, &ref));
     CHECK_OK(motet_ref_ask(ref, motet_system_type(system, "test.Fork"), NULL, 0, PATIENCE_MS, NULL, 0, &answer));
     CHECK_OK(motet_future_wait(answer));
     motet_future_free(answer);

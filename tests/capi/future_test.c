@@ -85,7 +85,7 @@ static int32_t leave(motet_context_t *context, const motet_message_t *message, v
     const motet_type_t *word = state;
     if (motet_message_type(message) == *word) {
         CHECK(motet_message_sender(message) == NULL);
-        motet_ref_stop(motet_context_self(context));
+        motet_ref_stop(motet_context_self(context), NULL, 0);
     }
     return MOTET_OK;
 }

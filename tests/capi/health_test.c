@@ -17,7 +17,7 @@ static motet_ref_t *blocked_on(motet_system_t *system, const char *dispatcher) {
     motet_props_t *props = motet_props_new(block, NULL);
     CHECK_OK(motet_props_set(props, "dispatcher", dispatcher));
     motet_ref_t *ref = NULL;
-    CHECK_OK(motet_system_spawn(system, props, dispatcher, &ref));
+    CHECK_OK(motet_system_spawn(system, props, dispatcher, NULL, 0, &ref));
     motet_props_free(props);
     atomic_store(&stay, 1);
     CHECK_CODE(MOTET_OK, tell(ref, MOTET_TYPE_FIRST_USER, NULL));

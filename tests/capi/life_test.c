@@ -70,7 +70,7 @@ static void test_stash_is_bounded_and_survives_a_restart(void) {
     CHECK_OK(motet_props_set(props, "stash-capacity", "2"));
     CHECK_ERROR(MOTET_E_BAD_VALUE, "stash-capacity", motet_props_set(props, "stash-capacity", "0"));
     motet_ref_t *ref = NULL;
-    CHECK_OK(motet_system_spawn(system, props, NULL, &ref));
+    CHECK_OK(motet_system_spawn(system, props, NULL, NULL, 0, &ref));
     motet_props_free(props);
     /* The third message does not fit, so its handler fails. The next instance stashes the stashed messages again. */
     const char *const told[] = {"a", "b", "c", "open"};
@@ -186,7 +186,7 @@ static void test_the_directive_may_depend_on_the_code(void) {
     CHECK_ERROR(MOTET_E_UNKNOWN_KEY, "NONSENSE", motet_props_set(props, "supervision.on.NONSENSE", "stop"));
     CHECK_ERROR(MOTET_E_BAD_VALUE, "resume", motet_props_set(props, "supervision.on.TIMEOUT", "nonsense"));
     motet_ref_t *ref = NULL;
-    CHECK_OK(motet_system_spawn(system, props, NULL, &ref));
+    CHECK_OK(motet_system_spawn(system, props, NULL, NULL, 0, &ref));
     motet_props_free(props);
     CHECK_CODE(MOTET_OK, motet_ref_watch(probe->ref, ref));
     CHECK_CODE(MOTET_OK, tell(ref, MOTET_TYPE_FIRST_USER, "timeout"));
@@ -227,7 +227,7 @@ static void test_backoff_waits_before_a_restart(void) {
     CHECK_ERROR(MOTET_E_BAD_VALUE, "duration", motet_props_set(props, "supervision.backoff.min", "-1s"));
     CHECK_ERROR(MOTET_E_UNKNOWN_KEY, "supervision.backoff", motet_props_set(props, "supervision.backoff.no", "1"));
     motet_ref_t *ref = NULL;
-    CHECK_OK(motet_system_spawn(system, props, NULL, &ref));
+    CHECK_OK(motet_system_spawn(system, props, NULL, NULL, 0, &ref));
     motet_props_free(props);
     int64_t start = now_ms();
     CHECK_CODE(MOTET_OK, tell(ref, MOTET_TYPE_FIRST_USER, "fail"));
@@ -259,11 +259,11 @@ static void test_start_and_stop_belong_to_their_traces(void) {
     probe_t *probe = probe_new(system);
     motet_props_t *props = motet_props_new(report_signal, probe);
     motet_ref_t *ref = NULL;
-    CHECK_ERROR(MOTET_E_INVALID, "trace", motet_system_spawn_in_trace(system, NULL, props, NULL, start, 3, &ref));
-    CHECK_OK(motet_system_spawn_in_trace(system, NULL, props, NULL, start, sizeof start, &ref));
+    CHECK_ERROR(MOTET_E_INVALID, "trace", motet_system_spawn(system, props, NULL, start, 3, &ref));
+    CHECK_OK(motet_system_spawn(system, props, NULL, start, sizeof start, &ref));
     CHECK(memcmp(probe_expect(probe, 0)->trace, start, sizeof start) == 0);
-    CHECK_CODE(MOTET_E_INVALID, motet_ref_stop_in_trace(ref, stop, 3));
-    CHECK_CODE(MOTET_OK, motet_ref_stop_in_trace(ref, stop, sizeof stop));
+    CHECK_CODE(MOTET_E_INVALID, motet_ref_stop(ref, stop, 3));
+    CHECK_CODE(MOTET_OK, motet_ref_stop(ref, stop, sizeof stop));
     CHECK(memcmp(probe_expect(probe, 1)->trace, stop, sizeof stop) == 0);
     motet_props_free(props);
     motet_ref_free(ref);

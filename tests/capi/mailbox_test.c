@@ -26,7 +26,7 @@ static motet_ref_t *spawn_busy(motet_system_t *system, const char *mailbox, gate
     CHECK_OK(motet_props_set(props, "mailbox", mailbox));
     CHECK_OK(motet_props_set(props, "dispatcher", "blocking"));
     motet_ref_t *ref = NULL;
-    CHECK_OK(motet_system_spawn(system, props, NULL, &ref));
+    CHECK_OK(motet_system_spawn(system, props, NULL, NULL, 0, &ref));
     motet_props_free(props);
     CHECK_CODE(MOTET_OK, tell(ref, MOTET_TYPE_FIRST_USER, "first"));
     CHECK_SOON(atomic_load(&gate->entered));
@@ -166,7 +166,7 @@ static void test_unknown_mailboxes_and_settings_are_refused(void) {
     motet_system_t *system = start_system("actor.mailbox.small.capacity", "2", NULL);
     motet_props_t *props = motet_props_new(wait_at_gate, NULL);
     CHECK_OK(motet_props_set(props, "mailbox", "large"));
-    CHECK_ERROR(MOTET_E_BAD_VALUE, "small", motet_system_spawn(system, props, NULL, NULL));
+    CHECK_ERROR(MOTET_E_BAD_VALUE, "small", motet_system_spawn(system, props, NULL, NULL, 0, NULL));
     motet_props_free(props);
     motet_config_t *config = motet_config_new();
     CHECK_ERROR(MOTET_E_BAD_VALUE, "drop-oldest", motet_config_set(config, "actor.mailbox.a.overflow", "explode"));

@@ -7,7 +7,7 @@ static motet_ref_t *spawn_map(motet_system_t *system) {
     motet_props_t *props = motet_props_new(NULL, NULL);
     CHECK_OK(motet_props_set(props, "replicated-map", "on"));
     motet_ref_t *map = NULL;
-    CHECK_OK(motet_system_spawn(system, props, "map", &map));
+    CHECK_OK(motet_system_spawn(system, props, "map", NULL, 0, &map));
     motet_props_free(props);
     return map;
 }

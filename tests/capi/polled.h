@@ -28,7 +28,7 @@ static inline void end(polled_t *polled) {
 static inline motet_ref_t *spawn_polled(polled_t *polled, uint64_t actor, const char *name) {
     motet_props_t *props = motet_props_new_polled(polled->dispatcher, actor);
     motet_ref_t *ref = NULL;
-    CHECK_OK(motet_system_spawn(polled->system, props, name, &ref));
+    CHECK_OK(motet_system_spawn(polled->system, props, name, NULL, 0, &ref));
     motet_props_free(props);
     return ref;
 }

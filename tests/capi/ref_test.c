@@ -42,7 +42,7 @@ static void a_new_actor_with_the_same_name_is_another_one(void) {
     probe_t *probe = probe_new(system);
     motet_ref_t *first = spawn(system, "alto", ignore, NULL);
     CHECK_CODE(MOTET_OK, motet_ref_watch(probe->ref, first));
-    motet_ref_stop(first);
+    motet_ref_stop(first, NULL, 0);
     probe_expect(probe, 0);
     motet_ref_t *second = spawn(system, "alto", ignore, NULL);
     CHECK(motet_ref_equal(first, second) == 0);
@@ -66,7 +66,7 @@ static void null_refs_have_no_actor(void) {
     CHECK(motet_ref_hash(NULL) == motet_ref_hash(NULL));
     CHECK_CODE(MOTET_E_INVALID, motet_ref_path(NULL, NULL, 0));
     CHECK_CODE(MOTET_E_INVALID, tell(NULL, type, NULL));
-    CHECK_CODE(MOTET_E_INVALID, motet_ref_stop(NULL));
+    CHECK_CODE(MOTET_E_INVALID, motet_ref_stop(NULL, NULL, 0));
     CHECK_CODE(MOTET_E_INVALID, motet_ref_watch(NULL, probe->ref));
     CHECK_CODE(MOTET_E_INVALID, motet_ref_watch(probe->ref, NULL));
     CHECK_CODE(MOTET_E_INVALID, motet_ref_unwatch(NULL, probe->ref));
@@ -158,7 +158,7 @@ static void dead_letters_name_their_cause(void) {
     CHECK_CODE(MOTET_OK, tell(deaf, motet_system_type(system, "test.Lost"), "abc"));
     check_dead_letter(probe_expect(letters, 0), MOTET_E_UNHANDLED, "test.Lost", "/user/deaf");
     CHECK_CODE(MOTET_OK, motet_ref_watch(watcher->ref, deaf));
-    motet_ref_stop(deaf);
+    motet_ref_stop(deaf, NULL, 0);
     probe_expect(watcher, 0);
     CHECK_CODE(MOTET_E_STOPPED, tell(deaf, motet_system_type(system, "test.Late"), "abc"));
     check_dead_letter(probe_expect(letters, 1), MOTET_E_STOPPED, "test.Late", "/user/deaf");
@@ -208,7 +208,7 @@ static void refs_outlive_their_system(void) {
     CHECK(motet_ref_path(ref, path, sizeof path) > 0);
     CHECK(strstr(path, "/user/alto#") != NULL);
     CHECK(motet_ref_equal(ref, again) == 1);
-    CHECK_CODE(MOTET_OK, motet_ref_stop(ref));
+    CHECK_CODE(MOTET_OK, motet_ref_stop(ref, NULL, 0));
     motet_future_t *future = NULL;
     motet_error_t *error = motet_ref_ask(ref, type, NULL, 0, 1000, NULL, 0, &future);
     if (error == NULL) {

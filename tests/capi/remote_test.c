@@ -109,11 +109,11 @@ static void the_end_of_a_remote_actor_is_told(void) {
     motet_ref_t *remote = as_seen_by(here, local);
     CHECK_CODE(MOTET_OK, motet_ref_watch(watcher->ref, remote));
     free(ask(remote, motet_system_type(here, "test.Far"), "alive"));
-    CHECK_CODE(MOTET_OK, motet_ref_stop(local));
+    CHECK_CODE(MOTET_OK, motet_ref_stop(local, NULL, 0));
     const record_t *record = probe_expect(watcher, 0);
     CHECK_CODE(MOTET_TYPE_TERMINATED, record->type);
     CHECK(motet_ref_equal(record->sender, remote));
-    CHECK_CODE(MOTET_E_INVALID, motet_ref_stop(remote));
+    CHECK_CODE(MOTET_E_INVALID, motet_ref_stop(remote, NULL, 0));
     motet_ref_free(local);
     motet_ref_free(remote);
     end_system(here);
@@ -234,14 +234,14 @@ static void actors_are_created_on_other_nodes(void) {
     CHECK_ERROR(MOTET_E_BAD_VALUE, "the address of a node", motet_props_set(props, "remote", "over there"));
     CHECK_OK(motet_props_set(props, "remote", address));
     motet_ref_t *ref = NULL;
-    CHECK_OK(motet_system_spawn(here, props, "worker", &ref));
+    CHECK_OK(motet_system_spawn(here, props, "worker", NULL, 0, &ref));
     char *text = ask(ref, motet_system_type(here, "test.Far"), "x");
     CHECK_TEXT("with this", text);
     free(text);
     motet_ref_free(ref);
     CHECK_OK(motet_props_set(props, "remote", "local"));
-    CHECK_ERROR(MOTET_E_INVALID, "test.Worker", motet_system_spawn(here, props, "near", &ref));
-    CHECK_OK(motet_system_spawn(there, props, "near", &ref));
+    CHECK_ERROR(MOTET_E_INVALID, "test.Worker", motet_system_spawn(here, props, "near", NULL, 0, &ref));
+    CHECK_OK(motet_system_spawn(there, props, "near", NULL, 0, &ref));
     text = ask(ref, motet_system_type(there, "test.Far"), "x");
     CHECK_TEXT("with this", text);
     free(text);
@@ -270,7 +270,7 @@ static void pools_spread_over_nodes(void) {
     CHECK_ERROR(MOTET_E_BAD_VALUE, "addresses of nodes", motet_props_set(props, "router.target-nodes", "nowhere"));
     CHECK_OK(motet_props_set(props, "router.target-nodes", addresses));
     motet_ref_t *pool = NULL;
-    CHECK_OK(motet_system_spawn(here, props, "pool", &pool));
+    CHECK_OK(motet_system_spawn(here, props, "pool", NULL, 0, &pool));
     int seen[2] = {0, 0};
     for (int i = 0; i < 8; i++) {
         char *text = ask(pool, motet_system_type(here, "test.Far"), "x");

@@ -28,7 +28,7 @@ static motet_ref_t *spawn_router(motet_system_t *system, const char *name, count
         CHECK_OK(motet_props_set(props, keys[0], keys[1]));
     }
     motet_ref_t *router = NULL;
-    CHECK_OK(motet_system_spawn(system, props, name, &router));
+    CHECK_OK(motet_system_spawn(system, props, name, NULL, 0, &router));
     motet_props_free(props);
     return router;
 }
@@ -269,7 +269,7 @@ static void a_router_of_another_node_is_managed_too(void) {
     probe_expect(guest, 2);
     CHECK_CODE(2, probe_count(guest, motet_system_type(near, "test.Done")));
     CHECK_CODE(1, probe_count(guest, motet_system_type(near, "test.Job")));
-    motet_ref_stop(guest->ref);
+    motet_ref_stop(guest->ref, NULL, 0);
     CHECK_SOON(count_routees(remote) == 2);
     motet_ref_free(remote);
     motet_ref_free(pool);
@@ -294,7 +294,7 @@ static void without_an_answer_in_time_the_ask_fails(void) {
     CHECK_OK(motet_props_set(props, "router.instances", "2"));
     CHECK_OK(motet_props_set(props, "router.within", "20ms"));
     CHECK_OK(motet_props_set(props, "router.interval", "5ms"));
-    CHECK_OK(motet_system_spawn(system, props, "pool", &pool));
+    CHECK_OK(motet_system_spawn(system, props, "pool", NULL, 0, &pool));
     motet_type_t job = motet_system_type(system, "test.Job");
     CHECK_OK(motet_ref_ask(pool, job, NULL, 0, PATIENCE_MS, NULL, 0, &future));
     CHECK_ERROR(MOTET_E_TIMEOUT, "none of its 2 routees", motet_future_wait(future));
@@ -329,36 +329,36 @@ static void what_makes_no_router_is_refused(void) {
     }
     CHECK_ERROR(MOTET_E_UNKNOWN_KEY, "router.hash-key", motet_props_set(props, "router.colour", "red"));
     CHECK_OK(motet_props_set(props, "router.instances", "2"));
-    CHECK_ERROR(MOTET_E_BAD_VALUE, "router is not", motet_system_spawn(system, props, "a", NULL));
+    CHECK_ERROR(MOTET_E_BAD_VALUE, "router is not", motet_system_spawn(system, props, "a", NULL, 0, NULL));
     CHECK_OK(motet_props_set(props, "router", "random-group"));
-    CHECK_ERROR(MOTET_E_BAD_VALUE, "for a pool", motet_system_spawn(system, props, "a", NULL));
+    CHECK_ERROR(MOTET_E_BAD_VALUE, "for a pool", motet_system_spawn(system, props, "a", NULL, 0, NULL));
     motet_props_free(props);
 
     props = motet_props_new(NULL, NULL);
     CHECK_OK(motet_props_set(props, "router", "random-group"));
-    CHECK_ERROR(MOTET_E_BAD_VALUE, "router.paths", motet_system_spawn(system, props, "a", NULL));
+    CHECK_ERROR(MOTET_E_BAD_VALUE, "router.paths", motet_system_spawn(system, props, "a", NULL, 0, NULL));
     CHECK_OK(motet_props_set(props, "router.paths", "/user/a"));
-    CHECK_ERROR(MOTET_E_BAD_VALUE, "itself", motet_system_spawn(system, props, "a", NULL));
+    CHECK_ERROR(MOTET_E_BAD_VALUE, "itself", motet_system_spawn(system, props, "a", NULL, 0, NULL));
     CHECK_OK(motet_props_set(props, "router.paths", "nowhere"));
-    CHECK_ERROR(MOTET_E_BAD_NAME, "nowhere", motet_system_spawn(system, props, "a", NULL));
+    CHECK_ERROR(MOTET_E_BAD_NAME, "nowhere", motet_system_spawn(system, props, "a", NULL, 0, NULL));
     motet_props_free(props);
 
     props = motet_props_new(work, NULL);
     CHECK_ERROR(MOTET_E_BAD_VALUE, "balancing-pool", motet_props_set(props, "router", "balancing-group"));
     CHECK_OK(motet_props_set(props, "router", "balancing-pool"));
     CHECK_OK(motet_props_set(props, "router.resizer.lower-bound", "3"));
-    CHECK_ERROR(MOTET_E_BAD_VALUE, "with a resizer", motet_system_spawn(system, props, "a", NULL));
+    CHECK_ERROR(MOTET_E_BAD_VALUE, "with a resizer", motet_system_spawn(system, props, "a", NULL, 0, NULL));
     CHECK_OK(motet_props_set(props, "router.resizer", "pressure"));
     CHECK_OK(motet_props_set(props, "router.resizer.upper-bound", "2"));
-    CHECK_ERROR(MOTET_E_BAD_VALUE, "at least the lower one", motet_system_spawn(system, props, "a", NULL));
+    CHECK_ERROR(MOTET_E_BAD_VALUE, "at least the lower one", motet_system_spawn(system, props, "a", NULL, 0, NULL));
     CHECK_OK(motet_props_set(props, "router.resizer.upper-bound", "5"));
     CHECK_OK(motet_props_set(props, "router.instances", "6"));
-    CHECK_ERROR(MOTET_E_BAD_VALUE, "router.instances = 6", motet_system_spawn(system, props, "a", NULL));
+    CHECK_ERROR(MOTET_E_BAD_VALUE, "router.instances = 6", motet_system_spawn(system, props, "a", NULL, 0, NULL));
     motet_props_free(props);
 
     props = motet_props_new(NULL, NULL);
     CHECK_OK(motet_props_set(props, "router", "random-pool"));
-    CHECK_ERROR(MOTET_E_BAD_VALUE, "no handler", motet_system_spawn(system, props, "a", NULL));
+    CHECK_ERROR(MOTET_E_BAD_VALUE, "no handler", motet_system_spawn(system, props, "a", NULL, 0, NULL));
     motet_props_free(props);
     end_system(system);
 }

@@ -88,7 +88,7 @@ static void a_process_that_the_program_starts_ends_by_sigterm(void) {
         motet_props_t *props = motet_props_new(start_in_handler, &started);
         CHECK_OK(motet_props_set(props, "dispatcher", dispatchers[i]));
         motet_ref_t *actor = NULL;
-        CHECK_OK(motet_system_spawn(system, props, NULL, &actor));
+        CHECK_OK(motet_system_spawn(system, props, NULL, NULL, 0, &actor));
         motet_props_free(props);
         CHECK_CODE(MOTET_OK, tell(actor, motet_system_type(system, "test.Start"), NULL));
         check_ends_by_sigterm(&started);

@@ -46,7 +46,7 @@ static void check_unusable(motet_system_t *system, int32_t code) {
     motet_ref_t *ref = NULL;
     motet_span_t *span = NULL;
     motet_dispatcher_t *dispatcher = NULL;
-    CHECK_ERROR(code, "", motet_system_spawn(system, props, "late", &ref));
+    CHECK_ERROR(code, "", motet_system_spawn(system, props, "late", NULL, 0, &ref));
     CHECK_ERROR(code, "", motet_system_ref(system, "/user/a", &ref));
     CHECK_CODE(code, motet_system_type(system, "late.Type"));
     CHECK_ERROR(code, "", motet_span_start(system, "late", NULL, 0, &span));
@@ -80,7 +80,7 @@ static void null_is_refused_everywhere(void) {
     check_unusable(NULL, MOTET_E_INVALID);
     CHECK_ERROR(MOTET_E_INVALID, "", motet_system_close(NULL, 0));
     CHECK_ERROR(MOTET_E_INVALID, "", motet_system_wait(NULL, 0));
-    CHECK_ERROR(MOTET_E_INVALID, "props", motet_system_spawn(system, NULL, "a", &ref));
+    CHECK_ERROR(MOTET_E_INVALID, "props", motet_system_spawn(system, NULL, "a", NULL, 0, &ref));
     CHECK_ERROR(MOTET_E_INVALID, "path", motet_system_ref(system, NULL, &ref));
     CHECK_ERROR(MOTET_E_INVALID, "out", motet_system_ref(system, "/user/a", NULL));
     CHECK_ERROR(MOTET_E_INVALID, "subscriber", motet_system_subscribe(system, NULL, "dead-letters"));

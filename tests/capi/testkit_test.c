@@ -168,7 +168,7 @@ static void a_probe_answers_passes_on_and_watches(void) {
     motet_ref_t *actor = spawn(world.system, "actor", echo, NULL);
     CHECK_CODE(MOTET_OK, motet_ref_watch(motet_probe_ref(one), actor));
     CHECK_OK(motet_probe_expect_none(one, 0));
-    CHECK_CODE(MOTET_OK, motet_ref_stop(actor));
+    CHECK_CODE(MOTET_OK, motet_ref_stop(actor, NULL, 0));
     CHECK_OK(motet_probe_expect_terminated(one, actor, 0));
     motet_ref_free(actor);
 
@@ -306,7 +306,7 @@ static void supervision_counts_on_the_clock_of_the_kit(void) {
     CHECK_OK(motet_props_set(props, "supervision.max-retries", "1"));
     CHECK_OK(motet_props_set(props, "supervision.within", "10s"));
     motet_ref_t *actor = NULL;
-    CHECK_OK(motet_system_spawn(world.system, props, "fails", &actor));
+    CHECK_OK(motet_system_spawn(world.system, props, "fails", NULL, 0, &actor));
     motet_props_free(props);
     motet_ref_watch(motet_probe_ref(probe), actor);
     for (int i = 0; i < 3; i++) { /* one failure every eleven seconds is below the limit */
@@ -395,7 +395,7 @@ static void run_polled(uint64_t seed, char *story) {
     motet_ref_t *refs[ACTORS];
     for (uint64_t i = 0; i < ACTORS; i++) {
         motet_props_t *props = motet_props_new_polled(dispatcher, i + 1);
-        CHECK_OK(motet_system_spawn(world.system, props, NULL, &refs[i]));
+        CHECK_OK(motet_system_spawn(world.system, props, NULL, NULL, 0, &refs[i]));
         motet_props_free(props);
         for (int message = 0; message < MESSAGES; message++) {
             tell(refs[i], world.word, NULL);
@@ -449,7 +449,7 @@ static void check_dead_letters(motet_system_t *system, motet_type_t word, motet_
     CHECK_CODE(0, motet_dead_letter_watch_count(letters, MOTET_OK, 0));
     motet_probe_t *probe = probe_in(system, NULL);
     motet_ref_watch(motet_probe_ref(probe), actor);
-    motet_ref_stop(actor);
+    motet_ref_stop(actor, NULL, 0);
     CHECK_OK(motet_probe_expect_terminated(probe, actor, within_ms));
     motet_probe_free(probe);
     tell(actor, word, "late");

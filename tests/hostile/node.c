@@ -80,13 +80,13 @@ int main(int argc, char **argv) {
     question_ = motet_system_type(system, "hostile.Question");
     fetch_ = motet_system_type(system, "hostile.Fetch");
     motet_props_t *props = motet_props_new(echo, NULL);
-    must(motet_system_spawn(system, props, "echo", NULL));
-    must(motet_system_spawn(system, props, "target", NULL));
+    must(motet_system_spawn(system, props, "echo", NULL, 0, NULL));
+    must(motet_system_spawn(system, props, "target", NULL, 0, NULL));
     must(motet_system_register_actor(system, "hostile.Worker", props));
     motet_props_free(props);
     props = motet_props_new(relay, system);
     must(motet_props_set(props, "dispatcher", "blocking"));
-    must(motet_system_spawn(system, props, "relay", NULL));
+    must(motet_system_spawn(system, props, "relay", NULL, 0, NULL));
     motet_props_free(props);
     char line[512];
     setvbuf(stdout, NULL, _IOLBF, 0);

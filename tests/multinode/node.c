@@ -158,7 +158,7 @@ static void start(int argc, char **argv) {
     motet_config_free(config);
     number_ = motet_system_type(system_, "net.Number");
     motet_props_t *sink = motet_props_new(receive, NULL);
-    must(motet_system_spawn(system_, sink, "sink", NULL));
+    must(motet_system_spawn(system_, sink, "sink", NULL, 0, NULL));
     motet_props_free(sink);
 }
 
@@ -169,7 +169,7 @@ int main(int argc, char **argv) {
     start(argc, argv);
     motet_props_t *watching = motet_props_new(watch, NULL);
     motet_ref_t *watcher = NULL;
-    must(motet_system_spawn(system_, watching, "watcher", &watcher));
+    must(motet_system_spawn(system_, watching, "watcher", NULL, 0, &watcher));
     motet_props_free(watching);
     must(motet_system_subscribe(system_, watcher, "motet.remote.ThisSystemQuarantined"));
     setvbuf(stdout, NULL, _IOLBF, 0);

@@ -15,12 +15,16 @@ class CheckAbi(unittest.TestCase):
 
     def test_reports_changes(self):
         for old, new, expected in (
-            ("int32_t motet_ref_stop(const motet_ref_t *ref);\n", "", "1 Removed function"),
-            ("int32_t motet_ref_stop(", "void motet_new(void);\nint32_t motet_ref_stop(", "1 Added function"),
-            ("int32_t motet_ref_stop(", "int64_t motet_ref_stop(", "return type changed"),
+            ("int32_t motet_ref_interrupted(const motet_ref_t *actor);\n", "", "1 Removed function"),
             (
-                "motet_ref_stop(const motet_ref_t *ref)",
-                "motet_ref_stop(const motet_ref_t *ref, int32_t now)",
+                "int32_t motet_ref_interrupted(",
+                "void motet_new(void);\nint32_t motet_ref_interrupted(",
+                "1 Added function",
+            ),
+            ("int32_t motet_ref_interrupted(", "int64_t motet_ref_interrupted(", "return type changed"),
+            (
+                "motet_ref_interrupted(const motet_ref_t *actor)",
+                "motet_ref_interrupted(const motet_ref_t *actor, int32_t now)",
                 "parameter 2",
             ),
             (
@@ -42,7 +46,10 @@ class CheckAbi(unittest.TestCase):
 
     def test_accepts_another_name_of_a_parameter(self):
         self.assertEqual(
-            self.report("motet_ref_stop(const motet_ref_t *ref)", "motet_ref_stop(const motet_ref_t *actor)"), ""
+            self.report(
+                "motet_ref_interrupted(const motet_ref_t *actor)", "motet_ref_interrupted(const motet_ref_t *other)"
+            ),
+            "",
         )
 
 

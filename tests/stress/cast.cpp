@@ -185,7 +185,7 @@ int32_t act(motet_context_t *context, Instance &self, const Work &work) {
         return MOTET_OK;
     case stop_self:
         if (work.argument % 4 == 0) {
-            motet_ref_stop(motet_context_self(context));
+            motet_ref_stop(motet_context_self(context), nullptr, 0);
         }
         return MOTET_OK;
     case spawn_child:
@@ -355,8 +355,8 @@ void Cast::spawn(const Kind &kind, const motet_ref_t *parent, uint32_t slot) {
         }
     }
     motet_ref_t *ref = nullptr;
-    motet_error_t *error =
-        parent ? motet_ref_spawn(parent, props, nullptr, &ref) : motet_system_spawn(system, props, nullptr, &ref);
+    motet_error_t *error = parent ? motet_ref_spawn(parent, props, nullptr, nullptr, 0, &ref)
+                                  : motet_system_spawn(system, props, nullptr, nullptr, 0, &ref);
     motet_props_free(props);
     const int32_t code = motet_error_code(error);
     if (code != MOTET_OK && !(parent && code == MOTET_E_STOPPED) && code != MOTET_E_CLOSED) {

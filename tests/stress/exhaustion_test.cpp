@@ -96,7 +96,7 @@ motet_ref_t *spawn(Life &life, motet_system_t *system, motet_receive_fn receive,
         return nullptr;
     }
     if (life.codes.add(motet_props_set(props, "dispatcher", dispatcher))) {
-        (void)life.codes.add(motet_system_spawn(system, props, name, &ref));
+        (void)life.codes.add(motet_system_spawn(system, props, name, nullptr, 0, &ref));
     }
     motet_props_free(props);
     return ref;
@@ -128,13 +128,13 @@ bool live(Life &life, motet_system_t *system) {
         life.tell(worker, life.fall);
         ask_and_wait(life, worker);
         motet_props_t *props = motet_props_new(work, &life);
-        if (props && life.codes.add(motet_ref_spawn(worker, props, nullptr, &child))) {
+        if (props && life.codes.add(motet_ref_spawn(worker, props, nullptr, nullptr, 0, &child))) {
             life.tell(child, life.fall);
             life.tell(child, life.word);
         }
         motet_props_free(props);
         const bool watched = life.watcher && life.codes.add(motet_ref_watch(life.watcher, worker)) == MOTET_OK;
-        const bool stopped = life.codes.add(motet_ref_stop(worker)) == MOTET_OK;
+        const bool stopped = life.codes.add(motet_ref_stop(worker, nullptr, 0)) == MOTET_OK;
         owed = watched && stopped;
         life.tell(worker, life.word);
     }

@@ -44,7 +44,7 @@ motet_ref_t *spawn(motet_system_t *system, motet_receive_fn receive, void *state
         expect_ok(motet_props_set(props, key, value));
     }
     motet_ref_t *ref = nullptr;
-    expect_ok(motet_system_spawn(system, props, nullptr, &ref));
+    expect_ok(motet_system_spawn(system, props, nullptr, nullptr, 0, &ref));
     motet_props_free(props);
     return ref;
 }
@@ -202,7 +202,7 @@ TEST_P(Blocked, DelaysNoOtherDispatcher) {
         EXPECT_TRUE(soon([&] { return progress.handled == 100; })) << other;
         // The guardian, on the internal dispatcher, releases the name. Timers end asks without a reply.
         EXPECT_EQ(motet_ref_watch(watcher, watched), MOTET_OK);
-        EXPECT_EQ(motet_ref_stop(watched), MOTET_OK);
+        EXPECT_EQ(motet_ref_stop(watched, nullptr, 0), MOTET_OK);
         EXPECT_TRUE(soon([&] { return progress.terminated == 1; })) << other;
         motet_future_t *future = nullptr;
         expect_ok(motet_ref_ask(refs[0], type, nullptr, 0, 1, nullptr, 0, &future));
@@ -210,7 +210,7 @@ TEST_P(Blocked, DelaysNoOtherDispatcher) {
         EXPECT_EQ(motet_error_code(error), MOTET_E_TIMEOUT);
         motet_error_free(error);
         motet_future_free(future);
-        EXPECT_EQ(motet_ref_stop(watcher), MOTET_OK);
+        EXPECT_EQ(motet_ref_stop(watcher, nullptr, 0), MOTET_OK);
         motet_ref_free(watcher);
         motet_ref_free(watched);
     }
@@ -240,7 +240,7 @@ class Load {
             },
             [](void *load) { ++static_cast<Load *>(load)->destroyed_; }, this, nullptr);
         for (motet_ref_t *&ref : refs_) {
-            expect_ok(motet_system_spawn(system_, props_, nullptr, &ref));
+            expect_ok(motet_system_spawn(system_, props_, nullptr, nullptr, 0, &ref));
         }
         for (int i = 0; i < 3; ++i) {
             threads_.emplace_back([this, i] { send(static_cast<size_t>(i)); });
@@ -291,9 +291,9 @@ class Load {
             ++sent_;
             if (i % 16 == 0) {
                 motet_ref_t *more = nullptr;
-                motet_error_free(motet_system_spawn(system_, props_, nullptr, &more));
+                motet_error_free(motet_system_spawn(system_, props_, nullptr, nullptr, 0, &more));
                 (void)motet_ref_tell(more, nullptr, type_, nullptr, 0, nullptr, 0);
-                (void)motet_ref_stop(more);
+                (void)motet_ref_stop(more, nullptr, 0);
                 motet_ref_free(more);
             }
         }

@@ -71,7 +71,7 @@ void begin(Cast &cast, Stage &stage) {
     cast.answer_type = motet_system_type(cast.system, "stress.Answer");
     cast.tick_type = motet_system_type(cast.system, "stress.Tick");
     motet_props_t *props = motet_props_new(observe, &cast);
-    check(cast.ledger, motet_system_spawn(cast.system, props, "observer", &cast.observer));
+    check(cast.ledger, motet_system_spawn(cast.system, props, "observer", nullptr, 0, &cast.observer));
     motet_props_free(props);
     for (uint32_t slot = 0; slot < kSlots; ++slot) {
         cast.spawn(top_kind(cast.beginning), nullptr, slot);
@@ -88,7 +88,7 @@ void drive(Cast &cast, Sender &sender, Random &random) {
     } else if (!to.ref) {
         return;
     } else if (act == 3) {
-        motet_ref_stop(to.ref);
+        motet_ref_stop(to.ref, nullptr, 0);
     } else if (act < 6) {
         const motet_type_t type = act == 4 ? MOTET_TYPE_POISON_PILL : MOTET_TYPE_KILL;
         (void)motet_ref_tell(to.ref, nullptr, type, nullptr, 0, nullptr, 0);

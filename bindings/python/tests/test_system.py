@@ -271,7 +271,7 @@ def test_polling_lets_the_thread_run_that_brings_work():
         dispatcher, batch = _native.dispatcher_new(node.handle), _native.batch_new()
         props = _native.props_new_polled(dispatcher, 1)
         assert _native.dispatcher_take(dispatcher, batch, 1, 1) == ([], [], [])
-        other = in_thread(lambda: _native.system_spawn_in_trace(node.handle, None, props, None, None))
+        other = in_thread(lambda: _native.system_spawn(node.handle, props, None, None))
         claims, answers, tasks = _native.dispatcher_take(dispatcher, batch, 1, 60_000)
         other.join()
         assert [number for number, _ in claims] == [1] and claims[0][1][0][0] == _native.TYPE_PRE_START
@@ -434,6 +434,6 @@ def test_errors_have_code_name_and_class():
 
 def test_native_handles_are_checked():
     with pytest.raises(TypeError, match="motet_ref_t"):
-        _native.ref_stop_in_trace(object(), None)
+        _native.ref_stop(object(), None)
     with pytest.raises(TypeError, match="motet_ref_t"):
-        _native.ref_stop_in_trace(_native.batch_new(), None)
+        _native.ref_stop(_native.batch_new(), None)

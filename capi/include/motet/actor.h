@@ -24,7 +24,7 @@
  *     motet_props_state(props, new_counter, free, NULL, NULL);
  *     motet_error_t *error = motet_props_set(props, "supervision.max-retries", "3");
  *     if (error == NULL) {
- *         error = motet_system_spawn(system, props, "counter", &actor);
+ *         error = motet_system_spawn(system, props, "counter", NULL, 0, &actor);
  *     }
  *     motet_props_free(props);
  *     motet_error_free(error);
@@ -54,8 +54,8 @@ typedef struct motet_context motet_context_t;
  *   MOTET_OK                if the message was handled
  *   MOTET_E_UNHANDLED       if the actor does not handle messages of this type. The message becomes a dead letter with
  *                           this cause
- *   MOTET_E_TYPE_MISMATCH          if the payload does not fit its type. The message becomes a dead letter with this
- * cause another MOTET_E_* code  if the actor failed. Its supervisor decides what happens: see motet_props_set().
+ *   MOTET_E_TYPE_MISMATCH   if the payload does not fit its type. The message becomes a dead letter with this cause
+ *   another MOTET_E_* code  if the actor failed. Its supervisor decides what happens: see motet_props_set().
  *                           motet_context_fail() adds a message to the failure
  */
 typedef int32_t (*motet_receive_fn)(motet_context_t *context, const motet_message_t *message, void *state);
@@ -249,32 +249,24 @@ MOTET_API void motet_props_free(MOTET_TAKES MOTET_NULLABLE motet_props_t *props)
 
 /* Creates an actor below /user.
  *
- *   name  unique among its siblings; NULL: a generated name
- *   out   receives a reference. Free it with motet_ref_free(), which does not stop the actor. May be NULL
+ *   name   unique among its siblings; NULL: a generated name
+ *   trace  the trace to which the start of the actor belongs, a context of MOTET_TRACE_SIZE bytes. With size 0, it is
+ *          the trace of the calling handler, if there is one
+ *   out    receives a reference. Free it with motet_ref_free(), which does not stop the actor. May be NULL
  *
  * Errors: INVALID (props without a handler), BAD_NAME, ALREADY_EXISTS, BAD_VALUE (no such dispatcher), INVALID_STATE (a
  * singleton or partitions on a node that cannot be a member of a cluster), CLOSED, NO_MEMORY. Since 0.1.
  */
-MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_spawn(motet_system_t *system,
-                                                                       const motet_props_t *props,
-                                                                       MOTET_NULLABLE const char *name,
-                                                                       MOTET_OWNED MOTET_NULLABLE motet_ref_t **out);
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
+motet_system_spawn(motet_system_t *system, const motet_props_t *props, MOTET_NULLABLE const char *name,
+                   MOTET_NULLABLE const uint8_t *trace, size_t trace_size,
+                   MOTET_OWNED MOTET_NULLABLE motet_ref_t **out);
 
 /* Creates an actor as a child of another actor of this node, which supervises it. Arguments and errors are those of
  * motet_system_spawn(), and STOPPED if the parent stops. Free the reference with motet_ref_free(). Since 0.1. */
-MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_ref_spawn(const motet_ref_t *parent,
-                                                                    const motet_props_t *props,
-                                                                    MOTET_NULLABLE const char *name,
-                                                                    MOTET_OWNED MOTET_NULLABLE motet_ref_t **out);
-
-/* Creates an actor as motet_ref_spawn() does; or as motet_system_spawn() does, if parent is NULL. With these two, the
- * start of the actor belongs to the trace of the calling handler. With this function, it belongs to the given trace: a
- * context of MOTET_TRACE_SIZE bytes, or size 0. Free the reference with motet_ref_free(). Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
-motet_system_spawn_in_trace(motet_system_t *system, MOTET_NULLABLE const motet_ref_t *parent,
-                            const motet_props_t *props, MOTET_NULLABLE const char *name,
-                            MOTET_NULLABLE const uint8_t *trace, size_t trace_size,
-                            MOTET_OWNED MOTET_NULLABLE motet_ref_t **out);
+motet_ref_spawn(const motet_ref_t *parent, const motet_props_t *props, MOTET_NULLABLE const char *name,
+                MOTET_NULLABLE const uint8_t *trace, size_t trace_size, MOTET_OWNED MOTET_NULLABLE motet_ref_t **out);
 
 /* Finds a child of an actor of this node by its name. Free the reference with motet_ref_free(). Errors: INVALID,
  * NOT_FOUND. Since 0.1. */

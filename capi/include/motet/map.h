@@ -8,7 +8,7 @@
  *     motet_props_t *props = motet_props_new(NULL, NULL);
  *     motet_error_t *error = motet_props_set(props, "replicated-map", "on");
  *     if (error == NULL) {
- *         error = motet_system_spawn(system, props, "prices", &prices);
+ *         error = motet_system_spawn(system, props, "prices", NULL, 0, &prices);
  *     }
  *     motet_props_free(props);
  *     motet_error_free(error);

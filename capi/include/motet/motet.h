@@ -18,7 +18,7 @@
  *         if (error == NULL) {
  *             motet_props_t *props = motet_props_new(receive, NULL);
  *             motet_ref_t *actor = NULL;
- *             error = motet_system_spawn(system, props, "echo", &actor);
+ *             error = motet_system_spawn(system, props, "echo", NULL, 0, &actor);
  *             // ... motet_ref_tell(), motet_ref_ask() ...
  *             motet_ref_free(actor);
  *             motet_props_free(props);

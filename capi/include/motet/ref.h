@@ -96,15 +96,13 @@ MOTET_API int32_t motet_ref_notify_writable(const motet_ref_t *target, size_t si
  * become dead letters. The call does not wait for this; use motet_ref_graceful_stop() to know when the actor has
  * stopped.
  *
+ * trace: the trace to which the end of the actor belongs, a context of MOTET_TRACE_SIZE bytes. With size 0, it is the
+ * trace of the calling handler, if there is one.
+ *
  * Returns MOTET_OK, also if the actor has stopped already; or INVALID for an actor of another node or of the engine,
  * such as "/user". Since 0.1.
  */
-MOTET_API int32_t motet_ref_stop(const motet_ref_t *ref);
-
-/* Stops an actor as motet_ref_stop() does. Its end belongs to the given trace, instead of that of the calling handler.
- * Since 0.1. */
-MOTET_API int32_t motet_ref_stop_in_trace(const motet_ref_t *ref, MOTET_NULLABLE const uint8_t *trace,
-                                          size_t trace_size);
+MOTET_API int32_t motet_ref_stop(const motet_ref_t *ref, MOTET_NULLABLE const uint8_t *trace, size_t trace_size);
 
 #ifdef __cplusplus
 }

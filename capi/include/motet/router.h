@@ -6,7 +6,7 @@
  *         error = motet_props_set(props, "router.instances", "5");
  *     }
  *     if (error == NULL) {
- *         error = motet_system_spawn(system, props, "workers", &actor); // the router with its 5 routees
+ *         error = motet_system_spawn(system, props, "workers", NULL, 0, &actor); // the router with its 5 routees
  *     }
  *     motet_props_free(props);
  *     motet_error_free(error);

@@ -328,7 +328,7 @@ motet_ref_t *frontend_spawn(motet_system_t *system, frontend_t *frontend) {
     frontend->pace_type = motet_system_type(system, "demo.Pace");
     motet_props_t *props = motet_props_new(receive, frontend);
     motet_ref_t *self = NULL;
-    program_check(motet_system_spawn(system, props, "frontend", &self));
+    program_check(motet_system_spawn(system, props, "frontend", NULL, 0, &self));
     motet_props_free(props);
     program_check(motet_system_subscribe(system, self, "cluster"));
     return self;

@@ -33,7 +33,7 @@ static int32_t receive(motet_context_t *context, const motet_message_t *message,
 void membership_print(motet_system_t *system) {
     motet_props_t *props = motet_props_new(receive, NULL);
     motet_ref_t *self = NULL;
-    program_check(motet_system_spawn(system, props, "membership", &self));
+    program_check(motet_system_spawn(system, props, "membership", NULL, 0, &self));
     motet_props_free(props);
     program_check(motet_system_subscribe(system, self, "cluster"));
     motet_ref_free(self);

@@ -30,7 +30,7 @@ int main(void) {
     motet_props_t *props = motet_props_new(echo, NULL);
 
     if (failed(motet_config_set(config, "remote.enabled", "off")) || failed(motet_system_start(config, &system)) ||
-        failed(motet_system_spawn(system, props, "echo", &actor)) ||
+        failed(motet_system_spawn(system, props, "echo", NULL, 0, &actor)) ||
         failed(motet_ref_ask(actor, motet_system_type(system, "outside.Question"), question, sizeof question, 10000,
                              NULL, 0, &future)) ||
         failed(motet_future_wait(future))) {

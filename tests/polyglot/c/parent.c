@@ -9,7 +9,7 @@ int main(int argc, char **argv) {
     motet_props_t *props = motet_props_of_type("test.Worker", NULL, 0);
     program_check(motet_props_set(props, "process.command", argv[argc - 1]));
     motet_ref_t *worker = NULL;
-    program_check(motet_system_spawn(system, props, "worker", &worker));
+    program_check(motet_system_spawn(system, props, "worker", NULL, 0, &worker));
 
     motet_future_t *future = NULL;
     const motet_type_t request = motet_system_type(system, "test.Request");

@@ -68,7 +68,7 @@ static int32_t report(motet_context_t *context, active_t *active, const char *er
     pack_text(&packer, error);
     motet_context_tell(context, active->requester, types.report, (const uint8_t *)buffer.data, buffer.size);
     msgpack_sbuffer_destroy(&buffer);
-    return motet_ref_stop(active->self);
+    return motet_ref_stop(active->self, NULL, 0);
 }
 
 /* A pending ask: its sender and its subject. It may end after the actor that asked has stopped. */
@@ -221,7 +221,7 @@ static int32_t run(motet_context_t *context) {
     motet_props_state(props, create_active, destroy_active, NULL, NULL);
     program_check(motet_props_set(props, "supervision.directive", "stop"));
     motet_ref_t *runner = NULL;
-    program_check(motet_ref_spawn(motet_context_self(context), props, NULL, &runner));
+    program_check(motet_ref_spawn(motet_context_self(context), props, NULL, NULL, 0, &runner));
     motet_props_free(props);
     int32_t code = motet_context_forward(context, runner);
     motet_ref_free(runner);
@@ -231,7 +231,7 @@ static int32_t run(motet_context_t *context) {
 static int32_t spawn_child(motet_context_t *context) {
     motet_props_t *props = motet_props_new(receive_passive, NULL);
     motet_ref_t *child = NULL;
-    program_check(motet_ref_spawn(motet_context_self(context), props, NULL, &child));
+    program_check(motet_ref_spawn(motet_context_self(context), props, NULL, NULL, 0, &child));
     motet_props_free(props);
     msgpack_sbuffer buffer;
     msgpack_sbuffer_init(&buffer);
@@ -264,7 +264,7 @@ static int32_t receive_passive(motet_context_t *context, const motet_message_t *
     } else if (type == types.fail) {
         return motet_context_fail(context, MOTET_E_FAILED, "boom-c");
     } else if (type == types.stop) {
-        return motet_ref_stop(motet_context_self(context));
+        return motet_ref_stop(motet_context_self(context), NULL, 0);
     } else if (type == types.spawn) {
         return spawn_child(context);
     } else if (type == types.run) {
@@ -313,7 +313,7 @@ static void write_on_board(motet_system_t *system) {
     motet_props_t *props = motet_props_new(NULL, NULL);
     program_check(motet_props_set(props, "replicated-map", "on"));
     motet_ref_t *board = NULL;
-    program_check(motet_system_spawn(system, props, "board", &board));
+    program_check(motet_system_spawn(system, props, "board", NULL, 0, &board));
     motet_props_free(props);
     motet_ref_tell(board, NULL, MOTET_TYPE_PUT_ENTRY, (const uint8_t *)put, sizeof put - 1, NULL, 0);
     motet_ref_tell(board, NULL, MOTET_TYPE_ADD_TO_COUNTER, (const uint8_t *)add, sizeof add - 1, NULL, 0);
@@ -327,7 +327,7 @@ int main(int argc, char **argv) {
     name_types(system);
     motet_props_t *props = motet_props_new(receive_passive, NULL);
     motet_ref_t *peer = NULL;
-    program_check(motet_system_spawn(system, props, "peer", &peer));
+    program_check(motet_system_spawn(system, props, "peer", NULL, 0, &peer));
     subscribe(system, peer);
     motet_ref_free(peer);
     program_check(motet_system_register_actor(system, "peer.Peer", props));

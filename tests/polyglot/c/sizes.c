@@ -45,7 +45,7 @@ static void ask(motet_system_t *system, const char *path, motet_ref_t *target, c
 
 static motet_ref_t *spawn(motet_system_t *system, motet_props_t *props, const char *name) {
     motet_ref_t *ref = NULL;
-    program_check(motet_system_spawn(system, props, name, &ref));
+    program_check(motet_system_spawn(system, props, name, NULL, 0, &ref));
     return ref;
 }
 

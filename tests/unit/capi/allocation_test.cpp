@@ -85,7 +85,7 @@ class Allocation : public ::testing::Test {
                                                                        : MOTET_E_UNHANDLED;
             },
             &actor);
-        ASSERT_EQ(motet_system_spawn(system_, props, nullptr, &actor.ref), nullptr);
+        ASSERT_EQ(motet_system_spawn(system_, props, nullptr, nullptr, 0, &actor.ref), nullptr);
         motet_props_free(props);
     }
 
@@ -176,7 +176,7 @@ TEST_F(Allocation, ARouterTakesNoMore) {
     motet_props_t *props = motet_props_new(nullptr, nullptr);
     ASSERT_EQ(motet_props_set(props, "router", "round-robin-group"), nullptr);
     ASSERT_EQ(motet_props_set(props, "router.paths", path.c_str()), nullptr);
-    ASSERT_EQ(motet_system_spawn(system_, props, "router", &router_), nullptr);
+    ASSERT_EQ(motet_system_spawn(system_, props, "router", nullptr, 0, &router_), nullptr);
     motet_props_free(props);
     Cost least = cost(1, kMessages, kSmall);
     EXPECT_EQ(least.blocks, kMessages);

@@ -149,7 +149,8 @@ class Context {
     // Creates a child of this actor. An empty name stands for a generated one.
     Ref spawn(const Props &props, const std::string &name = {}) {
         motet_ref_t *child = nullptr;
-        detail::check(motet_ref_spawn(motet_context_self(context_), props.get(), detail::to_name(name), &child));
+        detail::check(
+            motet_ref_spawn(motet_context_self(context_), props.get(), detail::to_name(name), nullptr, 0, &child));
         return Ref(child);
     }
 
@@ -180,7 +181,7 @@ class Context {
     }
 
     // Stops this actor after the current message.
-    void stop() { motet_ref_stop(motet_context_self(context_)); }
+    void stop() { motet_ref_stop(motet_context_self(context_), nullptr, 0); }
 
     // Starts a timer, which sends this actor a message after a delay. key: a number for the timer. A new timer with the
     // same key replaces the old one. All timers end with the instance of the actor. This function and the next ones

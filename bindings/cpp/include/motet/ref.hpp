@@ -85,7 +85,7 @@ class Ref {
     [[nodiscard]] auto post(T &&message, const std::string &id, Duration timeout = std::chrono::seconds(30)) const;
 
     // Stops the actor after its current message. It must be on this node.
-    Code stop() const { return static_cast<Code>(motet_ref_stop(ref_)); }
+    Code stop() const { return static_cast<Code>(motet_ref_stop(ref_, nullptr, 0)); }
 
     // The child of this actor with this name, or an empty Ref. The actor must be on this node.
     [[nodiscard]] Ref child(const std::string &name) const {

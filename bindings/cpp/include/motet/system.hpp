@@ -99,21 +99,21 @@ class SystemView {
     // Creates an actor below /user. An empty name stands for a generated one.
     Ref spawn(const Props &props, const std::string &name = {}) const {
         motet_ref_t *ref = nullptr;
-        detail::check(motet_system_spawn(system_, props.get(), detail::to_name(name), &ref));
+        detail::check(motet_system_spawn(system_, props.get(), detail::to_name(name), nullptr, 0, &ref));
         return Ref(ref);
     }
 
     // Does the same, but the start of the actor belongs to this trace instead of that of the calling handler.
     Ref spawn(const Props &props, const std::string &name, const Trace &trace) const {
         motet_ref_t *ref = nullptr;
-        detail::check(motet_system_spawn_in_trace(system_, nullptr, props.get(), detail::to_name(name), trace.data(),
-                                                  MOTET_TRACE_SIZE, &ref));
+        detail::check(
+            motet_system_spawn(system_, props.get(), detail::to_name(name), trace.data(), MOTET_TRACE_SIZE, &ref));
         return Ref(ref);
     }
 
     // Stops an actor as Ref::stop() does. Its end belongs to this trace.
     Code stop(const Ref &actor, const Trace &trace) const {
-        return static_cast<Code>(motet_ref_stop_in_trace(actor.get(), trace.data(), MOTET_TRACE_SIZE));
+        return static_cast<Code>(motet_ref_stop(actor.get(), trace.data(), MOTET_TRACE_SIZE));
     }
 
     // Returns a reference to the actor at a path, or to all actors that match a pattern. Does not check whether there

@@ -1087,7 +1087,7 @@ intgo _wrap_ref_notify_writable_raw(motet_ref_t *_swig_go_0, long long _swig_go_
 }
 
 
-intgo _wrap_ref_stop_in_trace_raw(motet_ref_t *_swig_go_0, _goslice_ _swig_go_1) {
+intgo _wrap_ref_stop_raw(motet_ref_t *_swig_go_0, _goslice_ _swig_go_1) {
   motet_ref_t *arg1 = (motet_ref_t *) 0 ;
   uint8_t *arg2 = (uint8_t *) 0 ;
   size_t arg3 ;
@@ -1100,7 +1100,7 @@ intgo _wrap_ref_stop_in_trace_raw(motet_ref_t *_swig_go_0, _goslice_ _swig_go_1)
   arg3 = (size_t)_swig_go_1.len;
   
   
-  result = (int32_t)motet_ref_stop_in_trace((struct motet_ref const *)arg1,(unsigned char const *)arg2,arg3);
+  result = (int32_t)motet_ref_stop((struct motet_ref const *)arg1,(unsigned char const *)arg2,arg3);
   _swig_go_result = result; 
   return _swig_go_result;
 }
@@ -1573,36 +1573,66 @@ void _wrap_props_free_raw(motet_props_t *_swig_go_0) {
 }
 
 
-motet_error_t *_wrap_system_spawn_in_trace_raw(motet_system_t *_swig_go_0, motet_ref_t *_swig_go_1, motet_props_t *_swig_go_2, _gostring_ _swig_go_3, _goslice_ _swig_go_4, motet_ref_t **_swig_go_5) {
+motet_error_t *_wrap_system_spawn_raw(motet_system_t *_swig_go_0, motet_props_t *_swig_go_1, _gostring_ _swig_go_2, _goslice_ _swig_go_3, motet_ref_t **_swig_go_4) {
   motet_system_t *arg1 = (motet_system_t *) 0 ;
-  motet_ref_t *arg2 = (motet_ref_t *) 0 ;
-  motet_props_t *arg3 = (motet_props_t *) 0 ;
-  char *arg4 = (char *) 0 ;
-  uint8_t *arg5 = (uint8_t *) 0 ;
-  size_t arg6 ;
-  motet_ref_t **arg7 = (motet_ref_t **) 0 ;
+  motet_props_t *arg2 = (motet_props_t *) 0 ;
+  char *arg3 = (char *) 0 ;
+  uint8_t *arg4 = (uint8_t *) 0 ;
+  size_t arg5 ;
+  motet_ref_t **arg6 = (motet_ref_t **) 0 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
   arg1 = *(motet_system_t **)&_swig_go_0; 
-  arg2 = *(motet_ref_t **)&_swig_go_1; 
-  arg3 = *(motet_props_t **)&_swig_go_2; 
+  arg2 = *(motet_props_t **)&_swig_go_1; 
   {
-    if (_swig_go_3.n > 0) {
-      arg4 = (char *)malloc(_swig_go_3.n + 1);
-      memcpy(arg4, _swig_go_3.p, _swig_go_3.n);
-      arg4[_swig_go_3.n] = '\0';
+    if (_swig_go_2.n > 0) {
+      arg3 = (char *)malloc(_swig_go_2.n + 1);
+      memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
+      arg3[_swig_go_2.n] = '\0';
     }
   }
   
-  arg5 = (uint8_t *)_swig_go_4.array;
-  arg6 = (size_t)_swig_go_4.len;
+  arg4 = (uint8_t *)_swig_go_3.array;
+  arg5 = (size_t)_swig_go_3.len;
   
-  arg7 = *(motet_ref_t ***)&_swig_go_5; 
+  arg6 = *(motet_ref_t ***)&_swig_go_4; 
   
-  result = (motet_error_t *)motet_system_spawn_in_trace(arg1,(struct motet_ref const *)arg2,(struct motet_props const *)arg3,(char const *)arg4,(unsigned char const *)arg5,arg6,arg7);
+  result = (motet_error_t *)motet_system_spawn(arg1,(struct motet_props const *)arg2,(char const *)arg3,(unsigned char const *)arg4,arg5,arg6);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free(arg4);
+  free(arg3);
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_ref_spawn_raw(motet_ref_t *_swig_go_0, motet_props_t *_swig_go_1, _gostring_ _swig_go_2, _goslice_ _swig_go_3, motet_ref_t **_swig_go_4) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  motet_props_t *arg2 = (motet_props_t *) 0 ;
+  char *arg3 = (char *) 0 ;
+  uint8_t *arg4 = (uint8_t *) 0 ;
+  size_t arg5 ;
+  motet_ref_t **arg6 = (motet_ref_t **) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = *(motet_props_t **)&_swig_go_1; 
+  {
+    if (_swig_go_2.n > 0) {
+      arg3 = (char *)malloc(_swig_go_2.n + 1);
+      memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
+      arg3[_swig_go_2.n] = '\0';
+    }
+  }
+  
+  arg4 = (uint8_t *)_swig_go_3.array;
+  arg5 = (size_t)_swig_go_3.len;
+  
+  arg6 = *(motet_ref_t ***)&_swig_go_4; 
+  
+  result = (motet_error_t *)motet_ref_spawn((struct motet_ref const *)arg1,(struct motet_props const *)arg2,(char const *)arg3,(unsigned char const *)arg4,arg5,arg6);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  free(arg3);
   return _swig_go_result;
 }
 

@@ -184,7 +184,7 @@ class ActorRef(_native.RefBase, Generic[P_co]):
 
     def stop(self) -> None:
         """Stops an actor of this node after its current message: first its children, then the actor itself."""
-        refusal(_native.ref_stop_in_trace(self._handle, self._node.trace()))
+        refusal(_native.ref_stop(self._handle, self._node.trace()))
 
     async def graceful_stop(self, timeout: float = 5.0, message: Any = None) -> None:
         """Stops an actor on any node, and waits until it has stopped, at most timeout seconds.

@@ -52,7 +52,9 @@ class ActorRunner:
     def _create(self, described: Any, props: Props, name: str | None, parent: Any) -> Any:
         for key, value in props.settings.items():
             _native.props_set(described, key, value)
-        return _native.system_spawn_in_trace(self._node.handle, parent, described, name, self._node.trace())
+        if parent is None:
+            return _native.system_spawn(self._node.handle, described, name, self._node.trace())
+        return _native.ref_spawn(parent, described, name, self._node.trace())
 
     def register_actor(self, type_name: str, behavior: type[Actor] | Handler | Props) -> None:
         """Registers a type of actors by its name, so that this node and others can create them."""

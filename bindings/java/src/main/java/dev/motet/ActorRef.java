@@ -167,7 +167,7 @@ public final class ActorRef {
 
     /** Stops the actor after its current message. It must be on this node. */
     public void stop() {
-        check(Motet.ref_stop_in_trace(handle(), system.trace()), "stop");
+        check(Motet.ref_stop(handle(), system.trace()), "stop");
     }
 
     /**

@@ -123,8 +123,11 @@ final class ActorRunner {
                     Motet.props_set(description, key, value);
                 }
             });
-            long parentHandle = parent == null ? 0 : parent.handle();
-            Motet.system_spawn_in_trace(system.handle(), parentHandle, description, name, system.trace(), out);
+            if (parent == null) {
+                Motet.system_spawn(system.handle(), description, name, system.trace(), out);
+            } else {
+                Motet.ref_spawn(parent.handle(), description, name, system.trace(), out);
+            }
             Reference.reachabilityFence(parent);
         } catch (RuntimeException refused) {
             cells.remove(number);
