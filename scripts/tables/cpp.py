@@ -90,7 +90,7 @@ def engine_message(message):
     arguments = (
         f'{scope(message.namespace)}::{message.name}, "{message.wire_name}", MOTET_TYPE_{message.constant.upper()});'
     )
-    return wrap(arguments, "MOTET_ENGINE_MESSAGE(", " " * 21)
+    return wrap(arguments, "MOTET_DETAIL_MESSAGE(", " " * 21)
 
 
 def from_message(message):

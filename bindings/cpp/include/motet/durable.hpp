@@ -78,7 +78,7 @@ struct Post {
 }  // namespace store
 }  // namespace motet
 
-MOTET_ENGINE_MESSAGE(motet::store::Post, "motet.Post", MOTET_TYPE_POST);
+MOTET_DETAIL_MESSAGE(motet::store::Post, "motet.Post", MOTET_TYPE_POST);
 
 namespace motet {
 

@@ -74,9 +74,9 @@ struct Entries {
 
 }  // namespace motet
 
-MOTET_ENGINE_MESSAGE(motet::map::PutEntry, "motet.PutEntry", MOTET_TYPE_PUT_ENTRY);
-MOTET_ENGINE_MESSAGE(motet::map::Entry, "motet.Entry", MOTET_TYPE_ENTRY);
-MOTET_ENGINE_MESSAGE(motet::map::Entries, "motet.Entries", MOTET_TYPE_ENTRIES);
+MOTET_DETAIL_MESSAGE(motet::map::PutEntry, "motet.PutEntry", MOTET_TYPE_PUT_ENTRY);
+MOTET_DETAIL_MESSAGE(motet::map::Entry, "motet.Entry", MOTET_TYPE_ENTRY);
+MOTET_DETAIL_MESSAGE(motet::map::Entries, "motet.Entries", MOTET_TYPE_ENTRIES);
 
 namespace motet::map {
 

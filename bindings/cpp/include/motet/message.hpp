@@ -60,7 +60,7 @@ template <class T> struct payload_codec;
     }
 
 // Gives a message type of the engine its name and its fixed number. It has no schema.
-#define MOTET_ENGINE_MESSAGE(Type, Name, Number)                                                                       \
+#define MOTET_DETAIL_MESSAGE(Type, Name, Number)                                                                       \
     template <> struct motet::message_name<Type> { static constexpr const char *value = Name; };                       \
     template <> struct motet::message_type<Type> { static constexpr motet_type_t value = Number; }
 

@@ -127,4 +127,4 @@ template <class Key> struct message_type<partition::ChildEnvelope<Key>> {
 
 }  // namespace motet
 
-MOTET_ENGINE_MESSAGE(motet::router::Broadcast, "motet.Broadcast", MOTET_TYPE_BROADCAST);
+MOTET_DETAIL_MESSAGE(motet::router::Broadcast, "motet.Broadcast", MOTET_TYPE_BROADCAST);

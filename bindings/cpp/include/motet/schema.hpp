@@ -18,14 +18,14 @@
 #include <vector>
 
 // A schema is made once, so the compiler need not spend time on making this code fast.
-#define MOTET_RARELY [[gnu::cold, gnu::noinline]]
+#define MOTET_DETAIL_RARELY [[gnu::cold, gnu::noinline]]
 
 namespace motet::detail {
 
 // Writes the JSON text of one schema.
 class Schema {
   public:
-    template <Sendable T> MOTET_RARELY static std::string of() {
+    template <Sendable T> MOTET_DETAIL_RARELY static std::string of() {
         constexpr std::string_view codec = codec_of<T>();
         Schema schema(options_of<T>);
         if constexpr (requires { typename T::Reply; }) {
@@ -50,12 +50,12 @@ class Schema {
         Describe fields;
     };
 
-    MOTET_RARELY explicit Schema(const MessageOptions &options) {
+    MOTET_DETAIL_RARELY explicit Schema(const MessageOptions &options) {
         add(R"({"language":"cpp","name":)").quoted(options.name).former_names(options.was);
         add(options.receive_only ? R"(,"receive-only":true)" : "");
     }
 
-    MOTET_RARELY std::string finish() {
+    MOTET_DETAIL_RARELY std::string finish() {
         add(R"(,"records":{)");
         for (std::size_t i = 0; i < records_.size(); ++i) {  // the fields can add records
             item().quoted(records_[i].key).add(":[");
@@ -65,7 +65,7 @@ class Schema {
         return add("}}").text_;
     }
 
-    MOTET_RARELY Schema &add(std::string_view json) {
+    MOTET_DETAIL_RARELY Schema &add(std::string_view json) {
         text_ += json;
         return *this;
     }
@@ -73,7 +73,7 @@ class Schema {
     // Begins an item of a list or object.
     Schema &item() { return add(text_.back() == '[' || text_.back() == '{' ? "" : ","); }
 
-    MOTET_RARELY Schema &quoted(std::string_view text) {
+    MOTET_DETAIL_RARELY Schema &quoted(std::string_view text) {
         text_ += '"';
         for (const char &letter : text) {
             add(letter == '"' || letter == '\\' ? "\\" : "").add({&letter, 1});
@@ -81,7 +81,7 @@ class Schema {
         return add("\"");
     }
 
-    MOTET_RARELY void former_names(const FormerNames &names) {
+    MOTET_DETAIL_RARELY void former_names(const FormerNames &names) {
         add(R"(,"was":[)");
         for (const char *name : names) {
             item().quoted(name);
@@ -89,7 +89,7 @@ class Schema {
         add("]");
     }
 
-    template <class Value> MOTET_RARELY void type() {
+    template <class Value> MOTET_DETAIL_RARELY void type() {
         constexpr Form form = form_of<Value>;
         if constexpr (form == Form::record) {
             record(full_name<Value>(), &Schema::fields<Value>);
@@ -134,7 +134,7 @@ class Schema {
         }
     }
 
-    MOTET_RARELY void wrap(std::string_view word, Describe content) {
+    MOTET_DETAIL_RARELY void wrap(std::string_view word, Describe content) {
         add("{").quoted(word).add(":");
         (this->*content)();
         add("}");
@@ -185,8 +185,8 @@ class Schema {
     }
 
     // The members with tags form one union, which is one alternative among the others.
-    MOTET_RARELY void variant(std::span<const Describe> members, std::span<const std::string_view> tags,
-                              std::size_t fallback) {
+    MOTET_DETAIL_RARELY void variant(std::span<const Describe> members, std::span<const std::string_view> tags,
+                                     std::size_t fallback) {
         const bool optional = std::find(members.begin(), members.end(), nullptr) != members.end();
         const auto untagged = static_cast<std::size_t>(std::count(tags.begin(), tags.end(), ""));
         const bool has_union = untagged < tags.size();
@@ -213,7 +213,7 @@ class Schema {
         add(either ? "]}" : "").add(optional ? "}" : "");
     }
 
-    MOTET_RARELY void record(std::string_view name, Describe describe_fields) {
+    MOTET_DETAIL_RARELY void record(std::string_view name, Describe describe_fields) {
         auto found = std::find_if(records_.begin(), records_.end(),
                                   [&](const Record &other) { return other.full_name == name; });
         if (found == records_.end()) {
@@ -226,7 +226,7 @@ class Schema {
         add(R"({"record":)").quoted(found->key).add("}");
     }
 
-    template <class Value> MOTET_RARELY void fields() { fields_with<Value>(FieldTypes<Value>{}); }
+    template <class Value> MOTET_DETAIL_RARELY void fields() { fields_with<Value>(FieldTypes<Value>{}); }
 
     template <class Value, class... Type> void fields_with(Types<Type...>) {
         const std::array<Describe, sizeof...(Type)> describe_types{&Schema::type<Type>...};
@@ -241,18 +241,18 @@ class Schema {
         }
     }
 
-    MOTET_RARELY void field(const Field &described, Describe describe_type) {
+    MOTET_DETAIL_RARELY void field(const Field &described, Describe describe_type) {
         item().add(R"({"name":)").quoted(described.name).former_names(described.was);
         (add(R"(,"type":)").*describe_type)();
     }
 
-    template <class Value> MOTET_RARELY static void write_default(Buffer &buffer, std::size_t position) {
+    template <class Value> MOTET_DETAIL_RARELY static void write_default(Buffer &buffer, std::size_t position) {
         const Value value{};
         with_field(value, position, [&](const auto &member) { Writer(buffer).write(member); });
     }
 
     // A default that differs between two new structs is computed, and so is one that JSON cannot show.
-    MOTET_RARELY void default_value(void (*write)(Buffer &, std::size_t), std::size_t position) {
+    MOTET_DETAIL_RARELY void default_value(void (*write)(Buffer &, std::size_t), std::size_t position) {
         const auto json = [&]() -> std::string {
             try {
                 Buffer buffer;
@@ -279,11 +279,11 @@ class Declaration {
   public:
     using MakeSchema = std::string (*)();
 
-    MOTET_RARELY explicit Declaration(MakeSchema schema) : schema_(schema) {
+    MOTET_DETAIL_RARELY explicit Declaration(MakeSchema schema) : schema_(schema) {
         const std::lock_guard lock(all().mutex);
         all().list.push_back(this);
     }
-    MOTET_RARELY ~Declaration() {
+    MOTET_DETAIL_RARELY ~Declaration() {
         const std::lock_guard lock(all().mutex);
         std::erase(all().list, this);
     }
@@ -317,7 +317,7 @@ class Declaration {
 class DeclaredSystems {
   public:
     // Declares the type to a system that may lack it. Returns the code of a failure.
-    MOTET_RARELY std::int32_t declare(motet_system_t *system, Declaration::MakeSchema schema) {
+    MOTET_DETAIL_RARELY std::int32_t declare(motet_system_t *system, Declaration::MakeSchema schema) {
         if (std::find(systems_.begin(), systems_.end(), system) != systems_.end()) {
             return MOTET_OK;
         }
@@ -337,4 +337,4 @@ class DeclaredSystems {
 
 }  // namespace motet::detail
 
-#undef MOTET_RARELY
+#undef MOTET_DETAIL_RARELY

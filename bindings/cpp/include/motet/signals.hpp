@@ -773,90 +773,90 @@ struct Posted {};
 
 }  // namespace motet::store
 
-MOTET_ENGINE_MESSAGE(motet::PreStart, "motet.PreStart", MOTET_TYPE_PRE_START);
-MOTET_ENGINE_MESSAGE(motet::PostStop, "motet.PostStop", MOTET_TYPE_POST_STOP);
-MOTET_ENGINE_MESSAGE(motet::PreRestart, "motet.PreRestart", MOTET_TYPE_PRE_RESTART);
-MOTET_ENGINE_MESSAGE(motet::PostRestart, "motet.PostRestart", MOTET_TYPE_POST_RESTART);
-MOTET_ENGINE_MESSAGE(motet::Terminated, "motet.Terminated", MOTET_TYPE_TERMINATED);
-MOTET_ENGINE_MESSAGE(motet::Stopped, "motet.Stopped", MOTET_TYPE_STOPPED);
-MOTET_ENGINE_MESSAGE(motet::PoisonPill, "motet.PoisonPill", MOTET_TYPE_POISON_PILL);
-MOTET_ENGINE_MESSAGE(motet::Kill, "motet.Kill", MOTET_TYPE_KILL);
-MOTET_ENGINE_MESSAGE(motet::Identify, "motet.Identify", MOTET_TYPE_IDENTIFY);
-MOTET_ENGINE_MESSAGE(motet::ActorIdentity, "motet.ActorIdentity", MOTET_TYPE_ACTOR_IDENTITY);
-MOTET_ENGINE_MESSAGE(motet::Failure, "motet.Failure", MOTET_TYPE_FAILURE);
-MOTET_ENGINE_MESSAGE(motet::Writable, "motet.Writable", MOTET_TYPE_WRITABLE);
-MOTET_ENGINE_MESSAGE(motet::ReceiveTimeout, "motet.ReceiveTimeout", MOTET_TYPE_RECEIVE_TIMEOUT);
-MOTET_ENGINE_MESSAGE(motet::DeadLetter, "motet.DeadLetter", MOTET_TYPE_DEAD_LETTER);
-MOTET_ENGINE_MESSAGE(motet::MailboxHighWatermark, "motet.MailboxHighWatermark", MOTET_TYPE_MAILBOX_HIGH_WATERMARK);
-MOTET_ENGINE_MESSAGE(motet::cluster::ClusterState, "motet.cluster.State", MOTET_TYPE_CLUSTER_STATE);
-MOTET_ENGINE_MESSAGE(motet::cluster::MemberJoined, "motet.cluster.MemberJoined", MOTET_TYPE_MEMBER_JOINED);
-MOTET_ENGINE_MESSAGE(motet::cluster::MemberWeaklyUp, "motet.cluster.MemberWeaklyUp", MOTET_TYPE_MEMBER_WEAKLY_UP);
-MOTET_ENGINE_MESSAGE(motet::cluster::MemberUp, "motet.cluster.MemberUp", MOTET_TYPE_MEMBER_UP);
-MOTET_ENGINE_MESSAGE(motet::cluster::MemberLeft, "motet.cluster.MemberLeft", MOTET_TYPE_MEMBER_LEFT);
-MOTET_ENGINE_MESSAGE(motet::cluster::MemberExited, "motet.cluster.MemberExited", MOTET_TYPE_MEMBER_EXITED);
-MOTET_ENGINE_MESSAGE(motet::cluster::MemberDowned, "motet.cluster.MemberDowned", MOTET_TYPE_MEMBER_DOWNED);
-MOTET_ENGINE_MESSAGE(motet::cluster::MemberRemoved, "motet.cluster.MemberRemoved", MOTET_TYPE_MEMBER_REMOVED);
-MOTET_ENGINE_MESSAGE(motet::cluster::MemberUnreachable, "motet.cluster.MemberUnreachable",
+MOTET_DETAIL_MESSAGE(motet::PreStart, "motet.PreStart", MOTET_TYPE_PRE_START);
+MOTET_DETAIL_MESSAGE(motet::PostStop, "motet.PostStop", MOTET_TYPE_POST_STOP);
+MOTET_DETAIL_MESSAGE(motet::PreRestart, "motet.PreRestart", MOTET_TYPE_PRE_RESTART);
+MOTET_DETAIL_MESSAGE(motet::PostRestart, "motet.PostRestart", MOTET_TYPE_POST_RESTART);
+MOTET_DETAIL_MESSAGE(motet::Terminated, "motet.Terminated", MOTET_TYPE_TERMINATED);
+MOTET_DETAIL_MESSAGE(motet::Stopped, "motet.Stopped", MOTET_TYPE_STOPPED);
+MOTET_DETAIL_MESSAGE(motet::PoisonPill, "motet.PoisonPill", MOTET_TYPE_POISON_PILL);
+MOTET_DETAIL_MESSAGE(motet::Kill, "motet.Kill", MOTET_TYPE_KILL);
+MOTET_DETAIL_MESSAGE(motet::Identify, "motet.Identify", MOTET_TYPE_IDENTIFY);
+MOTET_DETAIL_MESSAGE(motet::ActorIdentity, "motet.ActorIdentity", MOTET_TYPE_ACTOR_IDENTITY);
+MOTET_DETAIL_MESSAGE(motet::Failure, "motet.Failure", MOTET_TYPE_FAILURE);
+MOTET_DETAIL_MESSAGE(motet::Writable, "motet.Writable", MOTET_TYPE_WRITABLE);
+MOTET_DETAIL_MESSAGE(motet::ReceiveTimeout, "motet.ReceiveTimeout", MOTET_TYPE_RECEIVE_TIMEOUT);
+MOTET_DETAIL_MESSAGE(motet::DeadLetter, "motet.DeadLetter", MOTET_TYPE_DEAD_LETTER);
+MOTET_DETAIL_MESSAGE(motet::MailboxHighWatermark, "motet.MailboxHighWatermark", MOTET_TYPE_MAILBOX_HIGH_WATERMARK);
+MOTET_DETAIL_MESSAGE(motet::cluster::ClusterState, "motet.cluster.State", MOTET_TYPE_CLUSTER_STATE);
+MOTET_DETAIL_MESSAGE(motet::cluster::MemberJoined, "motet.cluster.MemberJoined", MOTET_TYPE_MEMBER_JOINED);
+MOTET_DETAIL_MESSAGE(motet::cluster::MemberWeaklyUp, "motet.cluster.MemberWeaklyUp", MOTET_TYPE_MEMBER_WEAKLY_UP);
+MOTET_DETAIL_MESSAGE(motet::cluster::MemberUp, "motet.cluster.MemberUp", MOTET_TYPE_MEMBER_UP);
+MOTET_DETAIL_MESSAGE(motet::cluster::MemberLeft, "motet.cluster.MemberLeft", MOTET_TYPE_MEMBER_LEFT);
+MOTET_DETAIL_MESSAGE(motet::cluster::MemberExited, "motet.cluster.MemberExited", MOTET_TYPE_MEMBER_EXITED);
+MOTET_DETAIL_MESSAGE(motet::cluster::MemberDowned, "motet.cluster.MemberDowned", MOTET_TYPE_MEMBER_DOWNED);
+MOTET_DETAIL_MESSAGE(motet::cluster::MemberRemoved, "motet.cluster.MemberRemoved", MOTET_TYPE_MEMBER_REMOVED);
+MOTET_DETAIL_MESSAGE(motet::cluster::MemberUnreachable, "motet.cluster.MemberUnreachable",
                      MOTET_TYPE_MEMBER_UNREACHABLE);
-MOTET_ENGINE_MESSAGE(motet::cluster::MemberReachable, "motet.cluster.MemberReachable", MOTET_TYPE_MEMBER_REACHABLE);
-MOTET_ENGINE_MESSAGE(motet::cluster::MemberPreparingForShutdown, "motet.cluster.MemberPreparingForShutdown",
+MOTET_DETAIL_MESSAGE(motet::cluster::MemberReachable, "motet.cluster.MemberReachable", MOTET_TYPE_MEMBER_REACHABLE);
+MOTET_DETAIL_MESSAGE(motet::cluster::MemberPreparingForShutdown, "motet.cluster.MemberPreparingForShutdown",
                      MOTET_TYPE_MEMBER_PREPARING_FOR_SHUTDOWN);
-MOTET_ENGINE_MESSAGE(motet::cluster::MemberReadyForShutdown, "motet.cluster.MemberReadyForShutdown",
+MOTET_DETAIL_MESSAGE(motet::cluster::MemberReadyForShutdown, "motet.cluster.MemberReadyForShutdown",
                      MOTET_TYPE_MEMBER_READY_FOR_SHUTDOWN);
-MOTET_ENGINE_MESSAGE(motet::cluster::LeaderChanged, "motet.cluster.LeaderChanged", MOTET_TYPE_LEADER_CHANGED);
-MOTET_ENGINE_MESSAGE(motet::cluster::RoleLeaderChanged, "motet.cluster.RoleLeaderChanged",
+MOTET_DETAIL_MESSAGE(motet::cluster::LeaderChanged, "motet.cluster.LeaderChanged", MOTET_TYPE_LEADER_CHANGED);
+MOTET_DETAIL_MESSAGE(motet::cluster::RoleLeaderChanged, "motet.cluster.RoleLeaderChanged",
                      MOTET_TYPE_ROLE_LEADER_CHANGED);
-MOTET_ENGINE_MESSAGE(motet::cluster::ConvergenceBlocked, "motet.cluster.ConvergenceBlocked",
+MOTET_DETAIL_MESSAGE(motet::cluster::ConvergenceBlocked, "motet.cluster.ConvergenceBlocked",
                      MOTET_TYPE_CONVERGENCE_BLOCKED);
-MOTET_ENGINE_MESSAGE(motet::cluster::JoinRefused, "motet.cluster.JoinRefused", MOTET_TYPE_JOIN_REFUSED);
-MOTET_ENGINE_MESSAGE(motet::cluster::MemberDataChanged, "motet.cluster.MemberDataChanged",
+MOTET_DETAIL_MESSAGE(motet::cluster::JoinRefused, "motet.cluster.JoinRefused", MOTET_TYPE_JOIN_REFUSED);
+MOTET_DETAIL_MESSAGE(motet::cluster::MemberDataChanged, "motet.cluster.MemberDataChanged",
                      MOTET_TYPE_MEMBER_DATA_CHANGED);
-MOTET_ENGINE_MESSAGE(motet::cluster::ClusterShuttingDown, "motet.cluster.ShuttingDown",
+MOTET_DETAIL_MESSAGE(motet::cluster::ClusterShuttingDown, "motet.cluster.ShuttingDown",
                      MOTET_TYPE_CLUSTER_SHUTTING_DOWN);
-MOTET_ENGINE_MESSAGE(motet::remoting::Listening, "motet.remote.Listening", MOTET_TYPE_LISTENING);
-MOTET_ENGINE_MESSAGE(motet::remoting::Associated, "motet.remote.Associated", MOTET_TYPE_ASSOCIATED);
-MOTET_ENGINE_MESSAGE(motet::remoting::Disassociated, "motet.remote.Disassociated", MOTET_TYPE_DISASSOCIATED);
-MOTET_ENGINE_MESSAGE(motet::remoting::AssociationError, "motet.remote.AssociationError", MOTET_TYPE_ASSOCIATION_ERROR);
-MOTET_ENGINE_MESSAGE(motet::remoting::Quarantined, "motet.remote.Quarantined", MOTET_TYPE_QUARANTINED);
-MOTET_ENGINE_MESSAGE(motet::remoting::ThisSystemQuarantined, "motet.remote.ThisSystemQuarantined",
+MOTET_DETAIL_MESSAGE(motet::remoting::Listening, "motet.remote.Listening", MOTET_TYPE_LISTENING);
+MOTET_DETAIL_MESSAGE(motet::remoting::Associated, "motet.remote.Associated", MOTET_TYPE_ASSOCIATED);
+MOTET_DETAIL_MESSAGE(motet::remoting::Disassociated, "motet.remote.Disassociated", MOTET_TYPE_DISASSOCIATED);
+MOTET_DETAIL_MESSAGE(motet::remoting::AssociationError, "motet.remote.AssociationError", MOTET_TYPE_ASSOCIATION_ERROR);
+MOTET_DETAIL_MESSAGE(motet::remoting::Quarantined, "motet.remote.Quarantined", MOTET_TYPE_QUARANTINED);
+MOTET_DETAIL_MESSAGE(motet::remoting::ThisSystemQuarantined, "motet.remote.ThisSystemQuarantined",
                      MOTET_TYPE_THIS_SYSTEM_QUARANTINED);
-MOTET_ENGINE_MESSAGE(motet::remoting::RemotingShutDown, "motet.remote.ShutDown", MOTET_TYPE_REMOTING_SHUT_DOWN);
-MOTET_ENGINE_MESSAGE(motet::remoting::RemotingError, "motet.remote.Error", MOTET_TYPE_REMOTING_ERROR);
-MOTET_ENGINE_MESSAGE(motet::router::GetRoutees, "motet.GetRoutees", MOTET_TYPE_GET_ROUTEES);
-MOTET_ENGINE_MESSAGE(motet::router::Routees, "motet.Routees", MOTET_TYPE_ROUTEES);
-MOTET_ENGINE_MESSAGE(motet::router::AddRoutee, "motet.AddRoutee", MOTET_TYPE_ADD_ROUTEE);
-MOTET_ENGINE_MESSAGE(motet::router::RemoveRoutee, "motet.RemoveRoutee", MOTET_TYPE_REMOVE_ROUTEE);
-MOTET_ENGINE_MESSAGE(motet::router::AdjustPoolSize, "motet.AdjustPoolSize", MOTET_TYPE_ADJUST_POOL_SIZE);
-MOTET_ENGINE_MESSAGE(motet::map::GetEntry, "motet.GetEntry", MOTET_TYPE_GET_ENTRY);
-MOTET_ENGINE_MESSAGE(motet::map::GetEntries, "motet.GetEntries", MOTET_TYPE_GET_ENTRIES);
-MOTET_ENGINE_MESSAGE(motet::map::SubscribeEntries, "motet.SubscribeEntries", MOTET_TYPE_SUBSCRIBE_ENTRIES);
-MOTET_ENGINE_MESSAGE(motet::map::AddToCounter, "motet.AddToCounter", MOTET_TYPE_ADD_TO_COUNTER);
-MOTET_ENGINE_MESSAGE(motet::map::AddToSet, "motet.AddToSet", MOTET_TYPE_ADD_TO_SET);
-MOTET_ENGINE_MESSAGE(motet::map::RemoveFromSet, "motet.RemoveFromSet", MOTET_TYPE_REMOVE_FROM_SET);
-MOTET_ENGINE_MESSAGE(motet::map::SetFlag, "motet.SetFlag", MOTET_TYPE_SET_FLAG);
-MOTET_ENGINE_MESSAGE(motet::map::SetRegister, "motet.SetRegister", MOTET_TYPE_SET_REGISTER);
-MOTET_ENGINE_MESSAGE(motet::map::RemoveData, "motet.RemoveData", MOTET_TYPE_REMOVE_DATA);
-MOTET_ENGINE_MESSAGE(motet::map::GetData, "motet.GetData", MOTET_TYPE_GET_DATA);
-MOTET_ENGINE_MESSAGE(motet::map::SubscribeData, "motet.SubscribeData", MOTET_TYPE_SUBSCRIBE_DATA);
-MOTET_ENGINE_MESSAGE(motet::map::DataUpdated, "motet.DataUpdated", MOTET_TYPE_DATA_UPDATED);
-MOTET_ENGINE_MESSAGE(motet::map::MergedData, "motet.MergedData", MOTET_TYPE_MERGED_DATA);
-MOTET_ENGINE_MESSAGE(motet::topic::Subscribe, "motet.Subscribe", MOTET_TYPE_SUBSCRIBE);
-MOTET_ENGINE_MESSAGE(motet::topic::Unsubscribe, "motet.Unsubscribe", MOTET_TYPE_UNSUBSCRIBE);
-MOTET_ENGINE_MESSAGE(motet::topic::Subscribed, "motet.Subscribed", MOTET_TYPE_SUBSCRIBED);
-MOTET_ENGINE_MESSAGE(motet::topic::Unsubscribed, "motet.Unsubscribed", MOTET_TYPE_UNSUBSCRIBED);
-MOTET_ENGINE_MESSAGE(motet::topic::GetListing, "motet.GetListing", MOTET_TYPE_GET_LISTING);
-MOTET_ENGINE_MESSAGE(motet::topic::WatchListing, "motet.WatchListing", MOTET_TYPE_WATCH_LISTING);
-MOTET_ENGINE_MESSAGE(motet::topic::Listing, "motet.Listing", MOTET_TYPE_LISTING);
-MOTET_ENGINE_MESSAGE(motet::load::GetLoads, "motet.GetLoads", MOTET_TYPE_GET_LOADS);
-MOTET_ENGINE_MESSAGE(motet::load::WatchLoads, "motet.WatchLoads", MOTET_TYPE_WATCH_LOADS);
-MOTET_ENGINE_MESSAGE(motet::load::SetLoad, "motet.SetLoad", MOTET_TYPE_SET_LOAD);
-MOTET_ENGINE_MESSAGE(motet::load::Loads, "motet.Loads", MOTET_TYPE_LOADS);
-MOTET_ENGINE_MESSAGE(motet::ticket::FinishSpan, "motet.FinishSpan", MOTET_TYPE_FINISH_SPAN);
-MOTET_ENGINE_MESSAGE(motet::ticket::SpanFinished, "motet.SpanFinished", MOTET_TYPE_SPAN_FINISHED);
-MOTET_ENGINE_MESSAGE(motet::partition::SetPartitionShare, "motet.SetPartitionShare", MOTET_TYPE_SET_PARTITION_SHARE);
-MOTET_ENGINE_MESSAGE(motet::partition::PartitionShare, "motet.PartitionShare", MOTET_TYPE_PARTITION_SHARE);
-MOTET_ENGINE_MESSAGE(motet::store::Posted, "motet.Posted", MOTET_TYPE_POSTED);
-MOTET_ENGINE_MESSAGE(motet::ContractMismatch, "motet.ContractMismatch", MOTET_TYPE_CONTRACT_MISMATCH);
+MOTET_DETAIL_MESSAGE(motet::remoting::RemotingShutDown, "motet.remote.ShutDown", MOTET_TYPE_REMOTING_SHUT_DOWN);
+MOTET_DETAIL_MESSAGE(motet::remoting::RemotingError, "motet.remote.Error", MOTET_TYPE_REMOTING_ERROR);
+MOTET_DETAIL_MESSAGE(motet::router::GetRoutees, "motet.GetRoutees", MOTET_TYPE_GET_ROUTEES);
+MOTET_DETAIL_MESSAGE(motet::router::Routees, "motet.Routees", MOTET_TYPE_ROUTEES);
+MOTET_DETAIL_MESSAGE(motet::router::AddRoutee, "motet.AddRoutee", MOTET_TYPE_ADD_ROUTEE);
+MOTET_DETAIL_MESSAGE(motet::router::RemoveRoutee, "motet.RemoveRoutee", MOTET_TYPE_REMOVE_ROUTEE);
+MOTET_DETAIL_MESSAGE(motet::router::AdjustPoolSize, "motet.AdjustPoolSize", MOTET_TYPE_ADJUST_POOL_SIZE);
+MOTET_DETAIL_MESSAGE(motet::map::GetEntry, "motet.GetEntry", MOTET_TYPE_GET_ENTRY);
+MOTET_DETAIL_MESSAGE(motet::map::GetEntries, "motet.GetEntries", MOTET_TYPE_GET_ENTRIES);
+MOTET_DETAIL_MESSAGE(motet::map::SubscribeEntries, "motet.SubscribeEntries", MOTET_TYPE_SUBSCRIBE_ENTRIES);
+MOTET_DETAIL_MESSAGE(motet::map::AddToCounter, "motet.AddToCounter", MOTET_TYPE_ADD_TO_COUNTER);
+MOTET_DETAIL_MESSAGE(motet::map::AddToSet, "motet.AddToSet", MOTET_TYPE_ADD_TO_SET);
+MOTET_DETAIL_MESSAGE(motet::map::RemoveFromSet, "motet.RemoveFromSet", MOTET_TYPE_REMOVE_FROM_SET);
+MOTET_DETAIL_MESSAGE(motet::map::SetFlag, "motet.SetFlag", MOTET_TYPE_SET_FLAG);
+MOTET_DETAIL_MESSAGE(motet::map::SetRegister, "motet.SetRegister", MOTET_TYPE_SET_REGISTER);
+MOTET_DETAIL_MESSAGE(motet::map::RemoveData, "motet.RemoveData", MOTET_TYPE_REMOVE_DATA);
+MOTET_DETAIL_MESSAGE(motet::map::GetData, "motet.GetData", MOTET_TYPE_GET_DATA);
+MOTET_DETAIL_MESSAGE(motet::map::SubscribeData, "motet.SubscribeData", MOTET_TYPE_SUBSCRIBE_DATA);
+MOTET_DETAIL_MESSAGE(motet::map::DataUpdated, "motet.DataUpdated", MOTET_TYPE_DATA_UPDATED);
+MOTET_DETAIL_MESSAGE(motet::map::MergedData, "motet.MergedData", MOTET_TYPE_MERGED_DATA);
+MOTET_DETAIL_MESSAGE(motet::topic::Subscribe, "motet.Subscribe", MOTET_TYPE_SUBSCRIBE);
+MOTET_DETAIL_MESSAGE(motet::topic::Unsubscribe, "motet.Unsubscribe", MOTET_TYPE_UNSUBSCRIBE);
+MOTET_DETAIL_MESSAGE(motet::topic::Subscribed, "motet.Subscribed", MOTET_TYPE_SUBSCRIBED);
+MOTET_DETAIL_MESSAGE(motet::topic::Unsubscribed, "motet.Unsubscribed", MOTET_TYPE_UNSUBSCRIBED);
+MOTET_DETAIL_MESSAGE(motet::topic::GetListing, "motet.GetListing", MOTET_TYPE_GET_LISTING);
+MOTET_DETAIL_MESSAGE(motet::topic::WatchListing, "motet.WatchListing", MOTET_TYPE_WATCH_LISTING);
+MOTET_DETAIL_MESSAGE(motet::topic::Listing, "motet.Listing", MOTET_TYPE_LISTING);
+MOTET_DETAIL_MESSAGE(motet::load::GetLoads, "motet.GetLoads", MOTET_TYPE_GET_LOADS);
+MOTET_DETAIL_MESSAGE(motet::load::WatchLoads, "motet.WatchLoads", MOTET_TYPE_WATCH_LOADS);
+MOTET_DETAIL_MESSAGE(motet::load::SetLoad, "motet.SetLoad", MOTET_TYPE_SET_LOAD);
+MOTET_DETAIL_MESSAGE(motet::load::Loads, "motet.Loads", MOTET_TYPE_LOADS);
+MOTET_DETAIL_MESSAGE(motet::ticket::FinishSpan, "motet.FinishSpan", MOTET_TYPE_FINISH_SPAN);
+MOTET_DETAIL_MESSAGE(motet::ticket::SpanFinished, "motet.SpanFinished", MOTET_TYPE_SPAN_FINISHED);
+MOTET_DETAIL_MESSAGE(motet::partition::SetPartitionShare, "motet.SetPartitionShare", MOTET_TYPE_SET_PARTITION_SHARE);
+MOTET_DETAIL_MESSAGE(motet::partition::PartitionShare, "motet.PartitionShare", MOTET_TYPE_PARTITION_SHARE);
+MOTET_DETAIL_MESSAGE(motet::store::Posted, "motet.Posted", MOTET_TYPE_POSTED);
+MOTET_DETAIL_MESSAGE(motet::ContractMismatch, "motet.ContractMismatch", MOTET_TYPE_CONTRACT_MISMATCH);
 
 namespace motet {
 

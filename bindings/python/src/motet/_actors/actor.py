@@ -120,7 +120,7 @@ class Props(PropsOptions, Generic[P_co]):
     them.
     """
 
-    __slots__ = ("behavior", "args", "kwargs", "type_name")
+    __slots__ = ("_behavior", "_args", "_kwargs", "_type_name")
 
     def __init__(self, behavior: type[Actor[P_co]] | Handler[P_co] | None, *args: Any, **kwargs: Any) -> None:
         if behavior is not None and not (
@@ -129,12 +129,12 @@ class Props(PropsOptions, Generic[P_co]):
             raise TypeError(f"{behavior!r} is not a behavior: give a subclass of motet.Actor or a function")
         if not isinstance(behavior, type) and (args or kwargs):
             raise TypeError(f"{behavior!r} is a function: arguments are for classes; use functools.partial")
-        self.behavior: type[Actor] | Handler | None = behavior
-        self.args = args
-        self.kwargs = kwargs
+        self._behavior: type[Actor] | Handler | None = behavior
+        self._args = args
+        self._kwargs = kwargs
         size = getattr(behavior, "_batch_size", 1)
         self.settings = {} if size == 1 else {"batch-size": str(size)}
-        self.type_name = ""
+        self._type_name = ""
 
     @classmethod
     def of_type(cls, type_name: str, *args: Any, **kwargs: Any) -> Props:
@@ -148,29 +148,29 @@ class Props(PropsOptions, Generic[P_co]):
                 "an actor of a type is made with positional arguments or with arguments by name, not with both"
             )
         made = cls.__new__(cls)
-        made.behavior, made.args, made.kwargs, made.settings, made.type_name = None, args, kwargs, {}, type_name
+        made._behavior, made._args, made._kwargs, made.settings, made._type_name = None, args, kwargs, {}, type_name
         return made
 
     def _with_arguments(self, arguments: Any) -> Props:
         """Returns a copy with the arguments with which an actor of a type was created: a list, or a map with names."""
         made = copy.copy(self)
         if isinstance(arguments, dict):
-            made.kwargs = {**self.kwargs, **arguments}
+            made._kwargs = {**self._kwargs, **arguments}
         elif isinstance(arguments, list):
-            made.args = (*self.args, *arguments)
+            made._args = (*self._args, *arguments)
         elif arguments is not None:
-            made.args = (*self.args, arguments)
+            made._args = (*self._args, arguments)
         return made
 
-    def make(self) -> Actor:
+    def _make(self) -> Actor:
         """Creates a new instance."""
-        if self.behavior is None:
-            raise TypeError(f"actors of type {self.type_name!r} are made where that is registered")
-        if not isinstance(self.behavior, type):
-            if self.args or self.kwargs:
-                raise TypeError(f"{self.behavior!r} is a function: actors of it are made without arguments")
-            return FunctionActor(self.behavior)
-        instance: Actor = self.behavior(*self.args, **self.kwargs)
+        if self._behavior is None:
+            raise TypeError(f"actors of type {self._type_name!r} are made where that is registered")
+        if not isinstance(self._behavior, type):
+            if self._args or self._kwargs:
+                raise TypeError(f"{self._behavior!r} is a function: actors of it are made without arguments")
+            return FunctionActor(self._behavior)
+        instance: Actor = self._behavior(*self._args, **self._kwargs)
         return instance
 
 

@@ -356,7 +356,7 @@ class Cell(_native.CellBase):
 
     def _renew(self) -> Actor:
         self._extras = None
-        instance = (self.behavior if isinstance(self.behavior, Props) else Props(self.behavior)).make()
+        instance = (self.behavior if isinstance(self.behavior, Props) else Props(self.behavior))._make()
         receive = instance.receive
         if type(instance) is FunctionActor:
             instance = _WITHOUT_HOOKS

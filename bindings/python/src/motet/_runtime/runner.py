@@ -34,10 +34,10 @@ class ActorRunner:
     def spawn(self, behavior: type[Actor] | Handler | Props, name: str | None, parent: Any = None) -> ActorRef:
         """Creates an actor below /user, or below a parent."""
         props = behavior if isinstance(behavior, Props) else Props(behavior)
-        if props.behavior is None:
-            arguments = self._node.codec.pack(props.args or props.kwargs) if props.args or props.kwargs else None
+        if props._behavior is None:
+            arguments = self._node.codec.pack(props._args or props._kwargs) if props._args or props._kwargs else None
             return ActorRef(
-                self._node, self._create(_native.props_of_type(props.type_name, arguments), props, name, parent)
+                self._node, self._create(_native.props_of_type(props._type_name, arguments), props, name, parent)
             )
         cell = Cell(self._node, next(self._node.numbers), behavior)
         self._cells[cell.number] = cell  # before the engine can deliver anything
