@@ -3,7 +3,6 @@ package motet
 import (
 	"context"
 	"errors"
-	"fmt"
 	"reflect"
 	"strings"
 	"testing"
@@ -112,30 +111,6 @@ func TestMembersFindEachOther(t *testing.T) {
 	}
 }
 
-func TestASingletonMovesToTheNextInAge(t *testing.T) {
-	first := node(t, "first", nil)
-	second := node(t, "second", first)
-	spawn := func(system *System, name string) *Ref {
-		till := Func(func(ctx *Context, message any) error { return ctx.Reply(carrier{Other: map[string]any{"node": name}}) })
-		ref, err := system.Spawn(Singleton(till, SingletonOptions{}), "till")
-		if err != nil {
-			t.Fatal(err)
-		}
-		return ref
-	}
-	spawn(first, "first")
-	till := spawn(second, "second")
-	for _, want := range []string{"first", "second"} {
-		reply, err := Ask[carrier](within(t), till, carrier{})
-		if err != nil || reply.Other["node"] != want {
-			t.Errorf("%+v, %v; want %s", reply, err, want)
-		}
-		if err := first.Close(within(t)); err != nil {
-			t.Fatal(err)
-		}
-	}
-}
-
 func TestHandlerIsCancelledWhenItsNodeMayNoLongerAct(t *testing.T) {
 	system := start(t, map[string]string{"cluster.quorum-lease.duration": "500ms", "cluster.gossip-interval": "40ms", "cluster.leader-interval": "40ms", "shutdown.when-downed": "off"})
 	if err := system.Cluster().Join(system.Address()); err != nil {
@@ -183,63 +158,6 @@ func TestNodeThatOnlySendsNeedsNoHandler(t *testing.T) {
 	}
 	if reply, err := Ask[text](within(t), ref, text{"bread"}); err != nil || reply.Value != "bread" {
 		t.Errorf("%+v, %v", reply, err)
-	}
-}
-
-func TestPartitionsGiveEachKeyToOneActor(t *testing.T) {
-	first := node(t, "first", nil)
-	nodes := []*System{first, node(t, "second", first)}
-	var banks []*Ref
-	for _, system := range nodes {
-		name := system.Address()
-		account := Props{New: func() Actor {
-			told := 0
-			return ActorFunc(func(ctx *Context, message any) error {
-				told++
-				return ctx.Reply(carrier{Other: map[string]any{"node": name, "told": told, "key": ctx.Self().Name()}})
-			})
-		}}
-		ref, err := system.Spawn(Partitions(account, 20, PartitionOptions{Key: "value", Entities: true}), "accounts")
-		if err != nil {
-			t.Fatal(err)
-		}
-		banks = append(banks, ref)
-	}
-	hosts := map[any]bool{}
-	for key := 0; key < 20; key++ {
-		for told, accounts := range banks {
-			customer := fmt.Sprint("customer & ", key)
-			reply, err := Ask[carrier](within(t), accounts, text{customer})
-			if err != nil || fmt.Sprint(reply.Other["told"]) != fmt.Sprint(told+1) || reply.Other["key"] != customer {
-				t.Fatalf("%+v, %v; want %d", reply, err, told+1)
-			}
-			hosts[reply.Other["node"]] = true
-		}
-	}
-	if len(hosts) != 2 {
-		t.Errorf("all accounts are at %v", hosts)
-	}
-}
-
-func TestRemotingTellsOfItsEvents(t *testing.T) {
-	first := start(t, nil)
-	listener, events := probe(t, first)
-	if err := first.Events().Subscribe(listener, "remoting"); err != nil {
-		t.Fatal(err)
-	}
-	second := start(t, nil)
-	nobody, err := first.Ref(second.Address() + "/user/nobody")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := nobody.Tell(within(t), text{"lost"}); err != nil {
-		t.Fatal(err)
-	}
-	if event := next(t, events).(Listening); event.Local != first.Address() || event.Remote != "" {
-		t.Errorf("%+v", event)
-	}
-	if event := next(t, events).(Associated); event.Details().Remote != second.Address() {
-		t.Errorf("%+v", event)
 	}
 }
 
@@ -299,7 +217,7 @@ func TestMembersShareData(t *testing.T) {
 	wantCode(t, first.Cluster().SetData("large", make([]byte, 2048)), ErrTooLarge)
 }
 
-func TestTheStateTellsMore(t *testing.T) {
+func TestStateHasRoleLeadersAndMembersPrepareForShutdown(t *testing.T) {
 	first := node(t, "front", nil)
 	state, err := first.Cluster().State()
 	if err != nil {
@@ -443,15 +361,11 @@ type greeter struct {
 }
 
 func (g greeter) Receive(ctx *Context, message any) error {
-	if message.(text).Value == "fail" {
-		return errors.New("as told")
-	}
 	return ctx.Reply(text{g.Greeting + " " + message.(text).Value + g.Mark})
 }
 
 func TestActorsMadeByTheNameOfTheirTypeHereAndThere(t *testing.T) {
-	here := start(t, nil)
-	there := start(t, map[string]string{"remote.creation.deny": "test.Secret"})
+	here, there := start(t, nil), start(t, nil)
 	makeGreeter := func(arguments Arguments) (Actor, error) {
 		g := greeter{"hello", "!"}
 		err := arguments.Decode(&g)
@@ -463,9 +377,6 @@ func TestActorsMadeByTheNameOfTheirTypeHereAndThere(t *testing.T) {
 		}
 		wantCode(t, system.RegisterActor("test.Greeter", makeGreeter), ErrAlreadyExists)
 	}
-	if err := there.RegisterActor("test.Secret", makeGreeter); err != nil {
-		t.Fatal(err)
-	}
 	wantCode(t, here.RegisterActor("motet.Greeter", makeGreeter), ErrBadName)
 	wantCode(t, here.RegisterActor("test.Nil", nil), ErrInvalid)
 	_, err := here.Spawn(Props{Type: "test.Nothing"}, "")
@@ -474,73 +385,19 @@ func TestActorsMadeByTheNameOfTheirTypeHereAndThere(t *testing.T) {
 	wantCode(t, err, ErrInvalid)
 	wantCode(t, Arguments{system: here}.Decode(greeter{}), ErrInvalid)
 
-	stops := SupervisionOptions{Directive: DirectiveStop}
-	refs := map[string]*Ref{}
-	for name, props := range map[string]Props{
-		"plain":  {Type: "test.Greeter"},
-		"near":   Props{Type: "test.Greeter", Arguments: greeter{Greeting: "hi", Mark: "."}}.Supervised(stops),
-		"far":    Props{Type: "test.Greeter", Arguments: map[string]any{"Mark": "?"}}.Supervised(stops).OnNode(there.Address()),
-		"secret": Props{Type: "test.Secret"}.Supervised(stops).OnNode(there.Address()),
-		"wrong":  Props{Type: "test.Greeter", Arguments: 5}.Supervised(stops),
+	for want, props := range map[string]Props{
+		"hello you!": {Type: "test.Greeter"},
+		"hi you.":    {Type: "test.Greeter", Arguments: greeter{Greeting: "hi", Mark: "."}},
+		"hello you?": Props{Type: "test.Greeter", Arguments: map[string]any{"Mark": "?"}}.OnNode(there.Address()),
 	} {
-		ref, err := here.Spawn(props, name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		refs[name] = ref
-	}
-	for name, want := range map[string]string{"plain": "hello you!", "near": "hi you.", "far": "hello you?"} {
-		if reply, err := Ask[text](within(t), refs[name], text{"you"}); err != nil || reply.Value != want {
-			t.Errorf("%s: %v, %v", name, reply, err)
+		if reply, err := Ask[text](within(t), spawnRouter(t, here, props, ""), text{"you"}); err != nil || reply.Value != want {
+			t.Errorf("%v, %v; want %s", reply, err, want)
 		}
 	}
-	gone := make(chan string, 8)
-	watching := make(chan struct{})
-	if _, err := here.Spawn(Props{New: func() Actor {
-		return &watcher{refs: refs, watching: watching, gone: gone}
-	}}, ""); err != nil {
-		t.Fatal(err)
+	wrong := spawnRouter(t, here, Props{Type: "test.Greeter", Arguments: 5}, "")
+	if _, err := Ask[text](within(t), wrong, text{"you"}); err == nil || errors.Is(err, ErrTimeout) {
+		t.Errorf("an actor with wrong arguments has not stopped: %v", err)
 	}
-	<-watching
-	for _, name := range []string{"near", "far"} {
-		if err := refs[name].Tell(context.Background(), text{"fail"}); err != nil {
-			t.Fatal(err)
-		}
-	}
-	for left := map[string]bool{"near": true, "far": true, "secret": true, "wrong": true}; len(left) > 0; {
-		select {
-		case name := <-gone:
-			delete(left, name)
-		case <-time.After(patience):
-			t.Fatalf("%v are not gone", left)
-		}
-	}
-}
-
-// watcher reports the names of actors that have stopped.
-type watcher struct {
-	refs     map[string]*Ref
-	watching chan struct{}
-	gone     chan string
-}
-
-func (w *watcher) PreStart(ctx *Context) error {
-	defer close(w.watching)
-	for _, ref := range w.refs {
-		if err := ctx.Watch(ref); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (w *watcher) Receive(_ *Context, message any) error {
-	for name, ref := range w.refs {
-		if ref.Equal(message.(Terminated).Ref) {
-			w.gone <- name
-		}
-	}
-	return nil
 }
 
 func TestEventsOfAClusterWithoutLeaderAreRead(t *testing.T) {

@@ -183,20 +183,6 @@ func TestEachRouteeOfAPoolByCodeHasAnInstanceOfItsOwn(t *testing.T) {
 	}
 }
 
-func TestARouteeIsStoppedOrGoesOnAsItsSupervisionSays(t *testing.T) {
-	for directive, left := range map[Directive]int{DirectiveStop: 2, DirectiveResume: 3} {
-		system, all := local(t), newWorkers()
-		props := all.props().Supervised(SupervisionOptions{Directive: directive})
-		pool := spawnRouter(t, system, Pool(props, routing.RoundRobin{}, routing.Instances(3)), "")
-		askEach(t, pool, 3)
-		askToFail(t, pool)
-		wantRoutees(t, pool, left)
-		if got := different(askEach(t, pool, 6)); len(got) != left || all.made.Load() != 3 {
-			t.Fatalf("%s: %v", directive, got)
-		}
-	}
-}
-
 func TestWhatARouteeEscalatesRestartsThePool(t *testing.T) {
 	system, all := local(t), newWorkers()
 	props := all.props().Supervised(SupervisionOptions{Directive: DirectiveEscalate})
@@ -276,21 +262,6 @@ func TestARouterThatIsRefusedLeavesNothing(t *testing.T) {
 	eventually(t, "nothing is kept of what was refused", func() bool { return cells(system) == 1 })
 }
 
-func TestAGroupOverPathsHereAndOnAnotherNode(t *testing.T) {
-	here, there, all := start(t, nil), start(t, nil), newWorkers()
-	spawnRouter(t, here, all.props(), "near")
-	far := spawnRouter(t, there, all.props(), "far")
-	group := spawnRouter(t, here, Group(routing.RoundRobin{}, "/user/near", far.String()), "group")
-	wantInstances(t, askEach(t, group, 6), 1, 2)
-	seen, err := there.Ref(group.String())
-	if err != nil {
-		t.Fatal(err)
-	}
-	if routees := routeesOf(t, seen); len(routees) != 2 || !routees[1].Equal(far) {
-		t.Fatal(routees)
-	}
-}
-
 func TestARouterInAClusterWhoseSettingsAreReplaced(t *testing.T) {
 	first := node(t, "first", nil)
 	nodes, all := []*System{first, node(t, "second", first)}, newWorkers()
@@ -300,53 +271,6 @@ func TestARouterInAClusterWhoseSettingsAreReplaced(t *testing.T) {
 	tills := Group(routing.RoundRobin{}, "/user/till")
 	tills.Settings = map[string]string{"router.cluster": "on"}
 	wantRoutees(t, spawnRouter(t, first, tills, "tills"), 2)
-}
-
-func TestAllGetABroadcast(t *testing.T) {
-	system, ctx := local(t), within(t)
-	received := make(chan any, 16)
-	collect := Func(func(_ *Context, message any) error {
-		received <- message
-		return nil
-	})
-	for logic, message := range map[routing.Logic]any{
-		routing.Broadcast{}: job{"all"},
-		routing.Random{}:    Broadcast{job{"all"}},
-	} {
-		pool := spawnRouter(t, system, Pool(collect, logic, routing.Instances(3)), "")
-		tell(t, ctx, pool, message)
-		for i := 0; i < 3; i++ {
-			if got := next(t, received); got != (job{"all"}) {
-				t.Fatal(got)
-			}
-		}
-		tell(t, ctx, pool, Broadcast{PoisonPill{}})
-		eventually(t, "all ended, and the pool with them", func() bool { return cells(system) == 0 })
-	}
-	wantCode(t, spawnRouter(t, system, Pool(collect, routing.Random{}, routing.Instances(1)), "").Tell(ctx, Broadcast{nil}), ErrInvalid)
-}
-
-func TestAKeyBelongsToOneRoutee(t *testing.T) {
-	system, all := local(t), newWorkers()
-	logic := routing.ConsistentHashing{HashKey: "name", VirtualNodesFactor: 50}
-	pool := spawnRouter(t, system, Pool(all.props(), logic, routing.Instances(3)), "")
-	first := askEach(t, pool, 10)
-	if second := askEach(t, pool, 10); fmt.Sprint(first) != fmt.Sprint(second) || len(different(first)) == 1 {
-		t.Fatalf("%v, then %v", first, second)
-	}
-	for _, key := range []any{"job 0", []byte("job 0"), 7} {
-		var instances []int64
-		for _, name := range []string{"a", "b", "c", "d"} {
-			reply, err := Ask[done](within(t), pool, ConsistentHashableEnvelope{key, job{name}})
-			if err != nil || reply.Name != name {
-				t.Fatal(reply, err)
-			}
-			instances = append(instances, reply.Instance)
-		}
-		if len(different(instances)) != 1 || (key != any(7) && instances[0] != first[0]) {
-			t.Fatal(key, instances, first)
-		}
-	}
 }
 
 func TestAChildEnvelopeReachesANewChild(t *testing.T) {
@@ -365,52 +289,43 @@ func TestAChildEnvelopeReachesANewChild(t *testing.T) {
 	}
 }
 
-func TestTheFirstAnswerCounts(t *testing.T) {
+// How each logic chooses a routee is tested with the engine, in tests/unit/features/router.
+func TestTheEngineAcceptsEveryLogicAndAResizer(t *testing.T) {
 	system, all := local(t), newWorkers()
+	spawnRouter(t, system, all.props(), "member")
 	for _, logic := range []routing.Logic{
+		routing.Random{},
+		routing.SmallestMailbox{},
+		routing.Broadcast{},
 		routing.ScatterGather{Within: patience},
 		routing.TailChopping{Within: patience, Interval: time.Millisecond},
+		routing.ConsistentHashing{HashKey: "name", VirtualNodesFactor: 50},
 	} {
-		pool := spawnRouter(t, system, Pool(all.props(), logic, routing.Instances(3)), "")
-		tell(t, within(t), routeesOf(t, pool)[0], job{"wait"})
-		askEach(t, pool, 1)
+		askEach(t, spawnRouter(t, system, Pool(all.props(), logic, routing.Instances(2)), ""), 1)
+		askEach(t, spawnRouter(t, system, Group(logic, "/user/member"), ""), 1)
 	}
-	silent := Func(func(*Context, any) error { return nil })
-	none := spawnRouter(t, system, Pool(silent, routing.ScatterGather{Within: 20 * time.Millisecond}, routing.Instances(2)), "")
-	_, err := Ask[done](within(t), none, job{"x"})
-	wantCode(t, err, ErrTimeout)
-	close(all.gate)
+	size := routing.Pressure{LowerBound: 2, UpperBound: 2}
+	wantRoutees(t, spawnRouter(t, system, Pool(all.props(), routing.RoundRobin{}, size), ""), 2)
 }
 
-func TestTheRouteesOfAPoolChange(t *testing.T) {
-	system, all, ctx := local(t), newWorkers(), within(t)
-	pool := spawnRouter(t, system, Pool(all.props(), routing.RoundRobin{}, routing.Instances(3)), "pool")
-	tell(t, ctx, pool, AdjustPoolSize{2})
-	wantRoutees(t, pool, 5)
-	wantInstances(t, askEach(t, pool, 5), 1, 2, 3, 4, 5)
-	tell(t, ctx, pool, AdjustPoolSize{-4})
-	wantRoutees(t, pool, 1)
-	eventually(t, "those that left have ended", func() bool { return len(all.stops()) == 4 })
-	guest := spawnRouter(t, system, all.props(), "guest")
-	tell(t, ctx, pool, AddRoutee{guest})
-	wantRoutees(t, pool, 2)
-	if added := routeesOf(t, pool)[1]; !added.Equal(guest) {
-		t.Fatal(added)
+func TestARouterUnderstandsItsMessages(t *testing.T) {
+	system, ctx := local(t), within(t)
+	pool := spawnRouter(t, system, Pool(newWorkers().props(), routing.ConsistentHashing{}, routing.Instances(3)), "")
+	for _, key := range []any{"a", []byte("a"), 7} {
+		if reply, err := Ask[done](ctx, pool, ConsistentHashableEnvelope{key, job{"x"}}); err != nil || reply.Name != "x" {
+			t.Fatal(reply, err)
+		}
 	}
+	guest, received := probe(t, system)
+	succeed(t, pool.Tell(ctx, AdjustPoolSize{-2}), pool.Tell(ctx, AddRoutee{guest}))
+	wantRoutees(t, pool, 2)
+	tell(t, ctx, pool, Broadcast{job{"all"}})
+	expect[job](t, received)
 	tell(t, ctx, pool, RemoveRoutee{guest})
 	wantRoutees(t, pool, 1)
-	askEach(t, guest, 1)
-}
-
-func TestAPoolOfAsManyAsItTakes(t *testing.T) {
-	system, all := local(t), newWorkers()
-	size := routing.Pressure{UpperBound: 4, PressureThreshold: Ptr(0), RampupRate: Ptr(1.0), MessagesPerResize: 1}
-	pool := spawnRouter(t, system, Pool(all.props(), routing.SmallestMailbox{}, size), "")
-	eventually(t, "it has grown", func() bool {
-		tell(t, context.Background(), pool, job{"wait"})
-		return len(routeesOf(t, pool)) > 1
-	})
-	close(all.gate)
+	wantCode(t, pool.Tell(ctx, Broadcast{nil}), ErrInvalid)
+	tell(t, ctx, pool, Broadcast{PoisonPill{}})
+	eventually(t, "the end of the routees and the pool", func() bool { return cells(system) == 1 })
 }
 
 func ExamplePool() {

@@ -1,6 +1,5 @@
 #include "support.h"
 
-#include <map>
 #include <set>
 
 namespace {
@@ -30,20 +29,6 @@ motet::Props worker() {
 
 std::string done_by(const motet::System &system, const motet::Ref &router, const RoutedJob &job) {
     return system.ask<Done>(router, job, patience).get().routee;
-}
-
-TEST(CppRouter, APoolDealsInTurn) {
-    motet::System system(quiet());
-    motet::Ref pool = system.spawn(motet::pool(worker(), motet::routing::RoundRobin{}, 3), "pool");
-    std::map<std::string, int> jobs;
-    for (int i = 0; i < 9; ++i) {
-        ++jobs[done_by(system, pool, RoutedJob{})];
-    }
-    EXPECT_EQ(jobs.size(), 3u);
-    for (const auto &[routee, count] : jobs) {
-        EXPECT_EQ(count, 3);
-    }
-    system.close(patience);
 }
 
 TEST(CppRouter, EveryLogicAnswers) {

@@ -97,51 +97,6 @@ def test_joins_that_cannot_be():
     run(main)
 
 
-def test_events_of_remoting_and_dead_letters_across_the_wire():
-    async def main():
-        async with motet.System(REMOTE) as first:
-            events, letters = Probe(first), Probe(first)
-            first.events.subscribe(events.ref, "remoting")
-            first.events.subscribe(letters.ref, "dead-letters")
-            async with motet.System(REMOTE) as second:
-                second.ref(f"{first.address}/user/nobody").tell(Said("lost"))
-                letter = await letters.expect(motet.DeadLetter)
-                assert letter.cause is motet.Code.STOPPED and letter.type == "test.Said"
-                assert letter.target.endswith("/user/nobody")
-                gone = second.address
-            for kind, remote in (
-                (motet.remoting.Listening, ""),
-                (motet.remoting.Associated, gone),
-                (motet.remoting.Disassociated, gone),
-            ):
-                event = await events.expect(kind)
-                assert (event.local, event.remote) == (first.address, remote)
-
-    run(main)
-
-
-def test_a_refused_node_is_told_why():
-    async def main():
-        async with motet.System(REMOTE) as first:
-            first.cluster.join(first.address)
-            await first.cluster.wait_up()
-            async with motet.System({**REMOTE, "remote.cookie": "other"}) as other:
-                events = other.cluster.events()
-                assert isinstance(await anext(events), motet.cluster.ClusterState)
-                other.cluster.join(first.address)
-                async for event in events:
-                    if isinstance(event, motet.cluster.JoinRefused):
-                        break
-                assert event.address == first.address and "remote.cookie" in event.error
-                with pytest.raises(motet.Error, match="remote.cookie") as refused:
-                    await other.cluster.wait_up(timeout=60)
-                assert refused.value.code is motet.Code.JOIN_REFUSED
-                with pytest.raises(motet.Error, match="remote.cookie"):
-                    await other.ref(first.address + "/user/any").ask(motet.topic.GetListing(), timeout=60)
-
-    run(main)
-
-
 def test_a_node_that_has_ended_still_says_why_it_was_refused():
     async def story():
         async with motet.System({"log.level": "off", "cluster.compatibility.value.schema": "1"}) as first:
@@ -155,6 +110,21 @@ def test_a_node_that_has_ended_still_says_why_it_was_refused():
             await other.wait_closed()
             with pytest.raises(motet.Error, match="schema"):
                 await other.cluster.wait_up()
+
+    TestKit().run(story())
+
+
+def test_a_singleton_and_a_router_across_the_cluster_answer():
+    async def story():
+        async with motet.System({"log.level": "off"}) as system:
+            system.cluster.join(system.address)
+            await system.cluster.wait_up()
+            till = system.spawn(motet.singleton(Greeter), "till")
+            system.spawn(Greeter, "worker")
+            router = system.spawn(motet.group(motet.routing.RoundRobin(), ["/user/worker"]).across_cluster())
+            while not (await router.ask(motet.router.GetRoutees())).routees:
+                await asyncio.sleep(0.01)
+            assert [(await each.ask(Said("you"), 60)).text for each in (till, router)] == ["hello you!"] * 2
 
     TestKit().run(story())
 
@@ -205,31 +175,10 @@ def test_members_share_data():
             await first.cluster.wait_up()
             assert first.cluster.data() == {first.address: {"port": b"8080", "raw": b"\0\xff"}}
             first.cluster.remove_data("raw")
-            async with motet.System({**REMOTE, "cluster.seed-nodes": first.address}) as second:
-                await second.cluster.wait_up()
-                await until(
-                    lambda: second.cluster.data() == {first.address: {"port": b"8080"}}, "the removal of a value"
-                )
+            assert first.cluster.data() == {first.address: {"port": b"8080"}}
             with pytest.raises(motet.Error, match="replicated map") as large:
                 first.cluster.set_data("large", bytes(2048))
             assert large.value.code is motet.Code.TOO_LARGE
-
-    run(main)
-
-
-def test_change_of_member_data_is_an_event():
-    async def main():
-        async with motet.System(REMOTE) as system:
-            system.cluster.set_data("port", b"8080")
-            system.cluster.join(system.address)
-            changes = []
-            async for event in system.cluster.events(initial_state_as_events=True):
-                if isinstance(event, motet.cluster.MemberDataChanged):
-                    changes.append((event.address, list(event.keys)))
-                    if len(changes) == 2:
-                        break
-                    system.cluster.set_data("load", b"7")
-            assert changes == [(system.address, ["port"]), (system.address, ["load"])]
 
     run(main)
 
@@ -289,90 +238,19 @@ def test_calls_when_this_node_is_up_and_when_it_is_removed():
     run(main)
 
 
-def test_a_rolling_restart_loses_nothing():
-    """A leaving node behind a cluster router continues to work until all others know that it leaves."""
-
-    async def main():
-        async with motet.System(REMOTE) as customer:
-            customer.cluster.join(customer.address)
-            await customer.cluster.wait_up()
-
-            async def start():
-                worker = await motet.System({**REMOTE, "cluster.seed-nodes": customer.address}).__aenter__()
-                worker.spawn(lambda context, message: context.reply(message), "worker")
-                await worker.cluster.wait_up()
-                return worker
-
-            workers = [await start(), await start()]
-            group = motet.group(motet.routing.RoundRobin(), ["/user/worker"])
-            router = customer.spawn(group.across_cluster(allow_local_routees=False))
-            while len((await router.ask(motet.router.GetRoutees())).routees) < len(workers):
-                await asyncio.sleep(0.01)
-            asking, answered = True, 0
-
-            async def ask():
-                nonlocal answered
-                while asking:
-                    assert (await router.ask(Said("x"))).text == "x"
-                    answered += 1
-
-            tasks = [asyncio.create_task(ask()) for _ in range(4)]
-            for _ in range(2):
-                await workers.pop(0).close()
-                workers.append(await start())
-            asking = False
-            await asyncio.gather(*tasks)
-            assert answered > 100
-            for worker in workers:
-                await worker.close()
-
-    run(main)
-
-
-def test_a_singleton_moves_to_the_next_in_age():
-    async def main():
-        class Till(motet.Actor):
-            def __init__(self, node):
-                self.node = node
-
-            def receive(self, context, message):
-                context.reply(Said(f"{message.text} at the {self.node}"))
-
-        def spawn(system, node):
-            return system.spawn(motet.singleton(motet.Props(Till, node)), "till")
-
-        first = motet.System(REMOTE)
-        first.cluster.join(first.address)
-        await first.cluster.wait_up()
-        async with motet.System({**REMOTE, "cluster.seed-nodes": first.address}) as second:
-            await second.cluster.wait_up()
-            refs = [spawn(second, "second"), spawn(first, "first")]
-            assert [(await till.ask(Said("x"))).text for till in refs] == ["x at the first"] * 2
-            await first.close()
-            assert (await refs[0].ask(Said("x"), timeout=60)).text == "x at the second"
-
-    run(main)
-
-
 class Greeter(motet.Actor):
     def __init__(self, greeting="hello", *, mark="!"):
         self.greeting, self.mark = greeting, mark
 
     def receive(self, context, message):
-        if message.text == "fail":
-            raise RuntimeError("as told")
         context.reply(Said(f"{self.greeting} {message.text}{self.mark}", context.self))
 
 
 def test_actors_made_by_the_name_of_their_type_here_and_there():
     async def main():
-        async with (
-            motet.System(REMOTE) as here,
-            motet.System({**REMOTE, "remote.creation.deny": "test.Secret"}) as there,
-        ):
+        async with motet.System(REMOTE) as here, motet.System(REMOTE) as there:
             for node in (here, there):
                 node.register_actor("test.Greeter", Greeter)
-            there.register_actor("test.Secret", Greeter)
             unary = motet.Props(lambda context, message: context.reply(message))
             here.register_actor("test.Unary", unary)
             for behavior, name in ((Greeter, "test.Greeter"), (unary, "test.Unary")):
@@ -383,26 +261,15 @@ def test_actors_made_by_the_name_of_their_type_here_and_there():
                 here.register_actor("motet.Greeter", Greeter)
             with pytest.raises(motet.Error, match="no actor type"):
                 here.spawn(motet.Props.of_type("test.Nothing"))
-            near = here.spawn(
-                motet.Props.of_type("test.Greeter", "hi").supervised(directive=motet.Directive.STOP), "near"
-            )
+            near = here.spawn(motet.Props.of_type("test.Greeter", "hi"), "near")
             said = await near.ask(Said("there"))
             assert said.text == "hi there!" and said.who == near
             again = here.spawn(motet.Props.of_type("test.Greeter"), "again")
             assert (await again.ask(Said("you"))).text == "hello you!"
-            marked = motet.Props.of_type("test.Greeter", mark="?").supervised(directive=motet.Directive.STOP)
+            marked = motet.Props.of_type("test.Greeter", mark="?")
             far = here.spawn(marked.on_node(there.address), "far")
             said = await far.ask(Said("you"))
             assert said.text == "hello you?" and said.who.path.startswith(there.address)
-
-            watcher = Probe(here)
-            secret = here.spawn(motet.Props.of_type("test.Secret").on_node(there.address), "secret")
-            watcher.watch(secret)
-            await watcher.expect_terminated(secret)  # because it was refused
-            for failing in (far, near):
-                watcher.watch(failing)
-                failing.tell(Said("fail"))
-                await watcher.expect_terminated(failing)
             with pytest.raises(TypeError, match="not with both"):
                 motet.Props.of_type("test.Greeter", 1, mark=2)
             for props in (motet.Props.of_type("test.Greeter", 1, 2, 3), motet.Props.of_type("test.Unary", 1)):

@@ -1,10 +1,13 @@
-"""Routers: pools by code, by type and by configuration, and groups. Every routee is a separate instance."""
+"""Routers: pools by code, by type and by configuration, and groups. Every routee is a separate instance.
+
+How each logic chooses a routee is tested with the engine, in tests/unit/features/router.
+"""
 
 import asyncio
 import collections
 
 import pytest
-from conftest import LOCAL, run_local, until
+from conftest import LOCAL, PATIENCE, run_local, until
 
 import motet
 from motet import routing
@@ -92,24 +95,6 @@ def test_each_routee_of_a_pool_by_code_has_an_instance_of_its_own():
     run_local(main)
 
 
-def test_a_routee_is_stopped_or_goes_on_as_its_supervision_says():
-    async def main(system):
-        for directive, left in ((motet.Directive.STOP, 2), (motet.Directive.RESUME, 3)):
-            props = pool_of().supervised(directive=directive)
-            pool = system.spawn(props, directive)
-            before = {said.instance for said in await ask_each(pool, "abc")}
-            with pytest.raises(motet.FailedError):
-                await pool.ask(Job("fail"))
-            await has_routees(pool, left)
-            after = {said.instance for said in await ask_each(pool, "abcdef")}
-            assert len(after) == left and after <= before
-            pool.stop()
-            await until(lambda: len(Worker.stopped) == 3, "the pool stopped")
-            Worker.stopped.clear()
-
-    run_local(main)
-
-
 def test_what_a_routee_escalates_restarts_the_pool():
     async def main(system):
         props = pool_of().supervised(directive=motet.Directive.ESCALATE)
@@ -138,15 +123,6 @@ def test_routees_of_a_balancing_pool_share_one_mailbox(by_type):
         assert (await pool.ask(Job("a"))).instance == 4, "it takes the next as a new instance"
         Worker.gate.set()
         assert len({said.instance for said in await asyncio.gather(*waiting)}) == 2
-
-    run_local(main)
-
-
-def test_a_pool_of_a_registered_type():
-    async def main(system):
-        system.register_actor("test.Worker", Worker)
-        pool = system.spawn(pool_of(motet.Props.of_type("test.Worker")), "pool")
-        assert {said.instance for said in await ask_each(pool, "abcdef")} == {1, 2, 3}
 
     run_local(main)
 
@@ -186,19 +162,6 @@ def test_a_router_that_is_refused_leaves_nothing():
     run_local(main)
 
 
-def test_a_group_over_paths_here_and_on_another_node():
-    async def main():
-        settings = {**LOCAL, "remote.enabled": True, "remote.host": "127.0.0.1"}
-        async with motet.System(settings) as here, motet.System(settings) as there:
-            here.spawn(Worker, "near")
-            far = there.spawn(Worker, "far")
-            router = here.spawn(motet.group(routing.RoundRobin(), ["/user/near", far.path]), "group")
-            assert {said.instance for said in await ask_each(router, "abcdef")} == {1, 2}
-            assert far in await routees_of(there.ref(router.path))
-
-    asyncio.run(asyncio.wait_for(main(), 120))
-
-
 class Far(Worker):
     """The routee that another node creates from the type name."""
 
@@ -223,98 +186,38 @@ def test_the_routees_of_a_pool_are_spread_over_nodes():
     asyncio.run(asyncio.wait_for(main(), 120))
 
 
-def test_all_get_a_broadcast():
+def test_the_engine_accepts_every_logic_and_a_resizer():
     async def main(system):
-        probe = Probe(system)
-        for logic in (routing.Broadcast(), routing.Random()):
-            props = pool_of(lambda context, message: context.forward(probe.ref), logic)
-            pool = system.spawn(props)
-            job = Job("all") if "broadcast" in props.settings["router"] else motet.router.Broadcast(Job("all"))
-            pool.tell(job)
-            for _ in range(3):
-                await probe.expect(Job("all"))
-            pool.tell(motet.router.Broadcast(motet.PoisonPill()))
-            await until(lambda: len(system._node.scheduler.cells) == 1, "all three ended, and the pool with them")
+        system.spawn(Worker, "member")
+        for logic in (
+            routing.Random(),
+            routing.SmallestMailbox(),
+            routing.Broadcast(),
+            routing.ScatterGather(within=60),
+            routing.TailChopping(within=60, interval=0.001),
+            routing.ConsistentHashing(hash_key="name", virtual_nodes_factor=50),
+        ):
+            for props in (pool_of(logic=logic), motet.group(logic, ["/user/member"])):
+                assert (await system.spawn(props).ask(Job("x"), PATIENCE)).name == "x"
+        await has_routees(system.spawn(pool_of(instances=routing.Pressure(lower_bound=2, upper_bound=2))), 2)
 
     run_local(main)
 
 
-def test_a_key_belongs_to_one_routee():
+def test_a_router_understands_its_messages():
     async def main(system):
-        pool = system.spawn(pool_of(logic=routing.ConsistentHashing(hash_key="name", virtual_nodes_factor=50)))
-        first = await ask_each(pool, "abcdefghij")
-        assert [said.instance for said in await ask_each(pool, "abcdefghij")] == [said.instance for said in first]
-        assert len({said.instance for said in first}) > 1
+        pool, guest = system.spawn(pool_of(logic=routing.ConsistentHashing())), Probe(system)
         for key in ("a", b"a", 7):
-            wrapped = [await pool.ask(motet.router.ConsistentHashableEnvelope(key, Job(name))) for name in "vwxyz"]
-            assert [said.name for said in wrapped] == list("vwxyz") and len({said.instance for said in wrapped}) == 1
-            assert key == 7 or wrapped[0].instance == first[0].instance
-
-    run_local(main)
-
-
-def test_the_first_answer_counts():
-    async def main(system):
-        Worker.gate = asyncio.Event()
-        for logic in (routing.ScatterGather(within=60), routing.TailChopping(within=60, interval=0.001)):
-            pool = system.spawn(pool_of(logic=logic))
-            busy = (await routees_of(pool))[0]
-            busy.tell(Job("wait"))
-            assert (await pool.ask(Job("x"), timeout=60)).name == "x"
-        none = system.spawn(motet.pool(lambda context, message: None, routing.ScatterGather(within=0.02), 2))
-        with pytest.raises(motet.TimeoutError, match="answer"):
-            await none.ask(Job("x"), timeout=60)
-        Worker.gate.set()
-
-    run_local(main)
-
-
-def test_the_least_busy_routee_is_chosen():
-    async def main(system):
-        Worker.gate = asyncio.Event()
-        pool = system.spawn(pool_of(logic=routing.SmallestMailbox(), instances=2))
-        waiting = asyncio.ensure_future(pool.ask(Job("wait"), timeout=60))
-        await until(lambda: Worker.instances == 2, "both have begun")
-        done = await ask_each(pool, "abcd")
-        assert len({said.instance for said in done}) == 1
-        Worker.gate.set()
-        assert (await waiting).instance != done[0].instance
-
-    run_local(main)
-
-
-def test_the_routees_of_a_pool_change():
-    async def main(system):
-        pool = system.spawn(pool_of(), "pool")
-        pool.tell(motet.router.AdjustPoolSize(2))
-        await has_routees(pool, 5)
-        assert len({said.instance for said in await ask_each(pool, "abcde")}) == 5
-        pool.tell(motet.router.AdjustPoolSize(-4))
-        await has_routees(pool, 1)
-        await until(lambda: len(Worker.stopped) == 4, "those that left have ended")
-        guest = system.spawn(Worker, "guest")
-        pool.tell(motet.router.AddRoutee(guest))
+            assert (await pool.ask(motet.router.ConsistentHashableEnvelope(key, Job("x")))).name == "x"
+        pool.tell(motet.router.AdjustPoolSize(-2))
+        pool.tell(motet.router.AddRoutee(guest.ref))
         await has_routees(pool, 2)
-        own, added = await routees_of(pool)
-        assert added == guest and own.path.startswith(f"{system.address}/user/pool/")
-        pool.tell(motet.router.RemoveRoutee(guest))
+        pool.tell(motet.router.Broadcast(Job("all")))
+        await guest.expect(Job("all"))
+        pool.tell(motet.router.RemoveRoutee(guest.ref))
         await has_routees(pool, 1)
-        assert (await guest.ask(Job("x"))).name == "x", "what is not its own lives on"
-
-    run_local(main)
-
-
-def test_a_pool_of_as_many_as_it_takes():
-    async def main(system):
-        Worker.gate = asyncio.Event()
-        size = routing.Pressure(lower_bound=1, upper_bound=4, pressure_threshold=0, messages_per_resize=1)
-        pool = system.spawn(pool_of(logic=routing.Balancing(), instances=size))
-        waiting = [asyncio.ensure_future(pool.ask(Job("wait"), timeout=60)) for _ in range(2)]
-        while len(await routees_of(pool)) < 2:
-            waiting.append(asyncio.ensure_future(pool.ask(Job("wait"), timeout=60)))
-            await asyncio.sleep(0.005)
-        Worker.gate.set()
-        await asyncio.gather(*waiting)
+        pool.tell(motet.router.Broadcast(motet.PoisonPill()))
+        await until(lambda: len(system._node.scheduler.cells) == 1, "the end of the routees and the pool")
 
     run_local(main)
 

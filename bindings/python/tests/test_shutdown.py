@@ -29,6 +29,8 @@ def test_tasks_run_in_the_order_of_their_phases():
         system.shutdown.add("before-actor-system-terminate", "third", lambda: said.append("third"))
         system.shutdown.add("service-unbind", "first", lambda: said.append("first"))
         system.shutdown.add("service-stop", "second", lambda: slow("second"))
+        never = system.shutdown.add("service-stop", "never", lambda: said.append("never"))
+        assert never.cancel() and not never.cancel()
         assert system.shutdown.reason is None
         await system.close()
         assert said == ["first", "second", "third"]
@@ -64,18 +66,6 @@ def test_actors_still_answer_tasks():
         system.shutdown.add("before-actor-system-terminate", "ask", ask)
         await system.close()
         assert heard == [Word("last")]
-
-    run_local(main)
-
-
-def test_a_task_may_be_taken_back():
-    async def main(system):
-        said = []
-        task = system.shutdown.add("service-stop", "never", lambda: said.append("never"))
-        assert task.cancel()
-        assert not task.cancel()
-        await system.close()
-        assert said == []
 
     run_local(main)
 

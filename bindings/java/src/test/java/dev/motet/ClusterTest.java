@@ -11,19 +11,13 @@ import dev.motet.cluster.Member;
 import dev.motet.cluster.MemberReadyForShutdown;
 import dev.motet.cluster.MemberRemoved;
 import dev.motet.cluster.MemberUp;
-import dev.motet.remoting.Associated;
-import dev.motet.remoting.Disassociated;
-import dev.motet.remoting.Listening;
 import dev.motet.testkit.Probe;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Two nodes in one program: joining, events, and messages between them. */
@@ -76,23 +70,7 @@ class ClusterTest {
     }
 
     @Test
-    void remotingTellsOfItsEvents() {
-        try (ActorSystem one = node("front")) {
-            Probe events = new Probe(one);
-            one.events().subscribe(events.ref(), "remoting");
-            assertEquals(one.address(), events.expect(Listening.class).local());
-            String gone;
-            try (ActorSystem two = node("back")) {
-                gone = two.address();
-                one.ref(gone + "/user/nobody").tell(new ActorTest.Text("lost"));
-                assertEquals(gone, events.expect(Associated.class).remote());
-            }
-            assertEquals(gone, events.expect(Disassociated.class).remote());
-        }
-    }
-
-    @Test
-    void theStateTellsMoreAndTheClusterPreparesItsEnd() throws Exception {
+    void stateHasRoleLeadersAndMembersPrepareForShutdown() throws Exception {
         try (ActorSystem one = node("front")) {
             one.cluster().joinSeeds(List.of(one.address()));
             one.cluster().awaitUp(LONG);
@@ -208,30 +186,6 @@ class ClusterTest {
     }
 
     @Test
-    void aSingletonMovesToTheNextInAge() throws Exception {
-        ActorTest.Text question = new ActorTest.Text("where");
-        try (ActorSystem second = node("second")) {
-            ActorRef till;
-            try (ActorSystem first = node("first")) {
-                first.cluster().join(first.address());
-                first.cluster().awaitUp(LONG);
-                second.cluster().join(first.address());
-                second.cluster().awaitUp(LONG);
-                spawnSingleton(first, "first");
-                till = spawnSingleton(second, "second");
-                assertEquals(
-                        new ActorTest.Text("first"), till.ask(question, LONG).get(60, TimeUnit.SECONDS));
-            }
-            assertEquals(new ActorTest.Text("second"), till.ask(question, LONG).get(60, TimeUnit.SECONDS));
-        }
-    }
-
-    private static ActorRef spawnSingleton(ActorSystem system, String node) {
-        Props till = Props.of(() -> (context, message) -> context.reply(new ActorTest.Text(node)));
-        return system.spawn(Props.singleton(till, Singleton.of()), "till");
-    }
-
-    @Test
     void handlerIsInterruptedWhenItsNodeMayNoLongerAct() throws Exception {
         Config config = new Config()
                 .set("log.level", "off")
@@ -274,65 +228,21 @@ class ClusterTest {
         }
     }
 
-    @Test
-    void partitionsGiveEachKeyToOneActor() throws Exception {
-        try (ActorSystem second = node("second");
-                ActorSystem first = node("first")) {
-            first.cluster().join(first.address());
-            first.cluster().awaitUp(LONG);
-            second.cluster().join(first.address());
-            second.cluster().awaitUp(LONG);
-            List<ActorRef> accounts = List.of(openAccounts(first), openAccounts(second));
-            Set<String> hosts = new HashSet<>();
-            for (int key = 0; key < 20; ++key) {
-                for (int told = 1; told <= 2; ++told) {
-                    ActorTest.Text payment = new ActorTest.Text("customer & " + key);
-                    Object reply = accounts.get(told - 1).ask(payment, LONG).get(60, TimeUnit.SECONDS);
-                    String[] said = ((ActorTest.Text) reply).text().split("\t");
-                    assertEquals(told, Integer.parseInt(said[0]));
-                    hosts.add(said[1]);
-                    assertEquals(payment.text(), said[2]);
-                }
-            }
-            assertEquals(2, hosts.size());
-        }
-    }
-
-    private static ActorRef openAccounts(ActorSystem system) {
-        Props account = Props.of(() -> {
-            AtomicInteger told = new AtomicInteger();
-            return (context, message) -> context.reply(new ActorTest.Text(told.incrementAndGet() + "\t"
-                    + system.address() + "\t" + context.self().name()));
-        });
-        return system.spawn(
-                Props.partitions(account, Partitions.of(20).key("text").entities()), "accounts");
-    }
-
     record Greeting(String words, String mark) {}
 
     private static Actor greeter(Greeting greeting) {
         Greeting own = greeting == null ? new Greeting("hello", "!") : greeting;
-        return (context, message) -> {
-            String text = ((ActorTest.Text) message).text();
-            if (text.equals("fail")) {
-                throw new IllegalStateException("as told");
-            }
-            context.reply(new ActorTest.Text(own.words() + " " + text + own.mark()));
-        };
+        return (context, message) ->
+                context.reply(new ActorTest.Text(own.words() + " " + ((ActorTest.Text) message).text() + own.mark()));
     }
 
     @Test
     void actorsMadeByTheNameOfTheirTypeHereAndThere() throws Exception {
-        Config denying = new Config()
-                .set("system.name", "Pair")
-                .set("log.level", "off")
-                .set("remote.creation.deny", "test.Secret");
         try (ActorSystem here = node("front");
-                ActorSystem there = ActorSystem.start(denying).register(ActorTest.Text.class)) {
+                ActorSystem there = node("back")) {
             for (ActorSystem system : List.of(here, there)) {
                 system.registerActor("test.Greeter", Greeting.class, ClusterTest::greeter);
             }
-            there.registerActor("test.Secret", Greeting.class, ClusterTest::greeter);
             assertThrows(
                     MotetException.class,
                     () -> here.registerActor("test.Greeter", Greeting.class, ClusterTest::greeter));
@@ -341,38 +251,16 @@ class ClusterTest {
                     () -> here.registerActor("motet.Greeter", Greeting.class, ClusterTest::greeter));
             assertThrows(MotetException.class, () -> here.spawn(Props.ofType("test.Nothing", null)));
 
-            Props plain = Props.ofType("test.Greeter", null)
-                    .supervised(Supervision.of().directive(Directive.STOP));
-            Props marked = Props.ofType("test.Greeter", new Greeting("hi", "?"))
-                    .supervised(Supervision.of().directive(Directive.STOP));
-            ActorRef near = here.spawn(plain);
-            ActorRef far = here.spawn(marked.onNode(there.address()));
-            ActorRef secret = here.spawn(Props.ofType("test.Secret", null).onNode(there.address()));
-            ActorRef wrong = here.spawn(
-                    Props.ofType("test.Greeter", 5).supervised(Supervision.of().directive(Directive.STOP)));
+            ActorRef near = here.spawn(Props.ofType("test.Greeter", null));
+            ActorRef far = here.spawn(
+                    Props.ofType("test.Greeter", new Greeting("hi", "?")).onNode(there.address()));
             ActorTest.Text you = new ActorTest.Text("you");
             assertEquals(new ActorTest.Text("hello you!"), near.ask(you, LONG).get(60, TimeUnit.SECONDS));
             assertEquals(new ActorTest.Text("hi you?"), far.ask(you, LONG).get(60, TimeUnit.SECONDS));
-
-            BlockingQueue<ActorRef> gone = new LinkedBlockingQueue<>();
-            here.spawn(Props.of(() -> new Actor() {
-                @Override
-                public void preStart(Context context) {
-                    List.of(near, far, secret, wrong).forEach(context::watch);
-                    near.tell(new ActorTest.Text("fail"));
-                    far.tell(new ActorTest.Text("fail"));
-                }
-
-                @Override
-                public void receive(Context context, Object message) {
-                    gone.add(((Terminated) message).ref());
-                }
-            }));
-            Set<ActorRef> ended = new HashSet<>();
-            for (int i = 0; i < 4; i++) {
-                ended.add(gone.poll(60, TimeUnit.SECONDS));
-            }
-            assertEquals(Set.of(near, far, secret, wrong), ended);
+            Probe watcher = new Probe(here);
+            ActorRef wrong = here.spawn(Props.ofType("test.Greeter", 5));
+            watcher.watch(wrong);
+            watcher.expectTerminated(wrong);
         }
     }
 

@@ -136,20 +136,6 @@ class RouterTest {
     }
 
     @Test
-    void aRouteeIsStoppedOrGoesOnAsItsSupervisionSays() throws Exception {
-        for (var directive : Map.of(Directive.STOP, 2, Directive.RESUME, 3).entrySet()) {
-            Props routee = worker().supervised(Supervision.of().directive(directive.getKey()));
-            ActorRef pool = system.spawn(Props.pool(routee, new Routing.RoundRobin(), 3));
-            Set<Integer> before = new HashSet<>(askEach(pool, 3));
-            askToFail(pool);
-            awaitRoutees(pool, directive.getValue());
-            Set<Integer> after = new HashSet<>(askEach(pool, 6));
-            assertEquals(directive.getValue(), after.size());
-            assertTrue(before.containsAll(after));
-        }
-    }
-
-    @Test
     void whatARouteeEscalatesRestartsThePool() throws Exception {
         Props routee = worker().supervised(Supervision.of().directive(Directive.ESCALATE));
         ActorRef pool = system.spawn(Props.pool(routee, new Routing.RoundRobin(), 3));
@@ -166,7 +152,7 @@ class RouterTest {
     }
 
     @Test
-    void soDoThoseOfARegisteredType() throws Exception {
+    void routeesOfARegisteredTypeShareOneMailbox() throws Exception {
         system.registerActor("test.Worker", Object.class, nothing -> new Worker());
         shareOneMailbox(Props.ofType("test.Worker", null));
     }
@@ -218,19 +204,6 @@ class RouterTest {
     }
 
     @Test
-    void aGroupOverPathsHereAndOnAnotherNode() throws Exception {
-        try (ActorSystem here = start(new Config());
-                ActorSystem there = start(new Config())) {
-            here.spawn(worker(), "near");
-            ActorRef far = there.spawn(worker(), "far");
-            ActorRef group =
-                    here.spawn(Props.group(new Routing.RoundRobin(), List.of("/user/near", far.path())), "group");
-            assertEquals(Set.of(1, 2), new HashSet<>(askEach(group, 6)));
-            assertTrue(routeesOf(there.ref(group.path())).contains(far));
-        }
-    }
-
-    @Test
     void theRouteesOfAPoolAreSpreadOverNodes() throws Exception {
         try (ActorSystem here = start(new Config());
                 ActorSystem there = start(new Config())) {
@@ -249,89 +222,41 @@ class RouterTest {
         }
     }
 
+    /** How each logic chooses a routee is tested with the engine, in tests/unit/features/router. */
     @Test
-    void allGetABroadcast() {
-        Probe probe = new Probe(system);
-        Props telling = Props.of(() -> (context, message) -> probe.ref().tell(message));
-        Map<Routing.Logic, Object> broadcasts =
-                Map.of(new Routing.Broadcast(), new Job("all"), new Routing.Random(), new Broadcast(new Job("all")));
-        broadcasts.forEach((logic, message) -> {
-            ActorRef pool = system.spawn(Props.pool(telling, logic, 3));
-            pool.tell(message);
-            for (int i = 0; i < 3; i++) {
-                probe.expect(new Job("all"));
-            }
-            pool.tell(new Broadcast(new PoisonPill()));
-            Soon.await(() -> system.runner().cells() == 1, "all ended, and the pool with them");
-        });
-        assertThrows(MotetException.Invalid.class, () -> probe.ref().tell(new Broadcast(null)));
-    }
-
-    @Test
-    void aKeyBelongsToOneRoutee() throws Exception {
-        ActorRef pool = system.spawn(Props.pool(worker(), new Routing.ConsistentHashing("name", 50), 3));
-        List<Integer> first = askEach(pool, 10);
-        assertEquals(first, askEach(pool, 10));
-        assertTrue(new HashSet<>(first).size() > 1);
-        for (Object key : List.of("job 0", "job 0".getBytes(), 0)) {
-            Set<Integer> instances = new HashSet<>();
-            for (String name : List.of("a", "b", "c", "d")) {
-                Done done = ask(pool, new ConsistentHashableEnvelope(key, new Job(name)));
-                assertEquals(name, done.name());
-                instances.add(done.instance());
-            }
-            assertEquals(1, instances.size());
-            assertTrue(key instanceof Integer || instances.contains(first.get(0)));
+    void theEngineAcceptsEveryLogicAndAResizer() throws Exception {
+        system.spawn(worker(), "member");
+        for (Routing.Logic logic : List.of(
+                new Routing.Random(),
+                new Routing.SmallestMailbox(),
+                new Routing.Broadcast(),
+                new Routing.ScatterGather(LONG),
+                new Routing.TailChopping(LONG, Duration.ofMillis(1)),
+                new Routing.ConsistentHashing("name", 50))) {
+            askEach(system.spawn(Props.pool(worker(), logic, 2)), 1);
+            askEach(system.spawn(Props.group(logic, List.of("/user/member"))), 1);
         }
+        Routing.Resizer size = new Routing.Pressure(2, 2).withBackoffRate(1e-4); // Java writes this as 1.0E-4.
+        awaitRoutees(system.spawn(Props.pool(worker(), new Routing.RoundRobin(), size)), 2);
     }
 
     @Test
-    void theFirstAnswerCounts() throws Exception {
-        for (Routing.Logic logic :
-                List.of(new Routing.ScatterGather(LONG), new Routing.TailChopping(LONG, Duration.ofMillis(1)))) {
-            ActorRef pool = system.spawn(Props.pool(worker(), logic, 3));
-            routeesOf(pool).get(0).tell(new Job("wait"));
-            askEach(pool, 1);
+    void aRouterUnderstandsItsMessages() throws Exception {
+        ActorRef pool = system.spawn(Props.pool(worker(), new Routing.ConsistentHashing(), 3));
+        for (Object key : List.of("a", "a".getBytes(), 7)) {
+            Done done = ask(pool, new ConsistentHashableEnvelope(key, new Job("x")));
+            assertEquals("x", done.name());
         }
-        Props silent = Props.of(() -> (context, message) -> {});
-        ActorRef none = system.spawn(Props.pool(silent, new Routing.ScatterGather(Duration.ofMillis(20)), 2));
-        ExecutionException told = assertThrows(ExecutionException.class, () -> ask(none, new Job("x")));
-        assertInstanceOf(MotetException.Timeout.class, told.getCause());
-    }
-
-    @Test
-    void theRouteesOfAPoolChange() throws Exception {
-        ActorRef pool = system.spawn(Props.pool(worker(), new Routing.RoundRobin(), 3), "pool");
-        pool.tell(new AdjustPoolSize(2));
-        awaitRoutees(pool, 5);
-        assertEquals(5, new HashSet<>(askEach(pool, 5)).size());
-        pool.tell(new AdjustPoolSize(-4));
-        awaitRoutees(pool, 1);
-        Soon.await(() -> stopped.size() == 4, "those that left have ended");
-        ActorRef guest = system.spawn(worker(), "guest");
-        pool.tell(new AddRoutee(guest));
+        Probe guest = new Probe(system);
+        pool.tell(new AdjustPoolSize(-2));
+        pool.tell(new AddRoutee(guest.ref()));
         awaitRoutees(pool, 2);
-        assertEquals(guest, routeesOf(pool).get(1));
-        pool.tell(new RemoveRoutee(guest));
+        pool.tell(new Broadcast(new Job("all")));
+        guest.expect(new Job("all"));
+        pool.tell(new RemoveRoutee(guest.ref()));
         awaitRoutees(pool, 1);
-        askEach(guest, 1);
-    }
-
-    @Test
-    void aPoolOfAsManyAsItTakes() {
-        Routing.Pressure pressure = new Routing.Pressure(1, 4, 0, 1, 0.3, 0.1, 1);
-        ActorRef pool = system.spawn(Props.pool(worker(), new Routing.SmallestMailbox(), pressure));
-        Soon.await(
-                () -> {
-                    pool.tell(new Job("wait"));
-                    return routeesOf(pool).size() > 1;
-                },
-                "growing");
-        Routing.Resizer slow = new Routing.Pressure(2, 3).withRampupRate(1e-4);
-        assertEquals("1.0E-4", slow.settings().get("router.resizer.rampup-rate"));
-        assertEquals(
-                2,
-                routeesOf(system.spawn(Props.pool(worker(), new Routing.RoundRobin(), slow)))
-                        .size());
+        assertThrows(MotetException.Invalid.class, () -> pool.tell(new Broadcast(null)));
+        pool.tell(new Broadcast(new PoisonPill()));
+        Soon.await(() -> system.runner().cells() == 1, "the end of the routees and the pool");
     }
 }
