@@ -12,7 +12,8 @@ from typing import Any
 
 import motet
 
-pytest_plugins = ["wire"]  # for its fixture
+# Not in this file, because the programs that tests start import it, and should not wait for the import of pytest.
+pytest_plugins = ["async_tests", "wire"]
 
 #: Settings of a system without a network and without a log.
 LOCAL = {"remote.enabled": False, "cluster.enabled": False, "log.level": "off"}

@@ -20,47 +20,35 @@ class Way:
     name: str
 
 
-def test_many_asks_at_once():
-    async def main(system):
-        ref = system.spawn(lambda context, message: context.reply(message))
-        answers = await asyncio.gather(*(ref.ask(Ping(n)) for n in range(2000)))
-        assert [answer.number for answer in answers] == list(range(2000))
-
-    run_local(main)
+async def test_many_asks_at_once(system):
+    ref = system.spawn(lambda context, message: context.reply(message))
+    answers = await asyncio.gather(*(ref.ask(Ping(n)) for n in range(2000)))
+    assert [answer.number for answer in answers] == list(range(2000))
 
 
-def test_a_timeout_names_target_and_type():
-    async def main(system):
-        ref = system.spawn(lambda context, message: None, "silent")
-        with pytest.raises(TimeoutError) as late:
-            await ref.ask(Ping(), timeout=0.05)
-        assert isinstance(late.value, motet.TimeoutError) and late.value.retriable
-        assert "/user/silent" in str(late.value) and "test.Ping" in str(late.value)
-
-    run_local(main)
+async def test_a_timeout_names_target_and_type(system):
+    ref = system.spawn(lambda context, message: None, "silent")
+    with pytest.raises(TimeoutError) as late:
+        await ref.ask(Ping(), timeout=0.05)
+    assert isinstance(late.value, motet.TimeoutError) and late.value.retriable
+    assert "/user/silent" in str(late.value) and "test.Ping" in str(late.value)
 
 
-def test_a_failure_as_reply_is_raised():
-    async def main(system):
-        ref = system.spawn(lambda context, message: context.reply(motet.Failure(motet.Code.FAILED, "not today")))
-        with pytest.raises(motet.FailedError, match="not today"):
-            await ref.ask(Ping())
-
-    run_local(main)
+async def test_a_failure_as_reply_is_raised(system):
+    ref = system.spawn(lambda context, message: context.reply(motet.Failure(motet.Code.FAILED, "not today")))
+    with pytest.raises(motet.FailedError, match="not today"):
+        await ref.ask(Ping())
 
 
 @pytest.mark.parametrize("waits", [False, True])
-def test_a_handler_that_raises_fails_the_ask_with_its_text(waits):
+async def test_a_handler_that_raises_fails_the_ask_with_its_text(system, waits):
     async def unlucky(context, message):
         if waits:
             await asyncio.sleep(0)
         raise ValueError(f"no luck with {message.number}")
 
-    async def main(system):
-        with pytest.raises(motet.FailedError, match="ValueError: no luck with 13"):
-            await system.spawn(unlucky).ask(Ping(13))
-
-    run_local(main)
+    with pytest.raises(motet.FailedError, match="ValueError: no luck with 13"):
+        await system.spawn(unlucky).ask(Ping(13))
 
 
 def test_an_answer_that_cannot_be_read_fails_its_ask_alone():
@@ -86,97 +74,82 @@ def test_an_answer_that_cannot_be_read_fails_its_ask_alone():
     run_local(main)
 
 
-def test_asking_a_stopped_actor_fails():
-    async def main(system):
-        ref = system.spawn(lambda context, message: None)
-        ref.stop()
-        await until(lambda: ref.tell(Ping()) is motet.Code.STOPPED, "the stop")
-        with pytest.raises(motet.Error) as failed:
-            await ref.ask(Ping(), timeout=0.5)
-        assert failed.value.code in (motet.Code.STOPPED, motet.Code.TIMEOUT)
-
-    run_local(main)
+async def test_asking_a_stopped_actor_fails(system):
+    ref = system.spawn(lambda context, message: None)
+    ref.stop()
+    await until(lambda: ref.tell(Ping()) is motet.Code.STOPPED, "the stop")
+    with pytest.raises(motet.Error) as failed:
+        await ref.ask(Ping(), timeout=0.5)
+    assert failed.value.code in (motet.Code.STOPPED, motet.Code.TIMEOUT)
 
 
-def test_a_graceful_stop_ends_when_the_actor_has_stopped():
-    async def main(system):
-        handled = []
+async def test_a_graceful_stop_ends_when_the_actor_has_stopped(system):
+    handled = []
 
-        class Door(motet.Actor):
-            def receive(self, context, message):
-                handled.append(message.number)
-                if message.number == 2:
-                    context.stop()
+    class Door(motet.Actor):
+        def receive(self, context, message):
+            handled.append(message.number)
+            if message.number == 2:
+                context.stop()
 
-            def post_stop(self, context):
-                handled.append("end")
+        def post_stop(self, context):
+            handled.append("end")
 
-        ref = system.spawn(Door, "door")
-        ref.tell(Ping(1))
-        with pytest.raises(motet.TimeoutError, match="/user/door had not stopped"):
-            await ref.graceful_stop(0.02, Ping(1))
-        await ref.graceful_stop(message=Ping(2))
-        assert handled == [1, 1, 2, "end"]
-        await ref.graceful_stop()  # there is no actor
-        with pytest.raises(motet.InvalidError, match="several"):
-            await system.ref("/user/*").graceful_stop()
+    ref = system.spawn(Door, "door")
+    ref.tell(Ping(1))
+    with pytest.raises(motet.TimeoutError, match="/user/door had not stopped"):
+        await ref.graceful_stop(0.02, Ping(1))
+    await ref.graceful_stop(message=Ping(2))
+    assert handled == [1, 1, 2, "end"]
+    await ref.graceful_stop()  # there is no actor
+    with pytest.raises(motet.InvalidError, match="several"):
+        await system.ref("/user/*").graceful_stop()
 
-        async def parent(context, message):
-            child = context.spawn(Door)
-            child.tell(Ping(3))
-            await child.graceful_stop()
-            context.reply(message)
+    async def parent(context, message):
+        child = context.spawn(Door)
+        child.tell(Ping(3))
+        await child.graceful_stop()
+        context.reply(message)
 
-        await system.spawn(parent).ask(Ping())
-        assert handled[4:] == [3, "end"]
-
-    run_local(main)
+    await system.spawn(parent).ask(Ping())
+    assert handled[4:] == [3, "end"]
 
 
-def test_a_cancelled_ask_lets_the_late_answer_go():
-    async def main(system):
-        gate = asyncio.Event()
+async def test_a_cancelled_ask_lets_the_late_answer_go(system):
+    gate = asyncio.Event()
 
-        async def slow(context, message):
-            await gate.wait()
-            context.reply(message)
+    async def slow(context, message):
+        await gate.wait()
+        context.reply(message)
 
-        ref = system.spawn(slow)
-        ask = asyncio.create_task(ref.ask(Ping(1)))
-        await asyncio.sleep(0)
-        ask.cancel()
-        with pytest.raises(asyncio.CancelledError):
-            await ask
-        gate.set()
-        assert await ref.ask(Ping(2)) == Ping(2)
-        assert not system._node.asks.futures
-
-    run_local(main)
+    ref = system.spawn(slow)
+    ask = asyncio.create_task(ref.ask(Ping(1)))
+    await asyncio.sleep(0)
+    ask.cancel()
+    with pytest.raises(asyncio.CancelledError):
+        await ask
+    gate.set()
+    assert await ref.ask(Ping(2)) == Ping(2)
+    assert not system._node.asks.futures
 
 
-def test_handlers_may_ask():
-    async def main(system):
-        echo = system.spawn(lambda context, message: context.reply(Ping(message.number + 1)))
+async def test_handlers_may_ask(system):
+    echo = system.spawn(lambda context, message: context.reply(Ping(message.number + 1)))
 
-        async def middle(context, message):
-            context.reply(await echo.ask(message))
+    async def middle(context, message):
+        context.reply(await echo.ask(message))
 
-        assert await system.spawn(middle).ask(Ping(1)) == Ping(2)
-
-    run_local(main)
+    assert await system.spawn(middle).ask(Ping(1)) == Ping(2)
 
 
-def test_closing_ends_asks_that_wait():
-    async def main():
-        system = motet.System(LOCAL)
-        ask = asyncio.create_task(system.spawn(lambda context, message: None).ask(Ping(), timeout=60))
-        await asyncio.sleep(0)
-        await system.close()
-        with pytest.raises(motet.Error) as closed:
-            await ask
-        assert closed.value.code is motet.Code.CLOSED
-
-    asyncio.run(main())
+async def test_closing_ends_asks_that_wait():
+    system = motet.System(LOCAL)
+    ask = asyncio.create_task(system.spawn(lambda context, message: None).ask(Ping(), timeout=60))
+    await asyncio.sleep(0)
+    await system.close()
+    with pytest.raises(motet.Error) as closed:
+        await ask
+    assert closed.value.code is motet.Code.CLOSED
 
 
 def test_another_loop_may_ask():
@@ -217,20 +190,17 @@ ENDS = {
 
 @pytest.mark.parametrize("remote", [False, True], ids=["same system", "other system"])
 @pytest.mark.parametrize("way", ENDS)
-def test_an_ask_ends_with_its_reason(way, remote):
+async def test_an_ask_ends_with_its_reason(way, remote):
     message, code, text = ENDS[way]
 
-    async def main():
-        settings = {**LOCAL, "remote.enabled": remote}
-        async with motet.System(settings) as system, motet.System(settings) as other:
-            target = system.ref(other.spawn(Replier).path) if remote else system.spawn(Replier)
-            with pytest.raises(motet.Error, match=text) as ended:
-                await target.ask(message, timeout=0.05 if code is motet.Code.TIMEOUT else PATIENCE)
-            assert ended.value.code is code
-            if way != "stop":
-                assert await target.ask(Way("reply"), timeout=PATIENCE) == Way("reply")
-
-    asyncio.run(main())
+    settings = {**LOCAL, "remote.enabled": remote}
+    async with motet.System(settings) as system, motet.System(settings) as other:
+        target = system.ref(other.spawn(Replier).path) if remote else system.spawn(Replier)
+        with pytest.raises(motet.Error, match=text) as ended:
+            await target.ask(message, timeout=0.05 if code is motet.Code.TIMEOUT else PATIENCE)
+        assert ended.value.code is code
+        if way != "stop":
+            assert await target.ask(Way("reply"), timeout=PATIENCE) == Way("reply")
 
 
 MEMBER = {"log.level": "off", "cluster.seed-nodes": "motet.tcp://motet@10.0.0.1:2551"}
@@ -298,51 +268,42 @@ def test_an_ask_by_a_cluster_router_before_the_node_is_up_says_so():
     TestKit(1).run(story())
 
 
-def test_an_actor_that_asks_itself_is_refused():
+async def test_an_actor_that_asks_itself_is_refused(system):
     async def ask_itself(context, message):
         await asyncio.wait_for(context.self.ask(message), PATIENCE)
 
-    async def main(system):
-        with pytest.raises(motet.Error, match="asks itself with test.Ping") as refused:
-            await system.spawn(ask_itself).ask(Ping())
-        assert refused.value.code is motet.Code.INVALID_STATE
-
-    run_local(main)
+    with pytest.raises(motet.Error, match="asks itself with test.Ping") as refused:
+        await system.spawn(ask_itself).ask(Ping())
+    assert refused.value.code is motet.Code.INVALID_STATE
 
 
 @pytest.mark.parametrize("give_up", ["wait_for", "cancel"])
-def test_an_answer_after_its_ask_was_given_up_is_a_dead_letter(give_up):
-    async def main(system):
-        begun, gate, letters = asyncio.Event(), asyncio.Event(), []
+async def test_an_answer_after_its_ask_was_given_up_is_a_dead_letter(system, give_up):
+    begun, gate, letters = asyncio.Event(), asyncio.Event(), []
 
-        async def slow(context, message):
-            begun.set()
-            await gate.wait()
-            context.reply(message)
+    async def slow(context, message):
+        begun.set()
+        await gate.wait()
+        context.reply(message)
 
-        system.events.subscribe(system.spawn(lambda context, letter: letters.append(letter)), "dead-letters")
-        ref = system.spawn(slow)
-        ask = asyncio.create_task(ref.ask(Ping(), PATIENCE))
-        await begun.wait()
-        if give_up == "wait_for":
-            with pytest.raises(TimeoutError):
-                await asyncio.wait_for(ask, 0.01)
-        else:
-            ask.cancel()
-        gate.set()
-        await until(lambda: letters, "the dead letter")
-        assert letters[0].type == "test.Ping" and letters[0].cause is motet.Code.STOPPED
-
-    run_local(main)
+    system.events.subscribe(system.spawn(lambda context, letter: letters.append(letter)), "dead-letters")
+    ref = system.spawn(slow)
+    ask = asyncio.create_task(ref.ask(Ping(), PATIENCE))
+    await begun.wait()
+    if give_up == "wait_for":
+        with pytest.raises(TimeoutError):
+            await asyncio.wait_for(ask, 0.01)
+    else:
+        ask.cancel()
+    gate.set()
+    await until(lambda: letters, "the dead letter")
+    assert letters[0].type == "test.Ping" and letters[0].cause is motet.Code.STOPPED
 
 
-def test_a_handler_is_the_sender_in_another_system():
-    async def main(system):
-        replies = []
-        async with motet.System(LOCAL) as other:
-            echo = other.spawn(lambda context, message: context.reply(Ping(message.number + 1)))
-            system.spawn(lambda context, ping: replies.append(ping) if ping.number else echo.tell(ping)).tell(Ping())
-            await until(lambda: replies, "the reply")
-        assert replies == [Ping(1)]
-
-    run_local(main)
+async def test_a_handler_is_the_sender_in_another_system(system):
+    replies = []
+    async with motet.System(LOCAL) as other:
+        echo = other.spawn(lambda context, message: context.reply(Ping(message.number + 1)))
+        system.spawn(lambda context, ping: replies.append(ping) if ping.number else echo.tell(ping)).tell(Ping())
+        await until(lambda: replies, "the reply")
+    assert replies == [Ping(1)]

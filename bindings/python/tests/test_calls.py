@@ -216,21 +216,18 @@ def test_a_thread_sees_the_cancel_and_its_handler_goes_on(path):
     run_on(path, story)
 
 
-def test_a_message_without_an_open_call_has_no_deadline():
-    async def main(system):
-        async def handler(context, message):
-            context.reply(message)
-            with context.interruptible():
-                seen.append((context.time_left, context.canceled, await ref.ask(Job("work"), PATIENCE)))
+async def test_a_message_without_an_open_call_has_no_deadline(system):
+    async def handler(context, message):
+        context.reply(message)
+        with context.interruptible():
+            seen.append((context.time_left, context.canceled, await ref.ask(Job("work"), PATIENCE)))
 
-        seen, ref, actor = [], system.spawn(Model), system.spawn(handler)
-        await actor.ask(Number(1), PATIENCE)
-        await actor.ask(Number(1), PATIENCE)
-        actor.tell(Number(1))
-        await until(lambda: len(seen) == 3, "the last handler")
-        assert seen == 3 * [(None, False, Number(0))]
-
-    run_local(main)
+    seen, ref, actor = [], system.spawn(Model), system.spawn(handler)
+    await actor.ask(Number(1), PATIENCE)
+    await actor.ask(Number(1), PATIENCE)
+    actor.tell(Number(1))
+    await until(lambda: len(seen) == 3, "the last handler")
+    assert seen == 3 * [(None, False, Number(0))]
 
 
 def relay_to(target):
@@ -285,27 +282,24 @@ def test_a_task_keeps_the_call_of_its_own_handler(sets_variable):
     run_on("direct", story)
 
 
-def test_a_nested_direct_ask_stays_direct_and_ends_with_its_call():
-    async def main(system):
-        async def keep(context, message):
-            kept.append(context._is_direct)
-            await gate.wait()
+async def test_a_nested_direct_ask_stays_direct_and_ends_with_its_call(system):
+    async def keep(context, message):
+        kept.append(context._is_direct)
+        await gate.wait()
 
-        async def middle(context, message):
-            try:
-                await inner.ask(message, 10 * PATIENCE)
-            except motet.Error as error:
-                kept.append(error.code)
+    async def middle(context, message):
+        try:
+            await inner.ask(message, 10 * PATIENCE)
+        except motet.Error as error:
+            kept.append(error.code)
 
-        kept, gate, inner = [], asyncio.Event(), system.spawn(keep)
-        outer = await start(system.spawn(middle).ask(Number(1), PATIENCE))
-        await until(lambda: kept, "the inner handler")
-        await cancel(outer)
-        await until(lambda: len(kept) == 2, "the end of the inner ask")
-        assert kept == [True, Code.CANCELED]
-        gate.set()
-
-    run_local(main)
+    kept, gate, inner = [], asyncio.Event(), system.spawn(keep)
+    outer = await start(system.spawn(middle).ask(Number(1), PATIENCE))
+    await until(lambda: kept, "the inner handler")
+    await cancel(outer)
+    await until(lambda: len(kept) == 2, "the end of the inner ask")
+    assert kept == [True, Code.CANCELED]
+    gate.set()
 
 
 @pytest.mark.parametrize("path", ["direct", "simulated"])
@@ -509,15 +503,10 @@ def test_a_lost_node_ends_the_other_side_of_a_stream(lost):
     kit.run(story())
 
 
-def test_a_handler_can_return_a_stream_and_another_loop_can_read_it():
-    async def main(system):
-        ref = system.spawn(Model)
-        relay = system.spawn(lambda context, job: ref.stream(job, window=3))
-        assert await asyncio.to_thread(asyncio.run, values(relay.stream(Job("count", 500), window=2))) == list(
-            range(500)
-        )
-
-    run_local(main)
+async def test_a_handler_can_return_a_stream_and_another_loop_can_read_it(system):
+    ref = system.spawn(Model)
+    relay = system.spawn(lambda context, job: ref.stream(job, window=3))
+    assert await asyncio.to_thread(asyncio.run, values(relay.stream(Job("count", 500), window=2))) == list(range(500))
 
 
 def test_a_relay_passes_a_failure_on_without_logging_it():

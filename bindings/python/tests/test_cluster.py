@@ -17,62 +17,51 @@ class Said:
     who: motet.ActorRef | None = None
 
 
-def run(main):
-    asyncio.run(asyncio.wait_for(main(), 120))
-
-
-def test_two_nodes_join_talk_watch_and_leave():
-    async def main():
-        async with motet.System({**REMOTE, "cluster.roles": ["first", "front"]}) as first:
-            first.cluster.join(first.address)
-            await first.cluster.wait_up()
-            lease = first.cluster.quorum_lease()
-            epoch = lease.epoch
-            assert lease and epoch > 0
-            events = first.cluster.events()
-            state = await anext(events)
-            assert isinstance(state, motet.cluster.ClusterState) and [m.address for m in state.members] == [
-                first.address
-            ]
-            async with motet.System({**REMOTE, "cluster.seed-nodes": first.address}) as second:
-                await second.cluster.wait_up()
-                seen = []
-                async for event in events:
-                    seen.append(type(event))
-                    if isinstance(event, motet.cluster.MemberUp) and event.member.address == second.address:
-                        break
-                assert motet.cluster.MemberJoined in seen and event.member.uid == second.uid
-                await until(lambda: len(second.cluster.state().members) == 2, "both in the state")
-                roles = {member.address: member.roles for member in second.cluster.state().members}
-                assert set(roles[first.address]) == {"first", "front"} and roles[second.address] == ()
-                assert second.cluster.state().unreachable == ()
-
-                echo = first.spawn(
-                    lambda context, message: context.reply(Said(message.text.upper(), context.self)), "echo"
-                )
-                far = second.ref(f"{first.address}/user/echo")
-                answer = await far.ask(Said("größe"))
-                assert answer.text == "GRÖSSE" and answer.who.path == echo.path
-
-                watcher = Probe(second)
-                watcher.watch(answer.who)
-                echo.stop()
-                terminated = await watcher.expect(motet.Terminated)
-                assert terminated.ref == answer.who and not terminated.address_terminated
+async def test_two_nodes_join_talk_watch_and_leave():
+    async with motet.System({**REMOTE, "cluster.roles": ["first", "front"]}) as first:
+        first.cluster.join(first.address)
+        await first.cluster.wait_up()
+        lease = first.cluster.quorum_lease()
+        epoch = lease.epoch
+        assert lease and epoch > 0
+        events = first.cluster.events()
+        state = await anext(events)
+        assert isinstance(state, motet.cluster.ClusterState) and [m.address for m in state.members] == [first.address]
+        async with motet.System({**REMOTE, "cluster.seed-nodes": first.address}) as second:
+            await second.cluster.wait_up()
+            seen = []
             async for event in events:
-                if isinstance(event, motet.cluster.MemberRemoved):
+                seen.append(type(event))
+                if isinstance(event, motet.cluster.MemberUp) and event.member.address == second.address:
                     break
-            assert event.member.address != first.address
-            assert 0 <= lease.takeover_wait(event.member.uid) < 7 and lease.epoch >= epoch
-            with pytest.raises(motet.Error) as refused:
-                lease.takeover_wait(first.uid)
-            assert refused.value.code is motet.Code.INVALID_STATE
-            await until(lambda: len(first.cluster.state().members) == 1, "the other gone")
-            rest = asyncio.create_task(_drain(events))
-        await asyncio.wait_for(rest, 60)
-        assert not lease
+            assert motet.cluster.MemberJoined in seen and event.member.uid == second.uid
+            await until(lambda: len(second.cluster.state().members) == 2, "both in the state")
+            roles = {member.address: member.roles for member in second.cluster.state().members}
+            assert set(roles[first.address]) == {"first", "front"} and roles[second.address] == ()
+            assert second.cluster.state().unreachable == ()
 
-    run(main)
+            echo = first.spawn(lambda context, message: context.reply(Said(message.text.upper(), context.self)), "echo")
+            far = second.ref(f"{first.address}/user/echo")
+            answer = await far.ask(Said("größe"))
+            assert answer.text == "GRÖSSE" and answer.who.path == echo.path
+
+            watcher = Probe(second)
+            watcher.watch(answer.who)
+            echo.stop()
+            terminated = await watcher.expect(motet.Terminated)
+            assert terminated.ref == answer.who and not terminated.address_terminated
+        async for event in events:
+            if isinstance(event, motet.cluster.MemberRemoved):
+                break
+        assert event.member.address != first.address
+        assert 0 <= lease.takeover_wait(event.member.uid) < 7 and lease.epoch >= epoch
+        with pytest.raises(motet.Error) as refused:
+            lease.takeover_wait(first.uid)
+        assert refused.value.code is motet.Code.INVALID_STATE
+        await until(lambda: len(first.cluster.state().members) == 1, "the other gone")
+        rest = asyncio.create_task(_drain(events))
+    await asyncio.wait_for(rest, 60)
+    assert not lease
 
 
 async def _drain(events):
@@ -80,21 +69,18 @@ async def _drain(events):
         pass
 
 
-def test_joins_that_cannot_be():
-    async def main():
-        async with motet.System(REMOTE) as system:
-            for address, text in (
-                ("nonsense", "nonsense"),
-                ("motet.tcp://other@127.0.0.1:1", "other"),
-                ("motet.tcp://motet@no.such.host.invalid:1", "no.such.host.invalid"),
-            ):
-                with pytest.raises(motet.InvalidError, match=text) as refused:
-                    system.cluster.join(address)
-                assert refused.value.code is motet.Code.BAD_ADDRESS
-            with pytest.raises(motet.TimeoutError):
-                await system.cluster.wait_up(timeout=0.3)
-
-    run(main)
+async def test_joins_that_cannot_be():
+    async with motet.System(REMOTE) as system:
+        for address, text in (
+            ("nonsense", "nonsense"),
+            ("motet.tcp://other@127.0.0.1:1", "other"),
+            ("motet.tcp://motet@no.such.host.invalid:1", "no.such.host.invalid"),
+        ):
+            with pytest.raises(motet.InvalidError, match=text) as refused:
+                system.cluster.join(address)
+            assert refused.value.code is motet.Code.BAD_ADDRESS
+        with pytest.raises(motet.TimeoutError):
+            await system.cluster.wait_up(timeout=0.3)
 
 
 def test_a_node_that_has_ended_still_says_why_it_was_refused():
@@ -129,113 +115,98 @@ def test_a_singleton_and_a_router_across_the_cluster_answer():
     TestKit().run(story())
 
 
-def test_a_port_in_use_is_named():
-    async def main():
-        async with motet.System(REMOTE) as system:
-            port = system.address.rsplit(":", 1)[1]
-            with pytest.raises(motet.Error) as taken:
-                motet.System({**REMOTE, "remote.port": port})
-            assert taken.value.code is motet.Code.ADDRESS_IN_USE and port in str(taken.value)
-
-    run(main)
+async def test_a_port_in_use_is_named():
+    async with motet.System(REMOTE) as system:
+        port = system.address.rsplit(":", 1)[1]
+        with pytest.raises(motet.Error) as taken:
+            motet.System({**REMOTE, "remote.port": port})
+        assert taken.value.code is motet.Code.ADDRESS_IN_USE and port in str(taken.value)
 
 
-def test_the_state_can_come_as_events_and_as_a_whole():
-    async def main():
-        async with motet.System({**REMOTE, "cluster.roles": ["first"], "cluster.version": "1.2.3"}) as first:
-            with pytest.raises(motet.Error, match="expected at least one"):
-                first.cluster.join_seeds([])
-            first.cluster.join_seeds([first.address])
-            await first.cluster.wait_up()
-            state = first.cluster.state()
-            assert state.role_leaders == {"first": first.address}
-            assert (state.members[0].version, state.members[0].up_number) == ("1.2.3", 1)
-            assert first.cluster.suspicions() == ()
-            assert first.cluster.snapshot()["members"][0]["address"] == first.address
-            told = []
-            async for event in first.cluster.events(initial_state_as_events=True):
-                told.append(type(event))
-                if isinstance(event, motet.cluster.RoleLeaderChanged):
-                    assert (event.role, event.leader) == ("first", first.address)
-                    first.cluster.prepare_for_full_shutdown()
-                if isinstance(event, motet.cluster.MemberReadyForShutdown):
-                    break
-            assert told[:3] == [motet.cluster.MemberUp, motet.cluster.LeaderChanged, motet.cluster.RoleLeaderChanged]
-            assert told[3:] == [motet.cluster.MemberPreparingForShutdown, motet.cluster.MemberReadyForShutdown]
-
-    run(main)
-
-
-def test_members_share_data():
-    async def main():
-        async with motet.System(REMOTE) as first:
-            first.cluster.set_data("port", b"8080")
-            first.cluster.set_data("raw", b"\0\xff")
-            first.cluster.join(first.address)
-            await first.cluster.wait_up()
-            assert first.cluster.data() == {first.address: {"port": b"8080", "raw": b"\0\xff"}}
-            first.cluster.remove_data("raw")
-            assert first.cluster.data() == {first.address: {"port": b"8080"}}
-            with pytest.raises(motet.Error, match="replicated map") as large:
-                first.cluster.set_data("large", bytes(2048))
-            assert large.value.code is motet.Code.TOO_LARGE
-
-    run(main)
-
-
-def test_peers_and_writable():
-    async def main():
-        async with motet.System(REMOTE) as first, motet.System({**REMOTE, "remote.max-message-size": "1MiB"}) as second:
-            assert second.peers() == ()
-            echo = first.spawn(lambda context, message: context.reply(message), "echo")
-            far = second.ref(echo.path)
-            assert (await far.ask(Said("there?"))).text == "there?"
-            (peer,) = second.peers()
-            assert (peer.address, peer.state, peer.uid) == (first.address, "active", first.uid)
-            assert peer.phi == 0.0 and peer.queued >= 0
-
-            assert await far.wait_writable(Said("small")) is motet.Code.OK
-            assert await far.wait_writable(Said("x" * 2_000_000)) is motet.Code.TOO_LARGE
-            probe = Probe(second)
-            far.notify_writable(Said("small"), probe.ref)
-            notice = await probe.expect(motet.Writable)
-            assert (notice.ref, notice.code) == (far, motet.Code.OK)
-            far.notify_writable(Said("x" * 2_000_000), probe.ref)
-            notice = await probe.expect(motet.Writable)
-            assert (notice.ref, notice.code) == (far, motet.Code.TOO_LARGE)
-            assert far.path.partition("#")[0] in notice.error
-        async with motet.System({"log.level": "off", "remote.enabled": "off"}) as alone:
-            with pytest.raises(motet.Error, match="remote.enabled"):
-                alone.peers()
-
-    run(main)
-
-
-def test_calls_when_this_node_is_up_and_when_it_is_removed():
-    async def main():
+async def test_the_state_can_come_as_events_and_as_a_whole():
+    async with motet.System({**REMOTE, "cluster.roles": ["first"], "cluster.version": "1.2.3"}) as first:
+        with pytest.raises(motet.Error, match="expected at least one"):
+            first.cluster.join_seeds([])
+        first.cluster.join_seeds([first.address])
+        await first.cluster.wait_up()
+        state = first.cluster.state()
+        assert state.role_leaders == {"first": first.address}
+        assert (state.members[0].version, state.members[0].up_number) == ("1.2.3", 1)
+        assert first.cluster.suspicions() == ()
+        assert first.cluster.snapshot()["members"][0]["address"] == first.address
         told = []
-        system = motet.System(REMOTE)
-        system.cluster.on_up(lambda: told.append("up"))
-        system.cluster.on_up(lambda: 1 / 0)  # the exception is logged
-        system.cluster.on_removed(lambda: told.append("removed"))
-        system.cluster.join(system.address)
-        await until(lambda: told == ["up"], "up")
-        system.cluster.on_up(lambda: told.append("up already"))
-        await until(lambda: told == ["up", "up already"], "up already")
-        system.cluster.leave()
-        await until(lambda: told[2:] == ["removed"], "removed")
-        await system.close()
-        system.cluster.on_removed(lambda: told.append("removed already"))
-        assert told[3:] == ["removed already"]
-        with pytest.raises(motet.ClosedError):
-            system.cluster.on_up(lambda: None)
+        async for event in first.cluster.events(initial_state_as_events=True):
+            told.append(type(event))
+            if isinstance(event, motet.cluster.RoleLeaderChanged):
+                assert (event.role, event.leader) == ("first", first.address)
+                first.cluster.prepare_for_full_shutdown()
+            if isinstance(event, motet.cluster.MemberReadyForShutdown):
+                break
+        assert told[:3] == [motet.cluster.MemberUp, motet.cluster.LeaderChanged, motet.cluster.RoleLeaderChanged]
+        assert told[3:] == [motet.cluster.MemberPreparingForShutdown, motet.cluster.MemberReadyForShutdown]
 
-        never = motet.System(REMOTE)
-        never.cluster.on_removed(lambda: told.append("ended"))
-        await never.close()
-        await until(lambda: told[4:] == ["ended"], "the end of a system that was not a member")
 
-    run(main)
+async def test_members_share_data():
+    async with motet.System(REMOTE) as first:
+        first.cluster.set_data("port", b"8080")
+        first.cluster.set_data("raw", b"\0\xff")
+        first.cluster.join(first.address)
+        await first.cluster.wait_up()
+        assert first.cluster.data() == {first.address: {"port": b"8080", "raw": b"\0\xff"}}
+        first.cluster.remove_data("raw")
+        assert first.cluster.data() == {first.address: {"port": b"8080"}}
+        with pytest.raises(motet.Error, match="replicated map") as large:
+            first.cluster.set_data("large", bytes(2048))
+        assert large.value.code is motet.Code.TOO_LARGE
+
+
+async def test_peers_and_writable():
+    async with motet.System(REMOTE) as first, motet.System({**REMOTE, "remote.max-message-size": "1MiB"}) as second:
+        assert second.peers() == ()
+        echo = first.spawn(lambda context, message: context.reply(message), "echo")
+        far = second.ref(echo.path)
+        assert (await far.ask(Said("there?"))).text == "there?"
+        (peer,) = second.peers()
+        assert (peer.address, peer.state, peer.uid) == (first.address, "active", first.uid)
+        assert peer.phi == 0.0 and peer.queued >= 0
+
+        assert await far.wait_writable(Said("small")) is motet.Code.OK
+        assert await far.wait_writable(Said("x" * 2_000_000)) is motet.Code.TOO_LARGE
+        probe = Probe(second)
+        far.notify_writable(Said("small"), probe.ref)
+        notice = await probe.expect(motet.Writable)
+        assert (notice.ref, notice.code) == (far, motet.Code.OK)
+        far.notify_writable(Said("x" * 2_000_000), probe.ref)
+        notice = await probe.expect(motet.Writable)
+        assert (notice.ref, notice.code) == (far, motet.Code.TOO_LARGE)
+        assert far.path.partition("#")[0] in notice.error
+    async with motet.System({"log.level": "off", "remote.enabled": "off"}) as alone:
+        with pytest.raises(motet.Error, match="remote.enabled"):
+            alone.peers()
+
+
+async def test_calls_when_this_node_is_up_and_when_it_is_removed():
+    told = []
+    system = motet.System(REMOTE)
+    system.cluster.on_up(lambda: told.append("up"))
+    system.cluster.on_up(lambda: 1 / 0)  # the exception is logged
+    system.cluster.on_removed(lambda: told.append("removed"))
+    system.cluster.join(system.address)
+    await until(lambda: told == ["up"], "up")
+    system.cluster.on_up(lambda: told.append("up already"))
+    await until(lambda: told == ["up", "up already"], "up already")
+    system.cluster.leave()
+    await until(lambda: told[2:] == ["removed"], "removed")
+    await system.close()
+    system.cluster.on_removed(lambda: told.append("removed already"))
+    assert told[3:] == ["removed already"]
+    with pytest.raises(motet.ClosedError):
+        system.cluster.on_up(lambda: None)
+
+    never = motet.System(REMOTE)
+    never.cluster.on_removed(lambda: told.append("ended"))
+    await never.close()
+    await until(lambda: told[4:] == ["ended"], "the end of a system that was not a member")
 
 
 class Greeter(motet.Actor):
@@ -246,34 +217,31 @@ class Greeter(motet.Actor):
         context.reply(Said(f"{self.greeting} {message.text}{self.mark}", context.self))
 
 
-def test_actors_made_by_the_name_of_their_type_here_and_there():
-    async def main():
-        async with motet.System(REMOTE) as here, motet.System(REMOTE) as there:
-            for node in (here, there):
-                node.register_actor("test.Greeter", Greeter)
-            unary = motet.Props(lambda context, message: context.reply(message))
-            here.register_actor("test.Unary", unary)
-            for behavior, name in ((Greeter, "test.Greeter"), (unary, "test.Unary")):
-                with pytest.raises(motet.Error, match="registered already"):
-                    here.register_actor(name, behavior)
-            assert (await here.spawn(motet.Props.of_type("test.Unary")).ask(Said("you"))).text == "you"
-            with pytest.raises(motet.Error, match="motet"):
-                here.register_actor("motet.Greeter", Greeter)
-            with pytest.raises(motet.Error, match="no actor type"):
-                here.spawn(motet.Props.of_type("test.Nothing"))
-            near = here.spawn(motet.Props.of_type("test.Greeter", "hi"), "near")
-            said = await near.ask(Said("there"))
-            assert said.text == "hi there!" and said.who == near
-            again = here.spawn(motet.Props.of_type("test.Greeter"), "again")
-            assert (await again.ask(Said("you"))).text == "hello you!"
-            marked = motet.Props.of_type("test.Greeter", mark="?")
-            far = here.spawn(marked.on_node(there.address), "far")
-            said = await far.ask(Said("you"))
-            assert said.text == "hello you?" and said.who.path.startswith(there.address)
-            with pytest.raises(TypeError, match="not with both"):
-                motet.Props.of_type("test.Greeter", 1, mark=2)
-            for props in (motet.Props.of_type("test.Greeter", 1, 2, 3), motet.Props.of_type("test.Unary", 1)):
-                with pytest.raises(motet.Error):
-                    await here.spawn(props).ask(Said("x"), timeout=1)
-
-    run(main)
+async def test_actors_made_by_the_name_of_their_type_here_and_there():
+    async with motet.System(REMOTE) as here, motet.System(REMOTE) as there:
+        for node in (here, there):
+            node.register_actor("test.Greeter", Greeter)
+        unary = motet.Props(lambda context, message: context.reply(message))
+        here.register_actor("test.Unary", unary)
+        for behavior, name in ((Greeter, "test.Greeter"), (unary, "test.Unary")):
+            with pytest.raises(motet.Error, match="registered already"):
+                here.register_actor(name, behavior)
+        assert (await here.spawn(motet.Props.of_type("test.Unary")).ask(Said("you"))).text == "you"
+        with pytest.raises(motet.Error, match="motet"):
+            here.register_actor("motet.Greeter", Greeter)
+        with pytest.raises(motet.Error, match="no actor type"):
+            here.spawn(motet.Props.of_type("test.Nothing"))
+        near = here.spawn(motet.Props.of_type("test.Greeter", "hi"), "near")
+        said = await near.ask(Said("there"))
+        assert said.text == "hi there!" and said.who == near
+        again = here.spawn(motet.Props.of_type("test.Greeter"), "again")
+        assert (await again.ask(Said("you"))).text == "hello you!"
+        marked = motet.Props.of_type("test.Greeter", mark="?")
+        far = here.spawn(marked.on_node(there.address), "far")
+        said = await far.ask(Said("you"))
+        assert said.text == "hello you?" and said.who.path.startswith(there.address)
+        with pytest.raises(TypeError, match="not with both"):
+            motet.Props.of_type("test.Greeter", 1, mark=2)
+        for props in (motet.Props.of_type("test.Greeter", 1, 2, 3), motet.Props.of_type("test.Unary", 1)):
+            with pytest.raises(motet.Error):
+                await here.spawn(props).ask(Said("x"), timeout=1)

@@ -306,14 +306,11 @@ def test_former_names_replies_and_directions_are_declared(wire):
     assert wire.send(motet.Message("contract.Bill", {"total": 2})) == Receipt(2.0)
 
 
-def test_a_subscriber_gets_events_with_a_former_name():
-    async def main(system):
-        probe = Probe(system)
-        system.events.subscribe(probe.ref, Receipt)
-        system.events.publish(motet.Message("contract.Bill", {}))
-        await probe.expect(Receipt())
-
-    run_local(main)
+async def test_a_subscriber_gets_events_with_a_former_name(system):
+    probe = Probe(system)
+    system.events.subscribe(probe.ref, Receipt)
+    system.events.publish(motet.Message("contract.Bill", {}))
+    await probe.expect(Receipt())
 
 
 def test_a_request_gets_only_its_reply():

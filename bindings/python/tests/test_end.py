@@ -5,7 +5,7 @@ import gc
 import threading
 
 import pytest
-from conftest import LOCAL, PATIENCE, run_local, script, until
+from conftest import LOCAL, PATIENCE, script, until
 
 import motet
 
@@ -146,18 +146,15 @@ def test_run_and_close_of_other_threads_meet_the_end_of_the_loop():
         assert len(ended) == 4
 
 
-def test_a_closed_system_leaves_nothing_to_its_loop():
-    async def main(system):
-        for _ in range(20):
-            async with motet.System(LOCAL) as other:
-                assert await other.spawn(echo).ask(Task(1)) == Task(1)
-        del other
-        tasks = len(asyncio.all_tasks())
-        gc.collect()
-        await asyncio.sleep(0)
-        assert len(asyncio.all_tasks()) == tasks
-
-    run_local(main)
+async def test_a_closed_system_leaves_nothing_to_its_loop(system):
+    for _ in range(20):
+        async with motet.System(LOCAL) as other:
+            assert await other.spawn(echo).ask(Task(1)) == Task(1)
+    del other
+    tasks = len(asyncio.all_tasks())
+    gc.collect()
+    await asyncio.sleep(0)
+    assert len(asyncio.all_tasks()) == tasks
 
 
 MEMBER = """

@@ -7,22 +7,19 @@ import threading
 import time
 
 import pytest
-from conftest import PATIENCE, run_local, until
+from conftest import PATIENCE, until
 
 import motet
 
 
-def test_the_program_says_what_is_not_ready():
-    async def main(system):
+async def test_the_program_says_what_is_not_ready(system):
+    system.check_ready()
+    system.report_health("catalogue", "is being loaded")
+    with pytest.raises(motet.Error, match="catalogue: is being loaded") as refused:
         system.check_ready()
-        system.report_health("catalogue", "is being loaded")
-        with pytest.raises(motet.Error, match="catalogue: is being loaded") as refused:
-            system.check_ready()
-        assert refused.value.code is motet.Code.INVALID_STATE
-        system.report_health("catalogue", None)
-        system.check_ready()
-
-    run_local(main)
+    assert refused.value.code is motet.Code.INVALID_STATE
+    system.report_health("catalogue", None)
+    system.check_ready()
 
 
 def is_alive(system):
@@ -33,7 +30,8 @@ def is_alive(system):
     return True
 
 
-def test_a_blocked_event_loop_is_noticed():
+@pytest.mark.settings({"health.stalled-after": "50ms"})
+async def test_a_blocked_event_loop_is_noticed(system):
     """The handler blocks the loop until another thread has noticed it. Meanwhile, messages wait for another actor."""
     seen = threading.Event()
 
@@ -48,21 +46,18 @@ def test_a_blocked_event_loop_is_noticed():
                     seen.set()
             time.sleep(0.01)
 
-    async def main(system):
-        neighbour = system.spawn(lambda context, message: None, "neighbour")
+    neighbour = system.spawn(lambda context, message: None, "neighbour")
 
-        def block(context, message):
-            neighbour.tell(motet.Message("test.Wait"))
-            seen.wait(PATIENCE)
+    def block(context, message):
+        neighbour.tell(motet.Message("test.Wait"))
+        seen.wait(PATIENCE)
 
-        watcher = threading.Thread(target=watch, args=(system,))
-        watcher.start()
-        system.spawn(block, "blocker").tell(motet.Message("test.Block"))
-        await until(seen.is_set, "that the loop was blocked")
-        watcher.join()
-        await until(lambda: is_alive(system), "the recovery")
-
-    run_local(main, **{"health.stalled-after": "50ms"})
+    watcher = threading.Thread(target=watch, args=(system,))
+    watcher.start()
+    system.spawn(block, "blocker").tell(motet.Message("test.Block"))
+    await until(seen.is_set, "that the loop was blocked")
+    watcher.join()
+    await until(lambda: is_alive(system), "the recovery")
 
 
 def test_metrics_have_a_point_in_every_locale(tmp_path, monkeypatch):

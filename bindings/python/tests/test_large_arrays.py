@@ -221,24 +221,22 @@ def test_without_the_unix_socket_arrays_are_copied():
     with_echo(main, **{"remote.unix-socket": "off"})
 
 
-def test_an_array_outlasts_the_crash_of_its_worker():
-    async def main(system):
-        command = shlex.join([sys.executable, __file__])
-        worker = system.spawn(motet.Props.of_type("large.Echo").with_setting("process.command", command))
-        process = (await worker.ask(ProcessId(), PATIENCE)).number
-        while not is_shared(kept := (await worker.ask(Tensors("", [filled(5)]), PATIENCE)).values[0]):
-            pass
-        os.kill(process, signal.SIGKILL)
-        await until(lambda: not os.path.exists(f"/proc/{process}"), "the end of the worker")
-        assert numpy.array_equal(kept, filled(5))
-        segments = {
-            file.stat().st_ino
-            for file in pathlib.Path("/proc/self/fd").iterdir()
-            if "motet-segment" in os.path.realpath(file)
-        }
-        assert segments and not any(f":{inode} " in pathlib.Path("/proc/locks").read_text() for inode in segments)
-
-    run_local(main, **NETWORK)
+@pytest.mark.settings(NETWORK)
+async def test_an_array_outlasts_the_crash_of_its_worker(system):
+    command = shlex.join([sys.executable, __file__])
+    worker = system.spawn(motet.Props.of_type("large.Echo").with_setting("process.command", command))
+    process = (await worker.ask(ProcessId(), PATIENCE)).number
+    while not is_shared(kept := (await worker.ask(Tensors("", [filled(5)]), PATIENCE)).values[0]):
+        pass
+    os.kill(process, signal.SIGKILL)
+    await until(lambda: not os.path.exists(f"/proc/{process}"), "the end of the worker")
+    assert numpy.array_equal(kept, filled(5))
+    segments = {
+        file.stat().st_ino
+        for file in pathlib.Path("/proc/self/fd").iterdir()
+        if "motet-segment" in os.path.realpath(file)
+    }
+    assert segments and not any(f":{inode} " in pathlib.Path("/proc/locks").read_text() for inode in segments)
 
 
 def test_a_forked_child_keeps_its_array():

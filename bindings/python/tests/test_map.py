@@ -3,7 +3,7 @@
 import asyncio
 
 import pytest
-from conftest import LOCAL, run_local
+from conftest import LOCAL
 
 import motet
 from motet._features import changes
@@ -24,64 +24,53 @@ async def code_of(request):
     return raised.value.code
 
 
-def test_entries_are_put_read_and_removed():
-    async def main(system):
-        shop = system.replicated_map("shop")
-        await shop.put("price/bread", Price(3))
-        await shop.put("price/apples", Price(2))
-        await shop.put("hours", motet.Message("test.Unknown", "9-17"))
-        assert await system.replicated_map("shop").get("price/bread", Price) == Price(3)
-        assert await shop.get("hours") == motet.Message("test.Unknown", "9-17")
-        assert list((await shop.entries("price/", Price)).items()) == [
-            ("price/apples", Price(2)),
-            ("price/bread", Price(3)),
-        ]
-        await shop.remove("price/bread")
-        assert await shop.get("price/bread", Price) is None
-        assert await shop.entries("", Price) == {"price/apples": Price(2)}
-        assert list(await shop.entries()) == ["hours", "price/apples"]
-        with pytest.raises(motet.Error, match="'hours' is a Message, not a Price"):
-            await shop.get("hours", Price)
-        assert await code_of(shop.get("hours", Price)) is motet.Code.TYPE_MISMATCH
-        assert await code_of(shop.put("", Price(3))) is motet.Code.INVALID
-        assert await code_of(shop.put("hours", None)) is motet.Code.INVALID
-        with pytest.raises(motet.Error, match="a/b"):
-            system.replicated_map("a/b")
-
-    run_local(main)
+async def test_entries_are_put_read_and_removed(system):
+    shop = system.replicated_map("shop")
+    await shop.put("price/bread", Price(3))
+    await shop.put("price/apples", Price(2))
+    await shop.put("hours", motet.Message("test.Unknown", "9-17"))
+    assert await system.replicated_map("shop").get("price/bread", Price) == Price(3)
+    assert await shop.get("hours") == motet.Message("test.Unknown", "9-17")
+    assert list((await shop.entries("price/", Price)).items()) == [
+        ("price/apples", Price(2)),
+        ("price/bread", Price(3)),
+    ]
+    await shop.remove("price/bread")
+    assert await shop.get("price/bread", Price) is None
+    assert await shop.entries("", Price) == {"price/apples": Price(2)}
+    assert list(await shop.entries()) == ["hours", "price/apples"]
+    with pytest.raises(motet.Error, match="'hours' is a Message, not a Price"):
+        await shop.get("hours", Price)
+    assert await code_of(shop.get("hours", Price)) is motet.Code.TYPE_MISMATCH
+    assert await code_of(shop.put("", Price(3))) is motet.Code.INVALID
+    assert await code_of(shop.put("hours", None)) is motet.Code.INVALID
+    with pytest.raises(motet.Error, match="a/b"):
+        system.replicated_map("a/b")
 
 
-def test_values_with_one_key_are_separate():
-    async def main(system):
-        shop = system.replicated_map("shop")
-        values = counter, items, paid, note = shop.counter("a"), shop.set("a"), shop.flag("a"), shop.lww_register("a")
-        await shop.counter("a/below").add(9)
-        await counter.add(-3, Consistency.MAJORITY)
-        await items.add("tea")
-        await items.add("milk")
-        await items.remove("tea", Consistency.ALL)
-        await paid.set(True)
-        await note.set("")
-        assert [await value.get() for value in values] == [-3, {"milk"}, True, ""]
-        assert await shop.data("a").get() == MergedData(
-            "a", {"a": -3, "a/below": 9}, {"a": ("milk",)}, ("a",), {"a": ""}
-        )
-        await shop.data("a").remove()
-        assert [await value.get() for value in values] == [0, set(), False, None]
-
-    run_local(main)
+async def test_values_with_one_key_are_separate(system):
+    shop = system.replicated_map("shop")
+    values = counter, items, paid, note = shop.counter("a"), shop.set("a"), shop.flag("a"), shop.lww_register("a")
+    await shop.counter("a/below").add(9)
+    await counter.add(-3, Consistency.MAJORITY)
+    await items.add("tea")
+    await items.add("milk")
+    await items.remove("tea", Consistency.ALL)
+    await paid.set(True)
+    await note.set("")
+    assert [await value.get() for value in values] == [-3, {"milk"}, True, ""]
+    assert await shop.data("a").get() == MergedData("a", {"a": -3, "a/below": 9}, {"a": ("milk",)}, ("a",), {"a": ""})
+    await shop.data("a").remove()
+    assert [await value.get() for value in values] == [0, set(), False, None]
 
 
-def test_an_actor_can_tell_the_messages():
-    async def main(system):
-        shop, reader = system.replicated_map("shop").ref, Probe(system)
-        shop.tell(motet.map.PutEntry("price/bread", Price(3)))
-        reader.tell(shop, motet.map.SubscribeEntries("price/"))
-        await reader.expect(Entry("price/bread", Price(3)))
-        reader.tell(shop, motet.map.AddToCounter("sum", 1, Consistency.ALL))
-        await reader.expect(motet.map.DataUpdated("sum"))
-
-    run_local(main)
+async def test_an_actor_can_tell_the_messages(system):
+    shop, reader = system.replicated_map("shop").ref, Probe(system)
+    shop.tell(motet.map.PutEntry("price/bread", Price(3)))
+    reader.tell(shop, motet.map.SubscribeEntries("price/"))
+    await reader.expect(Entry("price/bread", Price(3)))
+    reader.tell(shop, motet.map.AddToCounter("sum", 1, Consistency.ALL))
+    await reader.expect(motet.map.DataUpdated("sum"))
 
 
 def test_a_slow_reader_gets_the_latest_of_each_key():

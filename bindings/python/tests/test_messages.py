@@ -105,17 +105,14 @@ def test_times_decimals_and_uuids_arrive_as_what_they_were():
     run_local(main)
 
 
-def test_nanoseconds_are_kept():
-    async def main(system):
-        codec = system._node.codec
-        data = bytes.fromhex("82a26174d7ff0000001c00000001a677697468696eff")  # 1 s and 7 ns after 1970; -1 ns
-        message = codec.decode(codec.number("test.Payment"), data, None)
-        assert (message.at.nanosecond, message.within.nanosecond) == (7, 999)
-        assert codec.pack({"at": message.at, "within": message.within}) == data
-        assert copy.deepcopy(message) == message == pickle.loads(pickle.dumps(message))
-        assert message.at != message.at.replace(microsecond=1)
-
-    run_local(main)
+async def test_nanoseconds_are_kept(system):
+    codec = system._node.codec
+    data = bytes.fromhex("82a26174d7ff0000001c00000001a677697468696eff")  # 1 s and 7 ns after 1970; -1 ns
+    message = codec.decode(codec.number("test.Payment"), data, None)
+    assert (message.at.nanosecond, message.within.nanosecond) == (7, 999)
+    assert codec.pack({"at": message.at, "within": message.within}) == data
+    assert copy.deepcopy(message) == message == pickle.loads(pickle.dumps(message))
+    assert message.at != message.at.replace(microsecond=1)
 
 
 def test_a_message_is_a_frozen_dataclass_unless_it_is_one_already():
@@ -124,18 +121,15 @@ def test_a_message_is_a_frozen_dataclass_unless_it_is_one_already():
     assert dataclasses.replace(Mutable(1), number=2) == Mutable(2)
 
 
-def test_a_message_with_a_ref_is_copied_but_not_pickled():
-    async def main(system):
-        ref = system.spawn(lambda context, message: None)
-        card = Card(ref)
-        assert copy.copy(ref) is ref
-        assert copy.deepcopy(card) == card
-        assert dataclasses.asdict(card) == {"ref": ref}
-        with pytest.raises(TypeError, match=r"pickle ref.path, and use system.ref\(path\)"):
-            pickle.dumps(card)
-        assert system.ref(pickle.loads(pickle.dumps(ref.path))) == ref
-
-    run_local(main)
+async def test_a_message_with_a_ref_is_copied_but_not_pickled(system):
+    ref = system.spawn(lambda context, message: None)
+    card = Card(ref)
+    assert copy.copy(ref) is ref
+    assert copy.deepcopy(card) == card
+    assert dataclasses.asdict(card) == {"ref": ref}
+    with pytest.raises(TypeError, match=r"pickle ref.path, and use system.ref\(path\)"):
+        pickle.dumps(card)
+    assert system.ref(pickle.loads(pickle.dumps(ref.path))) == ref
 
 
 def test_keys_without_field_are_ignored_and_missing_ones_take_defaults():
@@ -149,15 +143,12 @@ def test_keys_without_field_are_ignored_and_missing_ones_take_defaults():
         messages.read(Outer, [1])
 
 
-def test_an_unregistered_type_arrives_by_name():
-    async def main(system):
-        async def tell_type(context, message):
-            assert isinstance(message, motet.Message)
-            context.reply(Inner(len(message.type_name)))
+async def test_an_unregistered_type_arrives_by_name(system):
+    async def tell_type(context, message):
+        assert isinstance(message, motet.Message)
+        context.reply(Inner(len(message.type_name)))
 
-        assert await system.spawn(tell_type).ask(motet.Message("other.Type", [1])) == Inner(10)
-
-    run_local(main)
+    assert await system.spawn(tell_type).ask(motet.Message("other.Type", [1])) == Inner(10)
 
 
 @pytest.mark.parametrize(
@@ -179,12 +170,9 @@ def test_an_unregistered_type_arrives_by_name():
         (motet.Message("motet.x", 1), ValueError, "message type 'motet.x'"),
     ],
 )
-def test_what_cannot_be_sent_is_refused_with_a_reason(value, error, text):
-    async def main(system):
-        with pytest.raises(error, match=text):
-            system.spawn(lambda context, message: None).tell(value)
-
-    run_local(main)
+async def test_what_cannot_be_sent_is_refused_with_a_reason(system, value, error, text):
+    with pytest.raises(error, match=text):
+        system.spawn(lambda context, message: None).tell(value)
 
 
 def test_bad_registrations_are_refused():
@@ -261,71 +249,62 @@ class Backwards:
         ("motet.Stopped", 5),
     ],
 )
-def test_a_malformed_signal_does_not_fail_its_receiver(name, value):
-    async def main(system):
-        letters = Probe(system)
-        system.events.subscribe(letters.ref, "dead-letters")
-        ref = system.spawn(lambda context, message: context.reply(message))
-        ref.tell(motet.Message(name, value))
+async def test_a_malformed_signal_does_not_fail_its_receiver(system, name, value):
+    letters = Probe(system)
+    system.events.subscribe(letters.ref, "dead-letters")
+    ref = system.spawn(lambda context, message: context.reply(message))
+    ref.tell(motet.Message(name, value))
+    letter = await letters.expect(motet.DeadLetter)
+    assert (letter.cause, letter.type) == (motet.Code.TYPE_MISMATCH, name)
+
+
+async def test_codecs_by_name(system):
+    seen = []
+
+    async def echo(context, message):
+        seen.append(message)
+        context.reply(message)
+
+    ref = system.spawn(echo, "echo")
+    job = JsonJob(7, ref, Inner(3))
+    assert await ref.ask(job) == job
+    assert await ref.ask(Line("größer")) == Line("größer") and await ref.ask(Line("")) == Line("")
+    assert await ref.ask(Blob(b"\0\xff")) == Blob(b"\0\xff")
+    assert (await ref.ask(Backwards("ab"))).text == "ab" and isinstance(seen[-1], Backwards)
+    for name, value in [
+        ("test.Any+json", {"a": [1, 2.0, None, ref]}),
+        ("test.Any+json", None),
+        ("test.Any+utf8", "text"),
+        ("test.Any+raw", b"\xc1"),
+        ("test.Any+reverse", "abc"),
+    ]:
+        assert await ref.ask(motet.Message(name, value)) == motet.Message(name, value)
+    for message, error, text in [
+        (motet.Message("test.Any+json", {"a": b"x"}), ValueError, "^a: .*binaries"),
+        (motet.Message("test.Any+utf8", b"x"), TypeError, "not text"),
+        (motet.Message("test.Any+raw", 5), TypeError, "not bytes"),
+        (motet.Message("test.Any+unheard-of", 5), ValueError, "not registered"),
+        (motet.Message("test.Any+", 5), ValueError, "behind the '\\+'"),
+    ]:
+        with pytest.raises(error, match=text):
+            ref.tell(message)
+
+
+async def test_payloads_that_their_codec_does_not_read_are_unhandled(system):
+    letters = Probe(system)
+    system.events.subscribe(letters.ref, "dead-letters")
+    ref = system.spawn(lambda context, message: context.reply(message))
+    raw = system._node
+    for name in (
+        "test.Job+json",
+        "test.Line+utf8",
+        "test.Any+json",
+        "test.Backwards+reverse",
+        "test.Any+unheard-of",
+    ):
+        assert _native.ref_tell(ref._handle, None, raw.codec.number(name), b"\xff[", None) == 0
         letter = await letters.expect(motet.DeadLetter)
         assert (letter.cause, letter.type) == (motet.Code.TYPE_MISMATCH, name)
-
-    run_local(main)
-
-
-def test_codecs_by_name():
-    async def main(system):
-        seen = []
-
-        async def echo(context, message):
-            seen.append(message)
-            context.reply(message)
-
-        ref = system.spawn(echo, "echo")
-        job = JsonJob(7, ref, Inner(3))
-        assert await ref.ask(job) == job
-        assert await ref.ask(Line("größer")) == Line("größer") and await ref.ask(Line("")) == Line("")
-        assert await ref.ask(Blob(b"\0\xff")) == Blob(b"\0\xff")
-        assert (await ref.ask(Backwards("ab"))).text == "ab" and isinstance(seen[-1], Backwards)
-        for name, value in [
-            ("test.Any+json", {"a": [1, 2.0, None, ref]}),
-            ("test.Any+json", None),
-            ("test.Any+utf8", "text"),
-            ("test.Any+raw", b"\xc1"),
-            ("test.Any+reverse", "abc"),
-        ]:
-            assert await ref.ask(motet.Message(name, value)) == motet.Message(name, value)
-        for message, error, text in [
-            (motet.Message("test.Any+json", {"a": b"x"}), ValueError, "^a: .*binaries"),
-            (motet.Message("test.Any+utf8", b"x"), TypeError, "not text"),
-            (motet.Message("test.Any+raw", 5), TypeError, "not bytes"),
-            (motet.Message("test.Any+unheard-of", 5), ValueError, "not registered"),
-            (motet.Message("test.Any+", 5), ValueError, "behind the '\\+'"),
-        ]:
-            with pytest.raises(error, match=text):
-                ref.tell(message)
-
-    run_local(main)
-
-
-def test_payloads_that_their_codec_does_not_read_are_unhandled():
-    async def main(system):
-        letters = Probe(system)
-        system.events.subscribe(letters.ref, "dead-letters")
-        ref = system.spawn(lambda context, message: context.reply(message))
-        raw = system._node
-        for name in (
-            "test.Job+json",
-            "test.Line+utf8",
-            "test.Any+json",
-            "test.Backwards+reverse",
-            "test.Any+unheard-of",
-        ):
-            assert _native.ref_tell(ref._handle, None, raw.codec.number(name), b"\xff[", None) == 0
-            letter = await letters.expect(motet.DeadLetter)
-            assert (letter.cause, letter.type) == (motet.Code.TYPE_MISMATCH, name)
-
-    run_local(main)
 
 
 def test_codecs_that_cannot_be():

@@ -28,50 +28,46 @@ def illness(system):
     return ""
 
 
-def test_handlers_that_await_a_lock_for_ever_end_the_life_of_a_node():
-    async def main(system):
-        released = asyncio.Event()
+@pytest.mark.settings(QUICK)
+async def test_handlers_that_await_a_lock_for_ever_end_the_life_of_a_node(system):
+    released = asyncio.Event()
 
-        async def hang(context, work):
-            await released.wait()
+    async def hang(context, work):
+        await released.wait()
 
-        system.spawn(hang, "customer-1").tell(Work(1))
-        assert "/user/customer-1 with meters.Work" in await until(lambda: illness(system), "the hang")
-        released.set()
-        await until(lambda: not illness(system), "the recovery")
-
-    run_local(main, **QUICK)
+    system.spawn(hang, "customer-1").tell(Work(1))
+    assert "/user/customer-1 with meters.Work" in await until(lambda: illness(system), "the hang")
+    released.set()
+    await until(lambda: not illness(system), "the recovery")
 
 
 @pytest.mark.parametrize("is_async", [False, True])
-def test_only_the_handler_that_blocks_the_loop_is_blamed(is_async):
-    async def main(system):
-        released, found = asyncio.Event(), []
+@pytest.mark.settings(QUICK)
+async def test_only_the_handler_that_blocks_the_loop_is_blamed(system, is_async):
+    released, found = asyncio.Event(), []
 
-        async def wait(context, work):
-            await released.wait()
-
-        def block(context, work):
-            watcher = threading.Thread(target=lambda: found.append(asyncio.run(until(is_blamed_alone, "the blame"))))
-            watcher.start()
-            watcher.join()
-            released.set()
-
-        async def block_later(context, work):
-            await asyncio.sleep(0)
-            block(context, work)
-
-        def is_blamed_alone():
-            return illness(system).endswith(": /user/culprit with meters.Work")
-
-        for number in range(300):
-            system.spawn(wait, f"customer-{number}").tell(Work(number))
-        await until(lambda: illness(system), "the hang")
-        system.spawn(block_later if is_async else block, "culprit").tell(Work(0))
+    async def wait(context, work):
         await released.wait()
-        assert found == [True]
 
-    run_local(main, **QUICK)
+    def block(context, work):
+        watcher = threading.Thread(target=lambda: found.append(asyncio.run(until(is_blamed_alone, "the blame"))))
+        watcher.start()
+        watcher.join()
+        released.set()
+
+    async def block_later(context, work):
+        await asyncio.sleep(0)
+        block(context, work)
+
+    def is_blamed_alone():
+        return illness(system).endswith(": /user/culprit with meters.Work")
+
+    for number in range(300):
+        system.spawn(wait, f"customer-{number}").tell(Work(number))
+    await until(lambda: illness(system), "the hang")
+    system.spawn(block_later if is_async else block, "culprit").tell(Work(0))
+    await released.wait()
+    assert found == [True]
 
 
 def test_code_that_blocks_the_loop_outside_of_handlers_is_logged_with_its_stack():
@@ -126,26 +122,22 @@ def test_the_probe_names_actors_only_to_readers_of_the_console():
     run_local(main, **QUICK, **{"http.enabled": True, "http.port": port})
 
 
-def test_a_backlog_of_direct_messages_is_load():
-    async def main():
-        released, seen = asyncio.Event(), []
+async def test_a_backlog_of_direct_messages_is_load():
+    released, seen = asyncio.Event(), []
 
-        async def hang(context, work):
-            seen.append(context._is_direct)
-            await released.wait()
+    async def hang(context, work):
+        seen.append(context._is_direct)
+        await released.wait()
 
-        async with motet.System({"log.level": "off", "cluster.load.interval": "100ms"}) as system:
-            system.cluster.join(system.address)
-            await system.cluster.wait_up(PATIENCE)
-            slow = system.spawn(hang)
-            for number in range(1000):
-                slow.tell(Work(number))
-            while (
-                sum((await system.ref("/system/load").ask(motet.load.GetLoads("waiting"), PATIENCE)).values.values())
-                < 500
-            ):
-                await asyncio.sleep(0.02)
-            assert seen == [True]
-            released.set()
-
-    asyncio.run(asyncio.wait_for(main(), PATIENCE))
+    async with motet.System({"log.level": "off", "cluster.load.interval": "100ms"}) as system:
+        system.cluster.join(system.address)
+        await system.cluster.wait_up(PATIENCE)
+        slow = system.spawn(hang)
+        for number in range(1000):
+            slow.tell(Work(number))
+        while (
+            sum((await system.ref("/system/load").ask(motet.load.GetLoads("waiting"), PATIENCE)).values.values()) < 500
+        ):
+            await asyncio.sleep(0.02)
+        assert seen == [True]
+        released.set()

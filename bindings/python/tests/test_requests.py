@@ -118,40 +118,34 @@ class Register(motet.Discovery):
         return self.bad.pop() if self.bad else list(self.addresses)
 
 
-def test_nodes_find_each_other():
-    async def main():
-        register = Register()
-        settings = {**FAST, "cluster.discovery.method": "custom", "cluster.discovery.interval": "50ms"}
-        nodes = [motet.System(settings) for _ in range(3)]
-        register.addresses = [node.address for node in nodes]
-        for node in nodes:
-            node.cluster.set_discovery(register)
-        for node in nodes:
-            await node.cluster.wait_up(60)
-            await until(lambda node=node: len(node.cluster.state().members) == 3, "one cluster")
-        assert not register.bad
-        for node in nodes:
-            await node.close()
-
-    asyncio.run(asyncio.wait_for(main(), 120))
+async def test_nodes_find_each_other():
+    register = Register()
+    settings = {**FAST, "cluster.discovery.method": "custom", "cluster.discovery.interval": "50ms"}
+    nodes = [motet.System(settings) for _ in range(3)]
+    register.addresses = [node.address for node in nodes]
+    for node in nodes:
+        node.cluster.set_discovery(register)
+    for node in nodes:
+        await node.cluster.wait_up(60)
+        await until(lambda node=node: len(node.cluster.state().members) == 3, "one cluster")
+    assert not register.bad
+    for node in nodes:
+        await node.close()
 
 
-def test_what_is_neither_is_refused():
-    async def main():
-        async with motet.System(FAST) as system:
-            with pytest.raises(TypeError, match="a motet.Lease was expected, not None"):
-                system.cluster.set_lease(None)
-            with pytest.raises(TypeError, match="a motet.Discovery was expected, not 7"):
-                system.cluster.set_discovery(7)
-            with pytest.raises(TypeError, match="abstract"):
-                motet.Lease()
-        with pytest.raises(motet.ClosedError):
-            system.cluster.set_lease(Keeper(lambda: True))
-        with pytest.raises(motet.ClosedError):
-            system.cluster.set_discovery(Register())
-        async with motet.System({"log.level": "off", "remote.enabled": False}) as alone:
-            with pytest.raises(motet.Error, match="cluster") as refused:
-                alone.cluster.set_lease(Keeper(lambda: True))
-            assert refused.value.code is motet.Code.INVALID_STATE
-
-    asyncio.run(asyncio.wait_for(main(), 120))
+async def test_what_is_neither_is_refused():
+    async with motet.System(FAST) as system:
+        with pytest.raises(TypeError, match="a motet.Lease was expected, not None"):
+            system.cluster.set_lease(None)
+        with pytest.raises(TypeError, match="a motet.Discovery was expected, not 7"):
+            system.cluster.set_discovery(7)
+        with pytest.raises(TypeError, match="abstract"):
+            motet.Lease()
+    with pytest.raises(motet.ClosedError):
+        system.cluster.set_lease(Keeper(lambda: True))
+    with pytest.raises(motet.ClosedError):
+        system.cluster.set_discovery(Register())
+    async with motet.System({"log.level": "off", "remote.enabled": False}) as alone:
+        with pytest.raises(motet.Error, match="cluster") as refused:
+            alone.cluster.set_lease(Keeper(lambda: True))
+        assert refused.value.code is motet.Code.INVALID_STATE

@@ -143,7 +143,7 @@ def test_settings_come_from_file_environment_and_code(tmp_path, monkeypatch):
         assert system.address == "motet://code" and system.uid != 0
 
 
-def test_closing_is_idempotent_and_stops_actors():
+async def test_closing_is_idempotent_and_stops_actors():
     started, stopped = [], []
 
     class Last(motet.Actor):
@@ -154,35 +154,29 @@ def test_closing_is_idempotent_and_stops_actors():
             await asyncio.sleep(0.01)
             stopped.append(1)
 
-    async def main():
-        async with motet.System(LOCAL) as system:
-            for _ in range(10):
-                system.spawn(Last)
-            await until(lambda: len(started) == 10, "the start")
-            await asyncio.gather(system.close(), system.close())
-            assert len(stopped) == 10
-            await system.wait_closed()
-        await system.close()
-
-    asyncio.run(main())
+    async with motet.System(LOCAL) as system:
+        for _ in range(10):
+            system.spawn(Last)
+        await until(lambda: len(started) == 10, "the start")
+        await asyncio.gather(system.close(), system.close())
+        assert len(stopped) == 10
+        await system.wait_closed()
+    await system.close()
 
 
-def test_closing_cuts_off_what_does_not_end():
-    async def main():
-        system = motet.System(LOCAL)
-        started = asyncio.Event()
+async def test_closing_cuts_off_what_does_not_end():
+    system = motet.System(LOCAL)
+    started = asyncio.Event()
 
-        async def forever(context, message):
-            started.set()
-            await asyncio.sleep(3600)
+    async def forever(context, message):
+        started.set()
+        await asyncio.sleep(3600)
 
-        system.spawn(forever).tell(Work())
-        await started.wait()
-        with pytest.raises(motet.TimeoutError):
-            await system.close(timeout=0.2)
-        assert system.closed
-
-    asyncio.run(main())
+    system.spawn(forever).tell(Work())
+    await started.wait()
+    with pytest.raises(motet.TimeoutError):
+        await system.close(timeout=0.2)
+    assert system.closed
 
 
 def test_a_handler_that_is_cut_off_is_cancelled_without_a_word():
@@ -208,16 +202,13 @@ except motet.TimeoutError:
     assert (result.returncode, result.stdout, result.stderr) == (0, "cancelled True\n", "")
 
 
-def test_a_handler_may_close_the_system():
+async def test_a_handler_may_close_the_system():
     async def close(context, message):
         await context.system.close()
 
-    async def main():
-        async with motet.System(LOCAL) as system:
-            system.spawn(close).tell(Work())
-            await asyncio.wait_for(system.wait_closed(), 60)
-
-    asyncio.run(main())
+    async with motet.System(LOCAL) as system:
+        system.spawn(close).tell(Work())
+        await asyncio.wait_for(system.wait_closed(), 60)
 
 
 def test_many_systems_one_after_another():
@@ -239,24 +230,21 @@ def test_many_systems_one_after_another():
         time.sleep(0.005)
 
 
-def test_a_million_messages_do_not_grow_the_process():
-    async def main(system):
-        ref = system.spawn(lambda context, message: context.reply(message) if message.number % 1000 == 0 else None)
+async def test_a_million_messages_do_not_grow_the_process(system):
+    ref = system.spawn(lambda context, message: context.reply(message) if message.number % 1000 == 0 else None)
 
-        async def round_trip(count):
-            for start in range(0, count, 1000):
-                for number in range(start + 1, start + 1000):
-                    ref.tell(Work(number))
-                await ref.ask(Work(start))
+    async def round_trip(count):
+        for start in range(0, count, 1000):
+            for number in range(start + 1, start + 1000):
+                ref.tell(Work(number))
+            await ref.ask(Work(start))
 
-        await round_trip(100_000)
-        gc.collect()
-        before = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
-        await round_trip(900_000)
-        gc.collect()
-        assert resource.getrusage(resource.RUSAGE_SELF).ru_maxrss - before < 8 * 1024  # in KiB
-
-    run_local(main)
+    await round_trip(100_000)
+    gc.collect()
+    before = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
+    await round_trip(900_000)
+    gc.collect()
+    assert resource.getrusage(resource.RUSAGE_SELF).ru_maxrss - before < 8 * 1024  # in KiB
 
 
 def in_thread(call, *arguments):
@@ -287,19 +275,16 @@ def test_waiting_for_the_end_lets_the_thread_run_that_closes():
         other.join()
 
 
-def test_telling_from_many_threads():
+async def test_telling_from_many_threads(system):
     received = []
 
-    async def main(system):
-        ref = system.spawn(lambda context, message: received.append(message.number))
-        threads = [threading.Thread(target=lambda n=n: [ref.tell(Work(n)) for _ in range(500)]) for n in range(8)]
-        for thread in threads:
-            thread.start()
-        await until(lambda: len(received) == 4000, "all messages")
-        for thread in threads:
-            thread.join()
-
-    run_local(main)
+    ref = system.spawn(lambda context, message: received.append(message.number))
+    threads = [threading.Thread(target=lambda n=n: [ref.tell(Work(n)) for _ in range(500)]) for n in range(8)]
+    for thread in threads:
+        thread.start()
+    await until(lambda: len(received) == 4000, "all messages")
+    for thread in threads:
+        thread.join()
 
 
 @pytest.mark.parametrize(
@@ -402,19 +387,16 @@ asyncio.run(main())""",
     assert result.returncode == 0 and "closed" in result.stdout, result.stderr
 
 
-def test_closing_while_a_thread_polls_is_safe():
-    async def main():
-        def take(dispatcher, results):
-            results.append(_native.dispatcher_take(dispatcher, _native.batch_new(), 8, 60_000))
+async def test_closing_while_a_thread_polls_is_safe():
+    def take(dispatcher, results):
+        results.append(_native.dispatcher_take(dispatcher, _native.batch_new(), 8, 60_000))
 
-        for _ in range(50):
-            results = []
-            async with motet.System(LOCAL) as system:
-                poller = in_thread(take, system._node.dispatcher, results)
-            poller.join(60)
-            assert not poller.is_alive() and results == [None]
-
-    asyncio.run(main())
+    for _ in range(50):
+        results = []
+        async with motet.System(LOCAL) as system:
+            poller = in_thread(take, system._node.dispatcher, results)
+        poller.join(60)
+        assert not poller.is_alive() and results == [None]
 
 
 def test_errors_have_code_name_and_class():

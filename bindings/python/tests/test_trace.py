@@ -80,29 +80,23 @@ def test_a_message_that_was_handed_out_twice_has_one_span(tmp_path, monkeypatch)
     assert len([span for span in spans_in(path) if span["traceId"] == trace_id]) == 4
 
 
-def test_a_trace_from_outside_goes_on():
-    async def main(system):
-        parent = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"
-        with system.span("request", traceparent=parent) as span:
-            assert span.traceparent.split("-")[1] == parent.split("-")[1]
-        with system.span("request", traceparent="nonsense") as span:
-            assert span.traceparent.split("-")[1] != parent.split("-")[1]
-
-    run_local(main)
+async def test_a_trace_from_outside_goes_on(system):
+    parent = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"
+    with system.span("request", traceparent=parent) as span:
+        assert span.traceparent.split("-")[1] == parent.split("-")[1]
+    with system.span("request", traceparent="nonsense") as span:
+        assert span.traceparent.split("-")[1] != parent.split("-")[1]
 
 
-def test_an_ended_span_says_so():
-    async def main(system):
-        with pytest.raises(ValueError), system.span("once") as span:
-            raise ValueError("a zero \0 inside")
-        for use in (lambda: span.set("a", 1), span.hand_off, span.__enter__):
-            with pytest.raises(motet.Error, match="the span has ended"):
-                use()
-
-    run_local(main)
+async def test_an_ended_span_says_so(system):
+    with pytest.raises(ValueError), system.span("once") as span:
+        raise ValueError("a zero \0 inside")
+    for use in (lambda: span.set("a", 1), span.hand_off, span.__enter__):
+        with pytest.raises(motet.Error, match="the span has ended"):
+            use()
 
 
-def test_start_and_stop_belong_to_their_traces():
+async def test_start_and_stop_belong_to_their_traces(system):
     seen = []
 
     class Reporter(motet.Actor):
@@ -112,16 +106,13 @@ def test_start_and_stop_belong_to_their_traces():
         def post_stop(self, context):
             seen.append(motet.current_traceparent())
 
-    async def main(system):
-        with system.span("spawn") as spawn:
-            ref = system.spawn(Reporter)
-        await until(lambda: seen, "the start")
-        with system.span("stop") as stop:
-            ref.stop()
-        await until(lambda: len(seen) == 2, "the stop")
-        assert seen == [spawn.traceparent, stop.traceparent]
-
-    run_local(main)
+    with system.span("spawn") as spawn:
+        ref = system.spawn(Reporter)
+    await until(lambda: seen, "the start")
+    with system.span("stop") as stop:
+        ref.stop()
+    await until(lambda: len(seen) == 2, "the stop")
+    assert seen == [spawn.traceparent, stop.traceparent]
 
 
 def test_a_long_chain_of_messages_starts_a_linked_trace(tmp_path):
@@ -204,64 +195,52 @@ def test_baggage_goes_down_but_not_up(tmp_path, ratio):
     assert seen == ["plan=gold", "plan=gold,left=2", "plan=gold,left=1"]
 
 
-def test_a_handler_in_a_span_cannot_ask_itself():
-    async def main(system):
-        async def handler(context, message):
-            with system.span("step"):
-                await context.self.ask(message)
+async def test_a_handler_in_a_span_cannot_ask_itself(system):
+    async def handler(context, message):
+        with system.span("step"):
+            await context.self.ask(message)
 
-        with pytest.raises(motet.Error, match="asks itself"):
-            await system.spawn(handler).ask(Hop(0))
-
-    run_local(main)
+    with pytest.raises(motet.Error, match="asks itself"):
+        await system.spawn(handler).ask(Hop(0))
 
 
-def test_close_in_a_span_of_a_handler_does_not_wait():
-    async def main(system):
-        returned = asyncio.Event()
+async def test_close_in_a_span_of_a_handler_does_not_wait(system):
+    returned = asyncio.Event()
 
-        async def handler(context, message):
-            with system.span("step"):
-                await system.close()
-            returned.set()
+    async def handler(context, message):
+        with system.span("step"):
+            await system.close()
+        returned.set()
 
-        system.spawn(handler).tell(Hop(0))
-        await until(returned.is_set, "the return of close")
-
-    run_local(main)
+    system.spawn(handler).tell(Hop(0))
+    await until(returned.is_set, "the return of close")
 
 
-def test_spans_end_in_any_order():
-    async def main(system):
-        def steps():
-            with system.span("outer"):
-                yield
+async def test_spans_end_in_any_order(system):
+    def steps():
+        with system.span("outer"):
+            yield
 
-        generator = steps()
-        next(generator)
-        with system.span("inner") as inner:
-            generator.close()
-            assert motet.current_traceparent() == inner.traceparent
-            with pytest.raises(motet.Error, match="already in a `with` block"):
-                inner.__enter__()
-        assert motet.current_traceparent() is None
-
-    run_local(main)
+    generator = steps()
+    next(generator)
+    with system.span("inner") as inner:
+        generator.close()
+        assert motet.current_traceparent() == inner.traceparent
+        with pytest.raises(motet.Error, match="already in a `with` block"):
+            inner.__enter__()
+    assert motet.current_traceparent() is None
 
 
-def test_a_timer_belongs_to_the_current_span():
-    async def main(system):
-        seen = []
+async def test_a_timer_belongs_to_the_current_span(system):
+    seen = []
 
-        def handler(context, message):
-            if message.left == 0:
-                seen.append(system.baggage("user"))
-                return
-            with system.span("plan") as span:
-                span.set_baggage("user", "Ada")
-                context.timer("key", 0, Hop(0))
+    def handler(context, message):
+        if message.left == 0:
+            seen.append(system.baggage("user"))
+            return
+        with system.span("plan") as span:
+            span.set_baggage("user", "Ada")
+            context.timer("key", 0, Hop(0))
 
-        system.spawn(handler).tell(Hop(1))
-        assert await until(lambda: seen, "the message of the timer") == ["Ada"]
-
-    run_local(main)
+    system.spawn(handler).tell(Hop(1))
+    assert await until(lambda: seen, "the message of the timer") == ["Ada"]
