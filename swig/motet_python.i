@@ -8,6 +8,8 @@
  * SWIG runs with -threads, so that every wrapper releases the interpreter lock. Functions that never block keep the
  * lock (%nothread): releasing it would cost more than their work. The functions written by hand below use Python
  * objects and so need the lock.
+ *
+ * SWIG also writes the stub file _c_api.pyi for type checkers. The typemaps "pytyping" name the types in it.
  */
 %module(package="motet") native
 
@@ -121,6 +123,11 @@ PyObject *make_bytes(const uint8_t *data, size_t size) {
 if (!motet::python::add_classes(m)) return -1;
 %}
 
+%pythonstubbegin %{
+from collections.abc import Callable, Iterable
+from motet._native import Polled
+%}
+
 /* A type whose values are capsules, and the function that frees one. */
 %define %motet_handle(TYPE, FREE...)
 %{
@@ -139,6 +146,11 @@ static void TYPE##_destroy(PyObject *capsule) {
     $result = instead($result, make_handle(*$1, #TYPE, TYPE##_destroy));
 }
 %typemap(out) TYPE * { $result = make_handle($1, #TYPE, TYPE##_destroy); }
+%pythonstubcode %{
+class TYPE: ...
+%}
+%typemap(pytyping, out=#TYPE) TYPE *, const TYPE * "TYPE | None"
+%typemap(pytyping) TYPE **out #TYPE
 %enddef
 
 %motet_handle(motet_config_t, motet_config_free(handle))
@@ -177,14 +189,17 @@ static void TYPE##_destroy(PyObject *capsule) {
     $result = instead($result, make_bytes(motet_bytes_data(*$1), motet_bytes_size(*$1)));
     motet_bytes_free(*$1);
 }
+%typemap(pytyping) motet_bytes_t **out "bytes"
 
 /* An output number. */
 %typemap(in, numinputs=0) uint64_t *task (uint64_t number = 0) "$1 = &number;"
 %typemap(argout) uint64_t *task {
     $result = instead($result, PyLong_FromUnsignedLongLong(*$1));
 }
+%typemap(pytyping) uint64_t *task "int"
 
 /* An error is raised. After success, the result is the output value. */
+%typemap(pytyping) motet_error_t * "None"
 %typemap(out) motet_error_t * {
     if ($1) {
         raise_error(motet_error_code($1), motet_error_message($1), motet_error_retriable($1) != 0);
@@ -199,6 +214,9 @@ static void TYPE##_destroy(PyObject *capsule) {
     if (!read_text($input, const_cast<const char **>(&$1))) SWIG_fail;
 }
 %typemap(freearg) const char * ""
+%typemap(pytyping, out="str") const char * "str | None"
+%typemap(pytyping) const char *motet_config_get, const char *motet_system_type_name "str | None"
+%typemap(pytyping) const char *MOTET_VERSION_STRING "str"
 
 /* Input bytes: any object with the buffer protocol, or None for no bytes. */
 %typemap(in) (const uint8_t *data, size_t size) (Py_buffer view = {}) {
@@ -207,6 +225,7 @@ static void TYPE##_destroy(PyObject *capsule) {
     $2 = static_cast<size_t>(view.len);
 }
 %typemap(freearg) (const uint8_t *data, size_t size) "PyBuffer_Release(&view$argnum);"
+%typemap(pytyping) (const uint8_t *data, size_t size) "bytes | bytearray | memoryview | None"
 %apply (const uint8_t *data, size_t size) { (const uint8_t *trace, size_t trace_size) }
 
 /* Input node numbers: any iterable. */
@@ -221,6 +240,7 @@ static void TYPE##_destroy(PyObject *capsule) {
     $1 = numbers.data();
     $2 = numbers.size();
 }
+%typemap(pytyping) (const int32_t *nodes, size_t count) "Iterable[int]"
 
 /* Functions that are replaced below by functions that return Python values, or that Python does not need. */
 %ignore motet_system_address;
@@ -420,6 +440,15 @@ bool read_batch(const motet_batch_t *batch, PyObject *claims, PyObject *answers,
 
 } // namespace
 %}
+
+%typemap(pytyping) PyObject *dispatcher_take "Polled | None"
+%typemap(pytyping) PyObject *factory "Callable[[int, str, bool], Exception]"
+%typemap(pytyping) PyObject *handle "motet_span_t"
+%typemap(pytyping) PyObject *set_error_factory, PyObject *span_finish "None"
+%typemap(pytyping) PyObject *system_address, PyObject *system_metrics, PyObject *ref_path, PyObject *ref_name,
+    PyObject *trace_format "str"
+%typemap(pytyping) PyObject *ref_children "list[motet_ref_t]"
+%typemap(pytyping) PyObject *trace_parse, PyObject *span_trace "bytes | None"
 
 %inline %{
 /* Polls once and returns the deliveries as (claims, answers, requests), or None if the dispatcher is closed. Releases

@@ -5,7 +5,7 @@ project(motet_python LANGUAGES CXX)
 
 if(SKBUILD)
     set(soabi ${SKBUILD_SOABI})
-    find_package(SWIG 4.4 REQUIRED)
+    find_package(SWIG 4.5 REQUIRED)
     set(swig ${SWIG_EXECUTABLE})
     find_package(PkgConfig)
     if(PkgConfig_FOUND)
@@ -38,8 +38,13 @@ find_package(Python3 3.11 REQUIRED COMPONENTS Interpreter Development.Module)
 set(interface ${PROJECT_SOURCE_DIR}/swig/motet_python.i)
 file(GLOB_RECURSE headers CONFIGURE_DEPENDS ${headers_dir}/motet/*.h)
 set(wrapper ${PROJECT_BINARY_DIR}/motet_python_wrap.cpp)
-add_custom_command(OUTPUT ${wrapper}
-    COMMAND ${swig} -python -c++ -threads -I${PROJECT_SOURCE_DIR}/swig -I${headers_dir} -outdir ${PROJECT_BINARY_DIR} -o ${wrapper} ${interface}
+set(stub ${PROJECT_BINARY_DIR}/_c_api.pyi)
+# SWIG 4.5 types every function with an output argument as if it returned a list, but ours return the value itself.
+add_custom_command(OUTPUT ${wrapper} ${stub}
+    COMMAND ${swig} -python -c++ -threads -typehints -pyifile _c_api.pyi -I${PROJECT_SOURCE_DIR}/swig -I${headers_dir}
+        -outdir ${PROJECT_BINARY_DIR} -o ${wrapper} ${interface}
+    COMMAND sed -i -E "s/typing.List.typing.Union.None, (\\w+)../\\1/" ${stub}
+    VERBATIM
     DEPENDS ${interface} ${PROJECT_SOURCE_DIR}/swig/motet.i ${headers})
 
 file(GLOB native_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/native/*.cpp)
@@ -55,6 +60,7 @@ target_compile_options(motet_python PRIVATE -Wall -Wno-cast-function-type)
 set_target_properties(motet_python PROPERTIES OUTPUT_NAME _native SUFFIX .${soabi}.so CXX_VISIBILITY_PRESET hidden)
 if(SKBUILD)
     install(TARGETS motet_python DESTINATION motet)
+    install(FILES ${stub} DESTINATION motet)
     return()
 endif()
 
@@ -74,6 +80,7 @@ foreach(file ${python_files})
     file(MAKE_DIRECTORY ${folder})
     file(CREATE_LINK ${source_dir}/${file} ${package_dir}/${file} SYMBOLIC)
 endforeach()
+file(CREATE_LINK ${stub} ${package_dir}/_c_api.pyi SYMBOLIC)
 
 if(MOTET_TESTS)
     set(path ${CMAKE_BINARY_DIR}/python:${CMAKE_SOURCE_DIR}/build/tools/python)  # see scripts/lib/setup

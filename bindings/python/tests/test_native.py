@@ -1,4 +1,4 @@
-"""The native module has exactly the functions of its stub file."""
+"""The native module has exactly the functions of its stub files."""
 
 import ast
 import importlib
@@ -12,9 +12,9 @@ from motet import _native
 
 
 def test_the_stub_names_everything_and_nothing_else():
-    stub = ast.parse((Path(motet.__file__).parent / "_native.pyi").read_text())
+    stub = ast.parse("".join(file.read_text() for file in Path(motet.__file__).parent.glob("*.pyi")))
     functions = {node.name for node in stub.body if isinstance(node, ast.FunctionDef)}
-    classes = [node for node in stub.body if isinstance(node, ast.ClassDef) and not node.name.endswith("Handle")]
+    classes = [node for node in stub.body if isinstance(node, ast.ClassDef) and not node.name.endswith("_t")]
     for node in classes:
         members = {each.name if isinstance(each, ast.FunctionDef) else each.target.id for each in node.body}
         assert members == {name for name in vars(getattr(_native, node.name)) if not name.startswith("__")}
