@@ -4,7 +4,7 @@
 #include <thread>
 
 #include "capi/src/objects.h"
-#include "tests/stress/cast.h"
+#include "tests/stress/actor_set.h"
 #include "tests/stress/memory.h"
 
 namespace motet::stress {
@@ -15,20 +15,20 @@ constexpr int kMaxHops = 3;
 
 // Watches all actors and never stops. The threads that spawn actors also start the watches.
 int32_t observe(motet_context_t *, const motet_message_t *message, void *state) {
-    auto &cast = *static_cast<Cast *>(state);
+    auto &actors = *static_cast<ActorSet *>(state);
     if (motet_message_type(message) == MOTET_TYPE_TERMINATED) {
-        std::lock_guard lock(cast.mutex);
-        const auto found = cast.observed.find(motet_message_sender(message));
-        if (found == cast.observed.end()) {
-            cast.ledger.violated("terminated", "the observer was told twice");
+        std::lock_guard lock(actors.mutex);
+        const auto found = actors.observed.find(motet_message_sender(message));
+        if (found == actors.observed.end()) {
+            actors.ledger.violated("terminated", "the observer was told twice");
             return MOTET_OK;
         }
         Actor &actor = *found->second;
-        cast.observed.erase(found);
+        actors.observed.erase(found);
         ++actor.announced;
         if (actor.lives()) {
-            cast.ledger.violated("terminated",
-                                 "actor " + std::to_string(actor.number) + " lives, and its end was told");
+            actors.ledger.violated("terminated",
+                                   "actor " + std::to_string(actor.number) + " lives, and its end was told");
         }
     }
     return MOTET_OK;
@@ -41,7 +41,7 @@ void check(Ledger &ledger, motet_error_t *error) {
     }
 }
 
-void begin(Cast &cast, Stage &stage) {
+void begin(ActorSet &actors, Stage &stage) {
     static constexpr std::pair<const char *, const char *> kSettings[] = {
         {"remote.enabled", "off"},
         {"log.level", "off"},
@@ -62,29 +62,29 @@ void begin(Cast &cast, Stage &stage) {
         {"dead-letters.history-size", "1000000"}};
     motet_config_t *config = motet_config_new();
     for (const auto &[key, value] : kSettings) {
-        check(cast.ledger, motet_config_set(config, key, value));
+        check(actors.ledger, motet_config_set(config, key, value));
     }
-    check(cast.ledger, stage.start(config, &cast.system));
+    check(actors.ledger, stage.start(config, &actors.system));
     motet_config_free(config);
-    cast.work_type = motet_system_type(cast.system, "stress.Work");
-    cast.urgent_type = motet_system_type(cast.system, "stress.Urgent");
-    cast.answer_type = motet_system_type(cast.system, "stress.Answer");
-    cast.tick_type = motet_system_type(cast.system, "stress.Tick");
-    motet_props_t *props = motet_props_new(observe, &cast);
-    check(cast.ledger, motet_system_spawn(cast.system, props, "observer", nullptr, 0, &cast.observer));
+    actors.work_type = motet_system_type(actors.system, "stress.Work");
+    actors.urgent_type = motet_system_type(actors.system, "stress.Urgent");
+    actors.answer_type = motet_system_type(actors.system, "stress.Answer");
+    actors.tick_type = motet_system_type(actors.system, "stress.Tick");
+    motet_props_t *props = motet_props_new(observe, &actors);
+    check(actors.ledger, motet_system_spawn(actors.system, props, "observer", nullptr, 0, &actors.observer));
     motet_props_free(props);
     for (uint32_t slot = 0; slot < kSlots; ++slot) {
-        cast.spawn(top_kind(cast.beginning), nullptr, slot);
+        actors.spawn(top_kind(actors.beginning), nullptr, slot);
     }
 }
 
 // Performs one random action of a driver.
-void drive(Cast &cast, Sender &sender, Random &random) {
+void drive(ActorSet &actors, Sender &sender, Random &random) {
     const auto slot = static_cast<uint32_t>(random.next());
-    const Whom to = cast.pick(slot);
+    const Whom to = actors.pick(slot);
     const uint64_t act = random.below(24);
     if (act < 3) {
-        cast.spawn(top_kind(random), nullptr, slot);
+        actors.spawn(top_kind(random), nullptr, slot);
     } else if (!to.ref) {
         return;
     } else if (act == 3) {
@@ -93,24 +93,24 @@ void drive(Cast &cast, Sender &sender, Random &random) {
         const motet_type_t type = act == 4 ? MOTET_TYPE_POISON_PILL : MOTET_TYPE_KILL;
         (void)motet_ref_tell(to.ref, nullptr, type, nullptr, 0, nullptr, 0);
     } else if (act < 9) {
-        cast.ask(sender, to, random);
+        actors.ask(sender, to, random);
     } else if (act < 12 && !to.actor->pool) {  // a router with other children does not stop with its routees
-        cast.spawn(kinds()[random.below(kinds().size())], to.ref, slot + 1);
+        actors.spawn(kinds()[random.below(kinds().size())], to.ref, slot + 1);
     } else {
         for (uint64_t burst = act < 15 ? 8 : 1; burst > 0; --burst) {
-            cast.tell(nullptr, sender, to, random, kMaxHops);
+            actors.tell(nullptr, sender, to, random, kMaxHops);
         }
     }
 }
 
-std::vector<std::function<bool()>> drivers(Cast &cast, const Plan &plan) {
+std::vector<std::function<bool()>> drivers(ActorSet &actors, const Plan &plan) {
     std::vector<std::function<bool()>> all;
     for (int i = 0; i < plan.drivers; ++i) {
         auto sender = std::make_shared<Sender>();
-        sender->number = cast.ledger.new_number();
+        sender->number = actors.ledger.new_number();
         auto random = std::make_shared<Random>(Random::keyed(plan.seed, static_cast<uint64_t>(i) + 100));
-        all.push_back([&cast, sender, random, left = plan.acts]() mutable {
-            drive(cast, *sender, *random);
+        all.push_back([&actors, sender, random, left = plan.acts]() mutable {
+            drive(actors, *sender, *random);
             return --left > 0;
         });
     }
@@ -118,13 +118,13 @@ std::vector<std::function<bool()>> drivers(Cast &cast, const Plan &plan) {
 }
 
 // Ends the system and checks the sums.
-void end(Cast &cast, Stage &stage, Outcome &outcome) {
-    Ledger &ledger = cast.ledger;
+void end(ActorSet &actors, Stage &stage, Outcome &outcome) {
+    Ledger &ledger = actors.ledger;
     if (!stage.settle([&] { return ledger.not_yet_announced().empty(); })) {
         ledger.violated("terminated", "never came: " + ledger.not_yet_announced());
     }
-    Ptr<Node> node = capi::systems().find(cast.system);
-    check(ledger, motet_system_close(cast.system, 60'000));
+    Ptr<Node> node = capi::systems().find(actors.system);
+    check(ledger, motet_system_close(actors.system, 60'000));
     uint64_t letters = 0;
     for (const auto &[cause, count] : node->system().dead_letters().counts()) {
         letters += count;
@@ -140,13 +140,13 @@ void end(Cast &cast, Stage &stage, Outcome &outcome) {
     }
     node = nullptr;
     if (ledger.strikes(Mutant::leak)) {
-        cast.kept = motet_ref_retain(cast.slots[0].ref ? cast.slots[0].ref : cast.observer);
+        actors.kept = motet_ref_retain(actors.slots[0].ref ? actors.slots[0].ref : actors.observer);
     }
-    for (Whom &slot : cast.slots) {
+    for (Whom &slot : actors.slots) {
         slot = Whom();
     }
-    motet_ref_free(cast.observer);
-    motet_system_free(cast.system);
+    motet_ref_free(actors.observer);
+    motet_system_free(actors.system);
     stage.end();
     ledger.close(by_type);
 }
@@ -156,20 +156,20 @@ void end(Cast &cast, Stage &stage, Outcome &outcome) {
 Outcome play(const Plan &plan, Stage &stage) {
     Outcome outcome;
     const int64_t blocks = blocks_in_use();
-    Cast cast(plan.seed, plan.mutant);
-    begin(cast, stage);
-    stage.play(drivers(cast, plan));
-    end(cast, stage, outcome);
+    ActorSet actors(plan.seed, plan.mutant);
+    begin(actors, stage);
+    stage.play(drivers(actors, plan));
+    end(actors, stage, outcome);
     // A thread that has ended may still release objects.
-    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(cast.kept ? 0 : 60);
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(actors.kept ? 0 : 60);
     while (blocks_in_use() > blocks && std::chrono::steady_clock::now() < deadline) {
         std::this_thread::yield();
     }
     if (blocks_in_use() > blocks) {
-        cast.ledger.violated("leak", std::to_string(blocks_in_use() - blocks) + " blocks are still in use");
+        actors.ledger.violated("leak", std::to_string(blocks_in_use() - blocks) + " blocks are still in use");
     }
-    motet_ref_free(cast.kept);
-    Ledger &ledger = cast.ledger;
+    motet_ref_free(actors.kept);
+    Ledger &ledger = actors.ledger;
     outcome.violations = ledger.violations();
     outcome.sent = ledger.sent;
     outcome.handled = ledger.handled;

@@ -1,4 +1,4 @@
-#include "tests/sim/correspondence.h"
+#include "tests/sim/remoting_scenario.h"
 #include "tests/sim/seeds.h"
 
 #include <gtest/gtest.h>
@@ -15,15 +15,15 @@ void run_seeds(bool lives_end, bool pauses = false, bool cluster = false) {
     uint64_t breaks = 0;
     uint64_t quarantines = 0;
     for (const uint64_t seed : sim_seeds(5)) {
-        Correspondence correspondence({.seed = seed, .lives_end = lives_end, .cluster = cluster, .pauses = pauses});
-        for (const std::string &violation : correspondence.run()) {
+        RemotingScenario scenario({.seed = seed, .lives_end = lives_end, .cluster = cluster, .pauses = pauses});
+        for (const std::string &violation : scenario.run()) {
             ADD_FAILURE() << "seed " << seed << ": " << violation << "\nagain: MOTET_SIM_SEED=" << seed;
         }
-        sent += correspondence.sent;
-        handled += correspondence.handled;
-        ends_told += correspondence.ends_told;
-        breaks += correspondence.breaks;
-        quarantines += correspondence.quarantines;
+        sent += scenario.sent;
+        handled += scenario.handled;
+        ends_told += scenario.ends_told;
+        breaks += scenario.breaks;
+        quarantines += scenario.quarantines;
     }
     std::printf("%llu letters, %llu handled; %llu ends told; %llu associations broke, %llu lives were given up\n",
                 static_cast<unsigned long long>(sent), static_cast<unsigned long long>(handled),
@@ -34,25 +34,25 @@ void run_seeds(bool lives_end, bool pauses = false, bool cluster = false) {
     EXPECT_GT(breaks, 0u);
 }
 
-TEST(Correspondence, HoldsWhileConnectionsFail) { run_seeds(false); }
+TEST(RemotingScenario, HoldsWhileConnectionsFail) { run_seeds(false); }
 
-TEST(Correspondence, HoldsWhileNodesEnd) { run_seeds(true); }
+TEST(RemotingScenario, HoldsWhileNodesEnd) { run_seeds(true); }
 
-TEST(Correspondence, HoldsWhileAllAreSilentForLong) { run_seeds(false, true); }
+TEST(RemotingScenario, HoldsWhileAllAreSilentForLong) { run_seeds(false, true); }
 
-TEST(Correspondence, HoldsWhileNodesEndAndAllAreSilentForLong) { run_seeds(true, true); }
+TEST(RemotingScenario, HoldsWhileNodesEndAndAllAreSilentForLong) { run_seeds(true, true); }
 
-TEST(Correspondence, HoldsInAClusterWhileNodesEnd) { run_seeds(true, false, true); }
+TEST(RemotingScenario, HoldsInAClusterWhileNodesEnd) { run_seeds(true, false, true); }
 
-TEST(Correspondence, EachCheckCanFail) {
+TEST(RemotingScenario, EachCheckCanFail) {
     for (const auto &[forgery, check] :
          {std::pair(Forgery::another_reader, "address"), std::pair(Forgery::read_twice, "order"),
           std::pair(Forgery::unread, "sum"), std::pair(Forgery::lost_with_connection, "kept"),
           std::pair(Forgery::end_told_twice, "terminated"), std::pair(Forgery::no_end_told, "terminated"),
           std::pair(Forgery::all_unread, "last words"), std::pair(Forgery::association_told_twice, "events")}) {
         SCOPED_TRACE(check);
-        Correspondence correspondence({.seed = 1, .forgery = forgery});
-        const std::vector<std::string> violations = correspondence.run();
+        RemotingScenario scenario({.seed = 1, .forgery = forgery});
+        const std::vector<std::string> violations = scenario.run();
         ASSERT_FALSE(violations.empty());
         EXPECT_NE(violations.front().find(std::string(check) + ":"), std::string::npos) << violations.front();
     }

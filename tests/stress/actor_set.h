@@ -1,4 +1,4 @@
-// Cast: the system and all actors of a run, with their kinds and refs.
+// ActorSet: the system and all actors of a run, with their kinds and refs.
 // Knows: the C interface, the Ledger. Must never know: the next action.
 #pragma once
 
@@ -40,8 +40,8 @@ struct Whom {
 };
 
 // The system and all actors of a run.
-struct Cast {
-    Cast(uint64_t seed, Mutant mutant) : ledger(mutant), beginning(Random::keyed(seed, 7)) {}
+struct ActorSet {
+    ActorSet(uint64_t seed, Mutant mutant) : ledger(mutant), beginning(Random::keyed(seed, 7)) {}
 
     Ledger ledger;
     motet_system_t *system = nullptr;

@@ -13,9 +13,9 @@ namespace motet {
 namespace {
 
 // Every node has a pool with a routee on every node.
-class Firm final : public TroubledCluster {
+class RemoteChildCluster final : public TroubledCluster {
   public:
-    explicit Firm(uint64_t seed) : TroubledCluster(seed, 3) { start_all(); }
+    explicit RemoteChildCluster(uint64_t seed) : TroubledCluster(seed, 3) { start_all(); }
 
     // Makes a random employee fail from time to time. Its employer then restarts it.
     void go_on_working() {
@@ -67,21 +67,21 @@ class Firm final : public TroubledCluster {
     std::map<uint8_t, Ptr<Cell>> pools_;
 };
 
-TEST(Employees, AreNeitherMissingNorLeftOver) {
-    const Firm::Employed one_each = {{"1", 1}, {"2", 1}, {"3", 1}};
-    const std::map<uint8_t, Firm::Employed> wanted = {{1, one_each}, {2, one_each}, {3, one_each}};
+TEST(RemoteChildren, AreNeitherMissingNorLeftOver) {
+    const RemoteChildCluster::Employed one_each = {{"1", 1}, {"2", 1}, {"3", 1}};
+    const std::map<uint8_t, RemoteChildCluster::Employed> wanted = {{1, one_each}, {2, one_each}, {3, one_each}};
     for (const uint64_t seed : sim_seeds()) {
         SCOPED_TRACE("seed " + std::to_string(seed));
-        Firm firm(seed);
-        firm.go_on_working();
+        RemoteChildCluster nodes(seed);
+        nodes.go_on_working();
         for (int i = 0; i < 8; ++i) {
-            firm.trouble();
+            nodes.trouble();
         }
-        firm.works = false;
-        firm.calm_down();
-        EXPECT_EQ(firm.employed(), wanted);
+        nodes.works = false;
+        nodes.calm_down();
+        EXPECT_EQ(nodes.employed(), wanted);
         for (const auto &[number, employed] : wanted) {
-            EXPECT_EQ(firm.known(number), employed.size()) << "node " << int{number};
+            EXPECT_EQ(nodes.known(number), employed.size()) << "node " << int{number};
         }
     }
 }

@@ -1,4 +1,4 @@
-// Correspondence tests actors on simulated nodes. They send messages ("letters"), watch each other and stop, while
+// RemotingScenario tests actors on simulated nodes. They send messages ("letters"), watch each other and stop, while
 // connections break or are slow, and nodes are killed and restarted. The seed decides all of this.
 //
 // The rules, by the name that a violation reports:
@@ -42,7 +42,7 @@ enum class Forgery {
     association_told_twice
 };
 
-struct CorrespondenceSettings {
+struct RemotingScenarioSettings {
     uint64_t seed = 1;
     bool lives_end = false;         // nodes are killed, closed, or disconnected until the others give them up
     bool cluster = false;           // the nodes are members of a cluster, which decides which nodes have failed
@@ -51,10 +51,10 @@ struct CorrespondenceSettings {
     Forgery forgery = Forgery::none;
 };
 
-class Correspondence {
+class RemotingScenario {
   public:
-    explicit Correspondence(const CorrespondenceSettings &settings);
-    ~Correspondence();
+    explicit RemotingScenario(const RemotingScenarioSettings &settings);
+    ~RemotingScenario();
 
     // Returns the violations.
     std::vector<std::string> run();
@@ -120,7 +120,7 @@ class Correspondence {
     Writer &any_writer(bool also_dead);
     Life &life_at(uint8_t place) { return *present_.at(place); }
 
-    const CorrespondenceSettings settings_;
+    const RemotingScenarioSettings settings_;
     Simulation simulation_;
     Random random_;
     std::deque<Life> lives_;

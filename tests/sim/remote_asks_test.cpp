@@ -18,10 +18,10 @@ namespace {
 // What a clerk does with a request. The first byte of the request says it.
 enum class Wish : uint8_t { answer, answer_much, fail, pass_on, wait, ignore, count };
 
-class Offices final : public TroubledCluster {
+class AskCluster final : public TroubledCluster {
   public:
-    explicit Offices(uint64_t seed) : TroubledCluster(seed, kNodes) { start_all(); }
-    ~Offices() override { end_all(); }  // ends pending asks
+    explicit AskCluster(uint64_t seed) : TroubledCluster(seed, kNodes) { start_all(); }
+    ~AskCluster() override { end_all(); }  // ends pending asks
 
     // Asks random clerks from random nodes repeatedly.
     void go_on_asking() {
@@ -146,35 +146,35 @@ class Offices final : public TroubledCluster {
     TypeId word_ = 0;
 };
 
-TEST(Questions, EndOnceAndInTime) {
+TEST(RemoteAsks, EndOnceAndInTime) {
     std::set<Code> outcomes;
     for (const uint64_t seed : sim_seeds()) {
         SCOPED_TRACE("seed " + std::to_string(seed));
-        Offices offices(seed);
-        offices.go_on_asking();
+        AskCluster nodes(seed);
+        nodes.go_on_asking();
         for (int i = 0; i < 8; ++i) {
-            offices.trouble();
+            nodes.trouble();
         }
-        offices.asks = false;
-        offices.calm_down();
-        offices.check_all_answer();
-        offices.check_ends();
-        outcomes.insert(offices.outcomes.begin(), offices.outcomes.end());
+        nodes.asks = false;
+        nodes.calm_down();
+        nodes.check_all_answer();
+        nodes.check_ends();
+        outcomes.insert(nodes.outcomes.begin(), nodes.outcomes.end());
     }
     for (const Code code : {Code::OK, Code::FAILED, Code::TIMEOUT, Code::CLOSED}) {
         EXPECT_TRUE(outcomes.contains(code)) << code_name(code);
     }
 }
 
-TEST(Questions, OfAnEarlierInstanceAreNotAnsweredToThisOne) {
-    Offices offices(1);
-    offices.restart(1);
-    (void)offices.ask(1, 2, Wish::wait, 10 * kSecond);
-    offices.run_for(100 * kMillisecond);
-    offices.restart(1);
-    const size_t question = offices.ask(1, 2, Wish::ignore, 10 * kSecond);
-    offices.run_for(20 * kSecond);
-    EXPECT_EQ(offices.outcome(question), Code::TIMEOUT);
+TEST(RemoteAsks, OfAnEarlierInstanceAreNotAnsweredToThisOne) {
+    AskCluster nodes(1);
+    nodes.restart(1);
+    (void)nodes.ask(1, 2, Wish::wait, 10 * kSecond);
+    nodes.run_for(100 * kMillisecond);
+    nodes.restart(1);
+    const size_t question = nodes.ask(1, 2, Wish::ignore, 10 * kSecond);
+    nodes.run_for(20 * kSecond);
+    EXPECT_EQ(nodes.outcome(question), Code::TIMEOUT);
 }
 
 }  // namespace

@@ -15,12 +15,12 @@ namespace motet {
 namespace {
 
 // Each member has some readers, which subscribe there, and news for all of them.
-class Newsroom final : public TroubledCluster {
+class BroadcastCluster final : public TroubledCluster {
   public:
     static constexpr uint8_t kNodes = 4;
 
-    explicit Newsroom(uint64_t seed) : TroubledCluster(seed, kNodes) { start_all(); }
-    ~Newsroom() override { end_all(); }
+    explicit BroadcastCluster(uint64_t seed) : TroubledCluster(seed, kNodes) { start_all(); }
+    ~BroadcastCluster() override { end_all(); }
 
     void publish(uint8_t number) {
         ++published;
@@ -116,27 +116,27 @@ class Newsroom final : public TroubledCluster {
     std::map<uint8_t, Ptr<Cell>> news_;
 };
 
-TEST(Newsroom, AllSubscribersHearAllOnce) {
+TEST(BroadcastGroups, EachSubscriberGetsEachMessageOnce) {
     for (const uint64_t seed : sim_seeds()) {
         SCOPED_TRACE("seed " + std::to_string(seed));
-        Newsroom newsroom(seed);
+        BroadcastCluster nodes(seed);
         for (int i = 0; i < 5; ++i) {
             for (int step = 0; step < 10; ++step) {
-                newsroom.change_readers(newsroom.any());
-                newsroom.publish(newsroom.any());
-                newsroom.run_for(newsroom.some(kSecond));
+                nodes.change_readers(nodes.any());
+                nodes.publish(nodes.any());
+                nodes.run_for(nodes.some(kSecond));
             }
-            newsroom.trouble();
+            nodes.trouble();
         }
-        newsroom.calm_down();
-        const uint32_t before = newsroom.published;
-        for (uint8_t number = 1; number <= Newsroom::kNodes; ++number) {
-            newsroom.publish(number);
+        nodes.calm_down();
+        const uint32_t before = nodes.published;
+        for (uint8_t number = 1; number <= BroadcastCluster::kNodes; ++number) {
+            nodes.publish(number);
         }
-        newsroom.run_for(kSecond);
-        for (const Newsroom::Reader &reader : newsroom.readers) {
+        nodes.run_for(kSecond);
+        for (const BroadcastCluster::Reader &reader : nodes.readers) {
             const auto news = std::distance(reader.heard.upper_bound(before), reader.heard.end());
-            EXPECT_EQ(news, reader.subscribed ? Newsroom::kNodes : 0) << "on node " << int{reader.node};
+            EXPECT_EQ(news, reader.subscribed ? BroadcastCluster::kNodes : 0) << "on node " << int{reader.node};
         }
     }
 }

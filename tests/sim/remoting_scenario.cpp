@@ -1,4 +1,4 @@
-#include "tests/sim/correspondence.h"
+#include "tests/sim/remoting_scenario.h"
 
 #include <algorithm>
 #include <cstdlib>
@@ -43,7 +43,7 @@ Config configuration(bool cluster) {
 
 }  // namespace
 
-class Correspondence::Mind final : public Behavior {
+class RemotingScenario::Mind final : public Behavior {
   public:
     using Receive = std::function<void(const Envelope &)>;
     explicit Mind(Receive receive) : receive_(std::move(receive)) {}
@@ -66,16 +66,16 @@ class Correspondence::Mind final : public Behavior {
     Receive receive_;
 };
 
-Correspondence::Correspondence(const CorrespondenceSettings &settings)
+RemotingScenario::RemotingScenario(const RemotingScenarioSettings &settings)
     : settings_(settings), simulation_(settings.seed), random_(Random::keyed(settings.seed, 31)) {
     for (uint8_t place = 1; place <= kPlaces; ++place) {
         start(place);
     }
 }
 
-Correspondence::~Correspondence() = default;
+RemotingScenario::~RemotingScenario() = default;
 
-std::vector<std::string> Correspondence::run() {
+std::vector<std::string> RemotingScenario::run() {
     const auto now = [this] { return simulation_.scheduler.now().mono; };
     constexpr Nanos kLongestPause = 2 * 3600 * kSecond;
     Nanos next_trouble = 5 * kSecond;
@@ -103,7 +103,7 @@ std::vector<std::string> Correspondence::run() {
     return violations_;
 }
 
-void Correspondence::start(uint8_t place) {
+void RemotingScenario::start(uint8_t place) {
     Result<Ptr<Node>> node = simulation_.start(place, configuration(settings_.cluster));
     if (!node.ok()) {
         violated("start: " + node.status().message());
@@ -125,7 +125,7 @@ void Correspondence::start(uint8_t place) {
     }
 }
 
-void Correspondence::spawn(Life &life, const std::string &name) {
+void RemotingScenario::spawn(Life &life, const std::string &name) {
     Writer &writer = writers_.emplace_back();
     writer.number = static_cast<uint32_t>(writers_.size());
     writer.life = &life;
@@ -145,7 +145,7 @@ void Correspondence::spawn(Life &life, const std::string &name) {
     writer.path = writer.cell->full_path();
 }
 
-void Correspondence::end(Life &life, bool killed) {
+void RemotingScenario::end(Life &life, bool killed) {
     life.ended = true;
     present_.erase(life.place);
     if (killed) {
@@ -157,7 +157,7 @@ void Correspondence::end(Life &life, bool killed) {
 }
 
 // A node closes by itself if other nodes declare it down.
-void Correspondence::see_who_closed() {
+void RemotingScenario::see_who_closed() {
     for (uint8_t place = 1; place <= kPlaces; ++place) {
         if (present_.count(place) > 0 && life_at(place).node->closed()) {
             end(life_at(place), true);
@@ -168,7 +168,7 @@ void Correspondence::see_who_closed() {
     }
 }
 
-Correspondence::Writer &Correspondence::any_writer(bool also_dead) {
+RemotingScenario::Writer &RemotingScenario::any_writer(bool also_dead) {
     for (;;) {
         Writer &writer = writers_[random_.below(writers_.size())];
         if (!writer.life->ended && (!writer.ended || (also_dead && random_.below(20) == 0))) {
@@ -177,7 +177,7 @@ Correspondence::Writer &Correspondence::any_writer(bool also_dead) {
     }
 }
 
-void Correspondence::act() {
+void RemotingScenario::act() {
     Writer &one = any_writer(false);
     Writer &other = any_writer(true);
     const uint64_t what = random_.below(100);
@@ -210,7 +210,7 @@ void Correspondence::act() {
 }
 
 // Causes a temporary problem between two nodes.
-void Correspondence::trouble() {
+void RemotingScenario::trouble() {
     const uint64_t kind = random_.below(settings_.lives_end ? 7 : 5);
     const auto one = static_cast<uint8_t>(1 + random_.below(kPlaces));
     const auto other = static_cast<uint8_t>(1 + (one + random_.below(kPlaces - 1)) % kPlaces);
@@ -240,7 +240,7 @@ void Correspondence::trouble() {
     }
 }
 
-void Correspondence::write(Writer &writer, Writer &reader, size_t size) {
+void RemotingScenario::write(Writer &writer, Writer &reader, size_t size) {
     Ref &address = writer.addresses[reader.number];
     if (!address) {
         address = writer.life->node->system().resolve(reader.path).value();
@@ -252,7 +252,7 @@ void Correspondence::write(Writer &writer, Writer &reader, size_t size) {
     (void)address->tell(writer.life->letter, letter, writer.cell.get(), {});
 }
 
-void Correspondence::handle(Writer &reader, Bytes letter) {
+void RemotingScenario::handle(Writer &reader, Bytes letter) {
     Head head{};
     std::memcpy(&head, letter.data(), sizeof head);
     if (settings_.forgery == Forgery::all_unread || strikes(Forgery::unread)) {
@@ -274,7 +274,7 @@ void Correspondence::handle(Writer &reader, Bytes letter) {
     }
 }
 
-void Correspondence::watch(Writer &watcher, Writer &watched) {
+void RemotingScenario::watch(Writer &watcher, Writer &watched) {
     const bool already = std::any_of(watches_.begin(), watches_.end(), [&](const Watch &watch) {
         return watch.watcher == &watcher && watch.watched == &watched && !watch.taken_back && watch.told == 0;
     });
@@ -285,7 +285,7 @@ void Correspondence::watch(Writer &watcher, Writer &watched) {
     }
 }
 
-void Correspondence::told_end(Writer &watcher, const std::string &path, bool node_is_gone) {
+void RemotingScenario::told_end(Writer &watcher, const std::string &path, bool node_is_gone) {
     if (settings_.forgery == Forgery::no_end_told) {
         return;
     }
@@ -315,7 +315,7 @@ void Correspondence::told_end(Writer &watcher, const std::string &path, bool nod
     }
 }
 
-void Correspondence::told_event(Life &life, const Envelope &event) {
+void RemotingScenario::told_event(Life &life, const Envelope &event) {
     const auto fields = find_fields(event.payload(), {"remote"}).value();
     const std::string remote(fields[0].bytes);
     bool &associated = life.associated[remote];
@@ -336,7 +336,7 @@ void Correspondence::told_event(Life &life, const Envelope &event) {
 }
 
 // Sends one more letter of each kind in each direction. It tells the receiver how many earlier letters were lost.
-void Correspondence::add_up() {
+void RemotingScenario::add_up() {
     for (const auto &[from, one] : present_) {
         for (const auto &[to, other] : present_) {
             write(first_writer(*one), first_writer(*other), sizeof(Head));
@@ -361,12 +361,12 @@ void Correspondence::add_up() {
     }
 }
 
-Correspondence::Writer &Correspondence::first_writer(const Life &life) {
+RemotingScenario::Writer &RemotingScenario::first_writer(const Life &life) {
     return *std::find_if(writers_.begin(), writers_.end(), [&](const Writer &writer) { return writer.life == &life; });
 }
 
 // Uses the last letters of add_up().
-void Correspondence::check_company() {
+void RemotingScenario::check_company() {
     for (const auto &[from, one] : present_) {
         for (const auto &[to, other] : present_) {
             Writer &writer = first_writer(*one);
@@ -382,7 +382,7 @@ void Correspondence::check_company() {
 
 // Stops half of the living actors. The other half must have got a Terminated message for each watched actor that
 // stopped.
-void Correspondence::check_watches() {
+void RemotingScenario::check_watches() {
     for (Writer &writer : writers_) {
         if (!writer.life->ended && writer.number % 2 == 0) {
             writer.cell->deliver_system(new SystemMessage{SystemKind::stop, {}});
@@ -399,9 +399,11 @@ void Correspondence::check_watches() {
     }
 }
 
-bool Correspondence::strikes(Forgery forgery) { return settings_.forgery == forgery && !std::exchange(struck_, true); }
+bool RemotingScenario::strikes(Forgery forgery) {
+    return settings_.forgery == forgery && !std::exchange(struck_, true);
+}
 
-void Correspondence::violated(const std::string &what) {
+void RemotingScenario::violated(const std::string &what) {
     if (violations_.size() < 10) {
         violations_.push_back(std::to_string(simulation_.scheduler.now().mono / kMillisecond) + " ms: " + what);
     }

@@ -1,5 +1,5 @@
 // The behavior of the scenario's actors, and how they are created.
-#include "tests/stress/cast.h"
+#include "tests/stress/actor_set.h"
 
 #include <cstring>
 #include <stdexcept>
@@ -42,7 +42,7 @@ bool is_pool(const Kind &kind) { return !kind.properties.empty() && !std::strcmp
 
 // The argument of the props.
 struct Role {
-    Cast &cast;
+    ActorSet &actors;
     Actor &actor;
     const Kind &kind;
     std::atomic<int> attempts{0};
@@ -50,7 +50,7 @@ struct Role {
 
 // The state of an instance.
 struct Instance {
-    Cast &cast;
+    ActorSet &actors;
     Body &body;
     const Kind &kind;
     uint32_t serial;
@@ -74,49 +74,49 @@ int32_t create(motet_context_t *context, void *argument, void **state) {
         return motet_context_fail(context, MOTET_E_FAILED, "it cannot begin");
     }
     body.begins();
-    *state = new Instance{role.cast, body, role.kind, ++role.cast.instances};
+    *state = new Instance{role.actors, body, role.kind, ++role.actors.instances};
     return MOTET_OK;
 }
 
 void destroy(void *state) {
     auto *instance = static_cast<Instance *>(state);
-    if (instance->body.last_signal == MOTET_TYPE_POST_STOP && instance->cast.ledger.strikes(Mutant::late)) {
+    if (instance->body.last_signal == MOTET_TYPE_POST_STOP && instance->actors.ledger.strikes(Mutant::late)) {
         instance->body.acts(instance->body.depth);
     }
     instance->body.ends();
-    ++instance->cast.ledger.ends;
+    ++instance->actors.ledger.ends;
     delete instance;
 }
 
 void release(void *argument) {
     auto *role = static_cast<Role *>(argument);
-    ++role->cast.ledger.props_released;
+    ++role->actors.ledger.props_released;
     delete role;
 }
 
-void give_answer(motet_context_t *context, Cast &cast) {
-    const int32_t code = motet_context_reply(context, cast.answer_type, nullptr, 0);
-    cast.ledger.answers += code != MOTET_E_NO_MEMORY;
+void give_answer(motet_context_t *context, ActorSet &actors) {
+    const int32_t code = motet_context_reply(context, actors.answer_type, nullptr, 0);
+    actors.ledger.answers += code != MOTET_E_NO_MEMORY;
 }
 
 void spread_work(motet_context_t *context, Instance &self, const Work &work, int count) {
     Random random = Random::keyed(work.argument, work.hops);
     for (int i = 0; work.hops > 0 && i < count; ++i) {
-        self.cast.tell(context, self.body.sender, self.cast.pick(static_cast<uint32_t>(random.next())), random,
-                       work.hops - 1);
+        self.actors.tell(context, self.body.sender, self.actors.pick(static_cast<uint32_t>(random.next())), random,
+                         work.hops - 1);
     }
 }
 
 void pass_on(motet_context_t *context, Instance &self, const Work &work) {
-    Whom to = self.cast.pick(work.argument);
+    Whom to = self.actors.pick(work.argument);
     // Each message is passed on at most once. Messages that take two ways have no defined order.
     if (to.ref && work.to == self.body.actor.number && to.actor != &self.body.actor) {
-        self.cast.sent(motet_context_forward(context, to.ref));
+        self.actors.sent(motet_context_forward(context, to.ref));
     }
 }
 
 void watch_one(motet_context_t *context, Instance &self, const Work &work) {
-    Whom to = self.cast.pick(work.argument);
+    Whom to = self.actors.pick(work.argument);
     const motet_ref_t *own = motet_context_self(context);
     if (!to.ref || motet_ref_equal(own, to.ref)) {
         return;
@@ -138,11 +138,11 @@ void set_timer(motet_context_t *context, Instance &self, const Work &work) {
     const int64_t key = work.argument % kKeys;
     const int64_t interval = work.argument % 3 == 0 ? 2 * kMillisecond : 0;
     const auto *serial = reinterpret_cast<const uint8_t *>(&self.serial);
-    const int32_t code =
-        work.argument % 2 == 0 || interval == 0
-            ? motet_context_timer(context, key, kMillisecond, interval, self.cast.tick_type, serial, sizeof self.serial)
-            : motet_context_timer_fixed_rate(context, key, kMillisecond, interval, self.cast.tick_type, serial,
-                                             sizeof self.serial);
+    const int32_t code = work.argument % 2 == 0 || interval == 0
+                             ? motet_context_timer(context, key, kMillisecond, interval, self.actors.tick_type, serial,
+                                                   sizeof self.serial)
+                             : motet_context_timer_fixed_rate(context, key, kMillisecond, interval,
+                                                              self.actors.tick_type, serial, sizeof self.serial);
     if (code != MOTET_OK) {
         self.body.ledger.violated("scenario", motet_code_text(code));
     }
@@ -170,7 +170,7 @@ int32_t act(motet_context_t *context, Instance &self, const Work &work) {
         spread_work(context, self, work, work.action == pass ? 1 : 2);
         return MOTET_OK;
     case reply:
-        give_answer(context, self.cast);
+        give_answer(context, self.actors);
         return MOTET_OK;
     case forward:
         pass_on(context, self, work);
@@ -190,7 +190,7 @@ int32_t act(motet_context_t *context, Instance &self, const Work &work) {
         return MOTET_OK;
     case spawn_child:
         if (work.hops > 0) {
-            self.cast.spawn(kinds()[work.argument % kinds().size()], motet_context_self(context), work.argument >> 8);
+            self.actors.spawn(kinds()[work.argument % kinds().size()], motet_context_self(context), work.argument >> 8);
         }
         return MOTET_OK;
     case start_timer:
@@ -211,7 +211,7 @@ int32_t act(motet_context_t *context, Instance &self, const Work &work) {
         return MOTET_OK;
     case ask: {
         Random random(work.argument);
-        self.cast.ask(body.sender, self.cast.pick(work.argument), random);
+        self.actors.ask(body.sender, self.actors.pick(work.argument), random);
         return MOTET_OK;
     }
     case idle_timeout:
@@ -251,32 +251,32 @@ int32_t handle_work(motet_context_t *context, const motet_message_t *message, In
 }
 
 int32_t handle(motet_context_t *context, const motet_message_t *message, Instance &self, int depth) {
-    Cast &cast = self.cast;
+    ActorSet &actors = self.actors;
     Body &body = self.body;
     const motet_type_t type = motet_message_type(message);
     if (type <= MOTET_TYPE_POST_RESTART) {
         body.signal(type);
         return MOTET_OK;
     }
-    body.acts(cast.ledger.strikes(Mutant::left_handler) ? depth + 1 : depth);
+    body.acts(actors.ledger.strikes(Mutant::left_handler) ? depth + 1 : depth);
     if (type == MOTET_TYPE_TERMINATED) {
         const motet_ref_t *who = motet_message_sender(message);
         const bool stopped = capi::to_cell(who)->stopped();
         body.terminated(who, stopped);
-        if (cast.ledger.strikes(Mutant::terminated_twice)) {
+        if (actors.ledger.strikes(Mutant::terminated_twice)) {
             body.terminated(who, stopped);
         }
-    } else if (type == cast.answer_type) {
-        ++cast.ledger.answers_taken;
-    } else if (type == cast.tick_type) {
+    } else if (type == actors.answer_type) {
+        ++actors.ledger.answers_taken;
+    } else if (type == actors.tick_type) {
         uint32_t serial;
         std::memcpy(&serial, motet_message_data(message), sizeof serial);
-        ++cast.ledger.ticks;
-        if (serial != self.serial || cast.ledger.strikes(Mutant::timer)) {
-            cast.ledger.violated("timer", "a timer of instance " + std::to_string(serial) + " came to instance " +
-                                              std::to_string(self.serial));
+        ++actors.ledger.ticks;
+        if (serial != self.serial || actors.ledger.strikes(Mutant::timer)) {
+            actors.ledger.violated("timer", "a timer of instance " + std::to_string(serial) + " came to instance " +
+                                                std::to_string(self.serial));
         }
-    } else if (type == cast.work_type || type == cast.urgent_type) {
+    } else if (type == actors.work_type || type == actors.urgent_type) {
         return handle_work(context, message, self);
     }
     return MOTET_OK;
@@ -291,7 +291,7 @@ struct Inside {
 
 int32_t receive_at(motet_context_t *context, const motet_message_t *message, Instance &self, int depth) {
     Inside inside(self.body);
-    if (motet_message_type(message) == self.cast.tick_type && self.cast.ledger.strikes(Mutant::one)) {
+    if (motet_message_type(message) == self.actors.tick_type && self.actors.ledger.strikes(Mutant::one)) {
         Inside again(self.body);
     }
     return handle(context, message, self, depth);
@@ -343,7 +343,7 @@ const Kind &top_kind(Random &random) {
     }
 }
 
-void Cast::spawn(const Kind &kind, const motet_ref_t *parent, uint32_t slot) {
+void ActorSet::spawn(const Kind &kind, const motet_ref_t *parent, uint32_t slot) {
     motet_props_t *props = motet_props_new(receive, nullptr);
     Actor &actor = ledger.add(kind.name, is_pool(kind));
     ++ledger.props_made;
@@ -378,7 +378,7 @@ void Cast::spawn(const Kind &kind, const motet_ref_t *parent, uint32_t slot) {
 }
 
 // Sends a random request to an actor.
-void Cast::tell(motet_context_t *context, Sender &sender, const Whom &to, Random &random, int hops) {
+void ActorSet::tell(motet_context_t *context, Sender &sender, const Whom &to, Random &random, int hops) {
     if (!to.ref) {
         return;
     }
@@ -392,7 +392,7 @@ void Cast::tell(motet_context_t *context, Sender &sender, const Whom &to, Random
                  : motet_ref_tell(to.ref, nullptr, type, data, sizeof work, nullptr, 0));
 }
 
-void Cast::ask(Sender &sender, const Whom &to, Random &random) {
+void ActorSet::ask(Sender &sender, const Whom &to, Random &random) {
     if (!to.ref) {
         return;
     }
@@ -414,9 +414,9 @@ void Cast::ask(Sender &sender, const Whom &to, Random &random) {
     motet_future_then(
         future,
         [](int32_t, const char *, const motet_message_t *answer, void *argument) {
-            auto &cast = *static_cast<Cast *>(argument);
-            cast.ledger.answers_taken += answer && motet_message_type(answer) == cast.answer_type;
-            cast.ledger.asks_ended += cast.ledger.strikes(Mutant::ask) ? 2 : 1;
+            auto &actors = *static_cast<ActorSet *>(argument);
+            actors.ledger.answers_taken += answer && motet_message_type(answer) == actors.answer_type;
+            actors.ledger.asks_ended += actors.ledger.strikes(Mutant::ask) ? 2 : 1;
         },
         this);
 }
