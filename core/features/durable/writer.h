@@ -40,7 +40,6 @@ class Writer {
     void note_lag(const store::Message &message, store::Millis now);
     Status count_parked();
 
-    // In writer_commit.cpp.
     Status commit();
     void build_batch();
     Status settle();
