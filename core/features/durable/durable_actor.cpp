@@ -39,8 +39,8 @@ Status repeat_reminder(Step &step, store::Millis now) {
     return std::move(due.status());
 }
 
-void abandon(Cell &actor, HeldList open) {
-    for (Held &held : open) {
+void abandon(Cell &actor, HeldSteps open) {
+    for (HeldStep &held : open) {
         held.fail(actor, Code::NOT_STORED, "the actor was stopped or restarted before its handler had ended");
         held.release(actor.system());
     }
@@ -175,10 +175,10 @@ void DurableActor::begin(const Envelope *message) {
         }
         return;
     }
-    HeldList open = patiently([] { return HeldList(1); });
-    Held &held = open.front();
+    HeldSteps open = patiently([] { return HeldSteps(1); });
+    HeldStep &held = open.front();
     held.step = patiently([] { return std::allocate_shared<Step>(PoolAllocator<Step>()); });
-    held.bytes = sizeof(Held) + sizeof(Step) + (message ? message->payload().size() : 0);
+    held.bytes = sizeof(HeldStep) + sizeof(Step) + (message ? message->payload().size() : 0);
     const std::lock_guard lock(mutex_);
     if (!message && phase_ != Phase::loading) {
         phase_ = Phase::started;
@@ -203,7 +203,7 @@ void DurableActor::begin(const Envelope *message) {
 }
 
 // Applies a step that has succeeded. Of one that has failed, only the attempt of its stored message is left.
-void DurableActor::conclude(Held &held) {
+void DurableActor::conclude(HeldStep &held) {
     constexpr size_t kMaxError = 1000;
     Step &step = *held.step;
     if (failure_.ok()) {
@@ -239,7 +239,7 @@ void DurableActor::end(Code code, std::string_view text) {
     if (code != Code::OK) {
         abort(code, text);
     }
-    HeldList lost;
+    HeldSteps lost;
     std::shared_ptr<const Step> step;
     {
         const std::lock_guard lock(mutex_);
@@ -266,7 +266,7 @@ void DurableActor::end(Code code, std::string_view text) {
 }
 
 // Its stored message comes next again.
-HeldList DurableActor::drop_open_step() {
+HeldSteps DurableActor::drop_open_step() {
     const std::lock_guard lock(mutex_);
     if (Step *step = open_.empty() ? nullptr : open_.front().step.get(); step && step->handled && !is_void(*step)) {
         patiently([&]() MOTET_REQUIRES(mutex_) { stored_.push_front(*step->handled); });
@@ -286,7 +286,7 @@ void DurableActor::cut_off() {
 // Steps are unconfirmed here only if the close of the system has run out of time.
 void DurableActor::close() {
     cut_off();
-    for (Held &held : output_.take_unconfirmed()) {
+    for (HeldStep &held : output_.take_unconfirmed()) {
         held.lose(cell_, Code::OUTCOME_UNKNOWN,
                   patiently([&] { return cell_.path() + " has ended before the store had confirmed its step"; }));
     }
@@ -351,7 +351,7 @@ void DurableActor::loaded(std::shared_ptr<const store::State> state) {
 
 void DurableActor::lose(Code code, const std::string &why) {
     const std::string text = patiently([&] { return cell_.path() + ": " + why; });
-    HeldList lost;
+    HeldSteps lost;
     bool has_started = false;
     {
         const std::lock_guard lock(mutex_);
@@ -360,7 +360,7 @@ void DurableActor::lose(Code code, const std::string &why) {
         stored_.clear();
         lost = output_.take_unconfirmed();
     }
-    for (Held &held : lost) {
+    for (HeldStep &held : lost) {
         held.lose(cell_, code, text);
     }
     output_.flush();  // an actor that stops has waited for these steps
@@ -422,7 +422,7 @@ Code DurableActor::send_outside(const ActorRef *target, OwnedEnvelope &message) 
     if (output_.bytes() >= Output::kMaxBytes) {
         return Code::QUEUE_FULL;
     }
-    HeldList held(1);
+    HeldSteps held(1);
     held.front().add(target, std::move(message));
     if (const std::lock_guard lock(mutex_); !is_stale()) {
         output_.append(held);
@@ -440,7 +440,7 @@ Code DurableActor::send(const ActorRef *target, Envelope *envelope) {
         return Code::NO_MEMORY;
     }
     if (const std::lock_guard lock(mutex_); !open_.empty()) {
-        Held &held = open_.front();
+        HeldStep &held = open_.front();
         if (held.bytes >= Output::kMaxBytes && !held.sends.empty()) {
             return Code::QUEUE_FULL;
         }
@@ -455,7 +455,7 @@ Result<Step *> DurableActor::writable_step(size_t more) {
     if (open_.empty()) {
         return Status(Code::INVALID_STATE, id.path + " can change its store only while it handles a message or starts");
     }
-    Held &held = open_.front();
+    HeldStep &held = open_.front();
     if (held.cause && is_stream(held.cause->sender())) {
         return Status(Code::INVALID_STATE,
                       id.path + ": the handler of a stream can only read; use an ask for a change");

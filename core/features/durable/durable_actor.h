@@ -89,8 +89,8 @@ class DurableActor final : public InputGate, public OutputGate {
 
     // Sends a message after the ended steps. Errors: QUEUE_FULL, with which the caller keeps it.
     Code send_outside(const ActorRef *target, OwnedEnvelope &message) MOTET_OUTWARD;
-    void conclude(Held &held) MOTET_REQUIRES(mutex_);
-    HeldList drop_open_step();
+    void conclude(HeldStep &held) MOTET_REQUIRES(mutex_);
+    HeldSteps drop_open_step();
 
     // Return whether the instance knows steps that are lost, and whether all that it knows is stored.
     bool is_stale() const MOTET_REQUIRES(mutex_) {
@@ -125,7 +125,7 @@ class DurableActor final : public InputGate, public OutputGate {
     std::list<store::Message> stored_ MOTET_GUARDED_BY(mutex_);
     std::unique_ptr<store::Message> next_ MOTET_GUARDED_BY(mutex_);  // from take() until begin()
     EnvelopeList ticks_ MOTET_GUARDED_BY(mutex_);
-    HeldList open_ MOTET_GUARDED_BY(mutex_);   // at most one; it moves to the output without an allocation
+    HeldSteps open_ MOTET_GUARDED_BY(mutex_);  // at most one; it moves to the output without an allocation
     Status failure_ MOTET_GUARDED_BY(mutex_);  // of the open step
 };
 

@@ -197,7 +197,7 @@ Nanos Durables::run() {
     (void)if_memory_allows([&] {
         send_wakes(writer_->take_posted());
         for (const auto &work : lent) {
-            writer_->lend(work);
+            writer_->with_store(work);
         }
     });
     return next;

@@ -36,8 +36,8 @@ class Durables final : public Extension {
     // calls it with an empty id after each failure.
     void on_open(std::function<void(const std::string &id)> call);
 
-    // Runs work between two requests of the writer; see Writer::lend(). A close drops it. Errors: INVALID_STATE (this
-    // node uses no store), CLOSED.
+    // Runs work between two requests of the writer; see Writer::with_store(). A close drops it. Errors: INVALID_STATE
+    // (this node uses no store), CLOSED.
     Status with_store(std::function<Status(store::Store *)> work);
 
     // Takes the error of a close whose actors have not stopped. Returns OUTCOME_UNKNOWN if steps are unconfirmed.

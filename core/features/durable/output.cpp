@@ -10,7 +10,7 @@
 namespace motet::durable {
 
 // A held reply or forward counts as a holder of its ask, so the actor does not keep that as unanswered.
-void Held::add(const ActorRef *target, OwnedEnvelope message) {
+void HeldStep::add(const ActorRef *target, OwnedEnvelope message) {
     Envelope &added = *message;
     sends.push_back({hold(target), std::move(message)});
     bytes += sizeof(Send) + sizeof(Envelope) + added.payload().size();
@@ -21,7 +21,7 @@ void Held::add(const ActorRef *target, OwnedEnvelope message) {
 }
 
 // An ask that an earlier step has handled may have had an effect there.
-void Held::fail(const Cell &actor, Code code, std::string_view text) {
+void HeldStep::fail(const Cell &actor, Code code, std::string_view text) {
     const ActorRef *asker = cause ? cause->sender() : nullptr;
     sends = patiently([&] {
         decltype(sends) failures;
@@ -45,13 +45,13 @@ void Held::fail(const Cell &actor, Code code, std::string_view text) {
     });
 }
 
-void Held::lose(Cell &actor, Code code, const std::string &text) {
+void HeldStep::lose(Cell &actor, Code code, const std::string &text) {
     DeadLetters &letters = actor.system().dead_letters();
     const auto is_ask = [](const ActorRef *ref) { return ref && ref->is_ask(); };
     for (const Send &send : sends) {  // the step may count, so its messages are missing
         if (code == Code::OUTCOME_UNKNOWN && !is_ask(send.target.get()) && !is_ask(send.message->sender())) {
-            if (Envelope *letter = send.message->copy()) {
-                letters.take(letter, Code::STOPPED, send.target ? *send.target : actor, 0, text);
+            if (Envelope *copy = send.message->copy()) {
+                letters.take(copy, Code::STOPPED, send.target ? *send.target : actor, 0, text);
             }
         }
     }
@@ -62,7 +62,7 @@ void Held::lose(Cell &actor, Code code, const std::string &text) {
     }
 }
 
-void Held::release(System &system) {
+void HeldStep::release(System &system) {
     for (Send &send : std::exchange(sends, {})) {
         const Envelope &message = *send.message;
         const bool is_sent = if_memory_allows([&] {
@@ -78,20 +78,20 @@ void Held::release(System &system) {
     }
 }
 
-void Output::count(const HeldList &held, int sign) {
+void Output::count(const HeldSteps &held, int sign) {
     int64_t change = 0;
-    for (const Held &each : held) {
+    for (const HeldStep &each : held) {
         change += sign * static_cast<int64_t>(each.bytes);
     }
     bytes_ += static_cast<size_t>(change);
     queue_.add_unconfirmed(change);
 }
 
-HeldList::iterator Output::first_unconfirmed() {
-    return std::find_if(held_.begin(), held_.end(), [](const Held &held) { return held.step != nullptr; });
+HeldSteps::iterator Output::first_unconfirmed() {
+    return std::find_if(held_.begin(), held_.end(), [](const HeldStep &held) { return held.step != nullptr; });
 }
 
-void Output::append(HeldList &held) {
+void Output::append(HeldSteps &held) {
     const std::lock_guard lock(mutex_);
     count(held, 1);
     held_.splice(held_.end(), held);
@@ -110,7 +110,7 @@ void Output::flush() {
         return;
     }
     while (!held_.empty() && !held_.front().step) {
-        HeldList ready;
+        HeldSteps ready;
         ready.splice(ready.end(), held_, held_.begin(), first_unconfirmed());
         count(ready, -1);
         lock.unlock();
@@ -127,8 +127,8 @@ void Output::flush() {
     }
 }
 
-HeldList Output::take_unconfirmed() {
-    HeldList taken;
+HeldSteps Output::take_unconfirmed() {
+    HeldSteps taken;
     const std::lock_guard lock(mutex_);
     taken.splice(taken.end(), held_, first_unconfirmed(), held_.end());
     count(taken, -1);
@@ -160,7 +160,7 @@ size_t Output::bytes() const {
 std::vector<std::shared_ptr<const Step>> Output::unconfirmed() const {
     std::vector<std::shared_ptr<const Step>> steps;
     const std::lock_guard lock(mutex_);
-    for (const Held &held : held_) {
+    for (const HeldStep &held : held_) {
         if (held.step) {
             steps.push_back(held.step);
         }

@@ -16,7 +16,7 @@ struct DestroyEnvelope {
 using OwnedEnvelope = std::unique_ptr<Envelope, DestroyEnvelope>;
 
 // One step with its messages.
-struct Held {
+struct HeldStep {
     struct Send {
         Ref target;  // none for an event
         OwnedEnvelope message;
@@ -38,7 +38,7 @@ struct Held {
     void release(System &system) MOTET_OUTWARD;
 };
 
-using HeldList = std::list<Held, PoolAllocator<Held>>;
+using HeldSteps = std::list<HeldStep, PoolAllocator<HeldStep>>;
 
 // Any thread can use it.
 class Output {
@@ -48,7 +48,7 @@ class Output {
     Output(Cell &actor, WriterQueue &queue) : actor_(actor), queue_(queue) {}
 
     // Takes the elements of the list. The caller then calls flush().
-    void append(HeldList &held);
+    void append(HeldSteps &held);
 
     // Notes that the oldest unconfirmed step is stored. The caller then calls flush().
     void confirm();
@@ -57,7 +57,7 @@ class Output {
     void flush() MOTET_OUTWARD;
 
     // Removes the unconfirmed steps, and all behind them.
-    HeldList take_unconfirmed();
+    HeldSteps take_unconfirmed();
 
     // Return whether nothing is held, and whether another step may begin. After false, the actor gets a nudge.
     bool await_empty();
@@ -71,14 +71,14 @@ class Output {
     static constexpr size_t kMaxSteps = 64;
     static constexpr size_t kPauseAt = size_t{1} << 20;
 
-    HeldList::iterator first_unconfirmed() MOTET_REQUIRES(mutex_);
-    void count(const HeldList &held, int sign) MOTET_REQUIRES(mutex_);
+    HeldSteps::iterator first_unconfirmed() MOTET_REQUIRES(mutex_);
+    void count(const HeldSteps &held, int sign) MOTET_REQUIRES(mutex_);
 
     Cell &actor_;
     WriterQueue &queue_;
 
     mutable std::mutex mutex_;
-    HeldList held_ MOTET_GUARDED_BY(mutex_);
+    HeldSteps held_ MOTET_GUARDED_BY(mutex_);
     size_t bytes_ MOTET_GUARDED_BY(mutex_) = 0;
     bool is_flushing_ MOTET_GUARDED_BY(mutex_) = false;  // one thread at a time, for the order
     bool is_awaited_ MOTET_GUARDED_BY(mutex_) = false;

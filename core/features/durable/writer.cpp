@@ -35,7 +35,7 @@ Nanos Writer::run() {
     return next_time();
 }
 
-void Writer::lend(const std::function<Status(store::Store *)> &work) {
+void Writer::with_store(const std::function<Status(store::Store *)> &work) {
     report_.busy_since = system_.clock().mono();
     queue_.set_report(report_);
     if (!work(is_open_ ? &store_ : nullptr).ok()) {
@@ -73,7 +73,7 @@ void Writer::take(Request &request) {
         steps_.push_back(std::move(request));
         break;
     case Request::Kind::close:
-        if (Hosted *hosted = find(*request.cell)) {
+        if (HostedPartition *hosted = find(*request.cell)) {
             hosted->close(*request.cell, now_);
         }
         break;
@@ -81,14 +81,14 @@ void Writer::take(Request &request) {
 }
 
 // A partition that comes back to this node needs a new claim. All its earlier actors have ended by then.
-Hosted &Writer::host(const std::shared_ptr<Partition> &partition) {
+HostedPartition &Writer::host(const std::shared_ptr<Partition> &partition) {
     if (const auto old = hosted_.find(partition->id); old != hosted_.end() && old->second.partition != partition) {
         hosted_.erase(old);
     }
     return hosted_.try_emplace(partition->id, partition).first->second;
 }
 
-Hosted *Writer::find(const Cell &actor) {
+HostedPartition *Writer::find(const Cell &actor) {
     const std::shared_ptr<Partition> &partition = DurableActor::of(&actor)->partition;
     const auto found = hosted_.find(partition->id);
     return found == hosted_.end() || found->second.partition != partition ? nullptr : &found->second;
@@ -191,7 +191,7 @@ Status Writer::claim() {
     }
     Status claimed = claims.empty() ? Status() : store_.claim(claims);
     for (size_t i = 0; claimed.ok() && i < claims.size(); ++i) {
-        Hosted &hosted = hosted_.at({claims[i].path, claims[i].partition});
+        HostedPartition &hosted = hosted_.at({claims[i].path, claims[i].partition});
         hosted.claim = std::move(claims[i]);
         hosted.claim_at = now_ + kAgain;
         hosted.read_at(0);
@@ -207,7 +207,7 @@ Status Writer::load() {
         return {};
     }
     std::vector<store::ActorId> ids;
-    std::vector<Hosted *> owners;
+    std::vector<HostedPartition *> owners;
     for (auto &[id, hosted] : hosted_) {
         for (size_t i = 0; hosted.claim && i < std::min(hosted.unloaded.size(), kMaxStates / partitions + 1); ++i) {
             ids.push_back(DurableActor::of(hosted.unloaded[i].get())->id);
@@ -226,7 +226,7 @@ Status Writer::read() {
     constexpr int64_t kMaxInMemory = int64_t{64} << 20;
     constexpr int64_t kMaxBytes = int64_t{4} << 20;
     constexpr size_t kMaxMessages = 4096;
-    std::vector<Hosted *> due;
+    std::vector<HostedPartition *> due;
     int64_t in_memory = 0;
     for (auto &[id, hosted] : hosted_) {
         in_memory += static_cast<int64_t>(hosted.bytes());
@@ -242,7 +242,7 @@ Status Writer::read() {
     const bool only_checks = in_memory >= kMaxInMemory || system_.guardians().closing();
     const auto most = static_cast<int32_t>(only_checks ? 0 : kMaxMessages / due.size() + 1);
     store::Read request{{}, wall_time(system_), kMaxBytes};
-    for (Hosted *hosted : due) {
+    for (HostedPartition *hosted : due) {
         request.partitions.push_back(hosted->begin_read(most, now_));
     }
     Result<std::vector<store::Due>> results = store_.read(request);
@@ -393,7 +393,7 @@ void Writer::confirm() {
         Output &output = DurableActor::of(&cell)->output();
         output.confirm();
         output.flush();
-        if (Hosted *hosted = step.handled || !step.reminders.empty() ? find(cell) : nullptr) {
+        if (HostedPartition *hosted = step.handled || !step.reminders.empty() ? find(cell) : nullptr) {
             hosted->confirmed(cell, step, now);
         }
     }

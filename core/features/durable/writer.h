@@ -3,7 +3,7 @@
 // Knows: claims, and which batch is in doubt. Must never know: the kind of store, handlers.
 #pragma once
 
-#include "core/features/durable/hosted.h"
+#include "core/features/durable/hosted_partition.h"
 
 namespace motet::durable {
 
@@ -16,7 +16,7 @@ class Writer {
     Nanos run();
 
     // Runs work with the store, or with nullptr if that is not open. It returns the error of the store, if any.
-    void lend(const std::function<Status(store::Store *)> &work);
+    void with_store(const std::function<Status(store::Store *)> &work);
 
     // Returns the partitions of other nodes that have got posts since the last call.
     std::set<PartitionId> take_posted() { return std::exchange(posted_, {}); }
@@ -26,8 +26,8 @@ class Writer {
   private:
     void take_requests();
     void take(Request &request);
-    Hosted &host(const std::shared_ptr<Partition> &partition);
-    Hosted *find(const Cell &actor);
+    HostedPartition &host(const std::shared_ptr<Partition> &partition);
+    HostedPartition *find(const Cell &actor);
     void tick();
     Nanos next_time() const;
 
@@ -61,7 +61,7 @@ class Writer {
     Nanos retry_at_ = 0;
 
     std::deque<Request> requests_;
-    std::map<PartitionId, Hosted> hosted_;
+    std::map<PartitionId, HostedPartition> hosted_;
     std::set<PartitionId> posted_;
 
     std::deque<Request> steps_;          // that are not confirmed

@@ -1,4 +1,4 @@
-#include "core/features/durable/hosted.h"
+#include "core/features/durable/hosted_partition.h"
 
 #include <algorithm>
 
@@ -29,12 +29,12 @@ void report_parked(Cell &actor, const Step &step) {
 
 }  // namespace
 
-DurableActor *Hosted::find(const std::string &key) const {
+DurableActor *HostedPartition::find(const std::string &key) const {
     const auto found = actors_.find(key);
     return found == actors_.end() ? nullptr : DurableActor::of(found->second.get());
 }
 
-void Hosted::open(const Ptr<Cell> &cell) {
+void HostedPartition::open(const Ptr<Cell> &cell) {
     DurableActor &actor = *DurableActor::of(cell.get());
     actors_[actor.id.key] = cell;
     if (const auto busy = busy_.find(actor.id.key); busy != busy_.end() && !busy->second.waiting.empty()) {
@@ -44,7 +44,7 @@ void Hosted::open(const Ptr<Cell> &cell) {
     unloaded.push_back(cell);
 }
 
-void Hosted::close(const Cell &cell, Nanos now) {
+void HostedPartition::close(const Cell &cell, Nanos now) {
     const DurableActor &actor = *DurableActor::of(&cell);
     if (find(actor.id.key) != &actor) {
         return;
@@ -55,14 +55,14 @@ void Hosted::close(const Cell &cell, Nanos now) {
     actors_.erase(actor.id.key);
 }
 
-void Hosted::pause(const std::string &key, Nanos until) {
+void HostedPartition::pause(const std::string &key, Nanos until) {
     Busy &busy = busy_[key];
     busy.until = until;
     bytes_ -= std::exchange(busy.bytes, 0);
     read_at(coarse(until));
 }
 
-void Hosted::lose(Code code, const std::string &why, bool ends) {
+void HostedPartition::lose(Code code, const std::string &why, bool ends) {
     claim.reset();
     busy_.clear();
     bytes_ = 0;
@@ -76,7 +76,7 @@ void Hosted::lose(Code code, const std::string &why, bool ends) {
     }
 }
 
-void Hosted::release_unloaded() {
+void HostedPartition::release_unloaded() {
     std::erase_if(unloaded, [](const Ptr<Cell> &cell) { return cell->stopped(); });
     for (const Ptr<Cell> &cell : unloaded) {
         if (cell->inbox().returns_messages()) {
@@ -85,7 +85,7 @@ void Hosted::release_unloaded() {
     }
 }
 
-void Hosted::confirmed(Cell &cell, const Step &step, Now now) {
+void HostedPartition::confirmed(Cell &cell, const Step &step, Now now) {
     constexpr store::Millis kSoon = 10'000;
     for (const store::Reminder &reminder : step.reminders) {
         const store::Millis left = reminder.message.due - now.wall / kMillisecond;
@@ -104,7 +104,7 @@ void Hosted::confirmed(Cell &cell, const Step &step, Now now) {
     }
 }
 
-store::Read::Partition Hosted::begin_read(int32_t most, Nanos now) {
+store::Read::Partition HostedPartition::begin_read(int32_t most, Nanos now) {
     store::Read::Partition read{*claim, {}, 0};
     int32_t working = 0;
     for (auto each = busy_.begin(); each != busy_.end();) {
@@ -126,7 +126,7 @@ store::Read::Partition Hosted::begin_read(int32_t most, Nanos now) {
     return read;
 }
 
-void Hosted::deliver(std::vector<store::Message> messages, Nanos now) {
+void HostedPartition::deliver(std::vector<store::Message> messages, Nanos now) {
     constexpr size_t kMaxOfKey = size_t{1} << 20;
     constexpr Nanos kStartWait = kSecond;
     reads_.erase(reads_.begin(), reads_.upper_bound(now));

@@ -1,15 +1,15 @@
-// Hosted is one partition of this node, as the Writer sees it: its claim, its actors, and which of them have stored
-// messages in memory. The store is never asked for the messages of such a key, so none is handled twice or out of
-// order. Knows: when to read, and what. Must never know: the store, other partitions.
+// HostedPartition is one partition of this node, as the Writer sees it: its claim, its actors, and which of them have
+// stored messages in memory. The store is never asked for the messages of such a key, so none is handled twice or out
+// of order. Knows: when to read, and what. Must never know: the store, other partitions.
 #pragma once
 
 #include "core/features/durable/durable_actor.h"
 
 namespace motet::durable {
 
-class Hosted {
+class HostedPartition {
   public:
-    explicit Hosted(std::shared_ptr<Partition> of) : partition(std::move(of)) {}
+    explicit HostedPartition(std::shared_ptr<Partition> of) : partition(std::move(of)) {}
 
     const std::shared_ptr<Partition> partition;
     std::optional<store::Claim> claim;
