@@ -17,7 +17,8 @@ namespace motet::durable {
 
 namespace {
 
-// A reminder that was read before a step has changed it must not arrive afterwards.
+// The writer reads due reminders ahead of time, so a step can cancel or replace one that is already in memory. The old
+// reminder must not arrive after that step, so it is removed here. One that is only renewed keeps its place.
 void apply_reminders(const Step &step, std::list<store::Message> &messages) {
     for (const store::Reminder &change : step.reminders) {
         messages.remove_if([&](store::Message &each) {
@@ -26,7 +27,9 @@ void apply_reminders(const Step &step, std::list<store::Message> &messages) {
     }
 }
 
-// Adds the next time of the reminder that a step handles. Its handler can still change that.
+// A step deletes the stored message that it handles. If that is a repeating reminder, the same step must store its next
+// time, or a crash in between would end the series. This change comes first, so that the handler can still cancel or
+// replace the reminder.
 Status repeat_reminder(Step &step, store::Millis now) {
     Result<store::Millis> due = next_time(step.handled->schedule, step.handled->due, now);
     if (due.ok()) {
@@ -63,6 +66,11 @@ DurableActor::~DurableActor() {
     }
 }
 
+// Decides whether the actor may go on. Whenever it may not, something must wake the actor later: the load of its
+// state, the release of its output, or a timer while the whole node is at its limit.
+//
+// An actor stops or restarts only after all its steps are stored, because its successor would otherwise load an old
+// state. While a step waits for a future, only the continuation of that step may run, since steps never overlap.
 bool DurableActor::is_ready() {
     using Signal = ActorLifecycle::Signal;
     const ActorLifecycle &lifecycle = cell_.state().lifecycle();
@@ -100,6 +108,10 @@ bool DurableActor::has_message() const {
     return !ticks_.empty() || (!stored_.empty() && !next_);
 }
 
+// Continuations come first, because their step is still open. Stored messages and the mailbox then take turns, so that
+// neither starves the other. A stream that waits for all steps to be stored goes before stored messages, which would
+// keep adding steps. A stored message whose type this process cannot name fails a step of its own, so that it is parked
+// in the end and blocks no others.
 Envelope *DurableActor::take_own(bool mailbox_has_one) {
     Envelope *message = nullptr;
     {
@@ -157,7 +169,8 @@ void DurableActor::receive_post(Envelope *post) {
     }
 }
 
-// The items of a stream leave at once, so they must not show a step that can still be lost.
+// The items of a stream leave at once, so they must not show the effect of a step that can still be lost. Its handler
+// therefore begins only when all earlier steps are stored.
 bool DurableActor::admits(const Envelope &message) {
     has_stream_ = is_stream(message.sender()) && !is_settled();
     return !has_stream_;
@@ -168,6 +181,10 @@ bool DurableActor::is_settled() const {
     return !is_stale() && output_.is_empty();
 }
 
+// Opens the step of a handler. Lifecycle signals open none: PreStart and PostRestart continue the step in which the
+// instance was created, and the other two can only read. The step keeps a copy of its message, because its asker must
+// be told if the step is lost long after the handler has returned. It also notes which load of the state it builds on.
+// An instance that has outlived a lost claim gets an outdated load, which makes its steps void.
 void DurableActor::begin(const Envelope *message) {
     if (message && is_lifecycle_signal(message->type())) {
         if (message->type() == types::pre_restart || message->type() == types::post_stop) {
@@ -202,7 +219,10 @@ void DurableActor::begin(const Envelope *message) {
     open_.swap(open);
 }
 
-// Applies a step that has succeeded. Of one that has failed, only the attempt of its stored message is left.
+// A step that has succeeded changes the state in memory at once, so that the next handler does not wait for the store.
+// A step that has failed loses all its changes and messages. Only the failed attempt of its stored message is written,
+// so that the count of attempts survives a crash. The later stored messages are then forgotten, because they must not
+// overtake the one that is repeated.
 void DurableActor::conclude(HeldStep &held) {
     constexpr size_t kMaxError = 1000;
     Step &step = *held.step;
@@ -235,6 +255,9 @@ void DurableActor::conclude(HeldStep &held) {
     }
 }
 
+// Moves the open step behind the earlier ones, and gives it to the writer if it changes the store. A step that only
+// reads still waits in the output, because its reply can show what an unconfirmed step has saved. If the claim was lost
+// while the handler ran, the step builds on a state that no longer counts, so it is lost and the actor restarts.
 void DurableActor::end(Code code, std::string_view text) {
     if (code != Code::OK) {
         abort(code, text);
@@ -265,7 +288,9 @@ void DurableActor::end(Code code, std::string_view text) {
     }
 }
 
-// Its stored message comes next again.
+// Removes the open step as if its handler had never run. The store still has the message of that step, and the writer
+// will not read it again, so it returns to the front of the stored messages. After a lost claim, the writer reads all
+// of them anew.
 HeldSteps DurableActor::drop_open_step() {
     const std::lock_guard lock(mutex_);
     if (Step *step = open_.empty() ? nullptr : open_.front().step.get(); step && step->handled && !is_void(*step)) {
@@ -276,6 +301,8 @@ HeldSteps DurableActor::drop_open_step() {
 
 void DurableActor::withdraw() { (void)drop_open_step(); }
 
+// The handler may still be running on another thread, and knows changes that will perhaps never be stored. So the
+// instance becomes stale, and nothing that it sends afterwards leaves.
 void DurableActor::cut_off() {
     if (const std::lock_guard lock(mutex_); !open_.empty() || !output_.is_empty()) {
         is_cut_off_ = true;
@@ -283,7 +310,8 @@ void DurableActor::cut_off() {
     abandon(cell_, drop_open_step());
 }
 
-// Steps are unconfirmed here only if the close of the system has run out of time.
+// An actor normally stops only after its steps are stored. Some are unconfirmed here only if the close of the system
+// has run out of time. Their commit may still succeed, so their askers are told that the outcome is unknown.
 void DurableActor::close() {
     cut_off();
     for (HeldStep &held : output_.take_unconfirmed()) {
@@ -295,7 +323,8 @@ void DurableActor::close() {
     }
 }
 
-// The first reason counts, but a failure replaces a mere decline.
+// The first reason counts, because later failures are usually its consequences. A decline is the exception: it does not
+// notify the asker, so a real failure replaces it.
 void DurableActor::abort(Code code, std::string_view text) {
     Status failure = patiently([&] { return Status(code, std::string(text.empty() ? code_text(code) : text)); });
     const std::lock_guard lock(mutex_);
@@ -349,6 +378,9 @@ void DurableActor::loaded(std::shared_ptr<const store::State> state) {
     cell_.nudge();
 }
 
+// Another writer may have changed the state since the claim was lost. So the state, the unconfirmed steps and the
+// stored messages in memory are all dropped, and the new value of load_ makes each step void that is still open or
+// queued. The actor restarts, because its own fields can reflect the lost steps too.
 void DurableActor::lose(Code code, const std::string &why) {
     const std::string text = patiently([&] { return cell_.path() + ": " + why; });
     HeldSteps lost;
@@ -369,6 +401,7 @@ void DurableActor::lose(Code code, const std::string &why) {
     }
 }
 
+// The store has not seen the unconfirmed steps yet, so their changes of reminders are applied to what was read.
 void DurableActor::offer(std::list<store::Message> messages) {
     {
         const std::lock_guard lock(mutex_);
@@ -394,7 +427,9 @@ static Status unreadable_state(const store::ActorId &id, const store::State &sta
                                      " cannot be read, and stays as it is: " + std::string(reason)};
 }
 
-// Stands for the target of an ask while earlier steps are unconfirmed.
+// Stands for the target of an ask while earlier steps are unconfirmed. An ask cannot wait for its own step, whose
+// handler waits for the reply. But it must not reveal an earlier step that can still be lost, so it queues behind
+// those.
 class DurableActor::AskTarget final : public ActorRef {
   public:
     AskTarget(Cell &asker, ActorRef &target) : asker_(&asker), target_(&target) {}
@@ -418,6 +453,9 @@ Ref DurableActor::ask_target(ActorRef &target) {
     return is_settled() ? Ref(&target) : Ref::adopt(new AskTarget(cell_, target));
 }
 
+// A message that belongs to no open step becomes an entry of its own in the output. So it keeps its order with the
+// steps that have ended, and does not share the fate of one that is open. A stale instance knows lost steps, so its
+// message must not leave.
 Code DurableActor::send_outside(const ActorRef *target, OwnedEnvelope &message) {
     if (output_.bytes() >= Output::kMaxBytes) {
         return Code::QUEUE_FULL;
@@ -500,6 +538,9 @@ Status DurableActor::reject_state(std::string_view reason) {
     return {rejection_.code(), rejection_.message()};
 }
 
+// A program must not overwrite a state that it cannot understand, such as one that a newer version has written. A
+// handler that reads the state finds that out and rejects it. If no handler has read it, the engine checks it here
+// against the contract of its type.
 Status DurableActor::save(std::optional<TypeId> type, Bytes payload) {
     std::shared_ptr<const store::State> next;
     if (type) {
@@ -535,6 +576,9 @@ Status DurableActor::save(std::optional<TypeId> type, Bytes payload) {
     return std::move(step.status());
 }
 
+// A post is a row in the store of this node, so it arrives only if the target reads the same store. The row also needs
+// the partitions and the key field of the target. Both are known only for a target that this node has spawned as
+// durable.
 Status DurableActor::post(ActorRef &target, TypeId type, Bytes payload, const TraceContext &trace) {
     const Cell *cell = Cell::from(&target);
     const DurableActor *receiver = of(cell);
@@ -570,6 +614,8 @@ Status DurableActor::post(ActorRef &target, TypeId type, Bytes payload, const Tr
     return std::move(step.status());
 }
 
+// A post from outside is stored by a step without a handler. Its confirmation is an ordinary message of that step, so
+// it leaves only after the commit. The handler gets the post later, from the store.
 Status DurableActor::accept_post(const Envelope &post) {
     constexpr uint8_t kNoFields[] = {0x80};
     Result<store::Post> opened = patiently([&] { return open_post(cell_.system(), *partition->layout, id.key, post); });
