@@ -183,6 +183,7 @@ enum motet_constants {
     MOTET_LOG_ERROR = 3,
     MOTET_INITIAL_STATE_AS_SNAPSHOT = 1,
     MOTET_INITIAL_STATE_AS_EVENTS = 2,
+    MOTET_STEP_CURRENT = 0,
     MOTET_TRACE_SIZE = 26,
     MOTET_TRACEPARENT_SIZE = 55,
     MOTET_ABI_VERSION = 0,
@@ -471,19 +472,21 @@ uint64_t motet_dead_letters_total(const motet_dead_letters_t *letters, int32_t c
 int64_t motet_dead_letters_count(const motet_dead_letters_t *letters);
 int64_t motet_dead_letters_body(const motet_dead_letters_t *letters, int64_t index, uint8_t *buffer, size_t capacity);
 void motet_dead_letters_free(motet_dead_letters_t *letters);
-motet_type_t motet_step_state_type(const motet_ref_t *actor);
-motet_error_t *motet_step_state(const motet_ref_t *actor, motet_bytes_t **out);
-motet_error_t *motet_step_reject_state(const motet_ref_t *actor, const char *reason);
-motet_error_t *motet_step_save(const motet_ref_t *actor, motet_type_t type, const uint8_t *data, size_t size);
-motet_error_t *motet_step_delete_state(const motet_ref_t *actor);
-motet_error_t *motet_step_post(const motet_ref_t *actor, const motet_ref_t *target, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
-motet_error_t *motet_step_remind(const motet_ref_t *actor, const char *name, const char *schedule, motet_type_t type, const uint8_t *data, size_t size);
-motet_error_t *motet_step_cancel_reminder(const motet_ref_t *actor, const char *name);
-int64_t motet_step_message_id(const motet_ref_t *actor);
-int32_t motet_step_attempt(const motet_ref_t *actor);
-void motet_step_abort(const motet_ref_t *actor, const char *reason);
-int32_t motet_step_tell(const motet_ref_t *actor, const motet_ref_t *target, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
-int32_t motet_step_publish(const motet_ref_t *actor, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
+int64_t motet_step_number(const motet_ref_t *actor);
+motet_type_t motet_step_state_type(const motet_ref_t *actor, int64_t step);
+motet_error_t *motet_step_state(const motet_ref_t *actor, int64_t step, motet_bytes_t **out);
+motet_error_t *motet_step_reject_state(const motet_ref_t *actor, int64_t step, const char *reason);
+motet_error_t *motet_step_save(const motet_ref_t *actor, int64_t step, motet_type_t type, const uint8_t *data, size_t size);
+motet_error_t *motet_step_delete_state(const motet_ref_t *actor, int64_t step);
+motet_error_t *motet_step_post(const motet_ref_t *actor, int64_t step, const motet_ref_t *target, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
+motet_error_t *motet_step_remind(const motet_ref_t *actor, int64_t step, const char *name, const char *schedule, motet_type_t type, const uint8_t *data, size_t size);
+motet_error_t *motet_step_cancel_reminder(const motet_ref_t *actor, int64_t step, const char *name);
+int64_t motet_step_message_id(const motet_ref_t *actor, int64_t step);
+int32_t motet_step_attempt(const motet_ref_t *actor, int64_t step);
+void motet_step_abort(const motet_ref_t *actor, int64_t step, const char *reason);
+int32_t motet_step_tell(const motet_ref_t *actor, int64_t step, const motet_ref_t *target, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
+int32_t motet_step_reply(const motet_ref_t *actor, int64_t step, const motet_ref_t *asker, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
+motet_error_t *motet_step_publish(const motet_ref_t *actor, int64_t step, motet_system_t *system, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
 motet_error_t *motet_step_ask_target(const motet_ref_t *actor, const motet_ref_t *target, motet_ref_t **out);
 motet_error_t *motet_keys_create(const char *secret_file);
 motet_error_t *motet_system_reload_keys(motet_system_t *system);

@@ -331,6 +331,7 @@ class TYPE: ...
 %nothread motet_dispatcher_timer_cancel;
 %nothread motet_dispatcher_receive_timeout;
 %nothread motet_shutdown_reason;
+%nothread motet_step_number;
 %nothread motet_step_state_type;
 %nothread motet_step_state;
 %nothread motet_step_reject_state;
@@ -342,6 +343,7 @@ class TYPE: ...
 %nothread motet_step_attempt;
 %nothread motet_step_abort;
 %nothread motet_step_tell;
+%nothread motet_step_reply;
 %nothread motet_step_publish;
 %nothread motet_step_ask_target;
 

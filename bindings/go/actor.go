@@ -174,11 +174,11 @@ func (c *Context) data() []byte { return c.record.payload(c.cell.deliveries.batc
 // result of Reply without a failure. This happens if the message had no sender, or if the sender no longer waits or
 // cannot be reached.
 func (c *Context) Reply(message any) error {
-	if c.step != nil {
-		return c.step.reply(c, message)
-	}
 	if c.letter == nil {
 		return &Error{Code: CodeInvalidState, Message: "Reply after the handler has returned"}
+	}
+	if c.step != nil {
+		return c.step.reply(c, message)
 	}
 	sender := c.sender
 	if !c.direct && c.senderHandle() != 0 {

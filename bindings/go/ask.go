@@ -235,7 +235,7 @@ func (r *Ref) send(ctx context.Context, message any, l limits, send func(questio
 	defer data.free()
 	if step := stepOf(ctx, actorOf(ctx)); step != nil {
 		var held uintptr
-		if err := takeError(raw.Step_ask_target(step.cell.self.handle, handle, &held)); err != nil {
+		if err := takeError(raw.Step_ask_target(step.actor.handle, handle, &held)); err != nil {
 			return err
 		}
 		defer raw.Ref_free(held)

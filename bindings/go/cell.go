@@ -165,9 +165,6 @@ func (c *cell) admit(ctx *Context) (message any, reason string, ok bool) {
 
 // unhandled makes a delivery a dead letter. Without a reason, it ignores signals.
 func (c *cell) unhandled(ctx *Context, reason string) {
-	if ctx.step != nil {
-		ctx.step.unhandled = true
-	}
 	raw.Dispatcher_unhandled(c.self.system.dispatcher, c.number, int(ctx.record.index), escapeNul(reason))
 }
 

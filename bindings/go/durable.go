@@ -16,15 +16,15 @@ import (
 // overwrite or delete it. To convert a state of an older type, use State[any] and a type switch.
 //
 // State and the other functions of a step return ErrInvalidState if the actor is not durable, or the handler has returned.
-// After any other error of them or of Reply, the handler fails, even if it returns nil. So no step is stored in part.
+// After any other error of them or of Reply, the step is dropped, even if the handler returns nil. So no step is stored in part.
 func State[T any](ctx *Context) (state T, err error) {
-	err = ctx.step.use("State", func(actor uintptr) error {
-		number := raw.Step_state_type(actor)
+	err = ctx.step.use("State", func(actor uintptr, step int64) error {
+		number := raw.Step_state_type(actor, step)
 		if number == 0 {
 			return nil
 		}
 		var stored uintptr
-		err := takeError(raw.Step_state(actor, &stored))
+		err := takeError(raw.Step_state(actor, step, &stored))
 		if err != nil {
 			return err
 		}
@@ -41,7 +41,7 @@ func State[T any](ctx *Context) (state T, err error) {
 		} else {
 			reason = fmt.Sprintf("%s is expected, not %T", typeFor[T](), value)
 		}
-		return takeError(raw.Step_reject_state(actor, escapeNul(reason)))
+		return takeError(raw.Step_reject_state(actor, step, escapeNul(reason)))
 	})
 	return state, err
 }
@@ -52,15 +52,15 @@ func State[T any](ctx *Context) (state T, err error) {
 // A state is a message without a Ref. Errors: ErrInvalid, ErrTooLarge if the step would store more than 16 MiB, and ErrTypeMismatch
 // if the stored state cannot be read, or has another type and was never read. See State for their effect.
 func (c *Context) Save(state any) error {
-	return c.step.store("Save", state, func(actor uintptr, number int, data *payload) error {
-		return takeError(raw.Step_save(actor, number, data.Bytes()))
+	return c.step.store("Save", state, func(actor uintptr, step int64, number int, data *payload) error {
+		return takeError(raw.Step_save(actor, step, number, data.Bytes()))
 	})
 }
 
 // DeleteState deletes the state of a durable actor. Its posts and reminders stay. It returns ErrTypeMismatch if the stored state
 // cannot be read.
 func (c *Context) DeleteState() error {
-	return c.step.use("DeleteState", func(actor uintptr) error { return takeError(raw.Step_delete_state(actor)) })
+	return c.step.use("DeleteState", func(actor uintptr, step int64) error { return takeError(raw.Step_delete_state(actor, step)) })
 }
 
 // Post stores a message with this step. It counts once at its receiver, in the order of this sender. It has no sender there.
@@ -68,13 +68,13 @@ func (c *Context) DeleteState() error {
 // target is the actor itself, or a durable actor, singleton, partitions or work queue that this node has spawned. Any other
 // is ErrNotFound. A message with a Ref, or without the key that partitions need, is ErrInvalid.
 func (c *Context) Post(target *Ref, message any) error {
-	return c.step.store("Post", message, func(actor uintptr, number int, data *payload) error {
+	return c.step.store("Post", message, func(actor uintptr, step int64, number int, data *payload) error {
 		handle, err := target.use()
 		if err != nil {
 			return err
 		}
 		defer target.release()
-		return takeError(raw.Step_post(actor, handle, number, data.Bytes(), data.trace(c.trace)))
+		return takeError(raw.Step_post(actor, step, handle, number, data.Bytes(), data.trace(c.trace)))
 	})
 }
 
@@ -84,20 +84,20 @@ func (c *Context) Post(target *Ref, message any) error {
 // It replaces a reminder with the same name, of 1 to 256 bytes. If both repeat by the same schedule, the next time stays as it
 // was. An invalid schedule is ErrBadValue.
 func (c *Context) Remind(name string, message any, schedule Schedule) error {
-	return c.step.store("Remind", message, func(actor uintptr, number int, data *payload) error {
+	return c.step.store("Remind", message, func(actor uintptr, step int64, number int, data *payload) error {
 		if schedule.text == "" {
 			return &Error{Code: CodeBadValue, Message: "the schedule is empty: use After, At, Every, Cron or OnStart"}
 		}
 		return callWithText("the name of a reminder", name, func() uintptr {
-			return raw.Step_remind(actor, name, escapeNul(schedule.text), number, data.Bytes())
+			return raw.Step_remind(actor, step, name, escapeNul(schedule.text), number, data.Bytes())
 		})
 	})
 }
 
 // CancelReminder cancels a reminder, if there is one. The actor does not get it after this step, even if it is due.
 func (c *Context) CancelReminder(name string) error {
-	return c.step.use("CancelReminder", func(actor uintptr) error {
-		return callWithText("the name of a reminder", name, func() uintptr { return raw.Step_cancel_reminder(actor, name) })
+	return c.step.use("CancelReminder", func(actor uintptr, step int64) error {
+		return callWithText("the name of a reminder", name, func() uintptr { return raw.Step_cancel_reminder(actor, step, name) })
 	})
 }
 

@@ -73,7 +73,7 @@ func withEvents[Event any](subscriber *Ref, change func(Events, *Ref, string) er
 
 // Publish sends an event of the program to every actor of this system that subscribes to its type. It returns how
 // many have accepted it. ctx determines the sender and the trace, as for Ref.Tell. The event of a durable actor leaves
-// when its step is stored, so the count is 0. After its handler has returned, the error is ErrInvalidState.
+// when its step is stored, so the count is 0.
 func (e Events) Publish(ctx context.Context, event any) (int, error) {
 	number, data, err := e.system.encode(event)
 	if err != nil {
@@ -85,13 +85,9 @@ func (e Events) Publish(ctx context.Context, event any) (int, error) {
 	if actor != nil {
 		sender = actor.self.handle
 	}
-	var count int
-	if step := stepOf(ctx, actor); step == nil {
-		count = int(raw.System_publish(e.system.handle, sender, number, data.Bytes(), trace))
-	} else if actor.self.system != e.system {
-		return 0, &Error{Code: CodeInvalidState, Message: "a durable actor can publish events only in its own system"}
-	} else if count = step.publish(sender, number, data.Bytes(), trace); count == int(CodeInvalidState) {
-		return 0, &Error{Code: CodeInvalidState, Message: "Publish after the handler of a durable actor has returned: tell the actor a message instead"}
+	if step := stepOf(ctx, actor); step != nil {
+		return 0, takeError(raw.Step_publish(sender, step.number, e.system.handle, number, data.Bytes(), trace))
 	}
+	count := int(raw.System_publish(e.system.handle, sender, number, data.Bytes(), trace))
 	return count, codeError(count, func() string { return fmt.Sprintf("publishing %T", event) })
 }

@@ -276,16 +276,12 @@ func (c *cell) ended(e *executor, code Code, text string) {
 	ctx := e.handling
 	l := e.end()
 	if l == nil {
-		if ctx.step != nil {
-			code, text = ctx.step.end(ctx, code, text)
-		}
+		ctx.step.dropIfInterrupted(ctx)
 		c.deliveries.endHandler(ctx, code, text)
 		if code == CodeOk {
 			c.deliveries.handled++
 		}
-		if ctx.step != nil { // Its delivery is the only one of the turn.
-			ctx.step.complete(code, text)
-		} else if code != CodeOk || c.deliveries.handled == len(c.deliveries.records) {
+		if code != CodeOk || c.deliveries.handled == len(c.deliveries.records) {
 			c.complete(code, text)
 		}
 		return

@@ -7,6 +7,7 @@
 #include "capi/src/behavior.h"
 #include "capi/src/gate.h"
 #include "capi/src/objects.h"
+#include "capi/src/send.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/node/modules.h"
 
@@ -328,7 +329,7 @@ int32_t motet_context_tell(motet_context_t *context, const motet_ref_t *target, 
 }
 
 int32_t motet_context_reply(motet_context_t *context, motet_type_t type, const uint8_t *data, size_t size) {
-    return in_handler(context, [&]() -> int32_t {
+    return replied(in_handler(context, [&]() -> int32_t {
         if (!motet::is_sendable(type) || (data == nullptr && size > 0)) {
             return MOTET_E_INVALID;
         }
@@ -337,7 +338,7 @@ int32_t motet_context_reply(motet_context_t *context, motet_type_t type, const u
         return size > motet::kMaxPayloadSize
                    ? MOTET_E_TOO_LARGE
                    : to_number(reply_through_gate(own.self(), asker, type, to_bytes(data, size), own.trace()));
-    });
+    }));
 }
 
 int64_t motet_context_publish(motet_context_t *context, motet_type_t type, const uint8_t *data, size_t size) {

@@ -2,133 +2,180 @@
 
 #include "capi/src/guard.h"
 #include "capi/src/objects.h"
-#include "core/features/durable/durable_actor.h"
+#include "capi/src/send.h"
+#include "core/base/patience.h"
+#include "core/features/durable/step_ref.h"
 
 using motet::Code;
 using motet::Status;
 using motet::durable::DurableActor;
+using motet::durable::StepRef;
 using namespace motet::capi;
+
+static_assert(MOTET_STEP_CURRENT == motet::durable::kCurrentStep);
 
 namespace {
 
 DurableActor *to_durable(const motet_ref_t *actor) { return DurableActor::of(to_cell(actor)); }
 
+std::optional<StepRef> to_step(const motet_ref_t *actor, int64_t step) {
+    DurableActor *durable = to_durable(actor);
+    return durable ? std::optional(StepRef(*durable, step)) : std::nullopt;
+}
+
+Status not_durable(const motet_ref_t *actor) {
+    return actor == nullptr
+               ? null_argument("actor")
+               : Status(Code::INVALID_STATE, to_ref(actor)->path() + " is not durable; spawn it with durable");
+}
+
+// Runs a function that uses the state, the posts or the reminders. Its error drops the step, so that no step is stored
+// without one of its parts, even if the handler ignores or catches the error.
 // missing: the name of an argument that must not be NULL, but is; otherwise nullptr.
-template <typename Body> motet_error_t *in_step(const motet_ref_t *actor, const char *missing, const Body &body) {
-    return guard([&]() -> Status {
-        if (actor == nullptr || missing != nullptr) {
-            return null_argument(actor == nullptr ? "actor" : missing);
-        }
-        DurableActor *durable = to_durable(actor);
-        return durable ? body(*durable)
-                       : Status(Code::INVALID_STATE, to_ref(actor)->path() + " is not durable; spawn it with durable");
+template <typename Body>
+motet_error_t *in_step(const motet_ref_t *actor, int64_t number, const char *missing, const Body &body) {
+    motet_error_t *error = guard([&]() -> Status {
+        const std::optional<StepRef> step = to_step(actor, number);
+        return !step ? not_durable(actor) : missing != nullptr ? null_argument(missing) : body(*step);
     });
+    if (error != nullptr) {
+        motet_step_abort(actor, number, motet_error_message(error));
+    }
+    return error;
 }
 
 const char *missing_data(const uint8_t *data, size_t size) { return data == nullptr && size > 0 ? "data" : nullptr; }
 
+StepRef::StoredMessage stored_message_of(const motet_ref_t *actor, int64_t number) {
+    return guard_or(StepRef::StoredMessage(), [&] {
+        const std::optional<StepRef> step = to_step(actor, number);
+        return step ? step->stored_message() : StepRef::StoredMessage();
+    });
+}
+
 }  // namespace
 
-motet_type_t motet_step_state_type(const motet_ref_t *actor) {
+void motet::capi::drop_for_reply(const std::optional<StepRef> &step, int32_t code) noexcept {
+    if (step) {
+        step->drop(
+            patiently([&] { return std::string("its reply cannot be sent: ") + code_text(static_cast<Code>(code)); }));
+    }
+}
+
+int64_t motet_step_number(const motet_ref_t *actor) {
+    return guard_or(int64_t{0}, [&] { return to_durable(actor) ? to_durable(actor)->last_step() : 0; });
+}
+
+motet_type_t motet_step_state_type(const motet_ref_t *actor, int64_t step) {
     return guard_number([&]() -> motet_type_t {
-        DurableActor *durable = to_durable(actor);
-        if (!durable) {
-            return actor == nullptr ? MOTET_E_INVALID : MOTET_E_INVALID_STATE;
+        const std::optional<StepRef> own = to_step(actor, step);
+        if (!own) {
+            return to_number(not_durable(actor).code());
         }
-        const auto state = durable->state();
+        const auto state = own->state();
         if (!state.ok() || !state.value()) {
             return to_number(state.status().code());
         }
         const auto type = motet::TypeTable::of_process().intern(state.value()->type);
-        return type.ok() ? type.value() : to_number(durable->reject_state(type.status().message()).code());
+        return type.ok() ? type.value() : to_number(own->reject_state(type.status().message()).code());
     });
 }
 
-motet_error_t *motet_step_state(const motet_ref_t *actor, motet_bytes_t **out) {
+motet_error_t *motet_step_state(const motet_ref_t *actor, int64_t step, motet_bytes_t **out) {
     if (out != nullptr) {
         *out = nullptr;
     }
-    return in_step(actor, out == nullptr ? "out" : nullptr, [&](DurableActor &durable) -> Status {
-        auto state = durable.state();
-        if (!state.ok() || !state.value()) {
-            return state.ok() ? Status(Code::NOT_FOUND, "the actor has no state") : std::move(state.status());
+    motet_error_t *error = in_step(actor, step, out == nullptr ? "out" : nullptr, [&](const StepRef &own) -> Status {
+        auto state = own.state();
+        if (state.ok() && state.value()) {
+            *out = new motet_bytes{state.value()->data};
         }
-        *out = new motet_bytes{state.value()->data};
-        return {};
+        return std::move(state.status());
     });
+    return error != nullptr || *out != nullptr ? error : make_error(Code::NOT_FOUND, "the actor has no state");
 }
 
-motet_error_t *motet_step_reject_state(const motet_ref_t *actor, const char *reason) {
-    return in_step(actor, reason == nullptr ? "reason" : nullptr,
-                   [&](DurableActor &durable) { return durable.reject_state(reason); });
+motet_error_t *motet_step_reject_state(const motet_ref_t *actor, int64_t step, const char *reason) {
+    return in_step(actor, step, reason == nullptr ? "reason" : nullptr,
+                   [&](const StepRef &own) { return own.reject_state(reason); });
 }
 
-motet_error_t *motet_step_save(const motet_ref_t *actor, motet_type_t type, const uint8_t *data, size_t size) {
-    return in_step(actor, missing_data(data, size),
-                   [&](DurableActor &durable) { return durable.save(type, to_bytes(data, size)); });
+motet_error_t *motet_step_save(const motet_ref_t *actor, int64_t step, motet_type_t type, const uint8_t *data,
+                               size_t size) {
+    return in_step(actor, step, missing_data(data, size),
+                   [&](const StepRef &own) { return own.save(type, to_bytes(data, size)); });
 }
 
-motet_error_t *motet_step_delete_state(const motet_ref_t *actor) {
-    return in_step(actor, nullptr, [](DurableActor &durable) { return durable.save(std::nullopt, {}); });
+motet_error_t *motet_step_delete_state(const motet_ref_t *actor, int64_t step) {
+    return in_step(actor, step, nullptr, [](const StepRef &own) { return own.save(std::nullopt, {}); });
 }
 
-motet_error_t *motet_step_post(const motet_ref_t *actor, const motet_ref_t *target, motet_type_t type,
+motet_error_t *motet_step_post(const motet_ref_t *actor, int64_t step, const motet_ref_t *target, motet_type_t type,
                                const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size) {
-    return in_step(actor, target == nullptr ? "target" : missing_data(data, size), [&](DurableActor &durable) {
+    return in_step(actor, step, target == nullptr ? "target" : missing_data(data, size), [&](const StepRef &own) {
         return is_trace(trace, trace_size)
-                   ? durable.post(*to_ref(target), type, to_bytes(data, size), to_trace(trace, trace_size))
+                   ? own.post(*to_ref(target), type, to_bytes(data, size), to_trace(trace, trace_size))
                    : bad_trace(trace_size);
     });
 }
 
-motet_error_t *motet_step_remind(const motet_ref_t *actor, const char *name, const char *schedule, motet_type_t type,
-                                 const uint8_t *data, size_t size) {
+motet_error_t *motet_step_remind(const motet_ref_t *actor, int64_t step, const char *name, const char *schedule,
+                                 motet_type_t type, const uint8_t *data, size_t size) {
     const char *missing = name == nullptr ? "name" : schedule == nullptr ? "schedule" : missing_data(data, size);
-    return in_step(actor, missing,
-                   [&](DurableActor &durable) { return durable.remind(name, schedule, type, to_bytes(data, size)); });
+    return in_step(actor, step, missing,
+                   [&](const StepRef &own) { return own.remind(name, schedule, type, to_bytes(data, size)); });
 }
 
-motet_error_t *motet_step_cancel_reminder(const motet_ref_t *actor, const char *name) {
-    return in_step(actor, name == nullptr ? "name" : nullptr,
-                   [&](DurableActor &durable) { return durable.cancel_reminder(name); });
+motet_error_t *motet_step_cancel_reminder(const motet_ref_t *actor, int64_t step, const char *name) {
+    return in_step(actor, step, name == nullptr ? "name" : nullptr,
+                   [&](const StepRef &own) { return own.cancel_reminder(name); });
 }
 
-int64_t motet_step_message_id(const motet_ref_t *actor) {
-    return guard_or(int64_t{0}, [&] { return to_durable(actor) ? to_durable(actor)->stored_message().id : 0; });
-}
+int64_t motet_step_message_id(const motet_ref_t *actor, int64_t step) { return stored_message_of(actor, step).id; }
 
-int32_t motet_step_attempt(const motet_ref_t *actor) {
-    return guard_or(0, [&] { return to_durable(actor) ? to_durable(actor)->stored_message().attempt : 0; });
-}
+int32_t motet_step_attempt(const motet_ref_t *actor, int64_t step) { return stored_message_of(actor, step).attempt; }
 
-void motet_step_abort(const motet_ref_t *actor, const char *reason) {
-    motet_error_free(in_step(actor, nullptr, [&](DurableActor &durable) {
-        durable.abort(Code::FAILED, reason == nullptr ? "" : reason);
+void motet_step_abort(const motet_ref_t *actor, int64_t step, const char *reason) {
+    motet_error_free(guard([&] {
+        if (const std::optional<StepRef> own = to_step(actor, step)) {
+            own->drop(reason == nullptr ? "" : reason);
+        }
         return Status();
     }));
 }
 
-// Calls a function of this interface as if a handler of the actor in C did.
-template <typename Send> static int32_t send_in_step(const motet_ref_t *actor, const Send &send) {
-    return guard_number([&]() -> int32_t {
-        const motet::CurrentGate current(to_durable(actor));
-        return motet::CurrentGate::get() ? send() : actor == nullptr ? MOTET_E_INVALID : MOTET_E_INVALID_STATE;
-    });
-}
-
-int32_t motet_step_tell(const motet_ref_t *actor, const motet_ref_t *target, const motet_ref_t *sender,
+int32_t motet_step_tell(const motet_ref_t *actor, int64_t step, const motet_ref_t *target, const motet_ref_t *sender,
                         motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size) {
-    return send_in_step(actor, [&] {
-        return target == nullptr ? motet_ref_reply(actor, nullptr, type, data, size, trace, trace_size)
-                                 : motet_ref_tell(target, sender, type, data, size, trace, trace_size);
+    return send_checked(target, type, data, size, trace, trace_size, [&](motet::Bytes payload, const auto &context) {
+        const std::optional<StepRef> own = to_step(actor, step);
+        return own ? own->tell(*to_ref(target), motet::Envelope::make(type, payload, to_ref(sender), context))
+                   : not_durable(actor).code();
     });
 }
 
-int32_t motet_step_publish(const motet_ref_t *actor, const motet_ref_t *sender, motet_type_t type, const uint8_t *data,
-                           size_t size, const uint8_t *trace, size_t trace_size) {
-    return send_in_step(actor, [&] {
-        auto *system = static_cast<motet_system_t *>(to_ref(actor)->system().handle());
-        return static_cast<int32_t>(motet_system_publish(system, sender, type, data, size, trace, trace_size));
+int32_t motet_step_reply(const motet_ref_t *actor, int64_t step, const motet_ref_t *asker, motet_type_t type,
+                         const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size) {
+    return guard_number([&]() -> int32_t {
+        const std::optional<StepRef> own = to_step(actor, step);
+        const int32_t code =
+            send_checked(actor, type, data, size, trace, trace_size, [&](motet::Bytes payload, const auto &context) {
+                return own ? own->reply(to_ref(asker), type, payload, context) : Code::INVALID_STATE;
+            });
+        if (code != MOTET_OK) {
+            drop_for_reply(own, code);
+        }
+        return code;
+    });
+}
+
+motet_error_t *motet_step_publish(const motet_ref_t *actor, int64_t step, motet_system_t *system, motet_type_t type,
+                                  const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size) {
+    return guard([&]() -> Status {
+        const std::optional<StepRef> own = to_step(actor, step);
+        if (!own) {
+            return not_durable(actor);
+        }
+        return std::move(publish_event(system, own, actor, type, data, size, trace, trace_size).status());
     });
 }
 
@@ -136,9 +183,15 @@ motet_error_t *motet_step_ask_target(const motet_ref_t *actor, const motet_ref_t
     if (out != nullptr) {
         *out = nullptr;
     }
-    const char *missing = target == nullptr ? "target" : out == nullptr ? "out" : nullptr;
-    return in_step(actor, missing, [&](DurableActor &durable) {
-        *out = to_handle(durable.ask_target(*to_ref(target)));
-        return Status();
+    return guard([&]() -> Status {
+        if (target == nullptr || out == nullptr) {
+            return null_argument(target == nullptr ? "target" : "out");
+        }
+        DurableActor *durable = to_durable(actor);
+        if (!durable) {
+            return not_durable(actor);
+        }
+        *out = to_handle(durable->ask_target(*to_ref(target)));
+        return {};
     });
 }

@@ -5,6 +5,7 @@
 
 #include "capi/src/gate.h"
 #include "capi/src/objects.h"
+#include "capi/src/send.h"
 #include "core/local/actor/mailbox/local_writable.h"
 #include "core/local/actor/monitor/meter.h"
 #include "core/local/actor/path.h"
@@ -59,22 +60,6 @@ uint64_t motet_ref_hash(const motet_ref_t *ref) {
     });
 }
 
-// Sends a message, unless its parts are invalid.
-template <typename Send>
-static int32_t send_checked(const motet_ref_t *ref, motet_type_t type, const uint8_t *data, size_t size,
-                            const uint8_t *trace, size_t trace_size, Send &&send) {
-    return guard_number([&]() -> int32_t {
-        if (ref == nullptr || !motet::is_sendable(type) || (data == nullptr && size > 0) ||
-            !is_trace(trace, trace_size)) {
-            return MOTET_E_INVALID;
-        }
-        if (size > motet::kMaxPayloadSize) {
-            return MOTET_E_TOO_LARGE;
-        }
-        return to_number(send(to_bytes(data, size), to_trace(trace, trace_size)));
-    });
-}
-
 int32_t motet_ref_tell(const motet_ref_t *target, const motet_ref_t *sender, motet_type_t type, const uint8_t *data,
                        size_t size, const uint8_t *trace, size_t trace_size) {
     return send_checked(target, type, data, size, trace, trace_size, [&](motet::Bytes payload, const auto &context) {
@@ -84,9 +69,10 @@ int32_t motet_ref_tell(const motet_ref_t *target, const motet_ref_t *sender, mot
 
 int32_t motet_ref_reply(const motet_ref_t *self, const motet_ref_t *asker, motet_type_t type, const uint8_t *data,
                         size_t size, const uint8_t *trace, size_t trace_size) {
-    return send_checked(self, type, data, size, trace, trace_size, [&](motet::Bytes payload, const auto &context) {
-        return reply_through_gate(*to_ref(self), to_ref(asker), type, payload, context);
-    });
+    return replied(
+        send_checked(self, type, data, size, trace, trace_size, [&](motet::Bytes payload, const auto &context) {
+            return reply_through_gate(*to_ref(self), to_ref(asker), type, payload, context);
+        }));
 }
 
 int32_t motet_ref_wait_writable(const motet_ref_t *target, size_t size, int64_t timeout_ms) {

@@ -8,6 +8,7 @@
 #include "capi/src/config.h"
 #include "capi/src/objects.h"
 #include "capi/src/plugins.h"
+#include "capi/src/send.h"
 
 using motet::Code;
 using motet::Node;
@@ -304,24 +305,36 @@ motet_error_t *motet_system_unsubscribe(motet_system_t *system, const motet_ref_
     return with_events(system, subscriber, event, false);
 }
 
+Result<int64_t> motet::capi::publish_event(const motet_system_t *system, const std::optional<durable::StepRef> &step,
+                                           const motet_ref_t *sender, motet_type_t type, const uint8_t *data,
+                                           size_t size, const uint8_t *trace, size_t trace_size) {
+    Result<Ptr<Node>> node = find_node(system);
+    if (!node.ok()) {
+        return std::move(node.status());
+    }
+    System &its_system = node.value()->system();
+    if (!is_of_users(its_system.types(), type) || (data == nullptr && size > 0) || !is_trace(trace, trace_size)) {
+        return Status(Code::INVALID);
+    }
+    if (size > kMaxPayloadSize) {
+        return Status(Code::TOO_LARGE);
+    }
+    if (!step) {
+        return its_system.events().publish(type, to_bytes(data, size), to_ref(sender), to_trace(trace, trace_size));
+    }
+    if (&step->system() != &its_system) {
+        return Status(Code::INVALID_STATE, "a durable actor can publish events only in its own system");
+    }
+    const Code code =
+        step->publish(Envelope::make(type, to_bytes(data, size), to_ref(sender), to_trace(trace, trace_size)));
+    return code == Code::OK ? Result<int64_t>(int64_t{0}) : Result<int64_t>(Status(code));
+}
+
 int64_t motet_system_publish(motet_system_t *system, const motet_ref_t *sender, motet_type_t type, const uint8_t *data,
                              size_t size, const uint8_t *trace, size_t trace_size) {
     return guard_number([&]() -> int64_t {
-        Result<Ptr<Node>> node = find_node(system);
-        if (!node.ok()) {
-            return to_number(node.status().code());
-        }
-        motet::System &its_system = node.value()->system();
-        if (!is_of_users(its_system.types(), type) || (data == nullptr && size > 0) || !is_trace(trace, trace_size)) {
-            return MOTET_E_INVALID;
-        }
-        if (size > motet::kMaxPayloadSize) {
-            return MOTET_E_TOO_LARGE;
-        }
-        if (motet::OutputGate *gate = motet::CurrentGate::get()) {
-            return to_number(gate->send(nullptr, motet::Envelope::make(type, to_bytes(data, size), to_ref(sender),
-                                                                       to_trace(trace, trace_size))));
-        }
-        return its_system.events().publish(type, to_bytes(data, size), to_ref(sender), to_trace(trace, trace_size));
+        Result<int64_t> count = publish_event(system, motet::durable::StepRef::of_this_thread(), sender, type, data,
+                                              size, trace, trace_size);
+        return count.ok() ? count.value() : to_number(count.status().code());
     });
 }

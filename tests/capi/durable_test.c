@@ -4,11 +4,12 @@
 #include <math.h>
 
 #define TEXT(text) (const uint8_t *)(text), strlen(text)
+#define NOW MOTET_STEP_CURRENT
 #define SECOND_NS 1000000000LL
 
 static void check_state(const motet_ref_t *actor, const char *text) {
     motet_bytes_t *state = NULL;
-    CHECK_OK(motet_step_state(actor, &state));
+    CHECK_OK(motet_step_state(actor, NOW, &state));
     CHECK_CODE((int64_t)strlen(text), motet_bytes_size(state));
     CHECK(memcmp(motet_bytes_data(state), text, strlen(text)) == 0);
     motet_bytes_free(state);
@@ -44,12 +45,12 @@ static int32_t scripted(motet_context_t *context, const motet_message_t *message
         motet_context_reply(context, world->word, NULL, 0);
     } else if (motet_message_type(message) == world->other) {
         motet_context_forward(context, motet_probe_ref(world->probe));
-        if (motet_step_attempt(self) == 1) {
-            failed_id = motet_step_message_id(self);
+        if (motet_step_attempt(self, NOW) == 1) {
+            failed_id = motet_step_message_id(self, NOW);
             return MOTET_E_FAILED;
         }
-        CHECK_CODE(2, motet_step_attempt(self));
-        CHECK(failed_id != 0 && motet_step_message_id(self) == failed_id);
+        CHECK_CODE(2, motet_step_attempt(self, NOW));
+        CHECK(failed_id != 0 && motet_step_message_id(self, NOW) == failed_id);
     }
     return MOTET_OK;
 }
@@ -65,10 +66,19 @@ static void run(const world_t *world, const motet_ref_t *actor, script_fn handle
     motet_future_free(future);
 }
 
-/* Runs one step in a new actor, which loads the state. */
-static void run_in_new(const world_t *world, const char *version, script_fn handler) {
+static void run_dropped(const world_t *world, const motet_ref_t *actor, script_fn handler, const char *reason) {
+    script = handler;
+    check_ask_fails(ask_for(actor, world->word, NULL), MOTET_E_FAILED, reason);
+}
+
+/* Runs one step in a new actor, which loads the state. reason: why the step is dropped; NULL if it is stored. */
+static void run_in_new(const world_t *world, const char *version, script_fn handler, const char *reason) {
     motet_ref_t *actor = spawn_scripted(world, version);
-    run(world, actor, handler);
+    if (reason == NULL) {
+        run(world, actor, handler);
+    } else {
+        run_dropped(world, actor, handler, reason);
+    }
     CHECK_CODE(MOTET_OK, motet_ref_stop(actor, NULL, 0));
     CHECK_CODE(MOTET_OK, motet_testkit_advance(world->kit, 30 * SECOND_NS));
     motet_ref_free(actor);
@@ -76,26 +86,26 @@ static void run_in_new(const world_t *world, const char *version, script_fn hand
 
 static void save_first(const world_t *world, const motet_ref_t *self) {
     motet_bytes_t *state = NULL;
-    CHECK_CODE(0, motet_step_state_type(self));
-    CHECK_ERROR(MOTET_E_NOT_FOUND, "", motet_step_state(self, &state));
-    CHECK_CODE(0, motet_step_message_id(self));
-    CHECK_CODE(0, motet_step_attempt(self));
-    CHECK_OK(motet_step_save(self, world->word, TEXT("1")));
+    CHECK_CODE(0, motet_step_state_type(self, NOW));
+    CHECK_ERROR(MOTET_E_NOT_FOUND, "", motet_step_state(self, NOW, &state));
+    CHECK_CODE(0, motet_step_message_id(self, NOW));
+    CHECK_CODE(0, motet_step_attempt(self, NOW));
+    CHECK_OK(motet_step_save(self, NOW, world->word, TEXT("1")));
     check_state(self, "1");
 }
 
 static void read_and_delete(const world_t *world, const motet_ref_t *self) {
-    CHECK_CODE(world->word, motet_step_state_type(self));
+    CHECK_CODE(world->word, motet_step_state_type(self, NOW));
     check_state(self, "1");
-    CHECK_OK(motet_step_delete_state(self));
-    CHECK_CODE(0, motet_step_state_type(self));
+    CHECK_OK(motet_step_delete_state(self, NOW));
+    CHECK_CODE(0, motet_step_state_type(self, NOW));
 }
 
 static void outliving(const world_t *world) {
     CHECK_CODE(MOTET_OK, motet_testkit_store_faults(world->kit, 0.3));
     for (int i = 0; i < 3; ++i) {
-        run_in_new(world, "0", save_first);
-        run_in_new(world, "0", read_and_delete);
+        run_in_new(world, "0", save_first, NULL);
+        run_in_new(world, "0", read_and_delete, NULL);
     }
 }
 
@@ -103,35 +113,35 @@ static void state_outlives_its_actor(void) { in_kit(outliving, NULL); }
 
 static void find_unreadable(const world_t *world, const motet_ref_t *self) {
     motet_bytes_t *state = NULL;
-    CHECK_CODE(MOTET_E_TYPE_MISMATCH, motet_step_state_type(self));
-    CHECK_ERROR(MOTET_E_TYPE_MISMATCH, "account", motet_step_state(self, &state));
-    CHECK_ERROR(MOTET_E_TYPE_MISMATCH, "account", motet_step_save(self, world->word, TEXT("2")));
-    CHECK_ERROR(MOTET_E_TYPE_MISMATCH, "account", motet_step_delete_state(self));
+    CHECK_CODE(MOTET_E_TYPE_MISMATCH, motet_step_state_type(self, NOW));
+    CHECK_ERROR(MOTET_E_TYPE_MISMATCH, "account", motet_step_state(self, NOW, &state));
+    CHECK_ERROR(MOTET_E_TYPE_MISMATCH, "account", motet_step_save(self, NOW, world->word, TEXT("2")));
+    CHECK_ERROR(MOTET_E_TYPE_MISMATCH, "account", motet_step_delete_state(self, NOW));
 }
 
 static void reject(const world_t *world, const motet_ref_t *self) {
-    CHECK_ERROR(MOTET_E_TYPE_MISMATCH, "test.Word", motet_step_save(self, world->other, TEXT("2")));
-    CHECK_ERROR(MOTET_E_TYPE_MISMATCH, "too odd", motet_step_reject_state(self, "too odd"));
+    CHECK_ERROR(MOTET_E_TYPE_MISMATCH, "test.Word", motet_step_save(self, NOW, world->other, TEXT("2")));
+    CHECK_ERROR(MOTET_E_TYPE_MISMATCH, "too odd", motet_step_reject_state(self, NOW, "too odd"));
     find_unreadable(world, self);
 }
 
 static void unreadable(const world_t *world) {
-    run_in_new(world, "2", save_first);
-    run_in_new(world, "1", find_unreadable);
-    run_in_new(world, "2", reject);
-    run_in_new(world, "3", read_and_delete);
+    run_in_new(world, "2", save_first, NULL);
+    run_in_new(world, "1", find_unreadable, "version");
+    run_in_new(world, "2", reject, "read it before");
+    run_in_new(world, "3", read_and_delete, NULL);
 }
 
 static void unreadable_state_is_not_overwritten(void) { in_kit(unreadable, NULL); }
 
 static void post_and_remind(const world_t *world, const motet_ref_t *self) {
-    CHECK_OK(motet_step_remind(self, "kept", "after 20s", world->other, TEXT("x")));
-    CHECK_OK(motet_step_remind(self, "kept", "after 30s", world->other, TEXT("3")));
-    CHECK_OK(motet_step_remind(self, "canceled", "every 1s", world->other, TEXT("y")));
-    CHECK_OK(motet_step_cancel_reminder(self, "canceled"));
-    CHECK_OK(motet_step_cancel_reminder(self, "unknown"));
-    CHECK_OK(motet_step_post(self, self, world->other, TEXT("1"), NULL, 0));
-    CHECK_OK(motet_step_post(self, self, world->other, TEXT("2"), NULL, 0));
+    CHECK_OK(motet_step_remind(self, NOW, "kept", "after 20s", world->other, TEXT("x")));
+    CHECK_OK(motet_step_remind(self, NOW, "kept", "after 30s", world->other, TEXT("3")));
+    CHECK_OK(motet_step_remind(self, NOW, "canceled", "every 1s", world->other, TEXT("y")));
+    CHECK_OK(motet_step_cancel_reminder(self, NOW, "canceled"));
+    CHECK_OK(motet_step_cancel_reminder(self, NOW, "unknown"));
+    CHECK_OK(motet_step_post(self, NOW, self, world->other, TEXT("1"), NULL, 0));
+    CHECK_OK(motet_step_post(self, NOW, self, world->other, TEXT("2"), NULL, 0));
 }
 
 static void stored_messages(const world_t *world) {
@@ -150,14 +160,25 @@ static void do_all_and_abort(const world_t *world, const motet_ref_t *self) {
     save_first(world, self);
     post_and_remind(world, self);
     CHECK_CODE(MOTET_OK, tell(motet_probe_ref(world->probe), world->word, "1"));
-    motet_step_abort(self, "given up");
+    motet_step_abort(self, NOW, "given up");
     tell(motet_probe_ref(world->probe), world->word, "2");
+}
+
+static void ignore_refused_post(const world_t *world, const motet_ref_t *self) {
+    save_first(world, self);
+    motet_error_free(motet_step_post(self, NOW, motet_probe_ref(world->probe), world->other, NULL, 0, NULL, 0));
+}
+
+static void ignore_refused_reply(const world_t *world, const motet_ref_t *self) {
+    save_first(world, self);
+    motet_ref_reply(self, motet_probe_ref(world->probe), -1, NULL, 0, NULL, 0);
 }
 
 static void aborting(const world_t *world) {
     motet_ref_t *actor = spawn_scripted(world, "0");
-    script = do_all_and_abort;
-    check_ask_fails(ask_for(actor, world->word, NULL), MOTET_E_FAILED, "given up");
+    run_dropped(world, actor, do_all_and_abort, "given up");
+    run_dropped(world, actor, ignore_refused_post, "a post needs a durable target");
+    run_dropped(world, actor, ignore_refused_reply, "its reply cannot be sent");
     CHECK_OK(motet_probe_expect_none(world->probe, PATIENCE_MS));
     run(world, actor, save_first);
     motet_ref_free(actor);
@@ -172,51 +193,52 @@ static void pass_bad_input(const world_t *world, const motet_ref_t *self) {
     char long_name[258] = {0};
     motet_ref_t *target = NULL;
     memset(long_name, 'n', 257);
-    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_state(self, NULL));
-    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_reject_state(self, NULL));
-    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_save(self, -1, NULL, 0));
-    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_save(self, INT32_MAX, NULL, 0));
-    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_save(self, MOTET_TYPE_POISON_PILL, NULL, 0));
-    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_save(self, world->word, NULL, 1));
-    CHECK_ERROR(MOTET_E_INVALID, "reference", motet_step_save(self, world->word, TEXT("\xc7\x07\x01/user/a")));
-    CHECK_ERROR(MOTET_E_TOO_LARGE, "", motet_step_save(self, world->word, large, too_large));
-    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_post(self, NULL, world->other, NULL, 0, NULL, 0));
-    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_post(self, self, world->other, NULL, 0, large, 3));
-    CHECK_ERROR(MOTET_E_NOT_FOUND, "probe", motet_step_post(self, probe, world->other, NULL, 0, NULL, 0));
-    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_remind(self, NULL, "start", world->other, NULL, 0));
-    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_remind(self, "", "start", world->other, NULL, 0));
-    CHECK_ERROR(MOTET_E_INVALID, "256", motet_step_remind(self, long_name, "start", world->other, NULL, 0));
-    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_remind(self, "a", NULL, world->other, NULL, 0));
-    CHECK_ERROR(MOTET_E_BAD_VALUE, "soon", motet_step_remind(self, "a", "soon", world->other, NULL, 0));
-    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_cancel_reminder(self, NULL));
-    CHECK_CODE(MOTET_E_INVALID, motet_step_tell(self, probe, NULL, -1, NULL, 0, NULL, 0));
-    CHECK_CODE(MOTET_E_INVALID, motet_step_publish(self, NULL, world->word, NULL, 1, NULL, 0));
+    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_state(self, NOW, NULL));
+    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_reject_state(self, NOW, NULL));
+    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_save(self, NOW, -1, NULL, 0));
+    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_save(self, NOW, INT32_MAX, NULL, 0));
+    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_save(self, NOW, MOTET_TYPE_POISON_PILL, NULL, 0));
+    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_save(self, NOW, world->word, NULL, 1));
+    CHECK_ERROR(MOTET_E_INVALID, "reference", motet_step_save(self, NOW, world->word, TEXT("\xc7\x07\x01/user/a")));
+    CHECK_ERROR(MOTET_E_TOO_LARGE, "", motet_step_save(self, NOW, world->word, large, too_large));
+    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_post(self, NOW, NULL, world->other, NULL, 0, NULL, 0));
+    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_post(self, NOW, self, world->other, NULL, 0, large, 3));
+    CHECK_ERROR(MOTET_E_NOT_FOUND, "probe", motet_step_post(self, NOW, probe, world->other, NULL, 0, NULL, 0));
+    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_remind(self, NOW, NULL, "start", world->other, NULL, 0));
+    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_remind(self, NOW, "", "start", world->other, NULL, 0));
+    CHECK_ERROR(MOTET_E_INVALID, "256", motet_step_remind(self, NOW, long_name, "start", world->other, NULL, 0));
+    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_remind(self, NOW, "a", NULL, world->other, NULL, 0));
+    CHECK_ERROR(MOTET_E_BAD_VALUE, "soon", motet_step_remind(self, NOW, "a", "soon", world->other, NULL, 0));
+    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_cancel_reminder(self, NOW, NULL));
+    CHECK_CODE(MOTET_E_INVALID, motet_step_tell(self, NOW, probe, NULL, -1, NULL, 0, NULL, 0));
+    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_publish(self, NOW, world->system, world->word, NULL, 1, NULL, 0));
     CHECK_ERROR(MOTET_E_INVALID, "", motet_step_ask_target(self, NULL, &target));
     CHECK_ERROR(MOTET_E_INVALID, "", motet_step_ask_target(self, probe, NULL));
     free(large);
 }
 
 static void check_has_no_step(const world_t *world, const motet_ref_t *actor, int32_t code) {
-    CHECK_ERROR(code, "", motet_step_save(actor, world->word, NULL, 0));
-    CHECK_ERROR(code, "", motet_step_delete_state(actor));
-    CHECK_ERROR(code, "", motet_step_post(actor, actor, world->other, NULL, 0, NULL, 0));
-    CHECK_ERROR(code, "", motet_step_remind(actor, "a", "after 1s", world->other, NULL, 0));
-    CHECK_ERROR(code, "", motet_step_cancel_reminder(actor, "a"));
-    CHECK_CODE(0, motet_step_message_id(actor));
-    CHECK_CODE(0, motet_step_attempt(actor));
-    motet_step_abort(actor, "no effect");
+    CHECK_ERROR(code, "", motet_step_save(actor, NOW, world->word, NULL, 0));
+    CHECK_ERROR(code, "", motet_step_delete_state(actor, NOW));
+    CHECK_ERROR(code, "", motet_step_post(actor, NOW, actor, world->other, NULL, 0, NULL, 0));
+    CHECK_ERROR(code, "", motet_step_remind(actor, NOW, "a", "after 1s", world->other, NULL, 0));
+    CHECK_ERROR(code, "", motet_step_cancel_reminder(actor, NOW, "a"));
+    CHECK_CODE(0, motet_step_message_id(actor, NOW));
+    CHECK_CODE(0, motet_step_attempt(actor, NOW));
+    motet_step_abort(actor, NOW, "no effect");
 }
 
 static void bad_input(const world_t *world) {
     const motet_ref_t *probe = motet_probe_ref(world->probe);
     motet_ref_t *actor = spawn_scripted(world, "0");
-    run(world, actor, pass_bad_input);
+    run_dropped(world, actor, pass_bad_input, "out is NULL");
     check_has_no_step(world, actor, MOTET_E_INVALID_STATE);
     check_has_no_step(world, probe, MOTET_E_INVALID_STATE);
     check_has_no_step(world, NULL, MOTET_E_INVALID);
-    CHECK_CODE(MOTET_E_INVALID_STATE, motet_step_state_type(probe));
-    CHECK_CODE(MOTET_E_INVALID_STATE, motet_step_tell(probe, probe, NULL, world->word, NULL, 0, NULL, 0));
-    CHECK_CODE(MOTET_E_INVALID_STATE, motet_step_publish(probe, NULL, world->word, NULL, 0, NULL, 0));
+    CHECK_CODE(MOTET_E_INVALID_STATE, motet_step_state_type(probe, NOW));
+    CHECK_CODE(MOTET_E_INVALID_STATE, motet_step_tell(probe, NOW, probe, NULL, world->word, NULL, 0, NULL, 0));
+    CHECK_ERROR(MOTET_E_INVALID_STATE, "durable",
+                motet_step_publish(probe, NOW, world->system, world->word, NULL, 0, NULL, 0));
     CHECK_CODE(MOTET_E_INVALID, motet_testkit_store_faults(world->kit, 1.5));
     CHECK_CODE(MOTET_E_INVALID, motet_testkit_store_faults(world->kit, (double)NAN));
     CHECK_CODE(MOTET_E_INVALID, motet_testkit_store_away(NULL, 1));
@@ -273,11 +295,11 @@ static void holding(const world_t *world) {
     CHECK_OK(motet_system_subscribe(world->system, probe, "test.Other"));
     CHECK_CODE(MOTET_OK, motet_testkit_store_away(world->kit, 1));
     save_first(world, runner.actor);
-    CHECK_CODE(MOTET_OK, motet_step_tell(runner.actor, probe, NULL, world->word, TEXT("1"), NULL, 0));
-    CHECK_CODE(MOTET_OK, motet_step_tell(runner.actor, NULL, runner.actor, world->word, TEXT("x"), NULL, 0));
-    CHECK_CODE(MOTET_OK, motet_step_publish(runner.actor, NULL, world->other, TEXT("2"), NULL, 0));
+    CHECK_CODE(MOTET_OK, motet_step_tell(runner.actor, NOW, probe, NULL, world->word, TEXT("1"), NULL, 0));
+    CHECK_CODE(MOTET_OK, motet_step_reply(runner.actor, NOW, NULL, world->word, TEXT("x"), NULL, 0));
+    CHECK_OK(motet_step_publish(runner.actor, NOW, world->system, world->other, TEXT("2"), NULL, 0));
     complete(&runner, 1, MOTET_OK);
-    CHECK_CODE(MOTET_OK, motet_step_tell(runner.actor, probe, NULL, world->word, TEXT("3"), NULL, 0));
+    CHECK_CODE(MOTET_OK, motet_step_tell(runner.actor, NOW, probe, NULL, world->word, TEXT("3"), NULL, 0));
 
     CHECK_CODE(MOTET_OK, tell(runner.actor, world->word, NULL));
     CHECK_CODE(MOTET_OK, tell(runner.actor, world->word, NULL));
@@ -302,25 +324,74 @@ static void holding(const world_t *world) {
 
 static void polled_messages_wait_for_the_store(void) { in_kit(holding, NULL); }
 
+static int32_t tell_in_step(const runner_t *runner, int64_t step, const char *text) {
+    const world_t *world = runner->world;
+    return motet_step_tell(runner->actor, step, motet_probe_ref(world->probe), NULL, world->word, TEXT(text), NULL, 0);
+}
+
+static int64_t begin_step(const runner_t *runner) {
+    CHECK_CODE(MOTET_OK, tell(runner->actor, runner->world->word, NULL));
+    take(runner, runner->world->word);
+    return motet_step_number(runner->actor);
+}
+
+static void outliving_handlers(const world_t *world) {
+    const motet_ref_t *probe = motet_probe_ref(world->probe);
+    const runner_t runner = start_runner(world);
+    const int64_t stored = motet_step_number(runner.actor);
+    CHECK_OK(motet_system_subscribe(world->system, probe, "test.Other"));
+    CHECK_CODE(MOTET_OK, motet_testkit_store_away(world->kit, 1));
+    save_first(world, runner.actor);
+    complete(&runner, 1, MOTET_OK);
+
+    const int64_t dropped = begin_step(&runner);
+    CHECK_CODE(MOTET_OK, tell_in_step(&runner, dropped, "x"));
+    CHECK_CODE(MOTET_OK, tell_in_step(&runner, stored, "1"));
+    CHECK_OK(motet_step_publish(runner.actor, stored, world->system, world->other, TEXT("2"), NULL, 0));
+    CHECK_CODE(MOTET_E_INVALID, motet_step_reply(runner.actor, dropped, probe, -1, NULL, 0, NULL, 0));
+    complete(&runner, 1, MOTET_OK);
+
+    const int64_t last = begin_step(&runner); /* nothing that follows may drop it */
+    CHECK_CODE(MOTET_E_NOT_STORED, tell_in_step(&runner, dropped, "y"));
+    CHECK_CODE(MOTET_E_NOT_STORED, motet_step_reply(runner.actor, dropped, probe, world->word, NULL, 0, NULL, 0));
+    CHECK_ERROR(MOTET_E_NOT_STORED, "",
+                motet_step_publish(runner.actor, dropped, world->system, world->other, NULL, 0, NULL, 0));
+    CHECK_ERROR(MOTET_E_INVALID_STATE, "has ended", motet_step_save(runner.actor, stored, world->word, TEXT("2")));
+    CHECK_CODE(MOTET_E_INVALID_STATE, motet_step_state_type(runner.actor, stored));
+    motet_step_abort(runner.actor, stored, "too late");
+    CHECK_CODE(MOTET_OK, tell_in_step(&runner, last, "3"));
+    complete(&runner, 1, MOTET_OK);
+
+    CHECK_OK(motet_probe_expect_none(world->probe, 1000));
+    CHECK_CODE(MOTET_OK, motet_testkit_store_away(world->kit, 0));
+    expect(world, world->word, "1");
+    expect(world, world->other, "2");
+    expect(world, world->word, "3");
+    CHECK_OK(motet_probe_expect_none(world->probe, PATIENCE_MS));
+    end_runner(&runner);
+}
+
+static void late_calls_never_act_in_another_step(void) { in_kit(outliving_handlers, NULL); }
+
 /* Takes the post, and finds nothing of earlier attempts. */
 static void begin_attempt(const runner_t *runner, int32_t attempt) {
     const world_t *world = runner->world;
     take(runner, world->other);
-    CHECK_CODE(attempt, motet_step_attempt(runner->actor));
-    CHECK_CODE(0, motet_step_state_type(runner->actor));
-    CHECK_OK(motet_step_save(runner->actor, world->word, TEXT("1")));
-    CHECK_CODE(MOTET_OK,
-               motet_step_tell(runner->actor, motet_probe_ref(world->probe), NULL, world->word, TEXT("1"), NULL, 0));
+    CHECK_CODE(attempt, motet_step_attempt(runner->actor, NOW));
+    CHECK_CODE(0, motet_step_state_type(runner->actor, NOW));
+    CHECK_OK(motet_step_save(runner->actor, NOW, world->word, TEXT("1")));
+    CHECK_CODE(MOTET_OK, motet_step_tell(runner->actor, NOW, motet_probe_ref(world->probe), NULL, world->word,
+                                         TEXT("1"), NULL, 0));
 }
 
 static void completing(const world_t *world) {
     const runner_t runner = start_runner(world);
-    CHECK_OK(motet_step_post(runner.actor, runner.actor, world->other, NULL, 0, NULL, 0));
+    CHECK_OK(motet_step_post(runner.actor, NOW, runner.actor, world->other, NULL, 0, NULL, 0));
     complete(&runner, 1, MOTET_OK);
     begin_attempt(&runner, 1);
     complete(&runner, 0, MOTET_OK); /* a delivery that goes back has not failed */
     begin_attempt(&runner, 1);
-    motet_step_abort(runner.actor, "given up");
+    motet_step_abort(runner.actor, NOW, "given up");
     complete(&runner, 1, MOTET_OK);
     begin_attempt(&runner, 2);
     CHECK_CODE(MOTET_OK, motet_dispatcher_unhandled(runner.dispatcher, 1, 0, NULL));
@@ -328,7 +399,7 @@ static void completing(const world_t *world) {
     begin_attempt(&runner, 3);
     complete(&runner, 0, MOTET_E_FAILED);
     take(&runner, MOTET_TYPE_PRE_RESTART);
-    CHECK_ERROR(MOTET_E_INVALID_STATE, "", motet_step_save(runner.actor, world->word, NULL, 0));
+    CHECK_ERROR(MOTET_E_INVALID_STATE, "", motet_step_save(runner.actor, NOW, world->word, NULL, 0));
     complete(&runner, 1, MOTET_OK);
     take(&runner, MOTET_TYPE_POST_RESTART);
     complete(&runner, 1, MOTET_OK);
@@ -352,6 +423,7 @@ int main(int argc, char **argv) {
         TEST(aborted_step_has_no_effect),
         TEST(bad_input_changes_nothing),
         TEST(polled_messages_wait_for_the_store),
+        TEST(late_calls_never_act_in_another_step),
         TEST(only_a_handled_delivery_is_stored),
     };
     return run_tests(tests, sizeof tests / sizeof tests[0], argc, argv);

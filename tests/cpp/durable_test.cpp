@@ -85,8 +85,9 @@ class CppDurable : public testing::Test {
     void leave_state(const char *type, const std::string &digits) {
         const std::vector<std::uint8_t> payload = bytes_of(digits);
         EXPECT_EQ("no error", run([&](Context &context) {
-                      motet::detail::check(motet_step_save(context.self().get(), motet_system_type(system->get(), type),
-                                                           payload.data(), payload.size()));
+                      motet::detail::check(motet_step_save(context.self().get(), MOTET_STEP_CURRENT,
+                                                           motet_system_type(system->get(), type), payload.data(),
+                                                           payload.size()));
                   }));
         crash_and_start();
     }
@@ -133,7 +134,9 @@ TEST_F(CppDurable, FailedHandlerHasNoEffect) {
     for (const auto &end : std::vector<std::function<void(Context &)>>{
              [](Context &) { throw std::runtime_error("failed"); },
              [](Context &) { throw motet::Error(motet::Code::ok, "failed"); },
-             [](Context &context) { context.reply(Text{"\xff"}); }, [](Context &context) { context.reply(-1, {}); }}) {
+             [](Context &context) { error_of([&] { context.reply(Text{"\xff"}); }); },
+             [](Context &context) { error_of([&] { context.save(Text{"\xff"}); }); },
+             [](Context &context) { context.reply(-1, {}); }}) {
         const std::string error = run([&](Context &context) {
             context.save(Number{100});
             context.post(counter, Add{10});
@@ -193,11 +196,12 @@ TEST_F(CppDurable, StoppedCoroutineHasNoEffect) {
 
 TEST_F(CppDurable, UnreadableStateIsNotOverwritten) {
     leave_state("test.Number", "81a66e756d626572a178");  // {"number": "x"}
-    EXPECT_EQ("no error", run([](Context &context) {
-                  EXPECT_PRED2(contains, error_of([&] { return context.state<Number>(); }), "TYPE_MISMATCH");
-                  EXPECT_PRED2(contains, error_of([&] { context.save(Number{}); }), "TYPE_MISMATCH");
-                  EXPECT_PRED2(contains, error_of([&] { context.delete_state(); }), "TYPE_MISMATCH");
-              }));
+    const std::string dropped = run([](Context &context) {
+        EXPECT_PRED2(contains, error_of([&] { return context.state<Number>(); }), "TYPE_MISMATCH");
+        EXPECT_PRED2(contains, error_of([&] { context.save(Number{}); }), "TYPE_MISMATCH");
+        EXPECT_PRED2(contains, error_of([&] { context.delete_state(); }), "TYPE_MISMATCH");
+    });
+    EXPECT_PRED2(contains, dropped, "cannot be read");
     crash_and_start();
     EXPECT_PRED2(contains, error_of([&] { add(1); }), "number");
 }
@@ -263,7 +267,7 @@ TEST_F(CppDurable, ConstructorSavesAndGeneratorOnlyReads) {
         const motet::Ref actor = system->spawn(motet::durable(motet::actor<CountsStarts>()), "starts");
         auto items = system->stream<Number>(actor, Ping{}, patience);
         EXPECT_EQ(items.next().get().value().number, starts);
-        EXPECT_PRED2(contains, error_of([&] { items.next().get(); }), "INVALID_STATE");
+        EXPECT_PRED2(contains, error_of([&] { items.next().get(); }), "a stream can only read");
     }
 }
 

@@ -5,6 +5,7 @@
 
 #include "core/features/durable/durable_actor.h"
 #include "core/features/durable/durables.h"
+#include "core/features/durable/step_ref.h"
 #include "core/features/durable/store/memory_store.h"
 #include "core/features/durable/stored_message.h"
 #include "core/local/actor/ask/future.h"
@@ -18,6 +19,7 @@
 namespace motet::durable_test {
 
 using durable::DurableActor;
+using durable::StepRef;
 
 TypeId note_type() { return TypeTable::of_process().intern("test.DurableNote").value(); }
 
@@ -44,20 +46,21 @@ struct Turn {
     DurableActor &actor;
     std::string text;  // of its message; "start" for PreStart
 
+    StepRef step() { return StepRef(actor); }
     Ref ref(const char *path) { return context.system().resolve(path).value(); }
     std::string state() {
-        const auto state = actor.state().value();
+        const auto state = step().state().value();
         return state ? Note::read(durable::view_of(state->data)).text : "";
     }
     void append(const std::string &more) {
-        EXPECT_TRUE(actor.save(note_type(), Note{"", state() + more}.bytes()).ok());
+        EXPECT_TRUE(step().save(note_type(), Note{"", state() + more}.bytes()).ok());
     }
-    void post(const Note &note) { EXPECT_TRUE(actor.post(*ref("/user/notes"), note_type(), note.bytes(), {}).ok()); }
+    void post(const Note &note) { EXPECT_TRUE(step().post(*ref("/user/notes"), note_type(), note.bytes(), {}).ok()); }
     void send(const ActorRef *to, const Note &note) {
         EXPECT_EQ(actor.send(to, Envelope::make(note_type(), note.bytes(), nullptr, {})), Code::OK);
     }
     void remind(const char *name, const char *schedule) {
-        EXPECT_TRUE(actor.remind(name, schedule, note_type(), Note{"", name}.bytes()).ok());
+        EXPECT_TRUE(step().remind(name, schedule, note_type(), Note{"", name}.bytes()).ok());
     }
 };
 
@@ -127,7 +130,7 @@ class Notes final : public TroubledCluster {
         if (!code && !starts && !turn.text.empty()) {
             turn.append(turn.text);
         }
-        if (envelope.sender() && turn.actor.state().ok()) {
+        if (envelope.sender() && turn.step().state().ok()) {
             turn.send(envelope.sender(), {"", turn.state()});
         }
         return code.value_or(Code::OK);
@@ -332,11 +335,37 @@ TEST(Durable, LostLateReplyIsNotSafeToRepeat) {
     EXPECT_EQ(Notes::reply(stored), "OUTCOME_UNKNOWN");
 }
 
+TEST(Durable, LateMessageOfALostStepIsRefusedAfterTheRestart) {
+    Notes notes(1, 1);
+    std::vector<StepRef> steps;
+    const Ptr<Cell> plain =
+        spawn(notes.system(), "plain", {{"durable", "on"}}, [&](Context &context, const Envelope &message) {
+            if (message.type() == note_type()) {
+                Turn turn{context, *DurableActor::of(&context.self()), ""};
+                turn.append("x");
+                turn.send(message.sender(), {});
+                steps.emplace_back(turn.actor, turn.actor.last_step());
+            }
+            return Code::OK;
+        });
+    EXPECT_EQ(Notes::reply(notes.ask({}, "/user/plain")), "");
+    notes.store().revoke("/user/plain", 0);
+    EXPECT_EQ(Notes::reply(notes.ask({}, "/user/plain")), "NOT_STORED");
+    EXPECT_EQ(Notes::reply(notes.ask({}, "/user/plain")), "");
+    std::vector<Code> codes;
+    for (const StepRef &step : steps) {
+        codes.push_back(step.publish(Envelope::make(note_type(), Note{}.bytes(), nullptr, {})));
+    }
+    EXPECT_EQ(codes, std::vector({Code::OK, Code::NOT_STORED, Code::OK}));
+}
+
 TEST(Durable, NewerStateIsNeverOverwritten) {
     Notes notes(1, 1, {}, {{"durable.version", "2"}});
     EXPECT_EQ(notes.add("a", "1"), "1");
     notes.properties["durable.version"] = "1";
-    notes.script = [](Turn &turn) { return turn.text == "start" ? Code::OK : turn.actor.save(note_type(), {}).code(); };
+    notes.script = [](Turn &turn) {
+        return turn.text == "start" ? Code::OK : turn.step().save(note_type(), {}).code();
+    };
     notes.restart_all();
     EXPECT_EQ(notes.add("a", "2"), "TYPE_MISMATCH");
     notes.properties["durable.version"] = "2";
@@ -367,7 +396,7 @@ TEST(Durable, CanceledReminderDoesNotComeThoughDue) {
             turn.remind("1", "at 1000");
             turn.remind("2", "at 2000");
         } else if (turn.text == "1") {
-            EXPECT_TRUE(turn.actor.cancel_reminder("2").ok());
+            EXPECT_TRUE(turn.step().cancel_reminder("2").ok());
         }
         return std::nullopt;
     });
@@ -403,7 +432,7 @@ TEST(Durable, FailingPostIsParkedAndTheNextGoesOn) {
     std::vector<int> attempts;
     Notes notes(1, 1,
                 on(
-                    "bad", [&](Turn &turn) { attempts.push_back(turn.actor.stored_message().attempt); }, Code::FAILED),
+                    "bad", [&](Turn &turn) { attempts.push_back(turn.step().stored_message().attempt); }, Code::FAILED),
                 {{"durable.attempts", "5"}});
     for (const char *text : {"1", "bad", "2"}) {
         EXPECT_TRUE(notes.post({"a", text}, "").value()->wait().ok());

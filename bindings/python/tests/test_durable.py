@@ -1,8 +1,7 @@
-"""Durable actors: state, posts and reminders; what a step holds back, and which steps are dropped."""
+"""Durable actors: what is specific to Python. test_steps.py has the rules of a step."""
 
 import asyncio
 import contextlib
-import contextvars
 import signal
 from datetime import UTC, datetime, timedelta
 from typing import Annotated
@@ -13,7 +12,6 @@ from conftest import LOCAL, PATIENCE, run_local, script
 
 import motet
 from motet import Code, _native
-from motet._actors.cell import Cell
 from motet.testkit import Probe, TestKit, await_until
 
 MEMBER = {"system.name": "Kit", "cluster.seed-nodes": "motet.tcp://Kit@10.0.0.1:2551", "log.level": "off"}
@@ -99,27 +97,9 @@ async def await_state(ref, get, expected):
     await await_until(has_it, 300)
 
 
-KINDS = {
-    "plain": (LOCAL, motet.durable(Counter)),
-    "singleton": (MEMBER, motet.singleton(motet.durable(Counter))),
-    "entity": (MEMBER, motet.durable(motet.partitions(Counter, 4, key="key", entities=True))),
-}
+def test_posts_to_entities_count_once_under_faults():
+    entities = motet.durable(motet.partitions(Counter, 4, key="key", entities=True))
 
-
-@pytest.mark.parametrize("kind", KINDS)
-def test_confirmed_state_survives_a_crash(kind):
-    settings, props = KINDS[kind]
-
-    async def story(kit, system, _):
-        for total in (5, 10, 15):
-            assert await system.spawn(props, "counter").ask(Add(5), PATIENCE) == Total(total)
-            system = await restart(kit, system, settings)
-
-    simulate(story, settings=settings)
-
-
-@pytest.mark.parametrize("seed", range(1, 5))
-def test_posts_count_once_under_faults(seed):
     async def post(counters, number):
         while True:
             try:
@@ -130,22 +110,22 @@ def test_posts_count_once_under_faults(seed):
     async def story(kit, system, _):
         kit.store_faults(0.3)
         for last in (4, 8, 12):  # each round repeats all earlier posts
-            counters = system.spawn(KINDS["entity"][1], "counter")
+            counters = system.spawn(entities, "counter")
             for number in range(last):
                 await post(counters, number)
             system = await restart(kit, system, MEMBER)
         kit.store_faults(0)
-        counters = system.spawn(KINDS["entity"][1], "counter")
+        counters = system.spawn(entities, "counter")
         await post(counters, 20)
         for key in "ab":
             await await_state(counters, Get(key), Total(0x100FFF))
         with pytest.raises(motet.InvalidError, match="use 0 to 1"):
             kit.store_faults(2)
 
-    simulate(story, seed, MEMBER)
+    simulate(story, settings=MEMBER)
 
 
-def test_all_messages_wait_for_the_commit():
+def test_messages_find_their_step_in_the_scope():
     async def story(kit, system, probe):
         kept, topic = [], system.topic("notes")
 
@@ -157,21 +137,17 @@ def test_all_messages_wait_for_the_commit():
             if len(kept) == 1:
                 return
             context.save(Total(1))
-            context.reply(Note("reply"))
             kept[0].reply(Note("kept"))
             context.sender.tell(Note("sender"))
             context.forward(probe.ref, Note("forward"))
-            context.forward(probe.ref)
             probe.ref.tell(Note("as other"), sender=probe.ref)
             with system.span("span"), motet.detached():
                 probe.ref.tell(Note("span"))
             await asyncio.create_task(in_task())
             await asyncio.to_thread(probe.ref.tell, Note("thread"))
-            system.events.publish(Note("event"))
             topic.publish(Note("topic"))
 
         counter = spawn(system, run)
-        system.events.subscribe(probe.ref, Note)
         await topic.subscribe(probe.ref)
         await counter.ask(Get())
         kit.store_away()
@@ -180,32 +156,17 @@ def test_all_messages_wait_for_the_commit():
         await probe.expect_none(5)
         assert len(kept) == 2
         kit.store_away(False)
-        for text in (
-            "reply",
-            "kept",
-            "sender",
-            "forward",
-            None,
-            "as other",
-            "span",
-            "task",
-            "thread",
-            "event",
-            "topic",
-        ):
-            await probe.expect(Note(text) if text else Run())
+        for text in ("kept", "sender", "forward", "as other", "span", "task", "thread", "topic"):
+            await probe.expect(Note(text))
 
     simulate(story)
 
 
-@pytest.mark.parametrize(
-    "ask", [lambda ref: ref.ask(Get(), PATIENCE), lambda ref: anext(ref.stream(Get()))], ids=["ask", "stream"]
-)
-def test_an_ask_waits_only_for_earlier_steps(ask):
+def test_a_stream_waits_for_earlier_steps():
     async def story(kit, system, probe):
         async def run(context):
             context.save(Total(2))
-            context.reply(await ask(probe.ref))
+            context.reply(await anext(probe.ref.stream(Get())))
 
         counter = spawn(system, run)
         await counter.ask(Get())
@@ -253,10 +214,6 @@ async def raises_later(context):
     raise RuntimeError("broken")
 
 
-def is_unhandled(context):
-    return motet.UNHANDLED
-
-
 async def times_out(context):
     await asyncio.sleep(2)
     raise TimeoutError
@@ -278,9 +235,9 @@ async def hides_cancel(context):
         await asyncio.sleep(100)
 
 
-def hides_bad_reply(context):
-    with contextlib.suppress(ValueError):
-        context.reply(Note(5))
+def hides_bad_schedule(context):
+    with contextlib.suppress(TypeError):
+        context.remind("r", Run())
 
 
 async def streams(context):
@@ -290,15 +247,13 @@ async def streams(context):
 @pytest.mark.parametrize(
     "end",
     [
-        raises,
         raises_mismatch,
         raises_later,
-        is_unhandled,
         times_out,
         hides_interruption,
         polls_its_caller,
         hides_cancel,
-        hides_bad_reply,
+        hides_bad_schedule,
         streams,
     ],
 )
@@ -308,9 +263,6 @@ def test_an_incomplete_step_has_no_effect(end):
 
         def run(context):
             context.save(Total(100))
-            context.post(context.self, Add(10))
-            context.remind("later", Add(20), after=1)
-            probe.ref.tell(Note("in the step"))
             asyncio.get_running_loop().call_later(3, lambda: late.append(probe.ref.tell(Note("after it"))))
             return end(context)
 
@@ -325,68 +277,16 @@ def test_an_incomplete_step_has_no_effect(end):
     simulate(story)
 
 
-@pytest.mark.parametrize("when", ["before the completion", "between steps", "in a dropped step"])
-def test_late_messages_wait_for_their_own_step_and_join_no_other(when, monkeypatch):
-    async def story(kit, system, probe):
-        kept, codes, end_turn = [], [], Cell._end_turn
-
-        def send(context):
-            codes.extend(
-                [
-                    probe.ref.tell(Note("tell")),
-                    context.reply(Note("reply")),
-                    context.forward(probe.ref, Note("forward")),
-                ]
-            )
-            try:
-                system.events.publish(Note("event"))
-            except motet.Error as error:
-                codes.append(error.code)
-
-        def reach(moment):
-            if moment == when and kept and not codes:
-                variables, context = kept
-                variables.run(send, context)  # as a task or thread of the first handler does
-
-        def run(context):
-            if kept:
-                reach("in a dropped step")
-                return motet.UNHANDLED
-            context.save(Total(1))
-            context.reply(Note("own"))
-            kept.extend([contextvars.copy_context(), context])
-
-        monkeypatch.setattr(Cell, "_end_turn", lambda cell: (reach("before the completion"), end_turn(cell)))
-        counter = spawn(system, run)
-        system.events.subscribe(probe.ref, Note)
-        await counter.ask(Get())
-        kit.store_away()
-        probe.tell(counter, Run())
-        counter.tell(Run())
-        await probe.expect_none(2)
-        reach("between steps")
-        await probe.expect_none(2)
-        kit.store_away(False)
-        for text in ("own", "tell", "reply", "forward"):
-            await probe.expect(Note(text))
-        assert codes == [Code.OK, Code.OK, Code.OK, Code.INVALID_STATE]
-        await probe.expect_none(2)
-
-    simulate(story)
-
-
 def test_late_replies_after_the_stop_of_their_actor():
     async def story(kit, system, probe):
         kept = []
         counter = spawn(system, kept.append)
-        await counter.post(Run())
-        await await_until(lambda: kept)
         counter.tell(Run())
         probe.tell(counter, Run())
         await counter.graceful_stop(PATIENCE)
         system.events.subscribe(probe.ref, motet.DeadLetter)
-        posted, anonymous, told = kept
-        assert posted.reply(Note("expected by nobody")) == told.reply(Note("late")) == Code.OK
+        anonymous, told = kept
+        assert told.reply(Note("late")) == Code.OK
         await probe.expect(Note("late"))
         await probe.expect_none(2)
         anonymous.reply(Note("lost"))
@@ -444,37 +344,9 @@ def test_a_handler_that_is_cut_off_is_not_stored(cause):
     simulate(story, settings=MEMBER)
 
 
-def test_a_kept_context_cannot_write_into_a_later_step():
-    kept = []
-
-    def run(context):
-        for old in kept:
-            uses = [
-                lambda c: c.state,
-                lambda c: c.save(Total(1)),
-                lambda c: c.delete_state(),
-                lambda c: c.post(c.self, Add(1)),
-            ]
-            for use in [*uses, lambda c: c.remind("r", Add(1), after=0), lambda c: c.cancel_reminder("r")]:
-                try:
-                    use(old)
-                except motet.Error as error:
-                    context.reply(Note(error.code.name))
-        kept.append(context)
-
-    async def story(kit, system, probe):
-        counter = spawn(system, run)
-        for message in Run(), Run(), Get():
-            probe.tell(counter, message)
-        for text in ["INVALID_STATE"] * 6 + ["none"]:
-            await probe.expect(Note(text))
-
-    simulate(story)
-
-
 def saves_as_other_program(state):
     def run(context):
-        _native.step_save(context._cell, *context._cell.node.codec.encode(state))
+        context._step.call(_native.step_save, *context._cell.node.codec.encode(state))
         context.reply(Run())
 
     return run
@@ -491,25 +363,15 @@ def saves_as_other_program(state):
     ],
 )
 def test_an_unreadable_state_is_never_overwritten(state, version, reason):
-    def overwrite(context):
-        for use in (lambda: context.state_as(Total), lambda: context.save(Total(0)), context.delete_state):
-            try:
-                use()
-            except motet.Error as error:
-                context.reply(Note(error.code.name))
-
     def compare(context):
-        context.reply(Note(str(_native.step_state(context._cell) == context._cell.node.codec.encode(state)[1])))
+        context.reply(Note(str(context._step.call(_native.step_state) == context._cell.node.codec.encode(state)[1])))
 
     async def story(kit, system, _):
         await spawn(system, saves_as_other_program(state), version=version).ask(Run())
         system = await restart(kit, system)
-        counter, probe = spawn(system, overwrite), Probe(system)
+        counter = spawn(system)
         with pytest.raises(motet.Error, match=reason):
             await counter.ask(Add(1))
-        probe.tell(counter, Run())
-        for _ in range(3):
-            await probe.expect(Note("TYPE_MISMATCH"))
         assert await spawn(await restart(kit, system), compare, version=version).ask(Run()) == Note("True")
 
     simulate(story)
@@ -540,11 +402,9 @@ def test_an_old_state_is_read_as_a_message_is_and_deleted():
         ({"on_start": True}, {1}),
     ],
 )
-def test_reminders_survive_a_crash(schedule, counts):
+def test_schedules_reach_the_engine(schedule, counts):
     def run(context):
         context.remind("kept", Add(1), **schedule)
-        context.remind("canceled", Add(100), **schedule)
-        context.cancel_reminder("canceled")
         context.reply(Run())
 
     async def story(kit, system, _):
@@ -592,23 +452,6 @@ def test_other_actors_have_no_steps():
             await system.spawn(lambda context, _: context.reply(Run())).post(Add(1))
         with pytest.raises(motet.Error, match="batch"):
             await system.spawn(motet.durable(Batched), "batched").ask(Get())
-
-    simulate(story)
-
-
-def test_a_failed_post_is_repeated_with_its_id():
-    seen = []
-
-    def run(context):
-        seen.append((context.message_id, context.attempt))
-        assert context.attempt in (0, 3)
-
-    async def story(kit, system, _):
-        counter = spawn(system, run)
-        counter.tell(Run())
-        await counter.post(Run())
-        await asyncio.sleep(60)
-        assert seen[1][0] > 0 and seen == [(None, 0), *((seen[1][0], attempt) for attempt in (1, 2, 3))]
 
     simulate(story)
 

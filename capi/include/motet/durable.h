@@ -4,7 +4,7 @@
  * succeeded, and only then do its replies and other messages leave. A handler can run twice, but its step counts once.
  *
  *     const motet_ref_t *self = motet_context_self(context);
- *     motet_error_t *error = motet_step_save(self, balance_type, data, size);
+ *     motet_error_t *error = motet_step_save(self, MOTET_STEP_CURRENT, balance_type, data, size);
  *     if (error == NULL) {
  *         return motet_context_reply(context, done_type, NULL, 0);  // leaves after the commit
  *     }
@@ -15,11 +15,12 @@
  *
  * Any program can post from outside: it asks the actor with a MOTET_TYPE_POST.
  *
- * Each function takes the actor whose handler runs. Errors of all that return an error: INVALID, NO_MEMORY, and
- * INVALID_STATE if the actor is not durable or has no step. Errors of all that store a payload: INVALID if it has an
- * actor reference or a type of the engine, and TOO_LARGE if the step would store more than 16 MiB.
+ * Each function takes the actor and the number of a step. Errors of all that use the state, the posts or the reminders:
+ * INVALID, NO_MEMORY, and INVALID_STATE if the actor is not durable or the step has ended. Errors of all that store a
+ * payload: INVALID if it has an actor reference or a type of the engine, and TOO_LARGE if the step would store more
+ * than 16 MiB. Each of these errors drops the step as motet_step_abort() does, and so does a reply that fails.
  *
- * Threads: every function may be called from any thread, while the handler runs.
+ * Threads: every function may be called from any thread.
  */
 #ifndef MOTET_DURABLE_H
 #define MOTET_DURABLE_H
@@ -31,32 +32,41 @@
 extern "C" {
 #endif
 
+/* Stands for the step that is open at the time of a call. That suffices inside a handler. */
+#define MOTET_STEP_CURRENT 0
+
+/* Returns the number of the step whose handler runs, or has run last; 0 if the actor is not durable. Call it in the
+ * handler, and give the number to each thread or task that can outlive it, so that none acts in a later step. Since
+ * 0.1. */
+MOTET_API int64_t motet_step_number(const motet_ref_t *actor);
+
 /* Returns the type of the state of an actor; 0 if it has none. It is negative if motet_step_state() would fail. Since
  * 0.1. */
-MOTET_API motet_type_t motet_step_state_type(const motet_ref_t *actor);
+MOTET_API motet_type_t motet_step_state_type(const motet_ref_t *actor, int64_t step);
 
 /* Returns the payload of the last save, also of one in this step. Free it with motet_bytes_free().
  *
- * Errors: NOT_FOUND (it has no state), TYPE_MISMATCH (the state has a higher durable.version, or was rejected). Since
- * 0.1.
+ * Errors: NOT_FOUND (it has no state, which does not drop the step), TYPE_MISMATCH (the state has a higher
+ * durable.version, or was rejected). Since 0.1.
  */
-MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_state(const motet_ref_t *actor,
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_state(const motet_ref_t *actor, int64_t step,
                                                                      MOTET_OWNED motet_bytes_t **out);
 
 /* Notes that the program cannot decode the state. The actor then cannot overwrite or delete it, until it has restarted.
  * Returns TYPE_MISMATCH with the actor, the type and the reason, for the failure of the handler. Since 0.1. */
-MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_reject_state(const motet_ref_t *actor,
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_reject_state(const motet_ref_t *actor, int64_t step,
                                                                             const char *reason);
 
 /* Replaces the state. It copies the payload, and returns at once.
  *
  * Errors: TYPE_MISMATCH if the stored state cannot be read, or has another type and was never read. Since 0.1.
  */
-MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_save(const motet_ref_t *actor, motet_type_t type,
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_save(const motet_ref_t *actor, int64_t step,
+                                                                    motet_type_t type,
                                                                     MOTET_NULLABLE const uint8_t *data, size_t size);
 
 /* Deletes the state. Posts and reminders stay. Errors: TYPE_MISMATCH if the stored state cannot be read. Since 0.1. */
-MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_delete_state(const motet_ref_t *actor);
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_delete_state(const motet_ref_t *actor, int64_t step);
 
 /* Stores a message for a durable actor or a work queue. It counts once there, in the order of this sender.
  *
@@ -67,8 +77,8 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_delete_state(cons
  * Errors: NOT_FOUND (the target is none of these), INVALID (the message has no valid key), INCOMPATIBLE (the members
  * that run the target have another store, or none). Since 0.1.
  */
-MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_post(const motet_ref_t *actor, const motet_ref_t *target,
-                                                                    motet_type_t type,
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_post(const motet_ref_t *actor, int64_t step,
+                                                                    const motet_ref_t *target, motet_type_t type,
                                                                     MOTET_NULLABLE const uint8_t *data, size_t size,
                                                                     MOTET_NULLABLE const uint8_t *trace,
                                                                     size_t trace_size);
@@ -84,49 +94,60 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_post(const motet_
  *
  * Several missed times cause one message. Errors: BAD_VALUE (the schedule). Since 0.1.
  */
-MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_remind(const motet_ref_t *actor, const char *name,
-                                                                      const char *schedule, motet_type_t type,
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_remind(const motet_ref_t *actor, int64_t step,
+                                                                      const char *name, const char *schedule,
+                                                                      motet_type_t type,
                                                                       MOTET_NULLABLE const uint8_t *data, size_t size);
 
 /* Cancels a reminder, if there is one. The actor does not get it after this step, even if it is due. Since 0.1. */
-MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_cancel_reminder(const motet_ref_t *actor,
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_cancel_reminder(const motet_ref_t *actor, int64_t step,
                                                                                const char *name);
 
 /* Returns the id of the post or reminder that the step handles; 0 for any other message. It is unique in the store, and
  * the same in each attempt. So it serves as the idempotency key of a call to another service. Since 0.1. */
-MOTET_API int64_t motet_step_message_id(const motet_ref_t *actor);
+MOTET_API int64_t motet_step_message_id(const motet_ref_t *actor, int64_t step);
 
 /* Returns 1 plus the number of failures of the post or reminder that the step handles; 0 for any other message. Since
  * 0.1. */
-MOTET_API int32_t motet_step_attempt(const motet_ref_t *actor);
+MOTET_API int32_t motet_step_attempt(const motet_ref_t *actor, int64_t step);
 
 /* Drops the step as if its handler had failed, but without a failure of the actor. Its ask fails with FAILED and the
- * reason, and a stored message is repeated. It has no effect without a step. Since 0.1. */
-MOTET_API void motet_step_abort(const motet_ref_t *actor, const char *reason);
+ * reason, and a stored message is repeated. For any other message, the log gets the reason. It has no effect after the
+ * end of the step. Since 0.1. */
+MOTET_API void motet_step_abort(const motet_ref_t *actor, int64_t step, const char *reason);
 
-/* ---- For polled dispatchers
+/* ---- For polled dispatchers, and for threads that a handler starts
  *
  * The engine knows the step of a handler in C, and holds back what its thread sends. A delivery with
  * MOTET_DELIVERY_IS_DURABLE is the only one of its turn. Its handler must send with the following functions, and never
  * send direct messages. motet_dispatcher_complete() ends the step.
  */
 
-/* Does the same as motet_ref_tell(), after this step and all earlier ones are stored. Outside of a step, it waits only
- * for earlier ones. A message that is refused then becomes a dead letter. For a reply, the target is the asker, and can
- * be NULL.
+/* Does the same as motet_ref_tell(), after this step and all earlier ones are stored. If the step has ended, the
+ * message waits for all steps that have ended, and joins no later one. If its target refuses it after the wait, it
+ * becomes a dead letter.
  *
- * Returns MOTET_OK, INVALID, INVALID_STATE (the actor is not durable), TOO_LARGE, NO_MEMORY, or QUEUE_FULL if the actor
- * holds back 64 MiB. Since 0.1.
+ * Returns MOTET_OK, INVALID, INVALID_STATE (the actor is not durable), TOO_LARGE, NO_MEMORY, QUEUE_FULL if the actor
+ * holds back 64 MiB, or NOT_STORED if the step has ended and was dropped or lost. A message that need not wait has the
+ * results of motet_ref_tell(). Since 0.1.
  */
-MOTET_API int32_t motet_step_tell(const motet_ref_t *actor, MOTET_NULLABLE const motet_ref_t *target,
+MOTET_API int32_t motet_step_tell(const motet_ref_t *actor, int64_t step, const motet_ref_t *target,
                                   MOTET_NULLABLE const motet_ref_t *sender, motet_type_t type,
                                   MOTET_NULLABLE const uint8_t *data, size_t size, MOTET_NULLABLE const uint8_t *trace,
                                   size_t trace_size);
 
-/* Does the same for motet_system_publish(). Since 0.1. */
-MOTET_API int32_t motet_step_publish(const motet_ref_t *actor, MOTET_NULLABLE const motet_ref_t *sender,
-                                     motet_type_t type, MOTET_NULLABLE const uint8_t *data, size_t size,
-                                     MOTET_NULLABLE const uint8_t *trace, size_t trace_size);
+/* Does the same for motet_ref_reply(). Any result but MOTET_OK drops the step. Since 0.1. */
+MOTET_API int32_t motet_step_reply(const motet_ref_t *actor, int64_t step, MOTET_NULLABLE const motet_ref_t *asker,
+                                   motet_type_t type, MOTET_NULLABLE const uint8_t *data, size_t size,
+                                   MOTET_NULLABLE const uint8_t *trace, size_t trace_size);
+
+/* Does the same for motet_system_publish(), with the actor as the sender. Errors: those of motet_step_tell(), CLOSED,
+ * and INVALID_STATE if the actor belongs to another system. Since 0.1. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_publish(const motet_ref_t *actor, int64_t step,
+                                                                       motet_system_t *system, motet_type_t type,
+                                                                       MOTET_NULLABLE const uint8_t *data, size_t size,
+                                                                       MOTET_NULLABLE const uint8_t *trace,
+                                                                       size_t trace_size);
 
 /* Returns the reference to use in place of target for one ask or stream. Its message waits for the earlier steps of the
  * actor, but not for this one. Free it with motet_ref_free() when the ask is sent. Since 0.1. */

@@ -4,14 +4,12 @@
 
 #include "core/base/patience.h"
 #include "core/base/text.h"
-#include "core/features/contract/contracts.h"
 #include "core/features/durable/schedule.h"
 #include "core/features/durable/stored_message.h"
 #include "core/local/actor/ask/call.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
 #include "core/local/actor/next_message.h"
-#include "core/local/actor/path.h"
 
 namespace motet::durable {
 
@@ -46,6 +44,19 @@ void abandon(Cell &actor, HeldSteps open) {
     for (HeldStep &held : open) {
         held.fail(actor, Code::NOT_STORED, "the actor was stopped or restarted before its handler had ended");
         held.release(actor.system());
+    }
+}
+
+// An asker gets the reason why a step was dropped, and a stored message keeps it. Otherwise only the log can show it.
+bool is_reported(const HeldStep &held) {
+    const ActorRef *sender = held.cause ? held.cause->sender() : nullptr;
+    return held.step->handled || (sender && sender->is_ask());
+}
+
+void warn_of_dropped_step(Cell &actor, const std::string &reason) {
+    System &system = actor.system();
+    if (const std::optional<std::string> more = system.log().admit("dropped steps", system.clock().mono())) {
+        system.log().warning(actor.path() + " has dropped a step: " + reason + *more);
     }
 }
 
@@ -189,6 +200,8 @@ void DurableActor::begin(const Envelope *message) {
     if (message && is_lifecycle_signal(message->type())) {
         if (message->type() == types::pre_restart || message->type() == types::post_stop) {
             abandon(cell_, drop_open_step());  // it has waited for a continuation
+            const std::lock_guard lock(mutex_);
+            history_.begin();
         }
         return;
     }
@@ -208,11 +221,14 @@ void DurableActor::begin(const Envelope *message) {
             return copy ? copy : throw std::bad_alloc();
         }));
     }
+    history_.begin();
     Step &step = *held.step;
+    step.number = history_.last();
     step.load = phase_ == Phase::started ? load_.load() : load_.load() - 1;
     step.handled = std::move(next_);
     step.starts_instance = !message;
     failure_ = {};
+    drop_reason_ = {};
     if (step.handled && !step.handled->schedule.empty()) {
         failure_ = patiently([&] { return repeat_reminder(step, wall_time(cell_.system())); });
     }
@@ -232,6 +248,7 @@ void DurableActor::conclude(HeldStep &held) {
         apply_reminders(step, stored_);
     } else {
         const std::string_view text = failure_.message();
+        note_dropped(open_);
         held.fail(cell_, failure_.code(), text);
         step.save.reset();
         step.posts.clear();
@@ -264,18 +281,30 @@ void DurableActor::end(Code code, std::string_view text) {
     }
     HeldSteps lost;
     std::shared_ptr<const Step> step;
+    std::string unreported;
     {
         const std::lock_guard lock(mutex_);
+        history_.end();
         if (open_.empty()) {
             return;
         }
         if (is_void(*open_.front().step)) {
+            note_dropped(open_);
             lost.swap(open_);
         } else {
+            if (failure_.ok() && !drop_reason_.ok()) {  // a failure of the handler would say more
+                failure_ = std::move(drop_reason_);
+                unreported = is_reported(open_.front())
+                                 ? ""
+                                 : patiently([&]() MOTET_REQUIRES(mutex_) { return std::string(failure_.message()); });
+            }
             conclude(open_.front());
             step = open_.front().step;
             output_.append(open_);
         }
+    }
+    if (!unreported.empty()) {
+        (void)if_memory_allows([&] { warn_of_dropped_step(cell_, unreported); });
     }
     if (!lost.empty()) {
         const std::string why = patiently([&] { return cell_.path() + " lost its claim while the handler ran"; });
@@ -296,7 +325,26 @@ HeldSteps DurableActor::drop_open_step() {
     if (Step *step = open_.empty() ? nullptr : open_.front().step.get(); step && step->handled && !is_void(*step)) {
         patiently([&]() MOTET_REQUIRES(mutex_) { stored_.push_front(*step->handled); });
     }
+    history_.end();
+    note_dropped(open_);
     return std::exchange(open_, {});
+}
+
+// REQUIRES: the list begins with a step that is open or unconfirmed, unless it is empty.
+void DurableActor::note_dropped(const HeldSteps &steps) {
+    if (!steps.empty()) {
+        patiently([&]() MOTET_REQUIRES(mutex_) { history_.drop_since(steps.front().step->number); });
+    }
+}
+
+StepNumber DurableActor::last_step() const {
+    const std::lock_guard lock(mutex_);
+    return history_.last();
+}
+
+bool DurableActor::owns_message() const {
+    const std::lock_guard lock(mutex_);
+    return !open_.empty() && open_.front().step->handled;
 }
 
 void DurableActor::withdraw() { (void)drop_open_step(); }
@@ -314,7 +362,13 @@ void DurableActor::cut_off() {
 // has run out of time. Their commit may still succeed, so their askers are told that the outcome is unknown.
 void DurableActor::close() {
     cut_off();
-    for (HeldStep &held : output_.take_unconfirmed()) {
+    HeldSteps lost;
+    {
+        const std::lock_guard lock(mutex_);
+        lost = output_.take_unconfirmed();
+        note_dropped(lost);
+    }
+    for (HeldStep &held : lost) {
         held.lose(cell_, Code::OUTCOME_UNKNOWN,
                   patiently([&] { return cell_.path() + " has ended before the store had confirmed its step"; }));
     }
@@ -391,6 +445,7 @@ void DurableActor::lose(Code code, const std::string &why) {
         ++load_;
         stored_.clear();
         lost = output_.take_unconfirmed();
+        note_dropped(lost);
     }
     for (HeldStep &held : lost) {
         held.lose(cell_, code, text);
@@ -419,13 +474,7 @@ bool DurableActor::has_stored() const {
            std::ranges::any_of(output_.unconfirmed(), [](const auto &step) { return step->handled != nullptr; });
 }
 
-// ---- What a handler can do in its step
-
-static Status unreadable_state(const store::ActorId &id, const store::State &state, std::string_view reason) {
-    return {Code::TYPE_MISMATCH, "the stored " + printable(state.type) + " of " + id.path +
-                                     (id.key.empty() ? "" : " with the key " + excerpt(id.key)) +
-                                     " cannot be read, and stays as it is: " + std::string(reason)};
-}
+// ---- The messages that a handler sends
 
 // Stands for the target of an ask while earlier steps are unconfirmed. An ask cannot wait for its own step, whose
 // handler waits for the reply. But it must not reveal an earlier step that can still be lost, so it queues behind
@@ -472,12 +521,19 @@ Code DurableActor::send_outside(const ActorRef *target, OwnedEnvelope &message) 
     return Code::OK;
 }
 
-Code DurableActor::send(const ActorRef *target, Envelope *envelope) {
+// A message joins the open step only if it comes from the handler of that step. A late one, from a handler that has
+// ended, waits behind the steps that have ended. If its own step was dropped it is refused, because it would report
+// something that has not happened. end() moves the step under the same lock, so no message overtakes its own step.
+Code DurableActor::send_in(StepNumber step, const ActorRef *target, Envelope *envelope) {
     OwnedEnvelope message(envelope);
     if (!message) {
         return Code::NO_MEMORY;
     }
-    if (const std::lock_guard lock(mutex_); !open_.empty()) {
+    if (const std::lock_guard lock(mutex_); !history_.is_current(step)) {
+        if (history_.is_dropped(step)) {
+            return Code::NOT_STORED;
+        }
+    } else if (!open_.empty()) {
         HeldStep &held = open_.front();
         if (held.bytes >= Output::kMaxBytes && !held.sends.empty()) {
             return Code::QUEUE_FULL;
@@ -486,132 +542,6 @@ Code DurableActor::send(const ActorRef *target, Envelope *envelope) {
         return Code::OK;
     }
     return send_outside(target, message);
-}
-
-// Returns the open step, and adds to its size.
-Result<Step *> DurableActor::writable_step(size_t more) {
-    if (open_.empty()) {
-        return Status(Code::INVALID_STATE, id.path + " can change its store only while it handles a message or starts");
-    }
-    HeldStep &held = open_.front();
-    if (held.cause && is_stream(held.cause->sender())) {
-        return Status(Code::INVALID_STATE,
-                      id.path + ": the handler of a stream can only read; use an ask for a change");
-    }
-    if (held.step->bytes + more > Step::kMaxBytes) {
-        return Status(Code::TOO_LARGE, id.path + ": this step would store " + std::to_string(held.step->bytes + more) +
-                                           " bytes, but at most 16 MiB are accepted");
-    }
-    held.step->bytes += more;
-    return held.step.get();
-}
-
-Status DurableActor::check_readable() const {
-    const int32_t version = partition->layout->settings.version;
-    if (phase_ != Phase::started && load_.load() == 0) {
-        return {Code::INVALID_STATE, id.path + " has not loaded its state"};
-    }
-    if (state_ && state_->version > version) {
-        return unreadable_state(id, *state_,
-                                "it has the version " + std::to_string(state_->version) +
-                                    ", but durable.version of this program is " + std::to_string(version));
-    }
-    return rejection_.ok() ? Status() : Status(rejection_.code(), rejection_.message());
-}
-
-Result<std::shared_ptr<const store::State>> DurableActor::state() {
-    const std::lock_guard lock(mutex_);
-    if (Status readable = check_readable(); !readable.ok()) {
-        return readable;
-    }
-    was_read_ = true;
-    return open_.empty() ? state_ : open_.front().step->save.value_or(state_);
-}
-
-Status DurableActor::reject_state(std::string_view reason) {
-    Result<std::shared_ptr<const store::State>> present = state();
-    if (!present.ok() || !present.value()) {
-        return present.ok() ? Status(Code::INVALID_STATE, id.path + " has no state") : std::move(present.status());
-    }
-    const std::lock_guard lock(mutex_);
-    rejection_ = unreadable_state(id, *present.value(), reason);
-    return {rejection_.code(), rejection_.message()};
-}
-
-// A program must not overwrite a state that it cannot understand, such as one that a newer version has written. A
-// handler that reads the state finds that out and rejects it. If no handler has read it, the engine checks it here
-// against the contract of its type.
-Status DurableActor::save(std::optional<TypeId> type, Bytes payload) {
-    std::shared_ptr<const store::State> next;
-    if (type) {
-        Result<store::Message> row = make_row(*type, payload);
-        if (!row.ok()) {
-            return std::move(row.status());
-        }
-        next = std::allocate_shared<store::State>(PoolAllocator<store::State>(),
-                                                  store::State{std::move(row.value().type),
-                                                               partition->layout->settings.version,
-                                                               std::move(row.value().data)});
-    }
-    std::unique_lock lock(mutex_);
-    const std::shared_ptr<const store::State> unread = is_checked_ || was_read_ ? nullptr : state_;
-    if (unread) {  // no reader has had the chance to reject it
-        lock.unlock();
-        const Status fits = next && next->type != unread->type
-                                ? Status(Code::TYPE_MISMATCH, "read it before a " + next->type + " replaces it")
-                                : Contracts::of(cell_.system()).check(unread->type, view_of(unread->data));
-        if (!fits.ok()) {
-            return unreadable_state(id, *unread, fits.message());
-        }
-        lock.lock();
-    }
-    if (Status readable = check_readable(); !readable.ok()) {
-        return readable;
-    }
-    const auto earlier = open_.empty() ? nullptr : open_.front().step->save.value_or(nullptr);
-    Result<Step *> step = writable_step(payload.size() - std::min(payload.size(), earlier ? earlier->data.size() : 0));
-    if (step.ok()) {
-        step.value()->save = std::move(next);
-    }
-    return std::move(step.status());
-}
-
-// A post is a row in the store of this node, so it arrives only if the target reads the same store. The row also needs
-// the partitions and the key field of the target. Both are known only for a target that this node has spawned as
-// durable.
-Status DurableActor::post(ActorRef &target, TypeId type, Bytes payload, const TraceContext &trace) {
-    const Cell *cell = Cell::from(&target);
-    const DurableActor *receiver = of(cell);
-    std::shared_ptr<const Layout> layout;
-    if (receiver) {
-        layout = receiver->partition->layout;
-    } else if (cell) {
-        layout = queue_.find_layout(cell->tree().local_path());
-    } else if (const Result<ActorPath> path = ActorPath::parse(target.path()); path.ok()) {
-        layout = queue_.find_layout(path.value().local_text());
-        if (layout && layout->is_plain() &&
-            !cell_.system().is_own(path.value().address.value_or(cell_.system().address()))) {
-            layout = nullptr;  // that is another actor, which may have another store
-        }
-    }
-    if (!layout) {
-        return {Code::NOT_FOUND, "a post needs a durable target, but this node has not spawned " + target.path() +
-                                     " as one; a node that only sends spawns it without a handler"};
-    }
-    if (Status reaches = layout->check_post ? layout->check_post(queue_) : Status(); !reaches.ok()) {
-        return reaches;
-    }
-    Result<store::Message> row = make_post(
-        cell_.system(), *layout, receiver ? std::optional(receiver->id.key) : std::nullopt, type, payload, trace);
-    if (!row.ok()) {
-        return std::move(row.status());
-    }
-    const std::lock_guard lock(mutex_);
-    Result<Step *> step = writable_step(size_of(row.value()));
-    if (step.ok()) {
-        step.value()->posts.push_back({std::move(row.value()), "", 0});
-    }
-    return std::move(step.status());
 }
 
 // A post from outside is stored by a step without a handler. Its confirmation is an ordinary message of that step, so
@@ -634,44 +564,6 @@ Status DurableActor::accept_post(const Envelope &post) {
     }
     end(Code::OK, {});
     return {};
-}
-
-Status DurableActor::change_reminder(std::string_view name, store::Reminder change) {
-    if (name.empty() || name.size() > kMaxStoredNameSize || printable(name) != name) {
-        return {Code::INVALID, "the name of a reminder has 1 to " + std::to_string(kMaxStoredNameSize) +
-                                   " bytes of printable text, and is not " + excerpt(name)};
-    }
-    change.message.actor = id;
-    change.message.count = partition->layout->count;
-    change.message.name = name;
-    const std::lock_guard lock(mutex_);
-    Result<Step *> step = writable_step(size_of(change.message));
-    if (step.ok()) {
-        step.value()->reminders.push_back(std::move(change));
-    }
-    return std::move(step.status());
-}
-
-Status DurableActor::remind(std::string_view name, std::string_view schedule, TypeId type, Bytes payload) {
-    using Change = store::Reminder::Change;
-    Result<FirstTime> first = first_time(schedule, wall_time(cell_.system()));
-    Result<store::Message> row = first.ok() ? make_row(type, payload) : std::move(first.status());
-    if (!row.ok()) {
-        return std::move(row.status());
-    }
-    row.value().due = first.value().due;
-    row.value().schedule = first.value().repeats ? schedule : "";
-    return change_reminder(name, {first.value().repeats ? Change::renew : Change::replace, std::move(row.value())});
-}
-
-Status DurableActor::cancel_reminder(std::string_view name) {
-    return change_reminder(name, {store::Reminder::Change::cancel, {}});
-}
-
-DurableActor::StoredMessage DurableActor::stored_message() const {
-    const std::lock_guard lock(mutex_);
-    const store::Message *handled = open_.empty() ? nullptr : open_.front().step->handled.get();
-    return handled ? StoredMessage{handled->id, handled->attempts + 1} : StoredMessage();
 }
 
 }  // namespace motet::durable

@@ -41,27 +41,17 @@ class DurableActor final : public InputGate, public OutputGate {
     void cut_off() override;
     void close() override;
     void abort(Code code, std::string_view text) override;
-    bool owns_message() const override { return stored_message().id != 0; }
-    Code send(const ActorRef *target, Envelope *message) MOTET_OUTWARD override;
+    bool owns_message() const override;
+    Code send(const ActorRef *target, Envelope *message) MOTET_OUTWARD override {
+        return send_in(kCurrentStep, target, message);
+    }
     Ref ask_target(ActorRef &target) override;
 
     // Returns how many stored messages the actor has ever taken. Any thread can call it.
     int64_t taken() const { return taken_.load(std::memory_order_relaxed); }
 
-    // ---- For handlers. motet/durable.h describes them
-
-    Result<std::shared_ptr<const store::State>> state();  // nullptr: it has none
-    Status reject_state(std::string_view reason);
-    Status save(std::optional<TypeId> type, Bytes payload);  // without a type, it deletes the state
-    Status post(ActorRef &target, TypeId type, Bytes payload, const TraceContext &trace);
-    Status remind(std::string_view name, std::string_view schedule, TypeId type, Bytes payload);
-    Status cancel_reminder(std::string_view name);
-
-    struct StoredMessage {
-        int64_t id = 0;
-        int32_t attempt = 0;
-    };
-    StoredMessage stored_message() const;
+    // Returns the number of the handler that has begun last. That handler acts through a StepRef.
+    StepNumber last_step() const;
 
     // ---- For the writer
 
@@ -79,6 +69,7 @@ class DurableActor final : public InputGate, public OutputGate {
     bool has_stored() const;
 
   private:
+    friend class StepRef;
     class AskTarget;
 
     bool is_ready();
@@ -87,20 +78,19 @@ class DurableActor final : public InputGate, public OutputGate {
     void receive_post(Envelope *post);
     Status accept_post(const Envelope &post);
 
+    Code send_in(StepNumber step, const ActorRef *target, Envelope *message) MOTET_OUTWARD;
+
     // Sends a message after the ended steps. Errors: QUEUE_FULL, with which the caller keeps it.
     Code send_outside(const ActorRef *target, OwnedEnvelope &message) MOTET_OUTWARD;
     void conclude(HeldStep &held) MOTET_REQUIRES(mutex_);
     HeldSteps drop_open_step();
+    void note_dropped(const HeldSteps &steps) MOTET_REQUIRES(mutex_);
 
     // Return whether the instance knows steps that are lost, and whether all that it knows is stored.
     bool is_stale() const MOTET_REQUIRES(mutex_) {
         return is_cut_off_ || (phase_ != Phase::started && load_.load() > 0);
     }
     bool is_settled() const;
-
-    Result<Step *> writable_step(size_t more) MOTET_REQUIRES(mutex_);
-    Status check_readable() const MOTET_REQUIRES(mutex_);
-    Status change_reminder(std::string_view name, store::Reminder change);
 
     Cell &cell_;
     const std::shared_ptr<InputGate> outer_gate_;  // of its props, such as the quorum lease; optional
@@ -125,8 +115,10 @@ class DurableActor final : public InputGate, public OutputGate {
     std::list<store::Message> stored_ MOTET_GUARDED_BY(mutex_);
     std::unique_ptr<store::Message> next_ MOTET_GUARDED_BY(mutex_);  // from take() until begin()
     EnvelopeList ticks_ MOTET_GUARDED_BY(mutex_);
-    HeldSteps open_ MOTET_GUARDED_BY(mutex_);  // at most one; it moves to the output without an allocation
-    Status failure_ MOTET_GUARDED_BY(mutex_);  // of the open step
+    HeldSteps open_ MOTET_GUARDED_BY(mutex_);      // at most one; it moves to the output without an allocation
+    Status failure_ MOTET_GUARDED_BY(mutex_);      // of the open step
+    Status drop_reason_ MOTET_GUARDED_BY(mutex_);  // its failure, unless it has another
+    StepHistory history_ MOTET_GUARDED_BY(mutex_);
 };
 
 }  // namespace motet::durable

@@ -6,6 +6,7 @@
 
 #include "core/base/pool_allocator.h"
 #include "core/features/durable/layout.h"
+#include "core/features/durable/step_history.h"
 #include "core/features/durable/store/store.h"
 
 namespace motet::durable {
@@ -13,6 +14,7 @@ namespace motet::durable {
 struct Step {
     static constexpr size_t kMaxBytes = size_t{16} << 20;
 
+    StepNumber number = 0;
     uint32_t load = 0;                                        // how often its actor had lost its state before
     std::optional<std::shared_ptr<const store::State>> save;  // nullptr deletes the state
     std::vector<store::Post> posts;

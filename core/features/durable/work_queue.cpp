@@ -6,6 +6,7 @@
 
 #include "core/features/durable/durable_actor.h"
 #include "core/features/durable/durables.h"
+#include "core/features/durable/step_ref.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/ask/continuations.h"
 #include "core/local/actor/context.h"
@@ -93,9 +94,9 @@ class JobResult final : public Continuation {
             return end_job(context, future.status());
         }
         Result<Ref> target = context.system().resolve(results);
-        DurableActor &self = *DurableActor::of(&context.self());
+        const StepRef step(*DurableActor::of(&context.self()));
         return end_job(context, target.ok()
-                                    ? self.post(*target.value(), reply->type(), reply->payload(), reply->trace())
+                                    ? step.post(*target.value(), reply->type(), reply->payload(), reply->trace())
                                     : std::move(target.status()));
     }
 

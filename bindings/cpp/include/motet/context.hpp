@@ -13,6 +13,7 @@
 #include <motet/call.hpp>
 #include <motet/durable.hpp>
 #include <motet/duration.hpp>
+#include <motet/exception.hpp>
 #include <motet/system.hpp>
 #include <motet/task.hpp>
 
@@ -85,14 +86,17 @@ class Context {
     // Replies to the sender of the current message. If the reply cannot be delivered, it becomes a dead letter, and the
     // result is still Code::ok.
     template <Sendable T> Code reply(const T &message) {
-        return replied(send(message, [&](motet_type_t type, Bytes bytes) {
-            return motet_context_reply(context_, type, bytes.data(), bytes.size());
-        }));
+        const Code code = or_drop_step(
+            [&] { return send(message, [&](motet_type_t type, Bytes bytes) { return reply(type, bytes); }); });
+        if (code != Code::ok) [[unlikely]] {
+            drop_step(text(code));  // its type may have no number
+        }
+        return code;
     }
 
     // Replies with a payload that is already encoded.
     Code reply(motet_type_t type, Bytes bytes) {
-        return replied(static_cast<Code>(motet_context_reply(context_, type, bytes.data(), bytes.size())));
+        return static_cast<Code>(motet_context_reply(context_, type, bytes.data(), bytes.size()));
     }
 
     // Passes the current message to another actor. The sender stays the same, so replies go to the first sender.
@@ -227,7 +231,8 @@ class Context {
 
     // The following functions are for durable actors (motet/durable.hpp). In any other actor, those that read or change
     // the store throw Code::invalid_state. Handlers of PreRestart, PostStop and streams can only read. A value that is
-    // stored must have no Ref (Code::invalid), and a step stores at most 16 MiB (Code::too_large).
+    // stored must have no Ref (Code::invalid), and a step stores at most 16 MiB (Code::too_large). Each error
+    // drops the step, even if the handler catches it.
 
     // Returns a copy of the last save, also of one in this step; empty if there is no state. Throws Code::type_mismatch
     // if the state has another type or a higher version, or does not fit. The actor then cannot overwrite or delete it.
@@ -237,8 +242,8 @@ class Context {
 
     // Whether there is a state with the name of T, or a former one. Use it if the state can have several types.
     template <Sendable T> [[nodiscard]] bool state_is() const {
-        const motet_type_t type =
-            detail::check_number(motet_step_state_type(motet_context_self(context_)), "the type of the state");
+        const motet_type_t type = detail::check_number(
+            motet_step_state_type(motet_context_self(context_), MOTET_STEP_CURRENT), "the type of the state");
         return detail::is_state_type<T>(motet_context_system(context_), type);
     }
 
@@ -246,12 +251,12 @@ class Context {
     // type and was never read.
     template <Sendable T> void save(const T &value) {
         add_to_step(value, [&](motet_type_t type, Bytes bytes) {
-            return motet_step_save(motet_context_self(context_), type, bytes.data(), bytes.size());
+            return motet_step_save(motet_context_self(context_), MOTET_STEP_CURRENT, type, bytes.data(), bytes.size());
         });
     }
 
     // Deletes the state. Posts and reminders stay. Throws Code::type_mismatch if the stored state cannot be read.
-    void delete_state() { detail::check(motet_step_delete_state(motet_context_self(context_))); }
+    void delete_state() { detail::check(motet_step_delete_state(motet_context_self(context_), MOTET_STEP_CURRENT)); }
 
     // Stores a message with this step. It counts once at its receiver, in the order of this sender. target: this actor,
     // or a durable actor, singleton, partitions or work queue that this node has spawned. Throws Code::not_found for
@@ -260,8 +265,8 @@ class Context {
         const Ref &ref = target;
         const Trace current = trace();
         add_to_step(message, [&](motet_type_t type, Bytes bytes) {
-            return motet_step_post(motet_context_self(context_), ref.get(), type, bytes.data(), bytes.size(),
-                                   current.data(), current.size());
+            return motet_step_post(motet_context_self(context_), MOTET_STEP_CURRENT, ref.get(), type, bytes.data(),
+                                   bytes.size(), current.data(), current.size());
         });
     }
 
@@ -270,39 +275,47 @@ class Context {
     // Code::bad_value if the schedule is not valid.
     template <Sendable T> void remind(const std::string &name, const T &message, const Schedule &schedule) {
         add_to_step(message, [&](motet_type_t type, Bytes bytes) {
-            return motet_step_remind(motet_context_self(context_), detail::to_text(name),
+            return motet_step_remind(motet_context_self(context_), MOTET_STEP_CURRENT, detail::to_text(name),
                                      detail::to_text(schedule.text), type, bytes.data(), bytes.size());
         });
     }
 
     // Cancels a reminder, if there is one. The actor does not get it after this step, even if it is due.
     void cancel_reminder(const std::string &name) {
-        detail::check(motet_step_cancel_reminder(motet_context_self(context_), detail::to_text(name)));
+        detail::check(
+            motet_step_cancel_reminder(motet_context_self(context_), MOTET_STEP_CURRENT, detail::to_text(name)));
     }
 
     // The id of the current post or reminder; 0 for any other message. It is unique in the store, and the same in each
     // attempt. So it serves as the idempotency key of a call to another service.
-    [[nodiscard]] std::int64_t message_id() const { return motet_step_message_id(motet_context_self(context_)); }
-
-    // 1 plus the number of failures of the current post or reminder; 0 for any other message.
-    [[nodiscard]] int attempt() const { return motet_step_attempt(motet_context_self(context_)); }
-
-  private:
-    // A step whose reply is refused must not count, because few handlers look at the result.
-    Code replied(Code code) {
-        if (code != Code::ok) [[unlikely]] {
-            motet_step_abort(motet_context_self(context_),
-                             (std::string("its reply cannot be sent: ") + text(code)).c_str());
-        }
-        return code;
+    [[nodiscard]] std::int64_t message_id() const {
+        return motet_step_message_id(motet_context_self(context_), MOTET_STEP_CURRENT);
     }
 
-    // Throws instead of returning a code, because a step must not be stored without one of its parts.
+    // 1 plus the number of failures of the current post or reminder; 0 for any other message.
+    [[nodiscard]] int attempt() const { return motet_step_attempt(motet_context_self(context_), MOTET_STEP_CURRENT); }
+
+  private:
+    // The engine drops a step if it refuses a part of it. This does the same for a message that never gets that far.
+    template <class Encode> auto or_drop_step(Encode &&encode) {
+        try {
+            return encode();
+        } catch (...) {
+            drop_step(detail::current_exception_text().c_str());
+            throw;
+        }
+    }
+
+    void drop_step(const char *reason) { motet_step_abort(motet_context_self(context_), MOTET_STEP_CURRENT, reason); }
+
+    // Throws instead of returning a code, because the step is dropped.
     template <Sendable T, class Add> void add_to_step(const T &value, Add &&add) {
-        const motet_type_t type =
-            context_ == nullptr ? MOTET_E_INVALID_STATE : detail::type_of<T>(motet_context_system(context_));
-        detail::check_number(type, message_name<T>::value);
-        detail::check(detail::encode_message(value, [&](Bytes bytes) { return add(type, bytes); }));
+        or_drop_step([&] {
+            const motet_type_t type =
+                context_ == nullptr ? MOTET_E_INVALID_STATE : detail::type_of<T>(motet_context_system(context_));
+            detail::check_number(type, message_name<T>::value);
+            detail::check(detail::encode_message(value, [&](Bytes bytes) { return add(type, bytes); }));
+        });
     }
 
     // Encodes a message, and passes its type and payload to a function of the C interface.

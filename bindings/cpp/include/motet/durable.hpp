@@ -106,12 +106,12 @@ template <Sendable T> bool is_state_type(motet_system_t *system, motet_type_t ty
 }
 
 template <Sendable T> std::optional<T> read_state(motet_system_t *system, const motet_ref_t *actor) {
-    const motet_type_t type = motet_step_state_type(actor);
+    const motet_type_t type = motet_step_state_type(actor, MOTET_STEP_CURRENT);
     if (type == 0) {
         return std::nullopt;
     }
     motet_bytes_t *out = nullptr;
-    check(motet_step_state(actor, &out));
+    check(motet_step_state(actor, MOTET_STEP_CURRENT, &out));
     const std::unique_ptr<motet_bytes_t, FreeBytes> payload(out);
     std::string reason;
     try {
@@ -126,7 +126,7 @@ template <Sendable T> std::optional<T> read_state(motet_system_t *system, const 
     } catch (...) {
         reason = current_exception_text();
     }
-    check(motet_step_reject_state(actor, reason.c_str()));
+    check(motet_step_reject_state(actor, MOTET_STEP_CURRENT, reason.c_str()));
     throw Error(Code::type_mismatch, reason);  // not reached: the rejection always throws
 }
 

@@ -1710,233 +1710,125 @@ intgo _wrap_ref_unwatch_raw(motet_ref_t *_swig_go_0, motet_ref_t *_swig_go_1) {
 }
 
 
-intgo _wrap_step_state_type_raw(motet_ref_t *_swig_go_0) {
-  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
-  motet_type_t result;
-  intgo _swig_go_result;
-  
-  arg1 = *(motet_ref_t **)&_swig_go_0; 
-  
-  result = (motet_type_t)motet_step_state_type((struct motet_ref const *)arg1);
-  _swig_go_result = result; 
-  return _swig_go_result;
-}
-
-
-motet_error_t *_wrap_step_state_raw(motet_ref_t *_swig_go_0, motet_bytes_t **_swig_go_1) {
-  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
-  motet_bytes_t **arg2 = (motet_bytes_t **) 0 ;
-  motet_error_t *result = 0 ;
-  motet_error_t *_swig_go_result;
-  
-  arg1 = *(motet_ref_t **)&_swig_go_0; 
-  arg2 = *(motet_bytes_t ***)&_swig_go_1; 
-  
-  result = (motet_error_t *)motet_step_state((struct motet_ref const *)arg1,arg2);
-  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  return _swig_go_result;
-}
-
-
-motet_error_t *_wrap_step_reject_state_raw(motet_ref_t *_swig_go_0, _gostring_ _swig_go_1) {
-  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
-  char *arg2 = (char *) 0 ;
-  motet_error_t *result = 0 ;
-  motet_error_t *_swig_go_result;
-  
-  arg1 = *(motet_ref_t **)&_swig_go_0; 
-  
-  arg2 = (char *)malloc(_swig_go_1.n + 1);
-  memcpy(arg2, _swig_go_1.p, _swig_go_1.n);
-  arg2[_swig_go_1.n] = '\0';
-  
-  
-  result = (motet_error_t *)motet_step_reject_state((struct motet_ref const *)arg1,(char const *)arg2);
-  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free(arg2); 
-  return _swig_go_result;
-}
-
-
-motet_error_t *_wrap_step_save_raw(motet_ref_t *_swig_go_0, intgo _swig_go_1, _goslice_ _swig_go_2) {
-  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
-  motet_type_t arg2 ;
-  uint8_t *arg3 = (uint8_t *) 0 ;
-  size_t arg4 ;
-  motet_error_t *result = 0 ;
-  motet_error_t *_swig_go_result;
-  
-  arg1 = *(motet_ref_t **)&_swig_go_0; 
-  arg2 = (motet_type_t)_swig_go_1; 
-  
-  arg3 = (uint8_t *)_swig_go_2.array;
-  arg4 = (size_t)_swig_go_2.len;
-  
-  
-  result = (motet_error_t *)motet_step_save((struct motet_ref const *)arg1,arg2,(unsigned char const *)arg3,arg4);
-  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  return _swig_go_result;
-}
-
-
-motet_error_t *_wrap_step_delete_state_raw(motet_ref_t *_swig_go_0) {
-  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
-  motet_error_t *result = 0 ;
-  motet_error_t *_swig_go_result;
-  
-  arg1 = *(motet_ref_t **)&_swig_go_0; 
-  
-  result = (motet_error_t *)motet_step_delete_state((struct motet_ref const *)arg1);
-  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  return _swig_go_result;
-}
-
-
-motet_error_t *_wrap_step_post_raw(motet_ref_t *_swig_go_0, motet_ref_t *_swig_go_1, intgo _swig_go_2, _goslice_ _swig_go_3, _goslice_ _swig_go_4) {
-  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
-  motet_ref_t *arg2 = (motet_ref_t *) 0 ;
-  motet_type_t arg3 ;
-  uint8_t *arg4 = (uint8_t *) 0 ;
-  size_t arg5 ;
-  uint8_t *arg6 = (uint8_t *) 0 ;
-  size_t arg7 ;
-  motet_error_t *result = 0 ;
-  motet_error_t *_swig_go_result;
-  
-  arg1 = *(motet_ref_t **)&_swig_go_0; 
-  arg2 = *(motet_ref_t **)&_swig_go_1; 
-  arg3 = (motet_type_t)_swig_go_2; 
-  
-  arg4 = (uint8_t *)_swig_go_3.array;
-  arg5 = (size_t)_swig_go_3.len;
-  
-  
-  arg6 = (uint8_t *)_swig_go_4.array;
-  arg7 = (size_t)_swig_go_4.len;
-  
-  
-  result = (motet_error_t *)motet_step_post((struct motet_ref const *)arg1,(struct motet_ref const *)arg2,arg3,(unsigned char const *)arg4,arg5,(unsigned char const *)arg6,arg7);
-  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  return _swig_go_result;
-}
-
-
-motet_error_t *_wrap_step_remind_raw(motet_ref_t *_swig_go_0, _gostring_ _swig_go_1, _gostring_ _swig_go_2, intgo _swig_go_3, _goslice_ _swig_go_4) {
-  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
-  char *arg2 = (char *) 0 ;
-  char *arg3 = (char *) 0 ;
-  motet_type_t arg4 ;
-  uint8_t *arg5 = (uint8_t *) 0 ;
-  size_t arg6 ;
-  motet_error_t *result = 0 ;
-  motet_error_t *_swig_go_result;
-  
-  arg1 = *(motet_ref_t **)&_swig_go_0; 
-  {
-    if (_swig_go_1.n > 0) {
-      arg2 = (char *)malloc(_swig_go_1.n + 1);
-      memcpy(arg2, _swig_go_1.p, _swig_go_1.n);
-      arg2[_swig_go_1.n] = '\0';
-    }
-  }
-  
-  arg3 = (char *)malloc(_swig_go_2.n + 1);
-  memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
-  arg3[_swig_go_2.n] = '\0';
-  
-  arg4 = (motet_type_t)_swig_go_3; 
-  
-  arg5 = (uint8_t *)_swig_go_4.array;
-  arg6 = (size_t)_swig_go_4.len;
-  
-  
-  result = (motet_error_t *)motet_step_remind((struct motet_ref const *)arg1,(char const *)arg2,(char const *)arg3,arg4,(unsigned char const *)arg5,arg6);
-  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free(arg2);
-  free(arg3); 
-  return _swig_go_result;
-}
-
-
-motet_error_t *_wrap_step_cancel_reminder_raw(motet_ref_t *_swig_go_0, _gostring_ _swig_go_1) {
-  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
-  char *arg2 = (char *) 0 ;
-  motet_error_t *result = 0 ;
-  motet_error_t *_swig_go_result;
-  
-  arg1 = *(motet_ref_t **)&_swig_go_0; 
-  {
-    if (_swig_go_1.n > 0) {
-      arg2 = (char *)malloc(_swig_go_1.n + 1);
-      memcpy(arg2, _swig_go_1.p, _swig_go_1.n);
-      arg2[_swig_go_1.n] = '\0';
-    }
-  }
-  
-  result = (motet_error_t *)motet_step_cancel_reminder((struct motet_ref const *)arg1,(char const *)arg2);
-  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free(arg2);
-  return _swig_go_result;
-}
-
-
-long long _wrap_step_message_id_raw(motet_ref_t *_swig_go_0) {
+long long _wrap_step_number_raw(motet_ref_t *_swig_go_0) {
   motet_ref_t *arg1 = (motet_ref_t *) 0 ;
   int64_t result;
   long long _swig_go_result;
   
   arg1 = *(motet_ref_t **)&_swig_go_0; 
   
-  result = (int64_t)motet_step_message_id((struct motet_ref const *)arg1);
+  result = (int64_t)motet_step_number((struct motet_ref const *)arg1);
   _swig_go_result = result; 
   return _swig_go_result;
 }
 
 
-intgo _wrap_step_attempt_raw(motet_ref_t *_swig_go_0) {
+intgo _wrap_step_state_type_raw(motet_ref_t *_swig_go_0, long long _swig_go_1) {
   motet_ref_t *arg1 = (motet_ref_t *) 0 ;
-  int32_t result;
+  int64_t arg2 ;
+  motet_type_t result;
   intgo _swig_go_result;
   
   arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
   
-  result = (int32_t)motet_step_attempt((struct motet_ref const *)arg1);
+  result = (motet_type_t)motet_step_state_type((struct motet_ref const *)arg1,arg2);
   _swig_go_result = result; 
   return _swig_go_result;
 }
 
 
-void _wrap_step_abort_raw(motet_ref_t *_swig_go_0, _gostring_ _swig_go_1) {
+motet_error_t *_wrap_step_state_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, motet_bytes_t **_swig_go_2) {
   motet_ref_t *arg1 = (motet_ref_t *) 0 ;
-  char *arg2 = (char *) 0 ;
+  int64_t arg2 ;
+  motet_bytes_t **arg3 = (motet_bytes_t **) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
   
   arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  arg3 = *(motet_bytes_t ***)&_swig_go_2; 
   
-  arg2 = (char *)malloc(_swig_go_1.n + 1);
-  memcpy(arg2, _swig_go_1.p, _swig_go_1.n);
-  arg2[_swig_go_1.n] = '\0';
-  
-  
-  motet_step_abort((struct motet_ref const *)arg1,(char const *)arg2);
-  
-  free(arg2); 
+  result = (motet_error_t *)motet_step_state((struct motet_ref const *)arg1,arg2,arg3);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  return _swig_go_result;
 }
 
 
-intgo _wrap_step_tell_raw(motet_ref_t *_swig_go_0, motet_ref_t *_swig_go_1, motet_ref_t *_swig_go_2, intgo _swig_go_3, _goslice_ _swig_go_4, _goslice_ _swig_go_5) {
+motet_error_t *_wrap_step_reject_state_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, _gostring_ _swig_go_2) {
   motet_ref_t *arg1 = (motet_ref_t *) 0 ;
-  motet_ref_t *arg2 = (motet_ref_t *) 0 ;
+  int64_t arg2 ;
+  char *arg3 = (char *) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  
+  arg3 = (char *)malloc(_swig_go_2.n + 1);
+  memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
+  arg3[_swig_go_2.n] = '\0';
+  
+  
+  result = (motet_error_t *)motet_step_reject_state((struct motet_ref const *)arg1,arg2,(char const *)arg3);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  free(arg3); 
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_step_save_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, intgo _swig_go_2, _goslice_ _swig_go_3) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t arg2 ;
+  motet_type_t arg3 ;
+  uint8_t *arg4 = (uint8_t *) 0 ;
+  size_t arg5 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  arg3 = (motet_type_t)_swig_go_2; 
+  
+  arg4 = (uint8_t *)_swig_go_3.array;
+  arg5 = (size_t)_swig_go_3.len;
+  
+  
+  result = (motet_error_t *)motet_step_save((struct motet_ref const *)arg1,arg2,arg3,(unsigned char const *)arg4,arg5);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_step_delete_state_raw(motet_ref_t *_swig_go_0, long long _swig_go_1) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t arg2 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  
+  result = (motet_error_t *)motet_step_delete_state((struct motet_ref const *)arg1,arg2);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_step_post_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, motet_ref_t *_swig_go_2, intgo _swig_go_3, _goslice_ _swig_go_4, _goslice_ _swig_go_5) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t arg2 ;
   motet_ref_t *arg3 = (motet_ref_t *) 0 ;
   motet_type_t arg4 ;
   uint8_t *arg5 = (uint8_t *) 0 ;
   size_t arg6 ;
   uint8_t *arg7 = (uint8_t *) 0 ;
   size_t arg8 ;
-  int32_t result;
-  intgo _swig_go_result;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
   
   arg1 = *(motet_ref_t **)&_swig_go_0; 
-  arg2 = *(motet_ref_t **)&_swig_go_1; 
+  arg2 = (int64_t)_swig_go_1; 
   arg3 = *(motet_ref_t **)&_swig_go_2; 
   arg4 = (motet_type_t)_swig_go_3; 
   
@@ -1948,37 +1840,215 @@ intgo _wrap_step_tell_raw(motet_ref_t *_swig_go_0, motet_ref_t *_swig_go_1, mote
   arg8 = (size_t)_swig_go_5.len;
   
   
-  result = (int32_t)motet_step_tell((struct motet_ref const *)arg1,(struct motet_ref const *)arg2,(struct motet_ref const *)arg3,arg4,(unsigned char const *)arg5,arg6,(unsigned char const *)arg7,arg8);
+  result = (motet_error_t *)motet_step_post((struct motet_ref const *)arg1,arg2,(struct motet_ref const *)arg3,arg4,(unsigned char const *)arg5,arg6,(unsigned char const *)arg7,arg8);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_step_remind_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, _gostring_ _swig_go_2, _gostring_ _swig_go_3, intgo _swig_go_4, _goslice_ _swig_go_5) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t arg2 ;
+  char *arg3 = (char *) 0 ;
+  char *arg4 = (char *) 0 ;
+  motet_type_t arg5 ;
+  uint8_t *arg6 = (uint8_t *) 0 ;
+  size_t arg7 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  {
+    if (_swig_go_2.n > 0) {
+      arg3 = (char *)malloc(_swig_go_2.n + 1);
+      memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
+      arg3[_swig_go_2.n] = '\0';
+    }
+  }
+  
+  arg4 = (char *)malloc(_swig_go_3.n + 1);
+  memcpy(arg4, _swig_go_3.p, _swig_go_3.n);
+  arg4[_swig_go_3.n] = '\0';
+  
+  arg5 = (motet_type_t)_swig_go_4; 
+  
+  arg6 = (uint8_t *)_swig_go_5.array;
+  arg7 = (size_t)_swig_go_5.len;
+  
+  
+  result = (motet_error_t *)motet_step_remind((struct motet_ref const *)arg1,arg2,(char const *)arg3,(char const *)arg4,arg5,(unsigned char const *)arg6,arg7);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  free(arg3);
+  free(arg4); 
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_step_cancel_reminder_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, _gostring_ _swig_go_2) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t arg2 ;
+  char *arg3 = (char *) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  {
+    if (_swig_go_2.n > 0) {
+      arg3 = (char *)malloc(_swig_go_2.n + 1);
+      memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
+      arg3[_swig_go_2.n] = '\0';
+    }
+  }
+  
+  result = (motet_error_t *)motet_step_cancel_reminder((struct motet_ref const *)arg1,arg2,(char const *)arg3);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  free(arg3);
+  return _swig_go_result;
+}
+
+
+long long _wrap_step_message_id_raw(motet_ref_t *_swig_go_0, long long _swig_go_1) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t arg2 ;
+  int64_t result;
+  long long _swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  
+  result = (int64_t)motet_step_message_id((struct motet_ref const *)arg1,arg2);
   _swig_go_result = result; 
   return _swig_go_result;
 }
 
 
-intgo _wrap_step_publish_raw(motet_ref_t *_swig_go_0, motet_ref_t *_swig_go_1, intgo _swig_go_2, _goslice_ _swig_go_3, _goslice_ _swig_go_4) {
+intgo _wrap_step_attempt_raw(motet_ref_t *_swig_go_0, long long _swig_go_1) {
   motet_ref_t *arg1 = (motet_ref_t *) 0 ;
-  motet_ref_t *arg2 = (motet_ref_t *) 0 ;
-  motet_type_t arg3 ;
-  uint8_t *arg4 = (uint8_t *) 0 ;
-  size_t arg5 ;
-  uint8_t *arg6 = (uint8_t *) 0 ;
-  size_t arg7 ;
+  int64_t arg2 ;
   int32_t result;
   intgo _swig_go_result;
   
   arg1 = *(motet_ref_t **)&_swig_go_0; 
-  arg2 = *(motet_ref_t **)&_swig_go_1; 
-  arg3 = (motet_type_t)_swig_go_2; 
+  arg2 = (int64_t)_swig_go_1; 
   
-  arg4 = (uint8_t *)_swig_go_3.array;
-  arg5 = (size_t)_swig_go_3.len;
-  
-  
-  arg6 = (uint8_t *)_swig_go_4.array;
-  arg7 = (size_t)_swig_go_4.len;
-  
-  
-  result = (int32_t)motet_step_publish((struct motet_ref const *)arg1,(struct motet_ref const *)arg2,arg3,(unsigned char const *)arg4,arg5,(unsigned char const *)arg6,arg7);
+  result = (int32_t)motet_step_attempt((struct motet_ref const *)arg1,arg2);
   _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+void _wrap_step_abort_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, _gostring_ _swig_go_2) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t arg2 ;
+  char *arg3 = (char *) 0 ;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  
+  arg3 = (char *)malloc(_swig_go_2.n + 1);
+  memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
+  arg3[_swig_go_2.n] = '\0';
+  
+  
+  motet_step_abort((struct motet_ref const *)arg1,arg2,(char const *)arg3);
+  
+  free(arg3); 
+}
+
+
+intgo _wrap_step_tell_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, motet_ref_t *_swig_go_2, motet_ref_t *_swig_go_3, intgo _swig_go_4, _goslice_ _swig_go_5, _goslice_ _swig_go_6) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t arg2 ;
+  motet_ref_t *arg3 = (motet_ref_t *) 0 ;
+  motet_ref_t *arg4 = (motet_ref_t *) 0 ;
+  motet_type_t arg5 ;
+  uint8_t *arg6 = (uint8_t *) 0 ;
+  size_t arg7 ;
+  uint8_t *arg8 = (uint8_t *) 0 ;
+  size_t arg9 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  arg3 = *(motet_ref_t **)&_swig_go_2; 
+  arg4 = *(motet_ref_t **)&_swig_go_3; 
+  arg5 = (motet_type_t)_swig_go_4; 
+  
+  arg6 = (uint8_t *)_swig_go_5.array;
+  arg7 = (size_t)_swig_go_5.len;
+  
+  
+  arg8 = (uint8_t *)_swig_go_6.array;
+  arg9 = (size_t)_swig_go_6.len;
+  
+  
+  result = (int32_t)motet_step_tell((struct motet_ref const *)arg1,arg2,(struct motet_ref const *)arg3,(struct motet_ref const *)arg4,arg5,(unsigned char const *)arg6,arg7,(unsigned char const *)arg8,arg9);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+intgo _wrap_step_reply_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, motet_ref_t *_swig_go_2, intgo _swig_go_3, _goslice_ _swig_go_4, _goslice_ _swig_go_5) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t arg2 ;
+  motet_ref_t *arg3 = (motet_ref_t *) 0 ;
+  motet_type_t arg4 ;
+  uint8_t *arg5 = (uint8_t *) 0 ;
+  size_t arg6 ;
+  uint8_t *arg7 = (uint8_t *) 0 ;
+  size_t arg8 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  arg3 = *(motet_ref_t **)&_swig_go_2; 
+  arg4 = (motet_type_t)_swig_go_3; 
+  
+  arg5 = (uint8_t *)_swig_go_4.array;
+  arg6 = (size_t)_swig_go_4.len;
+  
+  
+  arg7 = (uint8_t *)_swig_go_5.array;
+  arg8 = (size_t)_swig_go_5.len;
+  
+  
+  result = (int32_t)motet_step_reply((struct motet_ref const *)arg1,arg2,(struct motet_ref const *)arg3,arg4,(unsigned char const *)arg5,arg6,(unsigned char const *)arg7,arg8);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_step_publish_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, motet_system_t *_swig_go_2, intgo _swig_go_3, _goslice_ _swig_go_4, _goslice_ _swig_go_5) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t arg2 ;
+  motet_system_t *arg3 = (motet_system_t *) 0 ;
+  motet_type_t arg4 ;
+  uint8_t *arg5 = (uint8_t *) 0 ;
+  size_t arg6 ;
+  uint8_t *arg7 = (uint8_t *) 0 ;
+  size_t arg8 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  arg3 = *(motet_system_t **)&_swig_go_2; 
+  arg4 = (motet_type_t)_swig_go_3; 
+  
+  arg5 = (uint8_t *)_swig_go_4.array;
+  arg6 = (size_t)_swig_go_4.len;
+  
+  
+  arg7 = (uint8_t *)_swig_go_5.array;
+  arg8 = (size_t)_swig_go_5.len;
+  
+  
+  result = (motet_error_t *)motet_step_publish((struct motet_ref const *)arg1,arg2,arg3,arg4,(unsigned char const *)arg5,arg6,(unsigned char const *)arg7,arg8);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
   return _swig_go_result;
 }
 

@@ -33,7 +33,7 @@ def is_excused(context: Context, error: BaseException) -> bool:
 def note_given_up(context: Context) -> None:
     """The handler now knows that its caller has given up. So it may return with only a part of its step."""
     if context._step is not None:
-        context._step.interrupt("its caller has given up")
+        context._step.drop("its caller has given up")
 
 
 def fail(context: Context, error: BaseException) -> None:

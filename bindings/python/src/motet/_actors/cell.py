@@ -57,7 +57,7 @@ class _Unreadable(str):
 class Cell(_native.CellBase):
     """An actor. The native functions accept it as the handle of its reference."""
 
-    __slots__ = ("node", "behavior", "_extras", "_step")
+    __slots__ = ("node", "behavior", "_extras")
 
     def __init__(self, node: Node, number: int, behavior: type[Actor] | Handler | Props) -> None:
         self.node = node
@@ -66,7 +66,6 @@ class Cell(_native.CellBase):
         self.scheduler = node.scheduler
         self.instance = self.receive = None
         self._extras: _Extras | None = None
-        self._step: Step | None = None  # of this turn
 
     @property
     def extras(self) -> _Extras:
@@ -109,11 +108,7 @@ class Cell(_native.CellBase):
     def complete(self, handled: int = 0, code: int = 0, text: str | None = None) -> bool:
         """Returns the turn to the engine, which may leave it here. Returns False if the actor had no turn."""
         self._end_turn()
-        if (step := self._step) is None:
-            result = _native.dispatcher_complete(self.node.dispatcher, self.number, handled, code, text)
-        else:
-            self._step = None
-            result = step.complete(handled, code, text)
+        result = _native.dispatcher_complete(self.node.dispatcher, self.number, handled, code, text)
         if result == 1:
             self.pause()
         return result >= 0
@@ -141,7 +136,7 @@ class Cell(_native.CellBase):
         if waiting := self.scheduler.waiting.get(self):
             reason = "this node has lost the right to act for the cluster while the message was handled"
             if (step := waiting[2]._step) is not None:
-                step.interrupt(reason)
+                step.drop(reason)
             # A task that is cancelled before its first step would never complete the actor.
             self.node.loop.call_soon(waiting[0].cancel, reason)
 
@@ -151,7 +146,7 @@ class Cell(_native.CellBase):
             self.attach(self_handle)
         if is_ask & _DURABLE:
             context: Context = StepContext()
-            step = self._step = context._step = Step(self)
+            step = context._step = Step(self)
             is_ask ^= _DURABLE
         else:
             context, step = Context(), None
@@ -262,8 +257,6 @@ class Cell(_native.CellBase):
         if result is not UNHANDLED and type(result) is not _Unreadable:
             self.release_ask(context._sender)
             return None
-        if context._step is not None:
-            context._step.drop()
         if direct:
             self._dead_letter(Code.UNHANDLED, context._message, context._sender, context._trace)
         elif result is UNHANDLED and isinstance(context._message, Terminated):

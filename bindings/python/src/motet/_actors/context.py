@@ -16,7 +16,7 @@ from motet import _native
 from motet._actors import calls
 from motet._actors.step import Step, schedule
 from motet._base.codes import Code
-from motet._base.errors import Error, describe, make_error
+from motet._base.errors import Error, make_error
 from motet._base.protocols import Command, NoProtocol, P, P_co
 from motet._messages.messages import Message
 from motet._refs.refs import ActorRef, outcome, refusal
@@ -253,9 +253,10 @@ class Context(_native.ContextBase, Generic[P_co]):
         motet.Error: with Code.TOO_LARGE if the step would store more than 16 MiB; with Code.TYPE_MISMATCH if the stored
         state cannot be read, or has another type and was never read.
         """
-        if type(state) is Message:
-            raise TypeError(f"the state {state.type_name} has no class: register one with motet.message")
-        self._durable.call(_native.step_save, *self._cell.node.codec.encode(state))
+        with self._durable as step:
+            if type(state) is Message:
+                raise TypeError(f"the state {state.type_name} has no class: register one with motet.message")
+            step.call(_native.step_save, *self._cell.node.codec.encode(state))
 
     def delete_state(self) -> None:
         """Deletes the state. Posts and reminders stay.
@@ -276,7 +277,8 @@ class Context(_native.ContextBase, Generic[P_co]):
         without the key that partitions need.
         """
         node = self._cell.node
-        self._durable.call(_native.step_post, target._handle, *node.codec.encode(message), node.trace() or self._trace)
+        with self._durable as step:
+            step.call(_native.step_post, target._handle, *node.codec.encode(message), node.trace() or self._trace)
 
     def remind(
         self,
@@ -303,12 +305,14 @@ class Context(_native.ContextBase, Generic[P_co]):
 
         Raises motet.InvalidError for an invalid name or schedule.
         """
-        when = schedule(after, at, every, cron, zone, on_start)
-        self._durable.call(_native.step_remind, name, when, *self._cell.node.codec.encode(message))
+        with self._durable as step:
+            when = schedule(after, at, every, cron, zone, on_start)
+            step.call(_native.step_remind, name, when, *self._cell.node.codec.encode(message))
 
     def cancel_reminder(self, name: str) -> None:
         """Cancels a reminder, if there is one. The actor does not get it after this step, even if it is due."""
-        self._durable.call(_native.step_cancel_reminder, name)
+        with self._durable as step:
+            step.call(_native.step_cancel_reminder, name)
 
     @property
     def message_id(self) -> int | None:
@@ -341,18 +345,11 @@ class StepContext(Context):
         return self._durable if scope is None or scope.step is None else scope.step
 
     def reply(self, message: Any) -> Code:
-        cell, step = self._cell, self._sending
-        try:
-            number, data = cell.node.codec.encode(message)
-        except Exception as error:
-            step.interrupt(f"its reply cannot be sent: {describe(error)}")
-            raise
-        if code := step.tell(self._sender, cell, number, data, self._trace):
-            step.interrupt(f"its reply cannot be sent: {_native.code_text(code)}")
-        return outcome(code)
+        with self._sending as step:
+            return step.send(_native.step_reply, self._sender, *self._cell.node.codec.encode(message), self._trace)
 
     def forward(self, target: ActorRef, message: Any = None) -> Code:
         encoded = self._encoded if message is None else None
         if encoded is None:
             encoded = self._cell.node.codec.encode(self._message if message is None else message)
-        return outcome(self._sending.tell(target._handle, self._sender, *encoded, self._trace))
+        return self._sending.send(_native.step_tell, target._handle, self._sender, *encoded, self._trace)

@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from motet import _native
-from motet._base.codes import Code
 from motet._base.errors import make_error
 from motet._refs.refs import ActorRef
 from motet._refs.scope import current
@@ -39,19 +38,16 @@ class Events:
         """Sends an event to every actor of this system that subscribes to its class. Returns how many have accepted it.
 
         In a handler, the sender is the actor itself, and the event belongs to the current trace. The event of a
-        durable actor leaves when its step is stored, so the result is 0. After the end of its handler, this raises
-        motet.Error with Code.INVALID_STATE.
+        durable actor leaves when its step is stored, so the result is 0.
         """
         node = self._node
         number, data = node.codec.encode(event)
         scope = current.get()
-        sender = scope.self_handle if scope is not None and scope.node is node else None
         if scope is not None and scope.step is not None:
-            if scope.step.node is not node:
-                raise make_error(Code.INVALID_STATE, "a durable actor can publish events only in its own system")
-            count = scope.step.publish(sender, number, data, node.trace())
-        else:
-            count = _native.system_publish(node.handle, sender, number, data, node.trace())
+            scope.step.call(_native.step_publish, node.handle, number, data, node.trace())
+            return 0
+        sender = scope.self_handle if scope is not None and scope.node is node else None
+        count = _native.system_publish(node.handle, sender, number, data, node.trace())
         if count < 0:
             raise make_error(count, f"publishing {node.codec.name(number)}: {_native.code_text(count)}")
         return count

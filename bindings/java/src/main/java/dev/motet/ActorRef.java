@@ -294,7 +294,7 @@ public final class ActorRef {
     /** Replies to a message; asker is null if it had no sender. */
     Code answer(ActorRef asker, Object message, byte[] trace, Step step) {
         if (step != null) {
-            return step.reply(asker, system.types().outgoing(message), this, trace);
+            return step.reply(asker, message, trace);
         }
         if (asker != null && asker.tellDirectly(message, this, trace) != null) {
             return Code.OK;

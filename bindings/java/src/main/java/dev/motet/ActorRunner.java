@@ -496,7 +496,7 @@ final class ActorRunner {
         Cell known = cells.get(actor);
         Cell cell = known != null ? known : made(deliveries.get(0), batch.self(first));
         if (cell == null) {
-            Motet.step_abort(batch.self(first), "the actor has stopped");
+            Motet.step_abort(batch.self(first), Motet.STEP_CURRENT, "the actor has stopped");
             complete(actor, deliveries.size(), null); // The actor has stopped, so these have no receiver.
         } else {
             cell.self(batch.self(first));

@@ -379,9 +379,7 @@ final class Cell implements Runnable {
 
     /** A handler that returns after an interrupt may have done only a part of its work. */
     private synchronized void checkStep(Slice slice, Step step) {
-        if (failed != null || !slice.handled) {
-            step.markDropped();
-        } else if (slice.cancelled && !slice.runsHook || step.wasInterrupted()) {
+        if (slice.cancelled && !slice.runsHook || step.wasInterrupted()) {
             step.abort("its handler was interrupted");
         }
     }
@@ -422,13 +420,10 @@ final class Cell implements Runnable {
         }
         int count = handled;
         Handler.Failed failure = failed;
-        Step step = deliveries == null ? null : deliveries.get(0).step();
         deliveries = null;
         handled = 0;
         failed = null;
-        int kept = step == null
-                ? runner.complete(number, count, failure)
-                : step.end(() -> runner.complete(number, count, failure));
+        int kept = runner.complete(number, count, failure);
         if (kept < 0) {
             end();
         } else if (kept == 0 && !ARRIVED.compareAndSet(this, null, WAITING)) {

@@ -320,20 +320,21 @@ public final class Context {
      * <p>Each handler of a durable actor ({@link Props#durable}) is a step. Its save, posts and reminders are stored together
      * after it has returned, and only then do its messages leave. A handler can run twice, but its step counts once. In any other
      * actor, the methods for these fail with {@link Code#INVALID_STATE}. postStop, preRestart and handlers of streams can only read.
+     * Each error of these methods drops the step, even if the handler catches it.
      *
      * @throws MotetException with {@link Code#TYPE_MISMATCH} if the state has another type or a higher version, or does not fit. The
      * actor then cannot overwrite or delete it
      */
     public <T> Optional<T> state(Class<T> type) {
-        long actor = inStep();
+        long step = inStep().number();
         Types types = system().types();
         types.expect(type);
-        int stored = Motet.step_state_type(actor);
+        int stored = Motet.step_state_type(self.handle(), step);
         if (stored == 0) {
             return Optional.empty();
         }
         long[] out = new long[1];
-        Motet.step_state(actor, out);
+        Motet.step_state(self.handle(), step, out);
         String reason;
         try {
             Object state = types.incoming(stored, Codecs.take(out[0]), null);
@@ -344,7 +345,7 @@ public final class Context {
         } catch (RuntimeException unreadable) {
             reason = Handler.describe(unreadable);
         }
-        Motet.step_reject_state(actor, reason);
+        Motet.step_reject_state(self.handle(), step, reason);
         throw new AssertionError("the rejection of a state always throws");
     }
 
@@ -355,13 +356,14 @@ public final class Context {
      * MiB. With TYPE_MISMATCH if the stored state cannot be read, or has another type and was never read
      */
     public void save(Object state) {
-        Types.Outgoing outgoing = system().types().outgoing(state);
-        Motet.step_save(inStep(), outgoing.type(), outgoing.payload());
+        Step step = inStep();
+        Types.Outgoing outgoing = step.encode(state);
+        Motet.step_save(self.handle(), step.number(), outgoing.type(), outgoing.payload());
     }
 
     /** Deletes the state. Posts and reminders stay. Fails with {@link Code#TYPE_MISMATCH} if the stored state cannot be read. */
     public void deleteState() {
-        Motet.step_delete_state(inStep());
+        Motet.step_delete_state(self.handle(), inStep().number());
     }
 
     /**
@@ -372,8 +374,10 @@ public final class Context {
      * TOO_LARGE as for {@link #save}
      */
     public void post(ActorRef target, Object message) {
-        Types.Outgoing outgoing = system().types().outgoing(message);
-        Motet.step_post(inStep(), target.handle(), outgoing.type(), outgoing.payload(), system().trace());
+        Step step = inStep();
+        Types.Outgoing outgoing = step.encode(message);
+        Motet.step_post(
+                self.handle(), step.number(), target.handle(), outgoing.type(), outgoing.payload(), system().trace());
         Reference.reachabilityFence(target);
     }
 
@@ -389,13 +393,14 @@ public final class Context {
      * @throws MotetException with BAD_VALUE if the schedule is not valid. With INVALID or TOO_LARGE as for {@link #save}
      */
     public void remind(String name, Object message, Schedule schedule) {
-        Types.Outgoing outgoing = system().types().outgoing(message);
-        Motet.step_remind(inStep(), name, schedule.toString(), outgoing.type(), outgoing.payload());
+        Step step = inStep();
+        Types.Outgoing outgoing = step.encode(message);
+        Motet.step_remind(self.handle(), step.number(), name, schedule.toString(), outgoing.type(), outgoing.payload());
     }
 
     /** Cancels a reminder, if there is one. The actor does not get it after this step, even if it is due. */
     public void cancelReminder(String name) {
-        Motet.step_cancel_reminder(inStep(), name);
+        Motet.step_cancel_reminder(self.handle(), inStep().number(), name);
     }
 
     /**
@@ -403,12 +408,14 @@ public final class Context {
      * attempt. So it serves as the idempotency key of a call to another service.
      */
     public long messageId() {
-        return Motet.step_message_id(inStep());
+        current();
+        return Motet.step_message_id(self.handle(), Motet.STEP_CURRENT);
     }
 
     /** Returns 1 plus the number of failures of the current post or reminder; 0 for any other message. */
     public int attempt() {
-        return Motet.step_attempt(inStep());
+        current();
+        return Motet.step_attempt(self.handle(), Motet.STEP_CURRENT);
     }
 
     // The following methods are for the cell of the actor.
@@ -554,10 +561,14 @@ public final class Context {
         return running.current;
     }
 
-    /** Returns the handle of the actor for a function of motet/durable.h. */
-    private long inStep() {
+    /** Returns the step that the thread works for, which may have ended. If the actor is not durable, the engine refuses it. */
+    private Step inStep() {
+        Step step = Step.of(Scope.current());
+        if (step != null && step.belongsTo(self)) {
+            return step;
+        }
         current();
-        return self.handle();
+        return new Step().begin(self);
     }
 
     private static IllegalStateException outsideOfHandler() {

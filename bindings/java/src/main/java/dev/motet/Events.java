@@ -51,18 +51,20 @@ public final class Events {
     /**
      * Sends an event of the program to every actor of this system that subscribes to its type. Returns how many have
      * accepted it. Sender and trace are those of {@link ActorRef#tell(Object)}. In a durable actor, the event waits until
-     * the step is stored, and the result is 0. After the end of the step, this fails with {@link Code#INVALID_STATE}.
+     * the step is stored, and the result is 0.
      */
     public int publish(Object event) {
         Types types = system.types();
         Types.Outgoing outgoing = types.outgoing(event);
+        Step step = Step.of(Scope.current());
+        if (step != null) {
+            step.publish(system, outgoing);
+            return 0;
+        }
         Scope scope = system.scope();
         ActorRef sender = scope == null ? null : scope.self();
         long from = sender == null ? 0 : sender.handle();
-        Step step = Step.of(scope);
-        long count = step != null
-                ? step.publish(from, outgoing, system.trace())
-                : Motet.system_publish(system.handle(), from, outgoing.type(), outgoing.payload(), system.trace());
+        long count = Motet.system_publish(system.handle(), from, outgoing.type(), outgoing.payload(), system.trace());
         Reference.reachabilityFence(sender);
         if (count < 0) {
             Code code = Code.of((int) count);

@@ -2,18 +2,17 @@ package dev.motet;
 
 import dev.motet.internal.ffi.Motet;
 import java.lang.ref.Reference;
-import java.util.function.IntSupplier;
 import java.util.function.LongToIntFunction;
 
 /**
- * One run of the handler of a durable actor (motet/durable.h). The handler sends through it, and so do the functions that are
- * chained to its asks. These can run on any thread, also after the handler has returned.
+ * Ties the calls of one handler of a durable actor to its step, by the number of that step (motet/durable.h). The functions that
+ * are chained to its asks use it too. These can run on any thread, also after the handler has returned. The engine decides what
+ * such a late call does.
  */
 final class Step {
-    private ActorRef actor; // Set before any other thread can know this step.
+    private ActorRef actor; // These are set before any other thread can know this step.
+    private long number;
     private boolean beganInterrupted;
-    private boolean ended; // Under this, as is the next field.
-    private boolean dropped;
 
     /** Returns null unless the thread works for a durable actor. scope: that of the thread, or null. */
     static Step of(Scope scope) {
@@ -27,9 +26,19 @@ final class Step {
         return code;
     }
 
-    void begin(ActorRef self) {
+    Step begin(ActorRef self) {
         actor = self;
+        number = Motet.step_number(self.handle());
         beganInterrupted = Thread.currentThread().isInterrupted();
+        return this;
+    }
+
+    boolean belongsTo(ActorRef self) {
+        return actor == self;
+    }
+
+    long number() {
+        return number;
     }
 
     /** For the thread of the handler. */
@@ -38,62 +47,44 @@ final class Step {
     }
 
     /** Drops the step without a failure of the actor. */
-    synchronized void abort(String reason) {
-        if (!ended && !dropped) {
-            dropped = true;
-            Motet.step_abort(actor.handle(), reason);
+    void abort(String reason) {
+        Motet.step_abort(actor.handle(), number, reason);
+    }
+
+    /** Encodes a part of the step. The engine drops a step if it refuses a part, but it never sees one that fails here. */
+    Types.Outgoing encode(Object part) {
+        try {
+            return actor.system().types().outgoing(part);
+        } catch (RuntimeException unfit) {
+            abort(Handler.describe(unfit));
+            throw unfit;
         }
     }
 
-    /** Notes that the engine drops the step, because its handler has failed or its message is unhandled. */
-    synchronized void markDropped() {
-        dropped = true;
-    }
-
-    /** Ends the step with the call that completes the actor. The lock keeps other threads from sending into the next step. */
-    synchronized int end(IntSupplier complete) {
-        ended = true;
-        return complete.getAsInt();
-    }
-
-    /** target: null for a reply without an asker. sender: null for none. */
+    /** sender: null for none. */
     Code tell(ActorRef target, Types.Outgoing message, ActorRef sender, byte[] trace) {
-        long to = target == null ? 0 : target.handle();
         long from = sender == null ? 0 : sender.handle();
-        int code;
-        synchronized (this) {
-            if (dropped) {
-                code = Code.NOT_STORED.number();
-            } else if (ended && target != null) {
-                code = behindEarlierSteps(
-                        target, held -> Motet.ref_tell(held, from, message.type(), message.payload(), trace));
-            } else {
-                code = Motet.step_tell(actor.handle(), to, from, message.type(), message.payload(), trace);
-            }
-        }
+        int code = Motet.step_tell(
+                actor.handle(), number, target.handle(), from, message.type(), message.payload(), trace);
+        Reference.reachabilityFence(this);
         Reference.reachabilityFence(target);
         Reference.reachabilityFence(sender);
         return code == 0 ? Code.OK : Code.of(code);
     }
 
-    /** A step whose reply is refused must not count, because few handlers look at the result. */
-    Code reply(ActorRef asker, Types.Outgoing message, ActorRef sender, byte[] trace) {
-        Code code = tell(asker, message, sender, trace);
-        if (code != Code.OK) {
-            abort("its reply cannot be sent: " + Motet.code_text(code.number()));
-        }
-        return code;
+    /** asker: null if the message had no sender. */
+    Code reply(ActorRef asker, Object reply, byte[] trace) {
+        Types.Outgoing message = encode(reply);
+        long to = asker == null ? 0 : asker.handle();
+        int code = Motet.step_reply(actor.handle(), number, to, message.type(), message.payload(), trace);
+        Reference.reachabilityFence(this);
+        Reference.reachabilityFence(asker);
+        return Code.of(code);
     }
 
-    synchronized int publish(long sender, Types.Outgoing event, byte[] trace) {
-        if (ended && !dropped) { // The engine would add the event to another step, which can be dropped.
-            throw MotetException.of(
-                    Code.INVALID_STATE,
-                    "a durable actor can publish an event only inside the handler: tell the actor a message instead");
-        }
-        return dropped
-                ? Code.NOT_STORED.number()
-                : Motet.step_publish(actor.handle(), sender, event.type(), event.payload(), trace);
+    void publish(ActorSystem system, Types.Outgoing event) {
+        Motet.step_publish(actor.handle(), number, system.handle(), event.type(), event.payload(), system.trace());
+        Reference.reachabilityFence(this);
     }
 
     private int behindEarlierSteps(ActorRef target, LongToIntFunction send) {

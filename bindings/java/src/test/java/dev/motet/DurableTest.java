@@ -2,9 +2,7 @@ package dev.motet;
 
 import static dev.motet.CodecTest.assertTells;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -29,7 +27,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Durable actors: states, posts and reminders, and what a step holds back. */
+/** Durable actors: what is specific to Java. StepScenariosTest has the rules of a step. */
 class DurableTest {
     private static final Duration LONG = Duration.ofMinutes(5);
     private static final Duration SECOND = Duration.ofSeconds(1);
@@ -130,15 +128,11 @@ class DurableTest {
     /** Each of these sends one message to the probe. */
     private List<Script> tells() {
         Note note = new Note("");
-        system.events().subscribe(probe.ref(), Note.class);
         system.topic("notes").subscribe(probe.ref()).join();
         ActorRef echo = system.spawn(Props.of(() -> Context::reply));
         return List.of(
                 context -> context.tell(probe.ref(), note),
-                context -> context.reply(note),
-                context -> context.forward(probe.ref()),
                 context -> context.batch(Run.class).get(0).reply(note),
-                context -> probe.ref().tell(note),
                 context -> probe.ref().tell(note, null),
                 context -> Call.detached(() -> probe.ref().tell(note)),
                 context -> {
@@ -147,7 +141,6 @@ class DurableTest {
                     span.close();
                 },
                 context -> system.topic("notes").publish(note),
-                context -> system.events().publish(note),
                 context -> echo.ask(note, LONG).thenAccept(probe.ref()::tell).join(),
                 context -> echo.ask(note, LONG).thenAccept(probe.ref()::tell));
     }
@@ -156,18 +149,6 @@ class DurableTest {
         probe.expectNone(SECOND);
         kit.storeAway(false);
         probe.next();
-    }
-
-    @Test
-    void aStateAndItsDeletionOutliveACrash() throws Exception {
-        inKit(() -> {
-            assertEquals(5, add(5));
-            crashAndStart();
-            assertEquals(7, add(2));
-            run(Context::deleteState);
-            crashAndStart();
-            run(context -> assertEquals(Optional.empty(), context.state(Total.class)));
-        });
     }
 
     @Test
@@ -187,11 +168,10 @@ class DurableTest {
     }
 
     @Test
-    void asksAndStreamsWaitForEarlierSteps() throws Exception {
+    void stopsAndStreamsWaitForEarlierSteps() throws Exception {
         inKit(() -> {
             Note note = new Note("");
             for (Script ask : List.<Script>of(
-                    context -> probe.ref().ask(note, LONG),
                     context -> probe.ref().gracefulStop(LONG, note),
                     context -> new Collector<>(probe.ref().stream(note, LONG, Note.class), 1))) {
                 add(0);
@@ -205,40 +185,17 @@ class DurableTest {
     }
 
     @Test
-    void aKeptAskerGetsItsReplyAfterTheCommit() throws Exception {
-        inKit(() -> {
-            List<ActorRef> askers = new ArrayList<>();
-            CompletableFuture<Object> kept = begin(context -> askers.add(context.sender()));
-            add(0);
-            kit.storeAway(true);
-            begin(context -> {
-                context.save(new Total(1));
-                askers.get(0).tell(new Note("kept"));
-            });
-            kit.advance(SECOND);
-            assertFalse(kept.isDone());
-            kit.storeAway(false);
-            assertEquals(new Note("kept"), kept.join());
-        });
-    }
-
-    @Test
     void anIncompleteHandlerHasNoEffect() throws Exception {
         inKit(() -> {
             List<Script> tells = tells();
             add(1);
             for (Script end : List.<Script>of(
-                    context -> Optional.empty().orElseThrow(),
-                    context -> context.reply(new Note(null)),
                     context -> context.replyStream(Stream.of(new Note(""))),
-                    Context::unhandled,
                     context -> system.spawn(Props.of(() -> (silent, message) -> {}))
                             .ask(new Note(""), LONG.plus(LONG))
                             .join())) {
                 failureOf(begin(context -> {
                     context.save(new Total(100));
-                    context.post(counter, new Add("a", 10));
-                    context.remind("later", new Add("a", 20), Schedule.after(SECOND));
                     for (Script tell : tells) {
                         tell.run(context);
                     }
@@ -266,38 +223,16 @@ class DurableTest {
                         .join();
                 chained.get(0).join();
             });
-            assertTrue(failureOf(later).contains("only inside the handler"), failureOf(later));
+            assertTrue(failureOf(later).contains("has ended with its handler"), failureOf(later));
             probe.expect(new Note("chained"));
             assertEquals(0, add(0));
         });
     }
 
     @Test
-    void aLateEventIsRefused() throws Exception {
-        inKit(() -> {
-            List<CompletableFuture<Void>> chained = new ArrayList<>();
-            script = context ->
-                    chained.add(probe.ref().ask(new Note("asked"), LONG).thenAccept(system.events()::publish));
-            counter.tell(new Run("a"));
-            probe.expect(new Note("asked"));
-            assertEquals(0, add(0));
-            probe.reply(new Note("event"));
-            Throwable refusal = assertThrows(CompletionException.class, chained.get(0)::join)
-                    .getCause();
-            assertEquals(Code.INVALID_STATE, ((MotetException) refusal).code());
-        });
-    }
-
-    @Test
-    void anUnreadableStateIsNotOverwritten() throws Exception {
+    void anUnreadableStateNamesItsField() throws Exception {
         inKit(() -> {
             run(context -> context.save(new Message("test.Total", Map.of("amount", "five"))));
-            crashAndStart();
-            run(context -> {
-                assertTells(() -> context.state(Total.class), Code.TYPE_MISMATCH, "counter", "amount");
-                assertTells(() -> context.save(new Total(1)), Code.TYPE_MISMATCH);
-                assertTells(context::deleteState, Code.TYPE_MISMATCH);
-            });
             crashAndStart();
             assertTrue(failureOf(counter.ask(new Add("a", 1), LONG)).contains("amount"));
         });
@@ -312,29 +247,11 @@ class DurableTest {
                 assertEquals(Optional.of(new Sum(5, 3)), context.state(Sum.class));
                 context.save(new Sum(6, 1));
             });
-            run(context -> assertTells(() -> context.state(Total.class), Code.TYPE_MISMATCH, "test.Sum", "Total"));
         });
     }
 
     @Test
-    void aFailedPostComesAgainWithItsId() throws Exception {
-        inKit(() -> {
-            run(context -> assertEquals(0, context.messageId() + context.attempt()));
-            List<Long> ids = new ArrayList<>();
-            script = context -> {
-                ids.add(context.messageId());
-                assertEquals(3, context.attempt());
-                probe.ref().tell(new Note("third"));
-            };
-            counter.post(new Run("a"), "").join();
-            probe.expect(new Note("third"));
-            assertNotEquals(0, ids.get(0));
-            assertEquals(List.of(ids.get(0), ids.get(0), ids.get(0)), ids);
-        });
-    }
-
-    @Test
-    void remindersOutliveACrash() throws Exception {
+    void schedulesReachTheEngine() throws Exception {
         inKit(() -> {
             run(context -> {
                 context.remind("after", new Add("a", 1), Schedule.after(Duration.ofSeconds(30)));
@@ -357,13 +274,16 @@ class DurableTest {
     @Test
     void invalidArgumentsThrow() throws Exception {
         inKit(() -> {
-            run(context -> {
-                assertTells(() -> context.remind("a", new Note(""), Schedule.every(Duration.ZERO)), Code.BAD_VALUE);
-                assertTells(
-                        () -> context.remind("a", new Note(""), Schedule.after(Duration.ofNanos(-1))), Code.BAD_VALUE);
-                assertTells(() -> context.save(new Message("test.Holder", counter)), Code.INVALID);
-                assertTells(() -> context.post(probe.ref(), new Note("")), Code.NOT_FOUND);
-            });
+            for (Duration bad : List.of(Duration.ZERO, Duration.ofNanos(-1))) {
+                Schedule schedule = bad.isZero() ? Schedule.every(bad) : Schedule.after(bad);
+                Throwable refusal = assertThrows(
+                                CompletionException.class,
+                                begin(context -> context.remind("a", new Note(""), schedule))::join)
+                        .getCause();
+                assertEquals(Code.BAD_VALUE, ((MotetException) refusal).code());
+            }
+            assertTrue(failureOf(begin(context -> context.save(new Message("test.Holder", counter))))
+                    .contains("reference"));
             assertTells(() -> kit.storeFaults(2), Code.INVALID);
             counter = system.spawn(counter().with("durable", "off"));
             run(context -> assertTells(() -> context.state(Total.class), Code.INVALID_STATE, "durable"));
@@ -383,7 +303,6 @@ class DurableTest {
 
                                 @Override
                                 public void receive(Context context, Object message) {
-                                    assertTells(context::deleteState, Code.INVALID_STATE);
                                     context.replyStream(context.state(Total.class).stream());
                                 }
 
