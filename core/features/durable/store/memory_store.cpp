@@ -4,13 +4,15 @@
 #include <utility>
 
 #include "core/base/lock_check.h"
-#include "core/features/durable/store/memory_tables.h"
 #include "core/features/durable/store/rules.h"
+#include "core/features/durable/store/sqlite_file.h"
+#include "core/features/durable/store/sqlite_store.h"
 
 namespace motet::store {
 
 MemoryDatabase::MemoryDatabase(uint64_t seed)
-    : random_(seed), id_(store_id_of(random_.next())), tables_(std::make_unique<MemoryTables>()) {}
+    : random_(seed), id_(store_id_of(random_.next())), file_(std::make_shared<SqliteFile>("")),
+      sql_(make_sqlite_store(file_)) {}
 
 MemoryDatabase::~MemoryDatabase() = default;
 
@@ -31,18 +33,63 @@ void MemoryDatabase::set_fenced(bool is_fenced) {
 
 MemoryDatabase::Snapshot MemoryDatabase::snapshot() {
     const std::lock_guard lock(mutex_);
-    return std::make_shared<const MemoryTables>(*tables_);
+    reopen();
+    const auto copy = std::make_shared<SqliteFile>("");
+    copy->open(true);
+    copy->copy_from(*file_);
+    return copy;
 }
 
 void MemoryDatabase::restore(const Snapshot &snapshot) {
     const std::lock_guard lock(mutex_);
-    *tables_ = *snapshot;
+    file_->copy_from(*snapshot);
+    reopen();
     late_.clear();
 }
 
 void MemoryDatabase::revoke(const std::string &path, int32_t partition) {
     const std::lock_guard lock(mutex_);
-    tables_->revoke(path, partition);
+    const Claim claim{path, partition};
+    if (Result<std::vector<Claim>> stored = sql().check({&claim, 1}); stored.ok() && stored.value()[0].owner != 0) {
+        stored.value()[0].owner = 0;
+        (void)sql().claim(stored.value());
+    }
+}
+
+// Most simulations have no durable actor, so the tables are created at their first use. The name of the system is
+// checked for each connection instead of here, because one that fails must not disturb the others.
+void MemoryDatabase::reopen() { is_open_ = sql_->open("simulation").ok(); }
+
+Store &MemoryDatabase::sql() {
+    if (!is_open_) {
+        reopen();
+    }
+    return *sql_;
+}
+
+// Without the fence, each request presents the claims that are stored, even those of another node.
+Result<std::vector<Due>> MemoryDatabase::read(const Read &read) {
+    if (is_fenced_) {
+        return sql().read(read);
+    }
+    Read unfenced = read;
+    for (Read::Partition &partition : unfenced.partitions) {
+        if (Result<std::vector<Claim>> stored = sql().check({&partition.claim, 1}); stored.ok()) {
+            partition.claim = stored.value()[0];
+        }
+    }
+    return sql().read(unfenced);
+}
+
+Result<bool> MemoryDatabase::commit(const Batch &batch) {
+    if (is_fenced_) {
+        return sql().commit(batch);
+    }
+    Batch unfenced = batch;
+    if (Result<std::vector<Claim>> stored = sql().check(batch.claims); stored.ok()) {
+        unfenced.claims = std::move(stored.value());
+    }
+    return sql().commit(unfenced);
 }
 
 class MemoryStore final : public Store {
@@ -64,64 +111,60 @@ class MemoryStore final : public Store {
         if (Status status = stored.empty() ? store_is_empty() : check_store_system(stored, system); !status.ok()) {
             return status;
         }
+        database_->reopen();  // a request that has failed can have left a transaction open
         is_open_ = true;
         return database_->id_;
     }
 
     Status claim(std::span<Claim> claims) override {
-        const auto write = [&](MemoryTables &tables) {
-            tables.claim(claims);
-            return true;
-        };
         const auto unanswered = [&] {
             write_unanswered([copy = std::vector<Claim>(claims.begin(), claims.end())](
-                                 MemoryDatabase &database) mutable { database.tables_->claim(copy); });
+                                 MemoryDatabase &database) mutable { (void)database.sql().claim(copy); });
         };
-        return std::move(request(write, unanswered).status());
+        return request([&](Store &sql) { return sql.claim(claims); }, unanswered);
     }
 
     Result<std::vector<Claim>> check(std::span<const Claim> claims) override {
-        return request([&](MemoryTables &tables) { return tables.check(claims); });
+        return request([&](Store &sql) { return sql.check(claims); });
     }
 
     Result<std::vector<std::shared_ptr<const State>>> load(std::span<const ActorId> actors) override {
-        return request([&](MemoryTables &tables) { return tables.load(actors); });
+        return request([&](Store &sql) { return sql.load(actors); });
     }
 
     Result<std::vector<Due>> read(const Read &read) override {
-        return request([&](MemoryTables &tables) { return tables.read(read, database_->is_fenced_); });
+        return request([&](Store &) { return database_->read(read); });
     }
 
     Result<bool> commit(const Batch &batch) override {
         const auto unanswered = [&] {
-            write_unanswered(
-                [batch](MemoryDatabase &database) { database.tables_->commit(batch, database.is_fenced_); });
+            write_unanswered([batch](MemoryDatabase &database) { (void)database.commit(batch); });
         };
-        return request([&](MemoryTables &tables) { return tables.commit(batch, database_->is_fenced_); }, unanswered);
+        return request([&](Store &) { return database_->commit(batch); }, unanswered);
     }
 
     Result<std::vector<StoredState>> list_states(const StateQuery &query) override {
-        return request([&](MemoryTables &tables) { return tables.list_states(query); });
+        return request([&](Store &sql) { return sql.list_states(query); });
     }
 
     Result<bool> delete_state(const ActorId &actor) override {
-        return request([&](MemoryTables &tables) { return tables.delete_state(actor); });
+        return request([&](Store &sql) { return sql.delete_state(actor); });
     }
 
     Result<std::vector<StoredMessage>> list_messages(const MessageQuery &query) override {
-        return request([&](MemoryTables &tables) { return tables.list_messages(query); });
+        return request([&](Store &sql) { return sql.list_messages(query); });
     }
 
     Result<int64_t> retry_parked(std::optional<int64_t> id) override {
-        return request([&](MemoryTables &tables) { return tables.unpark(id, true); });
+        return request([&](Store &sql) { return sql.retry_parked(id); });
     }
 
     Result<int64_t> discard_parked(std::optional<int64_t> id) override {
-        return request([&](MemoryTables &tables) { return tables.unpark(id, false); });
+        return request([&](Store &sql) { return sql.discard_parked(id); });
     }
 
     Result<int64_t> count_parked() override {
-        return request([](MemoryTables &tables) { return tables.count_parked(); });
+        return request([](Store &sql) { return sql.count_parked(); });
     }
 
     Status backup(const std::string &) override {
@@ -150,7 +193,7 @@ class MemoryStore final : public Store {
     // Returns the result of `answer`. After a fault it runs `unanswered` instead. Both need the lock.
     template <typename Answer>
     MOTET_UNANALYZED auto request(Answer answer, const std::function<void()> &unanswered = nullptr)
-        -> Result<decltype(answer(std::declval<MemoryTables &>()))> {
+        -> decltype(answer(std::declval<Store &>())) {
         const std::lock_guard lock(database_->mutex_);
         if (Status status = is_open_ ? reach() : store_is_not_open(); !status.ok()) {
             is_open_ = false;
@@ -163,7 +206,7 @@ class MemoryStore final : public Store {
         }
         std::erase_if(database_->late_, [](const auto &late) { return late.waits < 0; });
         if (database_->random_.unit() >= database_->faults_ * (1 - kSlowShare)) {
-            return answer(*database_->tables_);
+            return answer(database_->sql());
         }
         if (unanswered) {
             unanswered();

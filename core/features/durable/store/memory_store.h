@@ -1,5 +1,6 @@
-// MemoryDatabase is the store of a simulation. It outlives its nodes, and has faults that follow from a seed.
-// Knows: its tables, and how requests fail. Must never know: the time, nodes.
+// MemoryDatabase is the store of a simulation. It outlives its nodes, and has faults that follow from a seed. Below the
+// faults it is the SQLite store, in memory, so that simulations run the real statements.
+// Knows: how requests fail. Must never know: the time, nodes, the tables.
 #pragma once
 
 #include <cstdint>
@@ -14,12 +15,12 @@
 
 namespace motet::store {
 
-class MemoryTables;
+class SqliteFile;
 
 // Any thread can call it.
 class MemoryDatabase {
   public:
-    using Snapshot = std::shared_ptr<const MemoryTables>;
+    using Snapshot = std::shared_ptr<const SqliteFile>;
 
     explicit MemoryDatabase(uint64_t seed);
     ~MemoryDatabase();
@@ -49,11 +50,19 @@ class MemoryDatabase {
         std::function<void(MemoryDatabase &)> apply;
     };
 
+    // These need the lock.
+    Store &sql();
+    void reopen();
+    Result<std::vector<Due>> read(const Read &read);
+    Result<bool> commit(const Batch &batch);
+
     std::mutex mutex_;
     Random random_;
     const std::string id_;
     std::string system_;
-    std::unique_ptr<MemoryTables> tables_;
+    const std::shared_ptr<SqliteFile> file_;
+    const std::unique_ptr<Store> sql_;
+    bool is_open_ = false;
     std::vector<LateWrite> late_;
     double faults_ = 0;
     bool is_away_ = false;

@@ -111,7 +111,7 @@ Status SqliteFile::lock(bool creates) {
 }
 
 void SqliteFile::check_inode() {
-    if (error_.ok() && inode_of(path_) != inode_) {
+    if (error_.ok() && !is_in_memory() && inode_of(path_) != inode_) {
         fail({Code::IO, printable(path_) +
                             " was deleted, moved or replaced; move it back, or stop the node and restore a backup"});
     }
@@ -127,11 +127,18 @@ void SqliteFile::disconnect() {
 }
 
 void SqliteFile::open(bool creates) {
+    if (is_in_memory() && connection_ != nullptr) {  // its rows would end with the connection
+        error_ = {};
+        if (sqlite3_get_autocommit(connection_) == 0) {
+            run("ROLLBACK");
+        }
+        return;
+    }
     disconnect();
-    error_ = is_interrupted_ ? store_is_interrupted() : lock_.get() < 0 ? lock(creates) : Status();
+    error_ = is_interrupted_ ? store_is_interrupted() : lock_.get() < 0 && !is_in_memory() ? lock(creates) : Status();
     check_inode();
     if (error_.ok()) {
-        note(sqlite3_open_v2(path_.c_str(), &connection_,
+        note(sqlite3_open_v2(is_in_memory() ? ":memory:" : path_.c_str(), &connection_,
                              SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_PRIVATECACHE, "unix-none"));
     }
     if (!error_.ok()) {
@@ -148,6 +155,9 @@ void SqliteFile::open(bool creates) {
 }
 
 void SqliteFile::use_log() {
+    if (is_in_memory()) {
+        return;
+    }
     run_script("PRAGMA journal_mode = WAL; PRAGMA schema_version");  // the first read creates the log
     if (error_.ok()) {
         log_path_ = sqlite3_filename_wal(sqlite3_db_filename(connection_, "main"));
@@ -208,8 +218,19 @@ Status SqliteFile::finish() {
     if (error_.ok()) {
         return {};
     }
-    disconnect();  // rolls back, and copies the commits of a deleted log into the database
+    if (!is_in_memory()) {
+        disconnect();  // rolls back, and copies the commits of a deleted log into the database
+    }
     return {error_.code(), error_.message()};
+}
+
+void SqliteFile::copy_from(const SqliteFile &source) {
+    if (sqlite3_backup *copy = sqlite3_backup_init(connection_, "main", source.connection_, "main")) {
+        sqlite3_backup_step(copy, -1);
+        note(sqlite3_backup_finish(copy));
+    } else {
+        note(sqlite3_errcode(connection_));
+    }
 }
 
 // The copy gets its name when it is complete.

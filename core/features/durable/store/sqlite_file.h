@@ -53,6 +53,7 @@ class SqliteFile {
         int bound_ = 0;
     };
 
+    // With an empty path, the database is in memory, and lasts as long as this object.
     explicit SqliteFile(std::string path);
     ~SqliteFile();
 
@@ -88,12 +89,17 @@ class SqliteFile {
 
     void fail(Status status);
     Status copy_to(const std::string &target);
+
+    // Replaces all content by that of another database. REQUIRES: both are open, and in memory.
+    void copy_from(const SqliteFile &source);
+
     void interrupt() { is_interrupted_ = true; }
 
   private:
     using Inode = std::pair<uint64_t, uint64_t>;  // with its device; zeros if there is no file
 
     static Inode inode_of(const std::string &path);
+    bool is_in_memory() const { return path_.empty(); }
     Status lock(bool creates);
     void check_inode();
     void disconnect();

@@ -35,7 +35,7 @@ constexpr int64_t kSqliteApplication = 0x4d6f7465;
 
 class SqliteStore final : public Store {
   public:
-    explicit SqliteStore(std::string path) : file_(std::move(path)) {}
+    explicit SqliteStore(std::shared_ptr<SqliteFile> file) : shared_file_(std::move(file)), file_(*shared_file_) {}
 
     std::string name() const override { return "sqlite:" + file_.path(); }
 
@@ -326,7 +326,8 @@ class SqliteStore final : public Store {
         }
     }
 
-    SqliteFile file_;
+    const std::shared_ptr<SqliteFile> shared_file_;
+    SqliteFile &file_;
     int64_t last_id_ = 0;  // of a message
     bool has_existed_ = false;
 };
@@ -345,7 +346,11 @@ Result<std::unique_ptr<Store>> make_sqlite_store(const std::string &file) {
         return Status(Code::BAD_VALUE,
                       "store.url: the working directory is unknown (" + error.message() + "); use an absolute path");
     }
-    return std::unique_ptr<Store>(std::make_unique<SqliteStore>(path.string()));
+    return make_sqlite_store(std::make_shared<SqliteFile>(path.string()));
+}
+
+std::unique_ptr<Store> make_sqlite_store(std::shared_ptr<SqliteFile> file) {
+    return std::make_unique<SqliteStore>(std::move(file));
 }
 
 }  // namespace motet::store
