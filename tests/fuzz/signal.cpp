@@ -4,6 +4,7 @@
 #include "core/features/partition/share.h"
 #include "core/features/router/hash_key.h"
 #include "core/features/router/protocol.h"
+#include "core/local/message/decode.h"
 #include "core/local/message/fields.h"
 #include "core/local/message/signals.h"
 #include "tests/fuzz/fuzz.h"
@@ -18,13 +19,11 @@ MOTET_FUZZER(signal, data, size) {
         const ByteVector again = encode_dead_letter(letter.value());
         require(decode_dead_letter({again.data(), again.size()}).ok(), "a dead letter that was written can be read");
     }
-    if (const auto fields = find_fields(body, {"type", "payload", "key"})) {
-        for (const Field &field : *fields) {
-            require(field.bytes.empty() || (field.bytes.data() >= fuzz::as_text(data, size).data() &&
-                                            field.bytes.data() + field.bytes.size() <= fuzz::as_text(data, size).end()),
-                    "a field stands within the bytes");
-        }
-        hash_of_key((*fields)[2]);
+    for (const Field &field : {decode_field<Field>(body, "key").value_or(Field()), find_folded_field(body, "key")}) {
+        require(field.bytes.empty() || (field.bytes.data() >= fuzz::as_text(data, size).data() &&
+                                        field.bytes.data() + field.bytes.size() <= fuzz::as_text(data, size).end()),
+                "a field stands within the bytes");
+        hash_of_key(field);
     }
     if (const auto path = decode_routee(body)) {
         require(path->size() <= size, "a routee's path stands within the bytes");
@@ -35,11 +34,11 @@ MOTET_FUZZER(signal, data, size) {
         require(share.value().write_to(member.data[kSharesKey], 1).ok() && Share::of(member, 1) == share.value(),
                 "a share comes back as it was");
     }
-    if (const auto question = decode_question(body)) {
-        require(decode_question(encode_question(*question))->search == question->search,
+    if (const auto question = decode<ClientQuestion>(body)) {
+        require(decode<ClientQuestion>(encode_question(*question))->search == question->search,
                 "a question comes back as it was");
     }
-    if (const auto answer = decode_answer(body)) {
+    if (const auto answer = decode<ClientAnswer>(body)) {
         require(answer->state.size() <= size, "a state stands within the bytes");
         decode_available(answer->state);
     }

@@ -117,6 +117,8 @@ class CheckLayers(unittest.TestCase):
                 "// for the cluster\n",
                 "bad.cpp:1: cluster: only higher modules may name this",
             ),
+            ("core/features/map/bad.cpp", "\nmsgpack::unpack(data, size);\n", "bad.cpp:2: msgpack::unpack: read a"),
+            ("core/features/map/bad.cpp", "Scanner scanner(body);\n", "bad.cpp:1: Scanner: read a message with"),
             ("core/attic/bad.h", "#include <cstdint>\n", "core/attic/bad.h: its module is not in the table"),
             ("core/base/bad.cpp", '#include "core/attic/bad.h"\n', "core/attic/bad.h: its module is not in the table"),
         ]

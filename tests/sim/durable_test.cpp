@@ -11,7 +11,7 @@
 #include "core/local/actor/ask/future.h"
 #include "core/local/actor/context.h"
 #include "core/local/message/body.h"
-#include "core/local/message/fields.h"
+#include "core/local/message/decode.h"
 #include "core/node/modules.h"
 #include "tests/sim/seeds.h"
 #include "tests/sim/troubled_cluster.h"
@@ -30,10 +30,8 @@ struct Note {
     std::string text;
 
     ByteVector bytes() const { return encode_body<Note>(key, text); }
-    static Note read(Bytes bytes) {
-        const auto fields = find_fields(bytes, names).value();
-        return {std::string(fields[0].bytes), std::string(fields[1].bytes)};
-    }
+    auto fields(auto use) { return use(key, text); }
+    static Note read(Bytes bytes) { return decode<Note>(bytes).value(); }
 };
 
 struct PostKeys {

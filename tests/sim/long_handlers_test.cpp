@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "core/local/actor/polled/polled_dispatcher.h"
-#include "core/local/message/fields.h"
+#include "core/local/message/decode.h"
 #include "core/local/message/type_table.h"
 #include "core/node/modules.h"
 #include "tests/sim/seeds.h"
@@ -70,8 +70,9 @@ class Hands {
 
     void begin(const Delivery &delivery, const Batch &batch) {
         const Bytes payload = Bytes(batch.arena()).subspan(delivery.data_offset, delivery.data_size);
-        const auto [key, number] = *find_fields(payload, {"a", "i"});
-        const Work work{node_->cluster()->snapshot().cluster, key.integer, static_cast<uint32_t>(number.integer)};
+        const uint64_t key = decode_field<uint64_t>(payload, "a", 0).value();
+        const uint32_t number = decode_field<uint32_t>(payload, "i", 0).value();
+        const Work work{node_->cluster()->snapshot().cluster, key, number};
         running_[delivery.actor] = work;
         const auto end = [this, lives = std::weak_ptr<bool>(lives_), actor = delivery.actor, work] {
             if (lives.lock() && running_.contains(actor) && running_[actor].number == work.number) {

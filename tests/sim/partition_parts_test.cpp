@@ -257,9 +257,8 @@ TEST(InnerMessage, IsNeverOfAProtocolBetweenNodes) {
         const uint8_t empty_map[] = {0x80};
         const ByteVector body = encode_body<WrapperKeys>(type, Bytes(empty_map));
         Envelope *wrapper = Envelope::certain(types::broadcast, body, nullptr, {});
-        const auto fields = find_fields(wrapper->payload(), WrapperKeys::names).value();
         Envelope *inner = nullptr;
-        const Code code = make_inner(*wrapper, fields[0], fields[1], node->system(), inner);
+        const Code code = make_inner(*wrapper, type, empty_map, node->system(), inner);
         if (inner != nullptr) {
             inner->destroy();
         }

@@ -6,7 +6,7 @@
 #include "core/local/actor/context.h"
 #include "core/local/actor/lifecycle/handover.h"
 #include "core/local/actor/stash.h"
-#include "core/local/message/fields.h"
+#include "core/local/message/decode.h"
 #include "core/local/message/type_table.h"
 #include "core/node/modules.h"
 #include "tests/sim/fencing_tokens.h"
@@ -162,11 +162,14 @@ class Bank final : public TroubledCluster {
             const Instance &working = bank_.at_work[here_];
             EXPECT_EQ(instance_, working.number) << here_.second << " is at work on node " << int{working.node};
             bank_.tokens_.check(node_, here_.second);
-            const auto [node, account, number] = *find_fields(envelope.payload(), {"n", "a", "i"});
-            const Customer customer(node.integer, account.integer);
+            const auto field = [&](const char *name) {
+                return decode_field<uint64_t>(envelope.payload(), name, 0).value();
+            };
+            const uint64_t number = field("i");
+            const Customer customer(field("n"), field("a"));
             uint32_t &last = bank_.heard[customer];
-            EXPECT_GT(number.integer, last) << "of node " << int{customer.first};
-            last = static_cast<uint32_t>(number.integer);
+            EXPECT_GT(number, last) << "of node " << int{customer.first};
+            last = static_cast<uint32_t>(number);
             const auto paid = bank_.unhandled.find({customer, last});
             if (paid != bank_.unhandled.end()) {
                 bank_.longest_wait = std::max(bank_.longest_wait, bank_.simulation.scheduler.now().mono - paid->second);

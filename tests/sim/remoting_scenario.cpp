@@ -6,7 +6,7 @@
 #include <numeric>
 
 #include "core/local/actor/context.h"
-#include "core/local/message/fields.h"
+#include "core/local/message/decode.h"
 
 namespace motet {
 
@@ -316,8 +316,7 @@ void RemotingScenario::told_end(Writer &watcher, const std::string &path, bool n
 }
 
 void RemotingScenario::told_event(Life &life, const Envelope &event) {
-    const auto fields = find_fields(event.payload(), {"remote"}).value();
-    const std::string remote(fields[0].bytes);
+    const std::string remote = decode_field<std::string>(event.payload(), "remote").value();
     bool &associated = life.associated[remote];
     const bool begins = event.type() == types::associated;
     if (begins || event.type() == types::disassociated) {

@@ -5,7 +5,7 @@
 #include <set>
 
 #include "core/local/actor/context.h"
-#include "core/local/message/fields.h"
+#include "core/local/message/decode.h"
 #include "core/local/message/type_table.h"
 #include "core/node/modules.h"
 #include "tests/sim/seeds.h"
@@ -76,7 +76,7 @@ class Board final : public TroubledCluster {
         System &system = nodes[number]->system();
         const Ptr<Props> asks = props([&known](Context &, const Envelope &envelope) {
             if (envelope.type() == types::entry) {
-                known = (*find_fields(envelope.payload(), {"type"}))[0].is(Field::Kind::text);
+                known = decode_field<std::string_view>(envelope.payload(), "type").has_value();
             }
             return Code::OK;
         });
@@ -129,11 +129,10 @@ class Board final : public TroubledCluster {
                     const std::string all("\x81\xa6prefix\xa0");
                     EXPECT_EQ(context.tell(*map, types::subscribe_entries, bytes(all)), Code::OK);
                 } else if (envelope.type() == types::entry) {
-                    const auto fields = find_fields(envelope.payload(), {"key", "type", "payload"});
-                    const auto &[key, type, payload] = *fields;
-                    seen.erase(std::string(key.bytes));
-                    if (type.is(Field::Kind::text)) {
-                        seen.emplace(key.bytes, payload.bytes);
+                    const std::string key = decode_field<std::string>(envelope.payload(), "key").value();
+                    seen.erase(key);
+                    if (const auto payload = decode_field<Field>(envelope.payload(), "payload")) {
+                        seen.emplace(key, payload->bytes);
                     }
                 }
                 return Code::OK;

@@ -5,7 +5,7 @@
 
 #include "core/features/ticket/tickets.h"
 #include "core/local/actor/ask/ask.h"
-#include "core/local/message/fields.h"
+#include "core/local/message/decode.h"
 #include "tests/sim/seeds.h"
 #include "tests/sim/troubled_cluster.h"
 
@@ -56,10 +56,9 @@ class TicketCluster final : public TroubledCluster {
         const AskDone done = [outcome](Status status, Envelope *reply) {
             outcome->status = std::move(status);
             if (reply) {
-                const auto fields = *find_fields(reply->payload(), {"duration", "uncertainty", "orphaned"});
-                outcome->duration = static_cast<Nanos>(fields[0].integer);
-                outcome->uncertainty = static_cast<Nanos>(fields[1].integer);
-                outcome->orphaned = fields[2].integer != 0;
+                outcome->duration = decode_field<Nanos>(reply->payload(), "duration", 0).value();
+                outcome->uncertainty = decode_field<Nanos>(reply->payload(), "uncertainty", 0).value();
+                outcome->orphaned = decode_field<bool>(reply->payload(), "orphaned", false).value();
                 reply->destroy();
             }
         };

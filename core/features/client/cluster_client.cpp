@@ -10,6 +10,7 @@
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/path.h"
+#include "core/local/message/decode.h"
 
 namespace motet {
 
@@ -152,7 +153,7 @@ void ClusterClient::ask(const Address &member) {
 
 // Returns false if the message is not an answer.
 bool ClusterClient::handle_answer(const Envelope &envelope) {
-    const std::optional<ClientAnswer> answer = decode_answer(envelope.payload());
+    const std::optional<ClientAnswer> answer = decode<ClientAnswer>(envelope.payload());
     const std::optional<Address> from = envelope.sender() ? node_in(envelope.sender()->path()) : std::nullopt;
     if (!answer || !from) {
         return false;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+#include <string_view>
 
 #include "core/cluster/state/available_nodes.h"
 #include "core/local/message/signals.h"
@@ -12,20 +13,23 @@ namespace motet {
 struct ClientQuestion {
     uint64_t search = 0;  // chosen by the client; unique
     uint64_t change = 0;  // the last one that the client has received
+
+    static constexpr std::string_view names[] = {"search", "change"};
+    auto fields(auto use) { return use(search, change); }
 };
 
 struct ClientAnswer {
     uint64_t search = 0;
     uint64_t change = 0;
     Bytes state;  // as in an event; empty: unchanged
+
+    static constexpr std::string_view names[] = {"search", "change", "state"};
+    static constexpr size_t kRequired = 2;
+    auto fields(auto use) { return use(search, change, state); }
 };
 
 ByteVector encode_question(const ClientQuestion &question);
 ByteVector encode_answer(const ClientAnswer &answer);
-
-// Decode a message. Return nothing for other bytes. The state refers to the input.
-std::optional<ClientQuestion> decode_question(Bytes bytes);
-std::optional<ClientAnswer> decode_answer(Bytes bytes);
 
 // Returns the members of a state that are reachable and accept work. Returns nothing for other bytes.
 std::optional<AvailableNodes::Nodes> decode_available(Bytes state);

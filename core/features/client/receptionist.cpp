@@ -5,7 +5,7 @@
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/path.h"
-#include "core/local/message/fields.h"
+#include "core/local/message/decode.h"
 
 namespace motet {
 
@@ -59,7 +59,7 @@ class Receptionist final : public Behavior {
 
     // A node that is not an up member has no useful information for clients.
     Code answer(Context &context, const Envelope &envelope) {
-        const std::optional<ClientQuestion> question = decode_question(envelope.payload());
+        const std::optional<ClientQuestion> question = decode<ClientQuestion>(envelope.payload());
         const std::optional<Address> from = envelope.sender() ? node_in(envelope.sender()->path()) : std::nullopt;
         if (!question || !from) {
             context.drop(Code::MALFORMED);
@@ -93,8 +93,8 @@ class Receptionist final : public Behavior {
 
     // A ref to a closed client would keep everything that remoting knows about its node.
     void forget_clients(Bytes disassociated) {
-        if (const auto fields = find_fields(disassociated, {"remote"})) {
-            clients_.erase(std::string((*fields)[0].bytes));
+        if (const auto remote = decode_field<std::string>(disassociated, "remote")) {
+            clients_.erase(*remote);
         }
     }
 

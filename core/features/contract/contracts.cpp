@@ -4,7 +4,7 @@
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/path.h"
-#include "core/local/message/fields.h"
+#include "core/local/message/decode.h"
 
 namespace motet {
 
@@ -31,8 +31,8 @@ std::optional<Address> other_node_of(const Envelope &envelope) {
     if (is_protocol(envelope.type())) {
         return envelope.sender() ? node_in(envelope.sender()->path()) : std::nullopt;
     }
-    const auto fields = find_fields(envelope.payload(), {"remote"});
-    const Result<Address> address = Address::parse(fields ? (*fields)[0].bytes : std::string_view());
+    const auto remote = decode_field<std::string_view>(envelope.payload(), "remote");
+    const Result<Address> address = Address::parse(remote.value_or(""));
     return address.ok() ? std::optional(address.value()) : std::nullopt;
 }
 

@@ -10,7 +10,7 @@
 
 #include "core/base/text.h"
 #include "core/features/contract/text_forms.h"
-#include "core/local/message/fields.h"
+#include "core/local/message/scanner.h"
 #include "core/local/message/timestamp.h"
 #include "core/local/message/value_check.h"
 

@@ -6,7 +6,7 @@
 #include "core/cluster/state/member_data.h"
 #include "core/features/contract/catalog.h"
 #include "core/local/message/body.h"
-#include "core/local/message/fields.h"
+#include "core/local/message/decode.h"
 
 namespace motet::contract {
 
@@ -15,7 +15,13 @@ namespace {
 constexpr size_t kDigestSize = 16;
 static_assert(std::string_view(kTypesKey).size() + Summary::kSize <= kMaxTypesSize);
 
-bool is_natural(const motet::Field &field) { return field.is(motet::Field::Kind::integer) && !field.negative; }
+struct AnnouncementFields {
+    uint64_t uid = 0;
+    Bytes summary;
+
+    static constexpr std::string_view names[] = {"uid", "summary"};
+    auto fields(auto use) { return use(uid, summary); }
+};
 
 }  // namespace
 
@@ -51,49 +57,28 @@ std::string Digest::bytes() const {
 }
 
 ByteVector encode(const Announcement &announcement) {
-    return encode_value([&](BodyPacker &packer) {
-        packer.pack_map(2).pack("uid").pack(announcement.uid).pack("summary");
-        packer.pack_bin(Summary::kSize).pack_bin_body(announcement.summary.bytes().data(), Summary::kSize);
-    });
+    const std::string summary = announcement.summary.bytes();
+    return encode_fields(
+        AnnouncementFields{announcement.uid, {reinterpret_cast<const uint8_t *>(summary.data()), summary.size()}});
 }
 
-ByteVector encode(const Request &request) {
-    return encode_value([&](BodyPacker &packer) {
-        packer.pack_map(2).pack("first").pack(request.first).pack("count").pack(request.count);
-    });
-}
+ByteVector encode(const Request &request) { return encode_fields(request); }
 
-ByteVector encode(const Page &page) {
-    return encode_value([&](BodyPacker &packer) {
-        packer.pack_map(3).pack("uid").pack(page.uid).pack("first").pack(page.first).pack("lines").pack(page.lines);
-    });
-}
+ByteVector encode(const Page &page) { return encode_fields(page); }
 
 std::optional<Announcement> decode_announcement(Bytes payload) {
-    const auto fields = find_fields(payload, {"uid", "summary"});
-    if (!fields || !is_natural((*fields)[0]) || !(*fields)[1].is(motet::Field::Kind::binary)) {
-        return std::nullopt;
-    }
-    const std::optional<Summary> summary = Summary::parse((*fields)[1].bytes);
-    return summary ? std::optional(Announcement{(*fields)[0].integer, *summary}) : std::nullopt;
+    const auto read = decode<AnnouncementFields>(payload);
+    const std::optional<Summary> summary =
+        read ? Summary::parse({reinterpret_cast<const char *>(read->summary.data()), read->summary.size()})
+             : std::nullopt;
+    return summary ? std::optional(Announcement{read->uid, *summary}) : std::nullopt;
 }
 
-std::optional<Request> decode_request(Bytes payload) {
-    const auto fields = find_fields(payload, {"first", "count"});
-    if (!fields || !is_natural((*fields)[0]) || !is_natural((*fields)[1])) {
-        return std::nullopt;
-    }
-    return Request{(*fields)[0].integer, (*fields)[1].integer};
-}
+std::optional<Request> decode_request(Bytes payload) { return decode<Request>(payload); }
 
 std::optional<Page> decode_page(Bytes payload) {
-    const auto fields = find_fields(payload, {"uid", "first", "lines"});
-    if (!fields || !is_natural((*fields)[0]) || !is_natural((*fields)[1]) ||
-        !(*fields)[2].is(motet::Field::Kind::text)) {
-        return std::nullopt;
-    }
-    const Page page{(*fields)[0].integer, (*fields)[1].integer, (*fields)[2].bytes};
-    return page.lines.ends_with('\n') && page.lines.size() <= kMaxSchemaSize + 1 ? std::optional(page) : std::nullopt;
+    const auto page = decode<Page>(payload);
+    return page && page->lines.ends_with('\n') && page->lines.size() <= kMaxSchemaSize + 1 ? page : std::nullopt;
 }
 
 ByteVector encode_mismatch(std::string_view type, std::string_view node, bool incompatible,

@@ -44,6 +44,9 @@ struct Announcement {
 struct Request {
     uint64_t first;
     uint64_t count;
+
+    static constexpr std::string_view names[] = {"first", "count"};
+    auto fields(auto use) { return use(first, count); }
 };
 
 // Some of these, from first on. Each is a line with its line feed.
@@ -51,6 +54,9 @@ struct Page {
     uint64_t uid;  // of the sender
     uint64_t first;
     std::string_view lines;
+
+    static constexpr std::string_view names[] = {"uid", "first", "lines"};
+    auto fields(auto use) { return use(uid, first, lines); }
 };
 
 ByteVector encode(const Announcement &announcement);

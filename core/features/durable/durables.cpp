@@ -8,7 +8,7 @@
 #include "core/local/actor/context.h"
 #include "core/local/actor/path.h"
 #include "core/local/message/body.h"
-#include "core/local/message/fields.h"
+#include "core/local/message/decode.h"
 
 namespace motet::durable {
 
@@ -17,8 +17,12 @@ namespace {
 constexpr const char *kEndpoint = "store";
 
 // The partitions are numbers of 16 bits in big endian.
-struct WakeKeys {
+struct WakeFields {
+    std::string_view path;
+    Bytes partitions;
+
     static constexpr std::string_view names[] = {"path", "partitions"};
+    auto fields(auto use) { return use(path, partitions); }
 };
 
 class WakeReceiver final : public Behavior {
@@ -26,14 +30,14 @@ class WakeReceiver final : public Behavior {
     explicit WakeReceiver(WriterQueue &queue) : queue_(queue) {}
 
     Code receive(Context &, const Envelope &envelope) override {
-        const auto fields = find_fields(envelope.payload(), WakeKeys::names);
-        const auto layout = fields ? queue_.find_layout((*fields)[0].bytes) : nullptr;
+        const auto wake = decode<WakeFields>(envelope.payload());
+        const auto layout = wake ? queue_.find_layout(wake->path) : nullptr;
         if (envelope.type() != types::durable_wake || !layout) {
             return Code::UNHANDLED;
         }
-        const std::string_view numbers = (*fields)[1].bytes.substr(0, 2 * static_cast<size_t>(layout->count));
-        for (size_t i = 0; i + 1 < numbers.size(); i += 2) {
-            queue_.wake({layout->path, static_cast<uint8_t>(numbers[i]) << 8 | static_cast<uint8_t>(numbers[i + 1])});
+        const Bytes numbers = wake->partitions;
+        for (size_t i = 0; i + 1 < numbers.size() && i / 2 < static_cast<size_t>(layout->count); i += 2) {
+            queue_.wake({layout->path, numbers[i] << 8 | numbers[i + 1]});
         }
         return Code::OK;
     }
@@ -220,7 +224,7 @@ void Durables::send_wakes(const std::set<PartitionId> &posted) {
         const Ptr<Cell> sender = endpoint_;
         lock.unlock();
         if (const Result<Ref> there = system_->resolve(to.first + "/system/" + kEndpoint); there.ok() && sender) {
-            (void)there.value()->tell(types::durable_wake, encode_body<WakeKeys>(to.second, Bytes(numbers)),
+            (void)there.value()->tell(types::durable_wake, encode_body<WakeFields>(to.second, Bytes(numbers)),
                                       sender.get(), {});
         }
     }

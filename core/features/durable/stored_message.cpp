@@ -5,6 +5,8 @@
 #include "core/features/durable/step.h"
 #include "core/features/router/hash_key.h"
 #include "core/local/actor/path.h"
+#include "core/local/message/decode.h"
+#include "core/local/message/fields.h"
 
 namespace motet::durable {
 
@@ -19,14 +21,22 @@ TypeId learn_type(std::string_view name) {
     return type.ok() ? type.value() : 0;
 }
 
+struct WrapperFields {
+    std::string_view type;
+    Bytes payload;
+
+    static constexpr std::string_view names[] = {"type", "payload"};
+    auto fields(auto use) { return use(type, payload); }
+};
+
 // Replaces a wrapper by the message inside. Returns false if it has none.
 bool open_wrapper(TypeId &type, Bytes &payload) {
-    const auto fields = find_fields(payload, {"type", "payload"});
-    if (!fields || !(*fields)[0].is(Field::Kind::text) || !(*fields)[1].is(Field::Kind::binary)) {
+    const auto inner = decode<WrapperFields>(payload);
+    if (!inner) {
         return false;
     }
-    type = learn_type((*fields)[0].bytes);
-    payload = view_of((*fields)[1].bytes);
+    type = learn_type(inner->type);
+    payload = inner->payload;
     return true;
 }
 

@@ -12,7 +12,7 @@
 #include "core/local/actor/context.h"
 #include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/local/actor/path.h"
-#include "core/local/message/fields.h"
+#include "core/local/message/decode.h"
 
 namespace motet {
 
@@ -140,12 +140,23 @@ Status LoadActor::receive_gossip(Context &context, const Envelope &envelope) {
     return {};
 }
 
+// The requests of a program. A value or a watcher of another type gets an error of its own.
+struct LoadRequest {
+    std::string metric;
+    Field value;
+    Field watcher;
+
+    static constexpr std::string_view names[] = {"metric", "value", "watcher"};
+    static constexpr size_t kRequired = 1;
+    auto fields(auto use) { return use(metric, value, watcher); }
+};
+
 Status LoadActor::serve(Context &context, const Envelope &request) {
-    const auto fields = find_fields(request.payload(), {"metric", "value", "watcher"});
-    if (!fields || !(*fields)[0].is(Field::Kind::text)) {
+    const auto fields = decode<LoadRequest>(request.payload());
+    if (!fields) {
         return Status(Code::MALFORMED, "expected a map with a metric, which is a text");
     }
-    const std::string metric((*fields)[0].bytes);
+    const std::string &metric = fields->metric;
     if (!is_load_metric(metric)) {
         return Status(Code::INVALID, "the metric " + excerpt(metric) + " is not 1 to 32 letters, digits and -_.");
     }
@@ -153,7 +164,7 @@ Status LoadActor::serve(Context &context, const Envelope &request) {
         (void)context.reply(types::loads, encode_loads(table_.values_of(metric)));
         return {};
     }
-    return request.type() == types::set_load ? set(metric, (*fields)[1]) : watch(metric, (*fields)[2]);
+    return request.type() == types::set_load ? set(metric, fields->value) : watch(metric, fields->watcher);
 }
 
 Status LoadActor::set(const std::string &metric, const Field &value) {

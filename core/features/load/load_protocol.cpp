@@ -4,7 +4,7 @@
 #include <msgpack.hpp>
 
 #include "core/local/message/body.h"
-#include "core/local/message/fields.h"
+#include "core/local/message/decode.h"
 
 namespace motet {
 
@@ -33,9 +33,7 @@ ByteVector encode_load_gossip(const LoadGossip &gossip) {
 }
 
 ByteVector encode_loads(const MetricValues &values) {
-    return encode_value([&](BodyPacker &packer) {
-        packer.pack_map(2).pack("metric").pack(values.metric).pack("values").pack(values.by_address);
-    });
+    return encode_body<MetricValues>(values.metric, values.by_address);
 }
 
 ByteVector encode_watch_loads(const std::string &metric, const std::string &watcher) {
@@ -45,50 +43,26 @@ ByteVector encode_watch_loads(const std::string &metric, const std::string &watc
     });
 }
 
-// No array or map has more elements than the input has bytes.
-static msgpack::object_handle unpack_load(Bytes bytes) {
-    constexpr size_t kDepth = 4;
-    const size_t most = std::min(bytes.size(), kMaxLoadGossip);
-    return msgpack::unpack(reinterpret_cast<const char *>(bytes.data()), bytes.size(), nullptr, nullptr,
-                           msgpack::unpack_limit(most, most, most, 0, 0, kDepth));
+static constexpr DecodeLimits kLoadLimits{
+    .depth = 4, .array = kMaxLoadGossip, .map = kMaxLoadGossip, .text = kMaxLoadGossip, .binary = 0, .extension = 0};
+
+static bool is_valid_sample(const LoadSample &sample) {
+    const auto is_valid = [](const auto &metric) { return is_load_metric(metric.first) && metric.second >= 0; };
+    return sample.metrics.size() <= kMaxLoadMetrics &&
+           std::all_of(sample.metrics.begin(), sample.metrics.end(), is_valid);
 }
 
 std::optional<LoadGossip> decode_load_gossip(Bytes bytes) {
-    using Parts = std::vector<msgpack::object>;
-    const auto is_valid = [](const auto &metric) { return is_load_metric(metric.first) && metric.second >= 0; };
-    if (bytes.size() > kMaxLoadGossip) {
-        return std::nullopt;
-    }
-    try {
-        const msgpack::object_handle handle = unpack_load(bytes);
-        const auto parts = handle->as<Parts>();
-        LoadGossip gossip{.wants_reply = parts.at(0).as<bool>()};
-        for (const Parts &sample : parts.at(1).as<std::vector<Parts>>()) {
-            auto metrics = sample.at(2).as<LoadMetrics>();
-            if (metrics.size() > kMaxLoadMetrics || !std::all_of(metrics.begin(), metrics.end(), is_valid)) {
-                return std::nullopt;
-            }
-            gossip.samples.push_back({sample.at(0).as<uint64_t>(), sample.at(1).as<uint64_t>(), std::move(metrics)});
-        }
-        return gossip;
-    } catch (const std::exception &) {  // from msgpack or at()
-        return std::nullopt;
-    }
+    auto gossip = bytes.size() <= kMaxLoadGossip ? decode<LoadGossip>(bytes, kLoadLimits) : std::nullopt;
+    const bool is_valid = gossip && std::all_of(gossip->samples.begin(), gossip->samples.end(), is_valid_sample);
+    return is_valid ? std::move(gossip) : std::nullopt;
 }
 
 std::optional<MetricValues> decode_loads(Bytes bytes) {
-    try {
-        const msgpack::object_handle handle = unpack_load(bytes);
-        const auto fields = handle->as<std::map<std::string, msgpack::object>>();
-        MetricValues values{fields.at("metric").as<std::string>(),
-                            fields.at("values").as<std::map<std::string, int64_t>>()};
-        const auto is_negative = [](const auto &value) { return value.second < 0; };
-        return std::any_of(values.by_address.begin(), values.by_address.end(), is_negative)
-                   ? std::nullopt
-                   : std::optional(std::move(values));
-    } catch (const std::exception &) {  // from msgpack or at()
-        return std::nullopt;
-    }
+    auto values = decode<MetricValues>(bytes, kLoadLimits);
+    const auto is_negative = [](const auto &value) { return value.second < 0; };
+    const bool is_valid = values && std::none_of(values->by_address.begin(), values->by_address.end(), is_negative);
+    return is_valid ? std::move(values) : std::nullopt;
 }
 
 }  // namespace motet

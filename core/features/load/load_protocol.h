@@ -5,6 +5,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "core/local/message/signals.h"
@@ -28,17 +29,24 @@ struct LoadSample {
 
     // Returns the largest number of bytes that it takes in a LoadGossip.
     size_t size() const;
+
+    auto fields(auto use) { return use(uid, number, metrics); }
 };
 
 struct LoadGossip {
     bool wants_reply = false;
     std::vector<LoadSample> samples = {};
+
+    auto fields(auto use) { return use(wants_reply, samples); }
 };
 
 // The content of a Loads.
 struct MetricValues {
     std::string metric;
     std::map<std::string, int64_t> by_address;
+
+    static constexpr std::string_view names[] = {"metric", "values"};
+    auto fields(auto use) { return use(metric, by_address); }
 };
 
 ByteVector encode_load_gossip(const LoadGossip &gossip);

@@ -4,7 +4,7 @@
 #include "core/base/text.h"
 #include "core/features/map/entry_body.h"
 #include "core/features/map/parts.h"
-#include "core/local/message/fields.h"
+#include "core/local/message/decode.h"
 
 namespace motet {
 
@@ -14,12 +14,12 @@ constexpr size_t kMaxQuorums = 10'000;  // requests that wait for other copies; 
 
 // Returns a field of a request, which must have a kind.
 Result<Field> field_of(Bytes body, std::string_view name, Field::Kind kind, const char *kind_name) {
-    const auto fields = find_fields(body, {name});
-    if (!fields || !(*fields)[0].is(kind)) {
+    const auto field = decode_field<Field>(body, name);
+    if (!field || !field->is(kind)) {
         return Status(Code::MALFORMED,
                       "expected a map with the field " + std::string(name) + ", which is " + kind_name);
     }
-    return Field((*fields)[0]);
+    return Field(*field);
 }
 
 Result<DataChange> read_change(TypeId type, Bytes body) {
@@ -121,11 +121,11 @@ Status DataRequests::run(Context &context, const Envelope &request, std::string_
 }
 
 Result<DataRequests::Consistency> DataRequests::read_consistency(Bytes body) const {
-    const auto fields = find_fields(body, {"consistency"});
-    if (!fields || !(*fields)[0].is_optional(Field::Kind::text)) {
+    const auto read = decode_field<std::string_view>(body, "consistency", "");
+    if (!read) {
         return Status(Code::MALFORMED, "expected a map whose field consistency is a text");
     }
-    const std::string_view text = (*fields)[0].bytes;
+    const std::string_view text = *read;
     if (text.empty() || text == "local") {
         return Consistency::local;
     }

@@ -4,7 +4,8 @@
 
 #include "core/base/trace/wire_context.h"
 #include "core/features/map/parts.h"
-#include "core/local/message/fields.h"
+#include "core/local/message/body.h"
+#include "core/local/message/decode.h"
 #include "core/local/message/type_table.h"
 
 namespace motet {
@@ -25,16 +26,16 @@ void pack_bytes(SinkPacker &packer, Bytes bytes) {
     packer.pack_bin_body(reinterpret_cast<const char *>(bytes.data()), static_cast<uint32_t>(bytes.size()));
 }
 
-std::pair<std::string, Entry> read_entry(const msgpack::object &object) {
-    const auto elements = object.as<std::vector<msgpack::object>>();
-    const ByteVector trace = elements.size() > kEntryElements ? elements.back().as<ByteVector>() : ByteVector();
-    return {elements.at(0).as<std::string>(),
-            {.type = elements.at(1).as<std::string>(),
-             .payload = elements.at(2).as<ByteVector>(),
-             .ephemeral = elements.at(3).as<bool>(),
-             .version = {elements.at(4).as<uint64_t>(), elements.at(5).as<uint64_t>()},
-             .trace = TraceContext::from_bytes(trace.data(), trace.size())}};
-}
+struct EntryElements {
+    std::string key;
+    Entry entry;
+    Bytes trace;
+
+    static constexpr size_t kRequired = kEntryElements;
+    auto fields(auto use) {
+        return use(key, entry.type, entry.payload, entry.ephemeral, entry.version.time, entry.version.node, trace);
+    }
+};
 
 bool is_valid_entry(const std::string &key, const Entry &entry) {
     return entry.version.time <= INT64_MAX &&
@@ -44,30 +45,12 @@ bool is_valid_entry(const std::string &key, const Entry &entry) {
 
 }  // namespace
 
-ByteVector encode_exchange(const Exchange &exchange) {
-    ByteVector bytes;
-    Sink sink{bytes};
-    SinkPacker packer(sink);
-    packer.pack_map(3).pack("kind").pack(static_cast<uint8_t>(exchange.kind)).pack("number").pack(exchange.number);
-    packer.pack("data");
-    pack_bytes(packer, exchange.data);
-    return bytes;
-}
+ByteVector encode_exchange(const Exchange &exchange) { return encode_fields(exchange); }
 
 std::optional<Exchange> decode_exchange(Bytes bytes) {
-    const auto fields = find_fields(bytes, {"kind", "number", "data"});
-    if (!fields || !(*fields)[0].is(Field::Kind::integer) || !(*fields)[1].is(Field::Kind::integer) ||
-        !(*fields)[2].is(Field::Kind::binary)) {
-        return std::nullopt;
-    }
-    const auto &[kind, number, data] = *fields;
-    if (kind.integer < static_cast<uint8_t>(Exchange::Kind::begin) ||
-        kind.integer > static_cast<uint8_t>(Exchange::Kind::done)) {
-        return std::nullopt;
-    }
-    return Exchange{static_cast<Exchange::Kind>(kind.integer),
-                    number.integer,
-                    {reinterpret_cast<const uint8_t *>(data.bytes.data()), data.bytes.size()}};
+    const auto exchange = decode<Exchange>(bytes);
+    const bool is_known = exchange && exchange->kind >= Exchange::Kind::begin && exchange->kind <= Exchange::Kind::done;
+    return is_known ? exchange : std::nullopt;
 }
 
 void append_entry(ByteVector &entries, std::string_view key, const Entry &entry) {
@@ -84,20 +67,20 @@ void append_entry(ByteVector &entries, std::string_view key, const Entry &entry)
 }
 
 std::optional<std::vector<std::pair<std::string, Entry>>> decode_entries(Bytes entries) {
-    constexpr size_t kMaxDepth = 2;
-    const msgpack::unpack_limit limit(kEntryElements + 1, 0, 2 * kMaxKey + Part::kMaxAdded, kMaxValue, 0, kMaxDepth);
+    Decoder decoder(entries, {.depth = 2,
+                              .array = kEntryElements + 1,
+                              .map = 0,
+                              .text = 2 * kMaxKey + Part::kMaxAdded,
+                              .binary = kMaxValue,
+                              .extension = 0});
     std::vector<std::pair<std::string, Entry>> read;
-    try {
-        for (size_t at = 0; at < entries.size();) {
-            const msgpack::object_handle handle = msgpack::unpack(reinterpret_cast<const char *>(entries.data()),
-                                                                  entries.size(), at, nullptr, nullptr, limit);
-            read.push_back(read_entry(*handle));
-            if (!is_valid_entry(read.back().first, read.back().second)) {
-                return std::nullopt;
-            }
+    while (!decoder.at_end()) {
+        EntryElements next;
+        if (!decoder.read(next) || !is_valid_entry(next.key, next.entry)) {
+            return std::nullopt;
         }
-    } catch (const std::exception &) {  // from msgpack or at()
-        return std::nullopt;
+        next.entry.trace = TraceContext::from_bytes(next.trace.data(), next.trace.size());
+        read.emplace_back(std::move(next.key), std::move(next.entry));
     }
     return read;
 }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -33,6 +34,9 @@ struct Exchange {
     Kind kind = Kind::end;
     uint64_t number = 0;
     Bytes data = {};
+
+    static constexpr std::string_view names[] = {"kind", "number", "data"};
+    auto fields(auto use) { return use(kind, number, data); }
 };
 
 ByteVector encode_exchange(const Exchange &exchange);

@@ -15,7 +15,7 @@
 #include "core/features/map/subscribers.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/context.h"
-#include "core/local/message/fields.h"
+#include "core/local/message/decode.h"
 
 namespace motet {
 
@@ -23,11 +23,16 @@ namespace {
 
 constexpr int64_t kTick = 1;  // a timer
 
-// Returns a text field of a body; nothing if it is missing.
-std::optional<std::string> text_in(Bytes body, std::string_view name) {
-    const auto fields = find_fields(body, {name});
-    return fields && (*fields)[0].is(Field::Kind::text) ? std::optional<std::string>((*fields)[0].bytes) : std::nullopt;
-}
+// The value in a PutEntry. Without a type, the request removes the entry.
+struct PutValue {
+    Field type;
+    Field payload;
+    Field ephemeral;
+
+    static constexpr std::string_view names[] = {"type", "payload", "ephemeral"};
+    static constexpr size_t kRequired = 0;
+    auto fields(auto use) { return use(type, payload, ephemeral); }
+};
 
 bool is_change(TypeId type) {
     return type == types::put_entry || (DataRequests::handles(type) && !DataRequests::is_read(type));
@@ -228,10 +233,9 @@ void ReplicatedMap::on_cluster_event(const Envelope &event) {
     if (event.type() != types::member_removed) {
         return;
     }
-    if (const auto fields = find_fields(event.payload(), {"uid"})) {
-        const uint64_t node = (*fields)[0].integer;
-        copies_.removed(node);
-        replica_.node_removed(node);
+    if (const auto node = decode_field<uint64_t>(event.payload(), "uid")) {
+        copies_.removed(*node);
+        replica_.node_removed(*node);
     }
 }
 
@@ -295,7 +299,7 @@ void ReplicatedMap::serve(Context &context, const Envelope &envelope) {
 // Handles a request for entries: once, or with a subscription.
 Status ReplicatedMap::handle_read(Context &context, const Envelope &envelope) {
     const std::string field = envelope.type() == types::get_entry ? "key" : "prefix";
-    const std::optional<std::string> text = text_in(envelope.payload(), field);
+    const std::optional<std::string> text = decode_field<std::string>(envelope.payload(), field);
     if (!text || !envelope.sender()) {
         return Status(Code::MALFORMED, std::string(system_.types().name(envelope.type())) + ": expected a map with a " +
                                            field + ", which is a text, and a sender");
@@ -332,7 +336,7 @@ Status ReplicatedMap::select(Context &context, const std::string &prefix) {
 
 // The reply follows when all nodes have the entry.
 Status ReplicatedMap::put(Context &context, const Envelope &envelope) {
-    const std::optional<std::string> key = text_in(envelope.payload(), "key");
+    const std::optional<std::string> key = decode_field<std::string>(envelope.payload(), "key");
     if (!key) {
         return Status(Code::MALFORMED, "PutEntry: expected a map with a key, which is a text");
     }
@@ -359,7 +363,7 @@ Status ReplicatedMap::put(Context &context, const Envelope &envelope) {
 }
 
 Result<Entry> ReplicatedMap::read_value(Bytes body) const {
-    const auto fields = find_fields(body, {"type", "payload", "ephemeral"});
+    const auto fields = decode<PutValue>(body);
     if (!fields) {
         return Status(Code::MALFORMED, "the map is not well formed");
     }

@@ -7,7 +7,8 @@
 
 #include "core/local/actor/context.h"
 #include "core/local/actor/path.h"
-#include "core/local/message/fields.h"
+#include "core/local/message/body.h"
+#include "core/local/message/decode.h"
 #include "core/local/message/type_table.h"
 
 namespace motet {
@@ -22,45 +23,25 @@ struct HandoverMessage {
     std::string_view kept;    // the numbers of the kept partitions, each with a space after it
     std::string_view actors;  // partition numbers, each followed by the name of a kept actor, with spaces
     uint64_t token = 0;
+
+    static constexpr std::string_view names[] = {"state", "question", "partitions", "node", "kept", "actors", "token"};
+    static constexpr size_t kRequired = 3;
+    auto fields(auto use) { return use(state, question, partitions, node, kept, actors, token); }
+};
+
+struct HandoverQuestionKeys {
+    static constexpr std::string_view names[] = {"state", "question", "partitions"};
 };
 
 ByteVector encode_handover(const HandoverMessage &message) {
-    msgpack::sbuffer buffer;
-    msgpack::packer<msgpack::sbuffer> packer(buffer);
-    packer.pack_map(message.node != 0 ? 7 : 3);
-    packer.pack("state");
-    packer.pack(message.state);
-    packer.pack("question");
-    packer.pack(message.question);
-    packer.pack("partitions");
-    packer.pack(message.partitions);
-    if (message.node != 0) {
-        packer.pack("node");
-        packer.pack(message.node);
-        packer.pack("kept");
-        packer.pack(message.kept);
-        packer.pack("actors");
-        packer.pack(message.actors);
-        packer.pack("token");
-        packer.pack(message.token);
-    }
-    return {buffer.data(), buffer.data() + buffer.size()};
+    return message.node != 0 ? encode_fields(message)
+                             : encode_body<HandoverQuestionKeys>(message.state, message.question, message.partitions);
 }
 
 // Returns nothing for other bytes. The fields refer to the input.
 std::optional<HandoverMessage> decode_handover(Bytes bytes) {
-    using Kind = Field::Kind;
-    const auto fields = find_fields(bytes, {"state", "question", "partitions", "node", "kept", "actors", "token"});
-    if (!fields) {
-        return std::nullopt;
-    }
-    const auto &[state, question, partitions, node, kept, actors, token] = *fields;
-    if (!state.is(Kind::text) || !question.is(Kind::integer) || !partitions.is(Kind::text) ||
-        token.integer > SharedFence::kLastToken) {
-        return std::nullopt;
-    }
-    return HandoverMessage{state.bytes, question.integer, partitions.bytes, node.integer,
-                           kept.bytes,  actors.bytes,     token.integer};
+    const auto message = decode<HandoverMessage>(bytes);
+    return message && message->token <= SharedFence::kLastToken ? message : std::nullopt;
 }
 
 std::string text_of(const std::set<size_t> &numbers) {

@@ -11,7 +11,7 @@
 #include "core/local/actor/path.h"
 #include "core/local/actor/system.h"
 #include "core/local/message/body.h"
-#include "core/local/message/fields.h"
+#include "core/local/message/decode.h"
 
 namespace motet {
 
@@ -20,7 +20,7 @@ namespace {
 // The actor of the router. The parts of this node in the partitions are below it.
 // A request can leave out the preferred partitions, but a reply has all its fields. REQUIRES: the request is valid.
 ByteVector encode_share_reply(const Share &share, Bytes request) {
-    const std::string preferred(find_fields(request, {"preferred"}).value()[0].bytes);
+    const std::string_view preferred = decode_field<std::string_view>(request, "preferred").value_or("");
     return encode_value([&](BodyPacker &packer) {
         packer.pack_map(2).pack("weight").pack(share.weight).pack("preferred").pack(preferred);
     });

@@ -5,7 +5,7 @@
 #include <map>
 
 #include "core/features/partition/participation.h"
-#include "core/local/message/fields.h"
+#include "core/local/message/decode.h"
 
 namespace motet {
 
@@ -128,9 +128,22 @@ Status Share::check(int partitions) const {
     return {};
 }
 
+namespace {
+
+struct ShareRequest {
+    Field weight;  // so that the error can show any integer
+    std::string_view preferred;
+
+    static constexpr std::string_view names[] = {"weight", "preferred"};
+    static constexpr size_t kRequired = 1;
+    auto fields(auto use) { return use(weight, preferred); }
+};
+
+}  // namespace
+
 Result<Share> Share::from_request(Bytes body, int partitions) {
-    const auto fields = find_fields(body, {"weight", "preferred"});
-    if (!fields || !(*fields)[0].is(Field::Kind::integer) || !(*fields)[1].is_optional(Field::Kind::text)) {
+    const auto fields = decode<ShareRequest>(body);
+    if (!fields || !fields->weight.is(Field::Kind::integer)) {
         return Status(Code::MALFORMED, "expected a map with the integer \"weight\" and the text \"preferred\"");
     }
     const auto &[weight, preferred] = *fields;
@@ -141,7 +154,7 @@ Result<Share> Share::from_request(Bytes body, int partitions) {
                       "partitions.weight: " + found + " is not allowed; use 0 to " + std::to_string(kMaxWeight));
     }
     Share share{.weight = static_cast<int>(weight.integer)};
-    if (Status status = share.set_preferred(preferred.bytes); !status.ok()) {
+    if (Status status = share.set_preferred(preferred); !status.ok()) {
         return status;
     }
     if (Status status = share.check(partitions); !status.ok()) {

@@ -6,11 +6,22 @@
 #include "core/local/actor/inner_message.h"
 #include "core/local/actor/system.h"
 #include "core/local/message/body.h"
-#include "core/local/message/fields.h"
+#include "core/local/message/decode.h"
 
 namespace motet {
 
 namespace {
+
+// A Broadcast or a ConsistentHashableEnvelope.
+struct RoutedFields {
+    std::string_view type;
+    Bytes payload;
+    Field key;
+
+    static constexpr std::string_view names[] = {"type", "payload", "key"};
+    static constexpr size_t kRequired = 2;
+    auto fields(auto use) { return use(type, payload, key); }
+};
 
 struct HashableEnvelopeKeys {
     static constexpr std::string_view names[] = {"key", "type", "payload"};
@@ -33,21 +44,14 @@ ByteVector encode_routees(const std::vector<Routee> &routees) {
 }
 
 std::optional<std::string> decode_routee(Bytes body) {
-    auto fields = find_fields(body, {"routee"});
-    return fields && (*fields)[0].is(Field::Kind::ref) ? std::optional(std::string((*fields)[0].bytes)) : std::nullopt;
+    const auto routee = decode_field<RefPath>(body, "routee");
+    return routee ? std::optional(std::string(routee->path)) : std::nullopt;
 }
 
-std::optional<int64_t> decode_change(Bytes body) {
-    auto fields = find_fields(body, {"change"});
-    if (!fields || !(*fields)[0].is(Field::Kind::integer) ||
-        (!(*fields)[0].negative && (*fields)[0].integer > INT64_MAX)) {
-        return std::nullopt;
-    }
-    return static_cast<int64_t>((*fields)[0].integer);
-}
+std::optional<int64_t> decode_change(Bytes body) { return decode_field<int64_t>(body, "change"); }
 
 Code unwrap(const Envelope &wrapper, System &system, Unwrapped &inner) {
-    auto fields = find_fields(wrapper.payload(), {"type", "payload", "key"});
+    const auto fields = decode<RoutedFields>(wrapper.payload());
     if (!fields) {
         return Code::MALFORMED;
     }

@@ -1,10 +1,11 @@
 #include "core/features/ticket/protocol.h"
 
+#include <map>
 #include <msgpack.hpp>
 
 #include "core/base/text.h"
 #include "core/local/message/body.h"
-#include "core/local/message/fields.h"
+#include "core/local/message/decode.h"
 
 namespace motet {
 
@@ -13,38 +14,31 @@ namespace {
 struct SpanFinishedKeys {
     static constexpr std::string_view names[] = {"duration", "uncertainty", "orphaned"};
 };
-struct TicketQuestionKeys {
-    static constexpr std::string_view names[] = {"key", "finish", "asked", "duration", "uncertainty", "request"};
-};
-struct TicketAnswerKeys {
+
+struct TicketAnswerFields {
+    uint64_t finish = 0;
+    Nanos asked = 0;
+    bool open = false;
+    Nanos elapsed = 0;
+    std::string_view code;
+    std::string_view error;
+
     static constexpr std::string_view names[] = {"finish", "asked", "open", "elapsed", "code", "error"};
+    auto fields(auto use) { return use(finish, asked, open, elapsed, code, error); }
 };
 
 struct FinishFields {
-    std::string ticket;
-    std::optional<std::string> error;
-    std::optional<std::map<std::string, std::string>> attributes;
-    MSGPACK_DEFINE_MAP(ticket, error, attributes)
+    std::string_view ticket;
+    std::string error;
+    std::map<std::string, std::string> attributes;
+
+    static constexpr std::string_view names[] = {"ticket", "error", "attributes"};
+    static constexpr size_t kRequired = 1;
+    auto fields(auto use) { return use(ticket, error, attributes); }
 };
 
-std::optional<FinishFields> unpack_finish(Bytes body) {
-    constexpr size_t kMaxNesting = 3;
-    const size_t size = body.size();
-    try {
-        const msgpack::unpack_limit limit(0, Span::kMaxAttributes, size, size, 0, kMaxNesting);
-        return msgpack::unpack(reinterpret_cast<const char *>(body.data()), size, nullptr, nullptr, limit)
-            ->as<FinishFields>();
-    } catch (const msgpack::unpack_error &) {
-        return std::nullopt;
-    } catch (const msgpack::type_error &) {
-        return std::nullopt;
-    }
-}
-
-bool is_unsigned(const Field &field) { return field.is(Field::Kind::integer) && !field.negative; }
-
 // The limit is 73 years, so that sums of times do not overflow.
-bool is_time_span(const Field &field) { return is_unsigned(field) && field.integer <= INT64_MAX / 4; }
+bool is_time_span(Nanos time) { return time >= 0 && time <= INT64_MAX / 4; }
 
 }  // namespace
 
@@ -53,7 +47,8 @@ Result<FinishRequest> FinishRequest::decode(Bytes body) {
         return Status(Code::TOO_LARGE, "a FinishSpan of " + std::to_string(body.size()) + " bytes; at most " +
                                            std::to_string(kMaxSize) + " are accepted");
     }
-    const std::optional<FinishFields> fields = unpack_finish(body);
+    const auto fields =
+        motet::decode<FinishFields>(body, {.depth = 3, .array = 0, .map = Span::kMaxAttributes, .extension = 0});
     if (!fields) {
         return Status(Code::MALFORMED,
                       "FinishSpan: expected a map with the texts \"ticket\" and \"error\", and at most " +
@@ -64,57 +59,34 @@ Result<FinishRequest> FinishRequest::decode(Bytes body) {
         return Status(Code::MALFORMED, "FinishSpan: " + excerpt(fields->ticket) +
                                            " is not a ticket; use the unchanged result of a hand-off");
     }
-    FinishRequest request{std::move(*parsed), fields->error.value_or(""), {}};
-    if (fields->attributes) {
-        request.attributes.assign(fields->attributes->begin(), fields->attributes->end());
-    }
-    return request;
+    return FinishRequest{std::move(*parsed), fields->error, {fields->attributes.begin(), fields->attributes.end()}};
 }
 
 ByteVector encode_span_finished(Nanos duration, Nanos uncertainty, bool orphaned) {
     return encode_body<SpanFinishedKeys>(duration, uncertainty, orphaned);
 }
 
-ByteVector TicketQuestion::encode() const {
-    return encode_body<TicketQuestionKeys>(key, finish, asked, duration, uncertainty, request);
-}
+ByteVector TicketQuestion::encode() const { return encode_fields(*this); }
 
 std::optional<TicketQuestion> TicketQuestion::decode(Bytes body) {
-    const auto fields = find_fields(body, TicketQuestionKeys::names);
-    if (!fields) {
-        return std::nullopt;
-    }
-    const auto &[key, finish, asked, duration, uncertainty, request] = *fields;
-    if (!is_unsigned(key) || !is_unsigned(finish) || !is_time_span(asked) || !is_time_span(duration) ||
-        !is_time_span(uncertainty) || !request.is(Field::Kind::binary)) {
-        return std::nullopt;
-    }
-    return TicketQuestion{key.integer,
-                          finish.integer,
-                          static_cast<Nanos>(asked.integer),
-                          static_cast<Nanos>(duration.integer),
-                          static_cast<Nanos>(uncertainty.integer),
-                          {reinterpret_cast<const uint8_t *>(request.bytes.data()), request.bytes.size()}};
+    const auto read = motet::decode<TicketQuestion>(body);
+    const bool is_valid =
+        read && is_time_span(read->asked) && is_time_span(read->duration) && is_time_span(read->uncertainty);
+    return is_valid ? read : std::nullopt;
 }
 
 ByteVector TicketAnswer::encode() const {
-    return encode_body<TicketAnswerKeys>(finish, asked, open, elapsed, std::string_view(code_name(outcome.code())),
-                                         outcome.message());
+    return encode_fields(
+        TicketAnswerFields{finish, asked, open, elapsed, code_name(outcome.code()), outcome.message()});
 }
 
 std::optional<TicketAnswer> TicketAnswer::decode(Bytes body) {
-    const auto fields = find_fields(body, TicketAnswerKeys::names);
-    if (!fields) {
+    const auto read = motet::decode<TicketAnswerFields>(body);
+    const std::optional<Code> code = read ? code_named(read->code) : std::nullopt;
+    if (!code || !is_time_span(read->asked) || !is_time_span(read->elapsed)) {
         return std::nullopt;
     }
-    const auto &[finish, asked, open, elapsed, code, error] = *fields;
-    const std::optional<Code> named = code.is(Field::Kind::text) ? code_named(code.bytes) : std::nullopt;
-    if (!is_unsigned(finish) || !is_time_span(asked) || !open.is(Field::Kind::boolean) || !is_time_span(elapsed) ||
-        !named || !error.is(Field::Kind::text)) {
-        return std::nullopt;
-    }
-    return TicketAnswer{finish.integer, static_cast<Nanos>(asked.integer), open.integer != 0,
-                        static_cast<Nanos>(elapsed.integer), Status(*named, printable(error.bytes))};
+    return TicketAnswer{read->finish, read->asked, read->open, read->elapsed, Status(*code, printable(read->error))};
 }
 
 }  // namespace motet

@@ -4,6 +4,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "core/features/ticket/ticket.h"
@@ -36,6 +37,9 @@ struct TicketQuestion {
 
     ByteVector encode() const;
     static std::optional<TicketQuestion> decode(Bytes body);
+
+    static constexpr std::string_view names[] = {"key", "finish", "asked", "duration", "uncertainty", "request"};
+    auto fields(auto use) { return use(key, finish, asked, duration, uncertainty, request); }
 };
 
 struct TicketAnswer {

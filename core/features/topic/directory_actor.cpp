@@ -9,7 +9,7 @@
 #include "core/features/topic/listings.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/context.h"
-#include "core/local/message/fields.h"
+#include "core/local/message/decode.h"
 
 namespace motet {
 
@@ -211,21 +211,19 @@ Status DirectoryActor::change(const std::string &topic, const Envelope &request)
     if (!actor.ok() && (subscribes || actor.status().code() != Code::STOPPED)) {
         return std::move(actor.status());
     }
-    const auto fields = find_fields(request.payload(), {"group"});
-    if (!fields || !(*fields)[0].is_optional(Field::Kind::text)) {
+    const auto group = decode_field<std::string>(request.payload(), "group", "");
+    if (!group) {
         return Status(Code::MALFORMED, "expected a map whose field group is a text");
     }
-    const std::string group((*fields)[0].bytes);
-    if (group.size() > (is_service(topic) ? 0 : kMaxGroupSize)) {
-        return Status(Code::INVALID, "a group of " + std::to_string(group.size()) + " bytes; a topic accepts up to " +
+    if (group->size() > (is_service(topic) ? 0 : kMaxGroupSize)) {
+        return Status(Code::INVALID, "a group of " + std::to_string(group->size()) + " bytes; a topic accepts up to " +
                                          std::to_string(kMaxGroupSize) + ", and a service accepts no group");
     }
     if (replies_.size() >= kMaxPendingReplies) {
         return Status(Code::QUEUE_FULL, std::to_string(replies_.size()) + " changes wait for other members");
     }
     if (actor.ok()) {
-        if (!directory_.change(
-                {topic, local_path_of(*actor.value()), subscribes ? std::optional(group) : std::nullopt})) {
+        if (!directory_.change({topic, local_path_of(*actor.value()), subscribes ? group : std::nullopt})) {
             return Status(Code::TOO_LARGE, "the subscriptions of this node would take more than " +
                                                std::to_string(directory_.max_size()) + " bytes");
         }
@@ -252,8 +250,7 @@ Status DirectoryActor::watch(const std::string &topic, const Envelope &request) 
 
 // Errors: MALFORMED, INVALID (it is on another node), STOPPED.
 Result<Ptr<Cell>> DirectoryActor::actor_in(const Envelope &request, std::string_view field) const {
-    const auto fields = find_fields(request.payload(), {field});
-    const std::string text(fields && (*fields)[0].is(Field::Kind::ref) ? (*fields)[0].bytes : "");
+    const std::string text(decode_field<RefPath>(request.payload(), field).value_or(RefPath()).path);
     const Result<ActorPath> path = ActorPath::parse(text);
     if (text.empty() || !path.ok()) {
         return Status(Code::MALFORMED, "expected a map with a " + std::string(field) + ", which is an actor reference");

@@ -19,6 +19,8 @@ struct SubscriptionChange {
 
     // Returns the largest number of bytes that it takes in an update.
     size_t size() const;
+
+    auto fields(auto use) { return use(topic, actor, group); }
 };
 
 class Subscriptions {

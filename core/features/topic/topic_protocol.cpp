@@ -5,7 +5,7 @@
 
 #include "core/features/topic/topic_path.h"
 #include "core/local/message/body.h"
-#include "core/local/message/fields.h"
+#include "core/local/message/decode.h"
 
 namespace motet {
 
@@ -29,34 +29,19 @@ static bool is_valid_change(const SubscriptionChange &change) {
 }
 
 std::optional<TopicUpdate> decode_topic_update(Bytes bytes) {
-    constexpr size_t kDepth = 3;
     constexpr size_t kSmallestChange = 16;
-    using Parts = std::vector<msgpack::object>;
     if (bytes.size() > kMaxSubscriptionBytes + kTopicUpdateOverhead) {
         return std::nullopt;
     }
-    try {
-        const msgpack::unpack_limit limit(8 + bytes.size() / kSmallestChange, 0, kMaxLocalPathSize + 32, 0, 0, kDepth);
-        const msgpack::object_handle handle =
-            msgpack::unpack(reinterpret_cast<const char *>(bytes.data()), bytes.size(), nullptr, nullptr, limit);
-        const auto parts = handle->as<Parts>();
-        TopicUpdate update{.from = parts.at(0).as<uint64_t>(),
-                           .to = parts.at(1).as<uint64_t>(),
-                           .from_client = parts.at(2).as<bool>(),
-                           .wants_reply = parts.at(3).as<bool>(),
-                           .received = parts.at(4).as<uint64_t>(),
-                           .base = parts.at(5).as<uint64_t>(),
-                           .version = parts.at(6).as<uint64_t>()};
-        for (const Parts &change : parts.at(7).as<std::vector<Parts>>()) {
-            update.changes.push_back({change.at(0).as<std::string>(), change.at(1).as<std::string>(),
-                                      change.at(2).as<std::optional<std::string>>()});
-        }
-        const bool is_valid = update.from != 0 && update.version != 0 && update.base <= update.version &&
-                              std::all_of(update.changes.begin(), update.changes.end(), is_valid_change);
-        return is_valid ? std::optional(std::move(update)) : std::nullopt;
-    } catch (const std::exception &) {  // from msgpack or at()
-        return std::nullopt;
-    }
+    auto update = decode<TopicUpdate>(bytes, {.depth = 3,
+                                              .array = 8 + bytes.size() / kSmallestChange,
+                                              .map = 0,
+                                              .text = kMaxLocalPathSize + 32,
+                                              .binary = 0,
+                                              .extension = 0});
+    const bool is_valid = update && update->from != 0 && update->version != 0 && update->base <= update->version &&
+                          std::all_of(update->changes.begin(), update->changes.end(), is_valid_change);
+    return is_valid ? std::move(update) : std::nullopt;
 }
 
 ByteVector encode_listing(const std::string &topic, const std::vector<std::string> &actors) {

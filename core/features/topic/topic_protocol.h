@@ -24,6 +24,8 @@ struct TopicUpdate {
     uint64_t base = 0;      // the changes lead from this version of the sender's subscriptions
     uint64_t version = 0;   // to this one
     std::vector<SubscriptionChange> changes = {};
+
+    auto fields(auto use) { return use(from, to, from_client, wants_reply, received, base, version, changes); }
 };
 
 ByteVector encode_topic_update(const TopicUpdate &update);

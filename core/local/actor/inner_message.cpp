@@ -7,37 +7,37 @@
 #include "core/local/actor/path.h"
 #include "core/local/actor/system.h"
 #include "core/local/message/body.h"
+#include "core/local/message/decode.h"
 
 namespace motet {
 
 namespace {
 
-struct ChildEnvelopeKeys {
+struct ChildEnvelopeFields {
+    std::string_view path;
+    std::string_view type;
+    Bytes payload;
+
     static constexpr std::string_view names[] = {"path", "type", "payload"};
+    auto fields(auto use) { return use(path, type, payload); }
 };
 
-Bytes bytes_of_field(const Field &field) {
-    return {reinterpret_cast<const uint8_t *>(field.bytes.data()), field.bytes.size()};
-}
-
 Status send_to_child(Cell &cell, const Envelope &wrapper) {
-    const auto fields = find_fields(wrapper.payload(), ChildEnvelopeKeys::names);
-    if (!fields || !(*fields)[0].is(Field::Kind::text) || (*fields)[0].bytes.size() > kMaxLocalPathSize ||
-        !(*fields)[1].is(Field::Kind::text) || !(*fields)[2].is(Field::Kind::binary)) {
+    const auto fields = decode<ChildEnvelopeFields>(wrapper.payload());
+    if (!fields || fields->path.size() > kMaxLocalPathSize) {
         return {Code::MALFORMED, "a ChildEnvelope needs a message, and a path of at most " +
                                      std::to_string(kMaxLocalPathSize) + " bytes"};
     }
     const auto &[path, type, payload] = *fields;
-    const size_t slash = path.bytes.find('/');
-    const std::string_view name = path.bytes.substr(0, slash);
+    const size_t slash = path.find('/');
+    const std::string_view name = path.substr(0, slash);
     const Ptr<Cell> child = cell.children().find(name);
     if (!child) {
         return {Code::STOPPED, "it has no child \"" + printable(name) + "\""};
     }
     Envelope *next = nullptr;
     if (slash != std::string_view::npos) {
-        const ByteVector rest =
-            encode_body<ChildEnvelopeKeys>(path.bytes.substr(slash + 1), type.bytes, bytes_of_field(payload));
+        const ByteVector rest = encode_fields(ChildEnvelopeFields{path.substr(slash + 1), type, payload});
         next = Envelope::certain(types::child_envelope, rest, wrapper.sender(), wrapper.trace());
     } else if (const Code code = make_inner(wrapper, type, payload, cell.system(), next); code != Code::OK) {
         return Status(code);
@@ -53,12 +53,9 @@ Status send_to_child(Cell &cell, const Envelope &wrapper) {
 
 }  // namespace
 
-Code make_inner(const Envelope &wrapper, const Field &type, const Field &payload, System &system, Envelope *&inner) {
-    if (!type.is(Field::Kind::text) || !payload.is(Field::Kind::binary)) {
-        return Code::MALFORMED;
-    }
-    Result<TypeId> number = system.types().learn(type.bytes);
-    const bool engines = number.ok() && number.value() >= types::first_user && type.bytes.starts_with("motet.");
+Code make_inner(const Envelope &wrapper, std::string_view type, Bytes payload, System &system, Envelope *&inner) {
+    Result<TypeId> number = system.types().learn(type);
+    const bool engines = number.ok() && number.value() >= types::first_user && type.starts_with("motet.");
     if (number.ok()) {
         system.types().release(number.value());
     }
@@ -67,7 +64,7 @@ Code make_inner(const Envelope &wrapper, const Field &type, const Field &payload
         (number.value() < types::first_user && is_protocol(number.value()))) {
         return Code::MALFORMED;
     }
-    inner = Envelope::make(number.value(), bytes_of_field(payload), wrapper.sender(), wrapper.trace());
+    inner = Envelope::make(number.value(), payload, wrapper.sender(), wrapper.trace());
     return inner ? Code::OK : Code::NO_MEMORY;
 }
 

@@ -2,13 +2,14 @@
 // Knows: which messages may be inside. Must never know: why a message contains one.
 #pragma once
 
+#include <string_view>
+
 #include "core/local/actor/cell.h"
-#include "core/local/message/fields.h"
 
 namespace motet {
 
 // Creates the message inside a wrapper, with the sender and trace of the wrapper. Errors: MALFORMED, NO_MEMORY.
-Code make_inner(const Envelope &wrapper, const Field &type, const Field &payload, System &system, Envelope *&inner);
+Code make_inner(const Envelope &wrapper, std::string_view type, Bytes payload, System &system, Envelope *&inner);
 
 // Takes a ChildEnvelope that an actor has reached in its mailbox, and sends its content to the child on its path. Each
 // actor on the path does this in its own turn, so the children that it creates at its start exist by then.

@@ -27,8 +27,8 @@ using BodyPacker = msgpack::packer<ByteSink>;
 template <class Value> void pack_value(BodyPacker &packer, const Value &value) {
     if constexpr (std::is_invocable_v<const Value &, BodyPacker &>) {
         value(packer);
-    } else if constexpr (std::is_same_v<Value, Code>) {
-        packer.pack(static_cast<int32_t>(value));
+    } else if constexpr (std::is_enum_v<Value>) {
+        packer.pack(static_cast<std::underlying_type_t<Value>>(value));
     } else if constexpr (std::is_same_v<Value, Bytes>) {
         packer.pack_bin(static_cast<uint32_t>(value.size()));
         packer.pack_bin_body(reinterpret_cast<const char *>(value.data()), static_cast<uint32_t>(value.size()));
@@ -55,6 +55,11 @@ template <class Value> ByteVector encode_value(const Value &value) {
 
 template <class Keys, class... Values> ByteVector encode_body(const Values &...values) {
     return encode_value([&](BodyPacker &packer) { pack_body<Keys>(packer, values...); });
+}
+
+// Encodes a struct that has names and lists its fields as decode.h describes.
+template <class Message> ByteVector encode_fields(Message message) {
+    return message.fields([](const auto &...values) { return encode_body<Message>(values...); });
 }
 
 }  // namespace motet

@@ -12,7 +12,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/json.h"
-#include "core/local/message/fields.h"
+#include "core/local/message/scanner.h"
 #include "core/local/message/timestamp.h"
 #include "core/local/message/value_check.h"
 
@@ -26,115 +26,119 @@ using Json = nlohmann::ordered_json;  // keeps the order of keys
 constexpr std::string_view kRefKey = "$ref";
 constexpr std::string_view kDateKey = "$date";
 
-// The reason why a value has no equivalent in the other format. It is thrown, because the parser has no other way to
-// report it.
+// The reason why a value has no equivalent in the other format. It is thrown, because the parser of JSON has no
+// other way to report it.
 struct Refusal {
     std::string why;
 };
 
 std::string too_deep() { return "it is nested deeper than " + std::to_string(kMaxValueDepth); }
 
-// Writes JSON while the MessagePack parser reads a value.
-class JsonWriter : public msgpack::null_visitor {
+// Writes a value of MessagePack as JSON. Throws a Refusal, except for malformed bytes, which only fail the scanner.
+class JsonWriter {
   public:
+    explicit JsonWriter(Bytes value) : scanner(value) {}
+
+    void write(size_t depth, bool is_key = false) {
+        const Field value = scanner.next();
+        if (scanner.failed()) {
+            return;
+        }
+        if (is_key && !value.is(Field::Kind::text)) {
+            throw Refusal{"a key in JSON is a text"};
+        }
+        if (is_key && (value.bytes == kRefKey || value.bytes == kDateKey)) {
+            throw Refusal{"a key may not be \"" + std::string(value.bytes) +
+                          "\" in JSON, where that is a ref or a time"};
+        }
+        switch (value.kind) {
+        case Field::Kind::absent:
+            text += "null";
+            return;
+        case Field::Kind::boolean:
+            text += value.integer != 0 ? "true" : "false";
+            return;
+        case Field::Kind::integer:
+            text +=
+                value.negative ? std::to_string(static_cast<int64_t>(value.integer)) : std::to_string(value.integer);
+            return;
+        case Field::Kind::real:
+            return write_real(value.real);
+        case Field::Kind::text:
+            return write_text(value.bytes);
+        case Field::Kind::binary:
+            throw Refusal{"JSON has no binaries"};
+        case Field::Kind::ref:
+            return write_alone(kRefKey, value.bytes, depth);
+        case Field::Kind::extension:
+            return write_alone(kDateKey, time_in(value), depth);
+        case Field::Kind::array:
+        case Field::Kind::map:
+            return write_container(value, depth);
+        }
+    }
+
+    Scanner scanner;
     std::string text;
-    std::string problem;
-
-    bool visit_nil() { return put("null"); }
-    bool visit_boolean(bool value) { return put(value ? "true" : "false"); }
-    bool visit_positive_integer(uint64_t value) { return put(std::to_string(value)); }
-    bool visit_negative_integer(int64_t value) { return put(std::to_string(value)); }
-    bool visit_float32(float value) { return visit_float64(static_cast<double>(value)); }
-
-    bool visit_float64(double value) {
-        if (!std::isfinite(value)) {
-            return refuse("JSON has no infinity and no NaN");
-        }
-        char digits[32];
-        std::string_view written(digits,
-                                 static_cast<size_t>(std::to_chars(digits, std::end(digits), value).ptr - digits));
-        const bool whole = written.find_first_of(".e") == std::string_view::npos;
-        return put(std::string(written) + (whole ? ".0" : ""));  // so that it remains a float
-    }
-
-    bool visit_str(const char *data, uint32_t size) {
-        const std::string_view value(data, size);
-        if (!is_utf8(value)) {
-            return refuse("a text in it is not UTF-8");
-        }
-        if (is_key_ && (value == kRefKey || value == kDateKey)) {
-            return refuse("a key may not be \"" + std::string(value) + "\" in JSON, where that is a ref or a time");
-        }
-        put_json_text(text, value);
-        return true;
-    }
-
-    bool visit_bin(const char *, uint32_t) { return refuse("JSON has no binaries"); }
-
-    bool visit_ext(const char *data, uint32_t size) {
-        const std::string_view body(data, size);
-        const int8_t type = body.empty() ? 0 : static_cast<int8_t>(body.front());
-        if (type == kRefExtension) {
-            return put_alone(kRefKey, body.substr(1));
-        }
-        if (type != kTimestampExtension) {
-            return refuse("JSON has no extensions but refs and times");
-        }
-        const std::optional<Timestamp> time = read_timestamp(body.substr(1));
-        const std::optional<std::string> written = time ? timestamp_text(*time) : std::nullopt;
-        return written ? put_alone(kDateKey, *written) : refuse("a time in it is not in the years 0 to 9999");
-    }
-
-    bool start_array(uint32_t) { return put("[") && enter(); }
-    bool start_array_item() { return next(); }
-    bool end_array() { return leave("]"); }
-    bool start_map(uint32_t) { return put("{") && enter(); }
-    bool start_map_key() {
-        is_key_ = true;
-        return next();
-    }
-    bool end_map_key() {
-        is_key_ = false;
-        return put(":");
-    }
-    bool end_map() { return leave("}"); }
 
   private:
-    // Returns false, which ends the parser.
-    bool refuse(std::string why) {
-        problem = std::move(why);
-        return false;
-    }
-
-    bool put(std::string_view written) {
-        if (is_key_) {
-            return refuse("a key in JSON is a text");
+    static std::string time_in(const Field &value) {
+        if (value.extension != kTimestampExtension) {
+            throw Refusal{"JSON has no extensions but refs and times"};
         }
-        text += written;
-        return true;
-    }
-
-    bool put_alone(std::string_view key, std::string_view value) {
-        return start_map(1) && put("\"" + std::string(key) + "\":") &&
-               visit_str(value.data(), static_cast<uint32_t>(value.size())) && end_map();
-    }
-
-    bool next() {
-        if (text.back() != '[' && text.back() != '{') {  // a string ends with its quote
-            text += ',';
+        const std::optional<Timestamp> time = read_timestamp(value.bytes);
+        const std::optional<std::string> written = time ? timestamp_text(*time) : std::nullopt;
+        if (!written) {
+            throw Refusal{"a time in it is not in the years 0 to 9999"};
         }
-        return true;
+        return *written;
     }
 
-    bool enter() { return ++depth_ <= kMaxValueDepth || refuse(too_deep()); }
-
-    bool leave(std::string_view end) {
-        --depth_;
-        return put(end);
+    void write_real(double value) {
+        if (!std::isfinite(value)) {
+            throw Refusal{"JSON has no infinity and no NaN"};
+        }
+        char digits[32];
+        const std::string_view written(digits, std::to_chars(digits, std::end(digits), value).ptr);
+        const bool whole = written.find_first_of(".e") == std::string_view::npos;
+        text.append(written).append(whole ? ".0" : "");  // so that it remains a float
     }
 
-    size_t depth_ = 0;
-    bool is_key_ = false;
+    void write_text(std::string_view value) {
+        if (!is_utf8(value)) {
+            throw Refusal{"a text in it is not UTF-8"};
+        }
+        put_json_text(text, value);
+    }
+
+    void open(char bracket, size_t depth) {
+        if (depth >= kMaxValueDepth) {
+            throw Refusal{too_deep()};
+        }
+        text += bracket;
+    }
+
+    void write_alone(std::string_view key, std::string_view value, size_t depth) {
+        open('{', depth);
+        write_text(key);
+        text += ':';
+        write_text(value);
+        text += '}';
+    }
+
+    void write_container(const Field &container, size_t depth) {
+        const bool is_map = container.is(Field::Kind::map);
+        open(is_map ? '{' : '[', depth);
+        for (uint32_t i = 0; i < container.count && !scanner.failed(); ++i) {
+            text += i == 0 ? "" : ",";
+            if (is_map) {
+                write(depth + 1, true);
+                text += ':';
+            }
+            write(depth + 1);
+        }
+        text += is_map ? '}' : ']';
+    }
 };
 
 // Appends the output of msgpack-cxx to a buffer.
@@ -237,17 +241,13 @@ bool names_codec_well(std::string_view type_name) {
 }
 
 Result<std::string> json_from_msgpack(Bytes value) {
-    JsonWriter writer;
-    size_t end = 0;
-    bool whole = false;
+    JsonWriter writer(value);
     try {
-        whole = msgpack::parse(reinterpret_cast<const char *>(value.data()), value.size(), end, writer);
-    } catch (const msgpack::unpack_error &) {  // an extension of 4 GiB
+        writer.write(0);
+    } catch (const Refusal &refusal) {
+        return Status(Code::MALFORMED, "the value cannot be JSON: " + refusal.why);
     }
-    if (!writer.problem.empty()) {
-        return Status(Code::MALFORMED, "the value cannot be JSON: " + writer.problem);
-    }
-    if (!whole || end != value.size()) {
+    if (writer.scanner.failed() || !writer.scanner.at_end()) {
         return Status(Code::MALFORMED, "the value is not one value of MessagePack");
     }
     return std::move(writer.text);

@@ -2,13 +2,16 @@
 
 #include <msgpack.hpp>
 
+#include "core/local/message/decode.h"
+
 namespace motet::wire {
 
 namespace {
 
 constexpr size_t kMaxKeys = 32;
 constexpr size_t kMaxText = 2048;
-constexpr size_t kMaxHandshakeDepth = 4;
+constexpr DecodeLimits kHandshakeLimits{
+    .depth = 4, .array = kMaxKeys, .map = kMaxKeys, .text = kMaxText, .binary = kMaxText, .extension = kMaxText};
 
 struct BufferStream {
     ByteBuffer &out;
@@ -37,87 +40,79 @@ ByteBuffer write_map(FrameKind kind, Lane lane, uint64_t from, uint64_t to, uint
 void pack(Packer &packer, const char *key, const std::string &value) { packer.pack(key).pack(value); }
 void pack(Packer &packer, const char *key, uint64_t value) { packer.pack(key).pack(value); }
 
-// A MessagePack map with text keys from the network.
-class Map {
-  public:
-    static Result<Map> read(Bytes body) {
-        Map map;
-        try {
-            size_t used = 0;
-            const msgpack::unpack_limit limit(kMaxKeys, kMaxKeys, kMaxText, kMaxText, kMaxText, kMaxHandshakeDepth);
-            map.handle_ = msgpack::unpack(reinterpret_cast<const char *>(body.data()), body.size(), used, nullptr,
-                                          nullptr, limit);
-            if (used != body.size()) {
-                return malformed("bytes follow the map");
-            }
-        } catch (const std::exception &error) {
-            return malformed(error.what());
-        }
-        if (map.handle_->type != msgpack::type::MAP) {
-            return malformed("not a map");
-        }
-        return map;
+// The optional fields of the three frames are a Field each, because a value of another type counts as missing.
+struct HelloFields {
+    std::string_view address;
+    std::string_view to;
+    uint8_t oldest_version = 0;
+    uint8_t version = 0;
+    std::string_view cookie;
+    Field known_peer_uid;
+    Field sent;
+    Field session_generation;
+    Field resets;
+    Field secret;
+    Field echo;
+
+    static constexpr std::string_view names[] = {"address",
+                                                 "to",
+                                                 "oldest-version",
+                                                 "version",
+                                                 "cookie",
+                                                 "known-peer-uid",
+                                                 "sent",
+                                                 "session-generation",
+                                                 "resets",
+                                                 "secret",
+                                                 "echo"};
+    static constexpr size_t kRequired = 5;
+    auto fields(auto use) {
+        return use(address, to, oldest_version, version, cookie, known_peer_uid, sent, session_generation, resets,
+                   secret, echo);
     }
-
-    static Status malformed(const std::string &reason) { return Status(Code::MALFORMED, "handshake: " + reason); }
-
-    Result<std::string> text(std::string_view key) const {
-        const msgpack::object *value = find(key);
-        if (value == nullptr || value->type != msgpack::type::STR) {
-            return malformed("\"" + std::string(key) + "\" is missing or not text");
-        }
-        return std::string(value->via.str.ptr, value->via.str.size);
-    }
-
-    Result<uint64_t> number(std::string_view key, uint64_t max) const {
-        const msgpack::object *value = find(key);
-        if (value == nullptr || value->type != msgpack::type::POSITIVE_INTEGER || value->via.u64 > max) {
-            return malformed("\"" + std::string(key) + "\" is missing or not a number up to " + std::to_string(max));
-        }
-        return value->via.u64;
-    }
-
-    Result<Address> address(std::string_view key) const {
-        Result<std::string> written = text(key);
-        if (!written.ok()) {
-            return std::move(written.status());
-        }
-        Result<Address> address = Address::parse(written.value());
-        if (!address.ok()) {
-            return malformed(address.status().message());
-        }
-        return address;
-    }
-
-    // Returns 0 if the field is missing or not a number.
-    uint64_t number_or_zero(std::string_view key) const {
-        const Result<uint64_t> value = number(key, UINT64_MAX);
-        return value.ok() ? value.value() : 0;
-    }
-
-  private:
-    const msgpack::object *find(std::string_view key) const {
-        const msgpack::object_map &map = handle_->via.map;
-        for (uint32_t i = 0; i < map.size; ++i) {
-            const msgpack::object &name = map.ptr[i].key;
-            if (name.type == msgpack::type::STR && std::string_view(name.via.str.ptr, name.via.str.size) == key) {
-                return &map.ptr[i].val;
-            }
-        }
-        return nullptr;
-    }
-
-    msgpack::object_handle handle_;
 };
 
-// The uid in the header is the valid one, and is required.
-Result<UniqueAddress> read_from(const FrameHeader &header, const Map &map) {
-    Result<Address> address = map.address("address");
-    if (!address.ok()) {
-        return std::move(address.status());
+struct WelcomeFields {
+    std::string_view address;
+    std::string_view called;
+    uint8_t version = 0;
+    Field session_generation;
+
+    static constexpr std::string_view names[] = {"address", "called", "version", "session-generation"};
+    static constexpr size_t kRequired = 3;
+    auto fields(auto use) { return use(address, called, version, session_generation); }
+};
+
+struct RejectFields {
+    std::string_view address;
+    uint8_t code = 0;
+    std::string reason;
+    Field called;
+
+    static constexpr std::string_view names[] = {"address", "code", "reason", "called"};
+    static constexpr size_t kRequired = 3;
+    auto fields(auto use) { return use(address, code, reason, called); }
+};
+
+bool is_unsigned(const Field &field) { return field.is(Field::Kind::integer) && !field.negative; }
+uint64_t number_or_zero(const Field &field) { return is_unsigned(field) ? field.integer : 0; }
+
+Status bad_handshake(const std::string &reason) { return Status(Code::MALFORMED, "handshake: " + reason); }
+
+// Reads the fields of a frame, and returns its sender. The uid in the header is the valid one, and is required.
+template <class Fields> Result<UniqueAddress> read_handshake(const FrameHeader &header, Bytes body, Fields &fields) {
+    Decoder decoder(body, kHandshakeLimits);
+    if (!decoder.read(fields)) {
+        const std::string name(decoder.failed_field());
+        return bad_handshake(name.empty() ? "not a well-formed map within the limits"
+                                          : '"' + name + "\" is missing or not valid");
     }
-    if (header.from == 0) {
-        return Map::malformed("a uid of 0");
+    if (!decoder.at_end()) {
+        return bad_handshake("bytes follow the map");
+    }
+    Result<Address> address = Address::parse(fields.address);
+    if (!address.ok() || header.from == 0) {
+        return bad_handshake(address.ok() ? "a uid of 0" : address.status().message());
     }
     return UniqueAddress{std::move(address.value()), header.from};
 }
@@ -176,73 +171,45 @@ ByteBuffer write_reject(const Reject &reject, Lane lane, uint64_t to) {
 }
 
 Result<Hello> read_hello(const FrameHeader &header, Bytes body) {
-    const Result<Map> map = Map::read(body);
-    if (!map.ok()) {
-        return Status(map.status().code(), map.status().message());
+    HelloFields hello;
+    Result<UniqueAddress> from = read_handshake(header, body, hello);
+    Result<Address> to = Address::parse(hello.to);
+    if (!from.ok() || !to.ok()) {
+        return from.ok() ? bad_handshake(to.status().message()) : std::move(from.status());
     }
-    Result<UniqueAddress> from = read_from(header, map.value());
-    Result<Address> to = map.value().address("to");
-    Result<uint64_t> oldest = map.value().number("oldest-version", 255);
-    Result<uint64_t> version = map.value().number("version", 255);
-    Result<std::string> cookie = map.value().text("cookie");
-    for (Status *status : {&from.status(), &to.status(), &oldest.status(), &version.status(), &cookie.status()}) {
-        if (!status->ok()) {
-            return std::move(*status);
-        }
-    }
-    const Result<uint64_t> known_peer_uid = map.value().number("known-peer-uid", UINT64_MAX);
-    const Result<uint64_t> sent = map.value().number("sent", UINT64_MAX);
-    const bool both = known_peer_uid.ok() && sent.ok();
-    return Hello{std::move(from.value()),
-                 std::move(to.value()),
-                 static_cast<uint8_t>(oldest.value()),
-                 static_cast<uint8_t>(version.value()),
-                 std::move(cookie.value()),
-                 both ? known_peer_uid.value() : 0,
-                 both ? sent.value() : 0,
-                 map.value().number_or_zero("session-generation"),
-                 map.value().number_or_zero("resets"),
-                 map.value().number_or_zero("secret"),
-                 map.value().number_or_zero("echo")};
+    const bool both = is_unsigned(hello.known_peer_uid) && is_unsigned(hello.sent);
+    return Hello{std::move(from.value()),       std::move(to.value()),
+                 hello.oldest_version,          hello.version,
+                 std::string(hello.cookie),     both ? hello.known_peer_uid.integer : 0,
+                 both ? hello.sent.integer : 0, number_or_zero(hello.session_generation),
+                 number_or_zero(hello.resets),  number_or_zero(hello.secret),
+                 number_or_zero(hello.echo)};
 }
 
 Result<Welcome> read_welcome(const FrameHeader &header, Bytes body) {
-    const Result<Map> map = Map::read(body);
-    if (!map.ok()) {
-        return Status(map.status().code(), map.status().message());
+    WelcomeFields welcome;
+    Result<UniqueAddress> from = read_handshake(header, body, welcome);
+    Result<Address> called = Address::parse(welcome.called);
+    if (!from.ok() || !called.ok()) {
+        return from.ok() ? bad_handshake(called.status().message()) : std::move(from.status());
     }
-    Result<UniqueAddress> from = read_from(header, map.value());
-    Result<Address> called = map.value().address("called");
-    Result<uint64_t> version = map.value().number("version", 255);
-    for (Status *status : {&from.status(), &called.status(), &version.status()}) {
-        if (!status->ok()) {
-            return std::move(*status);
-        }
-    }
-    return Welcome{std::move(from.value()), std::move(called.value()), static_cast<uint8_t>(version.value()),
-                   map.value().number_or_zero("session-generation")};
+    return Welcome{std::move(from.value()), std::move(called.value()), welcome.version,
+                   number_or_zero(welcome.session_generation)};
 }
 
 Result<Reject> read_reject(const FrameHeader &header, Bytes body) {
-    const Result<Map> map = Map::read(body);
-    if (!map.ok()) {
-        return Status(map.status().code(), map.status().message());
+    RejectFields reject;
+    Result<UniqueAddress> from = read_handshake(header, body, reject);
+    if (!from.ok()) {
+        return std::move(from.status());
     }
-    Result<UniqueAddress> from = read_from(header, map.value());
-    Result<uint64_t> code = map.value().number("code", 255);
-    Result<std::string> reason = map.value().text("reason");
-    for (Status *status : {&from.status(), &code.status(), &reason.status()}) {
-        if (!status->ok()) {
-            return std::move(*status);
-        }
-    }
-    for (char &c : reason.value()) {
+    for (char &c : reject.reason) {
         c = is_printable({&c, 1}) ? c : '?';  // because it will be logged
     }
-    const bool known = code.value() >= 1 && code.value() <= static_cast<uint64_t>(RejectCode::client);
-    Result<Address> called = map.value().address("called");
+    const bool known = reject.code >= 1 && reject.code <= static_cast<uint8_t>(RejectCode::client);
+    Result<Address> called = Address::parse(reject.called.is(Field::Kind::text) ? reject.called.bytes : "");
     return Reject{std::move(from.value()), called.ok() ? std::optional(std::move(called.value())) : std::nullopt,
-                  known ? static_cast<RejectCode>(code.value()) : RejectCode::unknown, std::move(reason.value())};
+                  known ? static_cast<RejectCode>(reject.code) : RejectCode::unknown, std::move(reject.reason)};
 }
 
 }  // namespace motet::wire

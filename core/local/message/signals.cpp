@@ -3,11 +3,9 @@
 #include <msgpack.hpp>
 
 #include "core/local/message/body.h"
-#include "core/local/message/fields.h"
+#include "core/local/message/decode.h"
 
 namespace motet {
-
-static constexpr size_t kMaxSignalDepth = 16;  // of decoded bodies
 
 // The three forms of a request to a polled dispatcher.
 struct TypedPreStart {
@@ -51,11 +49,7 @@ std::optional<uint64_t> decode_stream_end(Bytes body) {
     if (body.size() != 1 + sizeof(uint64_t) || body[0] != kUnsigned64) {
         return std::nullopt;
     }
-    uint64_t items = 0;
-    for (const uint8_t byte : body.subspan(1)) {
-        items = items << 8 | byte;
-    }
-    return items;
+    return decode<uint64_t>(body);
 }
 
 ByteVector encode_receive_timeout(int64_t timeout) { return encode_body<keys::ReceiveTimeout>(timeout); }
@@ -70,12 +64,36 @@ ByteVector encode_high_watermark(std::string_view actor, int64_t waiting, int64_
     return encode_body<keys::MailboxHighWatermark>(actor, waiting, capacity);
 }
 
+namespace {
+
+// Any program can send a failure, and it must count as one even if its fields have other types.
+struct FailureFields : keys::Failure {
+    Field code;
+    Field error;
+
+    static constexpr size_t kRequired = 0;
+    auto fields(auto use) { return use(code, error); }
+};
+
+struct DeadLetterFields : keys::DeadLetter {
+    DeadLetterBody body;
+    std::string_view traceparent;
+
+    static constexpr size_t kRequired = 0;
+    auto fields(auto use) {
+        return use(body.cause, body.type, body.target, body.sender, body.size, body.limit, traceparent, body.hops.first,
+                   body.hops.all);
+    }
+};
+
+}  // namespace
+
 Status decode_failure(Bytes body) {
-    const auto fields = find_fields(body, {"code", "error"});
-    if (!fields) {
+    const auto failure = decode<FailureFields>(body);
+    if (!failure) {
         return Status(Code::MALFORMED, "a failure reply whose body is not a well-formed map");
     }
-    const auto &[code, error] = *fields;
+    const auto &[code, error] = *failure;
     const bool known =
         code.is(Field::Kind::integer) && code.negative && static_cast<int64_t>(code.integer) >= INT32_MIN;
     return Status(known ? static_cast<Code>(static_cast<int64_t>(code.integer)) : Code::FAILED,
@@ -83,37 +101,12 @@ Status decode_failure(Bytes body) {
 }
 
 Result<DeadLetterBody> decode_dead_letter(Bytes bytes) {
-    DeadLetterBody body{};
-    try {
-        const auto *data = reinterpret_cast<const char *>(bytes.data());
-        const size_t most = bytes.size();  // no part is larger than the whole
-        const msgpack::unpack_limit limit(most, most, most, most, most, kMaxSignalDepth);
-        const msgpack::object_handle handle = msgpack::unpack(data, bytes.size(), nullptr, nullptr, limit);
-        for (const auto &[key, value] : handle.get().as<std::map<std::string, msgpack::object>>()) {
-            if (key == "cause") {
-                body.cause = static_cast<Code>(value.as<int32_t>());
-            } else if (key == "type") {
-                body.type = value.as<std::string>();
-            } else if (key == "target") {
-                body.target = value.as<std::string>();
-            } else if (key == "sender") {
-                body.sender = value.as<std::string>();
-            } else if (key == "size") {
-                body.size = value.as<uint64_t>();
-            } else if (key == "limit") {
-                body.limit = value.as<uint64_t>();
-            } else if (key == "trace") {
-                body.trace = TraceContext::from_traceparent(value.as<std::string>()).value_or(TraceContext());
-            } else if (key == "hops") {
-                body.hops.first = value.as<std::vector<std::string>>();
-            } else if (key == "passed_on") {
-                body.hops.all = value.as<uint16_t>();
-            }
-        }
-    } catch (const std::exception &error) {
-        return Status(Code::MALFORMED, std::string("the body of a dead letter: ") + error.what());
+    auto read = decode<DeadLetterFields>(bytes, {.depth = 16});
+    if (!read) {
+        return Status(Code::MALFORMED, "the body of a dead letter is not a map with the fields of one");
     }
-    return body;
+    read->body.trace = TraceContext::from_traceparent(read->traceparent).value_or(TraceContext());
+    return std::move(read->body);
 }
 
 }  // namespace motet

@@ -6,10 +6,10 @@
 #include <cstring>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "core/base/json.h"
+#include "core/local/message/scanner.h"
 #include "core/local/message/timestamp.h"
 
 namespace motet {
@@ -65,44 +65,42 @@ bool is_text(std::string_view text) {
     return (high_bits & 0x8080808080808080) == 0 || is_utf8(text);
 }
 
-class Scanner {
+class ValueChecker {
   public:
-    explicit Scanner(Bytes value) : at_(reinterpret_cast<const char *>(value.data())), end_(at_ + value.size()) {}
+    explicit ValueChecker(Bytes value) : scanner_(value) {}
 
-    bool at_end() const { return at_ == end_; }
+    bool at_end() const { return scanner_.at_end(); }
 
-    // Scans a value. Returns it as a key, which is used only in a map.
+    // Checks a value. Returns it as a key, which is used only in a map.
     Key scan(const Location *location, size_t depth) {
-        const char *begin = at_;
-        const auto first = static_cast<unsigned char>(*take(1));
-        if (first <= 0x7f) {
-            return {first, {}, Key::Kind::natural};
+        const char *begin = scanner_.position();
+        const Field value = scanner_.next();
+        if (scanner_.failed()) {
+            throw Invalid{"the value is not one value of MessagePack"};
         }
-        if (first >= 0xe0) {
-            return integer(static_cast<int8_t>(first));
+        switch (value.kind) {
+        case Field::Kind::absent:
+            return {0, {}, Key::Kind::nil};
+        case Field::Kind::boolean:
+        case Field::Kind::integer:
+            return {value.integer, {}, value.negative ? Key::Kind::negative : Key::Kind::natural};
+        case Field::Kind::real:
+            return real(value.real);
+        case Field::Kind::text:
+            return text(value.bytes, location);
+        case Field::Kind::array:
+        case Field::Kind::map:
+            items(value, location, depth);
+            break;
+        default:
+            if (value.extension == kTimestampExtension && !read_timestamp(value.bytes)) {
+                refuse(location, "the timestamp is not valid");
+            }
         }
-        if (first <= 0x9f) {
-            return items(first <= 0x8f, first & 0x0f, begin, location, depth);
-        }
-        return first <= 0xbf ? text(first & 0x1f, location) : marked(first, begin, location, depth);
+        return {0, {begin, static_cast<size_t>(scanner_.position() - begin)}, Key::Kind::other};
     }
 
   private:
-    const char *take(uint64_t size) {
-        if (size > static_cast<uint64_t>(end_ - at_)) {
-            throw Invalid{"the value is not one value of MessagePack"};
-        }
-        return std::exchange(at_, at_ + size);
-    }
-
-    uint64_t number(int size) {
-        uint64_t number = 0;
-        for (const char *byte = take(static_cast<uint64_t>(size)); size > 0; --size) {
-            number = number << 8 | static_cast<unsigned char>(*byte++);
-        }
-        return number;
-    }
-
     static Key integer(int64_t value) {
         return {static_cast<uint64_t>(value), {}, value < 0 ? Key::Kind::negative : Key::Kind::natural};
     }
@@ -114,94 +112,26 @@ class Scanner {
         return {std::bit_cast<uint64_t>(value), {}, Key::Kind::real};
     }
 
-    // Scans a value whose first byte selects its form. The size of the length doubles from form to form.
-    Key marked(int first, const char *begin, const Location *location, size_t depth) {
-        switch (first) {
-        case 0xc0:
-            return {0, {}, Key::Kind::nil};
-        case 0xc2:
-        case 0xc3:
-            return {static_cast<uint64_t>(first & 1), {}, Key::Kind::natural};
-        case 0xc4:
-        case 0xc5:
-        case 0xc6:
-            take(number(1 << (first - 0xc4)));
-            return whole(begin);
-        case 0xc7:
-        case 0xc8:
-        case 0xc9:
-            return extension(number(1 << (first - 0xc7)), begin, location);
-        case 0xca:
-            return real(static_cast<double>(std::bit_cast<float>(static_cast<uint32_t>(number(4)))));
-        case 0xcb:
-            return real(std::bit_cast<double>(number(8)));
-        case 0xcc:
-        case 0xcd:
-        case 0xce:
-        case 0xcf:
-            return {number(1 << (first - 0xcc)), {}, Key::Kind::natural};
-        case 0xd0:
-        case 0xd1:
-        case 0xd2:
-        case 0xd3: {
-            const int unused = 64 - (8 << (first - 0xd0));
-            return integer(static_cast<int64_t>(number(1 << (first - 0xd0)) << unused) >> unused);
-        }
-        case 0xd4:
-        case 0xd5:
-        case 0xd6:
-        case 0xd7:
-        case 0xd8:
-            return extension(uint64_t{1} << (first - 0xd4), begin, location);
-        case 0xd9:
-        case 0xda:
-        case 0xdb:
-            return text(number(1 << (first - 0xd9)), location);
-        case 0xdc:
-        case 0xdd:
-            return items(false, number(2 << (first - 0xdc)), begin, location, depth);
-        case 0xde:
-        case 0xdf:
-            return items(true, number(2 << (first - 0xde)), begin, location, depth);
-        default:
-            throw Invalid{"the value is not one value of MessagePack"};
-        }
-    }
-
-    Key whole(const char *begin) const { return {0, {begin, static_cast<size_t>(at_ - begin)}, Key::Kind::other}; }
-
-    Key text(uint64_t size, const Location *location) {
-        const std::string_view text(take(size), size);
+    static Key text(std::string_view text, const Location *location) {
         if (!is_text(text)) {
             refuse(location, "the text is not UTF-8");
         }
         uint64_t first = 0;
-        std::memcpy(&first, text.data(), std::min<size_t>(size, 8));
+        std::memcpy(&first, text.data(), std::min<size_t>(text.size(), 8));
         return {first, text, Key::Kind::text};
     }
 
-    Key extension(uint64_t size, const char *begin, const Location *location) {
-        const int8_t type = static_cast<int8_t>(*take(1));
-        const std::string_view body(take(size), size);
-        if (type == kTimestampExtension && !read_timestamp(body)) {
-            refuse(location, "the timestamp is not valid");
-        }
-        return whole(begin);
-    }
-
-    // Scans an array or a map.
-    Key items(bool is_map, uint64_t size, const char *begin, const Location *location, size_t depth) {
+    void items(const Field &container, const Location *location, size_t depth) {
         if (depth == kMaxValueDepth) {
             refuse(location, "it is nested deeper than " + std::to_string(kMaxValueDepth));
         }
-        if (is_map) {
-            map(size, location, depth + 1);
+        if (container.is(Field::Kind::map)) {
+            map(container.count, location, depth + 1);
         } else {
-            for (Location item{location, nullptr, 0}; item.index < size; ++item.index) {
+            for (Location item{location, nullptr, 0}; item.index < container.count; ++item.index) {
                 scan(&item, depth + 1);
             }
         }
-        return whole(begin);
     }
 
     void map(uint64_t size, const Location *location, size_t depth) {
@@ -225,17 +155,16 @@ class Scanner {
         }
     }
 
-    const char *at_;
-    const char *end_;
+    Scanner scanner_;
 };
 
 }  // namespace
 
 Status check_value(Bytes value) {
     try {
-        Scanner scanner(value);
-        scanner.scan(nullptr, 0);
-        return scanner.at_end() ? Status() : Status(Code::MALFORMED, "the value is not one value of MessagePack");
+        ValueChecker checker(value);
+        checker.scan(nullptr, 0);
+        return checker.at_end() ? Status() : Status(Code::MALFORMED, "the value is not one value of MessagePack");
     } catch (const Invalid &invalid) {
         return Status(Code::MALFORMED, invalid.why);
     }

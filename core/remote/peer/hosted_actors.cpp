@@ -4,7 +4,7 @@
 
 #include "core/local/actor/context.h"
 #include "core/local/actor/spawn/actor_types.h"
-#include "core/local/message/fields.h"
+#include "core/local/message/decode.h"
 #include "core/remote/peer/deployment_messages.h"
 #include "core/remote/peer/peer.h"
 #include "core/remote/peer/remoting_node.h"
@@ -77,16 +77,27 @@ Status HostedActors::may_create(const Peer &peer, const std::string &type) const
     return {};
 }
 
+namespace {
+
+struct CreateFields {
+    std::string type;
+    Bytes arguments;
+
+    static constexpr std::string_view names[] = {"type", "arguments"};
+    auto fields(auto use) { return use(type, arguments); }
+};
+
+}  // namespace
+
 Status HostedActors::create(Peer &peer, const wire::System &message) {
     const std::string path(message.watchee);
-    const auto fields = find_fields(message.content, {"type", "arguments"});
+    const auto fields = decode<CreateFields>(message.content);
     const Result<ActorPath> parsed = ActorPath::parse(path);
-    if (!fields || !(*fields)[0].is(Field::Kind::text) || !(*fields)[1].is(Field::Kind::binary) || !parsed.ok() ||
-        parsed.value().elements.size() != 3 || parsed.value().elements[1] != deployment_message::kGuardian ||
-        !parsed.value().exact()) {
+    if (!fields || !parsed.ok() || parsed.value().elements.size() != 3 ||
+        parsed.value().elements[1] != deployment_message::kGuardian || !parsed.value().exact()) {
         return {Code::MALFORMED, "the request is not well formed"};
     }
-    const std::string type((*fields)[0].bytes);
+    const auto &[type, arguments] = *fields;
     if (Status may = may_create(peer, type); !may.ok()) {
         return may;
     }
@@ -95,7 +106,6 @@ Status HostedActors::create(Peer &peer, const wire::System &message) {
     }
     Ptr<Props> props = node_.system.spawner().types().find(type)->copy();
     props->type = type;
-    const std::string_view arguments = (*fields)[1].bytes;
     props->arguments = std::make_shared<const ByteVector>(arguments.begin(), arguments.end());
     props->supervision.elsewhere = [this, held = Ptr<Peer>(&peer), path,
                                     proxy = std::string(message.watcher)](Cell &child, const SystemMessage &failure) {
@@ -136,14 +146,13 @@ Ptr<Cell> HostedActors::guardian() {
 }
 
 void HostedActors::on_order(const Peer &peer, const wire::System &message) {
-    const auto fields = find_fields(message.content, {"order"});
+    const auto order = decode_field<std::string_view>(message.content, "order");
     const auto found = actors_.find(&peer);
     const std::string path(message.watchee);
-    if (!fields || !(*fields)[0].is(Field::Kind::text) || found == actors_.end() || found->second.count(path) == 0) {
+    if (!order || found == actors_.end() || found->second.count(path) == 0) {
         return;
     }
     const Ptr<Cell> actor = found->second[path];
-    const std::string_view order = (*fields)[0].bytes;
     if (order == "restart") {
         actor->deliver_system(deployment_message::to_local(SystemKind::restart, message));
     } else if (order == "resume") {

@@ -4,7 +4,7 @@
 #include <cstdio>
 
 #include "core/local/actor/context.h"
-#include "core/local/message/fields.h"
+#include "core/local/message/decode.h"
 #include "core/remote/peer/deployment_messages.h"
 #include "core/remote/peer/peer.h"
 #include "core/remote/peer/remote_child.h"
@@ -120,15 +120,14 @@ void RemoteDeployment::order(const Ptr<RemoteChild> &child, ChildOrder order, co
 }
 
 void RemoteDeployment::on_report(const Peer &peer, const wire::System &message) {
-    const auto fields = find_fields(message.content, {"report"});
+    const auto event = decode_field<std::string_view>(message.content, "report");
     const auto found = children_.find(&peer);
     const std::string path(message.watchee);
-    if (!fields || !(*fields)[0].is(Field::Kind::text) || found == children_.end() || found->second.count(path) == 0) {
+    if (!event || found == children_.end() || found->second.count(path) == 0) {
         return;  // the child was stopped before
     }
     const Ptr<RemoteChild> child = found->second[path];
     const Ptr<Cell> proxy = child->proxy;
-    const std::string_view event = (*fields)[0].bytes;
     const auto tell_proxy = [&](ChildReport report) {
         const auto number = static_cast<uint8_t>(report);
         proxy->deliver_unbounded(patiently([&] {

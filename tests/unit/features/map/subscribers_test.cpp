@@ -1,6 +1,6 @@
 #include "core/features/map/subscribers.h"
 
-#include "core/local/message/fields.h"
+#include "core/local/message/decode.h"
 #include "tests/unit/local/actor/fixture.h"
 
 namespace motet {
@@ -93,8 +93,7 @@ TEST_F(SubscribersTest, ASlowSubscriberGetsTheLastOfEachKey) {
     const Ptr<Props> slow = props([&](Context &, const Envelope &envelope) {
         if (envelope.type() == types::entry) {
             EXPECT_TRUE(soon([&] { return open.load(); }));
-            const auto fields = find_fields(envelope.payload(), {"payload"});
-            ++((*fields)[0].bytes == "last" ? last : first);
+            ++(decode_field<Field>(envelope.payload(), "payload", Field())->bytes == "last" ? last : first);
         }
         return Code::OK;
     });

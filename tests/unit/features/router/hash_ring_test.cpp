@@ -84,7 +84,7 @@ TEST(HashKeyTest, AKeyIsItsTextItsBytesOrItsDigits) {
     EXPECT_EQ(hash_of_key(number), stable_hash("42"));
     EXPECT_EQ(hash_of_key(below), stable_hash("-42"));
     EXPECT_EQ(hash_of_key(most), stable_hash("18446744073709551615"));
-    EXPECT_EQ(hash_of_key({Field::Kind::other}), std::nullopt);
+    EXPECT_EQ(hash_of_key({Field::Kind::real}), std::nullopt);
     EXPECT_EQ(hash_of_key({}), std::nullopt);
 }
 

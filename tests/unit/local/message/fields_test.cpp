@@ -5,6 +5,7 @@
 #include <msgpack.hpp>
 
 #include "core/base/random.h"
+#include "core/local/message/decode.h"
 
 namespace motet {
 namespace {
@@ -42,12 +43,13 @@ msgpack::sbuffer sample() {
     return buffer;
 }
 
+bool has_field(Bytes map, std::string_view name) { return !find_folded_field(map, name).is(Field::Kind::absent); }
+
 TEST(FieldsTest, FindsTopLevelFields) {
     const msgpack::sbuffer map = sample();
-    const auto found = find_fields(bytes(map), {"f", "e", "d", "c", "b", "a", "nothing"});
-    ASSERT_TRUE(found);
-    const auto &[f, e, d, c, b, a, nothing] = *found;
-    EXPECT_EQ(f.kind, Field::Kind::other);
+    const auto find = [&](const char *name) { return find_folded_field(bytes(map), name); };
+    const Field a = find("a"), b = find("b"), c = find("c"), d = find("d"), e = find("e"), f = find("f");
+    EXPECT_EQ(f.real, 1.5);
     EXPECT_EQ(e.kind, Field::Kind::ref);
     EXPECT_EQ(e.bytes, "/x");
     EXPECT_EQ(d.kind, Field::Kind::integer);
@@ -57,8 +59,8 @@ TEST(FieldsTest, FindsTopLevelFields) {
     EXPECT_EQ(c.bytes, "\x07\x08");
     EXPECT_EQ(b.kind, Field::Kind::text);
     EXPECT_EQ(b.bytes, "text");
-    EXPECT_EQ(a.kind, Field::Kind::other);
-    EXPECT_EQ(nothing.kind, Field::Kind::absent);
+    EXPECT_EQ(a.kind, Field::Kind::map);
+    EXPECT_EQ(find("nothing").kind, Field::Kind::absent);
 }
 
 TEST(FieldsTest, ReadsIntegersOfEverySize) {
@@ -85,7 +87,7 @@ TEST(FieldsTest, FieldThatIsCutOffIsNotFound) {
     packer.pack_map(16).pack("b").pack_nil().pack("list").pack(std::vector<double>(16)).pack("b").pack("text");
     EXPECT_EQ(find_folded_field(bytes(map), "b").bytes, "text");
     for (size_t size = 0; size < map.size(); ++size) {
-        EXPECT_FALSE(find_fields(bytes(map).first(size), {"b"})) << size;
+        EXPECT_FALSE(has_field(bytes(map).first(size), "b")) << size;
     }
 }
 
@@ -93,11 +95,11 @@ TEST(FieldsTest, RefusesAllButMaps) {
     const uint8_t number[] = {7};
     const uint8_t array[] = {0x91, 0x81, 0xa1, 'a', 1};
     const uint8_t cut_off[] = {0x82, 0xa1, 'a', 1, 0xa1};
-    EXPECT_FALSE(find_fields({}, {"a"}));
-    EXPECT_FALSE(find_fields(number, {"a"}));
-    EXPECT_FALSE(find_fields(array, {"a"}));
-    EXPECT_FALSE(find_fields(cut_off, {"b"}));
-    EXPECT_TRUE(find_fields(cut_off, {"a"})) << "what comes later is not read";
+    EXPECT_FALSE(has_field({}, "a"));
+    EXPECT_FALSE(has_field(number, "a"));
+    EXPECT_FALSE(has_field(array, "a"));
+    EXPECT_FALSE(has_field(cut_off, "b"));
+    EXPECT_TRUE(has_field(cut_off, "a")) << "what comes later is not read";
 }
 
 TEST(FieldsTest, AllRefsAreSeenHoweverDeep) {
@@ -144,9 +146,11 @@ TEST(FieldsTest, AllRefsAreSeenHoweverDeep) {
 }
 
 TEST(FieldsTest, DeepNestingIsRefused) {
-    std::vector<uint8_t> deep{0x81, 0xa1, 'a'};
+    std::vector<uint8_t> deep{0x82, 0xa1, 'a'};
     deep.resize(deep.size() + 100'000, 0x91);
-    EXPECT_FALSE(find_fields(deep, {"b"}));
+    deep.insert(deep.end(), {0, 0xa1, 'b', 1});
+    EXPECT_FALSE(decode_field<int>(deep, "b"));
+    EXPECT_FALSE(has_field(deep, "b"));
 }
 
 TEST(FieldsTest, SurvivesDamagedAndRandomInput) {
@@ -158,11 +162,8 @@ TEST(FieldsTest, SurvivesDamagedAndRandomInput) {
             damaged[random.below(damaged.size())] = static_cast<uint8_t>(random.next());
         }
         damaged.resize(random.below(damaged.size()) + 1);
-        if (const auto found = find_fields(damaged, {"b", "c"})) {
-            for (const Field &field : *found) {
-                EXPECT_LE(field.bytes.size(), damaged.size());
-            }
-        }
+        EXPECT_LE(find_folded_field(damaged, "c").bytes.size(), damaged.size());
+        EXPECT_LE(decode<Field>(damaged).value_or(Field()).count, damaged.size());
     }
 }
 

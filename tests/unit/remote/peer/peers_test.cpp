@@ -3,7 +3,7 @@
 #include <filesystem>
 #include <zmq.hpp>
 
-#include "core/local/message/fields.h"
+#include "core/local/message/decode.h"
 #include "tests/unit/remote/peer/loopback_node.h"
 
 namespace motet {
@@ -15,10 +15,11 @@ using State = Association::State;
 void note_events(LoopbackNode &node, const std::string &topic = "remoting") {
     const Ptr<Cell> actor = node.spawn("events-" + topic, [&node](Context &, const Envelope &envelope) {
         if (envelope.type() >= types::remoting_error && envelope.type() <= types::remoting_shut_down) {
-            const auto fields = *find_fields(envelope.payload(), {"local", "remote", "cause", "uid"});
-            node.journal.add(std::string(node.system->types().name(envelope.type())) + "|" +
-                             std::string(fields[0].bytes) + "|" + std::string(fields[1].bytes) + "|" +
-                             std::string(fields[2].bytes));
+            const auto text = [&](const char *name) {
+                return "|" + decode_field<std::string>(envelope.payload(), name, "").value();
+            };
+            node.journal.add(node.system->types().name(envelope.type()) + text("local") + text("remote") +
+                             text("cause"));
         }
         return Code::OK;
     });
