@@ -9,6 +9,7 @@
 #include "core/base/log_queue.h"
 #include "core/base/log_restraint.h"
 #include "core/base/repeated_lines.h"
+#include "core/base/standard_error.h"
 #include "core/base/text.h"
 
 namespace motet {

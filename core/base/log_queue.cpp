@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/base/patience.h"
+#include "core/base/standard_error.h"
 #include "core/base/thread.h"
 
 namespace motet {

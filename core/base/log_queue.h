@@ -32,16 +32,6 @@ uint64_t dropped_log_lines();
 // Returns the time of day, in nanoseconds since 1970.
 int64_t log_time();
 
-// Selects the form of the lines on standard error, which all systems of the process share.
-enum class LogFormat { text, json };
-void set_log_format(LogFormat format);
-
-// Returns a line in that form, with its line break.
-std::string format_log_line(const LogLine &line);
-
-// Writes a line to standard error. Does not wait for its reader.
-void print_log_line(const LogLine &line);
-
 class LogQueue {
   public:
     // patience: the time in which the program must write a warning or an error.

@@ -1,19 +1,28 @@
 #include "core/base/standard_error.h"
 
 #include <poll.h>
+#include <pthread.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <array>
+#include <atomic>
 #include <cerrno>
 #include <chrono>
 #include <condition_variable>
 #include <cstdlib>
-#include <deque>
+#include <memory>
 #include <mutex>
-#include <thread>
+#include <system_error>
 #include <utility>
 
+#include <spdlog/async.h>
+#include <spdlog/pattern_formatter.h>
+#include <spdlog/sinks/base_sink.h>
+
 #include "core/base/fork.h"
+#include "core/base/json.h"
 #include "core/base/lock_check.h"
 #include "core/base/log_queue.h"
 #include "core/base/patience.h"
@@ -21,9 +30,38 @@
 
 namespace motet {
 
+static std::atomic<LogFormat> log_format{LogFormat::text};
+
+void set_log_format(LogFormat format) { log_format.store(format, std::memory_order_relaxed); }
+
+// RFC 3339, in UTC.
+static std::string format_log_time(int64_t time) {
+    spdlog::details::log_msg message;
+    message.time = spdlog::log_clock::time_point(
+        std::chrono::duration_cast<spdlog::log_clock::duration>(std::chrono::nanoseconds(time)));
+    spdlog::memory_buf_t text;
+    spdlog::pattern_formatter("%Y-%m-%dT%H:%M:%S.%eZ", spdlog::pattern_time_type::utc, "").format(message, text);
+    return {text.data(), text.size()};
+}
+
+std::string format_log_line(const LogLine &line) {
+    constexpr std::array kLevels = {"debug", "info", "warning", "error", "off"};
+    const std::string time = format_log_time(line.time);
+    const std::string level = kLevels[static_cast<size_t>(line.level)];
+    if (log_format.load(std::memory_order_relaxed) == LogFormat::text) {
+        return time + " " + level + " " + line.system + " " + line.category + ": " + line.text + "\n";
+    }
+    std::string json = R"({"time":")" + time + R"(","level":")" + level + R"(","system":)";
+    put_json_text(json, line.system);
+    put_json_text(json.append(R"(,"category":)"), line.category);
+    put_json_text(json.append(R"(,"message":)"), line.text);
+    return json + "}\n";
+}
+
 namespace {
 
-// Does not use stdio: a thread that waits there would hold its lock against the program.
+// This takes the place of spdlog's own sink for standard error, which uses stdio: a thread that waits there would hold
+// the lock of the stream against the program.
 void write_whole_line(std::string_view line) {
     while (!line.empty()) {
         const ssize_t written = ::write(STDERR_FILENO, line.data(), line.size());
@@ -38,9 +76,13 @@ void write_whole_line(std::string_view line) {
     }
 }
 
-class ErrorWriter {
+// The sink behind spdlog's queue. That queue is bounded only in lines, and when it is full it either blocks or
+// overwrites the oldest line. So add() keeps it from becoming full, and also bounds its bytes.
+class ErrorWriter final : public spdlog::sinks::base_sink<spdlog::details::null_mutex> {
   public:
-    // It is never destroyed, because its thread may wait for ever. A forked child gets its own.
+    // It is never destroyed, because its thread may wait for ever, and because lines can come while static objects are
+    // destroyed. For that reason it is not in spdlog's registry either. A forked child gets its own, as the thread of
+    // its parent does not exist there.
     static ErrorWriter &of_process() {
         static std::mutex mutex;
         static ErrorWriter *writer = (hold_at_fork(mutex), std::atexit(flush_standard_error), nullptr);
@@ -51,97 +93,111 @@ class ErrorWriter {
         return *writer;
     }
 
-    void add(std::string line) {
-        const std::lock_guard lock(mutex_);
-        if (size_ >= kMaxLogBytes) {
-            ++lines_.back().dropped_after;
+    void add(const std::string &line) {
+        const std::lock_guard lock(state_mutex_);
+        if (bytes_ >= kMaxLogBytes || lines_ >= kMaxLines || !start()) {
+            ++dropped_;
             count_dropped_log_line();
             return;
         }
-        lines_.push_back({std::move(line)});
-        size_ += lines_.back().text.size();
-        if (!running_) {
-            join();
+        const std::string text = report_of_dropped() + line;
+        pool_->post_log(std::shared_ptr(logger_), {"", spdlog::level::info, text},
+                        spdlog::async_overflow_policy::overrun_oldest);
+        dropped_ = 0;
+        bytes_ += text.size();
+        if (lines_++ == 0) {
             progress_at_ = Steady::now();
-            if (Result<std::thread> started = start_thread("motet-log", [this] { run(); }); started.ok()) {
-                thread_ = std::move(started.value());
-                running_ = true;
-            }
         }
     }
 
-    void flush() {
+    void drain() {
         const auto end = Steady::now() + std::chrono::seconds(5);
-        std::unique_lock lock(mutex_);
-        while (running_ && Steady::now() < std::min(end, progress_at_ + std::chrono::seconds(1))) {
+        std::unique_ptr<spdlog::details::thread_pool> idle_pool;  // joins its thread after the lock is released
+        std::unique_lock lock(state_mutex_);
+        while (lines_ > 0 && Steady::now() < std::min(end, progress_at_ + std::chrono::seconds(1))) {
             idle_.wait_for(lock, std::chrono::milliseconds(100));
         }
-        if (!running_) {
-            join();
+        if (lines_ == 0) {
+            idle_pool = std::move(pool_);
         }
     }
 
   private:
     using Steady = std::chrono::steady_clock;
-    struct Line {
-        std::string text;
-        size_t dropped_after = 0;
-    };
+    static constexpr size_t kMaxLines = 8192;
 
     explicit ErrorWriter(ErrorWriter *of_parent) : of_parent_(of_parent) {}
 
-    void join() MOTET_REQUIRES(mutex_) {
-        if (thread_.joinable()) {
-            thread_.join();
+    // Returns false if no thread can be started.
+    bool start() MOTET_REQUIRES(state_mutex_) {
+        try {
+            if (!pool_) {
+                const EngineSignals signals;
+                pool_ = std::make_unique<spdlog::details::thread_pool>(
+                    kMaxLines, 1, [] { pthread_setname_np(pthread_self(), "motet-log"); });
+            }
+            return true;
+        } catch (const std::system_error &) {
+            return false;
         }
     }
 
-    void run() {
-        std::unique_lock lock(mutex_);
-        while (!lines_.empty()) {
-            Line line = std::move(lines_.front());
-            lines_.pop_front();
-            size_ -= line.text.size();
-            lock.unlock();
-            write_whole_line(line.text);
-            (void)if_memory_allows([dropped = line.dropped_after] {
-                if (dropped > 0) {
-                    const std::string text =
-                        std::to_string(dropped) + " lines of the log were dropped: standard error was not read in time";
-                    write_whole_line(format_log_line({LogLevel::warning, log_time(), "motet", "system", text}));
-                }
-            });
-            lock.lock();
-            progress_at_ = Steady::now();
+    std::string report_of_dropped() const MOTET_REQUIRES(state_mutex_) {
+        if (dropped_ == 0) {
+            return {};
         }
-        running_ = false;
-        idle_.notify_all();
+        const std::string text =
+            std::to_string(dropped_) + " lines of the log were dropped: standard error was not read in time";
+        return format_log_line({LogLevel::warning, log_time(), "motet", "system", text});
     }
+
+    // The next accepted line reports the dropped ones. If none has come when the queue runs empty, this does it.
+    void sink_it_(const spdlog::details::log_msg &message) override {
+        write_whole_line({message.payload.data(), message.payload.size()});
+        std::unique_lock lock(state_mutex_);
+        bytes_ -= message.payload.size();
+        std::string report;
+        if (lines_ == 1 && dropped_ > 0 &&
+            if_memory_allows([&]() MOTET_REQUIRES(state_mutex_) { report = report_of_dropped(); })) {
+            dropped_ = 0;
+            lock.unlock();
+            write_whole_line(report);
+            lock.lock();
+        }
+        progress_at_ = Steady::now();
+        if (--lines_ == 0) {
+            idle_.notify_all();
+        }
+    }
+
+    void flush_() override {}
 
     const uint32_t fork_depth_ = fork_depth();
     [[maybe_unused]] ErrorWriter *const of_parent_;  // so that it is not a leak
-    std::mutex mutex_;
+    const std::shared_ptr<spdlog::async_logger> logger_ = std::make_shared<spdlog::async_logger>(
+        "", spdlog::sink_ptr(spdlog::sink_ptr(), this), std::weak_ptr<spdlog::details::thread_pool>());
+    std::mutex state_mutex_;
     std::condition_variable idle_;
-    std::deque<Line> lines_ MOTET_GUARDED_BY(mutex_);
-    size_t size_ MOTET_GUARDED_BY(mutex_) = 0;  // of lines_, in bytes
-    std::thread thread_ MOTET_GUARDED_BY(mutex_);
-    bool running_ MOTET_GUARDED_BY(mutex_) = false;  // if no thread can be started, the lines wait for the next one
-    Steady::time_point progress_at_ MOTET_GUARDED_BY(mutex_);
+    std::unique_ptr<spdlog::details::thread_pool> pool_ MOTET_GUARDED_BY(state_mutex_);
+    size_t lines_ MOTET_GUARDED_BY(state_mutex_) = 0;    // in the queue, or being written
+    size_t bytes_ MOTET_GUARDED_BY(state_mutex_) = 0;    // of those lines
+    size_t dropped_ MOTET_GUARDED_BY(state_mutex_) = 0;  // and not reported yet
+    Steady::time_point progress_at_ MOTET_GUARDED_BY(state_mutex_);
 };
 
 }  // namespace
 
-void write_to_standard_error(std::string line) {
+void print_log_line(const LogLine &line) {
     struct stat kind {};
     if (fstat(STDERR_FILENO, &kind) == 0 && S_ISREG(kind.st_mode)) {
-        write_whole_line(line);
+        write_whole_line(format_log_line(line));
     } else {
-        ErrorWriter::of_process().add(std::move(line));
+        ErrorWriter::of_process().add(format_log_line(line));
     }
 }
 
 void flush_standard_error() {
-    (void)if_memory_allows([] { ErrorWriter::of_process().flush(); });
+    (void)if_memory_allows([] { ErrorWriter::of_process().drain(); });
 }
 
 }  // namespace motet

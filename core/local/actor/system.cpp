@@ -5,6 +5,7 @@
 
 #include "core/base/log_queue.h"
 #include "core/base/random.h"
+#include "core/base/standard_error.h"
 #include "core/base/thread.h"
 #include "core/local/actor/ask/wait_graph.h"
 #include "core/local/actor/cell.h"

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "core/base/log_queue.h"
+#include "core/base/standard_error.h"
 
 namespace motet {
 namespace {
