@@ -30,7 +30,7 @@ motet_error_t *motet_quorum_lease_open(motet_system_t *system, motet_quorum_leas
 }
 
 int64_t motet_quorum_lease_epoch(const motet_quorum_lease_t *lease) {
-    return lease == nullptr || lease->inherited() ? 0 : static_cast<int64_t>(lease->cluster->fence());
+    return lease == nullptr || lease->inherited() ? 0 : static_cast<int64_t>(lease->cluster->fencing_token());
 }
 
 int64_t motet_quorum_lease_takeover_wait(const motet_quorum_lease_t *lease, uint64_t uid) {

@@ -34,7 +34,7 @@ struct ClusterWithDeaths {
     bool may_take_over(uint32_t slot, uint64_t from) const {
         const Now now{simulation.life(slot).clock.local(simulation.scheduler.now().mono), 0};
         const Result<Nanos> wait = machine(slot).takeover_wait(now, from);
-        return wait.ok() && wait.value() == 0 && machine(slot).fence().valid_until() > now.mono;
+        return wait.ok() && wait.value() == 0 && machine(slot).quorum_lease().valid_until() > now.mono;
     }
 
     ClusterSimulation simulation;
@@ -44,8 +44,8 @@ struct ClusterWithDeaths {
 // All others end, the one with the lowest address included. In the second round, the quorum lease is long.
 TEST(DeadMembers, LastMemberTakesOverWithoutAVote) {
     ClusterSettings settings = ClusterSettings::from(Config()).value();
-    for (const Nanos lease : {settings.fence.duration, 60 * kSecond}) {
-        settings.fence.duration = lease;
+    for (const Nanos lease : {settings.quorum_lease.duration, 60 * kSecond}) {
+        settings.quorum_lease.duration = lease;
         for (uint64_t seed = 1; seed <= 12; ++seed) {
             const auto last = static_cast<uint32_t>(1 + seed % 4);
             ClusterWithDeaths cluster(seed, last + 1, settings);

@@ -17,7 +17,7 @@ class FencingTokens {
     // Call it whenever a node handles a message for a key.
     void check(const Cluster &node, const std::string &key) {
         const Id128 cluster = node.inspect([](const Membership &machine, Now) { return machine.cluster(); });
-        const Write write{node.self().uid, node.fence()};
+        const Write write{node.self().uid, node.fencing_token()};
         const Write before = std::exchange(last_[{cluster, key}], write);
         EXPECT_GE(write.token, before.token + (write.node == before.node ? 0 : 1))
             << "the token of " << key << " on " << node.self().address.text();

@@ -110,7 +110,7 @@ void Invariants::after(const Life &life, const std::vector<Effect> &effects) {
         }
         check_returns_are_told(life, observer);
     }
-    check_fences(life);
+    check_quorum_leases(life);
     check_singleton(life);
     observer.checked = state.fingerprint();
     observer.checked_changes = state.changes().count();
@@ -369,12 +369,12 @@ void Invariants::check_returns_are_told(const Life &life, Observer &observer) {
 }
 
 // Uses true time. A process may act until its own clock forbids it, and finish one more act, even after a pause.
-void Invariants::check_fences(const Life &life) {
+void Invariants::check_quorum_leases(const Life &life) {
     const Nanos now = simulation_.scheduler.now().mono;
-    const Fence &fence = life.machine->fence();
+    const QuorumLease &quorum_lease = life.machine->quorum_lease();
     const uint64_t uid = life.machine->self().uid;
-    if (fence.valid_until() > life.clock.local(now)) {
-        observers_[uid].fence_epoch = fence.epoch();
+    if (quorum_lease.valid_until() > life.clock.local(now)) {
+        observers_[uid].quorum_lease_epoch = quorum_lease.epoch();
     }
     if (two_sides_allowed_ || overlap_allowed_) {
         return;
@@ -401,12 +401,12 @@ void Invariants::check_takeover(const Life &by, const Life &from) {
     if (!wait.ok() || wait.value() > 0) {
         return;
     }
-    const Nanos until = from.machine->fence().valid_until();
-    if (until > 0 && until + from.machine->settings().fence.margin > from.clock.local(now)) {
+    const Nanos until = from.machine->quorum_lease().valid_until();
+    if (until > 0 && until + from.machine->settings().quorum_lease.margin > from.clock.local(now)) {
         fail("no node takes over from one that may still act",
              by.machine->self().address.text() + " for " + self.address.text());
     }
-    if (by.machine->fence().epoch() <= observers_[self.uid].fence_epoch) {
+    if (by.machine->quorum_lease().epoch() <= observers_[self.uid].quorum_lease_epoch) {
         fail("a node that takes over has a higher epoch",
              by.machine->self().address.text() + " for " + self.address.text());
     }
@@ -452,7 +452,7 @@ void Invariants::check_singleton(const Life &life) {
         }
         singletons_[uid] = life.slot;
     }
-    if (machine.fence().valid_until() <= local || two_sides_allowed_ || overlap_allowed_) {
+    if (machine.quorum_lease().valid_until() <= local || two_sides_allowed_ || overlap_allowed_) {
         return;
     }
     std::erase_if(singletons_, [this](const auto &entry) {
@@ -460,9 +460,9 @@ void Invariants::check_singleton(const Life &life) {
     });
     for (const auto &[holder, slot] : singletons_) {
         const Life &other = simulation_.life(slot);
-        const Nanos until = other.machine->fence().valid_until();
+        const Nanos until = other.machine->quorum_lease().valid_until();
         if (slot != life.slot && other.machine->cluster() == machine.cluster() && until > 0 &&
-            until + other.machine->settings().fence.margin > other.clock.local(now)) {
+            until + other.machine->settings().quorum_lease.margin > other.clock.local(now)) {
             fail("a cluster has one singleton",
                  machine.self().address.text() + " and " + other.machine->self().address.text() + " have it");
         }
@@ -508,7 +508,7 @@ bool Invariants::survives(const Life &life, const Life &opponent) {
     std::optional<Nanos> &since = observers_[machine.self().uid].opposed_since;
     since = since.value_or(now);
     const Member *member = machine.state().find(opponent.machine->self().uid);
-    return !member || member->removed() || machine.fence().valid_until() > life.clock.local(now) ||
+    return !member || member->removed() || machine.quorum_lease().valid_until() > life.clock.local(now) ||
            now - *since >= limits.window + machine.settings().downing.grace_period;
 }
 

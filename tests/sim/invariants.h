@@ -52,7 +52,7 @@ class Invariants final : public ClusterSimulation::Checker {
         never_down_ = std::move(claim);
     }
     void allow_two_sides() { two_sides_allowed_ = true; }
-    // Allows this because clocks run faster or slower than the fence allows for.
+    // Allows this because clocks run faster or slower than the quorum lease allows for.
     void allow_overlap() { overlap_allowed_ = true; }
     Limits limits;
 
@@ -74,8 +74,8 @@ class Invariants final : public ClusterSimulation::Checker {
         std::set<uint64_t> checked_unreachable;
         std::map<uint64_t, Returns> returns;
         std::set<uint64_t> told_unreachable;
-        uint64_t fence_epoch = 0;  // the highest epoch under which it could act
-        Id128 divided;             // the fingerprint of the state for which is_incumbent is valid
+        uint64_t quorum_lease_epoch = 0;  // the highest epoch under which it could act
+        Id128 divided;                    // the fingerprint of the state for which is_incumbent is valid
         bool is_incumbent = false;
         std::optional<Nanos> opposed_since;  // see are_opposed()
     };
@@ -96,7 +96,7 @@ class Invariants final : public ClusterSimulation::Checker {
     bool are_opposed(const Membership &one, const Membership &other) const;
     bool survives(const Life &life, const Life &opponent);
     void check_no_two_sides(const Life &life);
-    void check_fences(const Life &life);
+    void check_quorum_leases(const Life &life);
     void check_takeover(const Life &by, const Life &from);
     bool is_given_up_by(const std::vector<UniqueAddress> &others, const State &state) const;
     void check_singleton(const Life &life);

@@ -46,7 +46,7 @@ class Replay {
         const auto acts = [this](const std::vector<uint32_t> &side) {
             return std::any_of(side.begin(), side.end(), [this](uint32_t node) {
                 const Life *life = simulation_.active(node) ? &simulation_.life(node) : nullptr;
-                return life && life->machine->fence().valid_until() > life->clock.local(now());
+                return life && life->machine->quorum_lease().valid_until() > life->clock.local(now());
             });
         };
         simulation_.scheduler.run_for(10 * kSecond);

@@ -403,14 +403,15 @@ TEST(Partitions, GetHigherTokensBeyondThoseOfAnEpoch) {
     bank.pay_in(200 * kMillisecond);
     bank.run_for(10 * kSecond);
     Cluster &first = *bank.nodes[1]->cluster();
-    const uint64_t next_epoch = (first.fence() / SharedFence::kTokensPerEpoch + 1) * SharedFence::kTokensPerEpoch;
+    const uint64_t next_epoch =
+        (first.fencing_token() / SharedQuorumLease::kTokensPerEpoch + 1) * SharedQuorumLease::kTokensPerEpoch;
     ASSERT_TRUE(first.raise_token_above(next_epoch - 2));
     EXPECT_FALSE(first.raise_token_above(next_epoch - 1));
     bank.set_share(1, 0);
     bank.set_share(2, 100);
     bank.run_for(10 * kSecond);
     EXPECT_EQ(bank.spread(), (std::map<uint8_t, size_t>{{2, Bank::kPartitions}}));
-    EXPECT_GE(bank.nodes[2]->cluster()->fence(), next_epoch);
+    EXPECT_GE(bank.nodes[2]->cluster()->fencing_token(), next_epoch);
     bank.simulation.crash(2);
     bank.run_for(30 * kSecond);
     EXPECT_FALSE(bank.spread().contains(2));

@@ -269,7 +269,7 @@ TEST(PlanMutant, ALoserThatStaysTooLongIsNoticed) {
 TEST(PlanMutant, ALoserThatMayStillActIsNoticed) {
     EXPECT_TRUE(notices_a_loser_that_waits({[](ClusterSimulation &simulation, Invariants &invariants) {
         invariants.allow_overlap();
-        simulation.settings().fence.duration = 60 * kSecond;
+        simulation.settings().quorum_lease.duration = 60 * kSecond;
     }}));
 }
 
@@ -314,7 +314,7 @@ TEST(PlanMutant, TwoNodesThatActAtOnceAreNoticed) {
     plan.faults.push_back({.at = 2 * kSecond, .verb = Verb::start, .nodes = {1, 2, 3}});
     EXPECT_TRUE(notices("no node takes over from one that may still act", plan,
                         {[](ClusterSimulation &simulation, Invariants &) {
-                            Nanos &duration = simulation.settings().fence.duration;
+                            Nanos &duration = simulation.settings().quorum_lease.duration;
                             const Nanos usual = std::exchange(duration, 60 * kSecond);
                             simulation.scheduler.at(kSecond, [&duration, usual] { duration = usual; });
                         }}));
@@ -336,7 +336,7 @@ TEST(PlanMutant, ANodeThatNeverAgreesIsNoticed) {
 
 TEST(PlanMutant, ANodeThatNeverMayActIsNoticed) {
     EXPECT_TRUE(notices("at the end all members may act", with({}),
-                        with_settings([](ClusterSettings &settings) { settings.fence.duration = 0; })));
+                        with_settings([](ClusterSettings &settings) { settings.quorum_lease.duration = 0; })));
 }
 
 TEST(PlanMutant, AMalformedPacketIsNoticed) {

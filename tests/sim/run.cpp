@@ -235,10 +235,10 @@ class Run {
         });
     }
 
-    // Whether the fence lets a member act.
+    // Whether the quorum lease lets a member act.
     bool may_act(uint32_t slot) const {
         const Life &life = simulation_.life(slot);
-        return life.machine->fence().valid_until() > life.clock.local(now());
+        return life.machine->quorum_lease().valid_until() > life.clock.local(now());
     }
 
     // Whether the member may act, or has too few others for that.

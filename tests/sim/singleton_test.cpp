@@ -210,11 +210,11 @@ TEST_F(SingletonAlone, IsOnTheOldestOfThoseThatHaveSpawnedIt) {
     EXPECT_TRUE(oldest->system().dead_letters().counts().empty());
 
     const Ptr<Node> younger = std::exchange(node_, oldest);
-    const uint64_t token = younger->cluster()->fence();
+    const uint64_t token = younger->cluster()->fencing_token();
     EXPECT_TRUE(spawn(journal(), {{"singleton", "on"}}).ok());
     simulation_.scheduler.run_for(3 * kSecond);
     EXPECT_EQ(tell(till, {"b"}), "begins b ");
-    EXPECT_GT(oldest->cluster()->fence(), token);
+    EXPECT_GT(oldest->cluster()->fencing_token(), token);
     EXPECT_TRUE(till->children().empty());
 }
 

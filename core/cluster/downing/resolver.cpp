@@ -311,8 +311,8 @@ void SplitBrainResolver::conclude(std::vector<uint64_t> down, const char *why, S
 
 // Perhaps no side has won: the whole network has failed, or the missing nodes are being restarted. Then all continue if
 // they return in time. A node that the others have removed meanwhile is notified when it sends them a packet, and ends
-// its wait. Until then it has no quorum lease, see Fence. The first nodes that return must not remove the rest, whose
-// connections may need longer.
+// its wait. Until then it has no quorum lease, see QuorumLease. The first nodes that return must not remove the rest,
+// whose connections may need longer.
 bool SplitBrainResolver::waits_for_the_others(Nanos now, bool loses, Nanos window) {
     if (settings_.strategy == DowningStrategy::down_all) {
         return false;

@@ -94,7 +94,8 @@ template <typename Input> void Cluster::feed(Input input) {
     machine_.set_acts(acts_.load(std::memory_order_relaxed) > 0);
     const Now now = system_->clock().now();
     input(machine_, now);
-    fence_.publish(machine_.fence());  // before any packet: a leave notice may report that this node stopped acting
+    quorum_lease_.publish(
+        machine_.quorum_lease());  // before any packet: a leave notice may report that this node stopped acting
     bool moved = false;
     bool has_event = false;
     for (Effect &effect : machine_.take_effects()) {
@@ -117,7 +118,7 @@ template <typename Input> void Cluster::feed(Input input) {
             work_.emplace_back(Effect(NotifyModules{}));
         }
     }
-    if (readiness_.update(now.mono, fence() != 0 && system_->extensions().are_ready())) {
+    if (readiness_.update(now.mono, fencing_token() != 0 && system_->extensions().are_ready())) {
         work_.emplace_back(Rise{});
     }
     timer_.set(daemon_, machine_.next_deadline());
@@ -137,13 +138,13 @@ Result<Nanos> Cluster::takeover_wait(uint64_t uid) const {
 
 // The next epoch begins when half of the tokens are used, so that a quorum usually knows it before it is needed.
 bool Cluster::raise_token_above(uint64_t token) {
-    constexpr uint64_t kPerEpoch = SharedFence::kTokensPerEpoch;
+    constexpr uint64_t kPerEpoch = SharedQuorumLease::kTokensPerEpoch;
     const std::lock_guard lock(mutex_);
     machine_.raise_epoch((token + kPerEpoch / 2) / kPerEpoch);
-    if (machine_.fence().epoch() < (token + 1) / kPerEpoch) {
+    if (machine_.quorum_lease().epoch() < (token + 1) / kPerEpoch) {
         return false;
     }
-    fence_.raise(token + 1);
+    quorum_lease_.raise(token + 1);
     return true;
 }
 
@@ -389,7 +390,7 @@ void Cluster::stop() {
     std::unique_lock lock(mutex_);
     changed_.wait(lock, [this]() MOTET_REQUIRES(mutex_) { return !working_; });
     stopped_ = true;
-    fence_.close();
+    quorum_lease_.close();
     timer_.cancel();
     changed_.notify_all();
     milestones_.close();

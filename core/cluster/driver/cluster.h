@@ -16,7 +16,7 @@
 
 #include "core/base/lock_check.h"
 #include "core/cluster/downing/lease.h"
-#include "core/cluster/downing/shared_fence.h"
+#include "core/cluster/downing/shared_quorum_lease.h"
 #include "core/cluster/driver/available_members.h"
 #include "core/cluster/driver/discovery.h"
 #include "core/cluster/driver/event_log.h"
@@ -70,10 +70,10 @@ class Cluster final : public RefCounted {
 
     // Returns the fencing token if this node holds its quorum lease now, else 0. Can be called from any thread,
     // and takes no lock.
-    uint64_t fence() const { return fence_.token(system_->clock()); }
-    const SharedFence &shared_fence() const { return fence_; }
+    uint64_t fencing_token() const { return quorum_lease_.token(system_->clock()); }
+    const SharedQuorumLease &quorum_lease() const { return quorum_lease_; }
     // Makes the fencing token of this node higher than that of another member. Returns false if a quorum must first
-    // know the epoch of that token: try again later. REQUIRES: token is at most SharedFence::kLastToken.
+    // know the epoch of that token: try again later. REQUIRES: token is at most SharedQuorumLease::kLastToken.
     bool raise_token_above(uint64_t token);
     std::string hindrance() const;  // see Membership
     // Adds to the number of running activities that no two nodes may do at once. A negative number ends that many. Can
@@ -151,7 +151,7 @@ class Cluster final : public RefCounted {
     LeaseHolder lease_;
     const Ptr<Lookup> lookup_;
     Ptr<Cell> daemon_;
-    SharedFence fence_;
+    SharedQuorumLease quorum_lease_;
     std::atomic<int64_t> acts_{0};
     Milestones milestones_;
     PacketSender packets_;  // used by the thread that carries out the effects

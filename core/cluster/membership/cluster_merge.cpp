@@ -47,7 +47,7 @@ void ClusterMerge::on_foreign_hello(Now now, const Packet &packet, const Address
 // Each side has replaced all members that the other one knows. Unlike a newcomer whose admission is on its way, the
 // other side has an oldest member that this one does not know.
 void ClusterMerge::on_hello_of_stranger(Now now, const Packet &packet, const Address &from, const Hello &hello) {
-    const bool both_act = !hello.cut_off && takeover_.fence().valid_until() > now.mono;
+    const bool both_act = !hello.cut_off && takeover_.quorum_lease().valid_until() > now.mono;
     const bool both_too_small = hello.cut_off && takeover_.is_cut_off(now) && !takeover_.may_have_lost(now);
     if ((both_act || both_too_small) && seeds_.are_shared_with(from, hello.seeds)) {
         send_claim(packet, from);
@@ -59,7 +59,7 @@ void ClusterMerge::on_hello_of_stranger(Now now, const Packet &packet, const Add
 // knows would tell it only that it is Down.
 bool ClusterMerge::may_hide_own_removal(Now now, const Member &sender, const Gossip &gossip) const {
     const Member &own = *node_.own();
-    const bool may_know_of_a_removal = gossip.epoch > takeover_.fence().epoch();
+    const bool may_know_of_a_removal = gossip.epoch > takeover_.quorum_lease().epoch();
     if (own.up_number == 0 || sender.up_number != 0 || !may_know_of_a_removal || takeover_.is_up_to_date(now)) {
         return false;
     }
@@ -89,7 +89,7 @@ bool ClusterMerge::check_gossip(Now now, const Packet &packet, const Address &fr
     const std::optional<Member> own = member_in(gossip, node_.self().uid);
     if (removed && gossip.answers == 0) {
         node_.send(from, packet.from, compose_tombstone(state, node_.cluster(), packet.from));
-    } else if (own && own->removed() && (removed || takeover_.fence().valid_until() > now.mono)) {
+    } else if (own && own->removed() && (removed || takeover_.quorum_lease().valid_until() > now.mono)) {
         send_claim(packet, from);  // another side, which may have no members left that this one knows
     } else if (!removed) {         // the member that admitted it may have ended before any gossip: invite it again
         node_.send(from, packet.from, seeds_.hello(now));

@@ -72,7 +72,7 @@ void Leaving::end(bool downed) {
     }
     node_.end();
     if (!acts_) {  // else its quorum lease expires, and the others wait for that
-        takeover_.close_fence();
+        takeover_.close_quorum_lease();
     }
     node_.set_unreachable({});
     ClusterEvent shutting_down{ClusterEvent::Kind::shutting_down};

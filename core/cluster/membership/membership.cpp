@@ -129,8 +129,8 @@ void Membership::pass_on(Now now, const Packet &packet, const Address &from) {
                        leaving_.on_leave_notice(now, packet, notice);
                        settled_ = {};  // the state may be the same, but the departed member no longer counts
                    },
-                   [&](const FenceRequest &request) { takeover_.on_fence_request(now, packet, request); },
-                   [&](const FenceReply &reply) { takeover_.on_fence_reply(now, packet, reply); },
+                   [&](const QuorumLeaseRequest &request) { takeover_.on_quorum_lease_request(now, packet, request); },
+                   [&](const QuorumLeaseReply &reply) { takeover_.on_quorum_lease_reply(now, packet, reply); },
                    [&](const Claim &claim) { merge_.on_claim(now, packet, from, claim); },
                },
                packet.body);
@@ -178,7 +178,7 @@ void Membership::run_parts(Now now) {
     downing_.run(now, found,
                  !SplitBrainResolver::is_whole(found) && reachability_.misses_another(now, downing_.silent()));
     gossip_.run(now);
-    takeover_.renew_fence(now);
+    takeover_.renew_quorum_lease(now);
     takeover_.mark_expired(now);
     seeds_.find_lost_nodes(now);
     node_.state().retire_tombstones(now.mono);

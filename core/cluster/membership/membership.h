@@ -71,14 +71,14 @@ class Membership {
     std::string hindrance(Now now) const;
 
     // The quorum lease: whether this node may do work that no two nodes may do at once.
-    const Fence &fence() const { return takeover_.fence(); }
+    const QuorumLease &quorum_lease() const { return takeover_.quorum_lease(); }
     // Begins an epoch without a removal. It spreads with the next gossip.
     void raise_epoch(uint64_t epoch) { node_.state().raise_epoch(epoch); }
     // Sets whether this node does such work now. If it still does when its membership ends, the others wait until its
     // quorum lease has expired.
     void set_acts(bool acts) { leaving_.set_acts(acts); }
     // Returns how long this node must wait until it may continue the work of a removed member; 0: it may now, if its
-    // fence is valid. Errors: INVALID_STATE (that is still a member, or this node is not one), NOT_FOUND.
+    // quorum lease is valid. Errors: INVALID_STATE (that is still a member, or this node is not one), NOT_FOUND.
     Result<Nanos> takeover_wait(Now now, uint64_t uid) const;
     // See Takeover.
     Nanos exclusive_wait(Now now) const { return takeover_.exclusive_wait(now); }

@@ -141,8 +141,8 @@ Result<ClusterSettings> ClusterSettings::from(const Config &config) {
     phi.first_estimate = config.duration("cluster.failure-detector.expected-response");
     settings.flap_damping = config.duration("cluster.flap-damping");
     settings.downing = downing_settings(config);
-    settings.fence.duration = config.duration("cluster.quorum-lease.duration");
-    settings.fence.margin = config.duration("cluster.quorum-lease.margin");
+    settings.quorum_lease.duration = config.duration("cluster.quorum-lease.duration");
+    settings.quorum_lease.margin = config.duration("cluster.quorum-lease.margin");
     return settings;
 }
 
@@ -187,8 +187,8 @@ Status ClusterSettings::check_fit() const {
                    milliseconds(silence) + ", or 0");
     }
     const Nanos tick = std::min(gossip_interval, leader_interval);
-    if (fence.duration < 12 * tick) {
-        return bad("cluster.quorum-lease.duration of " + milliseconds(fence.duration) +
+    if (quorum_lease.duration < 12 * tick) {
+        return bad("cluster.quorum-lease.duration of " + milliseconds(quorum_lease.duration) +
                    " is too short to be renewed in time with a cluster.gossip-interval or cluster.leader-interval of " +
                    milliseconds(tick) + "; expected at least " + milliseconds(12 * tick));
     }

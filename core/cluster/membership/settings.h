@@ -7,7 +7,7 @@
 
 #include "core/base/config/config.h"
 #include "core/cluster/downing/downing.h"
-#include "core/cluster/downing/fence.h"
+#include "core/cluster/downing/quorum_lease.h"
 #include "core/cluster/membership/join.h"
 #include "core/cluster/membership/monitor.h"
 #include "core/cluster/state/compatibility.h"
@@ -28,7 +28,7 @@ struct ClusterSettings {
     size_t monitors_per_member = 6;     // of each member
     Nanos flap_damping = 64 * kSecond;  // see FlapDamping
     DowningSettings downing;
-    FenceSettings fence;
+    QuorumLeaseSettings quorum_lease;
     Nanos gossip_interval = 200 * kMillisecond;  // while a member has not seen the present state
     Nanos leader_interval = 200 * kMillisecond;  // between two checks for leader actions
     Nanos idle_interval = 1 * kSecond;           // between two rounds of gossip once all have seen it

@@ -4,23 +4,23 @@
 
 namespace motet {
 
-void Takeover::renew_fence(Now now) {
-    for (const Fence::Sending &sending : fence_.renew(now.mono, node_.view())) {
+void Takeover::renew_quorum_lease(Now now) {
+    for (const QuorumLease::Sending &sending : quorum_lease_.renew(now.mono, node_.view())) {
         node_.send(sending.to, sending.body);
     }
 }
 
-void Takeover::on_fence_request(Now now, const Packet &packet, const FenceRequest &request) {
-    node_.send(packet.from, fence_.answer(packet.from, request, now.mono, node_.view()));
+void Takeover::on_quorum_lease_request(Now now, const Packet &packet, const QuorumLeaseRequest &request) {
+    node_.send(packet.from, quorum_lease_.answer(packet.from, request, now.mono, node_.view()));
 }
 
-void Takeover::on_fence_reply(Now now, const Packet &packet, const FenceReply &reply) {
-    fence_.answered(packet.from, reply, now.mono);
+void Takeover::on_quorum_lease_reply(Now now, const Packet &packet, const QuorumLeaseReply &reply) {
+    quorum_lease_.answered(packet.from, reply, now.mono);
 }
 
 bool Takeover::is_cut_off(Now now) const {
     const Member *own = node_.own();
-    return own && own->full() && fence_.valid_until() <= now.mono;
+    return own && own->full() && quorum_lease_.valid_until() <= now.mono;
 }
 
 bool Takeover::may_have_lost(Now now) const {
@@ -34,18 +34,18 @@ bool Takeover::may_have_lost(Now now) const {
 }
 
 bool Takeover::is_up_to_date(Now now) const {
-    const Nanos quorum_at = fence_.valid_until() - node_.settings().fence.duration;
+    const Nanos quorum_at = quorum_lease_.valid_until() - node_.settings().quorum_lease.duration;
     const auto may_have_decided = [&](const MemberRef &member) {
         return now.mono >= quorum_at + member->decision_ms * kMillisecond;
     };
     const Members &members = node_.state().members();
-    return fence_.valid_until() > 0 && std::none_of(members.begin(), members.end(), may_have_decided);
+    return quorum_lease_.valid_until() > 0 && std::none_of(members.begin(), members.end(), may_have_decided);
 }
 
 void Takeover::mark_expired(Now now) {
     std::vector<uint64_t> expired;
     node_.state().tombstones().each([&](const MemberRef &member, const Removal &removal) {
-        if (!member->inactive && now.mono < fence_.valid_until() && wait_for(now, *member, removal) == 0) {
+        if (!member->inactive && now.mono < quorum_lease_.valid_until() && wait_for(now, *member, removal) == 0) {
             expired.push_back(member->uid());
         }
     });
@@ -68,18 +68,18 @@ Result<Nanos> Takeover::wait_for(Now now, uint64_t uid) const {
 // An inactive member had stopped acting before. All others may continue until their quorum lease has expired, and for
 // one more action.
 Nanos Takeover::wait_for(Now now, const Member &removed, const Removal &removal) const {
-    const FenceSettings &fence = node_.settings().fence;
-    const Nanos wait = removed.inactive ? fence.margin : fence.wait();
+    const QuorumLeaseSettings &quorum_lease = node_.settings().quorum_lease;
+    const Nanos wait = removed.inactive ? quorum_lease.margin : quorum_lease.wait();
     const Nanos left = std::max<Nanos>(removal.at + wait - now.mono, 0);
     // The epoch that it gave to storage must be lower than the one of this node.
-    return fence_.epoch() < removal.epoch ? std::max(left, node_.settings().gossip_interval) : left;
+    return quorum_lease_.epoch() < removal.epoch ? std::max(left, node_.settings().gossip_interval) : left;
 }
 
 Nanos Takeover::exclusive_wait(Now now) const {
     // When all have seen that this node is Up, every member that becomes Up later is younger, and knows of it.
     const uint32_t age = node_.own()->up_number;
     if (age == 0 || age > node_.state().settled_up_number() || is_ending(node_.state().members()) ||
-        fence_.valid_until() <= now.mono) {
+        quorum_lease_.valid_until() <= now.mono) {
         return node_.settings().gossip_interval;
     }
     Nanos wait = 0;

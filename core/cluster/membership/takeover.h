@@ -1,9 +1,9 @@
-// Takeover decides when a node may continue the work of another one. It uses the fence: the quorum lease of a removed
+// Takeover decides when a node may continue the work of another one. It uses the quorum lease: that of a removed
 // member expires after a known time.
-// Knows: the fence, and removed members. Must never know: the work, and which node continues it.
+// Knows: the quorum lease, and removed members. Must never know: the work, and which node continues it.
 #pragma once
 
-#include "core/cluster/downing/fence.h"
+#include "core/cluster/downing/quorum_lease.h"
 #include "core/cluster/membership/local_node.h"
 
 namespace motet {
@@ -11,14 +11,15 @@ namespace motet {
 class Takeover {
   public:
     explicit Takeover(LocalNode &node)
-        : node_(node), fence_(node.settings().fence, node.settings().downing, node.settings().soonest_decision()) {}
+        : node_(node),
+          quorum_lease_(node.settings().quorum_lease, node.settings().downing, node.settings().soonest_decision()) {}
 
-    const Fence &fence() const { return fence_; }
+    const QuorumLease &quorum_lease() const { return quorum_lease_; }
     // Renews this node's quorum lease. Call it often.
-    void renew_fence(Now now);
-    void on_fence_request(Now now, const Packet &packet, const FenceRequest &request);
-    void on_fence_reply(Now now, const Packet &packet, const FenceReply &reply);
-    void close_fence() { fence_.close(); }
+    void renew_quorum_lease(Now now);
+    void on_quorum_lease_request(Now now, const Packet &packet, const QuorumLeaseRequest &request);
+    void on_quorum_lease_reply(Now now, const Packet &packet, const QuorumLeaseReply &reply);
+    void close_quorum_lease() { quorum_lease_.close(); }
 
     // Whether this node reaches too few members for any of them to act. A node that joins does not know that.
     bool is_cut_off(Now now) const;
@@ -48,7 +49,7 @@ class Takeover {
     Nanos wait_for(Now now, const Member &removed, const Removal &removal) const;
 
     LocalNode &node_;
-    Fence fence_;
+    QuorumLease quorum_lease_;
 };
 
 }  // namespace motet

@@ -122,13 +122,13 @@ struct PacketPacker {
         head(1);
         field(0).pack(notice.acts);
     }
-    void operator()(const FenceRequest &request) {
+    void operator()(const QuorumLeaseRequest &request) {
         head(3);
         field(0).pack(request.asked);
         field(1).pack(request.stamp);
         field(2).pack(request.epoch);
     }
-    void operator()(const FenceReply &reply) {
+    void operator()(const QuorumLeaseReply &reply) {
         head(4);
         field(0).pack(reply.asked);
         field(1).pack(reply.stamp);
@@ -248,11 +248,11 @@ Body read_body(PacketKind kind, uint64_t from, uint64_t to, MapReader &map) {
         return ProbeRequest{map.number32(first, "sequence"), map.number64(first + 1, "subject")};
     case PacketKind::leave_notice:
         return LeaveNotice{map.boolean(first, "acts")};
-    case PacketKind::fence_request:
-        return FenceRequest{map.time(first, "asked"), map.time(first + 1, "stamp"), read_epoch(map, first + 2)};
-    case PacketKind::fence_reply:
-        return FenceReply{map.time(first, "asked"), map.time(first + 1, "stamp"), map.time(first + 2, "left"),
-                          read_epoch(map, first + 3)};
+    case PacketKind::quorum_lease_request:
+        return QuorumLeaseRequest{map.time(first, "asked"), map.time(first + 1, "stamp"), read_epoch(map, first + 2)};
+    case PacketKind::quorum_lease_reply:
+        return QuorumLeaseReply{map.time(first, "asked"), map.time(first + 1, "stamp"), map.time(first + 2, "left"),
+                                read_epoch(map, first + 3)};
     case PacketKind::claim:
         break;
     }
@@ -274,8 +274,8 @@ bool is_for_members_only(PacketKind kind) {
     case PacketKind::heartbeat_reply:
     case PacketKind::probe_request:
     case PacketKind::leave_notice:
-    case PacketKind::fence_request:
-    case PacketKind::fence_reply:
+    case PacketKind::quorum_lease_request:
+    case PacketKind::quorum_lease_reply:
         break;
     }
     return true;

@@ -33,8 +33,8 @@ enum class PacketKind : uint32_t {
     heartbeat_reply,
     probe_request,
     leave_notice,
-    fence_request,
-    fence_reply,
+    quorum_lease_request,
+    quorum_lease_reply,
     claim
 };
 
@@ -116,15 +116,15 @@ struct LeaveNotice {
 
 // Requests the quorum lease, and acknowledges the receiver. Each time is by the clock of the node that its comment
 // names.
-struct FenceRequest {
-    static constexpr PacketKind kKind = PacketKind::fence_request;
+struct QuorumLeaseRequest {
+    static constexpr PacketKind kKind = PacketKind::quorum_lease_request;
     Nanos asked = 0;     // by the sender's clock
     Nanos stamp = 0;     // by the receiver's clock: the newest stamp that the sender has from it
     uint64_t epoch = 0;  // the highest that the sender knows
 };
 
-struct FenceReply {
-    static constexpr PacketKind kKind = PacketKind::fence_reply;
+struct QuorumLeaseReply {
+    static constexpr PacketKind kKind = PacketKind::quorum_lease_reply;
     Nanos asked = 0;     // as in the request
     Nanos stamp = 0;     // by the sender's clock
     Nanos left = 0;      // the remaining duration of the quorum lease; 0: none is granted
@@ -139,7 +139,7 @@ struct Claim {
 };
 
 using Body = std::variant<Hello, Offer, Join, Refusal, Gossip, Heartbeat, HeartbeatReply, ProbeRequest, LeaveNotice,
-                          FenceRequest, FenceReply, Claim>;
+                          QuorumLeaseRequest, QuorumLeaseReply, Claim>;
 
 inline PacketKind kind_of(const Body &body) {
     return std::visit([](const auto &packet) { return packet.kKind; }, body);

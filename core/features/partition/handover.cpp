@@ -41,7 +41,7 @@ ByteVector encode_handover(const HandoverMessage &message) {
 // Returns nothing for other bytes. The fields refer to the input.
 std::optional<HandoverMessage> decode_handover(Bytes bytes) {
     const auto message = decode<HandoverMessage>(bytes);
-    return message && message->token <= SharedFence::kLastToken ? message : std::nullopt;
+    return message && message->token <= SharedQuorumLease::kLastToken ? message : std::nullopt;
 }
 
 std::string text_of(const std::set<size_t> &numbers) {

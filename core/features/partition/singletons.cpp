@@ -17,7 +17,7 @@ namespace {
 class QuorumLeaseGate final : public InputGate {
   public:
     explicit QuorumLeaseGate(Ptr<Cluster> cluster) : cluster_(std::move(cluster)) {}
-    bool allows_handlers() const override { return cluster_->fence() != 0; }
+    bool allows_handlers() const override { return cluster_->fencing_token() != 0; }
 
   private:
     const Ptr<Cluster> cluster_;
@@ -161,7 +161,7 @@ void Singletons::watch_right() {
             if (!all.cluster_ || all.running_.empty()) {
                 return;
             }
-            system = all.cluster_->fence() == 0 ? all.system_ : Ptr<System>();
+            system = all.cluster_->fencing_token() == 0 ? all.system_ : Ptr<System>();
             had_right = std::exchange(all.had_right_, !system);
             all.watch_right();
         }
@@ -169,7 +169,7 @@ void Singletons::watch_right() {
             system->dispatchers().polled().cancel_unlawful(had_right);
         }
     };
-    const Nanos next = std::max(cluster_->shared_fence().until(), system_->clock().mono() + kOften);
+    const Nanos next = std::max(cluster_->quorum_lease().until(), system_->clock().mono() + kOften);
     system_->timers().cancel(right_timer_);
     system_->timers().schedule_at(right_timer_, next, {look, Ptr<RefCounted>(this)});
 }
@@ -211,7 +211,7 @@ std::optional<Handover::Kept> Singletons::still_has(std::string_view path, std::
     if (!cluster || present.fingerprint.text() != state || cluster->version() != present) {
         return std::nullopt;
     }
-    kept.token = cluster->shared_fence().last_token();  // last, so that no actor that has ended had a higher one
+    kept.token = cluster->quorum_lease().last_token();  // last, so that no actor that has ended had a higher one
     return kept;
 }
 

@@ -41,7 +41,8 @@ std::shared_ptr<const Starter> make_starter(const PartitionSettings &settings, P
         };
         layout->check_post = [allocator](const durable::WriterQueue &own) { return allocator->check_post(own); };
         layout->may_claim = [allocator, cluster](int32_t number) {
-            return cluster->fence() != 0 && allocator->look(static_cast<size_t>(number)).is_owned_by(cluster->self());
+            return cluster->fencing_token() != 0 &&
+                   allocator->look(static_cast<size_t>(number)).is_owned_by(cluster->self());
         };
     }
     return std::make_shared<const Starter>(Starter{settings, std::move(actor), std::move(layout)});

@@ -290,7 +290,7 @@ void measure_cluster(MetricList &list, const Cluster &cluster, const ClusterSnap
                "0: this node is healthy. Above 0: it has wrongly suspected several members.")
         .add(snapshot.local_health);
     list.gauge("motet.cluster.quorum_lease.held", "Whether this node holds its quorum lease: 1 or 0.")
-        .add(cluster.fence() != 0);
+        .add(cluster.fencing_token() != 0);
     std::map<std::string, uint64_t> counts = snapshot.ignored;
     counts.merge(IgnoredPackets().counts());  // a snapshot has none until the membership has run
     Metric &ignored =

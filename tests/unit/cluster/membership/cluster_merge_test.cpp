@@ -112,8 +112,8 @@ TEST(ClusterMerge, MemberWithoutAQuorumTakesHarmlessChangesFromAnyMember) {
 TEST(ClusterMerge, MemberWithARecentQuorumTakesChangesOfVotesFromAnyMember) {
     Side side(1);
     enter(side.node, {make_member(3, MemberStatus::weakly_up), make_member(4)});
-    const FenceReply grant{kSecond, kSecond, side.node.settings().fence.duration, 0};
-    side.takeover.on_fence_reply(at(kSecond), {4, 1, grant}, grant);
+    const QuorumLeaseReply grant{kSecond, kSecond, side.node.settings().quorum_lease.duration, 0};
+    side.takeover.on_quorum_lease_reply(at(kSecond), {4, 1, grant}, grant);
     for (const Member &change : changes_of_votes()) {
         EXPECT_TRUE(side.takes(3, change, kSecond)) << status_name(change.status);
         EXPECT_FALSE(side.takes(3, change, 60 * kSecond)) << status_name(change.status);

@@ -201,7 +201,7 @@ TEST(Membership, LeavesGracefullyAlsoAsTheLeader) {
     EXPECT_EQ(status_at(two, 1), MemberStatus::exiting);
     EXPECT_TRUE(two.unreachable().empty());
     EXPECT_EQ(wire.count<BeginExit>(one), 1u);
-    EXPECT_GT(one.fence().valid_until(), wire.now.mono) << "it may have work to end";
+    EXPECT_GT(one.quorum_lease().valid_until(), wire.now.mono) << "it may have work to end";
     one.confirm_exit(wire.now);
     wire.run(3 * kSecond);
     EXPECT_TRUE(one.ended());
@@ -227,10 +227,10 @@ TEST(Membership, ANewMemberWaitsForThoseRemovedBeforeItCame) {
     Membership &four = wire.add(4, seeded({1}));
     wire.run(2 * kSecond);
     ASSERT_EQ(status_at(four, 4), MemberStatus::up);
-    ASSERT_GT(three.fence().valid_until(), wire.now.mono);
+    ASSERT_GT(three.quorum_lease().valid_until(), wire.now.mono);
     const Result<Nanos> wait = four.takeover_wait(wire.now, 3);
     ASSERT_TRUE(wait.ok()) << wait.status().message();
-    EXPECT_GT(wait.value(), three.fence().valid_until() - wire.now.mono);
+    EXPECT_GT(wait.value(), three.quorum_lease().valid_until() - wire.now.mono);
 }
 
 TEST(Membership, PauseIsReportedOnce) {

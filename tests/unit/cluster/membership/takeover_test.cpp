@@ -14,11 +14,11 @@ TEST(Takeover, WaitsUntilTheRemovedMemberMayNoLongerAct) {
     EXPECT_EQ(takeover.wait_for(at(0), 2).status().code(), Code::INVALID_STATE);
     EXPECT_EQ(takeover.wait_for(at(0), 9).status().code(), Code::NOT_FOUND);
     node.state().apply(make_member(2, MemberStatus::removed), kSecond);
-    const FenceSettings &fence = node.settings().fence;
-    EXPECT_EQ(takeover.wait_for(at(kSecond), 2).value(), fence.wait());
-    EXPECT_EQ(takeover.wait_for(at(2 * kSecond), 2).value(), fence.wait() - kSecond);
+    const QuorumLeaseSettings &quorum_lease = node.settings().quorum_lease;
+    EXPECT_EQ(takeover.wait_for(at(kSecond), 2).value(), quorum_lease.wait());
+    EXPECT_EQ(takeover.wait_for(at(2 * kSecond), 2).value(), quorum_lease.wait() - kSecond);
     EXPECT_EQ(takeover.may_still_act(at(kSecond)), std::vector<uint64_t>{2});
-    EXPECT_TRUE(takeover.may_still_act(at(kSecond + fence.wait())).empty());
+    EXPECT_TRUE(takeover.may_still_act(at(kSecond + quorum_lease.wait())).empty());
 }
 
 TEST(Takeover, WaitIsShortForAMemberThatHadStoppedActing) {
@@ -27,7 +27,7 @@ TEST(Takeover, WaitIsShortForAMemberThatHadStoppedActing) {
     Takeover takeover(node);
     node.state().mark_inactive(2);
     node.state().apply(make_member(2, MemberStatus::removed), kSecond);
-    EXPECT_EQ(takeover.wait_for(at(kSecond), 2).value(), node.settings().fence.margin);
+    EXPECT_EQ(takeover.wait_for(at(kSecond), 2).value(), node.settings().quorum_lease.margin);
 }
 
 // Returns how long a new member waits for member 2, after it has received its tombstone from a node.
@@ -43,7 +43,7 @@ TEST(Takeover, TombstoneSpreadsThatAMemberHadStoppedActing) {
     enter(node, {make_member(1), make_member(2)});
     node.state().mark_inactive(2);
     node.state().apply(make_member(2, MemberStatus::removed), kSecond);
-    EXPECT_EQ(wait_of_a_new_member(node), node.settings().fence.margin);
+    EXPECT_EQ(wait_of_a_new_member(node), node.settings().quorum_lease.margin);
 }
 
 TEST(Takeover, TombstoneSpreadsThatAQuorumLeaseHasExpired) {
@@ -52,12 +52,12 @@ TEST(Takeover, TombstoneSpreadsThatAQuorumLeaseHasExpired) {
     node.state().apply(make_member(2, MemberStatus::removed), kSecond);
     node.state().mark_all_seen();
     Takeover takeover(node);
-    const FenceSettings &fence = node.settings().fence;
-    takeover.renew_fence(at(fence.wait()));
-    takeover.mark_expired(at(kSecond + fence.wait() - 1));
-    EXPECT_EQ(wait_of_a_new_member(node), fence.wait());
-    takeover.mark_expired(at(kSecond + fence.wait()));
-    EXPECT_EQ(wait_of_a_new_member(node), fence.margin);
+    const QuorumLeaseSettings &quorum_lease = node.settings().quorum_lease;
+    takeover.renew_quorum_lease(at(quorum_lease.wait()));
+    takeover.mark_expired(at(kSecond + quorum_lease.wait() - 1));
+    EXPECT_EQ(wait_of_a_new_member(node), quorum_lease.wait());
+    takeover.mark_expired(at(kSecond + quorum_lease.wait()));
+    EXPECT_EQ(wait_of_a_new_member(node), quorum_lease.margin);
 }
 
 TEST(Takeover, ExclusiveWorkWaitsForTheRightToAct) {
@@ -66,7 +66,7 @@ TEST(Takeover, ExclusiveWorkWaitsForTheRightToAct) {
     node.state().mark_all_seen();
     Takeover takeover(node);
     EXPECT_GT(takeover.exclusive_wait(at(kSecond)), 0);
-    takeover.renew_fence(at(kSecond));
+    takeover.renew_quorum_lease(at(kSecond));
     EXPECT_EQ(takeover.exclusive_wait(at(kSecond)), 0);
 }
 

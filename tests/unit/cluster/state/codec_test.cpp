@@ -41,8 +41,8 @@ std::vector<Packet> one_of_each() {
         {1, 2, HeartbeatReply{9, 1, 2}},
         {1, 2, ProbeRequest{9, 3}},
         {1, 2, LeaveNotice{.acts = true}},
-        {1, 2, FenceRequest{5 * kSecond, 6 * kSecond, 1'766'000'000'000}},
-        {1, 2, FenceReply{5 * kSecond, 7 * kSecond, 3 * kSecond, 1'766'000'000'000}},
+        {1, 2, QuorumLeaseRequest{5 * kSecond, 6 * kSecond, 1'766'000'000'000}},
+        {1, 2, QuorumLeaseReply{5 * kSecond, 7 * kSecond, 3 * kSecond, 1'766'000'000'000}},
         {1, 2, Claim{{5, 6}, full_member()}},
     };
 }

@@ -1,4 +1,4 @@
-// SharedFence shows the fence of this node to all threads, without a lock.
+// SharedQuorumLease shows the quorum lease of this node to all threads, without a lock.
 //
 // Each epoch has kTokensPerEpoch fencing tokens. A node begins an epoch with the first one, and takes a higher one when
 // it continues the work of a member. It uses only tokens of epochs that a quorum knows. So after its removal, all
@@ -9,19 +9,19 @@
 
 #include <atomic>
 
-#include "core/cluster/downing/fence.h"
+#include "core/cluster/downing/quorum_lease.h"
 
 namespace motet {
 
-class SharedFence {
+class SharedQuorumLease {
   public:
     static constexpr uint64_t kTokensPerEpoch = 1000;
     static constexpr uint64_t kLastToken = INT64_MAX;  // some languages have no uint64
 
     // One thread at a time calls these two. The token first, so that a reader of the new time also sees the new token.
-    void publish(const Fence &fence) {
-        raise(std::min(fence.epoch(), kLastToken / kTokensPerEpoch) * kTokensPerEpoch);
-        until_.store(fence.valid_until(), std::memory_order_release);
+    void publish(const QuorumLease &quorum_lease) {
+        raise(std::min(quorum_lease.epoch(), kLastToken / kTokensPerEpoch) * kTokensPerEpoch);
+        until_.store(quorum_lease.valid_until(), std::memory_order_release);
     }
     void raise(uint64_t token) { token_.store(std::clamp(token, last_token(), kLastToken)); }
     void close() { until_.store(0); }

@@ -1,4 +1,4 @@
-#include "core/cluster/downing/fence.h"
+#include "core/cluster/downing/quorum_lease.h"
 
 #include <algorithm>
 #include <set>
@@ -29,7 +29,7 @@ bool may_have_work(const Member &member) { return member.up_number != 0 && !memb
 
 // A node renews more often if its quorum lease has expired, or soon will. It also does so while it waits until a quorum
 // knows of a removal. It reports at once when it knows of a removal itself.
-std::vector<Fence::Sending> Fence::renew(Nanos now, const View &view) {
+std::vector<QuorumLease::Sending> QuorumLease::renew(Nanos now, const View &view) {
     const Member *own = view.state.own();
     if (!own || !may_have_work(*own)) {
         return {};
@@ -61,7 +61,7 @@ std::vector<Fence::Sending> Fence::renew(Nanos now, const View &view) {
 }
 
 // The latest moment since which a quorum has acknowledged this node.
-void Fence::confirm(Nanos now, const View &view) {
+void QuorumLease::confirm(Nanos now, const View &view) {
     acknowledgements_[view.self] = {now, view.state.epoch()};
     std::vector<std::pair<uint64_t, Acknowledgement>> newest(acknowledgements_.begin(), acknowledgements_.end());
     std::sort(newest.begin(), newest.end(), [](const auto &a, const auto &b) { return a.second.at > b.second.at; });
@@ -94,7 +94,7 @@ void Fence::confirm(Nanos now, const View &view) {
     }
 }
 
-FenceReply Fence::answer(uint64_t from, const FenceRequest &request, Nanos now, const View &view) {
+QuorumLeaseReply QuorumLease::answer(uint64_t from, const QuorumLeaseRequest &request, Nanos now, const View &view) {
     Acknowledgement &known = acknowledgements_[from];
     if (request.stamp <= now) {
         known = {std::max(known.at, request.stamp), std::max(known.epoch, request.epoch)};
@@ -105,7 +105,7 @@ FenceReply Fence::answer(uint64_t from, const FenceRequest &request, Nanos now, 
     return {request.asked, now, std::max<Nanos>(left, 0), confirmed_.epoch};
 }
 
-void Fence::answered(uint64_t from, const FenceReply &reply, Nanos now) {
+void QuorumLease::answered(uint64_t from, const QuorumLeaseReply &reply, Nanos now) {
     if (reply.asked > now || reply.left > settings_.duration) {
         return;
     }
@@ -116,7 +116,7 @@ void Fence::answered(uint64_t from, const FenceReply &reply, Nanos now) {
     }
 }
 
-void Fence::extend(Nanos until, uint64_t epoch) {
+void QuorumLease::extend(Nanos until, uint64_t epoch) {
     valid_until_ = std::max(valid_until_, until);
     epoch_ = std::max(epoch_, epoch);
 }

@@ -1,4 +1,4 @@
-#include "core/cluster/downing/fence.h"
+#include "core/cluster/downing/quorum_lease.h"
 
 #include <gtest/gtest.h>
 
@@ -8,18 +8,18 @@ namespace motet {
 namespace {
 
 // Members that ask each other without a network. Each has its own clock.
-class Fences : public testing::Test {
+class QuorumLeases : public testing::Test {
   protected:
     struct Node {
-        Node(uint64_t uid, const DowningSettings &downing) : state(uid), fence({}, downing) {}
+        Node(uint64_t uid, const DowningSettings &downing) : state(uid), quorum_lease({}, downing) {}
         State state;
         std::set<uint64_t> unreachable;
         std::set<uint64_t> departed;
-        Fence fence;
+        QuorumLease quorum_lease;
         Nanos ahead = 0;  // of true time
     };
 
-    explicit Fences(const DowningSettings &downing = {}) {
+    explicit QuorumLeases(const DowningSettings &downing = {}) {
         for (uint64_t number = 1; number <= 5; ++number) {
             Node &node = nodes_.try_emplace(number, number, downing).first->second;
             node.ahead = static_cast<Nanos>(number * 1000) * kSecond;
@@ -39,12 +39,13 @@ class Fences : public testing::Test {
         for (const Nanos end = now_ + time; now_ < end;) {
             now_ += 200 * kMillisecond;
             for (auto &[uid, node] : nodes_) {
-                for (const Fence::Sending &sending : node.fence.renew(now_ + node.ahead, view(node, uid))) {
+                for (const QuorumLease::Sending &sending :
+                     node.quorum_lease.renew(now_ + node.ahead, view(node, uid))) {
                     Node &keeper = nodes_.at(sending.to);
                     if (connected(uid, sending.to)) {
-                        const FenceReply reply =
-                            keeper.fence.answer(uid, sending.body, now_ + keeper.ahead, view(keeper, sending.to));
-                        node.fence.answered(sending.to, reply, now_ + node.ahead);
+                        const QuorumLeaseReply reply = keeper.quorum_lease.answer(
+                            uid, sending.body, now_ + keeper.ahead, view(keeper, sending.to));
+                        node.quorum_lease.answered(sending.to, reply, now_ + node.ahead);
                     }
                 }
             }
@@ -54,7 +55,7 @@ class Fences : public testing::Test {
     // Returns how long a member may still act.
     Nanos left(uint64_t uid) const {
         const Node &node = nodes_.at(uid);
-        return std::max<Nanos>(node.fence.valid_until() - node.ahead - now_, 0);
+        return std::max<Nanos>(node.quorum_lease.valid_until() - node.ahead - now_, 0);
     }
 
     std::map<uint64_t, Node> nodes_;
@@ -62,7 +63,7 @@ class Fences : public testing::Test {
     Nanos now_ = 0;
 };
 
-TEST_F(Fences, AllMayActSoonAndForLong) {
+TEST_F(QuorumLeases, AllMayActSoonAndForLong) {
     EXPECT_EQ(left(1), 0);
     run(2 * kSecond);
     for (int second = 0; second < 20; ++second) {
@@ -70,12 +71,12 @@ TEST_F(Fences, AllMayActSoonAndForLong) {
         for (uint64_t uid = 1; uid <= 5; ++uid) {
             EXPECT_GT(left(uid), 2 * kSecond) << uid;
             EXPECT_LE(left(uid), 6 * kSecond) << uid;
-            EXPECT_EQ(nodes_.at(uid).fence.epoch(), 7u);
+            EXPECT_EQ(nodes_.at(uid).quorum_lease.epoch(), 7u);
         }
     }
 }
 
-TEST_F(Fences, TheSmallerSideLosesTheRightInTime) {
+TEST_F(QuorumLeases, TheSmallerSideLosesTheRightInTime) {
     run(10 * kSecond);
     cut_off_ = {1, 2};
     run(6 * kSecond);
@@ -84,7 +85,7 @@ TEST_F(Fences, TheSmallerSideLosesTheRightInTime) {
     EXPECT_GT(left(3), 0) << "by the keeper that is left on its side";
 }
 
-TEST_F(Fences, ADownedMemberGetsNoRightToAct) {
+TEST_F(QuorumLeases, ADownedMemberGetsNoRightToAct) {
     run(10 * kSecond);
     for (uint64_t uid = 1; uid <= 4; ++uid) {
         nodes_.at(uid).state.apply(make_member(5, MemberStatus::down), 0);
@@ -94,20 +95,20 @@ TEST_F(Fences, ADownedMemberGetsNoRightToAct) {
     EXPECT_GT(left(4), 0);
 }
 
-TEST_F(Fences, AnImpossibleAnswerIsIgnored) {
-    Fence &fence = nodes_.at(4).fence;
-    fence.answered(1, {.asked = 10 * kSecond, .stamp = 1, .left = 3 * kSecond, .epoch = 9}, 5 * kSecond);
-    fence.answered(1, {.asked = 1 * kSecond, .stamp = 1, .left = 60 * kSecond, .epoch = 9}, 5 * kSecond);
-    EXPECT_EQ(fence.valid_until(), 0);
-    EXPECT_EQ(fence.epoch(), 0u);
+TEST_F(QuorumLeases, AnImpossibleAnswerIsIgnored) {
+    QuorumLease &quorum_lease = nodes_.at(4).quorum_lease;
+    quorum_lease.answered(1, {.asked = 10 * kSecond, .stamp = 1, .left = 3 * kSecond, .epoch = 9}, 5 * kSecond);
+    quorum_lease.answered(1, {.asked = 1 * kSecond, .stamp = 1, .left = 60 * kSecond, .epoch = 9}, 5 * kSecond);
+    EXPECT_EQ(quorum_lease.valid_until(), 0);
+    EXPECT_EQ(quorum_lease.epoch(), 0u);
 }
 
-class FencesByLease : public Fences {
+class QuorumLeasesWithLeaseMajority : public QuorumLeases {
   protected:
-    FencesByLease() : Fences({DowningStrategy::lease_majority}) {}
+    QuorumLeasesWithLeaseMajority() : QuorumLeases({DowningStrategy::lease_majority}) {}
 };
 
-TEST_F(FencesByLease, AllAreNeededIfAnySideMayContinue) {
+TEST_F(QuorumLeasesWithLeaseMajority, AllAreNeededIfAnySideMayContinue) {
     run(10 * kSecond);
     EXPECT_GT(left(1), 0);
     cut_off_ = {5};

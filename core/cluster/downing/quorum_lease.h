@@ -1,4 +1,5 @@
-// Fence is one node's quorum lease: while it is valid, no other side of a split can have taken over the node's work.
+// QuorumLease is one node's quorum lease: while it is valid, no other side of a split can have taken over the node's
+// work.
 //
 // Every member regularly requests the lease from the first members, its grantors. Each request also acknowledges the
 // grantor. A grantor that a quorum has acknowledged recently grants the rest of the duration. This is counted from the
@@ -21,7 +22,7 @@
 
 namespace motet {
 
-struct FenceSettings {
+struct QuorumLeaseSettings {
     Nanos duration = 6 * kSecond;
     Nanos margin = 500 * kMillisecond;  // the longest time of one action, once it was allowed
 
@@ -29,22 +30,22 @@ struct FenceSettings {
     Nanos wait() const { return duration + duration / 20 + margin; }
 };
 
-class Fence {
+class QuorumLease {
   public:
     // max_age: the last confirmation by a quorum is kept younger than this, as it is kept younger than the duration.
-    Fence(const FenceSettings &settings, const DowningSettings &downing, Nanos max_age = INT64_MAX)
+    QuorumLease(const QuorumLeaseSettings &settings, const DowningSettings &downing, Nanos max_age = INT64_MAX)
         : settings_(settings), downing_(downing), max_age_(std::min(max_age, settings.duration)) {}
 
     // Returns the members to ask now. Call it often.
     struct Sending {
         uint64_t to;
-        FenceRequest body;
+        QuorumLeaseRequest body;
     };
     std::vector<Sending> renew(Nanos now, const View &view);
 
     // The grantor's answer to a request, and the member's handling of that answer.
-    FenceReply answer(uint64_t from, const FenceRequest &request, Nanos now, const View &view);
-    void answered(uint64_t from, const FenceReply &reply, Nanos now);
+    QuorumLeaseReply answer(uint64_t from, const QuorumLeaseRequest &request, Nanos now, const View &view);
+    void answered(uint64_t from, const QuorumLeaseReply &reply, Nanos now);
 
     // Returns when the quorum lease of this node expires.
     Nanos valid_until() const { return valid_until_; }
@@ -63,7 +64,7 @@ class Fence {
     void confirm(Nanos now, const View &view);
     void extend(Nanos until, uint64_t epoch);
 
-    FenceSettings settings_;
+    QuorumLeaseSettings settings_;
     DowningSettings downing_;
     Nanos max_age_;
     Nanos valid_until_ = 0;
