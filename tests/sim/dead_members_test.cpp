@@ -295,7 +295,7 @@ TEST(DeadMembers, VoteOfAMemberThatWasDeclaredDownIsNotInheritedLater) {
         }
         cluster.run_for(1400 * kMillisecond);
         simulation.kill(4, {0, 1});
-        ASSERT_TRUE(run_until([&] { return cluster.machine(1).state().known(replaced)->heir == kNoHeir; }));
+        ASSERT_TRUE(run_until([&] { return cluster.machine(1).state().known(replaced)->successor == kNoSuccessor; }));
         simulation.network.cut(0, 1);
         ASSERT_TRUE(run_until([&] { return cluster.machine(0).state().was_removed(replaced); }));
         simulation.network.mend_all();

@@ -139,7 +139,7 @@ class ModelSearch {
             }
         }
         if (matters_that_it_had_quorum(world, node)) {
-            step(world, node, views_.with_heirs(world.nodes[node]), StepKind::name_heirs, node, 0);
+            step(world, node, views_.with_successors(world.nodes[node]), StepKind::name_successors, node, 0);
         }
     }
 
@@ -320,22 +320,17 @@ class ModelSearch {
 }  // namespace
 
 std::string ModelStep::text() const {
-    constexpr std::array kVerbsOfSteps = {" leads ",
-                                          " names heirs",
-                                          " gossips to ",
-                                          " sends its leave notice to ",
-                                          " declares down ",
-                                          " starts and joins through ",
-                                          " sees the death of ",
-                                          " leaves",
-                                          " asks to leave: "};
+    constexpr std::array kVerbsOfSteps = {
+        " leads ",         " names successors",          " gossips to ",        " sends its leave notice to ",
+        " declares down ", " starts and joins through ", " sees the death of ", " leaves",
+        " asks to leave: "};
     std::string text = names_of({node}) + kVerbsOfSteps[static_cast<size_t>(kind)] + names_of(others) + "  [";
     for (const Member &member : members) {
         text += " " + names_of({address_of_uid(member.uid())}) + std::string((member.uid() - 1) / 5, '\'') + "=" +
                 status_name(member.status) + (member.votes() ? "*" : "") +
-                (member.heir == kNoHeir ? "-"
-                 : member.heir != 0     ? ">"
-                                        : "");
+                (member.successor == kNoSuccessor ? "-"
+                 : member.successor != 0          ? ">"
+                                                  : "");
     }
     return text + " ]";
 }
@@ -345,7 +340,7 @@ std::string ModelOutcome::text() const {
     if (sides.empty()) {
         return text;
     }
-    text += names_of(founders) + " are up; * marks a voter, > one with an heir, - one that will have none\n";
+    text += names_of(founders) + " are up; * marks a voter, > one with a successor, - one that will have none\n";
     for (const ModelStep &step : steps) {
         text += step.text() + "\n";
     }

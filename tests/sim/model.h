@@ -16,7 +16,7 @@ namespace motet {
 // Ways to weaken the rule. The engine has had each of these faults.
 enum class Weakness {
     none,
-    late_heir,          // a next instance inherits the vote of a member, however late it comes
+    late_successor,     // a next instance inherits the vote of a member, however late it comes
     proof_ends_vote,    // a proof of its death ends the vote of a member
     down_ends_vote,     // a member that is Down has no vote
     request_ends_vote,  // a member has no vote as soon as another one has told it to leave
@@ -36,8 +36,8 @@ struct ModelBounds {
 // Nodes are named by the number of their address.
 struct ModelStep {
     enum class Kind : uint8_t {
-        lead,        // the others all reach the same state, and the node acts on it as their leader
-        name_heirs,  // the node had a quorum recently, and names the heirs of the dead
+        lead,             // the others all reach the same state, and the node acts on it as their leader
+        name_successors,  // the node had a quorum recently, and names the successors of the dead
         // The events.
         gossip,        // the state of the node arrives at only one other
         notice,        // the node has ended, and its leave notice arrives at the other one

@@ -138,14 +138,14 @@ void expect_two_sides_only_with(Weakness weakness, uint32_t addresses) {
     EXPECT_TRUE(has_happened) << history.text();
 }
 
-TEST(Model, FindsTwoSidesIfALateInstanceInheritsAVote) { expect_two_sides_only_with(Weakness::late_heir, 3); }
+TEST(Model, FindsTwoSidesIfALateInstanceInheritsAVote) { expect_two_sides_only_with(Weakness::late_successor, 3); }
 TEST(Model, FindsTwoSidesIfALateProofEndsAVote) { expect_two_sides_only_with(Weakness::proof_ends_vote, 3); }
 TEST(Model, FindsTwoSidesIfDownMembersHaveNoVote) { expect_two_sides_only_with(Weakness::down_ends_vote, 3); }
 TEST(Model, FindsTwoSidesIfARequestToLeaveEndsAVote) { expect_two_sides_only_with(Weakness::request_ends_vote, 3); }
 TEST(Model, FindsTwoSidesWithoutAJointQuorum) { expect_two_sides_only_with(Weakness::no_joint_quorum, 4); }
 
 TEST(Model, ASeriesOfFaultsFindsTwoSidesIfALateInstanceInheritsAVote) {
-    Weakener weakener(Weakness::late_heir);
+    Weakener weakener(Weakness::late_successor);
     const Preparation weak{
         [&](ClusterSimulation &simulation, Invariants &) { simulation.add_checker(weakener, true); }};
     bool found = false;

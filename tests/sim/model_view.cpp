@@ -33,8 +33,8 @@ void weaken(Weakness weakness, State &state) {
     for (const MemberRef &member : state.members()) {
         Member &weak = members.emplace_back(*member);
         if (const Member *next = state.living_at(weak.node.address);
-            weakness == Weakness::late_heir && next && weak.gone() && weak.heir == 0) {
-            weak.heir = next->uid();
+            weakness == Weakness::late_successor && next && weak.gone() && weak.successor == 0) {
+            weak.successor = next->uid();
         }
         weak.vote_ended = weak.vote_ended || (weakness == Weakness::proof_ends_vote && weak.dead) ||
                           (weakness == Weakness::down_ends_vote && weak.gone()) ||
@@ -65,13 +65,13 @@ ModelViews::ModelViews(const ModelBounds &bounds) : settings_{bounds.strategy}, 
 
 uint16_t ModelViews::number_of(Member member) {
     if (member.removed()) {  // the age stays, for State::last_up_number()
-        member.heir = member.elders = 0;
+        member.successor = member.elders = 0;
         member.dead = member.vote_ended = false;
     }
     uint64_t key = member.uid();
     for (const uint32_t field :
          {static_cast<uint32_t>(member.status), member.up_number, member.elders,
-          static_cast<uint32_t>(member.heir & UINT8_MAX), member.dead ? 1u : 0u, member.vote_ended ? 1u : 0u}) {
+          static_cast<uint32_t>(member.successor & UINT8_MAX), member.dead ? 1u : 0u, member.vote_ended ? 1u : 0u}) {
         key = key << 8 | field;
     }
     const auto [found, is_new] = numbers_.try_emplace(key, static_cast<uint16_t>(versions_.size()));
@@ -190,14 +190,14 @@ ViewId ModelViews::settled(ViewId id) {
 }
 
 // As DeadMembers::update().
-ViewId ModelViews::with_heirs(ViewId id) {
+ViewId ModelViews::with_successors(ViewId id) {
     return remembered(3, id, 0, [&](ModelView view) {
         const State state = state_of(view);
         for (const MemberRef &member : state.members()) {
             if (const Member *next = state.living_at(member->node.address);
-                next && member->dead && member->heir == 0 && member->votes()) {
+                next && member->dead && member->successor == 0 && member->votes()) {
                 Member inherited = *member;
-                inherited.heir = next->uid();
+                inherited.successor = next->uid();
                 apply(view, inherited);
             }
         }

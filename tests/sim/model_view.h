@@ -48,7 +48,7 @@ class ModelViews {
     ViewId founded(uint64_t self, Uids members);
     ViewId merged(ViewId id, ViewId from);
     ViewId settled(ViewId id);  // all members have seen it
-    ViewId with_heirs(ViewId id);
+    ViewId with_successors(ViewId id);
     ViewId led(ViewId id, Uids seen, bool had_quorum);  // unchanged if the node is not the leader, or may not act
     ViewId decided(ViewId id, Uids missing);            // unchanged if the node loses
     ViewId marked(ViewId id, uint64_t uid, MemberStatus status, bool dead = false, bool vote_ended = false);

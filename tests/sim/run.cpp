@@ -128,15 +128,15 @@ class Run {
             if (!member->votes() || member->up_number > up_to) {
                 continue;
             }
-            const Member *heir = by.state().find(member->heir);
-            heir = heir && heir->arriving() ? heir : nullptr;
+            const Member *successor = by.state().find(member->successor);
+            successor = successor && successor->arriving() ? successor : nullptr;
             // A member may have been declared down just now, and wrongly.
-            const bool is_well = !is_troubled(heir ? *heir : *member, by);
+            const bool is_well = !is_troubled(successor ? *successor : *member, by);
             ++(is_well ? votes.well : votes.troubled);
-            votes.any_own_is_well = votes.any_own_is_well || (is_well && !heir);
+            votes.any_own_is_well = votes.any_own_is_well || (is_well && !successor);
             if (!votes.oldest || older(*member, *votes.oldest)) {
                 votes.oldest = member.get();
-                votes.oldest_is_well = is_well && !heir;
+                votes.oldest_is_well = is_well && !successor;
             }
         }
         return votes;

@@ -37,7 +37,7 @@ def members_of(array, names):
     """Returns the members with named keys, each with its fingerprint."""
     for uid, packed in zip(array[::2], array[1::2]):
         fields = msgpack.unpackb(packed, strict_map_key=False)
-        assert {names[key] for key in fields} | {"dead", "heir", "inactive", "decision"} == set(names.values()), (
+        assert {names[key] for key in fields} | {"dead", "successor", "inactive", "decision"} == set(names.values()), (
             fields
         )  # these are usually left out
         named = {names[key]: value for key, value in fields.items()}

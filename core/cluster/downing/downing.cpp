@@ -31,7 +31,7 @@ struct Split {
 
 // Returns the member that votes in place of a dead one, until it has a vote of its own; nullptr if there is none.
 const Member *heir_of(const Member &member, const Members &members) {
-    const Member *heir = member.heir != 0 && member.votes() ? members.find(member.heir) : nullptr;
+    const Member *heir = member.successor != 0 && member.votes() ? members.find(member.successor) : nullptr;
     return heir && heir->arriving() ? heir : nullptr;
 }
 
@@ -277,7 +277,7 @@ static bool may_have_been_quorum(const DowningSettings &settings, const Members 
 static bool are_enough(const DowningSettings &settings, const State &state, const std::set<uint64_t> &side) {
     const bool were_too_few = !may_have_been_quorum(settings, state.members());
     const auto agrees = [&](const MemberRef &member) {
-        return !member->votes() || member->heir == kNoHeir || (member->dead && were_too_few) ||
+        return !member->votes() || member->successor == kNoSuccessor || (member->dead && were_too_few) ||
                (!member->gone() && side.contains(member->uid()));
     };
     return std::all_of(state.members().begin(), state.members().end(), agrees) ||
@@ -313,11 +313,11 @@ std::vector<Member> allowed_actions(const DowningSettings &settings, const View 
         // A node that misses the removal of a dead voter must not count it for another side. So its heir becomes Up in
         // the same step, or all have seen before that it has none.
         const Member *heir = heir_of(known, view.state.members());
-        const bool is_open = known.dead && known.votes() && (heir ? !rises(*heir) : known.heir == 0);
+        const bool is_open = known.dead && known.votes() && (heir ? !rises(*heir) : known.successor == 0);
         if ((next.status != MemberStatus::up && !next.removed()) || (may_change && !is_open)) {
             allowed.push_back(next);
         } else if (known.dead && known.votes() && (may_change || (had_quorum && is_seen_by_the_living(view)))) {
-            known.heir = kNoHeir;
+            known.successor = kNoSuccessor;
             allowed.push_back(std::move(known));
         }
     }

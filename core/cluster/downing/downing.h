@@ -69,7 +69,8 @@ bool is_seen_by_enough(const DowningSettings &settings, const State &state);
 // only a proposal, and needs no rule. See docs/internals/split-brain-resolver.md. REQUIRES: the view has converged.
 bool may_change_voters(const DowningSettings &settings, const View &view);
 // Returns those of the leader_actions() that this rule allows. had_quorum: so recently that no other side can have
-// decided anything. Then a dead voter that cannot be removed yet gets kNoHeir, so that the living can remove it next.
+// decided anything. Then a dead voter that cannot be removed yet gets kNoSuccessor, so that the living can remove it
+// next.
 std::vector<Member> allowed_actions(const DowningSettings &settings, const View &view,
                                     const std::vector<Member> &actions, bool had_quorum);
 

@@ -19,7 +19,7 @@ Status DeadMembers::confirm(Now now, const UniqueAddress &instance) {
     if (member->node == node_.self()) {
         return Status(Code::INVALID, instance.address.text() + " is this node, which runs; expected another member");
     }
-    if (member->gone()) {  // it may be removed already, so it must get no heir
+    if (member->gone()) {  // it may be removed already, so it must get no successor
         node_.state().mark_inactive(member->uid());
     } else if (node_.view().departed.count(member->uid()) == 0) {  // otherwise it has left in order
         declare_down(now, *member, "its process has ended");
@@ -55,9 +55,9 @@ void DeadMembers::update(Now now) {
     for (const uint64_t uid : marked_) {
         const Member &dead = *state.find(uid);
         const Member *next = state.living_at(dead.node.address);
-        if (next && dead.heir == 0 && dead.votes() && takeover_.is_up_to_date(now)) {
+        if (next && dead.successor == 0 && dead.votes() && takeover_.is_up_to_date(now)) {
             Member inherited = dead;
-            inherited.heir = next->uid();
+            inherited.successor = next->uid();
             node_.state().apply(inherited, now.mono);
         }
     }

@@ -1,7 +1,7 @@
 // DeadMembers handles members that have certainly ended, and earlier instances of this node. A proof declares the
-// member down and marks it as dead. Its next instance becomes its heir, if it cannot have voted against this node. See
-// docs/internals/split-brain-resolver.md.
-// Knows: which members are marked. Must never know: how a proof was found, the strategy of downing.
+// member down and marks it as dead. Its next instance becomes its successor, if it cannot have voted against this node.
+// See docs/internals/split-brain-resolver.md. Knows: which members are marked. Must never know: how a proof was found,
+// the strategy of downing.
 #pragma once
 
 #include "core/cluster/membership/gossip_scheduler.h"
@@ -18,8 +18,8 @@ class DeadMembers {
     // not a member), INVALID (it is this node), NOT_FOUND.
     Status confirm(Now now, const UniqueAddress &instance);
 
-    // Declares earlier instances of this node down, takes note of the marks in the state, and names the heirs of the
-    // marked members if that is safe now. Call it after every input. REQUIRES: this node is a member.
+    // Declares earlier instances of this node down, takes note of the marks in the state, and names the successors of
+    // the marked members if that is safe now. Call it after every input. REQUIRES: this node is a member.
     void update(Now now);
 
   private:

@@ -249,7 +249,7 @@ bool changes_votes(const State &state, const Gossip &gossip) {
         const Member &received = read.value();
         const Member *known = state.known(packed.uid);
         if (known && known->votes()) {
-            return received.removed() || received.heir > known->heir || received.vote_ended;
+            return received.removed() || received.successor > known->successor || received.vote_ended;
         }
         const bool is_up_already = known && (known->up_number != 0 || known->removed());
         return !is_up_already && received.elders >= state.own()->up_number;

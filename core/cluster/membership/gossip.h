@@ -26,8 +26,8 @@ Gossip compose_tombstone(const State &state, const Id128 &cluster, uint64_t gone
 // Returns the version of a member in a packet; nothing if the packet does not contain that member.
 std::optional<Member> member_in(const Gossip &gossip, uint64_t uid);
 
-// Returns whether a packet would end a vote, give it to an heir, or add a voter that became Up later than this node.
-// REQUIRES: this node has been Up.
+// Returns whether a packet would end a vote, give it to a successor, or add a voter that became Up later than this
+// node. REQUIRES: this node has been Up.
 bool changes_votes(const State &state, const Gossip &gossip);
 
 // What a node may do, or has done, about a difference that recent changes do not explain: request it, or send it.

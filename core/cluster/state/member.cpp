@@ -60,7 +60,7 @@ Member merge(const Member &left, const Member &right) {
         joined.elders = std::min(joined.elders, other.elders);
     }
     joined.vote_ended = left.vote_ended || right.vote_ended;
-    joined.heir = std::max(left.heir, right.heir);
+    joined.successor = std::max(left.successor, right.successor);
     joined.dead = left.dead || right.dead;
     joined.inactive = left.inactive || right.inactive;
     if (joined.gone()) {  // its suspicions no longer count: there is nothing to agree on

@@ -36,7 +36,7 @@ constexpr bool takes_work(MemberStatus status) {
     return status >= MemberStatus::weakly_up && status <= MemberStatus::ready_for_shutdown;
 }
 
-constexpr uint64_t kNoHeir = UINT64_MAX;  // see Member::heir
+constexpr uint64_t kNoSuccessor = UINT64_MAX;  // see Member::successor
 
 constexpr uint32_t kUsualDecisionMs = 6000;  // see Member::decision_ms
 
@@ -85,9 +85,9 @@ struct Member {
     MemberData data;
     bool dead = false;  // its process has certainly ended, see DeadMembers
     // Of a dead voter that has voted for nothing unknown: the uid of the next instance, which votes in its place.
-    // kNoHeir: the living voters may go on without it, if they all agree. 0: neither is known. A merge keeps the higher
-    // one.
-    uint64_t heir = 0;
+    // kNoSuccessor: the living voters may go on without it, if they all agree. 0: neither is known. A merge keeps the
+    // higher one.
+    uint64_t successor = 0;
     bool inactive = false;  // of a removed member: its quorum lease has certainly ended
     // The shortest time from the start of a split to a decision of this member, by its settings.
     uint32_t decision_ms = kUsualDecisionMs;

@@ -23,10 +23,10 @@ enum MemberKey : uint32_t {
     kSuspicions,
     kVoteEnded,
     kData,
-    kDead,      // only present if true
-    kHeir,      // only present if not 0
-    kInactive,  // only present if true
-    kDecision   // only present if not the usual one
+    kDead,       // only present if true
+    kSuccessor,  // only present if not 0
+    kInactive,   // only present if true
+    kDecision    // only present if not the usual one
 };
 
 std::vector<SuspicionRecord> read_suspicions(MapReader &map) {
@@ -105,7 +105,7 @@ Member read_fields(MapReader &map) {
     member.vote_ended = map.boolean(kVoteEnded, "vote ended");
     member.data = read_data(map);
     member.dead = map.has(kDead) && map.boolean(kDead, "dead");
-    member.heir = map.has(kHeir) ? map.number(kHeir, UINT64_MAX, "heir") : 0;
+    member.successor = map.has(kSuccessor) ? map.number(kSuccessor, UINT64_MAX, "successor") : 0;
     member.inactive = map.has(kInactive) && map.boolean(kInactive, "inactive");
     member.decision_ms = map.has(kDecision) ? map.number32(kDecision, "decision") : kUsualDecisionMs;
     return member;
@@ -117,7 +117,7 @@ PackedMember pack(const Member &member) {
     constexpr size_t kUsualSize = 128;  // most members are not longer
     msgpack::sbuffer buffer(kUsualSize);
     msgpack::packer<msgpack::sbuffer> packer(buffer);
-    packer.pack_map(11u + (member.dead ? 1 : 0) + (member.heir != 0 ? 1 : 0) + (member.inactive ? 1 : 0) +
+    packer.pack_map(11u + (member.dead ? 1 : 0) + (member.successor != 0 ? 1 : 0) + (member.inactive ? 1 : 0) +
                     (member.decision_ms != kUsualDecisionMs ? 1 : 0));
     packer.pack(uint32_t{kAddress}).pack(member.node.address.text());
     packer.pack(uint32_t{kStatus}).pack(static_cast<uint32_t>(member.status));
@@ -140,8 +140,8 @@ PackedMember pack(const Member &member) {
     if (member.dead) {
         packer.pack(uint32_t{kDead}).pack(true);
     }
-    if (member.heir != 0) {
-        packer.pack(uint32_t{kHeir}).pack(member.heir);
+    if (member.successor != 0) {
+        packer.pack(uint32_t{kSuccessor}).pack(member.successor);
     }
     if (member.inactive) {
         packer.pack(uint32_t{kInactive}).pack(true);

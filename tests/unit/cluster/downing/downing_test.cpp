@@ -245,7 +245,7 @@ TEST(Downing, ARestartedMemberKeepsItsVoteWhereItWas) {
     put(members, successor);
     change_status(members, 2, MemberStatus::down);
     EXPECT_EQ(downed_by({}, members, {1}), (Uids{3, 12})) << "it may have been with 1";
-    change(members, 2, [](Member &member) { member.heir = 12; });
+    change(members, 2, [](Member &member) { member.successor = 12; });
     EXPECT_EQ(downed_by({}, members, {1}), Uids{1});
     EXPECT_EQ(downed_by({}, members, {1, 12}), Uids{3}) << "the successor is with 1";
     change(members, 12, [](Member &member) {
@@ -265,7 +265,7 @@ TEST(Downing, InheritedVotesAloneDoNotWin) {
         successor.node.address = address_of(uid);
         put(members, successor);
         change_status(members, uid, MemberStatus::down);
-        change(members, uid, [uid](Member &member) { member.heir = 10 + uid; });
+        change(members, uid, [uid](Member &member) { member.successor = 10 + uid; });
     }
     for (const DowningStrategy strategy : {DowningStrategy::keep_majority, DowningStrategy::static_quorum,
                                            DowningStrategy::keep_oldest, DowningStrategy::manual}) {
@@ -286,7 +286,7 @@ TEST(Downing, ASideThatIsStrandedDespiteAnHeirLoses) {
     Member previous = make_member(1);
     previous.status = MemberStatus::down;
     previous.dead = true;
-    previous.heir = 11;
+    previous.successor = 11;
     const State state = state_of(2, {previous, make_member(2), next});
     for (const DowningStrategy strategy : {DowningStrategy::keep_oldest, DowningStrategy::static_quorum}) {
         DowningSettings settings{strategy};
@@ -316,7 +316,7 @@ TEST(Downing, ARestartWithoutAnHeirChangesNoVoters) {
         EXPECT_TRUE(is_stranded(settings, state));
 
         Member ended = previous;
-        ended.heir = kNoHeir;
+        ended.successor = kNoSuccessor;
         state.apply(ended, 0);
         state.mark_seen(11);
         EXPECT_TRUE(may_change_voters(settings, view));

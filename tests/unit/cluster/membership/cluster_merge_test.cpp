@@ -84,7 +84,7 @@ std::vector<Member> changes_of_votes() {
     left.vote_ended = true;
     inherited.status = MemberStatus::down;
     inherited.dead = true;
-    inherited.heir = 3;
+    inherited.successor = 3;
     Member by_operator = make_member(2, MemberStatus::down);
     by_operator.vote_ended = true;
     return {make_member(2, MemberStatus::removed), risen, left, inherited, by_operator};

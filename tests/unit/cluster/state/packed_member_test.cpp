@@ -70,10 +70,10 @@ TEST(PackedMember, DamagedMemberIsRefusedWithTheReason) {
 }
 
 TEST(PackedMember, KeepsItsOptionalFields) {
-    for (const uint64_t heir : {uint64_t{0}, uint64_t{7}, kNoHeir}) {
+    for (const uint64_t successor : {uint64_t{0}, uint64_t{7}, kNoSuccessor}) {
         Member member = make_member(1, MemberStatus::down);
-        member.heir = heir;
-        member.decision_ms += static_cast<uint32_t>(heir);
+        member.successor = successor;
+        member.decision_ms += static_cast<uint32_t>(successor);
         EXPECT_EQ(unpack(pack(member)).value(), member);
     }
 }
