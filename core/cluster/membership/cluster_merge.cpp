@@ -6,7 +6,7 @@ namespace motet {
 
 namespace {
 
-bool is_older(const Claim &one, const Claim &other) {
+bool is_older(const MergeRequest &one, const MergeRequest &other) {
     return one.cluster != other.cluster ? one.cluster < other.cluster : older(one.oldest, other.oldest);
 }
 
@@ -15,7 +15,7 @@ bool is_older(const Claim &one, const Claim &other) {
 std::string describe_other_cluster(const Id128 &cluster) { return "it belongs to another cluster, " + cluster.text(); }
 
 // Returns nothing until a member is Up.
-std::optional<Claim> ClusterMerge::own_claim() const {
+std::optional<MergeRequest> ClusterMerge::own_request() const {
     const View view = node_.view();
     const Member *oldest = nullptr;
     for (const MemberRef &member : view.state.members()) {
@@ -26,13 +26,13 @@ std::optional<Claim> ClusterMerge::own_claim() const {
     if (!oldest) {
         return std::nullopt;
     }
-    Claim claim{node_.cluster(), *oldest};
-    claim.oldest.suspicions.clear();
-    return claim;
+    MergeRequest request{node_.cluster(), *oldest};
+    request.oldest.suspicions.clear();
+    return request;
 }
 
-void ClusterMerge::send_claim(const Packet &packet, const Address &from) {
-    if (const std::optional<Claim> own = own_claim()) {
+void ClusterMerge::send_request(const Packet &packet, const Address &from) {
+    if (const std::optional<MergeRequest> own = own_request()) {
         node_.send(from, packet.from, *own);
     }
 }
@@ -40,7 +40,7 @@ void ClusterMerge::send_claim(const Packet &packet, const Address &from) {
 void ClusterMerge::on_foreign_hello(Now now, const Packet &packet, const Address &from, const Hello &hello) {
     node_.ignore(now, IgnoredPackets::Reason::other_cluster, from, describe_other_cluster(hello.cluster));
     if (seeds_.are_shared_with(from, hello.seeds)) {
-        send_claim(packet, from);
+        send_request(packet, from);
     }
 }
 
@@ -50,7 +50,7 @@ void ClusterMerge::on_hello_of_stranger(Now now, const Packet &packet, const Add
     const bool both_act = !hello.cut_off && takeover_.quorum_lease().valid_until() > now.mono;
     const bool both_too_small = hello.cut_off && takeover_.is_cut_off(now) && !takeover_.may_have_lost(now);
     if ((both_act || both_too_small) && seeds_.are_shared_with(from, hello.seeds)) {
-        send_claim(packet, from);
+        send_request(packet, from);
     }
 }
 
@@ -90,16 +90,16 @@ bool ClusterMerge::check_gossip(Now now, const Packet &packet, const Address &fr
     if (removed && gossip.answers == 0) {
         node_.send(from, packet.from, compose_tombstone(state, node_.cluster(), packet.from));
     } else if (own && own->removed() && (removed || takeover_.quorum_lease().valid_until() > now.mono)) {
-        send_claim(packet, from);  // another side, which may have no members left that this one knows
-    } else if (!removed) {         // the member that admitted it may have ended before any gossip: invite it again
+        send_request(packet, from);  // another side, which may have no members left that this one knows
+    } else if (!removed) {           // the member that admitted it may have ended before any gossip: invite it again
         node_.send(from, packet.from, seeds_.hello(now));
     }
     return false;
 }
 
-void ClusterMerge::on_claim(Now now, const Packet &packet, const Address &from, const Claim &theirs) {
+void ClusterMerge::on_merge_request(Now now, const Packet &packet, const Address &from, const MergeRequest &theirs) {
     constexpr Nanos kStands = 10 * kSecond;
-    const std::optional<Claim> own = own_claim();
+    const std::optional<MergeRequest> own = own_request();
     const State &state = node_.state();
     if (!own || state.find(theirs.oldest.uid())) {
         return;
@@ -124,8 +124,8 @@ void ClusterMerge::on_claim(Now now, const Packet &packet, const Address &from, 
         node_.ignore(now, IgnoredPackets::Reason::other_cluster, from,
                      met + "; restart the nodes of one of them, or set cluster.downing.merge");
     } else if (stays) {
-        claimed_at_ = now.mono;
-    } else if (is_from_oldest && (!claimed_at_ || now.mono - *claimed_at_ >= kStands)) {
+        announced_at_ = now.mono;
+    } else if (is_from_oldest && (!announced_at_ || now.mono - *announced_at_ >= kStands)) {
         std::vector<uint64_t> all = state.members().uids();
         std::erase_if(all, [&state](uint64_t uid) { return state.find(uid)->gone(); });
         downing_.declare_down(now, all, "found an older one, " + met);

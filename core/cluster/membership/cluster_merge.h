@@ -1,10 +1,10 @@
 // ClusterMerge unites clusters that have met: two that were founded apart, or two sides of one that have removed each
 // other.
 //
-// The oldest member of each side represents it. When the two have found each other, the older side claims to stay, and
-// the younger side declares itself down. The older side is the one founded earlier, or else the one with the older
-// member. The nodes of the younger side join the older one when they are started again. A side that has recently
-// claimed to stay does not yield: its oldest member may have just left, and one side must survive.
+// The oldest member of each side represents it. When the two have found each other, the older side announces that it
+// stays, and the younger side declares itself down. The older side is the one founded earlier, or else the one with the
+// older member. The nodes of the younger side join the older one when they are started again. A side that has recently
+// announced that it stays does not yield: its oldest member may have just left, and one side must survive.
 //
 // Knows: which side is the older one. Must never know: how the two clusters came about.
 #pragma once
@@ -28,18 +28,18 @@ class ClusterMerge {
     // Returns whether gossip may be merged. It must come from a member of this cluster that is not Down; any other
     // sender is notified of its status here. REQUIRES: this node is a member.
     bool check_gossip(Now now, const Packet &packet, const Address &from, const Gossip &gossip);
-    void on_claim(Now now, const Packet &packet, const Address &from, const Claim &theirs);
+    void on_merge_request(Now now, const Packet &packet, const Address &from, const MergeRequest &theirs);
 
   private:
     bool may_hide_own_removal(Now now, const Member &sender, const Gossip &gossip) const;
-    std::optional<Claim> own_claim() const;
-    void send_claim(const Packet &packet, const Address &from);
+    std::optional<MergeRequest> own_request() const;
+    void send_request(const Packet &packet, const Address &from);
 
     LocalNode &node_;
     const Takeover &takeover_;
     const Seeds &seeds_;
     DowningActions &downing_;
-    std::optional<Nanos> claimed_at_;  // when this side last claimed to stay
+    std::optional<Nanos> announced_at_;  // when this side last announced that it stays
 };
 
 }  // namespace motet

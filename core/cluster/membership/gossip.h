@@ -39,7 +39,7 @@ struct Repair {
 struct GossipOutcome {
     bool changed = false;
     std::string malformed;    // what was wrong with a member that was not merged; empty: nothing
-    std::string implausible;  // a received claim that cannot be true
+    std::string implausible;  // a received statement that cannot be true
     Repair repair;
     std::vector<Gossip> answers;
 };

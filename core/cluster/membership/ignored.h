@@ -22,7 +22,7 @@ class IgnoredPackets {
         not_for_us,     // for an earlier instance of this node
         not_a_member,   // from a node that is not a member, or not from that member's address
         other_cluster,  // gossip of another cluster
-        implausible,    // a uid that moved, or a claim about this node that only this node could make
+        implausible,    // a uid that moved, or a statement about this node that only this node could make
     };
     static constexpr size_t kReasons = 7;
     static const char *name(Reason reason);  // "not-for-us"

@@ -131,7 +131,7 @@ void Membership::pass_on(Now now, const Packet &packet, const Address &from) {
                    },
                    [&](const QuorumLeaseRequest &request) { takeover_.on_quorum_lease_request(now, packet, request); },
                    [&](const QuorumLeaseReply &reply) { takeover_.on_quorum_lease_reply(now, packet, reply); },
-                   [&](const Claim &claim) { merge_.on_claim(now, packet, from, claim); },
+                   [&](const MergeRequest &request) { merge_.on_merge_request(now, packet, from, request); },
                },
                packet.body);
 }

@@ -135,10 +135,10 @@ struct PacketPacker {
         field(2).pack(reply.left);
         field(3).pack(reply.epoch);
     }
-    void operator()(const Claim &claim) {
+    void operator()(const MergeRequest &request) {
         head(2);
-        pack_id(field(0), claim.cluster);
-        pack_member(field(1).pack_array(2), pack(claim.oldest));
+        pack_id(field(0), request.cluster);
+        pack_member(field(1).pack_array(2), pack(request.oldest));
     }
 };
 
@@ -253,10 +253,10 @@ Body read_body(PacketKind kind, uint64_t from, uint64_t to, MapReader &map) {
     case PacketKind::quorum_lease_reply:
         return QuorumLeaseReply{map.time(first, "asked"), map.time(first + 1, "stamp"), map.time(first + 2, "left"),
                                 read_epoch(map, first + 3)};
-    case PacketKind::claim:
+    case PacketKind::merge_request:
         break;
     }
-    return Claim{map.id(first, "cluster"), read_member(map, first + 1, "oldest")};
+    return MergeRequest{map.id(first, "cluster"), read_member(map, first + 1, "oldest")};
 }
 
 }  // namespace
@@ -268,7 +268,7 @@ bool is_for_members_only(PacketKind kind) {
     case PacketKind::join:
     case PacketKind::refusal:
     case PacketKind::gossip:
-    case PacketKind::claim:
+    case PacketKind::merge_request:
         return false;
     case PacketKind::heartbeat:
     case PacketKind::heartbeat_reply:

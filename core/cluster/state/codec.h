@@ -35,7 +35,7 @@ enum class PacketKind : uint32_t {
     leave_notice,
     quorum_lease_request,
     quorum_lease_reply,
-    claim
+    merge_request
 };
 
 // Joining, step 1: is there a cluster behind this seed?
@@ -132,14 +132,14 @@ struct QuorumLeaseReply {
 };
 
 // Describes the sender's side when two clusters have met, or two sides of one cluster that have removed each other.
-struct Claim {
-    static constexpr PacketKind kKind = PacketKind::claim;
+struct MergeRequest {
+    static constexpr PacketKind kKind = PacketKind::merge_request;
     Id128 cluster;
     Member oldest;  // of the reachable members; without suspicions
 };
 
 using Body = std::variant<Hello, Offer, Join, Refusal, Gossip, Heartbeat, HeartbeatReply, ProbeRequest, LeaveNotice,
-                          QuorumLeaseRequest, QuorumLeaseReply, Claim>;
+                          QuorumLeaseRequest, QuorumLeaseReply, MergeRequest>;
 
 inline PacketKind kind_of(const Body &body) {
     return std::visit([](const auto &packet) { return packet.kKind; }, body);

@@ -47,7 +47,7 @@ class SingletonActor final : public Behavior {
     void apply(Context &context, Machine::Step step);
     bool carry_out(Context &context, Machine::Effect effect);
     void update_holds(Context &context);
-    bool claim(Context &context);
+    bool acquire(Context &context);
     void transfer(Context &context, bool with_stash);
     void hand_over(Context &context, Envelope *message, ActorRef &part);
     static void check_in(Context &context, Nanos delay);
@@ -269,12 +269,12 @@ void SingletonActor::apply(Context &context, Machine::Step step) {
     check_in(context, step.check_in);
 }
 
-// Returns whether a claim or reclaim was granted.
+// Returns whether the partition was acquired.
 bool SingletonActor::carry_out(Context &context, Machine::Effect effect) {
     switch (effect) {
-    case Machine::Effect::claim:
-        return claim(context);
-    case Machine::Effect::reclaim:
+    case Machine::Effect::acquire:
+        return acquire(context);
+    case Machine::Effect::reacquire:
         return partition_->is_free() && partition_->take_back();
     case Machine::Effect::recall:
         senders_.ask(context, types::singleton_recall);
@@ -347,7 +347,7 @@ void SingletonActor::update_holds(Context &context) {
 }
 
 // The hold comes before the question, so that an answer of this node cannot miss an actor that starts at the same time.
-bool SingletonActor::claim(Context &context) {
+bool SingletonActor::acquire(Context &context) {
     System &system = context.system();
     actor_hold_ = all_->begin(partition_);
     if (!actor_hold_ || !partition_->is_free()) {

@@ -120,13 +120,13 @@ SingletonMachine::Route SingletonMachine::route_to_local(const Facts &facts, Ste
     case State::stopping:
     case State::aborting:
         if (facts.has_stragglers && transfers_.empty()) {
-            step.effects.push_back(Effect::reclaim);
+            step.effects.push_back(Effect::reacquire);
         }
         step.check_in = kLookAgain;
         break;
     case State::absent:
         if (facts.assignment.wait == 0 && transfers_.empty()) {  // else these messages come back later
-            step.effects.push_back(Effect::claim);
+            step.effects.push_back(Effect::acquire);
         }
         step.check_in = std::max(facts.assignment.wait, kAskAgain);
         break;
@@ -161,8 +161,9 @@ SingletonMachine::Route SingletonMachine::route_to_others(const Facts &facts, St
     return Route::wait;
 }
 
-// A node that has ended cannot answer a claim. From then on no actor starts until it is removed and a quorum knows the
-// next epoch. In a quick rolling restart the next node has ended by then. So each node stays until all actors run.
+// A node that has ended cannot answer whether it holds the partition. From then on no actor starts until it is removed
+// and a quorum knows the next epoch. In a quick rolling restart the next node has ended by then. So each node stays
+// until all actors run.
 bool SingletonMachine::must_await_owner(const Facts &facts) {
     if (facts.assignment.leaves && !stay_until_) {
         stay_until_ = facts.now + kLongestStay;

@@ -1,9 +1,9 @@
 // SingletonMachine decides what one node does about a singleton or partition: when its actor starts and stops here, and
 // where messages go. It is pure. SingletonActor gives it the facts, and carries out its effects in their order.
 //
-// It keeps its half of "never two at once": the actor starts only after a granted claim, and the node holds the
-// partition from the claim until the actor has ended and its remaining messages have arrived. Handover has the other
-// half: no claim is granted while another node holds the partition. See docs/internals/handover.md.
+// It keeps its half of "never two at once": the actor starts only after the node has acquired the partition, and the
+// node holds the partition from then until the actor has ended and its remaining messages have arrived. Handover has
+// the other half: no node acquires a partition while another one holds it. See docs/internals/handover.md.
 //
 // Knows: assignments. Must never know: actors, messages, clocks.
 #pragma once
@@ -49,8 +49,8 @@ class SingletonMachine {
     };
 
     enum class Effect {
-        claim,           // ask all members, and start the actor if none holds it; then call on_started()
-        reclaim,         // ask all members, and continue with the remaining entities; then call on_started()
+        acquire,         // ask all members, and start the actor if none holds it; then call on_started()
+        reacquire,       // ask all members, and continue with the remaining entities; then call on_started()
         recall,          // ask the senders for their last messages
         find_senders,    // ask their nodes whether they still exist
         stop,            // the actor stops after the messages that it has; then call on_stopped()
@@ -101,7 +101,7 @@ class SingletonMachine {
 
     // A fact may have changed.
     Step on_change(const Facts &facts);
-    // A claim or reclaim was granted, and the actor runs. A refusal needs no call.
+    // The effect acquire or reacquire has succeeded, and the actor runs. A refusal needs no call.
     Step on_started(const Facts &facts);
     // The actor has stopped, for any reason.
     Step on_stopped(const Facts &facts);

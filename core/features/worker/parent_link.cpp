@@ -108,10 +108,11 @@ class ParentAgent final : public Behavior {
 
 }  // namespace
 
-Result<Ptr<ParentLink>> ParentLink::claim(Config &config) {
-    static std::atomic<bool> claimed{false};
+Result<Ptr<ParentLink>> ParentLink::acquire(Config &config) {
+    static std::atomic<bool> acquired{false};
     const char *const socket = std::getenv(Channel::kVariable);
-    if (!socket || *socket == '\0' || Channel::identify(ChildProcess::kInherited) != socket || claimed.exchange(true)) {
+    if (!socket || *socket == '\0' || Channel::identify(ChildProcess::kInherited) != socket ||
+        acquired.exchange(true)) {
         return Ptr<ParentLink>();
     }
     (void)fcntl(ChildProcess::kInherited, F_SETFD, FD_CLOEXEC);

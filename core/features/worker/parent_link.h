@@ -20,7 +20,7 @@ class ParentLink final : public RefCounted {
   public:
     // In a worker, the first call applies the settings of the parent and returns the link. Every other call returns
     // nullptr. Errors: INCOMPATIBLE (the parent has another version of the engine).
-    static Result<Ptr<ParentLink>> claim(Config &config);
+    static Result<Ptr<ParentLink>> acquire(Config &config);
 
     // Errors: NO_THREAD, and those of Spawner::spawn().
     Status start(System &system);

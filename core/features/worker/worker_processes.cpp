@@ -9,7 +9,7 @@
 namespace motet {
 
 Result<Ptr<Extension>> WorkerProcesses::extend(Config &config) {
-    Result<Ptr<ParentLink>> parent = ParentLink::claim(config);
+    Result<Ptr<ParentLink>> parent = ParentLink::acquire(config);
     if (!parent.ok()) {
         return std::move(parent.status());
     }

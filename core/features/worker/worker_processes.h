@@ -20,7 +20,7 @@ namespace motet {
 
 class WorkerProcesses final : public Extension {
   public:
-    // See Module::extend. Errors: those of ParentLink::claim().
+    // See Module::extend. Errors: those of ParentLink::acquire().
     static Result<Ptr<Extension>> extend(Config &config);
 
     // Extension

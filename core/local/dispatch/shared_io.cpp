@@ -9,9 +9,10 @@ namespace motet {
 constinit thread_local SharedIo *SharedIo::current_ __attribute__((tls_model("initial-exec"))) = nullptr;
 constinit thread_local LateFlush *LateFlush::current_ __attribute__((tls_model("initial-exec"))) = nullptr;
 
-// The claim is made under the lock. Otherwise another reader could take the interrupt that is meant for this one.
+// The right to read is acquired under the lock. Otherwise another reader could take the interrupt that is meant for
+// this one.
 bool IoWait::read(std::unique_lock<std::mutex> &lock, SharedIo &io, Nanos timeout) {
-    if (reader_ != std::thread::id() || !io.try_claim()) {
+    if (reader_ != std::thread::id() || !io.try_acquire()) {
         return false;
     }
     reader_ = std::this_thread::get_id();

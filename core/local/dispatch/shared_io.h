@@ -21,10 +21,10 @@ class SharedIo : public RefCounted {
     static SharedIo *current() { return current_; }
 
     // Makes the caller the only reader, which must then call read(). Returns false if there is another one.
-    virtual bool try_claim() = 0;
+    virtual bool try_acquire() = 0;
 
-    // Waits for input, interrupt() or the timeout (negative: none). Handles the input, and ends the claim. Returns
-    // false if the I/O thread has to handle it.
+    // Waits for input, interrupt() or the timeout (negative: none). Handles the input, and releases the right to read.
+    // Returns false if the I/O thread has to handle it.
     virtual bool read(Nanos timeout) = 0;
 
     // Ends the present read(), or the next one.

@@ -158,7 +158,7 @@ bool IoLoop::read(Nanos timeout) {
         eventfd_read(interrupts_.get(), &count);
     }
     set_gate(true);
-    claimed_.store(false);
+    acquired_.store(false);
     return handled;
 }
 

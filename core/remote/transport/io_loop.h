@@ -48,7 +48,7 @@ class IoLoop final : public SharedIo {
     void wake_later();
     bool try_enter() { return owner_.try_lock(); }
     void leave() { owner_.unlock(); }
-    bool try_claim() override { return !stopping_.load() && !claimed_.exchange(true); }
+    bool try_acquire() override { return !stopping_.load() && !acquired_.exchange(true); }
     bool read(Nanos timeout) override;
     void interrupt() override;
     void flush() override;
@@ -89,7 +89,7 @@ class IoLoop final : public SharedIo {
     Descriptor inputs_;  // the epoll set of add()
     Descriptor gate_;
     std::atomic<bool> signaled_{false};  // wakeups_ is readable, or will be soon
-    std::atomic<bool> claimed_{false};
+    std::atomic<bool> acquired_{false};
     std::atomic<bool> stopping_{false};
     std::atomic<int> delay_{kNoDelay};
     std::unordered_map<int, Handler> handlers_;  // by descriptor

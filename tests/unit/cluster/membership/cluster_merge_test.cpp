@@ -19,9 +19,9 @@ struct Side {
         enter(node, {make_member(1), make_member(2)});
     }
 
-    void claim_by_7(const Id128 &cluster, Nanos time) {
-        const Claim claim{cluster, make_member(7)};
-        merge.on_claim(at(time), {7, node.self().uid, claim}, address_of(7), claim);
+    void request_by_7(const Id128 &cluster, Nanos time) {
+        const MergeRequest request{cluster, make_member(7)};
+        merge.on_merge_request(at(time), {7, node.self().uid, request}, address_of(7), request);
     }
 
     // Returns whether the node takes gossip that has this version of a member.
@@ -41,10 +41,10 @@ struct Side {
     ClusterMerge merge{node, takeover, seeds, downing};
 };
 
-TEST(ClusterMerge, OlderSideClaimsToStay) {
+TEST(ClusterMerge, OlderSideAnnouncesThatItStays) {
     Side side(1);
-    side.claim_by_7({9, 9}, kSecond);
-    const auto sent = take_sent<Claim>(side.node);
+    side.request_by_7({9, 9}, kSecond);
+    const auto sent = take_sent<MergeRequest>(side.node);
     ASSERT_EQ(sent.size(), 1u);
     EXPECT_EQ(sent[0].first, address_of(7));
     EXPECT_EQ(sent[0].second.oldest.uid(), 1u);
@@ -53,24 +53,24 @@ TEST(ClusterMerge, OlderSideClaimsToStay) {
 
 TEST(ClusterMerge, YoungerSideDeclaresItselfDown) {
     Side side(1);
-    side.claim_by_7({1, 1}, kSecond);
+    side.request_by_7({1, 1}, kSecond);
     EXPECT_EQ(status_at(side.node, 1), MemberStatus::down);
     EXPECT_EQ(status_at(side.node, 2), MemberStatus::down);
 }
 
-TEST(ClusterMerge, SideThatHasJustClaimedToStayDoesNotYield) {
+TEST(ClusterMerge, SideThatHasJustAnnouncedThatItStaysDoesNotYield) {
     Side side(1);
-    side.claim_by_7({9, 9}, kSecond);
-    side.claim_by_7({1, 1}, 2 * kSecond);
+    side.request_by_7({9, 9}, kSecond);
+    side.request_by_7({1, 1}, 2 * kSecond);
     EXPECT_EQ(status_at(side.node, 1), MemberStatus::up);
-    side.claim_by_7({1, 1}, 11 * kSecond);
+    side.request_by_7({1, 1}, 11 * kSecond);
     EXPECT_EQ(status_at(side.node, 1), MemberStatus::down);
 }
 
-TEST(ClusterMerge, OtherMembersForwardAClaimToTheOldest) {
+TEST(ClusterMerge, OtherMembersForwardARequestToTheOldest) {
     Side side(2);
-    side.claim_by_7({1, 1}, kSecond);
-    const auto sent = take_sent<Claim>(side.node);
+    side.request_by_7({1, 1}, kSecond);
+    const auto sent = take_sent<MergeRequest>(side.node);
     ASSERT_EQ(sent.size(), 1u);
     EXPECT_EQ(sent[0].first, address_of(1));
     EXPECT_EQ(status_at(side.node, 2), MemberStatus::up);

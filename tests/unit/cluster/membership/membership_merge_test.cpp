@@ -132,13 +132,13 @@ TEST(MembershipMerge, ANewNodeAtARememberedAddressIsNotAMember) {
 
 // The oldest members of both sides may leave while the sides find each other. So each side may have been the younger
 // one at some time.
-TEST(MembershipMerge, ASideThatHasClaimedToStayDoesNotYieldSoon) {
+TEST(MembershipMerge, ASideThatHasAnnouncedThatItStaysDoesNotYieldSoon) {
     Wire wire;
     Membership &one = wire.add(1, merging({1}));
     wire.run(3 * kSecond);
     ASSERT_EQ(status_at(one, 1), MemberStatus::up);
     const auto meet = [&](const Id128 &cluster) {
-        one.on_packet(wire.now, address_of(9), encode({9, 1, Claim{cluster, make_member(9)}}));
+        one.on_packet(wire.now, address_of(9), encode({9, 1, MergeRequest{cluster, make_member(9)}}));
         wire.pump();
     };
     meet({UINT64_MAX, 1});

@@ -43,7 +43,7 @@ std::vector<Packet> one_of_each() {
         {1, 2, LeaveNotice{.acts = true}},
         {1, 2, QuorumLeaseRequest{5 * kSecond, 6 * kSecond, 1'766'000'000'000}},
         {1, 2, QuorumLeaseReply{5 * kSecond, 7 * kSecond, 3 * kSecond, 1'766'000'000'000}},
-        {1, 2, Claim{{5, 6}, full_member()}},
+        {1, 2, MergeRequest{{5, 6}, full_member()}},
     };
 }
 

@@ -46,7 +46,7 @@ class SingletonMachineTest : public testing::Test {
 
     void start() {
         assign(1);
-        ASSERT_EQ(after(), Effects{Effect::claim});
+        ASSERT_EQ(after(), Effects{Effect::acquire});
         (void)machine_->on_started(facts());
     }
 
@@ -66,7 +66,7 @@ class SingletonMachineTest : public testing::Test {
     Machine::Facts facts_;
 };
 
-TEST_F(SingletonMachineTest, OwnerClaimsAfterItsWaitUntilItIsGranted) {
+TEST_F(SingletonMachineTest, OwnerTriesToAcquireAfterItsWaitUntilItSucceeds) {
     assign(1);
     facts_.assignment.wait = 3 * kSecond;
     facts_.backlog = Backlog::own;
@@ -74,8 +74,8 @@ TEST_F(SingletonMachineTest, OwnerClaimsAfterItsWaitUntilItIsGranted) {
     EXPECT_EQ(of(waiting), Effects{});
     EXPECT_EQ(waiting.check_in, 3 * kSecond);
     facts_.assignment.wait = 0;
-    EXPECT_EQ(after(), Effects{Effect::claim});
-    EXPECT_EQ(after(), Effects{Effect::claim});
+    EXPECT_EQ(after(), Effects{Effect::acquire});
+    EXPECT_EQ(after(), Effects{Effect::acquire});
     EXPECT_EQ(machine_->route(), Route::wait);
     EXPECT_FALSE(machine_->confirms({1, 7}, facts_.assignment));
     EXPECT_EQ(of(machine_->on_started(facts())), Effects{Effect::release});
@@ -140,7 +140,7 @@ TEST_F(SingletonMachineTest, NextActorWaitsForTheOneThatStopsHere) {
     EXPECT_EQ(after(), Effects{});
     EXPECT_EQ(machine_->route(), Route::wait);
     EXPECT_EQ(of(machine_->on_stopped(facts())), Effects{});
-    EXPECT_EQ(after(), Effects{Effect::claim});
+    EXPECT_EQ(after(), Effects{Effect::acquire});
 }
 
 TEST_F(SingletonMachineTest, PartitionIsHeldUntilItsBacklogHasArrived) {
@@ -169,7 +169,7 @@ TEST_F(SingletonMachineTest, InheritedMessagesFollowTheOwner) {
     EXPECT_EQ(after(), Effects{Effect::ask_arrival});
     machine_->on_arrival(secret_of(2));
     EXPECT_EQ(holds(), Machine::Holds{});
-    EXPECT_EQ(after(), Effects{Effect::claim});
+    EXPECT_EQ(after(), Effects{Effect::acquire});
 }
 
 TEST_F(SingletonMachineTest, SlowActorIsReportedOnceAndAbortedOnce) {
@@ -191,7 +191,7 @@ TEST_F(SingletonMachineTest, StragglersDelayNoOtherKeyAndCanStay) {
     EXPECT_EQ(machine_->route(), Route::owner);
     EXPECT_TRUE(holds().actor);
     assign(1);
-    EXPECT_EQ(after(), Effects{Effect::reclaim});
+    EXPECT_EQ(after(), Effects{Effect::reacquire});
     EXPECT_EQ(machine_->route(), Route::wait);
     facts_.has_stragglers = false;
     EXPECT_EQ(of(machine_->on_started(facts())), Effects{Effect::release});
@@ -281,7 +281,7 @@ TEST_F(SingletonMachineTest, MessagesWaitForAnOwnerButNotForALayout) {
 TEST_F(SingletonMachineTest, OnlyAPartitionStartsAgainAfterItsOwnStop) {
     start();
     EXPECT_EQ(machine_->on_stopped(facts()).check_in, Machine::kAskAgain);
-    EXPECT_EQ(after(), Effects{Effect::claim});
+    EXPECT_EQ(after(), Effects{Effect::acquire});
     machine_.emplace(node(1), true);
     start();
     EXPECT_EQ(of(machine_->on_stopped(facts())), Effects{Effect::finish});
@@ -320,15 +320,15 @@ TEST_F(SingletonMachineTest, AnyOrderOfInputsKeepsTheRules) {
         facts_.has_stragglers = stops && random.below(2) == 0;
         const Machine::Step step = has_stopped ? machine_->on_stopped(facts()) : machine_->on_change(facts());
         const auto has = [&](Effect effect) { return std::ranges::count(step.effects, effect) > 0; };
-        EXPECT_TRUE(!has(Effect::claim) || (is_owner && !runs && facts_.assignment.wait == 0));
-        EXPECT_TRUE(!has(Effect::reclaim) || (is_owner && facts_.has_stragglers));
+        EXPECT_TRUE(!has(Effect::acquire) || (is_owner && !runs && facts_.assignment.wait == 0));
+        EXPECT_TRUE(!has(Effect::reacquire) || (is_owner && facts_.has_stragglers));
         EXPECT_TRUE(!has(Effect::stop) || (runs && !stops && !is_owner));
         EXPECT_TRUE(!has(Effect::stop) || !facts_.has_senders || facts_.hurries);
         stops = stops || has(Effect::stop);
         EXPECT_TRUE(!has(Effect::abort) || stops);
         EXPECT_TRUE(!(has(Effect::transfer) || has(Effect::pass_on)) || machine_->holds(Backlog::empty).older_messages);
         EXPECT_TRUE(step.check_in > 0 || is_owner == (runs && !stops) || facts_.has_stragglers) << "it is stuck";
-        if ((has(Effect::claim) || has(Effect::reclaim)) && random.below(2) == 0) {
+        if ((has(Effect::acquire) || has(Effect::reacquire)) && random.below(2) == 0) {
             runs = true;
             stops = facts_.has_stragglers = false;
             (void)machine_->on_started(facts());

@@ -82,12 +82,12 @@ TEST_F(SharedLoop, WaitingThreadReadsTheInput) {
 }
 
 TEST_F(SharedLoop, OnlyOneThreadReadsUntilTheLoopStops) {
-    ASSERT_TRUE(loop->try_claim());
-    EXPECT_FALSE(loop->try_claim());
+    ASSERT_TRUE(loop->try_acquire());
+    EXPECT_FALSE(loop->try_acquire());
     std::thread waiter([&] { loop->read(-1); });
     loop->stop();
     waiter.join();
-    EXPECT_FALSE(loop->try_claim());
+    EXPECT_FALSE(loop->try_acquire());
 }
 
 TEST_F(SharedLoop, IdleWorkerReadsAndStillTakesOtherWork) {
