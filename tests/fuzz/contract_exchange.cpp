@@ -16,13 +16,13 @@ MOTET_FUZZER(contract_exchange, data, size) {
         const Bytes payload = rest.subspan(3, std::min<size_t>(size_t{rest[1]} << 8 | rest[2], rest.size() - 3));
         (void)exchange.on_message(peer, types::contract_summary + rest[0] % 3, payload);
         rest = rest.subspan(3 + payload.size());
-        const contract::Exchange::Effects effects = exchange.step(now);
+        const contract::Exchange::Effects effects = exchange.advance(now);
         require(effects.sends.size() <= 3, "a message causes few others");
         for (const contract::Exchange::Send &send : effects.sends) {
             require(send.to == peer, "only the peer gets messages");
         }
     }
     exchange.on_disassociated(peer);
-    require(!exchange.step(now).waits && exchange.reports().empty(), "a peer that has left is forgotten");
+    require(!exchange.advance(now).waits && exchange.reports().empty(), "a peer that has left is forgotten");
     require(exchange.own().schemas().size() == 1, "no peer changes the types of this node");
 }

@@ -64,8 +64,8 @@ void JoinProcess::discovered(const Address &self, std::vector<Address> found, No
     contacts_ = std::move(found);
 }
 
-JoinProcess::Step JoinProcess::step(Now now) {
-    Step step;
+JoinProcess::Effects JoinProcess::advance(Now now) {
+    Effects effects;
     if (phase_ == Phase::asking && now.mono - asked_ >= settings_.join_timeout) {
         phase_ = Phase::looking;
         next_attempt_ = now.mono;
@@ -82,35 +82,35 @@ JoinProcess::Step JoinProcess::step(Now now) {
     if (phase_ == Phase::looking && may_found_ && refused_by_.empty() && waited >= settings_.listening &&
         enough_answered && (all_answered || waited >= settings_.seed_timeout)) {
         phase_ = Phase::idle;
-        step.found = true;
-        step.hello.assign(asked_by_.begin(), asked_by_.end());
-        return step;
+        effects.found = true;
+        effects.hello.assign(asked_by_.begin(), asked_by_.end());
+        return effects;
     }
     if (active() && settings_.give_up > 0 && now.mono - started_ >= settings_.give_up) {
-        step.given_up = true;
-        return step;
+        effects.given_up = true;
+        return effects;
     }
     std::erase_if(failures_, [now](const auto &entry) { return now.mono - entry.second.at > kFailureAge; });
     if (active() && now.mono >= next_complaint_) {
         lacks_reason_ = failures_.empty();
         next_complaint_ = now.mono + kBetweenComplaints;
-        step.takes_long = true;
+        effects.takes_long = true;
     }
     if (discovers_ && phase_ == Phase::looking && now.mono >= next_look_up_) {
         next_look_up_ = now.mono + settings_.discovery_interval;
-        step.look_up = true;
+        effects.look_up = true;
     }
     if (!active() || now.mono < next_attempt_) {
-        return step;
+        return effects;
     }
     next_attempt_ = now.mono + settings_.retry_interval;
     if (phase_ == Phase::looking) {
-        std::copy_if(contacts_.begin(), contacts_.end(), std::back_inserter(step.hello),
+        std::copy_if(contacts_.begin(), contacts_.end(), std::back_inserter(effects.hello),
                      [this](const Address &contact) { return !refused_by_.contains(contact); });
     } else {
-        step.join = contact_;
+        effects.join = contact_;
     }
-    return step;
+    return effects;
 }
 
 std::string JoinProcess::situation() const {

@@ -1,4 +1,4 @@
-// JoinProcess is the steps by which a node enters a cluster: ask the seeds for one, ask to be admitted, or found one.
+// JoinProcess is how a node enters a cluster: ask the seeds for one, ask to be admitted, or found one.
 // Knows: what was asked and when. Must never know: the state of the cluster it gets into.
 #pragma once
 
@@ -43,7 +43,7 @@ class JoinProcess {
     bool refused_by_all() const;
 
     // What to do now.
-    struct Step {
+    struct Effects {
         std::vector<Address> hello;   // ask these whether they have a cluster, or announce the founded one
         std::optional<Address> join;  // ask this one for admission
         bool found = false;           // start a cluster
@@ -51,7 +51,7 @@ class JoinProcess {
         bool look_up = false;         // ask for contacts
         bool takes_long = false;      // report situation()
     };
-    Step step(Now now);
+    Effects advance(Now now);
 
     // Returns which nodes have not replied, and the replies of the others.
     std::string situation() const;

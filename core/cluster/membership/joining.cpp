@@ -42,25 +42,25 @@ void Joining::on_discovered(Now now, std::vector<Address> addresses) {
 }
 
 void Joining::run(Now now) {
-    const JoinProcess::Step step = process_.step(now);
-    if (step.takes_long) {
+    const JoinProcess::Effects effects = process_.advance(now);
+    if (effects.takes_long) {
         const std::string hint = "; the nodes that it asks must be able to reach it at " + node_.self().address.text();
         node_.log(LogLevel::warning, "no cluster has admitted this node yet: " + process_.situation() +
                                          (process_.reaches_none() ? "" : hint));
     }
-    if (step.look_up) {
+    if (effects.look_up) {
         node_.want(LookUp{});
     }
-    if (step.found) {
+    if (effects.found) {
         found_cluster(now);
     }
-    for (const Address &seed : step.hello) {
+    for (const Address &seed : effects.hello) {
         node_.send(seed, 0, seeds_.hello(now));
     }
-    if (step.join) {
-        node_.send(*step.join, 0, request());
+    if (effects.join) {
+        node_.send(*effects.join, 0, request());
     }
-    if (step.given_up) {
+    if (effects.given_up) {
         const std::string text = "no cluster has admitted this node within " +
                                  std::to_string(node_.settings().join.give_up / kMillisecond) +
                                  " ms: " + process_.situation();

@@ -1,5 +1,5 @@
 // Joining brings this node into a cluster: it asks the seeds for one, asks to be admitted, or founds one.
-// Knows: the steps of JoinProcess, and the packets for them. Must never know: how a cluster decides.
+// Knows: the effects of JoinProcess, and the packets for them. Must never know: how a cluster decides.
 #pragma once
 
 #include "core/cluster/membership/admission.h"
@@ -23,7 +23,7 @@ class Joining {
     void on_discovered(Now now, std::vector<Address> addresses);
     void cancel() { process_.cancel(); }
 
-    // Does the next step, if it is due. Call it often.
+    // Does what is due. Call it often.
     void run(Now now);
 
     void on_hello(Now now, const Packet &packet, const Address &from, const Hello &hello);

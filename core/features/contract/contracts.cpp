@@ -218,7 +218,7 @@ Code Contracts::receive(Context &context, const Envelope &envelope) {
         } else if (node) {
             code = exchange_.on_message(*node, type, envelope.payload());
         }
-        effects = exchange_.step(system_.clock().mono());
+        effects = exchange_.advance(system_.clock().mono());
         for (auto &[joiner, decision] : effects.decisions) {
             if (auto answer = answers_.extract(joiner)) {
                 ended.emplace_back(std::move(answer.mapped()), std::move(decision));

@@ -122,7 +122,7 @@ void Exchange::on_page(const UniqueAddress &from, const Page &page) {
     }
     Status added;
     if (!if_memory_allows([&] { added = release.download.add(page.lines); })) {
-        releases_.erase(found);  // the next step starts it again
+        releases_.erase(found);  // the next advance() starts it again
         return;
     }
     size_t guest_memory = 0;
@@ -158,7 +158,7 @@ void Exchange::vet(Nanos now, const UniqueAddress &joiner, std::string_view summ
     }
 }
 
-Exchange::Effects Exchange::step(Nanos now) {
+Exchange::Effects Exchange::advance(Nanos now) {
     const bool has_summary = summary().has_value();
     for (auto &[node, peer] : peers_) {
         std::optional<Status> decision = peer.joins_until ? decide(node, peer) : std::nullopt;

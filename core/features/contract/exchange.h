@@ -50,7 +50,7 @@ class Exchange {
         std::vector<Report> reports;
         std::vector<std::string> warnings;
         std::vector<std::pair<UniqueAddress, std::optional<Status>>> decisions;  // about the nodes of vet()
-        bool waits = false;  // schemas are missing: call step() again in a second
+        bool waits = false;  // schemas are missing: call advance() again in a second
         bool waits_for_member = false;
     };
 
@@ -66,7 +66,7 @@ class Exchange {
     // Returns nothing if this node shares no types.
     std::optional<Summary> summary();
 
-    // Each of these inputs takes effect in the next step().
+    // Each of these inputs takes effect in the next advance().
     void set_members(const std::vector<MemberTypes> &members);  // the others that have a summary
     void on_associated(const Address &node);
     void on_disassociated(const Address &node);
@@ -76,7 +76,7 @@ class Exchange {
     // not arrive within a few seconds; the node then asks again.
     void vet(Nanos now, const UniqueAddress &joiner, std::string_view summary);
 
-    Effects step(Nanos now);
+    Effects advance(Nanos now);
 
     // Returns what has been reported about the nodes that are still there.
     std::vector<Report> reports() const;

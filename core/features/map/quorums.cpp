@@ -22,33 +22,33 @@ void Quorums::tick() {
 // Asks new peers, and repeats questions without an answer.
 void Quorums::ask_peers(uint64_t number, Running &running) {
     for (const uint64_t peer : replica_.peers()) {
-        const auto [found, is_new] = running.steps.try_emplace(peer, Step{running.request.prefix});
-        Step &step = found->second;
-        if (is_new || (step.question != 0 && ++step.waits >= kMaxWaits)) {
-            ask(number, running.request, peer, step);
+        const auto [found, is_new] = running.by_peer.try_emplace(peer, Progress{running.request.prefix});
+        Progress &progress = found->second;
+        if (is_new || (progress.question != 0 && ++progress.waits >= kMaxWaits)) {
+            ask(number, running.request, peer, progress);
         }
     }
     advanced_.insert(number);
 }
 
 // A repeated question has a new number, because its page can end elsewhere.
-void Quorums::ask(uint64_t number, const Request &request, uint64_t peer, Step &step) {
-    questions_.erase(step.question);
-    step.question = ++last_number_;
-    step.waits = 0;
-    questions_.emplace(step.question, number);
+void Quorums::ask(uint64_t number, const Request &request, uint64_t peer, Progress &progress) {
+    questions_.erase(progress.question);
+    progress.question = ++last_number_;
+    progress.waits = 0;
+    questions_.emplace(progress.question, number);
     ByteVector data;
     if (request.writes) {
         Page next =
-            page({.removals = Version{replica_.confirmed_by(peer), replica_.node()}}, request.prefix, step.from);
+            page({.removals = Version{replica_.confirmed_by(peer), replica_.node()}}, request.prefix, progress.from);
         data = std::move(next.entries);
-        step.next = std::move(next.next);
+        progress.next = std::move(next.next);
     } else {
-        data =
-            encode_sums(replica_.entries().sums(), Part::with_number(std::string(), request.prefix.size()) + step.from);
+        data = encode_sums(replica_.entries().sums(),
+                           Part::with_number(std::string(), request.prefix.size()) + progress.from);
     }
     const Exchange::Kind kind = request.writes ? Exchange::Kind::store : Exchange::Kind::fetch;
-    sendings_.push_back({peer, std::make_shared<ByteVector>(encode_exchange({kind, step.question, data}))});
+    sendings_.push_back({peer, std::make_shared<ByteVector>(encode_exchange({kind, progress.question, data}))});
 }
 
 Quorums::Page Quorums::page(const Entries::Known &known, std::string_view prefix, std::string_view from) const {
@@ -106,11 +106,11 @@ Status Quorums::on_answer(uint64_t from, const Exchange &answer) {
     }
     const uint64_t number = question->second;
     Running &running = running_.at(number);
-    const auto found = running.steps.find(from);
-    if (found == running.steps.end() || found->second.question != answer.number) {
+    const auto found = running.by_peer.find(from);
+    if (found == running.by_peer.end() || found->second.question != answer.number) {
         return {};
     }
-    Step &step = found->second;
+    Progress &progress = found->second;
     Result<std::string> last = merge(answer.data);
     if (!last.ok()) {
         return std::move(last.status());
@@ -118,12 +118,12 @@ Status Quorums::on_answer(uint64_t from, const Exchange &answer) {
     if (answer.kind == Exchange::Kind::more && !last.value().starts_with(running.request.prefix)) {
         return Status(Code::MALFORMED, "it does not continue the read");
     }
-    step.from = answer.kind == Exchange::Kind::more ? last.value() + '\0' : step.next;
-    if (step.from.empty()) {
-        questions_.erase(std::exchange(step.question, 0));
+    progress.from = answer.kind == Exchange::Kind::more ? last.value() + '\0' : progress.next;
+    if (progress.from.empty()) {
+        questions_.erase(std::exchange(progress.question, 0));
         advanced_.insert(number);
     } else {
-        ask(number, running.request, from, step);
+        ask(number, running.request, from, progress);
     }
     return {};
 }
@@ -139,14 +139,14 @@ std::vector<Quorums::Outcome> Quorums::take_outcomes(size_t copies) {
     std::vector<Outcome> outcomes;
     for (const uint64_t number : std::exchange(advanced_, {})) {
         const Running &running = running_.at(number);
-        const auto others = std::count_if(running.steps.begin(), running.steps.end(), [&](const auto &step) {
-            return step.second.question == 0 && replica_.peers().contains(step.first);
+        const auto others = std::count_if(running.by_peer.begin(), running.by_peer.end(), [&](const auto &progress) {
+            return progress.second.question == 0 && replica_.peers().contains(progress.first);
         });
         const Outcome outcome{number, 1 + static_cast<size_t>(others),
                               running.request.needs_all ? copies : copies / 2 + 1};
         if (outcome.answered >= outcome.needed || running.ticks > kMaxTicks) {
-            for (const auto &[peer, step] : running.steps) {
-                questions_.erase(step.question);
+            for (const auto &[peer, progress] : running.by_peer) {
+                questions_.erase(progress.question);
             }
             running_.erase(number);
             outcomes.push_back(outcome);

@@ -46,7 +46,7 @@ class Quorums {
 
   private:
     // The progress of a request with one peer.
-    struct Step {
+    struct Progress {
         std::string from;       // the name at which the present page begins
         std::string next = {};  // for a write: that of the following page; empty: there is none
         uint64_t question = 0;  // 0: the peer has answered all
@@ -54,7 +54,7 @@ class Quorums {
     };
     struct Running {
         Request request;
-        std::map<uint64_t, Step> steps = {};
+        std::map<uint64_t, Progress> by_peer = {};
         int ticks = 0;
     };
     struct Page {
@@ -64,7 +64,7 @@ class Quorums {
 
     Page page(const Entries::Known &known, std::string_view prefix, std::string_view from) const;
     void ask_peers(uint64_t number, Running &running);
-    void ask(uint64_t number, const Request &request, uint64_t peer, Step &step);
+    void ask(uint64_t number, const Request &request, uint64_t peer, Progress &progress);
     Status on_fetch(const Exchange &fetch, ByteVector &answer) const;
     Status on_answer(uint64_t from, const Exchange &answer);
     Result<std::string> merge(Bytes entries);

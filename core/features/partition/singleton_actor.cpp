@@ -44,7 +44,7 @@ class SingletonActor final : public Behavior {
     void forget_ended(const View &view);
     Machine::Facts facts(Context &context);
     void follow(Context &context) { apply(context, machine_.on_change(facts(context))); }
-    void apply(Context &context, Machine::Step step);
+    void apply(Context &context, Machine::Effects effects);
     bool carry_out(Context &context, Machine::Effect effect);
     void update_holds(Context &context);
     bool acquire(Context &context);
@@ -253,20 +253,20 @@ SingletonMachine::Facts SingletonActor::facts(Context &context) {
             .secret = context.system().secret_number()};
 }
 
-void SingletonActor::apply(Context &context, Machine::Step step) {
+void SingletonActor::apply(Context &context, Machine::Effects effects) {
     partition_->allocator->log_moves(context.system().log());
     for (;;) {
         bool has_started = false;
-        for (const Machine::Effect effect : step.effects) {
+        for (const Machine::Effect effect : effects.list) {
             has_started = carry_out(context, effect) || has_started;
         }
         if (!has_started) {
             break;
         }
-        step = machine_.on_started(facts(context));
+        effects = machine_.on_started(facts(context));
     }
     update_holds(context);
-    check_in(context, step.check_in);
+    check_in(context, effects.check_in);
 }
 
 // Returns whether the partition was acquired.

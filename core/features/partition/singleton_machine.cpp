@@ -5,34 +5,34 @@
 
 namespace motet {
 
-SingletonMachine::Step SingletonMachine::on_change(const Facts &facts) {
-    Step step;
+SingletonMachine::Effects SingletonMachine::on_change(const Facts &facts) {
+    Effects effects;
     if (state_ == State::finished) {
-        return step;
+        return effects;
     }
     const Assignment &assignment = facts.assignment;
     const bool has_other_nodes = follow_nodes(facts);
     awaits_owner_ = must_await_owner(facts);
-    advance_actor(facts, step);
+    advance_actor(facts, effects);
     const bool is_local = assignment.is_owned_by(self_) || (has_actor() && !facts.has_stragglers);
-    Route route = is_local ? route_to_local(facts, step) : route_to_others(facts, step);
+    Route route = is_local ? route_to_local(facts, effects) : route_to_others(facts, effects);
     if (!assignment.fits) {
         route = Route::incompatible;
     } else if (assignment.over && is_singleton_) {
         route = Route::ended;
     }
     if (std::exchange(route_, route) != route || has_other_nodes) {
-        step.effects.push_back(Effect::reroute);
+        effects.list.push_back(Effect::reroute);
     }
     if (facts.backlog != Backlog::empty && route != Route::wait && route != Route::stranded &&
         route != Route::successor) {
-        step.effects.push_back(Effect::release);
+        effects.list.push_back(Effect::release);
     }
     if (!transfers_.empty()) {  // the question or its answer can be lost with a connection
-        step.effects.push_back(Effect::ask_arrival);
-        step.check_in = step.check_in > 0 ? std::min(step.check_in, kAskAgain) : kAskAgain;
+        effects.list.push_back(Effect::ask_arrival);
+        effects.check_in = effects.check_in > 0 ? std::min(effects.check_in, kAskAgain) : kAskAgain;
     }
-    return step;
+    return effects;
 }
 
 // Returns whether the owner or the successor has changed.
@@ -60,7 +60,7 @@ bool SingletonMachine::follow_nodes(const Facts &facts) {
 // The actor continues until all members know the next owner, and their last messages have arrived. These can be far
 // behind the gossip, in a queue or at a broken connection. Later messages wait on their nodes until the actor has
 // started there. So no message is forwarded twice, and they arrive in order.
-void SingletonMachine::advance_actor(const Facts &facts, Step &step) {
+void SingletonMachine::advance_actor(const Facts &facts, Effects &effects) {
     const Assignment &assignment = facts.assignment;
     if (!has_actor()) {
         return;
@@ -79,56 +79,56 @@ void SingletonMachine::advance_actor(const Facts &facts, Step &step) {
         recall_at_ = find_at_ = facts.now;
     }
     if (state_ == State::draining && facts.has_senders && !facts.hurries) {
-        ask_senders(facts.now, step);
+        ask_senders(facts.now, effects);
     } else if (state_ == State::draining && (facts.now >= stop_at_ || facts.hurries)) {
         state_ = State::stopping;
         deadline_ = facts.now + kPatience;
-        step.effects.push_back(Effect::stop);
+        effects.list.push_back(Effect::stop);
     }
     if (state_ == State::stopping && facts.hurries) {
         state_ = State::aborting;
-        step.effects.push_back(Effect::abort);
+        effects.list.push_back(Effect::abort);
     }
     if (state_ != State::outgoing && facts.now >= deadline_) {
         deadline_ = INT64_MAX;
-        step.effects.push_back(Effect::report_slow);
+        effects.list.push_back(Effect::report_slow);
     }
 }
 
 // A part that has stopped cannot answer a recall. The search for it is rare, because it leaves a dead letter if its
 // node has crashed.
-void SingletonMachine::ask_senders(Nanos now, Step &step) {
+void SingletonMachine::ask_senders(Nanos now, Effects &effects) {
     if (now >= recall_at_) {
         recall_at_ = now + kAskAgain;
-        step.effects.push_back(Effect::recall);
+        effects.list.push_back(Effect::recall);
     }
     if (now >= find_at_) {
         find_at_ = now + kPatience;
-        step.effects.push_back(Effect::find_senders);
+        effects.list.push_back(Effect::find_senders);
     }
 }
 
 // This node is the owner, or still has the whole actor.
-SingletonMachine::Route SingletonMachine::route_to_local(const Facts &facts, Step &step) const {
+SingletonMachine::Route SingletonMachine::route_to_local(const Facts &facts, Effects &effects) const {
     switch (state_) {
     case State::running:
         return Route::local;
     case State::outgoing:
     case State::draining:
-        step.check_in = state_ == State::draining && facts.now < stop_at_ ? stop_at_ - facts.now : kAskAgain;
+        effects.check_in = state_ == State::draining && facts.now < stop_at_ ? stop_at_ - facts.now : kAskAgain;
         return Route::local;
     case State::stopping:
     case State::aborting:
         if (facts.has_stragglers && transfers_.empty()) {
-            step.effects.push_back(Effect::reacquire);
+            effects.list.push_back(Effect::reacquire);
         }
-        step.check_in = kLookAgain;
+        effects.check_in = kLookAgain;
         break;
     case State::absent:
         if (facts.assignment.wait == 0 && transfers_.empty()) {  // else these messages come back later
-            step.effects.push_back(Effect::acquire);
+            effects.list.push_back(Effect::acquire);
         }
-        step.check_in = std::max(facts.assignment.wait, kAskAgain);
+        effects.check_in = std::max(facts.assignment.wait, kAskAgain);
         break;
     case State::finished:
         break;
@@ -137,13 +137,13 @@ SingletonMachine::Route SingletonMachine::route_to_local(const Facts &facts, Ste
 }
 
 // The own messages of this node wait until the actor runs, because older ones of them may still be with other nodes.
-SingletonMachine::Route SingletonMachine::route_to_others(const Facts &facts, Step &step) {
+SingletonMachine::Route SingletonMachine::route_to_others(const Facts &facts, Effects &effects) {
     const Assignment &assignment = facts.assignment;
     if (is_confirmed_) {
         return Route::owner;
     }
     if (assignment.leaves && !awaits_owner_) {
-        transfer(Effect::transfer, facts, step);
+        transfer(Effect::transfer, facts, effects);
         return assignment.successor ? Route::successor : Route::stranded;
     }
     if (facts.backlog == Backlog::empty && !awaits_owner_) {
@@ -151,12 +151,12 @@ SingletonMachine::Route SingletonMachine::route_to_others(const Facts &facts, St
     }
     if (assignment.owner && assignment.reachable) {
         if (facts.backlog == Backlog::inherited) {
-            transfer(Effect::pass_on, facts, step);
+            transfer(Effect::pass_on, facts, effects);
         }
-        step.effects.push_back(Effect::ask_owner);
-        step.check_in = awaits_owner_ ? kInFlight : kAskAgain;
+        effects.list.push_back(Effect::ask_owner);
+        effects.check_in = awaits_owner_ ? kInFlight : kAskAgain;
     } else if (!assignment.owner && assignment.fits) {
-        step.effects.push_back(Effect::report_unowned);
+        effects.list.push_back(Effect::report_unowned);
     }
     return Route::wait;
 }
@@ -174,20 +174,20 @@ bool SingletonMachine::must_await_owner(const Facts &facts) {
 
 // The successor handles these messages before its own. If it is no longer the owner when they arrive, it passes them
 // on. Until then no node may start the actor.
-void SingletonMachine::transfer(Effect how, const Facts &facts, Step &step) {
+void SingletonMachine::transfer(Effect how, const Facts &facts, Effects &effects) {
     if (facts.assignment.successor && facts.backlog != Backlog::empty) {
         transfers_[successor_] = facts.secret;
-        step.effects.push_back(how);
+        effects.list.push_back(how);
     }
 }
 
-SingletonMachine::Step SingletonMachine::on_started(const Facts &facts) {
+SingletonMachine::Effects SingletonMachine::on_started(const Facts &facts) {
     state_ = State::running;
     return on_change(facts);
 }
 
 // A partition that has stopped by itself starts again after a pause, or with its next message.
-SingletonMachine::Step SingletonMachine::on_stopped(const Facts &facts) {
+SingletonMachine::Effects SingletonMachine::on_stopped(const Facts &facts) {
     const bool was_handed_over = is_ending();
     route_ = Route::wait;
     if (!was_handed_over && is_singleton_) {
@@ -195,16 +195,16 @@ SingletonMachine::Step SingletonMachine::on_stopped(const Facts &facts) {
         return {{Effect::reroute, Effect::finish}};
     }
     state_ = State::absent;
-    Step step{{Effect::reroute}, was_handed_over ? 1 : kAskAgain};
+    Effects effects{{Effect::reroute}, was_handed_over ? 1 : kAskAgain};
     follow_nodes(facts);
     if (was_handed_over) {
-        transfer(Effect::transfer, facts, step);
+        transfer(Effect::transfer, facts, effects);
     }
     awaits_owner_ = must_await_owner(facts);
-    return step;
+    return effects;
 }
 
-SingletonMachine::Step SingletonMachine::on_answer(const Mark &mark, const Facts &facts) {
+SingletonMachine::Effects SingletonMachine::on_answer(const Mark &mark, const Facts &facts) {
     if (is_confirmed_ || mark.node != owner_.uid || mark.number != question_) {
         return {};
     }

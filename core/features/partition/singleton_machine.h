@@ -83,9 +83,9 @@ class SingletonMachine {
         uint64_t secret = 0;          // a new number that other nodes cannot guess
     };
 
-    struct Step {
-        std::vector<Effect> effects;
-        Nanos check_in = 0;  // when to call on_change() again; 0: only after a change
+    struct Effects {
+        std::vector<Effect> list;  // in the order in which to carry them out
+        Nanos check_in = 0;        // when to call on_change() again; 0: only after a change
     };
 
     // What other nodes, and the leave of this one, must wait for.
@@ -100,13 +100,13 @@ class SingletonMachine {
     SingletonMachine(UniqueAddress self, bool is_singleton) : self_(std::move(self)), is_singleton_(is_singleton) {}
 
     // A fact may have changed.
-    Step on_change(const Facts &facts);
+    Effects on_change(const Facts &facts);
     // The effect acquire or reacquire has succeeded, and the actor runs. A refusal needs no call.
-    Step on_started(const Facts &facts);
+    Effects on_started(const Facts &facts);
     // The actor has stopped, for any reason.
-    Step on_stopped(const Facts &facts);
+    Effects on_stopped(const Facts &facts);
     // An answer to question() has come. Other marks change nothing.
-    Step on_answer(const Mark &mark, const Facts &facts);
+    Effects on_answer(const Mark &mark, const Facts &facts);
     // The messages of one of transfers() have arrived, or never will because that node has ended.
     void on_arrival(uint64_t secret);
 
@@ -132,12 +132,12 @@ class SingletonMachine {
     bool is_ending() const { return state_ == State::stopping || state_ == State::aborting; }
 
     bool follow_nodes(const Facts &facts);
-    void advance_actor(const Facts &facts, Step &step);
-    void ask_senders(Nanos now, Step &step);
-    Route route_to_local(const Facts &facts, Step &step) const;
-    Route route_to_others(const Facts &facts, Step &step);
+    void advance_actor(const Facts &facts, Effects &effects);
+    void ask_senders(Nanos now, Effects &effects);
+    Route route_to_local(const Facts &facts, Effects &effects) const;
+    Route route_to_others(const Facts &facts, Effects &effects);
     bool must_await_owner(const Facts &facts);
-    void transfer(Effect how, const Facts &facts, Step &step);
+    void transfer(Effect how, const Facts &facts, Effects &effects);
 
     const UniqueAddress self_;
     const bool is_singleton_;

@@ -10,19 +10,19 @@ namespace motet {
 
 class Stall {
   public:
-    // Returns the time since the first of the looks in a row that have seen work and this number of steps.
-    Nanos look(Nanos now, bool has_work, uint64_t steps) {
-        if (!has_work || !had_work_ || steps != steps_) {
+    // Returns the time since the first of the looks in a row that have seen work and this count of progress.
+    Nanos look(Nanos now, bool has_work, uint64_t progress) {
+        if (!has_work || !had_work_ || progress != progress_) {
             since_ = now;
         }
         had_work_ = has_work;
-        steps_ = steps;
+        progress_ = progress;
         return now - since_;
     }
 
   private:
     Nanos since_ = 0;
-    uint64_t steps_ = 0;
+    uint64_t progress_ = 0;
     bool had_work_ = false;
 };
 

@@ -17,62 +17,62 @@ TEST(JoinProcess, NoNodeFoundsBeforeItHasListened) {
     for (const std::vector<Address> &seeds : {std::vector{kSelf}, {kSelf, kOne}}) {
         JoinProcess join{{}};
         join.start(kSelf, seeds, at(0));
-        join.step(at(0));
+        join.advance(at(0));
         join.has_none(kOne);
-        EXPECT_FALSE(join.step(at(1)).found);
-        EXPECT_TRUE(join.step(at(2)).found);
+        EXPECT_FALSE(join.advance(at(1)).found);
+        EXPECT_TRUE(join.advance(at(2)).found);
         EXPECT_FALSE(join.active());
         join.start(kSelf, seeds, at(3));
         join.invited(kTwo, false, at(4));
-        EXPECT_EQ(join.step(at(5)).join, kTwo);
+        EXPECT_EQ(join.advance(at(5)).join, kTwo);
     }
 }
 
 TEST(JoinProcess, TheFirstSeedFoundsWhenNoOtherHasACluster) {
     JoinProcess join{{}};
     join.start(kSelf, {kSelf, kOne, kTwo}, at(0));
-    EXPECT_EQ(join.step(at(0)).hello, (std::vector<Address>{kOne, kTwo}));
+    EXPECT_EQ(join.advance(at(0)).hello, (std::vector<Address>{kOne, kTwo}));
     join.has_none(kOne);
-    EXPECT_FALSE(join.step(at(2)).found);
+    EXPECT_FALSE(join.advance(at(2)).found);
     join.has_none(kTwo);
-    EXPECT_TRUE(join.step(at(2)).found);
+    EXPECT_TRUE(join.advance(at(2)).found);
 }
 
 TEST(JoinProcess, AskingNodesAreNotifiedOfTheNewCluster) {
     JoinProcess join{{}};
     join.start(kSelf, {kSelf, kOne}, at(0));
-    join.step(at(0));
+    join.advance(at(0));
     join.asked(kTwo);
     join.has_none(kOne);
-    JoinProcess::Step step = join.step(at(2));
-    EXPECT_TRUE(step.found);
-    EXPECT_EQ(step.hello, std::vector<Address>{kTwo});
+    JoinProcess::Effects effects = join.advance(at(2));
+    EXPECT_TRUE(effects.found);
+    EXPECT_EQ(effects.hello, std::vector<Address>{kTwo});
     join.start(kSelf, {kSelf}, at(3));
-    step = join.step(at(5));
-    EXPECT_TRUE(step.found);
-    EXPECT_TRUE(step.hello.empty());
+    effects = join.advance(at(5));
+    EXPECT_TRUE(effects.found);
+    EXPECT_TRUE(effects.hello.empty());
 }
 
 // A peer that sends to an earlier instance of this node may know the cluster of that instance.
 TEST(JoinProcess, PeerThatKnowsNodeIsAskedBeforeFounding) {
     JoinProcess join{{}};
     join.start(kSelf, {kSelf}, at(0));
-    join.step(at(0));
+    join.advance(at(0));
     join.remembered(kTwo, at(1));
-    EXPECT_EQ(join.step(at(1)).hello, std::vector<Address>{kTwo});
-    EXPECT_FALSE(join.step(at(2)).found);
+    EXPECT_EQ(join.advance(at(1)).hello, std::vector<Address>{kTwo});
+    EXPECT_FALSE(join.advance(at(2)).found);
     JoinProcess alone = join;
     alone.has_none(kTwo);
-    EXPECT_TRUE(alone.step(at(2)).found);
+    EXPECT_TRUE(alone.advance(at(2)).found);
     join.offered(kTwo, false, at(2));
-    EXPECT_EQ(join.step(at(2)).join, kTwo);
+    EXPECT_EQ(join.advance(at(2)).join, kTwo);
 }
 
 TEST(JoinProcess, TheFirstSeedFoundsWithoutAnAnswerInTime) {
     JoinProcess join{{}};
     join.start(kSelf, {kSelf, kOne}, at(0));
-    EXPECT_FALSE(join.step(at(4)).found);
-    EXPECT_TRUE(join.step(at(5)).found);
+    EXPECT_FALSE(join.advance(at(4)).found);
+    EXPECT_TRUE(join.advance(at(5)).found);
 }
 
 TEST(JoinProcess, LongWaitIsLoggedWithItsReason) {
@@ -81,7 +81,7 @@ TEST(JoinProcess, LongWaitIsLoggedWithItsReason) {
     join.has_none(kTwo);
     int complaints = 0;
     for (int second = 0; second < 120; ++second) {
-        complaints += join.step(at(second)).takes_long ? 1 : 0;
+        complaints += join.advance(at(second)).takes_long ? 1 : 0;
         EXPECT_EQ(complaints, second < 10 ? 0 : second < 70 ? 1 : 2);
     }
     EXPECT_EQ(join.situation(), kOne.text() + " does not answer, " + kTwo.text() + " has no cluster");
@@ -92,14 +92,14 @@ TEST(JoinProcess, LongWaitIsLoggedWithItsReason) {
 TEST(JoinProcess, FailedConnectionIsNamedWhileItLasts) {
     JoinProcess join{{}};
     join.start(kSelf, {kOne}, at(0));
-    EXPECT_TRUE(join.step(at(10)).takes_long);
+    EXPECT_TRUE(join.advance(at(10)).takes_long);
     join.unreachable(kOne, "no such host", at(11));
-    EXPECT_TRUE(join.step(at(11)).takes_long);
+    EXPECT_TRUE(join.advance(at(11)).takes_long);
     EXPECT_EQ(join.situation(), kOne.text() + " cannot be reached (no such host)");
     EXPECT_TRUE(join.reaches_none());
     join.unreachable(kOne, "no such host", at(12));
-    EXPECT_FALSE(join.step(at(12)).takes_long);
-    (void)join.step(at(43));
+    EXPECT_FALSE(join.advance(at(12)).takes_long);
+    (void)join.advance(at(43));
     EXPECT_EQ(join.situation(), kOne.text() + " does not answer");
     EXPECT_FALSE(join.reaches_none());
 }
@@ -107,25 +107,25 @@ TEST(JoinProcess, FailedConnectionIsNamedWhileItLasts) {
 TEST(JoinProcess, OthersNeverFoundAndAskAgain) {
     JoinProcess join{{}};
     join.start(kSelf, {kOne, kSelf}, at(0));
-    EXPECT_EQ(join.step(at(0)).hello, std::vector<Address>{kOne});
-    EXPECT_TRUE(join.step(Now{1, 0}).hello.empty());
+    EXPECT_EQ(join.advance(at(0)).hello, std::vector<Address>{kOne});
+    EXPECT_TRUE(join.advance(Now{1, 0}).hello.empty());
     join.has_none(kOne);
     for (Nanos second = 1; second < 100; ++second) {
-        const JoinProcess::Step step = join.step(at(second));
-        EXPECT_FALSE(step.found);
-        EXPECT_EQ(step.hello.size(), 1u);
+        const JoinProcess::Effects effects = join.advance(at(second));
+        EXPECT_FALSE(effects.found);
+        EXPECT_EQ(effects.hello.size(), 1u);
     }
 }
 
 TEST(JoinProcess, TheFirstOfferWinsAndIsGivenUpAfterATime) {
     JoinProcess join{{}};
     join.start(kSelf, {kOne, kTwo}, at(0));
-    join.step(at(0));
+    join.advance(at(0));
     join.offered(kTwo, false, at(0));
     join.offered(kOne, false, at(0));
-    EXPECT_EQ(join.step(at(0)).join, kTwo);
-    EXPECT_EQ(join.step(at(1)).join, kTwo);
-    EXPECT_EQ(join.step(at(5)).hello.size(), 2u);
+    EXPECT_EQ(join.advance(at(0)).join, kTwo);
+    EXPECT_EQ(join.advance(at(1)).join, kTwo);
+    EXPECT_EQ(join.advance(at(5)).hello.size(), 2u);
 }
 
 TEST(JoinProcess, AClusterThatIsCutOffIsJoinedWithoutABetterOne) {
@@ -135,12 +135,12 @@ TEST(JoinProcess, AClusterThatIsCutOffIsJoinedWithoutABetterOne) {
         join.start(kSelf, {kSelf, kOne, kTwo}, at(0));
         join.offered(kOne, true, at(0));
         join.invited(kOne, true, at(1));
-        EXPECT_FALSE(join.step(at(1)).join);
+        EXPECT_FALSE(join.advance(at(1)).join);
         if (better) {
             join.offered(kTwo, false, at(2));
         }
         join.offered(kOne, true, at(3));  // before this node founds a cluster
-        EXPECT_EQ(join.step(at(3)).join, better ? kTwo : kOne);
+        EXPECT_EQ(join.advance(at(3)).join, better ? kTwo : kOne);
     }
 }
 
@@ -148,7 +148,7 @@ TEST(JoinProcess, OnlyAskedNodesCanOffer) {
     JoinProcess join{{}};
     join.start(kSelf, {kOne}, at(0));
     join.offered(kTwo, false, at(0));
-    EXPECT_FALSE(join.step(at(0)).join.has_value());
+    EXPECT_FALSE(join.advance(at(0)).join.has_value());
 }
 
 TEST(JoinProcess, GivesUpAfterTheTimeAllowedForAll) {
@@ -156,8 +156,8 @@ TEST(JoinProcess, GivesUpAfterTheTimeAllowedForAll) {
     settings.give_up = 30 * kSecond;
     JoinProcess join(settings);
     join.start(kSelf, {kOne}, at(0));
-    EXPECT_FALSE(join.step(at(29)).given_up);
-    EXPECT_TRUE(join.step(at(30)).given_up);
+    EXPECT_FALSE(join.advance(at(29)).given_up);
+    EXPECT_TRUE(join.advance(at(30)).given_up);
 }
 
 TEST(JoinProcess, ARefusingNodeIsAskedAgainAfterAPause) {
@@ -167,18 +167,18 @@ TEST(JoinProcess, ARefusingNodeIsAskedAgainAfterAPause) {
     join.start(kSelf, {kSelf, kOne, kTwo}, at(0));
     join.refused(kOne, at(0));
     EXPECT_FALSE(join.refused_by_all());
-    EXPECT_EQ(join.step(at(0)).hello, std::vector<Address>{kTwo});
+    EXPECT_EQ(join.advance(at(0)).hello, std::vector<Address>{kTwo});
     join.refused(kTwo, at(1));
     EXPECT_TRUE(join.refused_by_all());
     EXPECT_EQ(join.situation(), kOne.text() + " has refused it, " + kTwo.text() + " has refused it");
-    const JoinProcess::Step meanwhile = join.step(at(10));
+    const JoinProcess::Effects meanwhile = join.advance(at(10));
     EXPECT_TRUE(meanwhile.hello.empty());
     EXPECT_FALSE(meanwhile.found);  // there is a cluster, although it has refused this node
-    EXPECT_EQ(join.step(at(11)).hello, (std::vector<Address>{kOne, kTwo}));
+    EXPECT_EQ(join.advance(at(11)).hello, (std::vector<Address>{kOne, kTwo}));
     EXPECT_FALSE(join.refused_by_all());
     join.refused(kOne, at(29));
     join.refused(kTwo, at(29));
-    EXPECT_TRUE(join.step(at(30)).given_up);
+    EXPECT_TRUE(join.advance(at(30)).given_up);
 }
 
 JoinSettings discovering() {
@@ -190,44 +190,44 @@ JoinSettings discovering() {
 TEST(JoinProcess, DiscoveryAsksAgainAndJoinsAnyCluster) {
     JoinProcess join{discovering()};
     join.start_discovery(at(0));
-    EXPECT_TRUE(join.step(at(0)).look_up);
-    EXPECT_FALSE(join.step(at(1)).look_up);
-    EXPECT_TRUE(join.step(at(2)).look_up);
+    EXPECT_TRUE(join.advance(at(0)).look_up);
+    EXPECT_FALSE(join.advance(at(1)).look_up);
+    EXPECT_TRUE(join.advance(at(2)).look_up);
     join.discovered(kOne, {kTwo, kOne, kTwo}, at(2));
-    EXPECT_EQ(join.step(at(3)).hello, std::vector<Address>{kTwo});
+    EXPECT_EQ(join.advance(at(3)).hello, std::vector<Address>{kTwo});
     join.offered(kTwo, false, at(3));
-    const JoinProcess::Step step = join.step(at(4));
-    EXPECT_EQ(step.join, kTwo);
-    EXPECT_FALSE(step.look_up);
+    const JoinProcess::Effects effects = join.advance(at(4));
+    EXPECT_EQ(effects.join, kTwo);
+    EXPECT_FALSE(effects.look_up);
 }
 
 TEST(JoinProcess, OnlyTheFirstOfEnoughDiscoveredFounds) {
     JoinProcess alone{discovering()};
     alone.start_discovery(at(0));
     alone.discovered(kSelf, {kSelf}, at(0));
-    EXPECT_FALSE(alone.step(at(100)).found);
+    EXPECT_FALSE(alone.advance(at(100)).found);
     alone.discovered(kSelf, {kSelf, kOne, kTwo}, at(100));
-    EXPECT_FALSE(alone.step(at(200)).found);  // no other node has answered
+    EXPECT_FALSE(alone.advance(at(200)).found);  // no other node has answered
     alone.has_none(kOne);
-    EXPECT_TRUE(alone.step(at(201)).found);
+    EXPECT_TRUE(alone.advance(at(201)).found);
     JoinProcess second{discovering()};
     second.start_discovery(at(0));
     second.discovered(kOne, {kSelf, kOne}, at(0));
-    EXPECT_FALSE(second.step(at(100)).found);
+    EXPECT_FALSE(second.advance(at(100)).found);
     JoinProcess answered{discovering()};
     answered.start_discovery(at(0));
     answered.discovered(kSelf, {kSelf, kOne}, at(0));
     answered.has_none(kOne);
-    EXPECT_TRUE(answered.step(at(2)).found);
+    EXPECT_TRUE(answered.advance(at(2)).found);
 }
 
 TEST(JoinProcess, AClusterThatAsksByItselfIsJoined) {
     JoinProcess join{{}};
     join.start(kSelf, {kSelf, kOne}, at(0));
     join.invited(kTwo, false, at(0));
-    const JoinProcess::Step step = join.step(at(1));
-    EXPECT_EQ(step.join, kTwo);
-    EXPECT_FALSE(step.found);
+    const JoinProcess::Effects effects = join.advance(at(1));
+    EXPECT_EQ(effects.join, kTwo);
+    EXPECT_FALSE(effects.found);
 }
 
 }  // namespace join_test

@@ -53,14 +53,14 @@ class ExchangeTest : public testing::Test {
         now += after;
         for (bool has_sent = true; std::exchange(has_sent, false);) {
             for (size_t from = 0; from < nodes.size(); ++from) {
-                has_sent = step(from) || has_sent;
+                has_sent = advance(from) || has_sent;
             }
         }
     }
 
-    bool step(size_t from) {
+    bool advance(size_t from) {
         Node &node = nodes[from];
-        const Exchange::Effects effects = node.exchange.step(now);
+        const Exchange::Effects effects = node.exchange.advance(now);
         for (const Exchange::Send &send : effects.sends) {
             node.requests += send.type == types::contract_request ? 1 : 0;
             if (Node &to = nodes[send.to.port]; !to.silent) {

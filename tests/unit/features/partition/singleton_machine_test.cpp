@@ -34,9 +34,9 @@ class SingletonMachineTest : public testing::Test {
     }
 
     // Returns the effects without reroute.
-    static Effects of(Machine::Step step) {
-        std::erase(step.effects, Effect::reroute);
-        return step.effects;
+    static Effects of(Machine::Effects effects) {
+        std::erase(effects.list, Effect::reroute);
+        return effects.list;
     }
 
     Effects after(Nanos time = 0) {
@@ -70,7 +70,7 @@ TEST_F(SingletonMachineTest, OwnerTriesToAcquireAfterItsWaitUntilItSucceeds) {
     assign(1);
     facts_.assignment.wait = 3 * kSecond;
     facts_.backlog = Backlog::own;
-    const Machine::Step waiting = machine_->on_change(facts());
+    const Machine::Effects waiting = machine_->on_change(facts());
     EXPECT_EQ(of(waiting), Effects{});
     EXPECT_EQ(waiting.check_in, 3 * kSecond);
     facts_.assignment.wait = 0;
@@ -208,7 +208,7 @@ TEST_F(SingletonMachineTest, OnlyThePresentOwnerCanConfirm) {
     EXPECT_EQ(after(), Effects{Effect::ask_owner});
     EXPECT_EQ(of(machine_->on_answer(earlier, facts())), Effects{});
     EXPECT_EQ(of(machine_->on_answer({3, earlier.number}, facts())), Effects{});
-    EXPECT_EQ(machine_->on_answer(machine_->question(), facts()).effects, (Effects{Effect::reroute, Effect::release}));
+    EXPECT_EQ(machine_->on_answer(machine_->question(), facts()).list, (Effects{Effect::reroute, Effect::release}));
     facts_.assignment = {.owner = node(3)};
     EXPECT_EQ(after(), Effects{});
     assign(3);
@@ -238,7 +238,7 @@ TEST_F(SingletonMachineTest, LeavingNodeWaitsOnlyIfItHasASuccessor) {
     EXPECT_EQ(machine_->route(), Route::successor);
     facts_.backlog = Backlog::empty;
     facts_.assignment.successor = node(3);
-    EXPECT_EQ(machine_->on_change(facts()).effects, (Effects{Effect::reroute, Effect::ask_arrival}));
+    EXPECT_EQ(machine_->on_change(facts()).list, (Effects{Effect::reroute, Effect::ask_arrival}));
     facts_.hurries = true;
     EXPECT_EQ(after(), Effects{});
     EXPECT_EQ(holds(), Machine::Holds{});
@@ -318,8 +318,8 @@ TEST_F(SingletonMachineTest, AnyOrderOfInputsKeepsTheRules) {
         runs = runs && !has_stopped;
         stops = stops && runs;
         facts_.has_stragglers = stops && random.below(2) == 0;
-        const Machine::Step step = has_stopped ? machine_->on_stopped(facts()) : machine_->on_change(facts());
-        const auto has = [&](Effect effect) { return std::ranges::count(step.effects, effect) > 0; };
+        const Machine::Effects effects = has_stopped ? machine_->on_stopped(facts()) : machine_->on_change(facts());
+        const auto has = [&](Effect effect) { return std::ranges::count(effects.list, effect) > 0; };
         EXPECT_TRUE(!has(Effect::acquire) || (is_owner && !runs && facts_.assignment.wait == 0));
         EXPECT_TRUE(!has(Effect::reacquire) || (is_owner && facts_.has_stragglers));
         EXPECT_TRUE(!has(Effect::stop) || (runs && !stops && !is_owner));
@@ -327,7 +327,7 @@ TEST_F(SingletonMachineTest, AnyOrderOfInputsKeepsTheRules) {
         stops = stops || has(Effect::stop);
         EXPECT_TRUE(!has(Effect::abort) || stops);
         EXPECT_TRUE(!(has(Effect::transfer) || has(Effect::pass_on)) || machine_->holds(Backlog::empty).older_messages);
-        EXPECT_TRUE(step.check_in > 0 || is_owner == (runs && !stops) || facts_.has_stragglers) << "it is stuck";
+        EXPECT_TRUE(effects.check_in > 0 || is_owner == (runs && !stops) || facts_.has_stragglers) << "it is stuck";
         if ((has(Effect::acquire) || has(Effect::reacquire)) && random.below(2) == 0) {
             runs = true;
             stops = facts_.has_stragglers = false;
