@@ -21,7 +21,7 @@ constexpr unsigned kMaxConnections = 256;
 constexpr unsigned kMaxOfAddress = 16;
 constexpr size_t kConnectionMemory = 1 << 14;        // for a request
 constexpr std::chrono::seconds kPatience = 10s;      // for a request to arrive, and its answer to be read
-constexpr std::chrono::milliseconds kLook = 1s;      // between checks of the time while there are connections
+constexpr std::chrono::milliseconds kTick = 1s;      // between checks of the time while there are connections
 constexpr std::chrono::milliseconds kPause = 100ms;  // if no connection can be accepted
 
 // A browser runs only the files of this server, lets them insert no markup, and gives no answer to other sites.
@@ -139,8 +139,8 @@ void Server::run() {
 int Server::wait_time() const {
     MHD_UNSIGNED_LONG_LONG soon = 0;
     const bool due = MHD_get_timeout(daemon_, &soon) == MHD_YES;
-    const auto look = static_cast<MHD_UNSIGNED_LONG_LONG>(kLook.count());
-    return due || !since_.empty() ? static_cast<int>(due ? std::min(soon, look) : look) : -1;
+    const auto tick = static_cast<MHD_UNSIGNED_LONG_LONG>(kTick.count());
+    return due || !since_.empty() ? static_cast<int>(due ? std::min(soon, tick) : tick) : -1;
 }
 
 // Otherwise, clients that send single bytes could block others.

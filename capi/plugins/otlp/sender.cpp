@@ -15,7 +15,7 @@ namespace {
 
 constexpr milliseconds kFirstPause(250);  // before the second attempt; it doubles with each further one
 constexpr milliseconds kLongestPause(5000);
-constexpr milliseconds kLook(20);  // between checks of the time
+constexpr milliseconds kTick(20);  // between checks of the time
 
 // Returns whether a status can change soon. All others except success are final.
 bool is_passing(long status) { return status == 429 || status == 502 || status == 503 || status == 504; }
@@ -65,7 +65,7 @@ Outcome Sender::send(const char *request, size_t size, size_t &lost) {
             if (is_late(deadline)) {
                 return outcome;
             }
-            std::this_thread::sleep_for(kLook);
+            std::this_thread::sleep_for(kTick);
         }
     }
 }
@@ -98,7 +98,7 @@ int Sender::perform(Clock::time_point deadline) {
     while (running > 0 && !is_late(deadline)) {
         curl_multi_perform(handle_->multi, &running);
         if (running > 0) {
-            curl_multi_poll(handle_->multi, nullptr, 0, static_cast<int>(kLook.count()), nullptr);
+            curl_multi_poll(handle_->multi, nullptr, 0, static_cast<int>(kTick.count()), nullptr);
         }
     }
     int others = 0;

@@ -273,10 +273,10 @@ std::optional<ClusterEvent> ConvergenceWatch::update(Nanos now, const View &view
         blocked_since_.reset();
     } else {
         blocked_since_ = blocked_since_.value_or(now);
-        if (now - *blocked_since_ < kPatience || now < next_look_) {
+        if (now - *blocked_since_ < kPatience || now < next_tick_) {
             return std::nullopt;
         }
-        next_look_ = now + kSecond;
+        next_tick_ = now + kSecond;
         for (const uint64_t uid : convergence_blockers(view)) {
             blockers.push_back(view.state.find(uid)->node.address);
         }

@@ -120,7 +120,7 @@ class ConvergenceWatch {
   private:
     static constexpr Nanos kPatience = 3 * kSecond;
     std::optional<Nanos> blocked_since_;
-    Nanos next_look_ = 0;
+    Nanos next_tick_ = 0;
     std::vector<Address> named_;
 };
 

@@ -79,7 +79,7 @@ class ClusterClient final : public Behavior {
             lose_contact();
             return self_.timers().start(kAsk, {interval_, interval_}, types::check, {}, {}).code();
         case types::check:
-            look();
+            tick();
             return Code::OK;
         case types::client_answer:
             if (!handle_answer(envelope)) {
@@ -92,7 +92,7 @@ class ClusterClient final : public Behavior {
     }
 
   private:
-    void look();
+    void tick();
     void lose_contact();
     void ask(const Address &member);
     bool handle_answer(const Envelope &envelope);
@@ -113,7 +113,7 @@ class ClusterClient final : public Behavior {
 };
 
 // Asks the contact for an answer, or searches for a new contact.
-void ClusterClient::look() {
+void ClusterClient::tick() {
     const bool silent = system_.clock().mono() - answered_at_ >= pause_;
     if (contact_ && silent) {
         system_.log().warning("cluster client: " + contact_->text() + " no longer answers, asking others");
@@ -142,7 +142,7 @@ void ClusterClient::lose_contact() {
     search_ = system_.secret_number();
     answered_at_ = system_.clock().mono();
     warned_ = false;
-    look();
+    tick();
 }
 
 void ClusterClient::ask(const Address &member) {

@@ -92,7 +92,7 @@ void Allocator::on_store(const std::string &id) {
         const std::lock_guard lock(mutex_);
         agreement_.on_store(id);
     }
-    (void)look(0);
+    (void)assignment_of(0);
 }
 
 void Allocator::end() {
@@ -133,7 +133,7 @@ Assignment Allocator::assignment(size_t number) {
     return result;
 }
 
-Assignment Allocator::look(size_t number) {
+Assignment Allocator::assignment_of(size_t number) {
     std::unique_lock lock(mutex_);
     const Assignment now = assignment(number);
     if (layout_ == Participation::kEnded) {
@@ -286,7 +286,7 @@ std::optional<Handover::Names> Allocator::ask_for(size_t number) {
         std::unique_lock lock(mutex_);
         agreement_.on_start();
         lock.unlock();
-        if (!look(number).fits) {
+        if (!assignment_of(number).fits) {
             return std::nullopt;
         }
     }

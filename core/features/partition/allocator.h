@@ -31,9 +31,9 @@ class Allocator final : public RefCounted {
     Status set_share(const Share &share);
 
     // Returns the node that must run one of them, and what this node must do.
-    Assignment look(size_t number);
+    Assignment assignment_of(size_t number);
 
-    // Logs the changes of the partitions of this node that look() has found.
+    // Logs the changes of the partitions of this node that assignment_of() has found.
     void log_moves(Logger &log);
 
     // Messages wait, and no member can run them. Logs a warning when that lasts. Returns when to call it again; 0: not.
@@ -46,7 +46,7 @@ class Allocator final : public RefCounted {
     // See durable::Layout. It takes no lock while the answer stays yes.
     Status check_post(const durable::WriterQueue &own);
 
-    // Returns why the last look() has found that this node does not fit.
+    // Returns why the last assignment_of() has found that this node does not fit.
     std::string mismatch();
 
     // Returns why no member can run them.
@@ -115,7 +115,7 @@ class LocalPartition final : public RefCounted {
     std::atomic<int64_t> waiting{0};
     std::atomic<Nanos> waiting_since{0};
 
-    Assignment look() const { return allocator->look(number); }
+    Assignment assignment() const { return allocator->assignment_of(number); }
 
     // Returns whether it may start here. elsewhere() then returns the actors that must first end on other nodes.
     bool is_free();

@@ -61,7 +61,7 @@ class Entities final : public Behavior {
 
   private:
     static constexpr int64_t kSweep = 1;  // timers
-    static constexpr int64_t kLook = 2;
+    static constexpr int64_t kTick = 2;
     static constexpr Nanos kOften = 250 * kMillisecond;
     static constexpr Nanos kPatience = 5 * kSecond;  // for actors that must end, before the others move without them
     static constexpr size_t kMaxLeft = 100;          // if more actors remain, the whole partition waits for them
@@ -75,8 +75,8 @@ class Entities final : public Behavior {
     };
 
     void begin(Context &context);
-    void look(Context &context);
-    static void look_again(Context &context);
+    void tick(Context &context);
+    static void schedule_tick(Context &context);
     void start(Context &context, const std::string &key);
     void route(Context &context, const Envelope &envelope);
     void route_by_key(Context &context, const Envelope &envelope, const Envelope &content);
@@ -108,7 +108,7 @@ Code Entities::receive(Context &context, const Envelope &envelope) {
         begin(context);
         return Code::OK;
     case types::check:
-        look(context);
+        tick(context);
         return Code::OK;
     case types::terminated:
         ended(context, *envelope.sender());
@@ -138,15 +138,15 @@ void Entities::begin(Context &context) {
     if (partition_->ends()) {  // this began before the restart
         end_all(context);
     } else if (!elsewhere_.empty()) {
-        look_again(context);
+        schedule_tick(context);
     }
 }
 
-void Entities::look_again(Context &context) {
-    (void)context.self().timers().start(kLook, {.delay = kOften}, types::check, {}, {});
+void Entities::schedule_tick(Context &context) {
+    (void)context.self().timers().start(kTick, {.delay = kOften}, types::check, {}, {});
 }
 
-void Entities::look(Context &context) {
+void Entities::tick(Context &context) {
     sweep(context);
     if (ends_since_ && !partition_->ends()) {  // the partition belongs to this node again
         ends_since_.reset();
@@ -162,7 +162,7 @@ void Entities::look(Context &context) {
         }
     }
     if (ends_since_ || !elsewhere_.empty()) {
-        look_again(context);
+        schedule_tick(context);
     }
 }
 
@@ -335,7 +335,7 @@ void Entities::end_all(Context &context) {
     if (entities_.empty()) {
         context.self().deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
     } else {
-        look_again(context);
+        schedule_tick(context);
     }
 }
 

@@ -9,7 +9,7 @@
 namespace motet {
 
 static std::string describe_wait(const PartitionsReport &report, const LocalPartition &longest, size_t partitions) {
-    const Assignment assignment = longest.look();
+    const Assignment assignment = longest.assignment();
     const std::string cause = !assignment.owner ? longest.allocator->describe_missing_owner()
                               : !assignment.reachable
                                   ? "its owner " + assignment.owner->address.text() + " is unreachable"

@@ -141,7 +141,7 @@ void SingletonActor::subscribe(Context &context) {
 void SingletonActor::on_question(Context &context, const Envelope &question) {
     const auto *asker = dynamic_cast<const RemoteRef *>(question.sender());
     const Mark mark = Mark::read(question.payload());
-    if (asker && machine_.confirms(mark, partition_->look()) && senders_.add(context, *cluster_, *asker)) {
+    if (asker && machine_.confirms(mark, partition_->assignment()) && senders_.add(context, *cluster_, *asker)) {
         (void)context.reply(types::singleton_answer, question.payload());
     }
 }
@@ -245,7 +245,7 @@ SingletonMachine::Facts SingletonActor::facts(Context &context) {
         cluster_->inspect([this](const Membership &machine, Now) { forget_ended(machine.view()); });
     }
     return {.now = context.system().clock().mono(),
-            .assignment = partition_->look(),
+            .assignment = partition_->assignment(),
             .backlog = backlog(context),
             .hurries = all_->hurries(),
             .has_stragglers = partition_->left().has_value(),

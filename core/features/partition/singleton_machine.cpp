@@ -122,7 +122,7 @@ SingletonMachine::Route SingletonMachine::route_to_local(const Facts &facts, Eff
         if (facts.has_stragglers && transfers_.empty()) {
             effects.list.push_back(Effect::reacquire);
         }
-        effects.check_in = kLookAgain;
+        effects.check_in = kStoppingTick;
         break;
     case State::absent:
         if (facts.assignment.wait == 0 && transfers_.empty()) {  // else these messages come back later

@@ -20,9 +20,9 @@ namespace motet {
 class SingletonMachine {
   public:
     static constexpr Nanos kAskAgain = 200 * kMillisecond;
-    static constexpr Nanos kLookAgain = 500 * kMillisecond;  // while the actor stops
-    static constexpr Nanos kInFlight = 100 * kMillisecond;   // for messages that the end of their node has overtaken
-    static constexpr Nanos kPatience = 5 * kSecond;          // for an actor that must stop, until the log reports it
+    static constexpr Nanos kStoppingTick = 500 * kMillisecond;  // while the actor stops
+    static constexpr Nanos kInFlight = 100 * kMillisecond;      // for messages that the end of their node has overtaken
+    static constexpr Nanos kPatience = 5 * kSecond;             // for an actor that must stop, until the log reports it
     static constexpr Nanos kSpread = 2 * kSecond;       // after which the owner knows the change that made it the owner
     static constexpr Nanos kLongestStay = 2 * kSecond;  // of a leaving node, for the start on the next owner
 

@@ -152,7 +152,7 @@ void Singletons::leave(bool now, std::function<void()> none_left) {
 // often, because a handler can have started at the last moment.
 void Singletons::watch_right() {
     constexpr Nanos kOften = 250 * kMillisecond;
-    const auto look = [](RefCounted &object, int64_t, uint64_t) {
+    const auto tick = [](RefCounted &object, int64_t, uint64_t) {
         auto &all = static_cast<Singletons &>(object);
         Ptr<System> system;
         bool had_right = false;
@@ -171,7 +171,7 @@ void Singletons::watch_right() {
     };
     const Nanos next = std::max(cluster_->quorum_lease().until(), system_->clock().mono() + kOften);
     system_->timers().cancel(right_timer_);
-    system_->timers().schedule_at(right_timer_, next, {look, Ptr<RefCounted>(this)});
+    system_->timers().schedule_at(right_timer_, next, {tick, Ptr<RefCounted>(this)});
 }
 
 // Reads the state of the cluster first. Everything that starts later reads it again after it was stored here.
@@ -195,7 +195,7 @@ std::optional<Handover::Kept> Singletons::still_has(std::string_view path, std::
     }
     Handover::Kept kept;
     for (const auto &[local, runs] : partitions) {
-        const Assignment now = local->look();
+        const Assignment now = local->assignment();
         if (!now.fits) {  // the asking node has another layout, so its numbers have another meaning
             return std::nullopt;
         }

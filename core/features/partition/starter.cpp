@@ -36,13 +36,13 @@ std::shared_ptr<const Starter> make_starter(const PartitionSettings &settings, P
         layout = std::make_shared<durable::Layout>(
             durable::Layout{allocator->path(), *durability, std::max(settings.count, 1), settings.key});
         layout->owner_of = [allocator](int32_t number) {
-            const Assignment now = allocator->look(static_cast<size_t>(number));
+            const Assignment now = allocator->assignment_of(static_cast<size_t>(number));
             return now.owner && now.reachable ? std::optional(now.owner->address) : std::nullopt;
         };
         layout->check_post = [allocator](const durable::WriterQueue &own) { return allocator->check_post(own); };
         layout->may_claim = [allocator, cluster](int32_t number) {
             return cluster->fencing_token() != 0 &&
-                   allocator->look(static_cast<size_t>(number)).is_owned_by(cluster->self());
+                   allocator->assignment_of(static_cast<size_t>(number)).is_owned_by(cluster->self());
         };
     }
     return std::make_shared<const Starter>(Starter{settings, std::move(actor), std::move(layout)});

@@ -227,7 +227,7 @@ Nanos JobReports::longest_standstill() {
     const bool may_begin = std::ranges::any_of(observers_, &Observer::awaits_turn) &&
                            std::ranges::none_of(observers_, &Observer::runs_signal);
     Nanos longest =
-        std::max(streams_.look(now, may_send, items), messages_.look(now, may_begin, items + handled_.load()));
+        std::max(streams_.tick(now, may_send, items), messages_.tick(now, may_begin, items + handled_.load()));
     for (const Observer *observer : observers_) {
         longest = std::max(longest, observer->handler_age(now));
     }

@@ -30,9 +30,9 @@ class ParentAgent final : public Behavior {
         switch (envelope.type()) {
         case types::pre_start:
         case types::post_restart:
-            return context.self().timers().start(kLook, {.interval = 10 * kMillisecond}, types::check, {}, {}).code();
+            return context.self().timers().start(kTick, {.interval = 10 * kMillisecond}, types::check, {}, {}).code();
         case types::check:
-            look(context);
+            tick(context);
             return Code::OK;
         case types::terminated:
             report_end(context.system(), *Cell::from(hold(envelope.sender()).get()));
@@ -48,13 +48,13 @@ class ParentAgent final : public Behavior {
     }
 
   private:
-    static constexpr int64_t kLook = 1;            // a timer
+    static constexpr int64_t kTick = 1;            // a timer
     static constexpr size_t kMaxEndReason = 2048;  // bytes
 
-    void look(Context &context) {
+    void tick(Context &context) {
         std::optional<Channel::Packet> packet = channel_.receive();
         if (!packet) {
-            context.self().timers().cancel(kLook);
+            context.self().timers().cancel(kTick);
             context.system().guardians().request_close();
             return;
         }
@@ -63,7 +63,7 @@ class ParentAgent final : public Behavior {
         }
         if (const Ptr<const Props> type =
                 request_.empty() ? nullptr : context.system().spawner().types().find(request_[1])) {
-            context.self().timers().cancel(kLook);
+            context.self().timers().cancel(kTick);
             create(context, *type, std::exchange(request_, {}));
         }
     }

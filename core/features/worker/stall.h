@@ -10,8 +10,8 @@ namespace motet {
 
 class Stall {
   public:
-    // Returns the time since the first of the looks in a row that have seen work and this count of progress.
-    Nanos look(Nanos now, bool has_work, uint64_t progress) {
+    // Returns the time since the first of the ticks in a row that have seen work and this count of progress.
+    Nanos tick(Nanos now, bool has_work, uint64_t progress) {
         if (!has_work || !had_work_ || progress != progress_) {
             since_ = now;
         }
