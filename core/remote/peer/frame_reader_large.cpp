@@ -105,7 +105,7 @@ void FrameReader::deliver_large(Now now) {
             deliver(message->envelope, find_target(message->target), message->target, nullptr);
         }
     }
-    node_.work.scan_by(large_.deadline());
+    node_.io_tasks.scan_by(large_.deadline());
 }
 
 void FrameReader::drop_incomplete() {

@@ -126,8 +126,8 @@ void HostedActors::on_failure(const Ptr<Peer> &peer, const std::string &path, co
     if (ends) {
         child.deliver_system(SystemMessage::certain({.kind = SystemKind::stop, .subject = {}, .trace = failure.trace}));
     }
-    node_.work.post([peer, path, proxy, event = std::string(ends ? "refused" : "failed"), code = failure.code,
-                     text = failure.text, trace = failure.trace](Now now) {
+    node_.io_tasks.post([peer, path, proxy, event = std::string(ends ? "refused" : "failed"), code = failure.code,
+                         text = failure.text, trace = failure.trace](Now now) {
         deployment_message::send_report(*peer, now, {path, proxy, trace}, event, {code, text});
     });
 }

@@ -28,7 +28,7 @@ Code Peer::send(Lane lane, const OutboundMessage &message) {
     bool first = false;
     const Code code = queue.append(lane, message, first);
     if (first && !connection.send_at_once(lane)) {
-        message.of_ask ? node.work.send_later(*this) : node.work.send_soon(*this);
+        message.of_ask ? node.io_tasks.send_later(*this) : node.io_tasks.send_soon(*this);
     }
     return code;
 }
@@ -40,7 +40,7 @@ void Peer::apply(Now now, Association::Effects effects, const Cause &hello) {
     while (!effects.empty()) {
         carry_out(now, effects, hello);
         effects = connection.send_waiting(now);
-        node.work.scan_by(deadline(now));
+        node.io_tasks.scan_by(deadline(now));
     }
     messenger.send_notices(now);
     queue.notify_waiters();
@@ -300,7 +300,7 @@ void Peer::scan(Now now) {
     }
     receiver.reader().deliver_large(now);
     messenger.deliver_notices(now);
-    node.work.scan_by(queue.large().release(now.mono));
+    node.io_tasks.scan_by(queue.large().release(now.mono));
     if (connection.unacknowledged() > 0) {
         connection.check_silence(now.mono);
     }

@@ -95,7 +95,7 @@ class Peer final : public AskHolder {
     RemotingNode &node;        // this one
     const Address address;
     const std::string text;               // of the address
-    std::atomic<bool> ready{false};       // waits in the work queue
+    std::atomic<bool> ready{false};       // waits in the IoTaskQueue
     std::atomic<bool> absent{false};      // connections fail, and no node has answered since this one began to try
     std::atomic<bool> is_member{false};   // its last HELLO had the rights of a member
     std::atomic<uint64_t> times_lost{0};  // how often all messages in flight to it were given up

@@ -67,7 +67,7 @@ Association::Effects PeerConnection::send_waiting(Now now) {
                 sent = send_frame(which);
             }
             if (sent == Sent::not_now) {
-                node_.work.retry(peer_);
+                node_.io_tasks.retry(peer_);
             }
         }
         send_pieces();
@@ -96,9 +96,9 @@ void PeerConnection::send_pieces() {
         sent = send_frame(Lane::large);
     }
     if (sent == Sent::yes) {
-        node_.work.send_soon(peer_);
+        node_.io_tasks.send_soon(peer_);
     } else if (sent == Sent::not_now) {
-        node_.work.retry(peer_);
+        node_.io_tasks.retry(peer_);
     }
 }
 
@@ -125,7 +125,7 @@ bool PeerConnection::take_piece(OutboundLane::Frame &frame) {
                             return node_.transport->is_local(sender.connection());
                         });
     const Nanos reply_by = offers ? node_.system.clock().mono() + kSecond : 0;
-    node_.work.scan_by(offers ? reply_by : INT64_MAX);
+    node_.io_tasks.scan_by(offers ? reply_by : INT64_MAX);
     return queue_.large().take(last_sequence(Lane::ordinary), frame, reply_by);
 }
 
@@ -134,7 +134,7 @@ void PeerConnection::on_offer_reply(const wire::OfferReply &reply) {
     if (reply.taken) {
         node_.transport->expect_small_frames(lane(Lane::large).connection());
     }
-    node_.work.send_soon(peer_);
+    node_.io_tasks.send_soon(peer_);
 }
 
 // Sends the oldest frame of a lane.
@@ -156,7 +156,7 @@ PeerConnection::Sent PeerConnection::send_frame(Lane which) {
     }
     if (!association_.is_confirmed()) {
         association_.confirm(node_.system.clock().now());
-        node_.work.scan_by(*association_.deadline());
+        node_.io_tasks.scan_by(*association_.deadline());
         return Sent::nothing;
     }
     if (sender.is_resending()) {
@@ -205,7 +205,7 @@ bool PeerConnection::send_hello(Lane which, uint64_t echo) {
 void PeerConnection::send_hellos() {
     for (const Lane which : {Lane::control, Lane::ordinary, Lane::large}) {
         if (lane(which).connection() != 0 && !send_hello(which)) {
-            node_.work.retry(peer_);
+            node_.io_tasks.retry(peer_);
         }
     }
 }
@@ -223,7 +223,7 @@ void PeerConnection::challenge(uint64_t secret) {
     open(which);
     lane(which).set_needs_hello(true);
     if (!send_hello(which, secret)) {
-        node_.work.retry(peer_);
+        node_.io_tasks.retry(peer_);
     }
 }
 
@@ -237,7 +237,7 @@ void PeerConnection::check_silence(Nanos now) {
     if (probe_.on_frame_sent(now)) {
         probe_link(now);
     } else if (probe_.overdue(now)) {
-        node_.work.send_soon(peer_);
+        node_.io_tasks.send_soon(peer_);
     }
 }
 

@@ -80,7 +80,7 @@ void PeerExpiry::close_if_unused(Now now, Peer &peer) const {
         peer.apply(now, peer.association.unused("nothing was sent or received for " +
                                                 std::to_string(idle_timeout / kMillisecond) + " ms"));
     } else {
-        node_.work.scan_by(since + idle_timeout);
+        node_.io_tasks.scan_by(since + idle_timeout);
     }
 }
 

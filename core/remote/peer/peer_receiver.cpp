@@ -38,7 +38,7 @@ void PeerReceiver::on_records(Now now, const wire::FrameHeader &header, Bytes re
         if (connections_.count(header.lane, wire::kHeaderSize + records.size())) {
             acknowledge(header.lane);
         } else {
-            node_.work.acknowledge_soon(now.mono);
+            node_.io_tasks.acknowledge_soon(now.mono);
         }
     }
     if (arrival == InboundLane::Arrival::stale) {
@@ -191,7 +191,7 @@ wire::Problem PeerReceiver::on_hold(Now now, Bytes body) {
     }
     const Nanos until = hold.number == 0 ? 0 : now.mono + hold.number * kMillisecond;
     peer_.queue.large().hold(hold.text, until);
-    node_.work.scan_by(until);
+    node_.io_tasks.scan_by(until);
     return nullptr;
 }
 
@@ -203,8 +203,8 @@ wire::Problem PeerReceiver::on_shutdown_notice(Lane lane, Bytes body) {
     }
     acknowledge(lane);  // the peer waits for it
     // This is deferred, because the rest of the frame needs the tables of its lane.
-    node_.work.post([peer = Ptr<Peer>(&peer_), uid = peer_.association.uid(), ordinary = notice.ordinary,
-                     large = notice.large, reason = std::string(notice.reason)](Now then) {
+    node_.io_tasks.post([peer = Ptr<Peer>(&peer_), uid = peer_.association.uid(), ordinary = notice.ordinary,
+                         large = notice.large, reason = std::string(notice.reason)](Now then) {
         if (peer->association.uid() == uid) {
             peer->on_shutdown(then, {ordinary, large, reason});
         }

@@ -13,18 +13,18 @@ namespace motet {
 Nanos PeerScheduler::work(Now now) {
     constexpr Nanos kFullRetry = kMillisecond;        // if a connection is full
     constexpr Nanos kHelloRetry = 10 * kMillisecond;  // if it does not take a HELLO yet
-    const WorkQueue::Waiting waiting = node_.work.take();
-    for (const WorkQueue::Job &job : waiting.jobs) {
+    const IoTaskQueue::Waiting waiting = node_.io_tasks.take();
+    for (const IoTaskQueue::Job &job : waiting.jobs) {
         job(now);
     }
     for (const Ptr<Peer> &peer : waiting.peers) {
         peer->ready.store(false);
         peer->pump(now);
     }
-    for (Peer *peer : node_.work.take_retried()) {
+    for (Peer *peer : node_.io_tasks.take_retried()) {
         peer->pump(now);
     }
-    if (now.mono >= node_.work.next_scan()) {
+    if (now.mono >= node_.io_tasks.next_scan()) {
         scan(now);
     }
     if (now.mono >= node_.holds.deadline()) {
@@ -33,14 +33,14 @@ Nanos PeerScheduler::work(Now now) {
     if (flushed_) {
         continue_flush(now);
     }
-    if (now.mono >= node_.work.acknowledge_at()) {
-        node_.work.acknowledged();
+    if (now.mono >= node_.io_tasks.acknowledge_at()) {
+        node_.io_tasks.acknowledged();
         for (const auto &[uid, peer] : node_.peers.by_uid()) {
             peer->receiver.acknowledge_all();
         }
     }
-    Nanos next = std::min({node_.work.next_scan(), node_.work.acknowledge_at(), node_.holds.deadline()});
-    for (const Peer *peer : node_.work.retried()) {
+    Nanos next = std::min({node_.io_tasks.next_scan(), node_.io_tasks.acknowledge_at(), node_.holds.deadline()});
+    for (const Peer *peer : node_.io_tasks.retried()) {
         const bool active = peer->association.state() == Association::State::active;
         next = std::min(next, now.mono + (active ? kFullRetry : kHelloRetry));
     }
@@ -50,7 +50,7 @@ Nanos PeerScheduler::work(Now now) {
 // Handles all timeouts that are due.
 void PeerScheduler::scan(Now now) {
     constexpr Nanos kAtLeast = 10 * kSecond;
-    node_.work.begin_scan(now.mono + kAtLeast);
+    node_.io_tasks.begin_scan(now.mono + kAtLeast);
     const RemoteWatcher::Outcome outcome = node_.watcher.tick(now);
     for (const Address &address : outcome.heartbeat) {
         if (const Result<Ptr<Peer>> found = node_.peers.at(address); found.ok()) {
@@ -69,9 +69,9 @@ void PeerScheduler::scan(Now now) {
     for (const Ptr<Peer> &peer : peers) {
         peer->scan(now);
         expiry_.check(now, *peer);
-        node_.work.scan_by(peer->deadline(now));
+        node_.io_tasks.scan_by(peer->deadline(now));
     }
-    node_.work.scan_by(node_.watcher.deadline());
+    node_.io_tasks.scan_by(node_.watcher.deadline());
 }
 
 void PeerScheduler::flush(Nanos most) {
@@ -81,7 +81,7 @@ void PeerScheduler::flush(Nanos most) {
         bool done = false;
     };
     const auto shared = std::make_shared<Shared>();
-    const bool posted = node_.work.post([this, shared](Now) {
+    const bool posted = node_.io_tasks.post([this, shared](Now) {
         flushed_ = [shared] {
             const std::lock_guard lock(shared->mutex);
             shared->done = true;

@@ -120,7 +120,7 @@ void PeerTable::remove_unreferenced(Peer &peer) {
     if (peer.references() != kKnown) {
         return;
     }
-    node_.work.forget(peer);
+    node_.io_tasks.forget(peer);
     node_.holds.forget(peer);
     peers_.erase(peer.address);
 }

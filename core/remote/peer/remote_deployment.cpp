@@ -89,7 +89,7 @@ Result<Ptr<Cell>> RemoteDeployment::spawn(const Address &node, Cell &parent, con
 }
 
 void RemoteDeployment::create(const Ptr<RemoteChild> &child, Cell &proxy) {
-    node_.work.post([this, child, held = Ptr<Cell>(&proxy), trace = CurrentTrace::get()](Now now) {
+    node_.io_tasks.post([this, child, held = Ptr<Cell>(&proxy), trace = CurrentTrace::get()](Now now) {
         Peer &peer = child->actor->peer();
         const std::string &path = child->actor->local_path();
         child->proxy = held;
@@ -100,8 +100,8 @@ void RemoteDeployment::create(const Ptr<RemoteChild> &child, Cell &proxy) {
 }
 
 void RemoteDeployment::order(const Ptr<RemoteChild> &child, ChildOrder order, const Status &reason) {
-    node_.work.post([this, child, order, code = reason.code(), text = std::string(reason.message()),
-                     trace = CurrentTrace::get()](Now now) {
+    node_.io_tasks.post([this, child, order, code = reason.code(), text = std::string(reason.message()),
+                         trace = CurrentTrace::get()](Now now) {
         Peer &peer = child->actor->peer();
         const std::string &path = child->actor->local_path();
         const auto found = children_.find(&peer);

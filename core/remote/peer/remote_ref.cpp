@@ -146,7 +146,7 @@ void RemoteRef::deliver_system(SystemMessage *message) {
     std::unique_ptr<SystemMessage> owned(message);
     const auto shared = patiently([&] { return std::shared_ptr<SystemMessage>(std::move(owned)); });
     patiently([&] {
-        peer_->node.work.post(
+        peer_->node.io_tasks.post(
             [self = Ptr<RemoteRef>(this), shared](Now now) { self->peer().messenger.send(now, *self, *shared); });
     });
 }

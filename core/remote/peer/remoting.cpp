@@ -51,7 +51,7 @@ void Remoting::stop(Nanos most) {
     if (!peers) {
         return;
     }
-    node_.work.close();
+    node_.io_tasks.close();
     node_.deployment.close();
     node_.hosted.close();
     node_.holds.clear();
@@ -80,9 +80,9 @@ Result<Ref> Remoting::ref(const ActorPath &path) {
 }
 
 void Remoting::set_member(const UniqueAddress &node, bool member) {
-    node_.work.post([this, node, member](Now now) {
+    node_.io_tasks.post([this, node, member](Now now) {
         node_.watcher.set_member(now, node, member);
-        node_.work.scan_by(0);
+        node_.io_tasks.scan_by(0);
         if (member) {
             expect(node);
         }
@@ -90,7 +90,7 @@ void Remoting::set_member(const UniqueAddress &node, bool member) {
 }
 
 void Remoting::expect(std::vector<UniqueAddress> nodes, std::function<void()> then) {
-    node_.work.post([this, nodes = std::move(nodes), then = std::move(then)](Now) {
+    node_.io_tasks.post([this, nodes = std::move(nodes), then = std::move(then)](Now) {
         for (const UniqueAddress &node : nodes) {
             expect(node);
         }
@@ -105,7 +105,7 @@ void Remoting::expect(const UniqueAddress &node) {
 }
 
 void Remoting::node_lost(const Address &node, uint64_t uid, const std::string &reason) {
-    node_.work.post([this, node, uid, reason](Now now) {
+    node_.io_tasks.post([this, node, uid, reason](Now now) {
         if (const Result<Ptr<Peer>> found = node_.peers.at(node); found.ok()) {
             found.value()->lose(now, uid, reason);
         }
@@ -113,11 +113,11 @@ void Remoting::node_lost(const Address &node, uint64_t uid, const std::string &r
 }
 
 void Remoting::process_ended(const UniqueAddress &node) {
-    node_.work.post([this, node](Now) { sink_.process_ended(node.address, node.uid); });
+    node_.io_tasks.post([this, node](Now) { sink_.process_ended(node.address, node.uid); });
 }
 
 void Remoting::last_received(const UniqueAddress &node, std::function<void(Nanos)> answer) {
-    node_.work.post([this, uid = node.uid, answer = std::move(answer)](Now) {
+    node_.io_tasks.post([this, uid = node.uid, answer = std::move(answer)](Now) {
         if (const Peer *peer = node_.peers.with_uid(uid); peer != nullptr && peer->activity.last_received() > 0) {
             answer(peer->activity.last_received());
         }
@@ -126,7 +126,7 @@ void Remoting::last_received(const UniqueAddress &node, std::function<void(Nanos
 
 Result<std::vector<PeerReport>> Remoting::peers() {
     const auto reports = std::make_shared<std::vector<PeerReport>>();
-    Status done = node_.work.run([this, reports](Now now) {
+    Status done = node_.io_tasks.run([this, reports](Now now) {
         for (const Ptr<Peer> &peer : node_.peers.all()) {
             reports->push_back({peer->address, peer->association.uid(), peer->association.state(),
                                 node_.watcher.phi(now, peer->address), peer->queue.queued()});
@@ -142,12 +142,12 @@ Result<std::vector<PeerReport>> Remoting::peers() {
 
 Status Remoting::reload_keys() {
     const auto reloaded = std::make_shared<Status>();
-    Status done = node_.work.run([this, reloaded](Now) { *reloaded = node_.transport->reload_identities(); });
+    Status done = node_.io_tasks.run([this, reloaded](Now) { *reloaded = node_.transport->reload_identities(); });
     return done.ok() ? std::move(*reloaded) : std::move(done);
 }
 
 Status Remoting::share_key(const Address &node, bool shared) {
-    return node_.work.run([this, node, shared](Now) { node_.transport->share_identity(node, shared); });
+    return node_.io_tasks.run([this, node, shared](Now) { node_.transport->share_identity(node, shared); });
 }
 
 Remoting::Counters Remoting::counters() const {

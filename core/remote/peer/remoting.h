@@ -3,7 +3,7 @@
 // send.
 //
 // Senders append to the queue of a peer from any thread, and may send the frame themselves if the lane was quiet.
-// Everything else happens on the transport's one thread, to which other threads give jobs (WorkQueue). So a simulated
+// Everything else happens on the transport's one thread, to which other threads give jobs (IoTaskQueue). So a simulated
 // transport makes all of it deterministic.
 //
 // Knows: peers, transport. Must never know: ZeroMQ, membership; the cluster passes in what remoting needs.

@@ -46,7 +46,7 @@ RemotingNode::RemotingNode(System &its_system, std::unique_ptr<Transport> its_tr
     : system(its_system), transport(std::move(its_transport)),
       trust(system.config(), system.types(),
             [this](const Address &node) { return system.is_own(node) || watcher.is_member(node) || peers.find(node); }),
-      log(system, text), work(system, *transport), peers(*this), watcher(watcher_settings(system.config())),
+      log(system, text), io_tasks(system, *transport), peers(*this), watcher(watcher_settings(system.config())),
       deployment(*this), hosted(*this) {}
 
 Status RemotingNode::listen() {

@@ -1,5 +1,5 @@
 // RemotingNode is the state that the parts of remoting share: the address and transport of this node, its log,
-// counters, work queue and peers.
+// counters, I/O tasks and peers.
 // Knows: what it consists of. Must never know: what is sent.
 #pragma once
 
@@ -11,13 +11,13 @@
 #include "core/remote/peer/handshake.h"
 #include "core/remote/peer/hold_requests.h"
 #include "core/remote/peer/hosted_actors.h"
+#include "core/remote/peer/io_task_queue.h"
 #include "core/remote/peer/peer_table.h"
 #include "core/remote/peer/remote_calls.h"
 #include "core/remote/peer/remote_deployment.h"
 #include "core/remote/peer/remote_watcher.h"
 #include "core/remote/peer/remoting_events.h"
 #include "core/remote/peer/trust.h"
-#include "core/remote/peer/work_queue.h"
 #include "core/remote/transport/transport.h"
 
 namespace motet {
@@ -62,7 +62,7 @@ struct RemotingNode {
     const Trust trust;
     RemotingLog log;
     RemoteCalls calls;
-    WorkQueue work;
+    IoTaskQueue io_tasks;
     PeerTable peers;
     RemoteWatcher watcher;  // thread of the transport
     RemoteDeployment deployment;

@@ -84,7 +84,7 @@ void RemotingSink::on_hello(const wire::FrameHeader &header, Bytes body, Inbound
     Peer &peer = *found.value();
     node_.peers.set_caller(inbound, peer.address);
     if (peer.association.uid() != hello.from.uid && ++new_callers_ % kNewCallers == 0) {
-        node_.work.scan_by(0);
+        node_.io_tasks.scan_by(0);
     }
     peer.on_hello(node_.system.clock().now(), header.lane, hello, {inbound, identity, *rights});
 }
@@ -180,7 +180,7 @@ bool RemotingSink::is_of_member(InboundId inbound) const {
 }
 
 void RemotingSink::connections_refused(const std::string &reason) {
-    node_.work.scan_by(0);  // it closes the connections to clients that have left
+    node_.io_tasks.scan_by(0);  // it closes the connections to clients that have left
     if (const auto more = node_.system.log().admit("connections", node_.system.clock().mono(), 1)) {
         node_.system.log().warning("connections of other nodes are closed at once: " + reason +
                                    "; raise the limit of the process (ulimit -n)" + *more);

@@ -17,7 +17,7 @@ Code SendQueue::admit(const OutboundMessage &message) {
     const Code refusal = refusal_.load(std::memory_order_acquire);
     if (refusal != Code::OK) {
         if (refusal != Code::CLOSED && !wanted_.exchange(true)) {
-            peer_.node.work.send_soon(peer_);
+            peer_.node.io_tasks.send_soon(peer_);
         }
         return refusal;
     }
@@ -36,7 +36,7 @@ Code SendQueue::append_large(const Ref &target, std::string_view path, const Out
         code = large_.append(target, path, message, envelope);
     }
     if (code == Code::OK) {
-        peer_.node.work.send_soon(peer_);
+        peer_.node.io_tasks.send_soon(peer_);
     }
     return code;
 }
@@ -47,7 +47,7 @@ bool SendQueue::append_record(wire::Lane which, Bytes record) {
         return false;
     }
     if (first) {
-        peer_.node.work.send_soon(peer_);
+        peer_.node.io_tasks.send_soon(peer_);
     }
     return true;
 }
@@ -71,7 +71,7 @@ void SendQueue::notify_writable(const WritableWaiters::Waiter &waiter) {
     }
     notify_waiters();
     if (waiters_.any()) {
-        peer_.node.work.send_soon(peer_);
+        peer_.node.io_tasks.send_soon(peer_);
     }
 }
 

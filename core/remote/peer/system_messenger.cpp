@@ -18,8 +18,8 @@ void SystemMessenger::send(Now now, wire::System message) {
     ByteBuffer record;
     wire::write_system(record, message);
     sender_.add(now, std::move(record));
-    node_.work.scan_by(0);
-    node_.work.send_soon(peer_);
+    node_.io_tasks.scan_by(0);
+    node_.io_tasks.send_soon(peer_);
 }
 
 std::optional<uint64_t> SystemMessenger::take_acknowledgement() {
@@ -95,7 +95,7 @@ void SystemMessenger::send(Now now, RemoteRef &receiver, const SystemMessage &me
         carry_out(now, death_watch_.watch(actor, message.subject, message.trace,
                                           peer_.association.state() == Association::State::quarantined));
         update_heartbeats(now);
-        node_.work.scan_by(0);
+        node_.io_tasks.scan_by(0);
         break;
     case SystemKind::unwatch:
         carry_out(now, death_watch_.unwatch(actor, message.subject, message.trace));
@@ -165,7 +165,7 @@ void SystemMessenger::deliver_notices(Now now) {
         carry_out(now, std::move(effects));
         update_heartbeats(now);
     }
-    node_.work.scan_by(death_watch_.deadline());
+    node_.io_tasks.scan_by(death_watch_.deadline());
 }
 
 void SystemMessenger::restart(Now now, const std::vector<ByteBuffer> &unreceived, bool restarted) {

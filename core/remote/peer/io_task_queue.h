@@ -1,4 +1,4 @@
-// WorkQueue holds the work for the thread of the transport: jobs of other threads, peers with something to send, and
+// IoTaskQueue holds the work for the thread of the transport: jobs of other threads, peers with something to send, and
 // the next scan of all peers.
 // Knows: how to wake the transport. Must never know: what jobs do, what is sent.
 #pragma once
@@ -19,12 +19,12 @@ class Peer;
 class System;
 class Transport;
 
-class WorkQueue {
+class IoTaskQueue {
   public:
     using Job = std::function<void(Now)>;
 
-    WorkQueue(System &system, Transport &transport);
-    ~WorkQueue();
+    IoTaskQueue(System &system, Transport &transport);
+    ~IoTaskQueue();
 
     // Any thread.
 

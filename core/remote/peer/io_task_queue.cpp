@@ -1,4 +1,4 @@
-#include "core/remote/peer/work_queue.h"
+#include "core/remote/peer/io_task_queue.h"
 
 #include <condition_variable>
 #include <memory>
@@ -9,11 +9,11 @@
 
 namespace motet {
 
-WorkQueue::WorkQueue(System &system, Transport &transport) : system_(system), transport_(transport) {}
+IoTaskQueue::IoTaskQueue(System &system, Transport &transport) : system_(system), transport_(transport) {}
 
-WorkQueue::~WorkQueue() = default;
+IoTaskQueue::~IoTaskQueue() = default;
 
-bool WorkQueue::post(Job job) {
+bool IoTaskQueue::post(Job job) {
     {
         const std::lock_guard lock(mutex_);
         if (closed_) {
@@ -25,7 +25,7 @@ bool WorkQueue::post(Job job) {
     return true;
 }
 
-Status WorkQueue::run(Job job) {
+Status IoTaskQueue::run(Job job) {
     constexpr Nanos kTimeout = 10 * kSecond;
     struct Shared {
         std::mutex mutex;
@@ -52,7 +52,7 @@ Status WorkQueue::run(Job job) {
     return shared->done ? Status() : Status(Code::CLOSED, "remoting has ended");
 }
 
-void WorkQueue::add_ready(Peer &peer) {
+void IoTaskQueue::add_ready(Peer &peer) {
     if (!peer.ready.exchange(true)) {
         const std::lock_guard lock(mutex_);
         if (!closed_) {
@@ -61,17 +61,17 @@ void WorkQueue::add_ready(Peer &peer) {
     }
 }
 
-void WorkQueue::send_soon(Peer &peer) {
+void IoTaskQueue::send_soon(Peer &peer) {
     add_ready(peer);
     transport_.wake();
 }
 
-void WorkQueue::send_later(Peer &peer) {
+void IoTaskQueue::send_later(Peer &peer) {
     add_ready(peer);
     transport_.wake_later();
 }
 
-void WorkQueue::close() {
+void IoTaskQueue::close() {
     Waiting dropped;  // destroyed without the lock
     const std::lock_guard lock(mutex_);
     closed_ = true;
@@ -79,7 +79,7 @@ void WorkQueue::close() {
     dropped.peers.swap(ready_);
 }
 
-WorkQueue::Waiting WorkQueue::take() {
+IoTaskQueue::Waiting IoTaskQueue::take() {
     Waiting waiting;
     const std::lock_guard lock(mutex_);
     waiting.jobs.swap(jobs_);
