@@ -21,7 +21,7 @@ namespace {
 
 constexpr int64_t kDirectoryTimer = 1;
 constexpr uint8_t kEmptyMap[] = {0x80};
-constexpr size_t kLettersPerTurn = 256;
+constexpr size_t kEnvelopesPerTurn = 256;
 constexpr size_t kMaxPendingReplies = 100'000;
 
 // Returns "/user/a#17".
@@ -29,8 +29,8 @@ std::string local_path_of(const ActorRef &actor) { return ActorPath::parse(actor
 
 class DirectoryActor final : public Behavior {
   public:
-    DirectoryActor(Cell &self, Ptr<Switchboard> switchboard)
-        : self_(self), system_(self.system()), switchboard_(std::move(switchboard)),
+    DirectoryActor(Cell &self, Ptr<TopicTable> topic_table)
+        : self_(self), system_(self.system()), topic_table_(std::move(topic_table)),
           is_client_(is_cluster_client(system_.config())),
           directory_(system_.uid(), is_client_,
                      std::min<size_t>(kMaxSubscriptionBytes,
@@ -54,18 +54,18 @@ class DirectoryActor final : public Behavior {
     void receive_update(Context &context, const Envelope &envelope);
     void forget(const ActorRef &stopped);
     void work();
-    void handle(Switchboard::Queued queued);
+    void handle(TopicTable::Queued queued);
     Status serve(const std::string &topic, const Envelope &request);
     Status change(const std::string &topic, const Envelope &request);
     Status watch(const std::string &topic, const Envelope &request);
     Result<Ptr<Cell>> actor_in(const Envelope &request, std::string_view field) const;
     void track(const std::string &topic, Cell &actor);
-    void update_audiences();
+    void update_subscribers();
     void send_pending();
 
     Cell &self_;
     System &system_;
-    const Ptr<Switchboard> switchboard_;
+    const Ptr<TopicTable> topic_table_;
     const bool is_client_;
     Directory directory_;
     Listings listings_;
@@ -120,7 +120,7 @@ void DirectoryActor::follow_members() {
     MemberPeers peers = AvailableNodes::of(system_).peers();
     standing_ = peers.standing;
     if (standing_ == Standing::failed) {
-        switchboard_->close(system_);
+        topic_table_->close(system_);
     }
     if (standing_ == Standing::joining) {
         peers = {};
@@ -128,7 +128,7 @@ void DirectoryActor::follow_members() {
     const Directory::Members &members = peers.reachable;
     if (is_client_ && !members.empty() && !(relay_ && members.contains(*relay_))) {
         relay_ = std::next(members.begin(), static_cast<ptrdiff_t>(system_.secret_number() % members.size()))->first;
-        switchboard_->set_relay(*relay_);
+        topic_table_->set_relay(*relay_);
     }
     directory_.set_members(std::move(peers.reachable), std::move(peers.unreachable), std::move(peers.joining));
 }
@@ -153,24 +153,24 @@ void DirectoryActor::forget(const ActorRef &stopped) {
 }
 
 void DirectoryActor::work() {
-    if (switchboard_->has_queued()) {
+    if (topic_table_->has_queued()) {
         directory_.activate();
     }
     if (is_ready()) {
-        switchboard_->set_unknown(directory_.unknown());
-        for (Switchboard::Queued &queued : switchboard_->take(kLettersPerTurn)) {
+        topic_table_->set_unknown(directory_.unknown());
+        for (TopicTable::Queued &queued : topic_table_->take(kEnvelopesPerTurn)) {
             handle(std::move(queued));
         }
     } else {
-        switchboard_->pause();
+        topic_table_->pause();
     }
-    update_audiences();  // before the acknowledgments, which promise that this node uses the subscriptions
-    const bool is_open = is_ready() && switchboard_->open(nodes_version_);
+    update_subscribers();  // before the acknowledgments, which promise that this node uses the subscriptions
+    const bool is_open = is_ready() && topic_table_->open(nodes_version_);
     if (is_ready() && !is_open && !std::exchange(is_woken_, true)) {
         wake_directory(self_);
     }
     if (is_open && standing_ == Standing::up && directory_.version_of_all_members() == directory_.version()) {
-        switchboard_->set_introduced();
+        topic_table_->set_introduced();
     }
     send_pending();
     if ((directory_.needs_ticks() || listings_.has_refused()) && !self_.timers().active(kDirectoryTimer)) {
@@ -178,14 +178,14 @@ void DirectoryActor::work() {
     }
 }
 
-void DirectoryActor::handle(Switchboard::Queued queued) {
-    if (queued.letter->type() >= types::first_user) {
-        update_audiences();
-        (void)switchboard_->publish(system_, queued.topic, std::move(queued.letter));
-    } else if (const Status served = serve(queued.topic.name, *queued.letter); !served.ok()) {
-        const std::string why = std::string(system_.types().name(queued.letter->type())) + ": " + served.message();
+void DirectoryActor::handle(TopicTable::Queued queued) {
+    if (queued.envelope->type() >= types::first_user) {
+        update_subscribers();
+        (void)topic_table_->publish(system_, queued.topic, std::move(queued.envelope));
+    } else if (const Status served = serve(queued.topic.name, *queued.envelope); !served.ok()) {
+        const std::string why = std::string(system_.types().name(queued.envelope->type())) + ": " + served.message();
         const std::string target = system_.address().text() + queued.topic.name;
-        system_.dead_letters().take(queued.letter.release(), served.code(), target, 0, why);
+        system_.dead_letters().take(queued.envelope.release(), served.code(), target, 0, why);
     }
 }
 
@@ -278,10 +278,10 @@ void DirectoryActor::track(const std::string &topic, Cell &actor) {
     }
 }
 
-void DirectoryActor::update_audiences() {
+void DirectoryActor::update_subscribers() {
     const std::vector<Directory::Change> changes = directory_.take_changes();
     if (!changes.empty()) {
-        switchboard_->change_audiences(system_, changes);
+        topic_table_->change_subscribers(system_, changes);
     }
     for (const Directory::Change &changed : changes) {
         patiently([&] { listings_.changed(changed.topic); });
@@ -305,7 +305,7 @@ void DirectoryActor::send_pending() {
 
 }  // namespace
 
-Ptr<Cell> directory_actor(System &system, const Ptr<Switchboard> &switchboard) {
+Ptr<Cell> directory_actor(System &system, const Ptr<TopicTable> &topic_table) {
     const Ptr<Cell> guardian = system.guardians().system();
     if (!guardian) {
         return {};
@@ -316,8 +316,8 @@ Ptr<Cell> directory_actor(System &system, const Ptr<Switchboard> &switchboard) {
     auto props = make_counted<Props>();
     props->dispatcher = "internal";
     props->supervision.directive = Directive::resume;  // its peers rely on its versions
-    props->make_behavior = [switchboard](Context &context) -> Result<std::unique_ptr<Behavior>> {
-        return std::unique_ptr<Behavior>(new DirectoryActor(context.self(), switchboard));
+    props->make_behavior = [topic_table](Context &context) -> Result<std::unique_ptr<Behavior>> {
+        return std::unique_ptr<Behavior>(new DirectoryActor(context.self(), topic_table));
     };
     (void)system.spawn(*guardian, Ptr<const Props>(props), std::string(kDirectoryElement));  // or another thread does
     return guardian->children().find(kDirectoryElement);

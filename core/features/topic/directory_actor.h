@@ -3,15 +3,15 @@
 // Knows: the subscribers on this node, the available nodes. Must never know: how members agree on the membership.
 #pragma once
 
-#include "core/features/topic/switchboard.h"
+#include "core/features/topic/topic_table.h"
 #include "core/local/actor/cell.h"
 
 namespace motet {
 
 // Returns the actor, and creates it if necessary; nullptr at the end of the system.
-Ptr<Cell> directory_actor(System &system, const Ptr<Switchboard> &switchboard);
+Ptr<Cell> directory_actor(System &system, const Ptr<TopicTable> &topic_table);
 
-// Makes the actor look at the queue of its switchboard.
+// Makes the actor look at the queue of its topic table.
 void wake_directory(Cell &actor);
 
 }  // namespace motet

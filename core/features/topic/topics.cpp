@@ -12,12 +12,12 @@ namespace {
 
 class TopicRef final : public ActorRef {
   public:
-    TopicRef(System &system, Ptr<Switchboard> switchboard, TopicPath topic)
-        : system_(&system), switchboard_(std::move(switchboard)), topic_(std::move(topic)) {}
+    TopicRef(System &system, Ptr<TopicTable> topic_table, TopicPath topic)
+        : system_(&system), topic_table_(std::move(topic_table)), topic_(std::move(topic)) {}
 
     Code deliver(Envelope *envelope) override {
         Code code = Code::NO_MEMORY;
-        if (!if_memory_allows([&] { code = accept(Switchboard::Letter(envelope)); })) {
+        if (!if_memory_allows([&] { code = accept(TopicTable::OwnedEnvelope(envelope)); })) {
             system_->dead_letters().count(code, 1);
         }
         return code;
@@ -31,29 +31,29 @@ class TopicRef final : public ActorRef {
     uint64_t incarnation() const override { return 0; }
 
   private:
-    Code accept(Switchboard::Letter letter) {
-        const bool publishes = letter->type() >= types::first_user;
-        if (publishes && (topic_.option == TopicPath::Option::local || switchboard_->is_open(*system_))) {
-            return switchboard_->publish(*system_, topic_, std::move(letter));
+    Code accept(TopicTable::OwnedEnvelope envelope) {
+        const bool publishes = envelope->type() >= types::first_user;
+        if (publishes && (topic_.option == TopicPath::Option::local || topic_table_->is_open(*system_))) {
+            return topic_table_->publish(*system_, topic_, std::move(envelope));
         }
-        if (letter->type() == types::identify && letter->sender()) {
-            (void)hold(letter->sender())->tell(types::actor_identity, letter->payload(), this, letter->trace());
+        if (envelope->type() == types::identify && envelope->sender()) {
+            (void)hold(envelope->sender())->tell(types::actor_identity, envelope->payload(), this, envelope->trace());
             return Code::OK;
         }
-        const Ptr<Cell> actor = directory_actor(*system_, switchboard_);
+        const Ptr<Cell> actor = directory_actor(*system_, topic_table_);
         bool wakes = false;
-        const Code code = actor ? switchboard_->enqueue(*system_, topic_, letter, wakes) : Code::CLOSED;
+        const Code code = actor ? topic_table_->enqueue(*system_, topic_, envelope, wakes) : Code::CLOSED;
         if (wakes) {
             wake_directory(*actor);
         }
         if (publishes && code == Code::OK) {
-            switchboard_->let_actor_catch_up();
+            topic_table_->let_actor_catch_up();
         }
-        return code == Code::OK ? code : system_->dead_letters().take(letter.release(), code, *this);
+        return code == Code::OK ? code : system_->dead_letters().take(envelope.release(), code, *this);
     }
 
     const Ptr<System> system_;
-    const Ptr<Switchboard> switchboard_;
+    const Ptr<TopicTable> topic_table_;
     const TopicPath topic_;
 };
 
@@ -64,24 +64,24 @@ class Topics final : public PathProvider {
         return {};
     }
 
-    bool is_ready() const override { return !switchboard_->awaits_introduction(); }
+    bool is_ready() const override { return !topic_table_->awaits_introduction(); }
 
     // A client finds no member after the actors of users have stopped.
     void drain(std::shared_ptr<void> hold) override {
         if (!system_->guardians().closing() || !is_cluster_client(system_->config()) ||
             !AvailableNodes::of(*system_).all().empty()) {
-            switchboard_->hold_until_published(std::move(hold));
+            topic_table_->hold_until_published(std::move(hold));
         }
     }
 
-    void close(Nanos) override { switchboard_->close(*system_); }
+    void close(Nanos) override { topic_table_->close(*system_); }
 
-    TopicsReport report() const { return switchboard_->report(); }
+    TopicsReport report() const { return topic_table_->report(); }
 
     // Updates are sent to "/topics", because messages to /system share a connection with the heartbeats.
     Result<Ref> find(System &system, const ActorPath &path) override {
         if (path.elements.size() == 1 && path.elements[0] == kDirectoryElement && path.incarnation == 0) {
-            return Ref(directory_actor(system, switchboard_));
+            return Ref(directory_actor(system, topic_table_));
         }
         if (!TopicPath::has_prefix(path)) {
             return Ref();
@@ -90,11 +90,11 @@ class Topics final : public PathProvider {
         if (!topic.ok()) {
             return std::move(topic.status());
         }
-        return Ref(make_counted<TopicRef>(system, switchboard_, std::move(topic.value())));
+        return Ref(make_counted<TopicRef>(system, topic_table_, std::move(topic.value())));
     }
 
   private:
-    const Ptr<Switchboard> switchboard_ = make_counted<Switchboard>();
+    const Ptr<TopicTable> topic_table_ = make_counted<TopicTable>();
     System *system_ = nullptr;
 };
 

@@ -1,4 +1,4 @@
-#include "core/features/topic/switchboard.h"
+#include "core/features/topic/topic_table.h"
 
 #include <chrono>
 #include <utility>
@@ -9,19 +9,19 @@
 
 namespace motet {
 
-static size_t queued_size(const Envelope &letter) {
-    constexpr size_t kAroundLetter = 512;  // its envelope, and the path of its topic
-    return kAroundLetter + letter.payload().size();
+static size_t queued_size(const Envelope &envelope) {
+    constexpr size_t kAroundPayload = 512;  // its envelope, and the path of its topic
+    return kAroundPayload + envelope.payload().size();
 }
 
-static bool closes_switchboard(TypeId type) {
+static bool closes_topic_table(TypeId type) {
     return type >= types::first_user || type == types::subscribe || type == types::unsubscribe ||
            type == types::watch_listing;
 }
 
 // The dead letter has no sender, because other subscribers may still reply to an ask.
-static void report_missed(System &system, const std::string &target, const Envelope &letter) {
-    if (Envelope *copy = Envelope::make(letter.type(), letter.payload(), nullptr, letter.trace())) {
+static void report_missed(System &system, const std::string &target, const Envelope &envelope) {
+    if (Envelope *copy = Envelope::make(envelope.type(), envelope.payload(), nullptr, envelope.trace())) {
         system.dead_letters().take(copy, Code::UNREACHABLE, target, 0,
                                    "that member has not sent its subscriptions yet");
     } else {
@@ -29,7 +29,7 @@ static void report_missed(System &system, const std::string &target, const Envel
     }
 }
 
-bool Switchboard::is_open(System &system) const {
+bool TopicTable::is_open(System &system) const {
     const AvailableNodes *nodes = nodes_.load(std::memory_order_acquire);
     if (!nodes) [[unlikely]] {
         nodes_.store(nodes = &AvailableNodes::of(system), std::memory_order_release);
@@ -37,7 +37,7 @@ bool Switchboard::is_open(System &system) const {
     return open_for_.load(std::memory_order_acquire) == nodes->version();
 }
 
-Code Switchboard::publish(System &system, const TopicPath &topic, Letter letter) {
+Code TopicTable::publish(System &system, const TopicPath &topic, OwnedEnvelope envelope) {
     const bool is_local = topic.option == TopicPath::Option::local;
     Receivers receivers;
     std::string relay;
@@ -49,7 +49,7 @@ Code Switchboard::publish(System &system, const TopicPath &topic, Letter letter)
         }
         if (!is_local && !relay_.empty()) {
             relay = relay_;
-        } else if (const auto found = audiences_.find(topic.name); found != audiences_.end()) {
+        } else if (const auto found = subscribers_.find(topic.name); found != subscribers_.end()) {
             receivers = is_local ? found->second.select_here() : found->second.select();
         }
         if (!is_local) {  // the copies for other nodes are local there, and must not count again
@@ -58,36 +58,36 @@ Code Switchboard::publish(System &system, const TopicPath &topic, Letter letter)
     }
     if (!relay.empty()) {
         const Result<Ref> there = system.resolve(relay + topic.text());
-        return there.ok() ? there.value()->deliver(letter.release())
-                          : system.dead_letters().take(letter.release(), Code::UNREACHABLE, relay + topic.name);
+        return there.ok() ? there.value()->deliver(envelope.release())
+                          : system.dead_letters().take(envelope.release(), Code::UNREACHABLE, relay + topic.name);
     }
     for (const Address &member : unknown) {
-        report_missed(system, member.text() + topic.name, *letter);
+        report_missed(system, member.text() + topic.name, *envelope);
     }
-    if (const std::optional<Code> sent = receivers.send(*letter)) {
+    if (const std::optional<Code> sent = receivers.send(*envelope)) {
         return *sent;
     }
-    const bool is_ask = letter->sender() && letter->sender()->awaits_answer();
+    const bool is_ask = envelope->sender() && envelope->sender()->awaits_answer();
     if (topic.option == TopicPath::Option::none && !is_service(topic.name) && !is_ask) {
         return Code::OK;
     }
     const std::string target = system.address().text() + topic.name;
-    return system.dead_letters().take(letter.release(), Code::STOPPED, target, 0, "no actor is subscribed to it");
+    return system.dead_letters().take(envelope.release(), Code::STOPPED, target, 0, "no actor is subscribed to it");
 }
 
-Code Switchboard::enqueue(System &system, const TopicPath &topic, Letter &letter, bool &wakes) {
-    const size_t size = queued_size(*letter);
+Code TopicTable::enqueue(System &system, const TopicPath &topic, OwnedEnvelope &envelope, bool &wakes) {
+    const size_t size = queued_size(*envelope);
     const std::lock_guard lock(mutex_);
     if (closed_) {
         return Code::CLOSED;
     }
-    const bool closes = closes_switchboard(letter->type());
+    const bool closes = closes_topic_table(envelope->type());
     Queue &queue = closes ? ordered_ : questions_;
-    if (!queue.letters.empty() && queue.bytes + size > static_cast<size_t>(system.mailboxes().size())) {
+    if (!queue.envelopes.empty() && queue.bytes + size > static_cast<size_t>(system.mailboxes().size())) {
         return Code::MAILBOX_FULL;
     }
-    const bool publishes = letter->type() >= types::first_user;
-    queue.letters.push_back({topic, std::move(letter)});
+    const bool publishes = envelope->type() >= types::first_user;
+    queue.envelopes.push_back({topic, std::move(envelope)});
     has_unpublished_ = has_unpublished_ || publishes;
     queue.bytes += size;
     is_used_.store(true, std::memory_order_relaxed);
@@ -99,92 +99,92 @@ Code Switchboard::enqueue(System &system, const TopicPath &topic, Letter &letter
 }
 
 // The wait has a limit, because the actor could need something that the sender holds.
-void Switchboard::let_actor_catch_up() {
+void TopicTable::let_actor_catch_up() {
     constexpr size_t kLongQueue = 256;
     constexpr std::chrono::milliseconds kLongestWait{10};
     std::unique_lock lock(mutex_);
     if (taker_ == std::thread::id() || taker_ == std::this_thread::get_id()) {
         return;
     }
-    is_behind_ = is_behind_ || ordered_.letters.size() > kLongQueue;
+    is_behind_ = is_behind_ || ordered_.envelopes.size() > kLongQueue;
     if (is_behind_) {
         caught_up_.wait_for(lock, kLongestWait);
     }
 }
 
-void Switchboard::hold_until_published(std::shared_ptr<void> hold) {
+void TopicTable::hold_until_published(std::shared_ptr<void> hold) {
     const std::lock_guard lock(mutex_);
     if (has_unpublished_ && !hold_ && !closed_) {
         hold_ = std::move(hold);
     }
 }
 
-TopicsReport Switchboard::report() const {
+TopicsReport TopicTable::report() const {
     const std::lock_guard lock(mutex_);
-    return {audiences_.size(), sent_, unheard_, ordered_.letters.size() + questions_.letters.size()};
+    return {subscribers_.size(), sent_, unheard_, ordered_.envelopes.size() + questions_.envelopes.size()};
 }
 
-void Switchboard::close(System &system) {
-    std::unordered_map<std::string, Audience> audiences;  // released after the lock
-    std::shared_ptr<void> hold;                           // too
+void TopicTable::close(System &system) {
+    std::unordered_map<std::string, TopicSubscribers> subscribers;  // released after the lock
+    std::shared_ptr<void> hold;                                     // too
     {
         const std::lock_guard lock(mutex_);
         closed_ = true;
         open_for_.store(kNotOpen, std::memory_order_release);
-        audiences.swap(audiences_);
+        subscribers.swap(subscribers_);
         hold.swap(hold_);
     }
     for (Queued &left : patiently([this] { return take(SIZE_MAX); })) {
-        system.dead_letters().take(left.letter.release(), Code::CLOSED, left.topic.name);
+        system.dead_letters().take(left.envelope.release(), Code::CLOSED, left.topic.name);
     }
 }
 
-bool Switchboard::has_queued() const {
+bool TopicTable::has_queued() const {
     const std::lock_guard lock(mutex_);
-    return !ordered_.letters.empty() || !questions_.letters.empty();
+    return !ordered_.envelopes.empty() || !questions_.envelopes.empty();
 }
 
-std::vector<Switchboard::Queued> Switchboard::take(size_t most) {
+std::vector<TopicTable::Queued> TopicTable::take(size_t most) {
     std::vector<Queued> taken;
     const std::lock_guard lock(mutex_);
     is_woken_ = false;
     taker_ = std::this_thread::get_id();
-    taken.reserve(std::min(most, ordered_.letters.size() + questions_.letters.size()));
+    taken.reserve(std::min(most, ordered_.envelopes.size() + questions_.envelopes.size()));
     for (Queue *queue : {&ordered_, &questions_}) {
-        for (; taken.size() < most && !queue->letters.empty(); queue->letters.pop_front()) {
-            queue->bytes -= queued_size(*queue->letters.front().letter);
-            taken.push_back(std::move(queue->letters.front()));
+        for (; taken.size() < most && !queue->envelopes.empty(); queue->envelopes.pop_front()) {
+            queue->bytes -= queued_size(*queue->envelopes.front().envelope);
+            taken.push_back(std::move(queue->envelopes.front()));
         }
     }
     return taken;
 }
 
-void Switchboard::pause() {
+void TopicTable::pause() {
     const std::lock_guard lock(mutex_);
     taker_ = {};
 }
 
-bool Switchboard::open(uint64_t nodes_version) {
+bool TopicTable::open(uint64_t nodes_version) {
     std::shared_ptr<void> hold;  // released after the lock
     const std::lock_guard lock(mutex_);
-    if (ordered_.letters.empty() && !closed_) {
+    if (ordered_.envelopes.empty() && !closed_) {
         open_for_.store(nodes_version, std::memory_order_release);
         has_unpublished_ = false;
         hold.swap(hold_);
         is_behind_ = false;
         caught_up_.notify_all();
     }
-    return ordered_.letters.empty() && questions_.letters.empty();
+    return ordered_.envelopes.empty() && questions_.envelopes.empty();
 }
 
-void Switchboard::change_audiences(System &system, const std::vector<Directory::Change> &changes) {
+void TopicTable::change_subscribers(System &system, const std::vector<Directory::Change> &changes) {
     std::vector<Ref> added;
     std::vector<Ref> released;  // after the lock
     patiently([&] {
         added.reserve(changes.size());
         released.reserve(changes.size() + 1);
         while (added.size() < changes.size()) {
-            added.push_back(Audience::receiver_of(system, changes[added.size()]));
+            added.push_back(TopicSubscribers::receiver_of(system, changes[added.size()]));
         }
     });
     const uint64_t turn = system.secret_number() >> 1;
@@ -192,22 +192,22 @@ void Switchboard::change_audiences(System &system, const std::vector<Directory::
     for (size_t place = 0; place < changes.size() && !closed_; ++place) {
         const std::string &topic = changes[place].topic;
         patiently([&]() MOTET_REQUIRES(mutex_) {
-            const auto audience = audiences_.try_emplace(topic, system.address().text() + topic, turn).first;
-            audience->second.apply(changes[place], added[place], released);
-            if (audience->second.empty()) {
-                audiences_.erase(audience);
+            const auto subscribers = subscribers_.try_emplace(topic, system.address().text() + topic, turn).first;
+            subscribers->second.apply(changes[place], added[place], released);
+            if (subscribers->second.empty()) {
+                subscribers_.erase(subscribers);
             }
         });
     }
 }
 
-void Switchboard::set_unknown(const std::set<Address> &members) {
+void TopicTable::set_unknown(const std::set<Address> &members) {
     std::set<Address> copy = patiently([&] { return members; });
     const std::lock_guard lock(mutex_);
     unknown_.swap(copy);
 }
 
-void Switchboard::set_relay(const Address &member) {
+void TopicTable::set_relay(const Address &member) {
     const std::lock_guard lock(mutex_);
     relay_ = member.text();
 }

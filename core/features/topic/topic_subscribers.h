@@ -1,5 +1,5 @@
-// Audience holds the receivers of one topic, as this node sees it. The cost of a change does not grow with their
-// number.
+// TopicSubscribers holds the receivers of one topic, as this node sees it. The cost of a change does not grow with
+// their number.
 //
 // Another node gets one copy of a message for all its subscribers without a group. The sending node chooses the
 // subscriber of each group, so no other node has to agree.
@@ -21,7 +21,7 @@ struct RefList final : RefCounted {
     std::vector<Ref> refs;
 };
 
-// The receivers of one message. Later changes of the audience do not affect them.
+// The receivers of one message. Later changes of the subscribers do not affect them.
 struct Receivers {
     Ptr<const Hop> hop = {};
     Ptr<const RefList> here = {};   // the subscribers without a group
@@ -34,11 +34,11 @@ struct Receivers {
 };
 
 // The owner protects it with a lock.
-class Audience {
+class TopicSubscribers {
   public:
     // path: of the topic, with the address of this node. turn: a random number, so that not all nodes begin with the
     // same subscriber of a group.
-    Audience(const std::string &path, uint64_t turn) : hop_(make_counted<Hop>(path)), first_turn_(turn) {}
+    TopicSubscribers(const std::string &path, uint64_t turn) : hop_(make_counted<Hop>(path)), first_turn_(turn) {}
 
     // Returns the receiver that a change adds; nullptr: none.
     static Ref receiver_of(System &system, const Directory::Change &change);

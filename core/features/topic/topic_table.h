@@ -1,13 +1,13 @@
-// Switchboard is what the senders of a node share with its directory actor: the audiences, and a queue.
+// TopicTable is what the senders of a node share with its directory actor: the subscribers, and a queue.
 //
 // While it is open, the sender's thread publishes a message by itself. Requests such as Subscribe go to the queue, and
 // close it. Later messages follow them there, which keeps the order of each sender. A change of the members closes it
-// too. The actor opens it again when the queue is empty and the audiences are up to date.
+// too. The actor opens it again when the queue is empty and the subscribers are up to date.
 //
 // To queue a message is much faster than to publish it. So once the queue is long, senders wait for the actor to empty
-// it. Requests that change nothing, such as GetListing, have their own queue, and do not close the switchboard.
+// it. Requests that change nothing, such as GetListing, have their own queue, and do not close the topic table.
 //
-// Knows: audiences, which requests change something. Must never know: how a request is served.
+// Knows: subscribers, which requests change something. Must never know: how a request is served.
 #pragma once
 
 #include <atomic>
@@ -24,22 +24,22 @@
 
 #include "core/base/lock_check.h"
 #include "core/cluster/state/available_nodes.h"
-#include "core/features/topic/audience.h"
 #include "core/features/topic/report.h"
 #include "core/features/topic/topic_path.h"
+#include "core/features/topic/topic_subscribers.h"
 
 namespace motet {
 
-class Switchboard final : public RefCounted {
+class TopicTable final : public RefCounted {
   public:
     struct Destroy {
         void operator()(Envelope *envelope) const { envelope->destroy(); }
     };
-    using Letter = std::unique_ptr<Envelope, Destroy>;
+    using OwnedEnvelope = std::unique_ptr<Envelope, Destroy>;
 
     struct Queued {
         TopicPath topic;
-        Letter letter;
+        OwnedEnvelope envelope;
     };
 
     // ---- From any thread
@@ -52,12 +52,12 @@ class Switchboard final : public RefCounted {
     }
 
     // Sends a message of a program to the subscribers. Returns OK, or the cause of a dead letter.
-    Code publish(System &system, const TopicPath &topic, Letter letter) MOTET_OUTWARD;
+    Code publish(System &system, const TopicPath &topic, OwnedEnvelope envelope) MOTET_OUTWARD;
 
-    // Takes the letter unless it fails. wakes: the caller must wake the actor. Errors: MAILBOX_FULL, CLOSED.
-    Code enqueue(System &system, const TopicPath &topic, Letter &letter, bool &wakes);
+    // Takes the envelope unless it fails. wakes: the caller must wake the actor. Errors: MAILBOX_FULL, CLOSED.
+    Code enqueue(System &system, const TopicPath &topic, OwnedEnvelope &envelope, bool &wakes);
 
-    // Call it after a message was queued. If the actor is behind, it waits a moment for the switchboard to open.
+    // Call it after a message was queued. If the actor is behind, it waits a moment for the topic table to open.
     void let_actor_catch_up();
 
     // Keeps the hold until the queued messages are published. If an earlier one has waited in vain, it keeps no other.
@@ -65,7 +65,7 @@ class Switchboard final : public RefCounted {
 
     TopicsReport report() const;
 
-    // Releases all refs, and refuses later letters. The queued ones become dead letters.
+    // Releases all refs, and refuses later envelopes. The queued ones become dead letters.
     void close(System &system) MOTET_OUTWARD;
 
     // ---- For the actor
@@ -76,12 +76,12 @@ class Switchboard final : public RefCounted {
     // Notes that the actor waits for other nodes. No sender waits for it until the next take().
     void pause();
 
-    // Opens it for this version of the available nodes, if nothing keeps it closed. Returns false if letters are
+    // Opens it for this version of the available nodes, if nothing keeps it closed. Returns false if envelopes are
     // queued.
     bool open(uint64_t nodes_version);
 
     // Applies all changes at once. Waits for memory.
-    void change_audiences(System &system, const std::vector<Directory::Change> &changes);
+    void change_subscribers(System &system, const std::vector<Directory::Change> &changes);
 
     // Notes that the node is up, and that the members have its first subscriptions.
     void set_introduced() { is_introduced_.store(true, std::memory_order_relaxed); }
@@ -95,7 +95,7 @@ class Switchboard final : public RefCounted {
 
   private:
     struct Queue {
-        std::deque<Queued> letters;
+        std::deque<Queued> envelopes;
         size_t bytes = 0;
     };
 
@@ -106,7 +106,7 @@ class Switchboard final : public RefCounted {
     std::atomic<bool> is_used_{false};
     std::atomic<bool> is_introduced_{false};
     mutable std::mutex mutex_;
-    std::unordered_map<std::string, Audience> audiences_ MOTET_GUARDED_BY(mutex_);
+    std::unordered_map<std::string, TopicSubscribers> subscribers_ MOTET_GUARDED_BY(mutex_);
     std::string relay_ MOTET_GUARDED_BY(mutex_);  // an address; empty: none
     std::set<Address> unknown_ MOTET_GUARDED_BY(mutex_);
     Queue ordered_ MOTET_GUARDED_BY(mutex_);

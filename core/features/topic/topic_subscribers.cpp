@@ -1,4 +1,4 @@
-#include "core/features/topic/audience.h"
+#include "core/features/topic/topic_subscribers.h"
 
 #include "core/features/topic/first_reply.h"
 #include "core/features/topic/topic_path.h"
@@ -50,7 +50,7 @@ std::optional<Code> Receivers::send(const Envelope &message) const {
     return result;
 }
 
-Ref Audience::receiver_of(System &system, const Directory::Change &change) {
+Ref TopicSubscribers::receiver_of(System &system, const Directory::Change &change) {
     if (!change.after) {
         return {};
     }
@@ -61,7 +61,7 @@ Ref Audience::receiver_of(System &system, const Directory::Change &change) {
     return found.ok() && (!is_own || Cell::from(found.value().get())) ? std::move(found.value()) : Ref();
 }
 
-void Audience::apply(const Directory::Change &change, const Ref &receiver, std::vector<Ref> &released) {
+void TopicSubscribers::apply(const Directory::Change &change, const Ref &receiver, std::vector<Ref> &released) {
     if (change.before) {
         remove(change, released);
     }
@@ -79,7 +79,7 @@ void Audience::apply(const Directory::Change &change, const Ref &receiver, std::
     }
 }
 
-void Audience::remove(const Directory::Change &change, std::vector<Ref> &released) {
+void TopicSubscribers::remove(const Directory::Change &change, std::vector<Ref> &released) {
     if (!is_in_group(change.topic, *change.before)) {
         if (change.node.empty()) {
             return here_.remove(change.actor, released);
@@ -99,7 +99,7 @@ void Audience::remove(const Directory::Change &change, std::vector<Ref> &release
     }
 }
 
-Receivers Audience::select() {
+Receivers TopicSubscribers::select() {
     Receivers receivers{hop_, here_.list(), nodes_.list()};
     receivers.chosen.reserve(groups_.size());
     for (auto &[name, group] : groups_) {
@@ -111,7 +111,7 @@ Receivers Audience::select() {
 }
 
 // A crashed node is still a member for some seconds. Its subscribers get a message only if there is no other.
-ActorRef *Audience::Group::next() {
+ActorRef *TopicSubscribers::Group::next() {
     const uint64_t first = turn++;
     ActorRef *last_resort = unreachable.empty() ? nullptr : unreachable.refs()[first % unreachable.refs().size()].get();
     const std::vector<Ref> &subscribers = reachable.refs();
@@ -126,13 +126,13 @@ ActorRef *Audience::Group::next() {
     return last_resort;
 }
 
-const std::vector<Ref> &Audience::Roster::refs() const {
+const std::vector<Ref> &TopicSubscribers::Roster::refs() const {
     static const std::vector<Ref> none;
     return list_ ? list_->refs : none;
 }
 
 // Senders get the list only under the owner's lock, so a list with one reference has no reader.
-std::vector<Ref> &Audience::Roster::own_refs() {
+std::vector<Ref> &TopicSubscribers::Roster::own_refs() {
     if (!list_ || list_->references() > 1) {
         Ptr<RefList> copy = make_counted<RefList>();
         copy->refs = refs();
@@ -142,7 +142,7 @@ std::vector<Ref> &Audience::Roster::own_refs() {
 }
 
 // All memory is taken before the first change.
-void Audience::Roster::add(const std::string &path, const Ref &ref) {
+void TopicSubscribers::Roster::add(const std::string &path, const Ref &ref) {
     if (places_.contains(path)) {
         return;
     }
@@ -156,7 +156,7 @@ void Audience::Roster::add(const std::string &path, const Ref &ref) {
 }
 
 // The last one takes the free place.
-void Audience::Roster::remove(const std::string &path, std::vector<Ref> &released) {
+void TopicSubscribers::Roster::remove(const std::string &path, std::vector<Ref> &released) {
     const auto found = places_.find(path);
     if (found == places_.end()) {
         return;

@@ -1,4 +1,4 @@
-#include "core/features/topic/switchboard.h"
+#include "core/features/topic/topic_table.h"
 
 #include <thread>
 
@@ -8,15 +8,15 @@
 namespace motet {
 namespace {
 
-using SwitchboardTest = ActorTest;
+using TopicTableTest = ActorTest;
 
-TEST_F(SwitchboardTest, FastPublisherCannotKeepItClosed) {
+TEST_F(TopicTableTest, FastPublisherCannotKeepItClosed) {
     constexpr int kSubscribers = 300;
-    Switchboard switchboard;
+    TopicTable topic_table;
     const auto enqueue = [&] {
-        Switchboard::Letter letter(Envelope::make(word, bytes("news"), nullptr, {}));
+        TopicTable::OwnedEnvelope envelope(Envelope::make(word, bytes("news"), nullptr, {}));
         bool wakes = false;
-        return switchboard.enqueue(*system, {"/topics/news", TopicPath::Option::none}, letter, wakes);
+        return topic_table.enqueue(*system, {"/topics/news", TopicPath::Option::none}, envelope, wakes);
     };
     for (int i = 0; i < 2000; ++i) {
         ASSERT_EQ(enqueue(), Code::OK);
@@ -25,20 +25,20 @@ TEST_F(SwitchboardTest, FastPublisherCannotKeepItClosed) {
     std::atomic<bool> has_opened = false;
     std::thread actor([&] {
         do {
-            for (const Switchboard::Queued &queued : switchboard.take(256)) {
+            for (const TopicTable::Queued &queued : topic_table.take(256)) {
                 has_begun = true;
                 for (int i = 0; i < kSubscribers; ++i) {
-                    queued.letter->copy()->destroy();
+                    queued.envelope->copy()->destroy();
                 }
             }
-        } while (!switchboard.open(AvailableNodes::of(*system).version()));
+        } while (!topic_table.open(AvailableNodes::of(*system).version()));
         has_opened = true;
     });
     EXPECT_TRUE(soon([&] { return has_begun.load(); }));
     Code code = Code::OK;
     while (code == Code::OK && !has_opened) {
         code = enqueue();
-        switchboard.let_actor_catch_up();
+        topic_table.let_actor_catch_up();
     }
     actor.join();
     EXPECT_EQ(code, Code::OK);
