@@ -33,12 +33,12 @@ std::vector<PartitionsReport> Singletons::reports(Nanos now) {
                 reports[each.allocator->path()] = {each.allocator->path(), each.count, {}, each.allocator->starts};
             }
         }
-        for (const Held *held : running_) {
+        for (const HeldPartition *held : running_) {
             if (const auto report = reports.find(held->partition().allocator->path()); report != reports.end()) {
                 report->second.here.push_back(held->partition().number);
             }
         }
-        for (const Held *held : waiting_) {
+        for (const HeldPartition *held : waiting_) {
             if (held->partition().waiting > 0 && reports.contains(held->partition().allocator->path())) {
                 waits[held->partition().allocator->path()][held->partition().number] =
                     Ptr<LocalPartition>(&held->partition());

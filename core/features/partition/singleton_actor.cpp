@@ -65,9 +65,9 @@ class SingletonActor final : public Behavior {
     uint64_t handed_over_ = 0;    // messages
 
     // See SingletonMachine::Holds.
-    std::unique_ptr<Singletons::Held> actor_hold_;
-    std::unique_ptr<Singletons::Held> older_messages_hold_;
-    std::unique_ptr<Singletons::Held> leave_hold_;
+    std::unique_ptr<Singletons::HeldPartition> actor_hold_;
+    std::unique_ptr<Singletons::HeldPartition> older_messages_hold_;
+    std::unique_ptr<Singletons::HeldPartition> leave_hold_;
 };
 
 Code SingletonActor::receive(Context &context, const Envelope &envelope) {

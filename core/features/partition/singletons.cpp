@@ -91,8 +91,8 @@ void Singletons::remember(Spawned spawned) {
     }
 }
 
-std::unique_ptr<Singletons::Held> Singletons::begin(Ptr<LocalPartition> local) {
-    auto one = std::make_unique<Held>(Ptr<Singletons>(this), std::move(local), true);
+std::unique_ptr<Singletons::HeldPartition> Singletons::begin(Ptr<LocalPartition> local) {
+    auto one = std::make_unique<HeldPartition>(Ptr<Singletons>(this), std::move(local), true);
     const std::lock_guard lock(mutex_);
     if (leaving_ || !cluster_) {
         return nullptr;
@@ -106,14 +106,14 @@ std::unique_ptr<Singletons::Held> Singletons::begin(Ptr<LocalPartition> local) {
     return one;
 }
 
-std::unique_ptr<Singletons::Held> Singletons::wait(Ptr<LocalPartition> local, bool others_wait) {
-    auto one = std::make_unique<Held>(Ptr<Singletons>(this), std::move(local), others_wait);
+std::unique_ptr<Singletons::HeldPartition> Singletons::wait(Ptr<LocalPartition> local, bool others_wait) {
+    auto one = std::make_unique<HeldPartition>(Ptr<Singletons>(this), std::move(local), others_wait);
     const std::lock_guard lock(mutex_);
     waiting_.insert(one.get());
     return one;
 }
 
-void Singletons::let_go(const Held &one) {
+void Singletons::let_go(const HeldPartition &one) {
     std::vector<std::function<void()>> none_left;
     {
         const std::lock_guard lock(mutex_);
@@ -186,7 +186,7 @@ std::optional<Handover::Kept> Singletons::still_has(std::string_view path, std::
     {
         const std::lock_guard lock(mutex_);
         for (const auto *some : {&running_, &waiting_}) {
-            for (const Held *one : *some) {
+            for (const HeldPartition *one : *some) {
                 if (one->others_wait() && one->partition().allocator->path() == path) {
                     partitions.emplace_back(&one->partition(), some == &running_);
                 }

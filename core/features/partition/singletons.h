@@ -33,13 +33,13 @@ class Singletons final : public Extension {
     Result<Ptr<Cell>> spawn(const PartitionSettings &layout, Cell &parent, const Props &props, ActorName name);
 
     // While this object exists, a singleton or partition runs here, or this node has other work for it.
-    class Held {
+    class HeldPartition {
       public:
-        Held(Ptr<Singletons> all, Ptr<LocalPartition> local, bool others_wait)
+        HeldPartition(Ptr<Singletons> all, Ptr<LocalPartition> local, bool others_wait)
             : all_(std::move(all)), partition_(std::move(local)), others_wait_(others_wait) {}
-        ~Held() { all_->let_go(*this); }
-        Held(const Held &) = delete;
-        Held &operator=(const Held &) = delete;
+        ~HeldPartition() { all_->let_go(*this); }
+        HeldPartition(const HeldPartition &) = delete;
+        HeldPartition &operator=(const HeldPartition &) = delete;
 
         LocalPartition &partition() const { return *partition_; }
         // Returns whether no other node may start it while this object exists.
@@ -52,14 +52,14 @@ class Singletons final : public Extension {
     };
 
     // One starts here. Returns nullptr if this node leaves.
-    std::unique_ptr<Held> begin(Ptr<LocalPartition> local);
+    std::unique_ptr<HeldPartition> begin(Ptr<LocalPartition> local);
 
     // This node must not leave yet, usually because messages wait. others_wait: these are older than those that wait on
     // other nodes.
-    std::unique_ptr<Held> wait(Ptr<LocalPartition> local, bool others_wait);
+    std::unique_ptr<HeldPartition> wait(Ptr<LocalPartition> local, bool others_wait);
 
     // This node leaves, so none starts from now on. now: the running ones end after their present message. Calls
-    // none_left once, when no Held is left.
+    // none_left once, when no HeldPartition is left.
     void leave(bool now, std::function<void()> none_left);
 
     // Returns whether leave() was called with now = true.
@@ -86,7 +86,7 @@ class Singletons final : public Extension {
     };
 
     void remember(Spawned spawned);
-    void let_go(const Held &one);
+    void let_go(const HeldPartition &one);
     void watch_right() MOTET_REQUIRES(mutex_);
     std::optional<Handover::Kept> still_has(std::string_view path, std::string_view state);
 
@@ -97,8 +97,8 @@ class Singletons final : public Extension {
     Ptr<Cluster> cluster_ MOTET_GUARDED_BY(mutex_);
     Ptr<Handover> handover_ MOTET_GUARDED_BY(mutex_);
     std::vector<Spawned> spawned_ MOTET_GUARDED_BY(mutex_);
-    std::set<const Held *> running_ MOTET_GUARDED_BY(mutex_);
-    std::set<const Held *> waiting_ MOTET_GUARDED_BY(mutex_);
+    std::set<const HeldPartition *> running_ MOTET_GUARDED_BY(mutex_);
+    std::set<const HeldPartition *> waiting_ MOTET_GUARDED_BY(mutex_);
     bool leaving_ MOTET_GUARDED_BY(mutex_) = false;
     std::vector<std::function<void()>> none_left_ MOTET_GUARDED_BY(mutex_);
     bool had_right_ MOTET_GUARDED_BY(mutex_) = true;  // at the last check of watch_right()

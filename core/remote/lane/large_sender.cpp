@@ -105,7 +105,7 @@ void LargeSender::hold(std::string_view path, Nanos until) {
 }
 
 // Messages that were held back are sent before all later ones.
-void LargeSender::release(std::map<std::string, Held, std::less<>>::iterator held) {
+void LargeSender::release(std::map<std::string, HeldMessages, std::less<>>::iterator held) {
     waiting_.splice(waiting_.begin(), held->second.items);
     held_.erase(held);
 }

@@ -111,7 +111,7 @@ class LargeSender {
             nullptr;  // so that a slow peer does not fill the limit of all mailboxes
     };
 
-    struct Held {
+    struct HeldMessages {
         Nanos until = 0;
         std::list<Item> items;
     };
@@ -119,7 +119,7 @@ class LargeSender {
     bool look_up(std::string_view path, TargetCache &cache) const;
     void add_target(std::string_view path) MOTET_REQUIRES(mutex_);
     void count(std::string_view path, size_t size, bool more = true) MOTET_REQUIRES(mutex_);
-    void release(std::map<std::string, Held, std::less<>>::iterator held) MOTET_REQUIRES(mutex_);
+    void release(std::map<std::string, HeldMessages, std::less<>>::iterator held) MOTET_REQUIRES(mutex_);
     void begin_more();
     bool may_begin(const Item &item) const;
     void write(Item &item, uint64_t after, Nanos reply_by, ByteBuffer &out);
@@ -134,7 +134,7 @@ class LargeSender {
 
     mutable std::mutex mutex_;
     std::list<Item> waiting_ MOTET_GUARDED_BY(mutex_);
-    std::map<std::string, Held, std::less<>> held_ MOTET_GUARDED_BY(mutex_);  // by path
+    std::map<std::string, HeldMessages, std::less<>> held_ MOTET_GUARDED_BY(mutex_);  // by path
     std::unordered_map<std::string, size_t>
         targets_ MOTET_GUARDED_BY(mutex_);        // actors with large messages; the bytes that wait
     size_t names_ MOTET_GUARDED_BY(mutex_) = 0;   // bytes of their names
