@@ -1,6 +1,5 @@
-// A Mark is the payload of a question to the part of another node: the uid of a node, and a secret number. The answer
-// contains it, so only the asked node can answer.
-// Knows: its bytes. Must never know: the question.
+// A HandoverMark is the payload of a question to the part of another node: the uid of a node, and a secret number. The
+// answer contains it, so only the asked node can answer. Knows: its bytes. Must never know: the question.
 #pragma once
 
 #include <cstring>
@@ -9,20 +8,20 @@
 
 namespace motet {
 
-struct Mark {
+struct HandoverMark {
     uint64_t node = 0;
     uint64_t number = 0;
     uint64_t state = 0;  // the Assignment::state that the asked node must have; 0: any
 
-    static Mark read(Bytes payload) {
-        Mark mark;
+    static HandoverMark read(Bytes payload) {
+        HandoverMark mark;
         if (payload.size() == sizeof mark) {
             std::memcpy(&mark, payload.data(), sizeof mark);
         }
         return mark;
     }
     Bytes bytes() const { return {reinterpret_cast<const uint8_t *>(this), sizeof *this}; }
-    bool operator==(const Mark &) const = default;
+    bool operator==(const HandoverMark &) const = default;
 };
 
 }  // namespace motet

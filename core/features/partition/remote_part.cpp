@@ -15,7 +15,7 @@ Result<Ref> find_part(Context &context, const Address &node, const char *child, 
     return context.system().resolve(there);
 }
 
-void tell_part(Context &context, const Address &node, TypeId type, const Mark &mark, uint64_t incarnation) {
+void tell_part(Context &context, const Address &node, TypeId type, const HandoverMark &mark, uint64_t incarnation) {
     if (const Result<Ref> part = find_part(context, node, nullptr, incarnation); part.ok()) {
         (void)context.tell(*part.value(), type, mark.bytes());
     }

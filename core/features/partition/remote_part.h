@@ -15,7 +15,7 @@ inline constexpr const char *kRunningActor = "singleton";
 // Returns the part on another node, or its child. context: of the part on this node. incarnation: 0 for any.
 Result<Ref> find_part(Context &context, const Address &node, const char *child = nullptr, uint64_t incarnation = 0);
 
-void tell_part(Context &context, const Address &node, TypeId type, const Mark &mark, uint64_t incarnation = 0);
+void tell_part(Context &context, const Address &node, TypeId type, const HandoverMark &mark, uint64_t incarnation = 0);
 
 // Returns whether a member is neither down nor has left. An unreachable one can still return. member: may be nullptr.
 inline bool can_answer(const View &view, const Member *member) {

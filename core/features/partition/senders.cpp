@@ -26,7 +26,7 @@ void Senders::ask(Context &context, TypeId type) const {
 // The answer has the path of the actor, so it stays behind all messages, also large ones. It must not enter the
 // mailbox, which can be full or paused. So it has an incarnation that does not exist, and the node replies when it
 // arrives.
-void Senders::answer(Context &context, const Mark &recall, const RemoteRef &part) {
+void Senders::answer(Context &context, const HandoverMark &recall, const RemoteRef &part) {
     constexpr uint64_t kNoActor = 1;
     if (const Result<Ref> end = find_part(context, part.peer().address, kRunningActor, kNoActor); end.ok()) {
         (void)end.value()->tell(types::flush, recall.bytes(), &part, {});
@@ -34,7 +34,7 @@ void Senders::answer(Context &context, const Mark &recall, const RemoteRef &part
 }
 
 // Without a sender, it is the reply to answer(), or the asked part is missing.
-bool Senders::on_flushed(const Mark &mark, const ActorRef *from) {
+bool Senders::on_flushed(const HandoverMark &mark, const ActorRef *from) {
     const auto found = std::ranges::find(by_node_, mark.number, [](const auto &entry) { return entry.second.secret; });
     if (found == by_node_.end()) {
         return false;

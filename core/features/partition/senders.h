@@ -21,10 +21,10 @@ class Senders {
     void ask(Context &context, TypeId type) const;
 
     // Answers the recall of another part. REQUIRES: this node sends no further messages to its actor.
-    static void answer(Context &context, const Mark &recall, const RemoteRef &part);
+    static void answer(Context &context, const HandoverMark &recall, const RemoteRef &part);
 
     // Takes a Flushed from an actor, or from nullptr. Returns false if its mark does not belong to a sender.
-    bool on_flushed(const Mark &mark, const ActorRef *from);
+    bool on_flushed(const HandoverMark &mark, const ActorRef *from);
 
     void forget_ended(const View &view);
 

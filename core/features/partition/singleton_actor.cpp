@@ -96,7 +96,7 @@ Code SingletonActor::receive(Context &context, const Envelope &envelope) {
         on_question(context, envelope);
         return Code::OK;
     case types::singleton_answer:
-        apply(context, machine_.on_answer(Mark::read(envelope.payload()), facts(context)));
+        apply(context, machine_.on_answer(HandoverMark::read(envelope.payload()), facts(context)));
         return Code::OK;
     case types::singleton_recall:
         on_recall(context, envelope);
@@ -140,7 +140,7 @@ void SingletonActor::subscribe(Context &context) {
 // Only yes needs an answer.
 void SingletonActor::on_question(Context &context, const Envelope &question) {
     const auto *asker = dynamic_cast<const RemoteRef *>(question.sender());
-    const Mark mark = Mark::read(question.payload());
+    const HandoverMark mark = HandoverMark::read(question.payload());
     if (asker && machine_.confirms(mark, partition_->assignment()) && senders_.add(context, *cluster_, *asker)) {
         (void)context.reply(types::singleton_answer, question.payload());
     }
@@ -149,7 +149,7 @@ void SingletonActor::on_question(Context &context, const Envelope &question) {
 // This node answers only when it no longer sends to the asking one, which asks again until then.
 void SingletonActor::on_recall(Context &context, const Envelope &recall) {
     if (const auto *asker = dynamic_cast<const RemoteRef *>(recall.sender())) {
-        const Mark mark = Mark::read(recall.payload());
+        const HandoverMark mark = HandoverMark::read(recall.payload());
         follow(context);
         if (!machine_.sends_to(mark.node)) {
             Senders::answer(context, mark, *asker);
@@ -159,7 +159,7 @@ void SingletonActor::on_recall(Context &context, const Envelope &recall) {
 
 // The secret number tells what was flushed: the messages of a sender to this node, or a transfer from this node.
 void SingletonActor::on_flushed(Context &context, const Envelope &flushed) {
-    const Mark mark = Mark::read(flushed.payload());
+    const HandoverMark mark = HandoverMark::read(flushed.payload());
     if (mark.node != context.system().uid()) {
         return;
     }

@@ -204,7 +204,7 @@ SingletonMachine::Effects SingletonMachine::on_stopped(const Facts &facts) {
     return effects;
 }
 
-SingletonMachine::Effects SingletonMachine::on_answer(const Mark &mark, const Facts &facts) {
+SingletonMachine::Effects SingletonMachine::on_answer(const HandoverMark &mark, const Facts &facts) {
     if (is_confirmed_ || mark.node != owner_.uid || mark.number != question_) {
         return {};
     }
@@ -216,7 +216,7 @@ void SingletonMachine::on_arrival(uint64_t secret) {
     std::erase_if(transfers_, [secret](const auto &entry) { return entry.second == secret; });
 }
 
-bool SingletonMachine::confirms(const Mark &question, const Assignment &assignment) const {
+bool SingletonMachine::confirms(const HandoverMark &question, const Assignment &assignment) const {
     return state_ == State::running && assignment.is_owned_by(self_) && question.node == self_.uid &&
            (question.state == 0 || question.state == assignment.state);
 }

@@ -106,7 +106,7 @@ class SingletonMachine {
     // The actor has stopped, for any reason.
     Effects on_stopped(const Facts &facts);
     // An answer to question() has come. Other marks change nothing.
-    Effects on_answer(const Mark &mark, const Facts &facts);
+    Effects on_answer(const HandoverMark &mark, const Facts &facts);
     // The messages of one of transfers() have arrived, or never will because that node has ended.
     void on_arrival(uint64_t secret);
 
@@ -115,14 +115,14 @@ class SingletonMachine {
     Holds holds(Backlog backlog) const;
 
     // Returns whether the answer to the question of another node is yes: the actor runs here, and stays.
-    bool confirms(const Mark &question, const Assignment &assignment) const;
+    bool confirms(const HandoverMark &question, const Assignment &assignment) const;
 
     // Returns whether this node may send further messages to the actor on the node with this uid.
     bool sends_to(uint64_t node) const { return is_confirmed_ && owner_.uid == node; }
 
     const UniqueAddress &owner() const { return owner_; }
     const UniqueAddress &successor() const { return successor_; }
-    Mark question() const { return {owner_.uid, question_, question_state_}; }
+    HandoverMark question() const { return {owner_.uid, question_, question_state_}; }
     // Returns the nodes that have not confirmed forwarded messages yet, each with a secret. Some can be earlier
     // successors.
     const std::map<UniqueAddress, uint64_t> &transfers() const { return transfers_; }
@@ -151,7 +151,7 @@ class SingletonMachine {
 
     UniqueAddress owner_;
     uint64_t question_ = 0;        // the secret of the question to the owner
-    uint64_t question_state_ = 0;  // see Mark::state
+    uint64_t question_state_ = 0;  // see HandoverMark::state
     Nanos owner_since_ = 0;
     bool is_confirmed_ = false;  // the owner has answered that the actor runs there
     UniqueAddress successor_;

@@ -203,7 +203,7 @@ TEST_F(SingletonMachineTest, OnlyThePresentOwnerCanConfirm) {
     EXPECT_EQ(after(), Effects{});
     facts_.backlog = Backlog::own;
     EXPECT_EQ(after(), Effects{Effect::ask_owner});
-    const Mark earlier = machine_->question();
+    const HandoverMark earlier = machine_->question();
     assign(3);
     EXPECT_EQ(after(), Effects{Effect::ask_owner});
     EXPECT_EQ(of(machine_->on_answer(earlier, facts())), Effects{});
