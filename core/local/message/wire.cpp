@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cstring>
 
+#include "core/base/text.h"
+#include "core/base/trace/baggage.h"
 #include "core/local/message/wire_bytes.h"
 
 namespace motet::wire {
@@ -246,6 +248,298 @@ Problem read_shutdown_notice(Bytes body, ShutdownNotice &notice) {
     return !reader.failed() && notice.reason.size() <= kMaxPath && is_printable(notice.reason)
                ? nullptr
                : "shutdown-notice: cut short, or with a reason that is too long or not printable";
+}
+
+namespace {
+
+// The flags of an envelope.
+constexpr uint8_t kTargetLiteral = 0x01;
+constexpr uint8_t kHasSender = 0x02;
+constexpr uint8_t kSenderLiteral = 0x04;
+constexpr uint8_t kTypeLiteral = 0x08;
+constexpr uint8_t kHasSections = 0x10;
+constexpr uint8_t kSameTrace = 0x20;
+constexpr uint8_t kKnownFlags = 0x3f;
+
+// The optional sections of an envelope.
+constexpr uint8_t kTraceSection = 0x01;
+constexpr uint8_t kHopsSection = 0x03;
+constexpr uint8_t kBaggageSection = 0x04;
+constexpr uint8_t kCallSection = 0x05;
+constexpr uint8_t kSelectionSection = 0x82;
+constexpr size_t kSectionHeaderSize = 3;
+
+size_t name_size(const Name &name) { return name.literal() ? 2 + name.text().size() : 4; }
+
+void put_name(uint8_t *&at, const Name &name) {
+    if (name.literal()) {
+        put_text(at, name.text());
+    } else {
+        put<uint32_t>(at, name.number());
+    }
+}
+
+Name read_name(ByteReader &reader, bool literal) {
+    return literal ? Name::of(reader.text()) : Name::numbered(reader.number<uint32_t>());
+}
+
+size_t terms_size(const CallTerms &call) {
+    return sizeof(uint64_t) * (call.time_left == 0 ? 0 : call.items == 0 ? 1 : 3);
+}
+
+Problem read_terms(Bytes content, CallTerms &call) {
+    ByteReader reader(content);
+    call = {reader.number<uint64_t>(), reader.number<uint64_t>(), reader.number<uint64_t>()};
+    const bool is_valid =
+        call.time_left > 0 && content.size() == terms_size(call) && (call.items == 0 || call.bytes > 0);
+    return is_valid ? nullptr : "envelope: a call without time or credit, or of another size than 8 or 24 bytes";
+}
+
+size_t sections_size(const Envelope &envelope) {
+    size_t size = 0;
+    for (const size_t content : {envelope.trace.size(), envelope.baggage.size(), envelope.selection.size(),
+                                 envelope.hops.size(), terms_size(envelope.call)}) {
+        size += content > 0 ? kSectionHeaderSize + content : 0;
+    }
+    return size;
+}
+
+void put_section(uint8_t *&at, uint8_t id, const void *bytes, size_t size) {
+    if (size > 0) {
+        put<uint8_t>(at, id);
+        put<uint16_t>(at, static_cast<uint16_t>(size));
+        put_bytes(at, bytes, size);
+    }
+}
+
+Problem read_sections(Bytes bytes, Envelope &envelope) {
+    ByteReader reader(bytes);
+    while (!reader.at_end()) {
+        const uint8_t id = reader.number<uint8_t>();
+        const Bytes content = reader.take(reader.number<uint16_t>());
+        if (reader.failed()) {
+            return "envelope: a section is cut short";
+        }
+        if (id == kTraceSection) {
+            if (content.size() != kTraceSize) {
+                return "envelope: a trace context that is not 26 bytes";
+            }
+            envelope.trace = content;
+        } else if (id == kBaggageSection) {
+            envelope.baggage = ByteReader::as_text(content);
+            if (!good_text(envelope.baggage, kMaxBaggageSize)) {
+                return "envelope: baggage that is empty, too long or not printable";
+            }
+        } else if (id == kSelectionSection) {
+            envelope.selection = ByteReader::as_text(content);
+            if (!good_text(envelope.selection, kMaxPath)) {
+                return "envelope: a selection that is empty, too long or not printable";
+            }
+        } else if (id == kHopsSection) {
+            envelope.hops = ByteReader::as_text(content);
+            if (!good_text(envelope.hops, kMaxHops)) {
+                return "envelope: hops that are empty, too long or not printable";
+            }
+        } else if (id == kCallSection) {
+            if (const Problem problem = read_terms(content, envelope.call)) {
+                return problem;
+            }
+        } else if (id >= kMustUnderstand) {
+            return "envelope: an unknown section that must be understood";
+        }
+    }
+    return nullptr;
+}
+
+}  // namespace
+
+size_t envelope_size(const Envelope &envelope) {
+    const size_t sections = sections_size(envelope);
+    return kRecordHeaderSize + 1 + name_size(envelope.target) + (envelope.has_sender ? name_size(envelope.sender) : 0) +
+           name_size(envelope.type) + (sections > 0 ? 2 + sections : 0) + envelope.payload.size();
+}
+
+static void put_envelope(uint8_t *at, const Envelope &envelope) {
+    const size_t sections = sections_size(envelope);
+    put<uint8_t>(at, static_cast<uint8_t>((envelope.target.literal() ? kTargetLiteral : 0) |
+                                          (envelope.has_sender ? kHasSender : 0) |
+                                          (envelope.has_sender && envelope.sender.literal() ? kSenderLiteral : 0) |
+                                          (envelope.type.literal() ? kTypeLiteral : 0) |
+                                          (sections > 0 ? kHasSections : 0) | (envelope.same_trace ? kSameTrace : 0)));
+    put_name(at, envelope.target);
+    if (envelope.has_sender) {
+        put_name(at, envelope.sender);
+    }
+    put_name(at, envelope.type);
+    if (sections > 0) {
+        put<uint16_t>(at, static_cast<uint16_t>(sections));
+        put_section(at, kTraceSection, envelope.trace.data(), envelope.trace.size());
+        put_section(at, kBaggageSection, envelope.baggage.data(), envelope.baggage.size());
+        put_section(at, kSelectionSection, envelope.selection.data(), envelope.selection.size());
+        put_section(at, kHopsSection, envelope.hops.data(), envelope.hops.size());
+        const uint64_t terms[] = {envelope.call.time_left, envelope.call.items, envelope.call.bytes};
+        put_section(at, kCallSection, terms, terms_size(envelope.call));
+    }
+    put_bytes(at, envelope.payload.data(), envelope.payload.size());
+}
+
+void write_envelope(ByteBuffer &out, const Envelope &envelope) {
+    put_envelope(start_record(out, RecordKind::envelope, envelope_size(envelope) - kRecordHeaderSize), envelope);
+}
+
+void write_resend(ByteBuffer &out, Bytes payload) {
+    uint8_t *at = start_record(out, RecordKind::resend, payload.size());
+    put_bytes(at, payload.data(), payload.size());
+}
+
+Problem read_envelope(Bytes body, Envelope &envelope) {
+    ByteReader reader(body);
+    const uint8_t flags = reader.number<uint8_t>();
+    if ((flags & ~kKnownFlags) != 0 || (flags & (kHasSender | kSenderLiteral)) == kSenderLiteral) {
+        return "envelope: with unknown flags";
+    }
+    envelope = {};
+    envelope.target = read_name(reader, (flags & kTargetLiteral) != 0);
+    envelope.has_sender = (flags & kHasSender) != 0;
+    if (envelope.has_sender) {
+        envelope.sender = read_name(reader, (flags & kSenderLiteral) != 0);
+    }
+    envelope.type = read_name(reader, (flags & kTypeLiteral) != 0);
+    const Bytes sections = (flags & kHasSections) != 0 ? reader.take(reader.number<uint16_t>()) : Bytes{};
+    if (reader.failed()) {
+        return "envelope: cut short";
+    }
+    if ((envelope.target.literal() && !good_text(envelope.target.text(), kMaxPath)) ||
+        (envelope.has_sender && envelope.sender.literal() && !good_text(envelope.sender.text(), kMaxPath))) {
+        return "envelope: a path that is empty, too long or not printable";
+    }
+    if (envelope.type.literal() && !good_text(envelope.type.text(), kMaxTypeName)) {
+        return "envelope: a type that is empty, too long or not printable";
+    }
+    envelope.payload = reader.rest();
+    envelope.same_trace = (flags & kSameTrace) != 0;
+    if (const Problem problem = read_sections(sections, envelope)) {
+        return problem;
+    }
+    return envelope.same_trace && !envelope.trace.empty() ? "envelope: with two trace contexts" : nullptr;
+}
+
+Problem EnvelopeReader::read(const Record &record) {
+    if (record.kind == static_cast<uint8_t>(RecordKind::envelope)) {
+        return read_envelope(record.body, last_.emplace());
+    }
+    if (!last_) {
+        return "resend: no envelope is before it in the frame";
+    }
+    last_->same_trace = last_->same_trace || !last_->trace.empty();
+    last_->trace = {};
+    last_->payload = record.body;
+    return nullptr;
+}
+
+void write_large(ByteBuffer &out, const Large &large) {
+    const size_t size = envelope_size(large.envelope) - kRecordHeaderSize;
+    uint8_t *at = start_record(out, RecordKind::large, kLargeHeaderSize + size);
+    put<uint32_t>(at, large.number);
+    put<uint32_t>(at, large.size);
+    put<uint64_t>(at, large.after);
+    put_envelope(at, large.envelope);
+}
+
+Problem read_large(Bytes body, Large &large) {
+    ByteReader reader(body);
+    large.number = reader.number<uint32_t>();
+    large.size = reader.number<uint32_t>();
+    large.after = reader.number<uint64_t>();
+    const Bytes envelope = reader.rest();
+    if (reader.failed()) {
+        return "large message: cut short";
+    }
+    if (const Problem problem = read_envelope(envelope, large.envelope)) {
+        return problem;
+    }
+    const Envelope &read = large.envelope;
+    if (!read.target.literal() || !read.type.literal() || (read.has_sender && !read.sender.literal())) {
+        return "large message: a name that does not stand there in full";
+    }
+    if (read.same_trace) {
+        return "large message: a trace context that does not stand there";
+    }
+    return read.payload.size() <= large.size ? nullptr : "large message: a first piece above its size";
+}
+
+void write_call(ByteBuffer &out, const CallUpdate &update) {
+    uint8_t *at = start_record(out, RecordKind::call, 1 + 3 * sizeof(uint64_t));
+    put<uint8_t>(at, static_cast<uint8_t>(update.action));
+    for (const uint64_t number : {update.ask, update.items, update.bytes}) {
+        put<uint64_t>(at, number);
+    }
+}
+
+Problem read_call(Bytes body, CallUpdate &update) {
+    ByteReader reader(body);
+    update = {static_cast<CallAction>(reader.number<uint8_t>()), reader.number<uint64_t>(), reader.number<uint64_t>(),
+              reader.number<uint64_t>()};
+    if (reader.failed() || !reader.at_end()) {
+        return "call: not 25 bytes";
+    }
+    return update.action >= CallAction::cancel && update.action <= CallAction::held ? nullptr
+                                                                                    : "call: with an unknown action";
+}
+
+void write_place(ByteBuffer &out, const AskPlace &place) {
+    uint8_t *at = start_record(out, RecordKind::place, sizeof(place.ask) + place.text.size());
+    put<uint64_t>(at, place.ask);
+    put_bytes(at, place.text.data(), place.text.size());
+}
+
+Problem read_place(Bytes body, AskPlace &place) {
+    ByteReader reader(body);
+    place.ask = reader.number<uint64_t>();
+    place.text = ByteReader::as_text(reader.rest());
+    return !reader.failed() && place.text.size() <= AskPlace::kMaxText && printable(place.text) == place.text
+               ? nullptr
+               : "place: cut short, or with a text that is too long or not printable";
+}
+
+void write_trail(ByteBuffer &out, const Trail &trail) {
+    size_t size = sizeof(trail.ask) + sizeof(trail.origin);
+    for (const std::string &name : trail.names) {
+        size += 1 + name.size();
+    }
+    uint8_t *at = start_record(out, RecordKind::trail, size);
+    put<uint64_t>(at, trail.ask);
+    put<uint64_t>(at, trail.origin);
+    for (const std::string &name : trail.names) {
+        put<uint8_t>(at, static_cast<uint8_t>(name.size()));
+        put_bytes(at, name.data(), name.size());
+    }
+}
+
+Problem read_trail(Bytes body, Trail &trail) {
+    ByteReader reader(body);
+    trail = {reader.number<uint64_t>(), reader.number<uint64_t>(), {}};
+    do {
+        const std::string_view name = ByteReader::as_text(reader.take(reader.number<uint8_t>()));
+        if (reader.failed() || name.empty() || printable(name) != name) {
+            return "trail: cut short, or with a name that is empty or not printable";
+        }
+        trail.names.emplace_back(name);
+    } while (!reader.at_end() && trail.names.size() < Trail::kMaxNames);
+    return reader.at_end() ? nullptr : "trail: more than 32 names";
+}
+
+void write_piece(ByteBuffer &out, const Piece &piece) {
+    uint8_t *at = start_record(out, RecordKind::piece, sizeof(piece.number) + piece.bytes.size());
+    put<uint32_t>(at, piece.number);
+    put_bytes(at, piece.bytes.data(), piece.bytes.size());
+}
+
+Problem read_piece(Bytes body, Piece &piece) {
+    ByteReader reader(body);
+    piece.number = reader.number<uint32_t>();
+    piece.bytes = reader.rest();
+    return reader.failed() || piece.bytes.empty() ? "piece: without a number or bytes" : nullptr;
 }
 
 }  // namespace motet::wire
