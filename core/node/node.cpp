@@ -8,18 +8,54 @@
 #include "core/base/standard_error.h"
 #include "core/base/trace/span_file.h"
 #include "core/base/version.h"
+#include "core/cluster/driver/cluster.h"
 #include "core/features/client/cluster_client.h"
 #include "core/features/client/receptionist.h"
 #include "core/features/contract/contracts.h"
 #include "core/features/durable/durables.h"
 #include "core/features/map/maps.h"
-#include "core/node/cluster_hooks.h"
+#include "core/local/shutdown/coordinated_shutdown.h"
 #include "core/node/manage/metrics.h"
 #include "core/node/manage/node_store.h"
 #include "core/node/manage/prometheus.h"
 #include "core/node/modules.h"
+#include "core/remote/peer/remoting.h"
 
 namespace motet {
+
+namespace {
+
+// The cluster decides which nodes exist, and remoting applies this. A node that loses its membership shuts down.
+
+// when_downed: whether the node also shuts down if it is declared down.
+ClusterHooks make_cluster_hooks(const Ptr<Remoting> &remoting, const Ptr<CoordinatedShutdown> &shutdown,
+                                bool when_downed) {
+    ClusterHooks hooks;
+    hooks.member = [remoting](const UniqueAddress &node, bool member) { remoting->set_member(node, member); };
+    // A node that has left in order can still send messages, and sends a shutdown notice itself.
+    hooks.node_lost = [remoting](const UniqueAddress &node, bool left) {
+        if (!left) {
+            remoting->node_lost(node.address, node.uid, "it was removed from the cluster");
+        }
+    };
+    hooks.dead = [remoting](const UniqueAddress &node) { remoting->process_ended(node); };
+    hooks.last_received = [remoting](const UniqueAddress &node, std::function<void(Nanos)> answer) {
+        remoting->last_received(node, std::move(answer));
+    };
+    hooks.exiting = [shutdown] { (void)shutdown->run(ShutdownReason::cluster_leaving); };
+    hooks.gave_up = [shutdown](bool incompatible) {
+        (void)shutdown->run(incompatible ? ShutdownReason::incompatible_configuration_detected
+                                         : ShutdownReason::cluster_join_unsuccessful);
+    };
+    hooks.ended = [shutdown, when_downed](bool downed) {
+        if (when_downed || !downed) {
+            (void)shutdown->run(downed ? ShutdownReason::cluster_downing : ShutdownReason::cluster_leaving);
+        }
+    };
+    return hooks;
+}
+
+}  // namespace
 
 Result<Ptr<Node>> Node::start(const Config &config, Seams seams, std::unique_ptr<Transport> transport) {
     Result<std::vector<Phase>> phases = phases_from(config);

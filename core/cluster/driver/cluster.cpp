@@ -1,13 +1,58 @@
 #include "core/cluster/driver/cluster.h"
 
 #include <algorithm>
+#include <vector>
 
+#include "core/base/config/keys.h"
+#include "core/base/host.h"
 #include "core/base/overloaded.h"
-#include "core/cluster/driver/seed_check.h"
 #include "core/cluster/state/event_body.h"
 #include "core/local/actor/path.h"
+#include "core/local/actor/system.h"
+#include "core/remote/transport/name_lookup.h"
 
 namespace motet {
+
+namespace {
+
+// Checks seed nodes before a running system asks them for a cluster.
+
+// Errors: BAD_ADDRESS (this node itself, under another address), INVALID_STATE (this node takes all others for clients,
+// and would drop their replies).
+Status check_seed(const System &system, const Address &address) {
+    if (address == system.address()) {
+        return {};
+    }
+    const Config &config = system.config();
+    if (config.boolean("remote.untrusted-mode") && !uses_keys(config)) {
+        return Status(Code::INVALID_STATE, "cannot join " + address.text() +
+                                               ": remote.untrusted-mode is on, and without keys every other node is a "
+                                               "client; give this node keys (docs/security.md)");
+    }
+    if (system.is_own(address)) {
+        return Status(Code::BAD_ADDRESS, address.text() + " is this node itself, which the others know as " +
+                                             system.address().text() + "; expected that");
+    }
+    return {};
+}
+
+// Fails if no seed has a host name that the DNS knows; the names of some may be added later.
+Status check_any_resolves(const std::vector<Address> &seeds) {
+    Status failure;
+    for (const Address &seed : seeds) {
+        if (seed.protocol != kTcpProtocol || is_numeric_host(seed.host)) {
+            return {};
+        }
+        Result<std::vector<std::string>> found = look_up_host(seed.host);
+        if (found.ok()) {
+            return {};
+        }
+        failure = std::move(found.status());
+    }
+    return failure;
+}
+
+}  // namespace
 
 // The actor that receives packets and ticks.
 class Cluster::Daemon final : public Behavior {

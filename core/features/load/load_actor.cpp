@@ -1,22 +1,102 @@
 #include "core/features/load/load_actor.h"
 
 #include <algorithm>
+#include <fstream>
+#include <unistd.h>
 
 #include "core/base/config/cluster_use.h"
+#include "core/base/machine.h"
 #include "core/base/random.h"
 #include "core/base/text.h"
 #include "core/cluster/state/available_nodes.h"
-#include "core/features/load/load_meter.h"
+#include "core/features/load/load_protocol.h"
 #include "core/features/load/load_table.h"
 #include "core/local/actor/actor_timers.h"
+#include "core/local/actor/cell.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/local/actor/path.h"
+#include "core/local/actor/system.h"
 #include "core/local/message/decode.h"
 
 namespace motet {
 
 namespace {
+
+// LoadMeter measures the metrics of the engine: cpu, memory and waiting.
+class LoadMeter {
+  public:
+    static bool measures(std::string_view metric) {
+        return metric == "cpu" || metric == "memory" || metric == "waiting";
+    }
+
+    // Returns the present metrics. cpu is for the time since the last call. A simulated node has only waiting, because
+    // the machine is not part of the simulation.
+    LoadMetrics measure(System &system);
+
+  private:
+    uint64_t busy_ticks_ = 0;
+    uint64_t all_ticks_ = 0;
+};
+
+int64_t percent_of(uint64_t part, uint64_t whole) {
+    return whole == 0 ? 0 : static_cast<int64_t>(std::min(part, whole) * 100 / whole);
+}
+
+int64_t count_waiting(System &system) {
+    int64_t waiting = 0;
+    for (std::vector<Ptr<Cell>> left = {system.user_guardian()}; !left.empty();) {
+        const Ptr<Cell> actor = std::move(left.back());
+        left.pop_back();
+        if (actor) {
+            waiting += system.monitor().top_actors().waiting(*actor);
+            for (Ptr<Cell> &child : actor->children().all()) {
+                left.push_back(std::move(child));
+            }
+        }
+    }
+    return waiting;
+}
+
+// Returns the larger of two shares: of the machine that is used, and of the limit of the process that it uses.
+int64_t measure_memory() {
+    uint64_t total = 0;
+    uint64_t available = 0;
+    std::ifstream machine("/proc/meminfo");
+    std::string name;
+    for (uint64_t value = 0; available == 0 && machine >> name >> value; machine.ignore(8, '\n')) {
+        total = name == "MemTotal:" ? value : total;
+        available = name == "MemAvailable:" ? value : available;
+    }
+    uint64_t mapped = 0;
+    uint64_t resident = 0;
+    std::ifstream("/proc/self/statm") >> mapped >> resident;
+    return std::max(percent_of(total - std::min(available, total), total),
+                    percent_of(resident * static_cast<uint64_t>(sysconf(_SC_PAGESIZE)), memory_limit()));
+}
+
+LoadMetrics LoadMeter::measure(System &system) {
+    LoadMetrics metrics = {{"waiting", count_waiting(system)}};
+    if (system.driver()) {
+        return metrics;
+    }
+    metrics["memory"] = measure_memory();
+    uint64_t busy = 0;
+    uint64_t all = 0;
+    std::ifstream times("/proc/stat");  // "cpu user nice system idle iowait irq softirq steal"
+    times.ignore(3);
+    uint64_t ticks = 0;
+    for (int column = 0; column < 8 && times >> ticks; ++column) {
+        all += ticks;
+        busy += column == 3 || column == 4 ? 0 : ticks;
+    }
+    if (all > all_ticks_) {
+        metrics["cpu"] = percent_of(busy - std::min(busy, busy_ticks_), all - all_ticks_);
+        busy_ticks_ = busy;
+        all_ticks_ = all;
+    }
+    return metrics;
+}
 
 constexpr int64_t kLoadTimer = 1;
 constexpr size_t kLoadFanOut = 3;  // members that get a message in each interval

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <atomic>
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -13,10 +14,28 @@
 #include "core/base/lock_check.h"
 #include "core/features/worker/channel.h"
 #include "core/features/worker/report_ring.h"
-#include "core/features/worker/stall.h"
 #include "core/local/actor/cell.h"
 
 namespace motet {
+
+// Stall measures for how long something has had work, but has made no progress. Pure.
+class Stall {
+  public:
+    // Returns the time since the first of the ticks in a row that have seen work and this count of progress.
+    Nanos tick(Nanos now, bool has_work, uint64_t progress) {
+        if (!has_work || !had_work_ || progress != progress_) {
+            since_ = now;
+        }
+        had_work_ = has_work;
+        progress_ = progress;
+        return now - since_;
+    }
+
+  private:
+    Nanos since_ = 0;
+    uint64_t progress_ = 0;
+    bool had_work_ = false;
+};
 
 class JobReports final : public RefCounted {
   public:
