@@ -3,8 +3,6 @@
 // Each thread takes blocks from its own lists, without a lock. If another thread frees a block, the block returns to
 // its first thread through a lock-free list. That thread collects the list when its own list is empty. Memory is kept
 // for reuse until the process ends. With a sanitizer, every block comes from the C library, so that errors are found.
-//
-// Knows: sizes. Must never know: the content of the blocks.
 // Source of the idea: D. Leijen, B. Zorn, L. de Moura, "Mimalloc: Free List Sharding in Action", 2019.
 #pragma once
 

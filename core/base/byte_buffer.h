@@ -1,5 +1,4 @@
 // ByteBuffer is a growing array of bytes that one owner fills and then passes on as a whole.
-// Knows: its memory. Must never know: the meaning of the bytes.
 #pragma once
 
 #include <algorithm>

@@ -1,5 +1,4 @@
 // Clock provides the time to the engine. Tests and simulations replace it.
-// Knows: two clocks. Must never know: the use of the time.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,4 @@
 // Descriptor owns a file descriptor, and closes it.
-// Knows: its number. Must never know: the kind of file.
 #pragma once
 
 #include <unistd.h>

@@ -1,5 +1,4 @@
 // Prefetches memory that a thread will write soon, and that may still be in the cache of another core.
-// Knows: cache lines. Must never know: the content of the memory.
 #pragma once
 
 #include <cstddef>

@@ -1,6 +1,5 @@
 // A hash table whose entries lie in one array. A search misses the cache once, where std::unordered_map does so three
 // times. Adding or removing an entry moves others, and so invalidates all iterators.
-// Knows: texts as keys. Must never know: their meaning.
 #pragma once
 
 #include <algorithm>

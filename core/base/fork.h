@@ -1,6 +1,5 @@
 // Handles forks of the process. Only the thread that forks exists in the child. So the systems of the parent cannot run
 // there, but the child can start its own.
-// Knows: processes, mutexes, descriptors. Must never know: their purpose.
 #pragma once
 
 #include <atomic>

@@ -1,5 +1,4 @@
 // A hash that is the same in every process and on every platform, for values on which nodes must agree.
-// Knows: bytes. Must never know: their meaning.
 // Source: G. Fowler, L. C. Noll, K.-P. Vo, FNV-1a with 64 bits, followed by the last step of SplitMix64.
 #pragma once
 

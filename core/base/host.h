@@ -1,5 +1,4 @@
 // Hosts as text: names, and addresses of IPv4 and IPv6.
-// Knows: their formats. Must never know: the addresses of a name.
 #pragma once
 
 #include <string>

@@ -1,5 +1,4 @@
 // Writes strings in JSON, for any bytes.
-// Knows: the escapes of JSON, UTF-8. Must never know: documents.
 #pragma once
 
 #include <string>

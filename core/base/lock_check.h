@@ -6,8 +6,6 @@
 // and are evaluated under the lock; and functions with the mark MOTET_OUTWARD. It includes this header before each
 // source file, and replaces the locks and functions of the standard library by those below. A function that needs a
 // second lock calls another function for it.
-//
-// Knows: locks. Must never know: the data that they protect.
 #pragma once
 
 #ifndef MOTET_CHECK_LOCKS

@@ -2,7 +2,6 @@
 // the program also gets the first and the last lines of a system.
 // A warning or error that the program has not written in time also goes to standard error. A thread watches for this
 // while such lines wait.
-// Knows: lines. Must never know: their source, or the logger.
 #pragma once
 
 #include <chrono>

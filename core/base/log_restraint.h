@@ -1,5 +1,4 @@
 // LogRestraint limits repeated log lines: some are written, then none for a while.
-// Knows: the number of lines, and the time that it is given. Must never know: the lines.
 #pragma once
 
 #include <cstdint>

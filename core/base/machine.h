@@ -1,5 +1,4 @@
 // Returns the resources that this process can still use: memory, file descriptors, threads.
-// Knows: the limits of the operating system and of containers. Must never know: the use of the resources.
 #pragma once
 
 #include <cstddef>

@@ -1,6 +1,5 @@
 // Overloaded makes one function object of several, for std::visit(). If a type of the variant has no function, the
 // compiler refuses the call.
-// Knows: functions. Must never know: the types of a variant.
 #pragma once
 
 namespace motet {

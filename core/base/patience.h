@@ -5,7 +5,6 @@
 // handler that does not end.
 //
 // REQUIRES: the work has no effect if it throws std::bad_alloc, and the caller holds no lock for which others spin.
-// Knows: std::bad_alloc. Must never know: the work.
 #pragma once
 
 #include <chrono>

@@ -1,5 +1,5 @@
 // PoolAllocator takes the entries of a hash table from the block pool. This pays if one thread adds them and another
-// one removes them. Knows: the block pool. Must never know: the entries.
+// one removes them.
 #pragma once
 
 #include <cstddef>

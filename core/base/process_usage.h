@@ -1,5 +1,4 @@
 // Returns the resources that this process uses.
-// Knows: where the operating system reports them. Must never know: what uses them.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // Random is a small generator of random numbers with a seed. Each protocol is given its own; there is no global one.
-// Knows: its state. Must never know: the use of the numbers. Not for keys or nonces.
+// Not for keys or nonces.
 // Source: SplitMix64, G. Steele, D. Lea, C. Flood, "Fast splittable pseudorandom number generators", 2014.
 #pragma once
 

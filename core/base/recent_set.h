@@ -1,5 +1,4 @@
 // RecentSet remembers keys for one to two periods, unless there are too many.
-// Knows: two generations of keys. Must never know: their meaning.
 #pragma once
 
 #include <cstddef>

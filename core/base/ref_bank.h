@@ -3,8 +3,6 @@
 //
 // A thread without a bank counts as usual. A bank holds references to a limited number of objects, and none after
 // flush(). Its owner calls flush() before it sleeps.
-//
-// Knows: counts. Must never know: the objects.
 // Source of the idea: biased and deferred counting, J. Choi, T. Shull, J. Torrellas, "Biased Reference Counting", 2018.
 #pragma once
 

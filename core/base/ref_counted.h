@@ -1,5 +1,4 @@
 // RefCounted and Ptr implement shared ownership with a count inside the object.
-// Knows: a count. Must never know: the object.
 #pragma once
 
 #include <atomic>

@@ -1,6 +1,5 @@
 // SecretNumbers are numbers that give a node access, for example to an actor or an ask. No number can be computed from
 // others, so a node knows only the numbers that it has received.
-// Knows: a key. Must never know: the use of the numbers.
 // Source: J.-P. Aumasson, D. J. Bernstein, "SipHash: a fast short-input PRF", 2012.
 #pragma once
 

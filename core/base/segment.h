@@ -5,7 +5,7 @@
 // on the file, and the segment is not used again while it does. The kernel ends that lock with the last mapping of the
 // reader, also after a crash.
 //
-// Any thread. Knows: pages, files. Must never know: the content of a segment, how its name reaches a reader.
+// Any thread.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,4 @@
 // SharedBytes are bytes with several holders, on any thread. The last holder recycles their memory.
-// Knows: its memory. Must never know: the meaning of the bytes.
 #pragma once
 
 #include <utility>

@@ -3,8 +3,6 @@
 // A reader takes no lock, and writes to no memory to which readers on other threads write. A replacement waits until
 // the old value has no readers. So everything after it comes after all uses of the old value. A reader must be short,
 // and must not replace the value itself. A replacement does not wait for readers that begin meanwhile.
-//
-// Knows: readers. Must never know: the meaning of the value.
 // Source of the idea: P. McKenney, J. Slingwine, "Read-Copy Update", 1998; for the two counts, P. McKenney, "Sleepable
 // Read-Copy Update", 2006.
 #pragma once

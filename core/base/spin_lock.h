@@ -1,5 +1,4 @@
 // SpinLock protects a few instructions. If another thread holds it for longer, it yields the processor.
-// Knows: one flag. Must never know: the protected data.
 #pragma once
 
 #include <atomic>

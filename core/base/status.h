@@ -1,5 +1,4 @@
 // Status and Result report the failure of a call inside the engine: a code and a message.
-// Knows: the table of codes. Must never know: where the message is shown.
 #pragma once
 
 #include <cstdint>

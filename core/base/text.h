@@ -1,5 +1,4 @@
 // Prepares text from any source for people.
-// Knows: characters, URLs. Must never know: where the text is shown.
 #pragma once
 
 #include <string>

@@ -1,5 +1,4 @@
 // start_thread() starts a thread of the engine, with a name and the signals of EngineSignals.
-// Knows: threads, and the signals that each accepts. Must never know: their work.
 #pragma once
 
 #include <csignal>

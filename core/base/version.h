@@ -1,5 +1,4 @@
 // The version of the engine. A check in capi/src/version.cpp keeps it equal to that of the public header.
-// Knows: one text. Must never know: what differs between versions.
 #pragma once
 
 namespace motet {

@@ -1,5 +1,4 @@
 // The modules that provide kinds of actors and their properties.
-// Knows: which modules exist. Must never know: their properties.
 #pragma once
 
 #include <string>

@@ -1,6 +1,4 @@
 // Node is one running system with all its parts: actors, tracing, remoting, membership, and the shutdown.
-// Knows: how the modules below are connected, and the order in which they end. Must never know: the work of any of
-// them.
 #pragma once
 
 #include <condition_variable>

@@ -1,6 +1,5 @@
 // Termination notifies nodes of SIGTERM. A process has only one handler per signal, so all nodes share this one. It is
 // installed only while a node wants it.
-// Knows: a signal, its previous handler. Must never know: the reaction of a node.
 #pragma once
 
 #include <functional>

@@ -1,5 +1,4 @@
 // Config holds the settings of one system: the defaults of the table, and the values that the user has set.
-// Knows: present values. Must never know: their readers.
 #pragma once
 
 #include <cstdint>

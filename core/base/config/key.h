@@ -1,5 +1,4 @@
 // Finds keys of the user in the table, and suggests the most similar one.
-// Knows: the format of keys, and the table. Must never know: values.
 #pragma once
 
 #include <optional>

@@ -1,5 +1,4 @@
 // Returns whether a node uses keys.
-// Knows: settings. Must never know: keys.
 #pragma once
 
 #include <algorithm>

@@ -1,5 +1,4 @@
 // The table of settings as data, and keys that the compiler checks against it.
-// Knows: the key, kind, default, accepted values and meaning of each setting. Must never know: present values.
 #pragma once
 
 #include <string_view>

@@ -1,5 +1,4 @@
 // Values of settings as text: which texts each kind accepts, and their meaning.
-// Knows: the kinds and their rules. Must never know: the keys.
 #pragma once
 
 #include <cstdint>

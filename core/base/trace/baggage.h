@@ -1,6 +1,5 @@
 // Baggage is a list of keys and values that travels with a trace. The engine keeps it in the form of its header,
 // without spaces: "user=ada,plan=gold;ttl=60".
-// Knows: its grammar and limits. Must never know: traces, messages.
 // Source: W3C Baggage.
 #pragma once
 

@@ -3,8 +3,6 @@
 //
 // Contexts are copied freely, so the table cannot know when the last one is gone. If it is full, it forgets the trace
 // that was not used for the longest time.
-//
-// Knows: trace ids, its limit. Must never know: messages, spans.
 #pragma once
 
 #include <atomic>

@@ -1,5 +1,4 @@
 // TraceContext identifies the trace of a message, as defined by W3C. Every envelope has one.
-// Knows: its four fields, their 26 bytes and their text form. Must never know: spans, recorders, senders.
 // Source: W3C Trace Context, level 2.
 #pragma once
 

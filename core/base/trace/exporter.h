@@ -1,5 +1,4 @@
 // SpanExporter sends the spans of a recorder to a sink at regular intervals, on its own thread.
-// Knows: the recorder, the size of a request. Must never know: the destination.
 #pragma once
 
 #include <condition_variable>

@@ -1,6 +1,6 @@
 // Makes a trace context from the headers of another library, such as OpenTelemetry. Such a library can have baggage
 // without a span. A context needs a trace for its baggage, so it then gets a carrier: an unsampled trace with a
-// reserved span id. Knows: both headers of W3C. Must never know: messages, spans.
+// reserved span id.
 #pragma once
 
 #include <string_view>

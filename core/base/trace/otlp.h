@@ -1,5 +1,4 @@
 // Converts spans to OTLP JSON, the text form of the OpenTelemetry protocol.
-// Knows: names and formats of fields. Must never know: the destination.
 // Source: OpenTelemetry protocol specification, JSON Protobuf encoding.
 #pragma once
 

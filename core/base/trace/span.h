@@ -1,5 +1,4 @@
 // Span is one piece of work in a trace: its name, start, duration and result.
-// Knows: its fields and their limits. Must never know: its destination.
 #pragma once
 
 #include <algorithm>

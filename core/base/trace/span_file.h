@@ -1,5 +1,4 @@
 // SpanFile appends spans to a file, one line per request. Several processes can share the file.
-// Knows: a file. Must never know: the content of a line.
 #pragma once
 
 #include "core/base/trace/exporter.h"

@@ -1,5 +1,4 @@
 // Writes a trace context for another node.
-// Knows: which parts of a context have a meaning only on this node. Must never know: the records that contain it.
 #pragma once
 
 #include "core/base/trace/context.h"

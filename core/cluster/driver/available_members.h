@@ -1,6 +1,5 @@
 // AvailableMembers follows the events of a cluster, and keeps the members that others can send work to: they are up and
 // reachable.
-// Knows: events. Must never know: the senders of work.
 #pragma once
 
 #include <set>

@@ -1,5 +1,4 @@
 // Discovery finds the addresses of nodes through which a cluster can be joined, if no seeds are configured.
-// Knows: how to ask. Must never know: what is done with the answer.
 #pragma once
 
 #include <functional>

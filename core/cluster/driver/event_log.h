@@ -1,5 +1,4 @@
 // EventLog writes a log line for each change of a member, but not hundreds if hundreds change at once.
-// Knows: events, and which ones report a problem. Must never know: the log.
 #pragma once
 
 #include <optional>

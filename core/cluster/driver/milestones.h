@@ -1,5 +1,4 @@
 // Milestones are the points that the membership of a node passes once. Callers wait for them with a function.
-// Knows: which ones have passed. Must never know: the reason.
 #pragma once
 
 #include <array>

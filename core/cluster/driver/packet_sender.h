@@ -1,5 +1,4 @@
 // PacketSender sends packets to the cluster actors of other nodes.
-// Knows: where these actors are. Must never know: the content of a packet.
 #pragma once
 
 #include <map>

@@ -1,5 +1,4 @@
 // PeerTracker follows a membership, and keeps the MemberPeers of its node.
-// Knows: events, the present reachability. Must never know: the data that modules exchange.
 #pragma once
 
 #include "core/cluster/membership/membership.h"

@@ -1,5 +1,4 @@
 // TickTimer sends one actor an empty message at a time that can change.
-// Knows: the actor and the time. Must never know: what the actor does then.
 #pragma once
 
 #include "core/local/actor/cell.h"

@@ -1,5 +1,4 @@
 // Admission decides which nodes may join the cluster of this node, and adds them.
-// Knows: the rules. Must never know: how this node itself has joined.
 #pragma once
 
 #include "core/base/log_restraint.h"

@@ -5,8 +5,6 @@
 // stays, and the younger side declares itself down. The older side is the one founded earlier, or else the one with the
 // older member. The nodes of the younger side join the older one when they are started again. A side that has recently
 // announced that it stays does not yield: its oldest member may have just left, and one side must survive.
-//
-// Knows: which side is the older one. Must never know: how the two clusters came about.
 #pragma once
 
 #include "core/cluster/membership/downing_actions.h"

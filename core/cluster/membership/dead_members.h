@@ -1,7 +1,6 @@
 // DeadMembers handles members that have certainly ended, and earlier instances of this node. A proof declares the
 // member down and marks it as dead. Its next instance becomes its successor, if it cannot have voted against this node.
-// See docs/internals/split-brain-resolver.md. Knows: which members are marked. Must never know: how a proof was found,
-// the strategy of downing.
+// See docs/internals/split-brain-resolver.md.
 #pragma once
 
 #include "core/cluster/membership/gossip_scheduler.h"

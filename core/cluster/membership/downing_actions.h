@@ -1,6 +1,5 @@
 // DowningActions declare members down: those that the split brain resolver chooses, and those that a user or another
 // part names.
-// Knows: the resolver, the lease. Must never know: how the lease is kept.
 #pragma once
 
 #include <string>

@@ -1,5 +1,4 @@
 // Effects are what the membership machine wants its driver to do, in their order.
-// Knows: the content of each effect. Must never know: how the driver carries it out.
 #pragma once
 
 #include <string>

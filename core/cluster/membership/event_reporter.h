@@ -1,5 +1,4 @@
 // EventReporter reports to users what has changed in the cluster.
-// Knows: what it has reported. Must never know: the subscribers.
 #pragma once
 
 #include "core/cluster/membership/flap_damping.h"

@@ -1,7 +1,6 @@
 // FlapDamping limits the events of a member that often becomes unreachable and reachable again. The more often it has
 // returned recently, the longer it must stay reachable until that is reported. This affects only events, not the
 // decisions of the cluster.
-// Knows: members, and when each was last unreachable. Must never know: the reason.
 // Source of the idea: C. Villamizar, R. Chandra, R. Govindan, "BGP Route Flap Damping", RFC 2439, 1998.
 #pragma once
 

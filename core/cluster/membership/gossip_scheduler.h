@@ -1,6 +1,5 @@
 // GossipScheduler decides when this node sends its delta, the recent changes, and to which members. These are the
 // members that lag behind, and those that others may have forgotten.
-// Knows: time, rates. Must never know: the content of the delta.
 #pragma once
 
 #include "core/cluster/membership/gossip.h"

@@ -1,6 +1,5 @@
 // IgnoredPackets counts the packets that a membership has ignored, by reason. It logs a few lines for each reason, and
 // then none for a while.
-// Knows: how often, and when last. Must never know: what a packet means.
 #pragma once
 
 #include <array>

@@ -1,5 +1,4 @@
 // JoinProcess is how a node enters a cluster: ask the seeds for one, ask to be admitted, or found one.
-// Knows: what was asked and when. Must never know: the state of the cluster it gets into.
 #pragma once
 
 #include <map>

@@ -1,5 +1,4 @@
 // Joining brings this node into a cluster: it asks the seeds for one, asks to be admitted, or founds one.
-// Knows: the effects of JoinProcess, and the packets for them. Must never know: how a cluster decides.
 #pragma once
 
 #include "core/cluster/membership/admission.h"

@@ -1,5 +1,4 @@
 // LeaderActions move the members on while this node is the leader: from Joining to Up, from Leaving to removed.
-// Knows: when this node leads, and when it may act. Must never know: how its changes reach other members.
 #pragma once
 
 #include "core/cluster/membership/takeover.h"

@@ -1,5 +1,4 @@
 // Leaving takes members out of the cluster in good order: others on request, and this node at its end.
-// Knows: which members want to leave, and what they must send to others. Must never know: the tasks before the end.
 #pragma once
 
 #include "core/cluster/membership/gossip_scheduler.h"

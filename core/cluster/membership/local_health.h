@@ -1,7 +1,6 @@
 // LocalHealth measures how far a node can trust its own suspicions. If it alone suspects one member wrongly, that
 // member may be the faulty one. If it suspects several wrongly, the fault is probably its own, and it waits longer for
 // a while.
-// Knows: the members that this node has suspected wrongly. Must never know: what follows from its health.
 // Source of the idea: A. Dadgar, J. Phillips, J. Currey, "Lifeguard: local health awareness for more accurate failure
 // detection", 2018.
 #pragma once

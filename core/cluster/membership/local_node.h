@@ -1,6 +1,5 @@
 // LocalNode is what all parts of a membership share: the identity of this node, its view of the cluster, and the
 // effects that the driver has to carry out.
-// Knows: which members can receive packets. Must never know: the reason for a packet.
 #pragma once
 
 #include <memory>

@@ -1,6 +1,5 @@
 // Monitor watches the members that it is given. It sends heartbeats, asks other members to try when one is silent, and
 // forms an opinion on each.
-// Knows: when something last arrived from each member. Must never know: what the cluster concludes from an opinion.
 #pragma once
 
 #include <map>

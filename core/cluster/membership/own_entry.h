@@ -1,5 +1,4 @@
 // OwnEntry is what this node publishes about itself: its roles, its version, and its member data.
-// Knows: this node's own entry. Must never know: the entries of others, what a value means.
 #pragma once
 
 #include <functional>

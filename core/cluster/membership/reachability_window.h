@@ -1,6 +1,5 @@
 // ReachabilityWindow makes members that fail together unreachable together. It holds back a newly unreachable member
 // for a short time, while others may soon be unreachable too.
-// Knows: suspicions, time. Must never know: what follows.
 #pragma once
 
 #include "core/cluster/membership/suspicions.h"

@@ -1,6 +1,5 @@
 // Seeds are the addresses where this node looks for its cluster. After it has joined, it still looks there for nodes
 // that belong to the cluster but do not know it.
-// Knows: addresses. Must never know: what a node does when it has found its cluster.
 #pragma once
 
 #include "core/cluster/membership/local_node.h"

@@ -1,5 +1,4 @@
 // ClusterSettings are the settings of one node as a member of a cluster.
-// Knows: values, their limits, their keys in a configuration. Must never know: the parts that use them.
 #pragma once
 
 #include <string>

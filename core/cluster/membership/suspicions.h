@@ -1,6 +1,5 @@
 // Suspicions are this node's statements that members which it monitors do not respond. It writes them into its own
 // entry, and refutes the suspicions of others against itself.
-// Knows: the monitor's opinions, and its own mistakes. Must never know: what the cluster concludes.
 #pragma once
 
 #include "core/cluster/membership/gossip_scheduler.h"

@@ -1,6 +1,5 @@
 // Takeover decides when a node may continue the work of another one. It uses the quorum lease: that of a removed
 // member expires after a known time.
-// Knows: the quorum lease, and removed members. Must never know: the work, and which node continues it.
 #pragma once
 
 #include "core/cluster/downing/quorum_lease.h"

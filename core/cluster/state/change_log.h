@@ -1,5 +1,4 @@
 // ChangeLog numbers the changes of all members, and keeps the last version of each member that has changed.
-// Knows: the order of changes. Must never know: their content.
 #pragma once
 
 #include <vector>

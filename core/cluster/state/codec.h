@@ -1,6 +1,5 @@
 // Codec encodes the packets that members exchange. Every packet is a MessagePack map with small numbers as keys. A
 // receiver skips unknown keys, so that a later version may add some.
-// Knows: the layout of packets and its limits. Must never know: what a node does with a packet.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,4 @@
 // Compatibility: values that must be equal or accepted on all members of a cluster, compared when a node joins.
-// Knows: keys and values. Must never know: how they travel, what follows from a difference.
 #pragma once
 
 #include <map>

@@ -1,6 +1,5 @@
 // Convergence: whether all members agree, which one is the leader, and what the leader does then. There is no election:
 // every node computes the leader from its own view.
-// Knows: one view of the cluster. Must never know: how the view came about, or how an action becomes known.
 #pragma once
 
 #include <map>

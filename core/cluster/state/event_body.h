@@ -1,5 +1,4 @@
 // Event bodies: the content of the messages to subscribers of "cluster", as documented in motet/types.h.
-// Knows: the keys. Must never know: the subscribers.
 #pragma once
 
 #include <utility>

@@ -1,6 +1,5 @@
 // Events report to the users of a cluster what has changed, in order. A snapshot and the events after it lead to the
 // present state.
-// Knows: what was reported last. Must never know: the subscribers.
 #pragma once
 
 #include <map>

@@ -1,6 +1,5 @@
 // MapReader reads a MessagePack map with small numbers as keys, in place. It keeps the first error. Every value that it
 // returns after an error is empty, so that a caller reads all fields and checks for an error once.
-// Knows: MessagePack, the type and limit of each value. Must never know: the meaning of a field.
 #pragma once
 
 #include <cstdint>

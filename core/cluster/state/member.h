@@ -1,6 +1,5 @@
 // Member is what the cluster knows of one instance of a node, including its suspicions of others. Two versions of a
 // member are joined as in a lattice, so that it does not matter in which order, or how often, updates arrive.
-// Knows: the statuses and how two versions merge. Must never know: other members, time, how updates travel.
 #pragma once
 
 #include <compare>

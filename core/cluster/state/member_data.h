@@ -1,6 +1,5 @@
 // MemberData are small values that a member shares with all others, by key. Keys that begin with "motet." are reserved
 // for the modules of the engine. They have their own limit, so neither the program nor the engine crowds out the other.
-// Knows: the form of keys, and the limits. Must never know: what a value means.
 #pragma once
 
 #include <map>

@@ -1,7 +1,6 @@
 // Members are what a node knows about all members, in the order of their uids. Its knowledge of one member is a
 // version. A version never changes, and is only replaced by a later one. So all parts that know the same can share it,
 // and in a simulation thousands of nodes.
-// Knows: how versions are found and kept. Must never know: which of two is the later one.
 #pragma once
 
 #include <memory>

@@ -1,5 +1,4 @@
 // Observers are the members that suspect another one, for each subject.
-// Knows: suspicions that count. Must never know: which ones count, and what follows.
 #pragma once
 
 #include <map>

@@ -1,7 +1,6 @@
 // Reachability decides which members are unreachable, from the suspicions of all observers. A suspicion of one observer
 // is not enough if there are others. An observer that suspects several members, and does not receive their refutations,
 // is itself unreachable.
-// Knows: members and their suspicions. Must never know: the reason of a suspicion.
 #pragma once
 
 #include <map>

@@ -1,6 +1,5 @@
 // Ring assigns members to monitors. The members form a circle in the order of their uids, which are random. The next
 // few members on the circle monitor each one. So the cost for a node does not depend on the size of the cluster.
-// Knows: members, and which of them can monitor others. Must never know: how they do it.
 #pragma once
 
 #include <set>

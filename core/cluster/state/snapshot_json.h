@@ -1,5 +1,4 @@
 // to_json writes what a node knows of its cluster as a JSON object, as documented in motet/cluster.h.
-// Knows: the names of the fields. Must never know: the readers.
 #pragma once
 
 #include <string>

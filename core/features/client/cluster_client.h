@@ -1,8 +1,6 @@
 // A cluster client is a node that uses a cluster without being a member. Its actor /user/$cluster-client asks members
 // for the list of members. It uses the first one that answers, as long as that one answers. It passes the list to the
 // routers of this node, which find their routees with it, and to the subscribers of cluster events.
-//
-// Knows: receptionists. Must never know: how members agree on the list.
 #pragma once
 
 #include <functional>

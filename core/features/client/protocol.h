@@ -1,5 +1,4 @@
 // Encodes and decodes the messages between the clients of a cluster and its receptionists.
-// Knows: the bytes. Must never know: when they are sent.
 #pragma once
 
 #include <optional>

@@ -1,7 +1,6 @@
 // The receptionist sends the list of members to the clients of a cluster, which are nodes outside of it. It is the
 // actor /system/receptionist of every node that can be a member. It answers each client, and then sends it changes for
 // a while.
-// Knows: the membership of this node. Must never know: the use of the list.
 #pragma once
 
 #include "core/cluster/driver/cluster.h"

@@ -1,5 +1,4 @@
 // A Download collects the schemas of one digest from a peer, page by page, and verifies them.
-// Knows: the limits for the schemas of a node. Must never know: peers, verdicts.
 #pragma once
 
 #include "core/features/contract/catalog.h"

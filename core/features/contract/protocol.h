@@ -1,5 +1,4 @@
 // The messages by which nodes exchange their schemas. docs/wire-protocol.md describes them.
-// Knows: their encoding and limits. Must never know: when they are sent.
 #pragma once
 
 #include <array>

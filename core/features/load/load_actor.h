@@ -1,6 +1,5 @@
 // The actor /system/load measures the load of its node, spreads it by gossip, and answers the requests in messages.def.
 // It exists only if cluster.load.interval is set. motet/load.h describes it.
-// Knows: which nodes exist. Must never know: how members agree on that, and the use of the metrics.
 #pragma once
 
 #include <string_view>

@@ -1,5 +1,4 @@
 // Encodes and decodes the messages about the load of members.
-// Knows: the bytes, and their limits. Must never know: when they are sent.
 #pragma once
 
 #include <map>

@@ -2,7 +2,8 @@
 //
 // The load is not part of the state of the cluster, because each change of that state postpones convergence.
 //
-// Pure. Knows: members, samples. Must never know: actors, how metrics are measured.
+// Pure.
+// Knows: members, samples. Must never know: actors, how metrics are measured.
 #pragma once
 
 #include <map>

@@ -1,6 +1,5 @@
 // Comparison is the progress of one copy of a map in comparing itself with its peers, one after the other. A copy is
 // complete when it has taken all entries from a complete copy, or from all copies that exist.
-// Knows: the open question, and the peers that were compared. Must never know: entries, messages.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,4 @@
 // Copies tracks the nodes with a copy of the same replicated map, at the same path.
-// Knows: which nodes exist. Must never know: the content of the map.
 #pragma once
 
 #include <map>

@@ -2,8 +2,6 @@
 // changes, and the value is the sum of the shares. One copy moves old shares into a summary. So a counter does not grow
 // with the number of nodes that have ever added to it.
 //
-// Knows: the parts of counters. Must never know: how parts reach other copies, and which nodes are members.
-//
 // See docs/internals/crdts.md.
 #pragma once
 

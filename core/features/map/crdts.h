@@ -2,8 +2,6 @@
 // A change writes a few parts, which are its delta. A value is a function of its parts. So copies with the same parts
 // have the same values.
 //
-// Knows: which parts a change writes. Must never know: how parts reach other copies, and the users of the map.
-//
 // See docs/internals/crdts.md.
 // Source: M. Shapiro et al., "A comprehensive study of Convergent and Commutative Replicated Data Types", 2011.
 #pragma once

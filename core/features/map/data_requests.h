@@ -1,5 +1,4 @@
 // DataRequests serves the requests of programs for the counters, sets, flags and registers of a replicated map.
-// Knows: the messages that motet/types.h documents. Must never know: how values merge, and how copies become equal.
 #pragma once
 
 #include "core/features/map/copies.h"

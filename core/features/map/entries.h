@@ -4,8 +4,6 @@
 // that wrote the value. So copies that have received the same entries are equal, in any order. A removed entry stays
 // for a while without a value. Otherwise, a node that does not know of the removal could bring the entry back.
 //
-// Knows: keys, versions. Must never know: the other copies.
-//
 // Source of the clock: S. Kulkarni et al., "Logical Physical Clocks", 2014.
 #pragma once
 

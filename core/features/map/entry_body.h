@@ -1,5 +1,4 @@
 // Encodes the replies of a replicated map to its users, as MessagePack.
-// Knows: the keys that motet/types.h documents. Must never know: when a reply is sent.
 #pragma once
 
 #include "core/features/map/entries.h"

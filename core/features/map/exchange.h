@@ -1,5 +1,4 @@
 // Encodes and decodes the messages between the copies of a replicated map.
-// Knows: the bytes. Must never know: when they are sent.
 #pragma once
 
 #include <optional>

@@ -2,7 +2,7 @@
 //
 // These are the entries that were written there. If no other copy is known to be complete, they are all its entries.
 //
-// Pure: it returns what to send. Knows: the other nodes by their uids. Must never know: how they are reached.
+// Pure: it returns what to send.
 #pragma once
 
 #include "core/features/map/replica.h"

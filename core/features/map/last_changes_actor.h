@@ -1,6 +1,6 @@
 // An actor below /system sends the last changes of a map that has stopped. So a stop of the map loses none, and does
 // not wait for other nodes. A close waits for this actor. Changes that reach no other copy are logged, and are dead
-// letters. Knows: the copies of the map. Must never know: which entries are sent.
+// letters.
 #pragma once
 
 #include "core/features/map/copies.h"

@@ -1,5 +1,4 @@
 // Maps is the state that the replicated maps of a node share. It makes a close wait for them, and keeps what they lose.
-// Knows: which maps run, and which still send their last changes. Must never know: an entry, another node.
 #pragma once
 
 #include <condition_variable>

@@ -9,8 +9,6 @@
 //                  s element FF dot       the element was added to the set
 //
 // The byte FF is not part of any UTF-8 text. Generations, writers and dots are random numbers of 8 bytes.
-//
-// Knows: the bytes of names and payloads. Must never know: when a part is written.
 #pragma once
 
 #include <optional>

@@ -1,5 +1,4 @@
 // The module of replicated maps.
-// Knows: its property. Must never know: the messages of a map.
 #pragma once
 
 #include "core/local/actor/spawn/modules.h"

@@ -3,8 +3,6 @@
 // pages, one at a time, and can be repeated without harm. They leave out what the receiver is known to have, so that
 // old removals are not sent again and again.
 //
-// Knows: the peers by their uids. Must never know: how they are reached, and the meaning of parts.
-//
 // See docs/internals/crdts.md.
 #pragma once
 

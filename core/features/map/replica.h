@@ -3,8 +3,6 @@
 // Each node sends its new entries to all others until they have accepted them. If a node ends before that, the others
 // find the differences by themselves. Each compares its copy with the others in turn, and takes newer entries.
 //
-// Knows: the other nodes by their uids. Must never know: how they are reached, and the users of the map.
-//
 // See docs/internals/replicated-map.md.
 // Source of the comparison: A. Demers et al., "Epidemic Algorithms for Replicated Database Maintenance", 1987.
 #pragma once

@@ -1,7 +1,5 @@
 // A replicated map is an actor that exists under the same path on many nodes. Each has a copy of all entries.
 // motet/types.h describes its messages.
-//
-// Knows: which nodes exist, the users of the map on this node. Must never know: how the copies become equal.
 #pragma once
 
 #include "core/local/actor/props.h"

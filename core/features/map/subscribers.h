@@ -1,6 +1,5 @@
 // Subscribers receive the entries of a replicated map and their changes, as fast as they accept them. If a key changes
 // several times meanwhile, they get only the last value.
-// Knows: the subscriptions. Must never know: the source of entries.
 #pragma once
 
 #include <optional>

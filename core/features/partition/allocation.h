@@ -6,8 +6,6 @@
 // A member gets the partitions that it prefers. A strategy distributes the others by the weights. A singleton is one
 // partition, which the oldest member has. The paths of a family have the same candidates and shares, and so the same
 // owners.
-//
-// Knows: one view of the cluster. Must never know: what a partition is, where its actors still are.
 // See docs/internals/handover.md.
 #pragma once
 

@@ -1,7 +1,5 @@
 // Entities are the actors of a partition with one actor per key. The first message for a key creates its entity, and it
 // stops after some time without messages.
-//
-// Knows: the keys of this partition. Must never know: other partitions, and where they run.
 #pragma once
 
 #include "core/features/partition/allocator.h"

@@ -4,8 +4,6 @@
 //
 // An answer is valid for some partitions and one state of the cluster, until the asking node sees another state.
 // See docs/internals/handover.md.
-//
-// Knows: the actor /system/handover of each node. Must never know: the partitions of a node.
 #pragma once
 
 #include <functional>

@@ -1,5 +1,5 @@
 // A HandoverMark is the payload of a question to the part of another node: the uid of a node, and a secret number. The
-// answer contains it, so only the asked node can answer. Knows: its bytes. Must never know: the question.
+// answer contains it, so only the asked node can answer.
 #pragma once
 
 #include <cstring>

@@ -1,5 +1,4 @@
 // Describes for the log how the partitions of one node have changed.
-// Knows: owners before and after. Must never know: how they are chosen.
 #pragma once
 
 #include <string>

@@ -2,8 +2,6 @@
 // distributed evenly, and move when members join or leave.
 //
 // A router on each node sends a message to the node's part of the partition of its key.
-//
-// Knows: which partitions exist. Must never know: how members agree on their owners.
 #pragma once
 
 #include "core/features/partition/singletons.h"

@@ -1,6 +1,5 @@
 // A part is the actor that a node has for one partition or singleton. It has the same path on every node. These
 // functions let it reach the parts on other nodes.
-// Knows: paths. Must never know: what the parts say.
 #pragma once
 
 #include "core/cluster/state/convergence.h"

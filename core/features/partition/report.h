@@ -1,5 +1,4 @@
 // What this node does for its singletons and partitions, for the console and the metrics.
-// Knows: plain values. Must never know: how they are shown.
 #pragma once
 
 #include <cstdint>

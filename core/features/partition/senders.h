@@ -1,7 +1,6 @@
 // Senders are the parts on other nodes that were told that the actor of a partition or singleton runs here. They send
 // their messages straight to it, so it must not stop for a move before the last of these have arrived. A recall asks
 // for them. See docs/internals/handover.md.
-// Knows: both sides of a recall. Must never know: when it is due.
 #pragma once
 
 #include <map>

@@ -1,8 +1,6 @@
 // The part of one node in a singleton or partition. On the member that must run it, this actor creates and supervises
 // the actor itself, as its child "singleton". On other nodes, it forwards messages to that actor. Messages wait while
 // it does not know one.
-//
-// Knows: its path, which is equal on all nodes. Must never know: how members agree where it runs.
 #pragma once
 
 #include "core/features/partition/singletons.h"

@@ -2,9 +2,6 @@
 // path. It runs on one member, and the other nodes forward messages to it.
 //
 // If the node has lost its quorum lease, this class cancels the handlers that still run for them.
-//
-// Knows: which of them run here, which have waiting messages, and when the last one has ended. Must never know: which
-// member must run one.
 #pragma once
 
 #include <atomic>

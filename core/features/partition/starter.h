@@ -1,5 +1,4 @@
 // Starter creates the actor of a singleton or partition, each time that it comes to this node.
-// Knows: whether it has entities, and whether it is durable. Must never know: when it may start.
 #pragma once
 
 #include "core/features/durable/layout.h"

@@ -1,6 +1,5 @@
 // The members that run the actors with one path must have the same store, or all have none. Otherwise a state would be
 // lost when its actor moves. docs/wire-protocol.md has the rules.
-// Knows: one state of the cluster. Must never know: what a store is, clocks, actors.
 #pragma once
 
 #include <cstdint>

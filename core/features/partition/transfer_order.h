@@ -1,6 +1,5 @@
 // A node that hands messages over numbers them in their hops. If the next owner changes meanwhile, they take different
 // ways, and the last owner restores their order.
-// Knows: the text of such a hop. Must never know: owners.
 #pragma once
 
 #include <string>

@@ -1,5 +1,4 @@
 // Computes the key of a message for consistent hashing.
-// Knows: fields. Must never know: routees.
 #pragma once
 
 #include <optional>

@@ -1,5 +1,4 @@
 // RoutingLogic selects the routees for a message. Each logic has a class, and make_logic() creates the configured one.
-// Knows: a list of routees. Must never know: how messages are sent.
 #pragma once
 
 #include <memory>

@@ -1,5 +1,4 @@
 // Pools lists the pools that run on a node, so that their load can be read without a visit to all actors.
-// Knows: routers, and the load of their routees. Must never know: how a routee is chosen.
 #pragma once
 
 #include <cstdint>

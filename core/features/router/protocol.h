@@ -1,6 +1,5 @@
 // Encodes and decodes the messages between users and routers: those that manage a router, and those that contain a
 // message for its routees.
-// Knows: the bodies that motet/types.h documents. Must never know: their effect.
 #pragma once
 
 #include <optional>

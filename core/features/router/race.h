@@ -1,7 +1,6 @@
 // Race asks several routees for one reply: all at once (scatter-gather), or one after the other (tail-chopping). The
 // first reply goes to the caller, with its own sender. Later ones are dropped. If all routees have failed or the time
 // is over, the caller gets a failure.
-// Knows: asks. Must never know: routers, and the meaning of replies.
 #pragma once
 
 #include <mutex>

@@ -1,5 +1,4 @@
 // Routees is the list of receivers of a router. It is never changed, only replaced.
-// Knows: refs. Must never know: which routee gets a message.
 #pragma once
 
 #include <map>

@@ -4,8 +4,6 @@
 // The sender's thread chooses the routee without a lock. Messages do not pass the mailbox of the router, and routees
 // see the original sender. Messages that every actor understands (poison pill, kill, identify) and those that manage a
 // router go to the router's own actor: see router_actor.h.
-//
-// Knows: refs. Must never know: where routees are, and the meaning of messages.
 #pragma once
 
 #include <atomic>

@@ -1,7 +1,6 @@
 // The actor of a router creates and supervises the routees of a pool, handles the end of routees, and executes the
 // messages that manage a router. Its handler runs on a separate dispatcher, so a pool can grow while all of its routees
 // are busy.
-// Knows: the router, and the messages that manage it. Must never know: the messages to routees.
 #pragma once
 
 #include <functional>

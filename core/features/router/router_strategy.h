@@ -1,5 +1,4 @@
 // Creates a router with its routees from props.
-// Knows: settings, the parts of a router. Must never know: their later work.
 #pragma once
 
 #include "core/features/router/settings.h"

@@ -5,8 +5,6 @@
 //
 // A routee with a Delegate is idle when it has passed its message on. It gets the next one when the delegate accepts
 // it.
-//
-// Knows: which routees are idle. Must never know: how the pool grows, and the meaning of messages.
 #pragma once
 
 #include <atomic>

@@ -3,7 +3,8 @@
 // The home reads its clock between a question and its answer. So each answer limits the end from both sides. Only
 // differences of one clock are used, so the offset between the two clocks does not matter.
 //
-// Pure. Knows: times. Must never know: messages, wall clocks.
+// Pure.
+// Knows: times. Must never know: messages, wall clocks.
 // Source: F. Cristian, "Probabilistic Clock Synchronization", 1989.
 #pragma once
 

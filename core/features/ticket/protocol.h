@@ -1,5 +1,4 @@
 // Encodes and decodes the messages about tickets: those of programs, and those between two nodes.
-// Knows: their bodies, see docs/wire-protocol.md. Must never know: their effect.
 #pragma once
 
 #include <optional>

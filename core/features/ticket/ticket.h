@@ -1,5 +1,4 @@
 // A Ticket is the right to finish a span that was handed off. Programs see it as one line of text.
-// Knows: its fields and their text form. Must never know: whether the span is still open.
 #pragma once
 
 #include <optional>

@@ -1,7 +1,8 @@
 // TicketTable holds the spans that a node has handed off, and remembers for some time what has closed each of them. A
 // span leaves the table once, so it is exported once.
 //
-// Pure: each input takes a time. Knows: spans, their limits. Must never know: messages, threads.
+// Pure: each input takes a time.
+// Knows: spans, their limits. Must never know: messages, threads.
 #pragma once
 
 #include <deque>

@@ -1,7 +1,5 @@
 // Tickets lets a span start on one node and end on another. The node that hands a span off is its home: it keeps the
 // span, decides which finish is the first, and exports it. See docs/tracing.md.
-//
-// Knows: the spans of this node, and how a finish changes a span. Must never know: how a question reaches the home.
 #pragma once
 
 #include <atomic>

@@ -5,7 +5,8 @@
 // peers of other nodes are those that have contacted them. Clients of the cluster send heartbeats, because the
 // membership does not report their end. The subscriptions of an unreachable member stay until it is removed.
 //
-// Pure: it returns what to send. Knows: addresses, versions. Must never know: actors, messages of programs.
+// Pure: it returns what to send.
+// Knows: addresses, versions. Must never know: actors, messages of programs.
 #pragma once
 
 #include <map>

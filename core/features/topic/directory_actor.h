@@ -1,6 +1,5 @@
 // The directory actor, /system/topics, handles the requests to all topics and services of its node, and drives the
 // Directory. It is created at the first use, so a node that uses neither has no cost.
-// Knows: the subscribers on this node, the available nodes. Must never know: how members agree on the membership.
 #pragma once
 
 #include "core/features/topic/topic_table.h"

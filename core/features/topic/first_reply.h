@@ -3,8 +3,6 @@
 //
 // Actors of this node get it as the sender, with the path of the ask. It has no timer, and lives as long as they hold
 // it. Each receiver on another node gets an ask of its own.
-//
-// Knows: asks. Must never know: topics, and the meaning of replies.
 #pragma once
 
 #include <mutex>

@@ -1,5 +1,4 @@
 // Listings sends the lists of subscribers to the actors that watch them, as fast as these accept them.
-// Knows: the watchers. Must never know: how subscriptions spread.
 #pragma once
 
 #include <map>

@@ -1,5 +1,4 @@
 // The figures of all topics and services on one node. They have no names, because a program can have any number.
-// Knows: numbers. Must never know: how they are shown.
 #pragma once
 
 #include <cstdint>

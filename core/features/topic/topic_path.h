@@ -1,6 +1,5 @@
 // TopicPath is the path of a topic, "/topics/news", or of a service, "/services/tills". A service is a topic whose
 // subscribers are all in one group.
-// Knows: the form of these paths. Must never know: subscribers.
 #pragma once
 
 #include <string>

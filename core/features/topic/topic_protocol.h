@@ -1,5 +1,4 @@
 // Encodes and decodes the updates between the directories of two nodes, and encodes listings.
-// Knows: the bytes. Must never know: when they are sent.
 #pragma once
 
 #include <optional>

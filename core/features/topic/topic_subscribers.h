@@ -3,8 +3,6 @@
 //
 // Another node gets one copy of a message for all its subscribers without a group. The sending node chooses the
 // subscriber of each group, so no other node has to agree.
-//
-// Knows: refs. Must never know: how subscriptions spread.
 #pragma once
 
 #include <map>

@@ -6,8 +6,6 @@
 //
 // To queue a message is much faster than to publish it. So once the queue is long, senders wait for the actor to empty
 // it. Requests that change nothing, such as GetListing, have their own queue, and do not close the topic table.
-//
-// Knows: subscribers, which requests change something. Must never know: how a request is served.
 #pragma once
 
 #include <atomic>

@@ -1,7 +1,6 @@
 // Topics and services are receivers that exist on every node without being spawned, at "/topics/..." and
 // "/services/...". They pass messages on to the actors that have subscribed to them, on any node. motet/topic.h
 // describes them.
-// Knows: which nodes exist. Must never know: how members agree on that, and the meaning of messages.
 #pragma once
 
 #include "core/features/topic/report.h"

@@ -14,8 +14,6 @@
 //   to the parent  closing    the program closes its system
 //
 // The end of the stream to the worker asks it to exit. The messages of the actor use remoting, not this channel.
-//
-// Knows: packets. Must never know: their effect.
 #pragma once
 
 #include <optional>

@@ -3,8 +3,6 @@
 // The child has default signal handlers and an empty signal mask. Its only descriptors are /dev/null as standard input,
 // two pipes for its output, and kInherited. The kernel kills it when the thread that started it ends, so that thread
 // must own this object.
-//
-// Knows: the system calls. Must never know: the purpose of the process.
 #pragma once
 
 #include <sys/types.h>

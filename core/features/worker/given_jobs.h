@@ -1,6 +1,5 @@
 // GivenJobs has the messages that one worker process has been given and has not finished, and the asks that it can
-// still answer. When the process has ended, each of them fails or becomes a dead letter. Any thread can use it. Knows:
-// the numbers of jobs, their asks. Must never know: the process, the channel.
+// still answer. When the process has ended, each of them fails or becomes a dead letter. Any thread can use it.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,5 @@
 // JobReports is the worker's side of GivenJobs. It numbers the messages of the proxy, passes them to the actor, and
 // reports when each begins and ends. It needs nothing from the language of the actor.
-// Knows: the channel, running handlers. Must never know: what the parent does with a report.
 #pragma once
 
 #include <atomic>

@@ -1,6 +1,6 @@
 // OutputLines cuts one output stream of a process into lines for the log, and limits their length and rate. Pure.
 // After a carriage return, the next byte begins the line again. Such a line shows progress, and is logged once a
-// second. Knows: lines, the limits. Must never know: pipes, the log.
+// second.
 #pragma once
 
 #include <optional>

@@ -1,6 +1,5 @@
 // Pace is the number of jobs that a process has lately finished in two milliseconds. A process that gets so many ahead
 // never waits for its next short job, and one with long jobs still gets one at a time. Pure.
-// Knows: counts, times. Must never know: jobs.
 #pragma once
 
 #include <algorithm>

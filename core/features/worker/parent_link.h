@@ -2,8 +2,6 @@
 // type is registered, and reports the start and the end of the actor. It also sends heartbeats and problems.
 //
 // When the parent ends the channel or dies, the system closes. If the process does not exit then, it kills itself.
-//
-// Knows: the channel, the actor. Must never know: the proxy, why the parent ends it.
 #pragma once
 
 #include "core/base/clock.h"

@@ -3,7 +3,6 @@
 // signal, which the worker then sends on the Channel.
 //
 // One thread at a time writes, and one reads. The parent trusts nothing in this memory.
-// Knows: the layout. Must never know: the effect of a report.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,4 @@
 // WorkerHealth decides when a worker process must be killed, and when it should get a successor. Pure.
-// Knows: heartbeats, the limits. Must never know: the process, its messages.
 #pragma once
 
 #include <cstdint>

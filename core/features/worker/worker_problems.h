@@ -1,5 +1,4 @@
 // The packet in which a worker process tells its parent about handlers that are stuck or keep failing. Pure.
-// Knows: problems, packets. Must never know: how a problem is found or shown.
 #pragma once
 
 #include <vector>

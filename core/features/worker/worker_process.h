@@ -1,7 +1,5 @@
 // WorkerProcess is one run of a worker process, as seen by its parent node. One thread calls run(), which starts the
 // process, reads its reports and output, and ends it.
-//
-// Knows: the process, the channel, the time limits. Must never know: supervision, its successor.
 #pragma once
 
 #include <array>

@@ -1,7 +1,5 @@
 // WorkerProcesses is the extension of each real node for worker processes. It runs a thread for each worker of this
 // node. If this process is itself a worker, it also starts the link to the parent.
-//
-// Knows: which processes run, and which the node needs. Must never know: their jobs.
 #pragma once
 
 #include <condition_variable>

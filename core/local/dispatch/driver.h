@@ -1,5 +1,4 @@
 // Driver runs a system without threads on the thread that waits for it.
-// Knows: conditions, times. Must never know: the work.
 #pragma once
 
 #include <functional>

@@ -1,7 +1,6 @@
 // ReadyBatch collects the runnables that its thread makes ready, and schedules them together when it ends. This takes
 // one lock and one wakeup for many. It is for a thread that delivers many messages in a row, such as those of a
 // received frame.
-// Knows: thread pools. Must never know: the runnables.
 #pragma once
 
 #include <array>

@@ -1,5 +1,4 @@
 // ActorRef is a receiver of messages: a local or remote actor, a selection, an ask or a router.
-// Knows: how to count references, and how to send. Must never know: the kind of receiver.
 #pragma once
 
 #include <atomic>

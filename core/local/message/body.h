@@ -2,7 +2,7 @@
 //
 //     encode_body<keys::Terminated>(existence_confirmed, address_terminated)
 //
-// Knows: MessagePack. Must never know: the meaning of the fields. Only sources include this header, because it is
+// Only sources include this header, because it is
 // large.
 #pragma once
 

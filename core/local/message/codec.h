@@ -1,5 +1,4 @@
 // Codecs convert values to payloads of messages. The name of the message type selects the codec.
-// Knows: the names of codecs, MessagePack, JSON. Must never know: the meaning of a message, and its sender.
 #pragma once
 
 #include <string>

@@ -1,6 +1,5 @@
 // Hops are the previous stations of a message: actors that forwarded it, routers, selections with patterns, and the
 // node from which it came. Dead letters list them. A message that was not forwarded has none, and they cost it nothing.
-// Knows: paths. Must never know: messages, and why they were forwarded.
 #pragma once
 
 #include <cstdint>

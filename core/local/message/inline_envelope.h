@@ -1,6 +1,5 @@
 // InlineEnvelope is the usual envelope: the message is in the same block of memory. The code for the most frequent
 // case, a message to an actor, is here. All other code calls Envelope::make().
-// Knows: the layout of both. Must never know: the receiver.
 #pragma once
 
 #include <new>

@@ -1,6 +1,5 @@
 // Finds the large arrays in a payload (docs/arrays.md). No reader interprets their elements, so these can be in memory
 // that another process can change.
-// Knows: MessagePack, the map of an array. Must never know: the type of the message, its reader.
 #pragma once
 
 #include <cstddef>

@@ -1,6 +1,5 @@
 // Message is an immutable, counted payload with a type. Envelope is one delivery of a message, with its sender and
 // trace. It is in exactly one queue.
-// Knows: bytes, the number of a type. Must never know: how the receiver runs or is reached.
 #pragma once
 
 #include <atomic>

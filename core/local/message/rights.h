@@ -1,5 +1,4 @@
 // Rights define what the sender of a message may do on this node. They belong to the connection.
-// Knows: their order. Must never know: the nodes that have them, and what they allow.
 #pragma once
 
 #include <cstdint>

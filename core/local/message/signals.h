@@ -1,5 +1,4 @@
 // Encodes and decodes the messages that the engine sends to users, as MessagePack.
-// Knows: the fields in core/local/message/signals.def. Must never know: when a signal is sent.
 #pragma once
 
 #include <optional>

@@ -1,6 +1,5 @@
 // SystemMessage is an internal message about an actor, for its lifecycle, supervision and death watch. It is handled
 // before all messages of users, and never dropped by a full mailbox. Delivery to other nodes is reliable.
-// Knows: its kinds. Must never know: the reaction.
 #pragma once
 
 #include <memory>

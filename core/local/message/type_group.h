@@ -1,5 +1,4 @@
 // What a message of the engine is, and which nodes may send it. core/local/message/signals.def describes the values.
-// Knows: the columns of the tables. Must never know: messages.
 #pragma once
 
 #include <string_view>

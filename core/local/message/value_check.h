@@ -1,5 +1,4 @@
 // Checks that all languages read a MessagePack value in the same way.
-// Knows: MessagePack, UTF-8. Must never know: the meaning of a value.
 #pragma once
 
 #include "core/base/status.h"

@@ -1,5 +1,4 @@
 // Writes and reads the numbers and texts of which frames consist. Only encoders and decoders include it.
-// Knows: byte order, sizes. Must never know: what a value means.
 #pragma once
 
 #include <bit>

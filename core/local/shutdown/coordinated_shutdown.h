@@ -3,8 +3,6 @@
 //
 // It has no thread. It continues on the thread of an event: a timer, or the end of a task. It holds no lock while it
 // calls other code.
-//
-// Knows: timers, how to begin a task. Must never know: the work of a task, and the steps after the phases.
 #pragma once
 
 #include <functional>

@@ -1,5 +1,4 @@
 // ShutdownReason is the reason for the shutdown of a system. If there are several, the first one counts.
-// Knows: names. Must never know: the source of a reason.
 #pragma once
 
 #include <cstdint>

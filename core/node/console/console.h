@@ -1,6 +1,5 @@
 // Console gathers the snapshot of the whole cluster, which the page, `motet top` and `motet stuck` show. It works only
 // while it is read, and waits for no handler of the program and not for the log. Any thread can use it.
-// Knows: the members, their last answers. Must never know: its readers.
 #pragma once
 
 #include <condition_variable>

@@ -1,6 +1,5 @@
 // The snapshot is the JSON document that the console shows: docs/console.md has its fields. Each member gives one
 // part. These functions are pure.
-// Knows: the fields, their limits. Must never know: where the values come from, or how a part travels.
 #pragma once
 
 #include <optional>

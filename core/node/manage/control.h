@@ -1,5 +1,5 @@
 // Control is the access of operators to one node: its ControlSocket and its ControlPort, each if the settings ask for
-// it. Knows: the settings control.*. Must never know: the commands.
+// it.
 #pragma once
 
 #include <memory>

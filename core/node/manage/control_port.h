@@ -1,7 +1,6 @@
 // ControlPort lets operators on other machines control a node. It has its own ZmqTransport, so connections are
 // encrypted and limited like those of nodes. Only the keys in control.operators-file can connect. Those with the word
 // "client" can only read. A request is one frame with a command; the reply is the negated code as a byte, and the text.
-// Knows: keys, the transport, whether a command changes something. Must never know: what a command does.
 #pragma once
 
 #include <memory>

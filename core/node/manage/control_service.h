@@ -1,6 +1,5 @@
 // ControlService executes the commands of operators for one node. It gets a line of text, and returns a code and a
 // text.
-// Knows: the commands, the cluster, the health of the node. Must never know: the source of a command.
 #pragma once
 
 #include <functional>

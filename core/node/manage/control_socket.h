@@ -1,7 +1,6 @@
 // ControlSocket lets operators on this machine control a node through a local socket. Only the user of the node and
 // root can use it: the socket has the mode 0600, and the kernel confirms the user of the other end. Each connection has
 // one command: a line in, and "CODE LENGTH\n" and the text out.
-// Knows: sockets, limits. Must never know: the meaning of a command.
 #pragma once
 
 #include <functional>

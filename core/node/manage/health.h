@@ -1,7 +1,5 @@
 // Health reports whether a node is alive, and whether it is ready for work. An orchestrator asks this before it
 // restarts a process or sends work to it.
-//
-// Knows: dispatchers, available nodes, reports of the program. Must never know: its callers.
 #pragma once
 
 #include <functional>

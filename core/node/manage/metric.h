@@ -1,5 +1,4 @@
 // A Metric is one measured quantity of a node, as plain values. Every format is written from a list of them.
-// Knows: names, labels and numbers. Must never know: their sources, or a format.
 #pragma once
 
 #include <cstdint>

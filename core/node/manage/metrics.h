@@ -1,6 +1,5 @@
 // Collects the metrics of a node. Each label has a bounded number of values. If these are known in advance, each has
 // its series from the start, because Prometheus sees no increase in the first value of a counter.
-// Knows: the source of each number. Must never know: its readers, or a format.
 #pragma once
 
 #include <map>

@@ -1,5 +1,4 @@
 // Runs a StateCommand on the store of a running node, between two requests of its writer.
-// Knows: how long to wait for the writer. Must never know: the source of the command.
 #pragma once
 
 #include "core/node/manage/state_command.h"

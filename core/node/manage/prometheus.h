@@ -1,5 +1,4 @@
 // Writes metrics in the text format of Prometheus, version 0.0.4.
-// Knows: the format, and how Prometheus translates the names of OpenTelemetry. Must never know: a single metric.
 #pragma once
 
 #include <string>

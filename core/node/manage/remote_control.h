@@ -1,5 +1,4 @@
 // RemoteControl is the operator's side of a ControlPort: it sends one command to a node on any machine.
-// Knows: ZeroMQ, the form of a request and its reply. Must never know: what a command does.
 #pragma once
 
 #include <string>

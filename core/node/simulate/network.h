@@ -1,5 +1,4 @@
 // SimulatedNetwork decides when a packet between two simulated nodes arrives: once, twice, or never.
-// Knows: numbers of nodes, blocked links, disturbances. Must never know: the content of a packet.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,5 @@
 // Simulation runs whole nodes, with the actors of users, on one thread. Clock, dispatcher and network are simulated, so
 // the seed determines everything. A call that waits for a node, such as close() or an expectation, runs all of them.
-// Knows: the replaceable interfaces of a node. Must never know: the work of the nodes.
 #pragma once
 
 #include <map>

@@ -1,6 +1,5 @@
 // SimulatedTransport carries frames between simulated nodes. Each connection is a part of a SimulatedNetwork, and the
 // thread is that of the simulation.
-// Knows: addresses, the network. Must never know: the content of a frame.
 #pragma once
 
 #include <map>

@@ -1,5 +1,4 @@
 // KeptMessage is a message that a probe has received and keeps. Other functions describe messages in error messages.
-// Knows: envelopes, names of types. Must never know: the expectations.
 #pragma once
 
 #include <memory>

@@ -1,6 +1,5 @@
 // Probe is an actor whose messages a test checks. An expectation waits on the clock of the system. If it fails, it
 // takes no message. Its error says what was expected, how long it has waited, and what has arrived.
-// Knows: actors, messages. Must never know: how actors run, and the test framework.
 #pragma once
 
 #include <condition_variable>

@@ -1,6 +1,6 @@
 // ProcessKit runs the nodes of a cluster as processes of any language, for a test. It configures them by variables
 // MOTET_*, connects them by a Relay, and asks them over their control sockets.
-// One thread at a time. Knows: the nodes and their settings. Must never know: their programs.
+// One thread at a time.
 #pragma once
 
 #include <memory>

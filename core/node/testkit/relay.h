@@ -2,7 +2,7 @@
 // kRelayHost and the same port. The relay accepts the connections there, and forwards their bytes unless the two nodes
 // are blocked. Then the bytes wait, as they do in TCP during an outage.
 //
-// Any thread. Knows: ports, process groups, which pairs are blocked. Must never know: the meaning of the bytes.
+// Any thread.
 #pragma once
 
 #include <array>

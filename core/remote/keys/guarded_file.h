@@ -1,5 +1,4 @@
 // Reads and writes the files on which the security of a node depends, such as its keys.
-// Knows: owners and modes of files. Must never know: what a file contains.
 #pragma once
 
 #include <string>

@@ -7,8 +7,8 @@
 // With the word "client", it is the key of clients, otherwise of members. A client without a place has the place "*".
 //
 // A place is "host:port", "host" (all its ports), or "*" (every node that no other line names). A place may have
-// several keys, and the node there may use any of them. Knows: keys, places. Must never know: sockets, when the file
-// changes.
+// several keys, and the node there may use any of them.
+// Knows: keys, places. Must never know: sockets, when the file changes.
 #pragma once
 
 #include <map>

@@ -1,6 +1,6 @@
 // InboundLane is the state of one lane from one instance of a peer: the number of its last frame, and the names that it
-// has defined as numbers. Knows: numbers and what they were resolved to. Must never know: connections, how a name is
-// resolved.
+// has defined as numbers.
+// Knows: numbers and what they were resolved to. Must never know: connections, how a name is resolved.
 #pragma once
 
 #include <algorithm>

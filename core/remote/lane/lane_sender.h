@@ -1,8 +1,7 @@
 // LaneSender sends the frames of one lane to a peer, on one connection at a time. It keeps each frame until the peer
 // has acknowledged it, and sends it again on the next connection.
 //
-// Thread of the transport, unless stated otherwise. Knows: numbers of frames, a connection. Must never know: what the
-// frames contain, whether the peer can be reached.
+// Thread of the transport, unless stated otherwise.
 #pragma once
 
 #include <atomic>

@@ -2,7 +2,8 @@
 // delivered. A complete message waits for a while until the messages before it on the ordinary lane have arrived.
 //
 // It has three limits: for the messages in flight, for the bytes that one peer announces, and for the bytes that have
-// arrived from all peers. Knows: pieces, incomplete envelopes. Must never know: connections, receivers.
+// arrived from all peers.
+// Knows: pieces, incomplete envelopes. Must never know: connections, receivers.
 #pragma once
 
 #include <list>

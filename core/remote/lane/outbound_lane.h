@@ -1,8 +1,8 @@
 // OutboundLane is the queue of one lane to one peer: frames that senders fill. Each envelope is written once. A name is
 // written in full once, and as a number after that.
 //
-// Senders append from any thread; one at a time takes the frames. Knows: the wire grammar, the numbers of names.
-// Must never know: connections, whether the peer can be reached.
+// Senders append from any thread; one at a time takes the frames.
+// Knows: the wire grammar, the numbers of names. Must never know: connections, whether the peer can be reached.
 #pragma once
 
 #include <array>

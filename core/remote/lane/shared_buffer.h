@@ -4,7 +4,7 @@
 //
 // The queues of clients may take only half of it. So any number of clients leaves the other half to members.
 //
-// Any thread. Knows: bytes. Must never know: what the queues hold.
+// Any thread.
 #pragma once
 
 #include <algorithm>

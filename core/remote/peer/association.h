@@ -21,8 +21,8 @@
 // asks at the address and changes nothing. Otherwise the ended instance replaces its successor until that sends the
 // next HELLO. The successor then gets a new session, because this node has forgotten it.
 //
-// Pure: each input takes a time and returns effects, in order. Knows: states, times, uids. Must never know: sockets,
-// frames, queues, threads.
+// Pure: each input takes a time and returns effects, in order.
+// Knows: states, times, uids. Must never know: sockets, frames, queues, threads.
 #pragma once
 
 #include <optional>

@@ -1,7 +1,8 @@
 // The system messages about an actor that one node creates for a parent on another node: create, order (what the parent
 // decides) and report (what has happened to the actor).
 //
-// Thread of the transport. Knows: their encoding. Must never know: actors, when a message is sent.
+// Thread of the transport.
+// Knows: their encoding. Must never know: actors, when a message is sent.
 #pragma once
 
 #include <string_view>

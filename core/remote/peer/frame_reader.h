@@ -1,8 +1,9 @@
 // FrameReader reads the frames of one peer: records, and the messages in them, which it delivers. It holds what earlier
 // frames have defined, and the large messages that are not complete.
 //
-// Thread of the transport. Knows: the names that the peer uses, what it may send. Must never know: connections,
-// associations, how anything is sent.
+// Thread of the transport.
+// Knows: the names that the peer uses, what it may send. Must never know: connections, associations, how anything is
+// sent.
 #pragma once
 
 #include <algorithm>

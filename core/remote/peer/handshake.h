@@ -1,6 +1,7 @@
 // Handshake checks the HELLO of a peer, and translates the REJECT of a peer into a status code.
 //
-// Pure. Knows: the addresses and the cookie of this node. Must never know: connections, associations, threads.
+// Pure.
+// Knows: the addresses and the cookie of this node. Must never know: connections, associations, threads.
 #pragma once
 
 #include <optional>

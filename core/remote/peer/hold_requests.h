@@ -1,7 +1,8 @@
 // HoldRequests asks peers to hold back heavy messages to local actors with nearly full mailboxes. So the queues of the
 // senders fill up instead, and no message is lost here.
 //
-// Thread of the transport. Knows: mailboxes, peers as receivers. Must never know: connections, frames.
+// Thread of the transport.
+// Knows: mailboxes, peers as receivers. Must never know: connections, frames.
 #pragma once
 
 #include <map>

@@ -1,7 +1,8 @@
 // HostedActors are the actors that this node has created for parents on other nodes. It reports their failures to the
 // parents, and carries out their orders. RemoteDeployment is the other end.
 //
-// Thread of the transport. Knows: actors, which types a peer may create. Must never know: connections, frames.
+// Thread of the transport.
+// Knows: actors, which types a peer may create. Must never know: connections, frames.
 #pragma once
 
 #include <string>

@@ -1,7 +1,7 @@
 // InboundConnections are the connections on which a peer sends its frames. For each lane, it is the connection of the
 // last HELLO. It also counts the bytes that are not acknowledged yet.
 //
-// Pure. Knows: numbers of connections. Must never know: what arrives on them.
+// Pure.
 #pragma once
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 // InstanceHistory remembers instances of the node at one address: those that are quarantined, and those that another
 // instance has replaced. It forgets the oldest if there are too many.
 //
-// Pure. Knows: uids. Must never know: which instance is the current one.
+// Pure.
 #pragma once
 
 #include <algorithm>

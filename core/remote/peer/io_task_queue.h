@@ -1,6 +1,5 @@
 // IoTaskQueue holds the work for the thread of the transport: jobs of other threads, peers with something to send, and
 // the next scan of all peers.
-// Knows: how to wake the transport. Must never know: what jobs do, what is sent.
 #pragma once
 
 #include <functional>

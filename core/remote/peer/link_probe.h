@@ -2,7 +2,8 @@
 // doubles the time before each retransmission (RFC 6298, section 5). So after an outage, an old connection may stay
 // silent for as long as the outage lasted, while a new one works at once.
 //
-// Pure: each input takes a time. Knows: times. Must never know: connections, frames.
+// Pure: each input takes a time.
+// Knows: times. Must never know: connections, frames.
 #pragma once
 
 #include <optional>

@@ -1,6 +1,6 @@
 // PeerActivity records when the last frame of a peer arrived, and since when the peer is unused.
 //
-// Pure: each input takes a time. Knows: numbers of frames. Must never know: what they contain.
+// Pure: each input takes a time.
 #pragma once
 
 #include <algorithm>

@@ -2,7 +2,6 @@
 // first on each, and notices when nothing arrives.
 //
 // Thread of the transport, unless stated otherwise.
-// Knows: the association, what waits in the send queue. Must never know: what the peer sends, actors.
 #pragma once
 
 #include <array>

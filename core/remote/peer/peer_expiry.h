@@ -1,6 +1,6 @@
 // PeerExpiry closes the connections to peers that are not used, and forgets peers that are gone.
 //
-// Thread of the transport. Knows: times, what keeps a peer in use. Must never know: what is sent.
+// Thread of the transport.
 #pragma once
 
 #include <vector>

@@ -1,7 +1,8 @@
 // PeerReceiver handles the frames that one peer sends: it acknowledges them, passes them to a FrameReader, and handles
 // the records that are not messages.
 //
-// Thread of the transport. Knows: the parts of the peer that records are for. Must never know: sockets, handshakes.
+// Thread of the transport.
+// Knows: the parts of the peer that records are for. Must never know: sockets, handshakes.
 #pragma once
 
 #include "core/remote/peer/frame_reader.h"

@@ -1,7 +1,7 @@
 // PeerScheduler does the work of remoting that no frame causes: jobs of other threads, sending, timeouts, heartbeats,
 // acknowledgements, and the flush before a shutdown.
 //
-// Thread of the transport, unless stated otherwise. Knows: when peers need work. Must never know: what arrives.
+// Thread of the transport, unless stated otherwise.
 #pragma once
 
 #include <functional>

@@ -1,5 +1,4 @@
 // PeerSettings has the settings for the parts of a peer, and the memory that all peers share.
-// Knows: settings. Must never know: what they are used for.
 #pragma once
 
 #include <memory>

@@ -1,7 +1,6 @@
 // PeerTable finds the peers of this node: by address, by the uid of the current instance, and by connection.
 //
 // Any thread gets peers by address. The rest belongs to the thread of the transport.
-// Knows: the keys of peers. Must never know: what happens between the nodes.
 #pragma once
 
 #include <atomic>

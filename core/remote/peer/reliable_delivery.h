@@ -1,6 +1,5 @@
 // Reliable delivery of system messages: in order, exactly once. Messages are numbered from 1 for each pair of
 // instances, acknowledged cumulatively, and sent again until they are acknowledged. There is one class for each end.
-// Knows: numbers, bytes, times. Must never know: what the messages contain, how they are sent.
 #pragma once
 
 #include <list>

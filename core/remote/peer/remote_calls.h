@@ -2,8 +2,6 @@
 //
 // Such records pass only between the asking node and a node that holds its ask, also after forwards. So no node can
 // affect the asks of another one.
-//
-// Knows: the node and the incarnation of each ask. Must never know: what the actors do that hold them.
 #pragma once
 
 #include <array>

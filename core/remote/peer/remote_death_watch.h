@@ -1,7 +1,8 @@
 // RemoteDeathWatch is the death watch between the actors of this node and those of one peer. It also keeps notices of
 // terminated actors until the earlier messages of those actors have arrived.
 //
-// Pure: each input returns effects, in order. Knows: refs. Must never know: connections, frames, threads.
+// Pure: each input returns effects, in order.
+// Knows: refs. Must never know: connections, frames, threads.
 #pragma once
 
 #include <functional>

@@ -1,5 +1,4 @@
 // RemoteRef is an actor, or a selection of actors, on another node.
-// Knows: the peer and the path there. Must never know: whether the actor exists.
 #pragma once
 
 #include <string>

@@ -1,7 +1,8 @@
 // RemoteWatcher monitors the nodes on which actors are watched from here, by heartbeats and a phi accrual detector for
 // each. It leaves members of the cluster to the cluster, which monitors them itself.
 //
-// Pure: each input takes a time. Knows: addresses, times. Must never know: actors, frames.
+// Pure: each input takes a time.
+// Knows: addresses, times. Must never know: actors, frames.
 #pragma once
 
 #include <map>

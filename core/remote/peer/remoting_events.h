@@ -1,5 +1,4 @@
 // The events of remoting, for the log and for actors that subscribe to "remoting".
-// Knows: their payload, how many of a kind are logged. Must never know: when they happen.
 #pragma once
 
 #include <optional>

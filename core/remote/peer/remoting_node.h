@@ -1,6 +1,5 @@
 // RemotingNode is the state that the parts of remoting share: the address and transport of this node, its log,
 // counters, I/O tasks and peers.
-// Knows: what it consists of. Must never know: what is sent.
 #pragma once
 
 #include <atomic>

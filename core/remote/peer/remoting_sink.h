@@ -1,7 +1,7 @@
 // RemotingSink receives the frames and events of the transport. It checks the header of each frame, and passes the
 // frame to its peer.
 //
-// Thread of the transport. Knows: kinds of frames, which connection belongs to which peer. Must never know: records.
+// Thread of the transport.
 #pragma once
 
 #include <atomic>

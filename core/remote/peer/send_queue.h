@@ -1,7 +1,8 @@
 // SendQueue holds the outgoing data for one peer: frames for each lane, and large messages. It also has the senders
 // that wait until it is writable. While the peer cannot be reached, it refuses messages at once.
 //
-// Any thread, unless stated otherwise. Knows: limits, whether messages are refused. Must never know: connections.
+// Any thread, unless stated otherwise.
+// Knows: limits, whether messages are refused. Must never know: connections.
 #pragma once
 
 #include <array>

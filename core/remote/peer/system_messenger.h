@@ -1,7 +1,8 @@
 // SystemMessenger exchanges the system messages between this node and one peer: those of death watch, and those about
 // actors that one node has created for the other. Each arrives once, in order.
 //
-// Thread of the transport. Knows: actors of both nodes. Must never know: connections.
+// Thread of the transport.
+// Knows: actors of both nodes. Must never know: connections.
 #pragma once
 
 #include <optional>

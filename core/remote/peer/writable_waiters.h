@@ -1,5 +1,4 @@
 // WritableWaiters are the senders that wait until the queues to a peer are writable.
-// Knows: the size of each message, and how to notify it. Must never know: what the queues contain.
 #pragma once
 
 #include <atomic>

@@ -1,7 +1,8 @@
 // ActivitySignal wakes an IoLoop when bytes arrive on any of a set of connections. ZeroMQ itself signals only whole
 // messages, so a ConnectionWatch needs this to notice a message that does not end.
 //
-// Thread of the transport. Knows: descriptors. Must never know: ZeroMQ, what arrives.
+// Thread of the transport.
+// Knows: descriptors. Must never know: ZeroMQ, what arrives.
 #pragma once
 
 #include <sys/epoll.h>

@@ -1,7 +1,8 @@
 // HostResolver resolves the host names of connections, a few at a time. For each name, it remembers the address that
 // the next connection tries first.
 //
-// Thread of the transport. Knows: names, numeric addresses. Must never know: sockets, ports.
+// Thread of the transport.
+// Knows: names, numeric addresses. Must never know: sockets, ports.
 #pragma once
 
 #include <list>

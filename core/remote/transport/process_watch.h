@@ -1,7 +1,8 @@
 // ProcessWatch notices the end of the processes of peers on this machine. A closed connection does not show that: a
 // process that runs may close one too.
 //
-// Thread of the transport. Knows: descriptors of processes. Must never know: connections, what follows from an end.
+// Thread of the transport.
+// Knows: descriptors of processes. Must never know: connections, what follows from an end.
 #pragma once
 
 #include <map>

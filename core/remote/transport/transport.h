@@ -1,6 +1,5 @@
 // Transport sends frames of bytes between nodes. It is one of a node's three replaceable interfaces: ZmqTransport is
-// the real one, and a simulation has its own. Knows: addresses, connections, frames as bytes. Must never know: what a
-// frame contains.
+// the real one, and a simulation has its own.
 //
 // Everything but waking happens on one thread at a time: the transport's own, or the simulator's. On it, the transport
 // calls the sink, and the sink calls the transport. A thread that has to send, or that waits for a frame,

@@ -7,7 +7,8 @@
 // If a step fails, the frames stay on the link. Replies always do. The peer closes the link whenever it closes the
 // socket, so only ZeroMQ reports a loss.
 //
-// Thread of the transport. Knows: one socket. Must never know: ZeroMQ, what a frame contains.
+// Thread of the transport.
+// Knows: one socket. Must never know: ZeroMQ, what a frame contains.
 #pragma once
 
 #include <optional>

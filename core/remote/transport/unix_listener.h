@@ -4,7 +4,8 @@
 // A connection needs a ticket, which its owner gives only to a peer with an accepted HELLO. It is not read before the
 // notice "moved" has arrived, which follows the last frame on ZeroMQ. So the frames keep their order.
 //
-// Thread of the transport. Knows: sockets, tickets. Must never know: ZeroMQ, what a frame contains.
+// Thread of the transport.
+// Knows: sockets, tickets. Must never know: ZeroMQ, what a frame contains.
 #pragma once
 
 #include <list>

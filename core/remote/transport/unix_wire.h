@@ -1,6 +1,7 @@
 // The bytes of the path over a Unix socket: the notices with which two transports agree on it, and the stream of frames
 // on it. docs/wire-protocol.md describes both.
-// Pure. Knows: sizes of frames. Must never know: sockets, what a frame contains.
+// Pure.
+// Knows: sizes of frames. Must never know: sockets, what a frame contains.
 #pragma once
 
 #include <cstdint>

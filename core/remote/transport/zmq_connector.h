@@ -1,8 +1,8 @@
 // ZmqConnector has the connections that this node opens. It resolves the host of each, tries its addresses in turn,
 // and attaches it to a link of its lane. It reports replies and lost links to the sink.
 //
-// Thread of the transport. Knows: addresses of peers, the keys that they must have. Must never know: sockets, what a
-// frame contains.
+// Thread of the transport.
+// Knows: addresses of peers, the keys that they must have. Must never know: sockets, what a frame contains.
 #pragma once
 
 #include <array>

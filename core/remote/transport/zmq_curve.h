@@ -2,7 +2,8 @@
 // this node, those of the peers, and the handler that ZeroMQ asks about each connection (ZAP, RFC 27).
 //
 // The files are reloaded if one of them has changed, or on request.
-// Thread of the transport. Knows: keys, the options of ZeroMQ. Must never know: frames, connections.
+// Thread of the transport.
+// Knows: keys, the options of ZeroMQ. Must never know: frames, connections.
 #pragma once
 
 #include <array>

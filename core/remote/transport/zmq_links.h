@@ -2,7 +2,7 @@
 // the transport to the same endpoint share a link, even if they use different host names. ZeroMQ cannot close one of
 // two links to an endpoint without the other. The frames of a link may move to a UnixLink.
 //
-// Thread of the transport. Knows: endpoints, the events of ZeroMQ. Must never know: host names, what a frame contains.
+// Thread of the transport.
 #pragma once
 
 #include <functional>

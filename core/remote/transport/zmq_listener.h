@@ -3,7 +3,7 @@
 //
 // Without a free file, ZeroMQ retries accept() without a pause; on a local socket, it ends the process. So if few files
 // are left, the listener closes the connections that have waited the longest for a HELLO.
-// Thread of the transport. Knows: inbound connections. Must never know: peers, what a frame contains.
+// Thread of the transport.
 #pragma once
 
 #include <optional>

@@ -3,7 +3,6 @@
 //
 // The descriptor of a ZeroMQ socket signals only what arrives after the last call on the socket, even if that was a
 // send. So a socket that was used is queried before the loop waits.
-// Knows: ZeroMQ. Must never know: what routes mean, what a frame contains.
 #pragma once
 
 #include <functional>

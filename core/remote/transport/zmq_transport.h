@@ -9,7 +9,6 @@
 //   ZmqContexts    the threads of ZeroMQ
 //
 // So a peer costs no socket of ZeroMQ, and each lane to a peer is a separate TCP connection.
-// Knows: its parts. Must never know: what a frame contains.
 #pragma once
 
 #include <memory>
