@@ -2,7 +2,7 @@
 #include <motet/trace.h>
 
 #include "capi/src/objects.h"
-#include "core/local/message/fields.h"
+#include "core/local/message/scanner.h"
 #include "core/local/message/type_table.h"
 
 using namespace motet::capi;

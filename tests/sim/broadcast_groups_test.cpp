@@ -4,7 +4,7 @@
 #include <msgpack.hpp>
 
 #include "core/local/actor/context.h"
-#include "core/local/message/fields.h"
+#include "core/local/message/scanner.h"
 #include "core/local/message/type_table.h"
 #include "core/node/modules.h"
 #include "tests/sim/seeds.h"

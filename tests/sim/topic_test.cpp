@@ -6,7 +6,7 @@
 #include "core/cluster/state/available_nodes.h"
 #include "core/local/actor/ask/ask.h"
 #include "core/local/message/body.h"
-#include "core/local/message/fields.h"
+#include "core/local/message/scanner.h"
 #include "tests/sim/seeds.h"
 #include "tests/sim/troubled_cluster.h"
 #include "tests/unit/local/actor/fixture.h"

@@ -7,7 +7,6 @@
 #include "core/features/map/parts.h"
 #include "core/local/actor/path.h"
 #include "core/local/actor/system.h"
-#include "core/local/message/fields.h"
 #include "core/local/message/type_table.h"
 
 namespace motet {

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "core/local/message/fields.h"
+#include "core/local/message/message.h"
 #include "core/local/message/types.h"
 
 namespace motet {

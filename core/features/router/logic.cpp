@@ -7,7 +7,6 @@
 #include "core/base/random.h"
 #include "core/features/router/hash_key.h"
 #include "core/local/actor/mailbox/mailbox_load.h"
-#include "core/local/message/fields.h"
 
 namespace motet {
 

@@ -11,7 +11,7 @@
 #include "core/features/router/router_strategy.h"
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/context.h"
-#include "core/local/message/fields.h"
+#include "core/local/message/scanner.h"
 #include "core/node/modules.h"
 #include "tests/unit/local/actor/fixture.h"
 

@@ -1,6 +1,5 @@
 // Actors that are created on other nodes: by code or configuration, with supervision between nodes, accepted or
 // refused.
-#include "core/local/message/fields.h"
 #include "core/local/message/signals.h"
 #include "core/remote/peer/placement.h"
 #include "tests/unit/remote/peer/loopback_node.h"

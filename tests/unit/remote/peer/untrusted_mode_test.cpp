@@ -1,7 +1,7 @@
 // A node in untrusted mode: the messages from other nodes that it drops, and those that it accepts.
 #include <msgpack.hpp>
 
-#include "core/local/message/fields.h"
+#include "core/local/message/scanner.h"
 #include "tests/unit/remote/peer/loopback_node.h"
 
 namespace motet {
