@@ -2,8 +2,7 @@
 //
 //     encode_body<keys::Terminated>(existence_confirmed, address_terminated)
 //
-// Only sources include this header, because it is
-// large.
+// Only sources include this header, because it is large.
 #pragma once
 
 #include <type_traits>
