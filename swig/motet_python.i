@@ -62,7 +62,7 @@ bool read_handle(PyObject *object, const char *name, void **pointer) {
         return true;
     }
     if (auto *ask = motet::python::as_ask(object); ask && std::strcmp(name, "motet_ref_t") == 0) {
-        return ask->hand_over() && (*pointer = ask->ref);
+        return ask->promote() && (*pointer = ask->ref);
     }
     if (!PyCapsule_IsValid(object, name)) {
         PyErr_Format(PyExc_TypeError, "a %s was expected, not %R", name, object);
@@ -400,19 +400,19 @@ bool append(PyObject *list, PyObject *item) {
     return done;
 }
 
-/* (kind, type, number, payload); also for CANCEL and RECALL */
+/* (kind, type, number, payload); also for CANCEL and REVOKE */
 PyObject *request_tuple(const motet_delivery_t &delivery, const uint8_t *arena) {
     return Py_BuildValue("(iiKN)", delivery.kind, delivery.type, static_cast<unsigned long long>(delivery.correlation),
                          payload_of(delivery, arena));
 }
 
-/* Sorts the records of a batch into claims, [(actor, [delivery])], answers, [answer], and requests, [request]. */
-bool read_batch(const motet_batch_t *batch, PyObject *claims, PyObject *answers, PyObject *requests) {
+/* Sorts the records of a batch into checkouts, [(actor, [delivery])], answers, [answer], and requests, [request]. */
+bool read_batch(const motet_batch_t *batch, PyObject *checkouts, PyObject *answers, PyObject *requests) {
     const int64_t count = motet_batch_count(batch);
     const int64_t stride = motet_batch_stride(batch);
     const uint8_t *record = motet_batch_records(batch);
     const uint8_t *arena = motet_batch_arena(batch);
-    PyObject *claim = nullptr; /* borrowed from claims: the deliveries for the actor of the last record */
+    PyObject *checkout = nullptr; /* borrowed from checkouts: the deliveries for the actor of the last record */
     uint64_t actor = 0;
     for (int64_t i = 0; i < count; ++i, record += stride) {
         motet_delivery_t delivery;
@@ -424,18 +424,18 @@ bool read_batch(const motet_batch_t *batch, PyObject *claims, PyObject *answers,
         }
         if (delivery.kind == MOTET_DELIVERY_TASK || delivery.kind == MOTET_DELIVERY_LEASE ||
             delivery.kind == MOTET_DELIVERY_DISCOVERY || delivery.kind == MOTET_DELIVERY_CANCEL ||
-            delivery.kind == MOTET_DELIVERY_RECALL) {
+            delivery.kind == MOTET_DELIVERY_REVOKE) {
             if (!append(requests, request_tuple(delivery, arena))) return false;
             continue;
         }
         if (delivery.kind != MOTET_DELIVERY_MESSAGE && delivery.kind != MOTET_DELIVERY_TURN) continue;
-        if (!claim || actor != delivery.actor) {
-            claim = PyList_New(0);
-            if (!claim) return false;
+        if (!checkout || actor != delivery.actor) {
+            checkout = PyList_New(0);
+            if (!checkout) return false;
             actor = delivery.actor;
-            if (!append(claims, Py_BuildValue("(KN)", static_cast<unsigned long long>(actor), claim))) return false;
+            if (!append(checkouts, Py_BuildValue("(KN)", static_cast<unsigned long long>(actor), checkout))) return false;
         }
-        if (!append(claim, delivery_tuple(delivery, arena))) return false;
+        if (!append(checkout, delivery_tuple(delivery, arena))) return false;
     }
     return true;
 }
@@ -453,7 +453,7 @@ bool read_batch(const motet_batch_t *batch, PyObject *claims, PyObject *answers,
 %typemap(pytyping) PyObject *trace_parse, PyObject *span_trace "bytes | None"
 
 %inline %{
-/* Polls once and returns the deliveries as (claims, answers, requests), or None if the dispatcher is closed. Releases
+/* Polls once and returns the deliveries as (checkouts, answers, requests), or None if the dispatcher is closed. Releases
  * the lock while it waits. */
 PyObject *dispatcher_take(motet_dispatcher_t *dispatcher, motet_batch_t *batch, int64_t max, int64_t timeout_ms) {
     int64_t count;
@@ -464,13 +464,13 @@ PyObject *dispatcher_take(motet_dispatcher_t *dispatcher, motet_batch_t *batch, 
         raise_error(static_cast<int32_t>(count), motet_code_text(static_cast<int32_t>(count)), false);
         return nullptr;
     }
-    PyObject *claims = PyList_New(0);
+    PyObject *checkouts = PyList_New(0);
     PyObject *answers = PyList_New(0);
     PyObject *requests = PyList_New(0);
-    if (claims && answers && requests && read_batch(batch, claims, answers, requests)) {
-        return Py_BuildValue("(NNN)", claims, answers, requests);
+    if (checkouts && answers && requests && read_batch(batch, checkouts, answers, requests)) {
+        return Py_BuildValue("(NNN)", checkouts, answers, requests);
     }
-    Py_XDECREF(claims);
+    Py_XDECREF(checkouts);
     Py_XDECREF(answers);
     Py_XDECREF(requests);
     return nullptr;

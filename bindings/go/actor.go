@@ -92,9 +92,9 @@ type Context struct {
 	// streams is true after ReplyStream.
 	streams bool
 	sender  *cell
-	// letter is the message that is being handled; nil after the handler has returned.
-	letter *letter
-	// record is the delivery, unless the message is direct. It is valid while letter is set.
+	// envelope is the message that is being handled; nil after the handler has returned.
+	envelope *envelope
+	// record is the delivery, unless the message is direct. It is valid while envelope is set.
 	record *delivery
 	// call is nil unless the message is an ask. called is the result of Call.
 	call   call
@@ -145,12 +145,12 @@ func (c *Context) System() *System { return c.cell.self.system }
 // Sender returns the sender of the message; nil if there is none. The Ref stays valid after the handler.
 func (c *Context) Sender() *Ref {
 	switch {
-	case c.letter == nil:
+	case c.envelope == nil:
 		return nil
 	case c.sender != nil:
 		return &c.sender.self
-	case c.direct && c.letter.from.ask != nil:
-		return c.letter.from.ask.senderRef()
+	case c.direct && c.envelope.from.ask != nil:
+		return c.envelope.from.ask.senderRef()
 	case c.senderHandle() == 0:
 		return nil
 	}
@@ -160,7 +160,7 @@ func (c *Context) Sender() *Ref {
 // senderHandle returns the sender of the current message for the C interface; 0 if there is none.
 func (c *Context) senderHandle() uintptr {
 	if c.direct {
-		return c.letter.from.handle()
+		return c.envelope.from.handle()
 	}
 	return uintptr(c.record.sender)
 }
@@ -174,7 +174,7 @@ func (c *Context) data() []byte { return c.record.payload(c.cell.deliveries.batc
 // result of Reply without a failure. This happens if the message had no sender, or if the sender no longer waits or
 // cannot be reached.
 func (c *Context) Reply(message any) error {
-	if c.letter == nil {
+	if c.envelope == nil {
 		return &Error{Code: CodeInvalidState, Message: "Reply after the handler has returned"}
 	}
 	if c.step != nil {
@@ -183,7 +183,7 @@ func (c *Context) Reply(message any) error {
 	sender := c.sender
 	if !c.direct && c.senderHandle() != 0 {
 		sender = c.System().cellAt(c.senderHandle())
-	} else if c.direct && c.letter.from.ask != nil && c.letter.from.ask.reply(message) {
+	} else if c.direct && c.envelope.from.ask != nil && c.envelope.from.ask.reply(message) {
 		return nil
 	}
 	if sender != nil && sender != noCell && sender.tell(byRef, c.cell, &c.source, message) != notDirect {
@@ -206,14 +206,14 @@ func (c *Context) replyTo(sender uintptr, message any) error {
 // Forward passes the current message to another actor. The sender stays the same, so replies go to the first
 // sender.
 func (c *Context) Forward(target *Ref) error {
-	if c.letter == nil {
+	if c.envelope == nil {
 		return &Error{Code: CodeInvalidState, Message: "Forward after the handler has returned"}
 	}
 	if c.direct {
-		return target.TellAs(c, c.Sender(), c.letter.message)
+		return target.TellAs(c, c.Sender(), c.envelope.message)
 	}
-	if c.letter.message != nil { // of a timer
-		return target.TellAs(c, c.Self(), c.letter.message)
+	if c.envelope.message != nil { // of a timer
+		return target.TellAs(c, c.Self(), c.envelope.message)
 	}
 	handle, err := target.use()
 	if err != nil {

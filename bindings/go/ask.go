@@ -32,7 +32,7 @@ type answer struct {
 // waiter is what a goroutine needs to wait for one answer. It is reused.
 type waiter struct {
 	answers chan answer
-	// direct is the ask that waits, if it is a direct one. watched is true while a timer runs that will hand it over.
+	// direct is the ask that waits, if it is a direct one. watched is true while a timer runs that will promote it.
 	direct  atomic.Pointer[directAsk]
 	watched atomic.Bool
 }
@@ -320,7 +320,7 @@ func (r *Ref) await(ctx context.Context, message any, w *waiter, direct *directA
 // false if there is no answer soon.
 func (w *waiter) awaitTimeout(direct *directAsk, got *answer) bool {
 	if direct != nil && direct.state.Load() == askOpen {
-		_ = direct.handOver() // A failure is an answer too.
+		_ = direct.promote() // A failure is an answer too.
 	}
 	late := time.NewTimer(25 * rounding)
 	defer late.Stop()

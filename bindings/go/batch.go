@@ -23,7 +23,7 @@ type BatchMember[T any] struct {
 // Afterwards ctx has no call: only asks with the Context of a member inherit one. Call Batch only inside a handler, before
 // it passes ctx to another goroutine.
 func Batch[T any](ctx *Context, message T) []BatchMember[T] {
-	if ctx.letter == nil || ctx.direct || ctx.step != nil {
+	if ctx.envelope == nil || ctx.direct || ctx.step != nil {
 		return []BatchMember[T]{{ctx, message}}
 	}
 	taken := ctx.cell.deliveries
@@ -41,7 +41,7 @@ func Batch[T any](ctx *Context, message T) []BatchMember[T] {
 func (c *cell) takeBatch(ctx *Context, message any) {
 	taken := c.deliveries
 	first := c.contextOf(ctx.record)
-	first.call, first.letter, first.streams, ctx.call = ctx.call, ctx.letter, ctx.streams, nil
+	first.call, first.envelope, first.streams, ctx.call = ctx.call, ctx.envelope, ctx.streams, nil
 	taken.members = []BatchMember[any]{{first, message}}
 	if c.state != nil || int(first.record.number) < raw.TYPE_FIRST_USER { // An actor with direct messages has no batch-size.
 		return
@@ -49,7 +49,7 @@ func (c *cell) takeBatch(ctx *Context, message any) {
 	var leftOut []func()
 	for i := taken.handled + 1; i < len(taken.records) && taken.records[i].number == first.record.number; i++ {
 		member := c.contextOf(taken.records[i])
-		member.letter = ctx.letter
+		member.envelope = ctx.envelope
 		message, reason, ok := c.admit(member)
 		if !ok {
 			leftOut = append(leftOut, func() { c.unhandled(member, reason) })
@@ -80,7 +80,7 @@ func (d *deliveries) endHandler(ctx *Context, code Code, text string) {
 			}
 			delivered.handled()
 		}
-		member.letter = nil
+		member.envelope = nil
 	}
 	d.members = nil
 }

@@ -31,7 +31,7 @@ type cell struct {
 	executor   atomic.Pointer[executor]
 	deliveries *deliveries
 	// waiting are the direct messages that were taken from the inbox. handled counts those that were removed from it.
-	waiting backlog
+	waiting taken
 	handled atomic.Uint64
 	// hasTurn may be read under the mutex of the inbox while the actor is idle.
 	hasTurn bool
@@ -113,8 +113,8 @@ func (c *cell) setReceiveTimeout(timeout time.Duration) error {
 // handleDelivery runs the handler of the next delivery. A code other than CodeOk means that the actor failed.
 func (c *cell) handleDelivery(e *executor) (Code, string) {
 	d := c.deliveries.next()
-	c.deliveries.letter = letter{}
-	ctx := e.begin(c.contextOf(d), &c.deliveries.letter, int(d.number))
+	c.deliveries.envelope = envelope{}
+	ctx := e.begin(c.contextOf(d), &c.deliveries.envelope, int(d.number))
 	if d.kind == int32(raw.DELIVERY_TURN) {
 		return CodeOk, ""
 	}
@@ -176,7 +176,7 @@ func (c *cell) decodeAndReceive(m *meter, ctx *Context, d *delivery) (Code, stri
 		if message, ok = c.extra().timers.take(key); !ok {
 			return CodeOk, ""
 		}
-		ctx.letter.message = message
+		ctx.envelope.message = message
 	} else if message, reason, ok = c.admit(ctx); !ok {
 		c.unhandled(ctx, reason)
 		return CodeOk, ""
@@ -277,11 +277,11 @@ func (c *cell) retire() {
 	c.self.system.forget(c)
 	c.end()
 	c.create, c.extras = nil, &extras{holder: newRef(c.self.system, c.self.handle)}
-	for l := c.waiting.front(); l != nil; l = c.waiting.front() {
-		c.encoded(l, func(sender uintptr, number int, data []byte) {
-			raw.Direct_return(c.self.handle, int(int32(l.state)), sender, number, data, l.from.trace.bytes())
+	for env := c.waiting.front(); env != nil; env = c.waiting.front() {
+		c.encoded(env, func(sender uintptr, number int, data []byte) {
+			raw.Direct_return(c.self.handle, int(int32(env.state)), sender, number, data, env.from.trace.bytes())
 		})
-		c.remove(l)
+		c.remove(env)
 	}
 	c.inbox.Lock()
 	defer c.inbox.Unlock()

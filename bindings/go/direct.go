@@ -33,12 +33,12 @@ const (
 
 // The bytes that count towards the limit of the process: see motet_direct_reserve.
 const (
-	directStep     = uint16(raw.DIRECT_STEP)
+	directBlock    = uint16(raw.DIRECT_BLOCK)
 	directOverhead = uint16(raw.DIRECT_OVERHEAD)
 )
 
-// backlogStep is the number of messages after which a sender reports how many wait.
-const backlogStep = uint32(raw.METER_BACKLOG_STEP)
+// backlogInterval is the number of messages after which a sender reports how many wait.
+const backlogInterval = uint32(raw.METER_BACKLOG_INTERVAL)
 
 // directType is a registered type, or a pointer to one.
 type directType struct {
@@ -131,10 +131,10 @@ func (s *System) asDirect(message any) (direct any, size uint16, shape *value.Sh
 	return message, uint16(bytes), known.shape
 }
 
-// forHandler returns a copy of a mutable message, which its handler may change. As a payload does, the letter stays as it was
+// forHandler returns a copy of a mutable message, which its handler may change. As a payload does, the envelope stays as it was
 // for Forward, Stash and a dead letter.
-func (s *System) forHandler(l *letter) any {
-	return s.recentType(l.message).shape.Copy(l.message, false)
+func (s *System) forHandler(env *envelope) any {
+	return s.recentType(env.message).shape.Copy(env.message, false)
 }
 
 // Shares is true for the ref that an actor has to itself. The sender or the receiver could close any other.
@@ -263,7 +263,7 @@ func (c *cell) tell(access access, teller *cell, from *source, message any) Code
 	}
 	if !in.hasRoom(&c.handled) {
 		in.Unlock()
-		c.deadLetter(&letter{message: message, from: from}, CodeMailboxFull)
+		c.deadLetter(&envelope{message: message, from: from}, CodeMailboxFull)
 		return CodeMailboxFull
 	}
 	wake, mutable := !in.busy && c.hasTurn, shape != nil && !shape.IsImmutable()
@@ -271,20 +271,20 @@ func (c *cell) tell(access access, teller *cell, from *source, message any) Code
 	if !wake {
 		sum += in.unreserved
 	}
-	if sum >= directStep && raw.Direct_reserve(c.self.handle) != int(CodeOk) {
+	if sum >= directBlock && raw.Direct_reserve(c.self.handle) != int(CodeOk) {
 		in.Unlock()
-		c.deadLetter(&letter{message: message, from: from}, CodeNoMemory)
+		c.deadLetter(&envelope{message: message, from: from}, CodeNoMemory)
 		return CodeMailboxFull
 	}
 	if !wake && shape != nil && !mutable && shape.Borrows(message) && !in.burst.admits() {
 		message = shape.Copy(message, true)
 	}
-	l := in.arrived.add()
-	l.message, l.from, l.state, l.size, l.mutable = message, from, c.state.Load(), size, mutable
-	l.hasStep, in.unreserved = sum >= directStep, sum%directStep
-	in.accepted += l.load()
-	if uint32(in.accepted)%backlogStep == 0 {
-		c.reportBacklog(int64(backlogStep))
+	env := in.arrived.add()
+	env.message, env.from, env.state, env.size, env.mutable = message, from, c.state.Load(), size, mutable
+	env.hasBlock, in.unreserved = sum >= directBlock, sum%directBlock
+	in.accepted += env.load()
+	if uint32(in.accepted)%backlogInterval == 0 {
+		c.reportBacklog(int64(backlogInterval))
 	}
 	if wake {
 		in.busy = true
@@ -310,21 +310,21 @@ func (c *cell) open() bool {
 }
 
 // deadLetter makes a direct message a dead letter.
-func (c *cell) deadLetter(l *letter, cause Code) {
-	c.encoded(l, func(sender uintptr, number int, data []byte) {
-		raw.Direct_dead_letter(c.self.handle, int(cause), "", sender, number, data, l.from.trace.bytes())
+func (c *cell) deadLetter(env *envelope, cause Code) {
+	c.encoded(env, func(sender uintptr, number int, data []byte) {
+		raw.Direct_dead_letter(c.self.handle, int(cause), "", sender, number, data, env.from.trace.bytes())
 	})
 }
 
 // encoded passes a direct message to a function in the form that the engine needs.
-func (c *cell) encoded(l *letter, use func(sender uintptr, number int, data []byte)) {
-	number, _ := c.self.system.numberOf(l.message) // It is known since the message was sent.
-	data, err := encodePayload(l.message)
+func (c *cell) encoded(env *envelope, use func(sender uintptr, number int, data []byte)) {
+	number, _ := c.self.system.numberOf(env.message) // It is known since the message was sent.
+	data, err := encodePayload(env.message)
 	if err != nil { // The loss must still be reported.
 		data = makePayload(nil)
 	}
 	defer data.free()
-	use(l.from.handle(), number, data.Bytes())
+	use(env.from.handle(), number, data.Bytes())
 	runtime.KeepAlive(c)
-	runtime.KeepAlive(l.from)
+	runtime.KeepAlive(env.from)
 }

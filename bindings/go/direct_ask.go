@@ -10,25 +10,25 @@ import (
 	"motet.dev/motet/internal/raw"
 )
 
-// handOverAfter is how long an ask stays in Go at most. The engine then watches its timeout and the end of the system.
-const handOverAfter = 250 * time.Millisecond
+// promoteAfter is how long an ask stays in Go at most. The engine then watches its timeout and the end of the system.
+const promoteAfter = 250 * time.Millisecond
 
 // askState says what can end a direct ask.
 type askState = uint32
 
 const (
-	askOpen       askState = iota // a direct reply, or the caller
-	askEnded                      // one of these has ended it
-	askHandedOver                 // the engine
+	askOpen     askState = iota // a direct reply, or the caller
+	askEnded                    // one of these has ended it
+	askPromoted                 // the engine
 )
 
-// directAsk is an ask whose message is direct. The engine does not know it until it is handed over.
+// directAsk is an ask whose message is direct. The engine does not know it until it is promoted.
 type directAsk struct {
 	// source is that of its message.
 	source
 	target *Ref
 	number int32
-	// hasTime is true if it inherits no call, and is handed over long before its deadline.
+	// hasTime is true if it inherits no call, and is promoted long before its deadline.
 	hasTime bool
 	began   time.Duration
 	waiter  *waiter
@@ -49,7 +49,7 @@ type directAsk struct {
 
 // askSender is the sender of a direct ask.
 type askSender struct {
-	// sender is what the handler sees. It gets its handle when the ask is handed over.
+	// sender is what the handler sees. It gets its handle when the ask is promoted.
 	sender      Ref
 	correlation uint64
 	// holder frees the handle of the sender. failure is why there is none.
@@ -57,7 +57,7 @@ type askSender struct {
 	failure error
 }
 
-// senderRef returns the sender, without handing the ask over.
+// senderRef returns the sender, without promoting the ask.
 func (a *directAsk) senderRef() *Ref {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
@@ -79,7 +79,7 @@ func (r *Ref) askDirectly(ctx context.Context, message any, l limits, caller wai
 		return nil
 	}
 	a := &directAsk{target: r, number: int32(known.number),
-		began: s.world.Now(), limits: l, hasTime: l.within == nil && l.timeout >= 4*handOverAfter,
+		began: s.world.Now(), limits: l, hasTime: l.within == nil && l.timeout >= 4*promoteAfter,
 		waiter: waiters.Get().(*waiter), caller: caller}
 	a.trace, a.ask = s.traceOf(ctx), a
 	a.context.cell, a.context.trace, a.context.direct, a.context.call = receiver, a.trace, true, a
@@ -93,9 +93,9 @@ func (r *Ref) askDirectly(ctx context.Context, message any, l limits, caller wai
 // await waits for the reply. inherited is the time that the call within which it asks has left; 0 if there is none.
 func (a *directAsk) await(ctx context.Context, message any, inherited time.Duration) (any, error) {
 	if a.target.system.world != nil {
-		_ = a.handOver() // Only the engine has the time of a test kit.
-	} else if inherited > 0 && inherited < handOverAfter {
-		defer time.AfterFunc(inherited, func() { _ = a.handOver() }).Stop()
+		_ = a.promote() // Only the engine has the time of a test kit.
+	} else if inherited > 0 && inherited < promoteAfter {
+		defer time.AfterFunc(inherited, func() { _ = a.promote() }).Stop()
 	} else {
 		a.waiter.watch(a)
 	}
@@ -103,15 +103,15 @@ func (a *directAsk) await(ctx context.Context, message any, inherited time.Durat
 	return a.target.await(ctx, message, a.waiter, a, a.withdraw)
 }
 
-// watch makes sure that an ask is handed over in time. One timer serves all asks of the waiter until it fires, because a timer
+// watch makes sure that an ask is promoted in time. One timer serves all asks of the waiter until it fires, because a timer
 // for each would cost a fifth of an ask.
 func (w *waiter) watch(a *directAsk) {
 	w.direct.Store(a)
 	if !w.watched.Load() && !w.watched.Swap(true) {
-		time.AfterFunc(handOverAfter, func() {
+		time.AfterFunc(promoteAfter, func() {
 			w.watched.Store(false)
 			if waiting := w.direct.Load(); waiting != nil {
-				_ = waiting.handOver()
+				_ = waiting.promote()
 			}
 		})
 	}
@@ -132,7 +132,7 @@ func (a *directAsk) end(cause Code) askState {
 // withdraw ends the ask for its caller. It returns false if an answer is on its way.
 func (a *directAsk) withdraw(cause Code) bool {
 	before := a.end(cause)
-	return before == askOpen || before == askHandedOver && a.target.system.withdraw(a.correlation, cause)
+	return before == askOpen || before == askPromoted && a.target.system.withdraw(a.correlation, cause)
 }
 
 // reply ends the ask with a message. It returns false if the caller must give the message to the engine.
@@ -145,8 +145,8 @@ func (a *directAsk) reply(message any) bool {
 	return true
 }
 
-// handOver makes it an ask of the engine, and gives the sender its handle. Further calls have the same result.
-func (a *directAsk) handOver() error {
+// promote makes it an ask of the engine, and gives the sender its handle. Further calls have the same result.
+func (a *directAsk) promote() error {
 	a.senderRef()
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
@@ -171,7 +171,7 @@ func (a *directAsk) handOver() error {
 		a.waiter.answers <- answerOf(a.failure)
 		return a.failure
 	}
-	a.state.Store(askHandedOver)
+	a.state.Store(askPromoted)
 	a.caller.isFor(a.correlation)
 	if a.failure = a.adopt((s.world.Now() - a.began).Milliseconds()); a.failure != nil && s.asks.take(a.correlation) != nil {
 		a.waiter.answers <- answerOf(a.failure)
@@ -200,7 +200,7 @@ func (a *directAsk) status() (Code, time.Duration) {
 	if a.state.Load() == askEnded {
 		return a.cause, 0
 	}
-	if a.state.Load() == askHandedOver {
+	if a.state.Load() == askPromoted {
 		return statusOf(a.sender.handle)
 	}
 	left := a.timeout - (a.target.system.world.Now() - a.began)
@@ -218,7 +218,7 @@ func (a *directAsk) status() (Code, time.Duration) {
 }
 
 func (a *directAsk) ref() *Ref {
-	if code, _ := a.status(); code == codeAnswered || a.handOver() != nil {
+	if code, _ := a.status(); code == codeAnswered || a.promote() != nil {
 		return nil
 	}
 	return &a.sender
@@ -241,9 +241,9 @@ func (a *directAsk) begin() Code {
 	return Code(raw.Call_begin(a.context.cell.self.handle, a.handle(), int(a.number))) // The engine knows whether a late ask can succeed.
 }
 
-// handle hands the ask over, and returns its reference of the C interface; 0 if the system has closed.
+// handle promotes the ask, and returns its reference of the C interface; 0 if the system has closed.
 func (a *directAsk) handle() uintptr {
-	_ = a.handOver()
+	_ = a.promote()
 	return a.sender.handle
 }
 

@@ -58,7 +58,7 @@ func TestAskAndItsReplyAreDirectCopies(t *testing.T) {
 			done <- got.isDirect() && TraceFrom(ctx) == mustTrace(t, "01")
 			return err
 		})
-		eventually(t, name+" is direct", func() bool { // On a busy machine, an ask can be handed over before.
+		eventually(t, name+" is direct", func() bool { // On a busy machine, an ask can be promoted before.
 			sent := newParcel()
 			got, err := Ask[parcel](WithTrace(ctx, mustTrace(t, "01")), target, sent)
 			if wantNext(t, done, true); err != nil || got.Data[0] != 2 || sent.Data[0] != 1 || got.Tags == nil {
@@ -141,7 +141,7 @@ func TestWaitingDirectAskFailsWithItsMailbox(t *testing.T) {
 // deadlineOnly has a deadline, but does not end.
 type deadlineOnly struct{ context.Context }
 
-func (deadlineOnly) Deadline() (time.Time, bool) { return time.Now().Add(handOverAfter), true }
+func (deadlineOnly) Deadline() (time.Time, bool) { return time.Now().Add(promoteAfter), true }
 
 func TestEngineTimesOutAWaitingDirectAsk(t *testing.T) {
 	target, _ := held(t, local(t), nil, (*Context).Reply)

@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	// handlersInRow is the number of handlers after which an executor looks whether another actor waits for it.
+	// handlersInRow is the number of handlers after which an executor checks whether another actor waits for it.
 	handlersInRow = 256
 	// checkInterval is the time between two checks whether an actor waits behind a handler that blocks or computes.
 	checkInterval = time.Millisecond
@@ -23,7 +23,7 @@ const (
 // executors are the goroutines that run the actors of a system. Their number has no limit. Otherwise, a handler that waits
 // for the reply of another actor could prevent that actor from running.
 //
-// While an actor is ready, one goroutine is summoned for it. So it never waits for a handler. But a goroutine that has finished
+// While an actor is ready, one goroutine is woken for it. So it never waits for a handler. But a goroutine that has finished
 // takes it first, because a new one is slow: its stack must grow.
 type executors struct {
 	world *simulation.World
@@ -35,11 +35,11 @@ type executors struct {
 	// The mutex guards the other fields.
 	mutex sync.Mutex
 	// ready are the actors that wait for a goroutine, from the index first on.
-	ready           []*cell
-	first           int
-	parked          int
-	unpark          sync.Cond
-	summoned, ended bool
+	ready         []*cell
+	first         int
+	parked        int
+	unpark        sync.Cond
+	waking, ended bool
 }
 
 // start runs an actor, which the caller owns, in another goroutine.
@@ -55,15 +55,15 @@ func (all *executors) start(c *cell) {
 	all.group.Enter()
 	all.mutex.Lock()
 	all.ready = append(all.ready, c)
-	all.summon()
+	all.wake()
 	all.mutex.Unlock()
 }
 
-func (all *executors) summon() {
-	if all.summoned || len(all.ready) == 0 {
+func (all *executors) wake() {
+	if all.waking || len(all.ready) == 0 {
 		return
 	}
-	if all.summoned = true; all.parked == 0 {
+	if all.waking = true; all.parked == 0 {
 		go all.work()
 	} else {
 		all.parked--
@@ -71,17 +71,17 @@ func (all *executors) summon() {
 	}
 }
 
-// work runs ready actors in a goroutine that was summoned.
+// work runs ready actors in a goroutine that was woken.
 func (all *executors) work() {
 	var m *meter
 	defer func() { all.meters.release(m) }()
 	for all.mutex.Lock(); ; all.unpark.Wait() {
-		for all.summoned = false; len(all.ready) > 0; all.mutex.Lock() {
+		for all.waking = false; len(all.ready) > 0; all.mutex.Lock() {
 			c := all.ready[all.first]
 			if all.first++; 2*all.first >= len(all.ready) {
 				all.ready, all.first = all.ready[:copy(all.ready, all.ready[all.first:])], 0
 			}
-			all.summon()
+			all.wake()
 			all.mutex.Unlock()
 			if m == nil {
 				m = all.meters.take()
@@ -244,12 +244,12 @@ func (c *cell) beforeBlocking() {
 }
 
 // begin begins the handler of a message. number is its type.
-func (e *executor) begin(ctx *Context, l *letter, number int) *Context {
+func (e *executor) begin(ctx *Context, env *envelope, number int) *Context {
 	e.meter.show(ctx.cell, ctx.trace, number)
 	if ctx.cell.executor.Load() != e {
 		ctx.cell.executor.Store(e)
 	}
-	ctx.letter, e.handling = l, ctx
+	ctx.envelope, e.handling = env, ctx
 	return ctx
 }
 
@@ -278,14 +278,14 @@ func (c *Context) isUnchanged() bool {
 }
 
 // end ends the handler that runs. It returns its message if that is a direct one, and nil otherwise.
-func (e *executor) end() (direct *letter) {
+func (e *executor) end() (direct *envelope) {
 	ctx := e.handling
 	if ctx.direct {
-		direct = ctx.letter
+		direct = ctx.envelope
 	}
 	if e.meter.timed {
 		e.meter.record(ctx.cell)
 	}
-	ctx.letter, e.handling, e.meter.words.actor = nil, nil, 0
+	ctx.envelope, e.handling, e.meter.words.actor = nil, nil, 0
 	return direct
 }

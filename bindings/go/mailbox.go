@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// letter is a message for a handler.
-type letter struct {
+// envelope is a message for a handler.
+type envelope struct {
 	// message is the object of a direct message or of a timer; nil if the message is only encoded.
 	message any
 	// from and state are set for a direct message. state is that of the receiver at the time of sending.
@@ -17,12 +17,12 @@ type letter struct {
 	// size is that of a direct message in bytes. mutable is true if its handler could change it.
 	size    uint16
 	mutable bool
-	// hasStep is true if a step of the limit of the process is reserved until it leaves the mailbox.
-	hasStep bool
+	// hasBlock is true if a block of the limit of the process is reserved until it leaves the mailbox.
+	hasBlock bool
 }
 
-// load returns what a letter adds to a count of letters: their number is in the low half, and their bytes in the high half.
-func (l *letter) load() uint64 { return uint64(l.size)<<32 | 1 }
+// load returns what an envelope adds to a count of envelopes: their number is in the low half, and their bytes in the high half.
+func (env *envelope) load() uint64 { return uint64(env.size)<<32 | 1 }
 
 // source is where a direct message comes from. It is never changed, so all messages of a handler can share it.
 type source struct {
@@ -47,12 +47,12 @@ func (from *source) handle() uintptr {
 // chunkSize makes a chunk fill a size class of the allocator.
 const chunkSize = 63
 
-// chunk is a part of a direct mailbox. It holds its letters by value and is reused, because allocations are the largest
+// chunk is a part of a direct mailbox. It holds its envelopes by value and is reused, because allocations are the largest
 // cost of a message. An idle actor has no chunk.
 type chunk struct {
 	next          *chunk
 	read, written int32
-	letters       [chunkSize]letter
+	envelopes     [chunkSize]envelope
 }
 
 var chunks = sync.Pool{New: func() any { return new(chunk) }}
@@ -60,13 +60,13 @@ var chunks = sync.Pool{New: func() any { return new(chunk) }}
 // arrivals are the direct messages that senders have added.
 type arrivals struct{ first, last *chunk }
 
-// add returns a new, empty letter at the end.
-func (a *arrivals) add() *letter {
+// add returns a new, empty envelope at the end.
+func (a *arrivals) add() *envelope {
 	if a.last == nil || a.last.written == chunkSize {
 		a.grow()
 	}
 	a.last.written++
-	return &a.last.letters[a.last.written-1]
+	return &a.last.envelopes[a.last.written-1]
 }
 
 func (a *arrivals) grow() {
@@ -79,11 +79,11 @@ func (a *arrivals) grow() {
 	a.last = more
 }
 
-// backlog are the direct messages that the owner of an actor has taken.
-type backlog struct{ first *chunk }
+// taken are the direct messages that the owner of an actor has taken.
+type taken struct{ first *chunk }
 
-// take moves all arrivals to the end. A backlog is mostly empty then.
-func (b *backlog) take(arrived *arrivals) {
+// take moves all arrivals to the end. The list is mostly empty then.
+func (b *taken) take(arrived *arrivals) {
 	if arrived.first == nil {
 		return
 	}
@@ -94,26 +94,26 @@ func (b *backlog) take(arrived *arrivals) {
 	*end, *arrived = arrived.first, arrivals{}
 }
 
-// front returns the first letter; nil if there is none.
-func (b *backlog) front() *letter {
+// front returns the first envelope; nil if there is none.
+func (b *taken) front() *envelope {
 	if b.first == nil {
 		return nil
 	}
-	return &b.first.letters[b.first.read]
+	return &b.first.envelopes[b.first.read]
 }
 
-// pop removes the first letter.
-func (b *backlog) pop() {
+// pop removes the first envelope.
+func (b *taken) pop() {
 	if b.first.read++; b.first.read == b.first.written {
 		b.shrink()
 	}
 }
 
-func (b *backlog) shrink() {
+func (b *taken) shrink() {
 	first := b.first
-	used := first.letters[:first.written]
+	used := first.envelopes[:first.written]
 	for i := range used { // so that the messages can be freed
-		used[i] = letter{}
+		used[i] = envelope{}
 	}
 	b.first, first.next, first.read, first.written = first.next, nil, 0, 0
 	chunks.Put(first)
@@ -160,18 +160,18 @@ func (b *burst) check(now uint32) {
 
 // inbox is the part of an actor that other goroutines write. Its mutex guards the fields.
 //
-// The goroutine that sets busy owns the actor, and must run it or pass it on. The owner moves all arrived letters to its
-// backlog at once, so it rarely needs the mutex.
+// The goroutine that sets busy owns the actor, and must run it or pass it on. The owner moves all arrived envelopes to its
+// own list at once, so it rarely needs the mutex.
 type inbox struct {
 	sync.Mutex
 	arrived arrivals
 	// given are deliveries that the owner has not seen yet.
 	given *deliveries
-	// accepted counts all direct messages, and removed those that are known to be handled: see letter.load.
+	// accepted counts all direct messages, and removed those that are known to be handled: see envelope.load.
 	accepted, removed uint64
 	// capacity is the number of direct messages that may wait behind the first one. size limits their bytes.
 	capacity, size uint32
-	// unreserved are the bytes since the last step.
+	// unreserved are the bytes since the last block.
 	unreserved   uint16
 	burst        burst
 	busy, closed bool

@@ -22,7 +22,7 @@ const waitsForOther = ^uint64(0)
 
 // meterWords are the words of a meter, in the memory of the engine.
 type meterWords struct {
-	actor, step       uint64
+	actor, sequence   uint64
 	trace             [16]byte
 	waits, wantsStack uint64
 	_                 [2]uint64
@@ -51,9 +51,9 @@ type meter struct {
 	// The mutex guards the other fields. Other goroutines use the words only with it.
 	mutex  sync.Mutex
 	closed bool
-	// waits counts the open waits of the handler with the step waitStep.
-	waits    int
-	waitStep uint64
+	// waits counts the open waits of the handler with the sequence waitSequence.
+	waits        int
+	waitSequence uint64
 }
 
 // meters are those of one system.
@@ -137,7 +137,7 @@ func (m *meter) show(c *cell, trace *Trace, number int) {
 // advance shows the next handler of a series. number is the type of its message.
 func (m *meter) advance(number int) {
 	w := m.words
-	w.step, w.waits = (w.step>>32+1)<<32|uint64(uint32(number)), 0
+	w.sequence, w.waits = (w.sequence>>32+1)<<32|uint64(uint32(number)), 0
 }
 
 // count counts a message. It returns true if its handler must be timed.
@@ -178,8 +178,8 @@ func (c *cell) reportBacklog(least int64) {
 
 // wait is the time in which a handler waits in a call of Motet. The zero value is that of other code, and does nothing.
 type wait struct {
-	meter *meter
-	step  uint64
+	meter    *meter
+	sequence uint64
 }
 
 // handlerKey finds the Context from which a context is derived.
@@ -202,13 +202,13 @@ func beginWait(ctx context.Context) wait {
 	if m.closed {
 		return wait{}
 	}
-	step := atomic.LoadUint64(&m.words.step)
-	if m.waitStep != step {
-		m.waitStep, m.waits = step, 0
+	sequence := atomic.LoadUint64(&m.words.sequence)
+	if m.waitSequence != sequence {
+		m.waitSequence, m.waits = sequence, 0
 	}
 	m.waits++
 	m.words.waits = waitsForOther
-	return wait{m, step}
+	return wait{m, sequence}
 }
 
 // meterOf returns the meter if the executor runs a handler with this context; else nil. e may be nil.
@@ -227,7 +227,7 @@ func (e *executor) meterOf(ctx *Context) *meter {
 // isShown returns whether the handler still runs and waits. The caller holds the mutex of the meter.
 func (w wait) isShown() bool {
 	m := w.meter
-	return !m.closed && m.waits > 0 && m.waitStep == w.step && atomic.LoadUint64(&m.words.step) == w.step
+	return !m.closed && m.waits > 0 && m.waitSequence == w.sequence && atomic.LoadUint64(&m.words.sequence) == w.sequence
 }
 
 // isFor names the ask of the engine that the handler waits for.

@@ -64,7 +64,7 @@ func (r *Ref) use() (uintptr, error) {
 		return 0, r.check()
 	}
 	if r.ask != nil {
-		if err := r.ask.handOver(); err != nil {
+		if err := r.ask.promote(); err != nil {
 			return 0, err
 		}
 	}

@@ -117,7 +117,7 @@ func (p *actorRunner) finish() {
 	s.asks.close()
 	s.executors.end()
 	for _, c := range s.allCells() {
-		c.recall()
+		c.revoke()
 	}
 	s.awaitClosed()
 	s.failure = takeError(raw.System_wait(s.handle, -1))
@@ -197,9 +197,9 @@ func (p *actorRunner) dispatch(filled *batch, count int) (alone *cell) {
 			if c := p.system.cell(first.correlation); c != nil {
 				c.cancel()
 			}
-		case int32(raw.DELIVERY_RECALL):
+		case int32(raw.DELIVERY_REVOKE):
 			if c := p.system.cell(first.correlation); c != nil {
-				c.recall()
+				c.revoke()
 			}
 		case int32(raw.DELIVERY_TASK), int32(raw.DELIVERY_LEASE), int32(raw.DELIVERY_DISCOVERY):
 			p.system.requests.begin(p.system, first, arena)

@@ -9,15 +9,15 @@ import (
 // Stash keeps the current message for later. It returns ErrMailboxFull if the stash is full. Stashed messages
 // survive a restart, and become dead letters when the actor stops. Call it only inside a handler.
 func (c *Context) Stash() error {
-	if c.letter == nil {
+	if c.envelope == nil {
 		return &Error{Code: CodeInvalidState, Message: "Stash after the handler has returned"}
 	}
 	var number int
 	var bytes []byte
-	if c.letter.message == nil {
+	if c.envelope.message == nil {
 		number, bytes = int(c.record.number), c.data()
 	} else {
-		own, data, err := c.System().encode(c.letter.message)
+		own, data, err := c.System().encode(c.envelope.message)
 		if err != nil {
 			return err
 		}

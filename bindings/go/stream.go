@@ -150,7 +150,7 @@ func (r *reader) receive(got answer) {
 	if got.kind != int32(raw.DELIVERY_ITEM) {
 		close(r.over)
 	}
-	nudge(r.changed)
+	wake(r.changed)
 }
 
 // leave ends the stream for the program. A timeout comes behind what has arrived.
@@ -164,7 +164,7 @@ func (r *reader) leave(cause Code) {
 	}
 	r.mutex.Unlock()
 	if first {
-		nudge(r.changed)
+		wake(r.changed)
 		r.target.system.cancelAsk(r.correlation, cause)
 	}
 }
@@ -207,8 +207,8 @@ func (r *reader) take() (first answer, left Code) {
 	return first, r.left
 }
 
-// nudge puts an item into a channel, unless it has one.
-func nudge(channel chan struct{}) {
+// wake puts an item into a channel, unless it has one.
+func wake(channel chan struct{}) {
 	select {
 	case channel <- struct{}{}:
 	default:
@@ -231,7 +231,7 @@ func (c *Context) ReplyStream(produce func(ctx context.Context, send func(item a
 	switch {
 	case produce == nil:
 		return errNilFunction("ReplyStream")
-	case c.letter == nil:
+	case c.envelope == nil:
 		return &Error{Code: CodeInvalidState, Message: "ReplyStream after the handler has returned"}
 	case c.call == nil:
 		return ErrUnhandled

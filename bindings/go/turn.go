@@ -13,8 +13,8 @@ type deliveries struct {
 	batch   *batch
 	records []*delivery
 	handled int
-	// letter is that of the delivery which is being handled.
-	letter letter
+	// envelope is that of the delivery which is being handled.
+	envelope envelope
 	// members are the messages that the handler has taken with Batch.
 	members []BatchMember[any]
 	// unwatched are the paths of the actors whose Terminated is dropped, if it is among the records.
@@ -33,8 +33,8 @@ func (c *cell) give(given *deliveries) bool {
 	return idle
 }
 
-// claim makes the caller the owner of an idle actor. It returns false if the actor is busy.
-func (c *cell) claim() bool {
+// acquire makes the caller the owner of an idle actor. It returns false if the actor is busy.
+func (c *cell) acquire() bool {
 	c.inbox.Lock()
 	defer c.inbox.Unlock()
 	idle := !c.inbox.busy
@@ -42,10 +42,10 @@ func (c *cell) claim() bool {
 	return idle
 }
 
-// recall makes an idle actor read its state. The calling goroutine does this itself, because it needs no handler. A busy
+// revoke makes an idle actor read its state. The calling goroutine does this itself, because it needs no handler. A busy
 // actor reads its state before it becomes idle.
-func (c *cell) recall() {
-	if c.claim() && c.run(nil, 0) {
+func (c *cell) revoke() {
+	if c.acquire() && c.run(nil, 0) {
 		c.self.system.executors.start(c)
 	}
 }
@@ -132,7 +132,7 @@ func (c *cell) refill(seen uint32) bool {
 		}
 		c.waiting.take(&in.arrived)
 	}
-	// A recall, or the end of the system, has no effect while the actor is busy. So this looks at both once more.
+	// A REVOKE, or the end of the system, has no effect while the actor is busy. So this looks at both once more.
 	busy := c.self.system.closed.Load() || c.deliveries != nil ||
 		c.hasTurn && (c.waiting.first != nil || c.readState() != seen || seen&stateFull != 0)
 	if in.busy = busy; !busy && in.reported {
@@ -183,36 +183,36 @@ func (c *cell) abandon() {
 // runDirect handles the first direct message. It continues with those of the same source, up to most in all, while nothing
 // else needs attention. state is that on which the caller has acted. It returns the number of messages.
 func (c *cell) runDirect(e *executor, most int, state uint32) int {
-	l := c.waiting.front()
-	from, ctx := l.from, e.contextFor(c, l.from)
+	env := c.waiting.front()
+	from, ctx := env.from, e.contextFor(c, env.from)
 	if c.inbox.access == byKey && raw.Direct_may_act(c.self.handle) == 0 { // The context exists, so a later CANCEL ends it.
 		c.complete(CodeOk, "")
 		return 0
 	}
 	if from.ask != nil {
 		if refusal := from.ask.begin(); refusal != CodeOk {
-			c.deadLetter(l, refusal)
-			c.remove(l)
+			c.deadLetter(env, refusal)
+			c.remove(env)
 			return 1
 		}
 	}
 	s, live, closed := c.self.system, c.state, &c.self.system.closed // Senders write near these fields.
-	m, known := e.meter, s.recentType(l.message)
-	e.begin(ctx, l, known.number)
+	m, known := e.meter, s.recentType(env.message)
+	e.begin(ctx, env, known.number)
 	c.unreported = true
 	if c.deliveries != nil || state&(stateFull|stateFenced) != 0 {
 		most = 1
 	}
 	for count := 1; ; count++ {
-		message := l.message
-		if l.mutable {
-			message = s.forHandler(l)
+		message := env.message
+		if env.mutable {
+			message = s.forHandler(env)
 		}
 		if m.count(c, from.ask != nil) {
 			m.startTiming(c)
 		}
 		if err := c.receive(ctx, message); err != nil && !ctx.isExcused(err) {
-			code, text := c.outcome(l, err)
+			code, text := c.outcome(env, err)
 			c.ended(e, code, text)
 			return count
 		}
@@ -220,9 +220,9 @@ func (c *cell) runDirect(e *executor, most int, state uint32) int {
 			from.ask.handled()
 			c.startProducers()
 		}
-		c.remove(l)
-		l = c.waiting.front()
-		if l == nil || l.from != from || count == most || c.unstashed || !ctx.isUnchanged() ||
+		c.remove(env)
+		env = c.waiting.front()
+		if env == nil || env.from != from || count == most || c.unstashed || !ctx.isUnchanged() ||
 			live.Load() != state || closed.Load() {
 			e.end()
 			return count
@@ -230,30 +230,30 @@ func (c *cell) runDirect(e *executor, most int, state uint32) int {
 		if m.timed {
 			m.record(c)
 		}
-		if known.word != typeWord(l.message) {
-			known = s.recentType(l.message)
+		if known.word != typeWord(env.message) {
+			known = s.recentType(env.message)
 		}
-		ctx.letter = l
+		ctx.envelope = env
 		m.advance(known.number)
 	}
 }
 
 // outcome returns the result of the handler of a direct message. A code other than CodeOk means that the actor failed.
-func (c *cell) outcome(l *letter, err error) (Code, string) {
+func (c *cell) outcome(env *envelope, err error) (Code, string) {
 	if err == ErrUnhandled {
-		c.deadLetter(l, CodeUnhandled)
+		c.deadLetter(env, CodeUnhandled)
 	} else if err != nil {
 		return failureOf(err)
 	}
 	return CodeOk, ""
 }
 
-// remove removes l, the first direct message, which makes room for another.
-func (c *cell) remove(l *letter) {
-	if l.hasStep {
+// remove removes env, the first direct message, which makes room for another.
+func (c *cell) remove(env *envelope) {
+	if env.hasBlock {
 		raw.Direct_release(c.self.handle)
 	}
-	load := l.load()
+	load := env.load()
 	c.waiting.pop()
 	c.handled.Add(load)
 }
@@ -274,8 +274,8 @@ func (c *cell) interruption(reason any) (Code, string) {
 func (c *cell) ended(e *executor, code Code, text string) {
 	defer c.startProducers()
 	ctx := e.handling
-	l := e.end()
-	if l == nil {
+	env := e.end()
+	if env == nil {
 		ctx.step.dropIfInterrupted(ctx)
 		c.deliveries.endHandler(ctx, code, text)
 		if code == CodeOk {
@@ -287,15 +287,15 @@ func (c *cell) ended(e *executor, code Code, text string) {
 		return
 	}
 	if code != CodeOk {
-		c.fail(l, code, text)
+		c.fail(env, code, text)
 	}
-	c.remove(l)
+	c.remove(env)
 }
 
 // fail returns the turn to the engine after the handler of a direct message has failed.
-func (c *cell) fail(l *letter, code Code, text string) {
+func (c *cell) fail(env *envelope, code Code, text string) {
 	handled := c.endTurn()
-	c.encoded(l, func(sender uintptr, number int, data []byte) {
-		raw.Direct_fail(c.self.system.dispatcher, c.number, handled, int(code), escapeNul(text), sender, number, data, l.from.trace.bytes())
+	c.encoded(env, func(sender uintptr, number int, data []byte) {
+		raw.Direct_fail(c.self.system.dispatcher, c.number, handled, int(code), escapeNul(text), sender, number, data, env.from.trace.bytes())
 	})
 }

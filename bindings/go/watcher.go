@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// watchInterval is the time between two looks at the meters.
+	// watchInterval is the time between two ticks, each of which reads the meters.
 	watchInterval = 250 * time.Millisecond
 	// profilePause is the least time between two profiles. It is also profileShare times as long as the last one took.
 	profilePause = 3 * time.Second
@@ -22,9 +22,9 @@ const (
 	profileDepth = 32
 )
 
-// watched is what the watcher knows about the handler of a meter. Each number is a step.
+// watched is what the watcher knows about the handler of a meter. Each number is a sequence.
 type watched struct {
-	// seen ran at the last look.
+	// seen ran at the last tick.
 	seen uint64
 	// stack is that of the handler profiled, which ran at the last profile.
 	profiled  uint64
@@ -48,12 +48,12 @@ func (s *System) watchHandlers() {
 		case <-s.done:
 			return
 		case <-ticker.C:
-			w.look()
+			w.tick()
 		}
 	}
 }
 
-func (w *handlerWatcher) look() {
+func (w *handlerWatcher) tick() {
 	var slow []*meter
 	lacksStack := false
 	for _, m := range w.system.executors.meters.all() {
@@ -94,8 +94,8 @@ func (m *meter) slowActor() uint64 {
 	if m.closed {
 		return 0
 	}
-	if step := atomic.LoadUint64(&m.words.step); step != m.watched.seen {
-		m.watched = watched{seen: step}
+	if sequence := atomic.LoadUint64(&m.words.sequence); sequence != m.watched.seen {
+		m.watched = watched{seen: sequence}
 		return 0
 	}
 	return atomic.LoadUint64(&m.words.actor)

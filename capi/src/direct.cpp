@@ -17,7 +17,7 @@ using namespace motet::capi;
 static_assert(MOTET_DIRECT_OPEN == DirectState::kOpen && MOTET_DIRECT_MAIL == DirectState::kMail &&
               MOTET_DIRECT_INTERRUPTED == DirectState::kInterrupted && MOTET_DIRECT_FULL == DirectState::kFull &&
               MOTET_DIRECT_FENCED == DirectState::kFenced && MOTET_DIRECT_SIZE == motet::kHeavy &&
-              MOTET_DIRECT_STEP == motet::kCountStep);
+              MOTET_DIRECT_BLOCK == motet::kCountStep);
 
 // Returns the cell of an actor that accepts direct messages, and nullptr for every other reference.
 static motet::Cell *direct_cell(const motet_ref_t *actor) {
@@ -146,9 +146,9 @@ int32_t motet_direct_dead_letter(const motet_ref_t *actor, int32_t cause, const 
         return MOTET_E_INVALID;
     }
     return with_direct_message(actor, sender, type, data, size, trace, trace_size,
-                               [&](motet::Cell &cell, motet::Envelope *letter) {
+                               [&](motet::Cell &cell, motet::Envelope *message) {
                                    return cell.polled()->dispatcher().refuse_direct(
-                                       cell, letter, static_cast<Code>(cause), reason == nullptr ? "" : reason);
+                                       cell, message, static_cast<Code>(cause), reason == nullptr ? "" : reason);
                                });
 }
 

@@ -146,9 +146,9 @@ int64_t motet_dispatcher_await(motet_dispatcher_t *dispatcher, motet_batch_t *ba
 int32_t motet_dispatcher_complete(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t handled, int32_t code,
                                   const char *message) {
     return with(dispatcher, [&](PolledDispatcher &found) -> int32_t {
-        const Result<bool> lent =
+        const Result<bool> delegated =
             found.complete(actor, handled, static_cast<Code>(code), message == nullptr ? "" : message);
-        return lent.ok() ? int32_t{lent.value()} : to_number(lent.status().code());
+        return delegated.ok() ? int32_t{delegated.value()} : to_number(delegated.status().code());
     });
 }
 

@@ -11,12 +11,12 @@
 using motet::MeterWords;
 using namespace motet::capi;
 
-static_assert(sizeof(MeterWords) == 8 * MOTET_METER_WORDS && offsetof(MeterWords, step) == 8 * MOTET_METER_STEP &&
+static_assert(sizeof(MeterWords) == 8 * MOTET_METER_WORDS && offsetof(MeterWords, step) == 8 * MOTET_METER_SEQUENCE &&
               offsetof(MeterWords, trace) == 8 * MOTET_METER_TRACE &&
               offsetof(MeterWords, waits) == 8 * MOTET_METER_WAITS &&
               offsetof(MeterWords, wants_stack) == 8 * MOTET_METER_WANTS_STACK &&
               offsetof(MeterWords, rows) == 8 * MOTET_METER_ROWS && sizeof(MeterWords::Row) == 8 * MOTET_METER_ROW &&
-              MOTET_METER_BACKLOG_STEP == motet::TopActors::kBacklog);
+              MOTET_METER_BACKLOG_INTERVAL == motet::TopActors::kBacklog);
 
 // These return nullptr for what belongs to the parent of this forked process, whose locks can be held for ever.
 static motet::Meter *to_meter(uint64_t meter) {
@@ -56,9 +56,9 @@ void motet_meter_record(uint64_t meter, const motet_ref_t *actor, int64_t durati
     }
 }
 
-void motet_meter_describe(uint64_t meter, uint64_t step, const char *stack) {
+void motet_meter_describe(uint64_t meter, uint64_t sequence, const char *stack) {
     if (to_meter(meter) != nullptr && stack != nullptr) {
-        (void)motet::if_memory_allows([&] { to_meter(meter)->describe(step, stack); });
+        (void)motet::if_memory_allows([&] { to_meter(meter)->describe(sequence, stack); });
     }
 }
 

@@ -85,10 +85,10 @@ static int32_t complete(polled_t *polled, uint64_t actor, int64_t handled) {
     return motet_dispatcher_complete(polled->dispatcher, actor, handled, MOTET_OK, NULL);
 }
 
-/* Answers RECALL and TURN as a language without waiting direct messages does. Returns the next other delivery. */
+/* Answers REVOKE and TURN as a language without waiting direct messages does. Returns the next other delivery. */
 static const motet_delivery_t *skip_turns(polled_t *polled) {
     const motet_delivery_t *got = NULL;
-    while ((got = ready(polled)) != NULL && (got->kind == MOTET_DELIVERY_RECALL || got->kind == MOTET_DELIVERY_TURN)) {
+    while ((got = ready(polled)) != NULL && (got->kind == MOTET_DELIVERY_REVOKE || got->kind == MOTET_DELIVERY_TURN)) {
         const bool is_turn = got->kind == MOTET_DELIVERY_TURN;
         (void)complete(polled, is_turn ? got->actor : got->correlation, is_turn ? 1 : 0);
     }

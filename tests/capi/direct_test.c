@@ -31,10 +31,10 @@ static void complete_until_lent(polled_t *polled) {
     }
 }
 
-/* Expects a RECALL, and returns the turn. */
+/* Expects a REVOKE, and returns the turn. */
 static void expect_recall(polled_t *polled) {
     const motet_delivery_t *got = next(polled);
-    CHECK(got->kind == MOTET_DELIVERY_RECALL && got->correlation == ACTOR);
+    CHECK(got->kind == MOTET_DELIVERY_REVOKE && got->correlation == ACTOR);
     CHECK_CODE(0, motet_dispatcher_poll(polled->dispatcher, polled->batch, 1, 0));
     CHECK_CODE(MOTET_OK, complete(polled, 0));
 }
@@ -155,7 +155,7 @@ static void a_full_direct_mailbox_refuses_all_messages_until_there_is_room(void)
                motet_direct_dead_letter(actor, MOTET_E_GATED, NULL, NULL, polled.type, NULL, 0, NULL, 0));
     CHECK_CODE(MOTET_E_MAILBOX_FULL,
                motet_direct_dead_letter(actor, MOTET_E_MAILBOX_FULL, NULL, NULL, polled.type, NULL, 0, NULL, 0));
-    CHECK_CODE(MOTET_DELIVERY_RECALL, next(&polled)->kind);
+    CHECK_CODE(MOTET_DELIVERY_REVOKE, next(&polled)->kind);
     CHECK((state_of(actor) & MOTET_DIRECT_FULL) != 0);
     CHECK_CODE(MOTET_E_MAILBOX_FULL, tell(actor, polled.type, NULL));
     CHECK_CODE(MOTET_E_TIMEOUT, motet_ref_wait_writable(actor, 1, 0));
@@ -189,7 +189,7 @@ static void a_language_that_stands_still_during_a_loan_is_stalled(void) {
     polled_t polled = begin();
     motet_ref_t *actor = spawn_lent(&polled);
     CHECK_SOON(motet_system_stall_time(polled.system, "polled") > 0);
-    CHECK_CODE(MOTET_DELIVERY_RECALL, next(&polled)->kind);
+    CHECK_CODE(MOTET_DELIVERY_REVOKE, next(&polled)->kind);
     CHECK_CODE(0, motet_system_stall_time(polled.system, "polled"));
     end(&polled);
     motet_ref_free(actor);

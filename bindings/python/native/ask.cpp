@@ -6,8 +6,8 @@
 namespace motet::python {
 
 static constexpr int64_t kMillisecond = 1'000'000;
-static constexpr int64_t kOldest = 1000 * kMillisecond;  // an older ask is handed over
-static constexpr int64_t kMargin = 30 * kMillisecond;  // three ticks: an ask is handed over so long before its timeout
+static constexpr int64_t kOldest = 1000 * kMillisecond;  // an older ask is promoted
+static constexpr int64_t kMargin = 30 * kMillisecond;  // three ticks: an ask is promoted so long before its timeout
 static constexpr int kDeepest = 16;                    // each ask looks at all direct ones that it inherits
 
 // Returns nanoseconds; 0 if the engine must take the ask, because its timeout is short or may be invalid.
@@ -93,16 +93,16 @@ Object AsksBase::send(SchedulerBase &scheduler, PyObject *target, PyObject *mess
     ask.deadline = ask.begun + (inherited < 0 ? nanoseconds : std::min(nanoseconds, inherited));
     ask.within = inherited < 0 ? nullptr : Py_NewRef(within);
     ask.depth = static_cast<uint8_t>(depth);
-    if (PySet_Add(young, made.get()) < 0) {
+    if (PySet_Add(pending, made.get()) < 0) {
         return Object();
     }
     Object code = CellBase::from(route.receiver.get())->push(std::move(route.copy), made.get(), trace);
     if (!code || code.get() == Py_None) {
-        PySet_Discard(young, made.get());
+        PySet_Discard(pending, made.get());
         return code;
     }
     if (scheduler.simulated) {  // only the engine has the time of the kit
-        return ask.hand_over() ? std::move(future) : Object();
+        return ask.promote() ? std::move(future) : Object();
     }
     if (!std::exchange(ticking, true) && !call_method(object(), constants.start_ticks)) {
         ticking = false;
@@ -117,14 +117,14 @@ bool AsksBase::add_reply(PyObject *future, PyObject *reply) {
            (PyList_Size(replies) > 1 || call_method(object(), constants.resume_soon));
 }
 
-Object AsksBase::hand_over_old(PyObject *all) {
-    const Object open(PySequence_List(young));
+Object AsksBase::promote_old(PyObject *all) {
+    const Object open(PySequence_List(pending));
     const int64_t now = now_on(CLOCK_MONOTONIC);
     for (Py_ssize_t i = 0; open && i < PyList_Size(open.get()); ++i) {
         Ask &ask = *Ask::from(PyList_GetItem(open.get(), i));
         const bool is_old = all == Py_True || now >= std::min(ask.begun + kOldest, ask.deadline - kMargin);
         const bool has_ended = ask.within && is_given_up(Object::share(ask.within).get());
-        if ((is_old || has_ended) && !ask.is_answered && !ask.hand_over()) {
+        if ((is_old || has_ended) && !ask.is_answered && !ask.promote()) {
             return Object();
         }
     }
@@ -133,7 +133,7 @@ Object AsksBase::hand_over_old(PyObject *all) {
 
 Object AsksBase::call_of(PyObject *sender) {
     Ask *ask = as_ask(sender);
-    if (ask && !ask->is_answered && !ask->hand_over()) {
+    if (ask && !ask->is_answered && !ask->promote()) {
         return Object();
     }
     return ask && ask->is_answered ? none() : Object::share(sender);
@@ -144,7 +144,7 @@ int32_t Ask::begin(const motet_ref_t *actor) {
     if (!ref && 16 * (coarse_now() - begun) < deadline - begun && !is_given_up(object())) {
         return MOTET_OK;
     }
-    return hand_over() ? motet_call_begin(actor, ref, type) : 1;
+    return promote() ? motet_call_begin(actor, ref, type) : 1;
 }
 
 Object Ask::answer(SchedulerBase &scheduler, PyObject *reply) {
@@ -163,15 +163,15 @@ Object Ask::answer(SchedulerBase &scheduler, PyObject *reply) {
     is_answered = true;
     assign(future, nullptr);
     assign(within, nullptr);
-    PySet_Discard(owner.young, object());
+    PySet_Discard(owner.pending, object());
     const bool is_passed_on = running.get() == loop && loop == owner.loop
                                   ? owner.add_reply(waiting.get(), own.get())
                                   : static_cast<bool>(call_method(asks, constants.settle, waiting.get(), own.get()));
     return is_passed_on ? Object::share(scheduler.accepted) : Object();
 }
 
-// An answered ask is handed over as one that has timed out. Further replies are then dead letters.
-bool Ask::hand_over() {
+// An answered ask is promoted as one that has timed out. Further replies are then dead letters.
+bool Ask::promote() {
     if (ref) {
         return true;
     }
@@ -187,7 +187,7 @@ bool Ask::hand_over() {
     }
     const Object held[] = {Object::share(object()), Object(std::exchange(future, nullptr)),
                            Object(std::exchange(within, nullptr))};
-    PySet_Discard(owner.young, object());
+    PySet_Discard(owner.pending, object());
     const int64_t elapsed = is_answered ? timeout : begun == 0 ? 0 : now_on(CLOCK_MONOTONIC) - begun;
     const Ask *outer_ask = as_ask(outer.get());
     motet_dispatcher_t *dispatcher = dispatcher_of(owner.dispatcher);

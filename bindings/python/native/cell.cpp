@@ -57,12 +57,12 @@ Object CellBase::push(Copy copy, PyObject *sender, PyObject *trace) {
         return Object(PyErr_NoMemory());
     }
     const int sum = (last ? unreserved : 0) + copy.size + MOTET_DIRECT_OVERHEAD;
-    const bool has_step = sum >= MOTET_DIRECT_STEP;
-    if (has_step && motet_direct_reserve(ref) != MOTET_OK) {
+    const bool has_block = sum >= MOTET_DIRECT_BLOCK;
+    if (has_block && motet_direct_reserve(ref) != MOTET_OK) {
         PyMem_Free(added);
         return refuse(MOTET_E_NO_MEMORY, copy, sender, trace);
     }
-    unreserved = static_cast<uint16_t>(sum % MOTET_DIRECT_STEP);
+    unreserved = static_cast<uint16_t>(sum % MOTET_DIRECT_BLOCK);
     *added = {last ? last->next : added,
               copy.message.release(),
               Py_NewRef(sender),
@@ -70,14 +70,14 @@ Object CellBase::push(Copy copy, PyObject *sender, PyObject *trace) {
               seen,
               copy.size,
               copy.changes,
-              has_step};
+              has_block};
     if (last) {
         last->next = added;
     }
     last = added;
     ++count;
     bytes += copy.size;
-    if (count % MOTET_METER_BACKLOG_STEP == 0) {
+    if (count % MOTET_METER_BACKLOG_INTERVAL == 0) {
         report_backlog();
     }
     SchedulerBase &owner = *SchedulerBase::from(scheduler);
@@ -92,7 +92,7 @@ bool CellBase::take(Object &context) {
     Object message(first->message), sender(first->sender), trace(first->trace);
     const Mutable changes = first->changes;
     bytes -= first->size;
-    if (first->has_step) {
+    if (first->has_block) {
         motet_direct_release(ref);
     }
     PyMem_Free(first);
@@ -208,7 +208,7 @@ Object CellBase::call_handler(PyObject *context, PyObject *message) {
 
 Object CellBase::release_ask(PyObject *sender) {
     if (Ask *ask = as_ask(sender); ask && !ask->is_answered) {
-        if (!ask->hand_over()) {
+        if (!ask->promote()) {
             return Object();
         }
         motet_direct_unanswered(ref, ask->ref);

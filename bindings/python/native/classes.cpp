@@ -88,7 +88,7 @@ static PyTypeObject *make_asks_class() {
     static PyMemberDef fields[] = {object_field("dispatcher", offsetof(AsksBase, dispatcher)),
                                    object_field("numbers", offsetof(AsksBase, numbers)),
                                    object_field("futures", offsetof(AsksBase, futures)),
-                                   object_field("young", offsetof(AsksBase, young)),
+                                   object_field("pending", offsetof(AsksBase, pending)),
                                    object_field("nobody", offsetof(AsksBase, nobody)),
                                    object_field("loop", offsetof(AsksBase, loop)),
                                    object_field("replies", offsetof(AsksBase, replies)),
@@ -96,7 +96,7 @@ static PyTypeObject *make_asks_class() {
                                    flag_field("ticking", offsetof(AsksBase, ticking)),
                                    {}};
     static PyMethodDef methods[] = {
-        method<&AsksBase::hand_over_old>("hand_over_old"), method<&AsksBase::call_of>("call_of"), {}};
+        method<&AsksBase::promote_old>("promote_old"), method<&AsksBase::call_of>("call_of"), {}};
     return AsksBase::make_class("motet._native.AsksBase", fields, methods);
 }
 

@@ -41,7 +41,7 @@ struct DirectMessage {
     uint32_t state;
     uint16_t size;  // bytes
     Mutable changes;
-    bool has_step;  // of motet_direct_reserve()
+    bool has_block;  // of motet_direct_reserve()
 };
 
 // A message that shares no mutable part with its sender.
@@ -95,15 +95,15 @@ struct RefBase : Instance<RefBase> {
     Object ask(PyObject *message, PyObject *timeout);
 };
 
-// The sender of the direct message of an ask. It is also a handle: its first use as one hands it over to the engine.
+// The sender of the direct message of an ask. It is also a handle: its first use as one promotes it to the engine.
 struct Ask : Instance<Ask> {
     PyObject *asks;
     PyObject *receiver;  // the cell that got the message
     PyObject *message_class;
     PyObject *loop;     // of the future
-    PyObject *future;   // nullptr: it was answered or handed over
-    PyObject *within;   // the handle of the call that it inherits; nullptr: none, or it was answered or handed over
-    motet_ref_t *ref;   // nullptr: it was not handed over
+    PyObject *future;   // nullptr: it was answered or promoted
+    PyObject *within;   // the handle of the call that it inherits; nullptr: none, or it was answered or promoted
+    motet_ref_t *ref;   // nullptr: it was not promoted
     int64_t begun;      // nanoseconds
     int64_t timeout;    // nanoseconds
     int64_t deadline;   // its own, or the inherited one
@@ -122,7 +122,7 @@ struct Ask : Instance<Ask> {
     // Completes the future. Returns None if the engine must take the reply, and otherwise its code.
     Object answer(SchedulerBase &scheduler, PyObject *reply);
     // Sets ref. Returns false after an exception.
-    bool hand_over();
+    bool promote();
     // Returns the result of motet_call_begin(), or a positive number after an exception.
     int32_t begin(const motet_ref_t *actor);
 };
@@ -131,7 +131,7 @@ struct AsksBase : Instance<AsksBase> {
     PyObject *dispatcher;
     PyObject *numbers;
     PyObject *futures;
-    PyObject *young;
+    PyObject *pending;
     PyObject *nobody;
     PyObject *loop;
     PyObject *replies;
@@ -139,7 +139,7 @@ struct AsksBase : Instance<AsksBase> {
     bool ticking;
 
     void each_object(auto visit) {
-        for (PyObject **field : {&dispatcher, &numbers, &futures, &young, &nobody, &loop, &replies}) {
+        for (PyObject **field : {&dispatcher, &numbers, &futures, &pending, &nobody, &loop, &replies}) {
             visit(*field);
         }
     }
@@ -151,7 +151,7 @@ struct AsksBase : Instance<AsksBase> {
     Object running_loop() const;
     // Returns false after an exception.
     bool add_reply(PyObject *future, PyObject *reply);
-    Object hand_over_old(PyObject *all);
+    Object promote_old(PyObject *all);
     Object call_of(PyObject *sender);
 };
 
@@ -167,7 +167,7 @@ struct CellBase : Instance<CellBase> {
     uint32_t capacity;
     uint32_t bytes;
     uint32_t most_bytes;
-    uint16_t unreserved;   // the bytes since the last step
+    uint16_t unreserved;   // the bytes since the last block
     uint8_t group;         // its row in a meter
     bool has_backlog : 1;  // as far as the engine knows
     bool ready : 1;        // it is in the list of its scheduler
@@ -259,7 +259,7 @@ struct SchedulerBase : Instance<SchedulerBase> {
     int64_t deadline;
     // For may_continue().
     int64_t early_deadline;
-    int64_t until_look;  // messages
+    int64_t until_check;  // messages
     int64_t stride;
     uint32_t misses;  // of variables
     bool yields;

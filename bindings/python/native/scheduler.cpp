@@ -7,7 +7,7 @@ namespace motet::python {
 
 static constexpr int kSlice = 64;                    // direct messages of one actor, before the next ready actor runs
 static constexpr int64_t kLongestRun = 5'000'000;    // nanoseconds, before the event loop runs other tasks
-static constexpr int64_t kLongestStride = 16;        // messages between two looks at the exact clock
+static constexpr int64_t kLongestStride = 16;        // messages between two readings of the exact clock
 static constexpr int64_t kLongestBacklog = 100'000;  // more messages than kLongestRun allows
 
 static bool is_sampled(PyObject *trace) {
@@ -22,11 +22,11 @@ Object SchedulerBase::start_clock() {
 bool SchedulerBase::is_past_deadline() const { return !simulated && coarse_now() > deadline; }
 
 bool SchedulerBase::may_continue() {
-    if (until_look == 0 && !yields) {
+    if (until_check == 0 && !yields) {
         yields = !simulated && now_on(CLOCK_MONOTONIC) > early_deadline;
-        until_look = stride = std::min(2 * stride, kLongestStride);
+        until_check = stride = std::min(2 * stride, kLongestStride);
     }
-    --until_look;
+    --until_check;
     return !yields;
 }
 
@@ -156,9 +156,9 @@ Object SchedulerBase::run_ready(PyObject *nanoseconds) {
     start_clock();
     early_deadline = now_on(CLOCK_MONOTONIC) + PyLong_AsLongLong(nanoseconds);
     yields = false;
-    until_look = stride = 1;
-    for (Py_ssize_t i = 0, size = PyList_Size(ready); i < size && until_look < kLongestBacklog; ++i) {
-        until_look += CellBase::from(PyList_GetItem(ready, i))->count;
+    until_check = stride = 1;
+    for (Py_ssize_t i = 0, size = PyList_Size(ready); i < size && until_check < kLongestBacklog; ++i) {
+        until_check += CellBase::from(PyList_GetItem(ready, i))->count;
     }
     Py_ssize_t next = 0;
     bool succeeded = true;
@@ -169,7 +169,7 @@ Object SchedulerBase::run_ready(PyObject *nanoseconds) {
         cell.ready = false;
         succeeded = cell.run_slice(simulated ? 1 : kSlice, context);
         if (!cell.ready) {  // it waits, and others must not use up its share
-            until_look = std::max<int64_t>(until_look - cell.count, 0);
+            until_check = std::max<int64_t>(until_check - cell.count, 0);
         }
         if (simulated || yields || is_past_deadline()) {
             break;

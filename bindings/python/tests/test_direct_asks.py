@@ -63,11 +63,11 @@ def dead_letters(system):
 
 
 def is_settled(system):
-    return not system._node.asks.young and not system._node.asks.futures
+    return not system._node.asks.pending and not system._node.asks.futures
 
 
 async def is_direct(target):
-    """A slow machine can hand an ask over, so it has several tries."""
+    """A slow machine can promote an ask, so it has several tries."""
     return any([await target.ask(NOTE, PATIENCE) is NOTE for _ in range(3)])
 
 
@@ -291,7 +291,7 @@ def test_a_reply_after_the_timeout_of_a_blocked_loop_is_late():
 def test_an_old_ask_is_handed_over_and_answered():
     async def main(system):
         async def slow(context, message):
-            await until(lambda: system._node.asks.futures, "the hand-over")
+            await until(lambda: system._node.asks.futures, "the promotion")
             context.reply(message)
 
         assert await system.spawn(slow).ask(NOTE, PATIENCE) == NOTE
@@ -325,7 +325,7 @@ def test_a_close_fails_the_asks_of_all_loops():
         asks = [asyncio.create_task(failure_of(target.ask(NOTE, PATIENCE)))]
         asks.append(asyncio.create_task(asyncio.to_thread(asyncio.run, failure_of(target.ask(NOTE, PATIENCE)))))
         await until(
-            lambda: len(kept) == 2 and len(system._node.asks.young) + len(system._node.asks.futures) == 2, "both asks"
+            lambda: len(kept) == 2 and len(system._node.asks.pending) + len(system._node.asks.futures) == 2, "both asks"
         )
         with pytest.raises(motet.TimeoutError):
             await system.close(0.05)

@@ -260,9 +260,9 @@ def test_polling_lets_the_thread_run_that_brings_work():
         props = _native.props_new_polled(dispatcher, 1)
         assert _native.dispatcher_take(dispatcher, batch, 1, 1) == ([], [], [])
         other = in_thread(lambda: _native.system_spawn(node.handle, props, None, None))
-        claims, answers, tasks = _native.dispatcher_take(dispatcher, batch, 1, 60_000)
+        checkouts, answers, tasks = _native.dispatcher_take(dispatcher, batch, 1, 60_000)
         other.join()
-        assert [number for number, _ in claims] == [1] and claims[0][1][0][0] == _native.TYPE_PRE_START
+        assert [number for number, _ in checkouts] == [1] and checkouts[0][1][0][0] == _native.TYPE_PRE_START
         assert answers == [] and tasks == []
         _native.dispatcher_close(dispatcher)
         assert _native.dispatcher_take(dispatcher, batch, 1, 60_000) is None

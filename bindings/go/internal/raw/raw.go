@@ -1832,7 +1832,7 @@ const DELIVERY_LEASE int = 5
 const DELIVERY_DISCOVERY int = 6
 const DELIVERY_CANCEL int = 7
 const DELIVERY_TURN int = 8
-const DELIVERY_RECALL int = 9
+const DELIVERY_REVOKE int = 9
 const DELIVERY_ITEM int = 10
 func Dispatcher_wakeup(arg1 uintptr) {
 	_swig_i_0 := arg1
@@ -2083,7 +2083,7 @@ const DIRECT_INTERRUPTED int = 4
 const DIRECT_FULL int = 8
 const DIRECT_FENCED int = 16
 const DIRECT_SIZE int = 1024
-const DIRECT_STEP int = 16384
+const DIRECT_BLOCK int = 16384
 const DIRECT_OVERHEAD int = 64
 func Direct_actor(arg1 uintptr, arg2 uintptr) (_swig_ret uint64) {
 	var swig_r uint64
@@ -2270,7 +2270,7 @@ func Direct_fail(arg1 uintptr, arg2 uint64, arg3 int64, arg4 int, arg5 string, a
 }
 
 const METER_ACTOR int = 0
-const METER_STEP int = 1
+const METER_SEQUENCE int = 1
 const METER_TRACE int = 2
 const METER_WAITS int = 4
 const METER_WANTS_STACK int = 5
@@ -2287,7 +2287,7 @@ func _swig_getMETER_WAITING() (_swig_ret int) {
 }
 
 var METER_WAITING int = _swig_getMETER_WAITING()
-const METER_BACKLOG_STEP int = 64
+const METER_BACKLOG_INTERVAL int = 64
 func Meter_open(arg1 uintptr) (_swig_ret uint64) {
 	var swig_r uint64
 	_swig_i_0 := arg1

@@ -22,13 +22,13 @@ from motet._runtime.scheduler import Scheduler
 # type (0 for a TURN), sender, payload, trace context, arrival, self (with the first signal of an actor only), flags
 Delivery: TypeAlias = tuple[int, RefHandle | None, bytes, bytes | None, int, RefHandle | None, int]
 # actor, its deliveries in order
-Claim: TypeAlias = tuple[int, list[Delivery]]
+Checkout: TypeAlias = tuple[int, list[Delivery]]
 # correlation, kind, type or code, sender, payload or error text
 Answer: TypeAlias = tuple[int, int, int, RefHandle | None, bytes]
 # kind, type, number, payload
 Request: TypeAlias = tuple[int, int, int, bytes]
 # The result of one poll.
-Polled: TypeAlias = tuple[list[Claim], list[Answer], list[Request]]
+Polled: TypeAlias = tuple[list[Checkout], list[Answer], list[Request]]
 # Of a handler that has not returned None: its context, context variables, result and exception.
 Outcome: TypeAlias = tuple[Context, contextvars.Context | None, Any, BaseException | None]
 
@@ -91,8 +91,8 @@ class AsksBase:
     # Of the asks that the engine knows, by their correlation numbers. Each has its number as the attribute
     # `correlation`.
     futures: dict[int, asyncio.Future[Any]]
-    # The open asks that the engine does not know. The first use of one as a handle hands it over.
-    young: set[RefHandle]
+    # The open asks that the engine does not know. The first use of one as a handle promotes it.
+    pending: set[RefHandle]
     # Stands for an ask that the engine has refused, because the system is closed.
     nobody: RefHandle
     # Of the system.
@@ -101,11 +101,11 @@ class AsksBase:
     loop_names_thread: bool
     # The direct replies for tasks of that loop. The first one calls resume_soon().
     replies: list[tuple[asyncio.Future[Any], Any]]
-    # The event loop is going to call hand_over_old().
+    # The event loop is going to call promote_old().
     ticking: bool
-    # Hands over the young asks that are a second old, near their deadlines, or within a call that has ended; or all.
-    def hand_over_old(self, all: bool) -> None: ...
-    # Returns a sender for the functions of calls: None for a direct ask with its answer. Hands over one without it.
+    # Promotes the pending asks that are a second old, near their deadlines, or within a call that has ended; or all.
+    def promote_old(self, all: bool) -> None: ...
+    # Returns a sender for the functions of calls: None for a direct ask with its answer. Promotes one without it.
     def call_of(self, sender: RefHandle | None) -> RefHandle | None: ...
 
 class ContextBase:
@@ -138,7 +138,7 @@ class CellBase(RefHandle):
     def dispatch(self, context: Context) -> Any: ...
     # Handles the direct messages before a delivery. None: the delivery is next. False: the turn must end.
     def handle_before(self, arrival: int) -> Outcome | Literal[False] | None: ...
-    # Called after a handler has returned. Hands the sender over if it is a direct ask without an answer.
+    # Called after a handler has returned. Promotes the sender if it is a direct ask without an answer.
     def release_ask(self, sender: RefHandle | None) -> None: ...
     # Becomes idle, and ready if there is more to do.
     def pause(self) -> None: ...

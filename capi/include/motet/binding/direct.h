@@ -34,8 +34,8 @@ extern "C" {
 /* A message stays an object only if it has fewer bytes than this. */
 #define MOTET_DIRECT_SIZE 1024
 
-/* For motet_direct_reserve(): the bytes of one step, and those that a message takes in addition to its own. */
-#define MOTET_DIRECT_STEP 16384
+/* For motet_direct_reserve(): the bytes of one block, and those that a message takes in addition to its own. */
+#define MOTET_DIRECT_BLOCK 16384
 #define MOTET_DIRECT_OVERHEAD 64
 
 /* Returns the number of an actor of this dispatcher that accepts direct messages to its reference, and 0 for every
@@ -86,14 +86,14 @@ MOTET_API int64_t motet_direct_open(const motet_ref_t *actor);
  * actor.mailbox-size, and at most 1 GiB. Returns INVALID if the actor does not accept direct messages. Since 0.1. */
 MOTET_API int64_t motet_direct_mailbox_size(const motet_ref_t *actor);
 
-/* Counts one step of bytes towards the setting actor.total-mailbox-size. Call it before a message is appended that
- * completes a step. The sum starts at 0 whenever the actor was idle.
+/* Counts one block of bytes towards the setting actor.total-mailbox-size. Call it before a message is appended that
+ * completes a block. The sum starts at 0 whenever the actor was idle.
  *
- * Returns MOTET_OK; INVALID; or NO_MEMORY if the limit is reached and the actor has a step already. Then pass the
+ * Returns MOTET_OK; INVALID; or NO_MEMORY if the limit is reached and the actor has a block already. Then pass the
  * message to motet_direct_dead_letter() with this cause. Since 0.1. */
 MOTET_API int32_t motet_direct_reserve(const motet_ref_t *actor);
 
-/* Gives a step back. Call it once for each reserved one, when its message leaves the direct mailbox. Since 0.1. */
+/* Gives a block back. Call it once for each reserved one, when its message leaves the direct mailbox. Since 0.1. */
 MOTET_API void motet_direct_release(const motet_ref_t *actor);
 
 /* Makes a direct message a dead letter.
@@ -124,7 +124,7 @@ MOTET_API int32_t motet_direct_stash(const motet_ref_t *actor, MOTET_NULLABLE co
                                      motet_type_t type, MOTET_NULLABLE const uint8_t *data, size_t size,
                                      MOTET_NULLABLE const uint8_t *trace, size_t trace_size);
 
-/* Hands an ask over to the engine, whose message was sent directly. Until then the language alone knows it. From now on
+/* Promotes an ask whose message was sent directly. Until then it is pending, and only the language knows it. From now on
  * it is like one of motet_dispatcher_ask(): its end is a delivery with this correlation number, and *out is the sender
  * of its message. Free *out with motet_ref_free().
  *

@@ -26,11 +26,11 @@ extern "C" {
  *              Cancel the handler if the language can do this, and complete the actor as usual. correlation is the
  *              number of the actor. It also comes for one with direct messages that is idle
  *   TURN       no message, but handled and completed like one. It is the only delivery for its actor in a batch
- *   RECALL     the state of an actor has changed. The program may have its turn. correlation is its number
+ *   REVOKE     the state of an actor has changed. The program may have its turn. correlation is its number
  *
  * The end of a stream or of a wait is a REPLY with the type 0, or a FAILURE.
  *
- * TURN and RECALL come only for actors with direct messages (motet/binding/direct.h).
+ * TURN and REVOKE come only for actors with direct messages (motet/binding/direct.h).
  *
  * Only MESSAGE and TURN belong to an actor. Answer each TASK, LEASE and DISCOVERY once, with
  * motet_dispatcher_answer(). correlation is the number of the request.
@@ -40,7 +40,7 @@ extern "C" {
 #define MOTET_DELIVERY_DISCOVERY 6
 #define MOTET_DELIVERY_CANCEL 7
 #define MOTET_DELIVERY_TURN 8
-#define MOTET_DELIVERY_RECALL 9
+#define MOTET_DELIVERY_REVOKE 9
 #define MOTET_DELIVERY_ITEM 10
 
 /* Makes one waiting poll return 0. If no thread waits, the next poll that would wait returns 0. Since 0.1. */

@@ -23,7 +23,7 @@ from motet._refs.scope import HandlerScope, current, outside_spans
 if TYPE_CHECKING:
     from motet._runtime.node import Node
 
-#: The seconds between two looks at the asks that the engine does not know.
+#: The seconds between two ticks, which check the asks that the engine does not know.
 _TICK = 0.01
 #: A hundred years, in seconds. It stands for any longer time, which the engine would refuse.
 _LONGEST_TIMEOUT = 3.15e9
@@ -66,7 +66,7 @@ class Asks(_native.AsksBase):
         self.dispatcher = node.dispatcher
         self.numbers = node.numbers
         self.futures = {}
-        self.young = set()
+        self.pending = set()
         self.nobody = _native.system_ref(node.any_handle, "/temp/closed")
         self.loop = node.loop
         self.loop_names_thread = hasattr(node.loop, "_thread_id")
@@ -141,7 +141,7 @@ class Asks(_native.AsksBase):
     def cancel(self, future: asyncio.Future[Any]) -> None:
         """Cancels an ask or a wait.
 
-        A direct ask has no correlation number: the next look at it finds its future done.
+        A direct ask has no correlation number: the next tick finds its future done.
         """
         future.cancel()
         if correlation := getattr(future, "correlation", 0):
@@ -221,16 +221,16 @@ class Asks(_native.AsksBase):
 
     def _tick(self) -> None:
         try:
-            self.hand_over_old(False)
+            self.promote_old(False)
         finally:
-            self.ticking = False  # before the last look, because another thread can ask in between
-            if self.young and not self.ticking:
+            self.ticking = False  # before the last check, because another thread can ask in between
+            if self.pending and not self.ticking:
                 self.ticking = True
                 self.start_ticks()
 
     def close(self) -> None:
         """Fails all open asks. The scheduler is closed before."""
-        self.hand_over_old(True)
+        self.promote_old(True)
         for correlation in [*self.futures, *self._inboxes]:
             self.fail_closed(correlation)
 

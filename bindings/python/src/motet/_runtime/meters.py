@@ -23,14 +23,14 @@ from motet import _native
 if TYPE_CHECKING:
     from motet._runtime.node import Node
 
-#: The seconds between two looks.
-_LOOK = 0.5
+#: The seconds between two ticks.
+_TICK = 0.5
 #: So many of the oldest async handlers are shown.
 _MOST_TASKS = 200
 
 
 class HandlerWatch:
-    """A plain handler is in the meter of the scheduler. An async one gets its own when two looks have seen it."""
+    """A plain handler is in the meter of the scheduler. An async one gets its own when two ticks have seen it."""
 
     def __init__(self, node: Node, slow_after: float) -> None:
         """slow_after: the seconds after which a blocked loop is logged; 0: never."""
@@ -39,7 +39,7 @@ class HandlerWatch:
         self._scheduler = node.scheduler
         self._loop_thread = 0
         self._is_called = True  # and the loop has not answered
-        self._blocked_looks = 0
+        self._blocked_ticks = 0
         node.loop.call_soon(self._answer, context=contextvars.Context())
         self._meters: dict[asyncio.Task[None], int] = {}  # 0: seen once
         ended = threading.Event()
@@ -54,17 +54,17 @@ class HandlerWatch:
     def _is_loop_blocked(self) -> bool:
         """Calls the loop, unless the last call is still open. Logs code that blocks it outside of all handlers."""
         node = self._node
-        self._blocked_looks = looks = self._blocked_looks + 1 if self._is_called and node.loop.is_running() else 0
+        self._blocked_ticks = ticks = self._blocked_ticks + 1 if self._is_called and node.loop.is_running() else 0
         if not self._is_called:
             self._is_called = True
             with contextlib.suppress(RuntimeError):  # the loop has ended
                 node.loop.call_soon_threadsafe(self._answer, context=contextvars.Context())
-        if looks == 0:
+        if ticks == 0:
             return False
         _native.system_stall_time(node.any_handle, "polled")  # the engine measures from one call to the next
-        if self._slow_after > 0 and looks == math.ceil(self._slow_after / _LOOK) and not self._runs_handler():
+        if self._slow_after > 0 and ticks == math.ceil(self._slow_after / _TICK) and not self._runs_handler():
             node.log.warning(
-                "the event loop has been blocked for %d s outside of all handlers\n%s", looks * _LOOK, self._stack(None)
+                "the event loop has been blocked for %d s outside of all handlers\n%s", ticks * _TICK, self._stack(None)
             )
         return True
 
@@ -72,7 +72,7 @@ class HandlerWatch:
         scheduler, running = self._scheduler, asyncio.current_task(self._node.loop)
         return scheduler.read_meter(scheduler.meter, _native.METER_ACTOR) != 0 or running in self._meters
 
-    def look(self) -> None:
+    def tick(self) -> None:
         scheduler = self._scheduler
         self._describe(scheduler.meter, None)
         running = asyncio.current_task(self._node.loop)
@@ -101,8 +101,8 @@ class HandlerWatch:
             _native.meter_close(meter)
 
     def _describe(self, meter: int, suspended: asyncio.Task[None] | None) -> None:
-        if step := self._scheduler.read_meter(meter, _native.METER_WANTS_STACK):
-            _native.meter_describe(meter, step, self._stack(suspended))
+        if sequence := self._scheduler.read_meter(meter, _native.METER_WANTS_STACK):
+            _native.meter_describe(meter, sequence, self._stack(suspended))
 
     def _stack(self, suspended: asyncio.Task[None] | None) -> str:
         """Returns the stack of a task, or else that of the loop."""
@@ -116,9 +116,9 @@ class HandlerWatch:
 
 
 def _watch(owner: weakref.ref[HandlerWatch], meters: dict[asyncio.Task[None], int], ended: threading.Event) -> None:
-    """Between two looks it does not keep the system, which a program can drop without a close."""
-    while not ended.wait(_LOOK) and (watch := owner()) is not None:
-        watch.look()
+    """Between two ticks it does not keep the system, which a program can drop without a close."""
+    while not ended.wait(_TICK) and (watch := owner()) is not None:
+        watch.tick()
         del watch
     for meter in meters.values():
         _native.meter_close(meter)

@@ -15,7 +15,7 @@ from motet._base.codes import Code
 from motet._refs.refs import ActorRef
 
 if TYPE_CHECKING:
-    from motet._native import Claim
+    from motet._native import Checkout
     from motet._runtime.node import Node
 
 #: The number of deliveries per poll.
@@ -106,29 +106,29 @@ class ActorRunner:
             node.finish()
             return False
         node.scheduler.start_clock()  # not before: the copies of the payloads can take all the time
-        claims, answers, requests = taken
+        checkouts, answers, requests = taken
         for answer in answers:
             node.asks.answer(*answer)
-        if claims:
-            self._run_claims(claims)
+        if checkouts:
+            self._run_checkouts(checkouts)
         for request in requests:
             kind, cell = request[0], self._cells.get(request[2])
-            if kind == _native.DELIVERY_RECALL:
+            if kind == _native.DELIVERY_REVOKE:
                 if cell is not None and cell.idle:  # otherwise it reads its state before its next message
                     cell.complete()
             elif kind != _native.DELIVERY_CANCEL:
                 node.requests.begin(*request)
             elif cell is not None:
                 cell.cancel()
-        return bool(claims or answers or requests)
+        return bool(checkouts or answers or requests)
 
-    def _run_claims(self, claims: list[Claim]) -> None:
+    def _run_checkouts(self, checkouts: list[Checkout]) -> None:
         """When the handlers take long, the remaining deliveries go back, so that the loop runs other tasks.
 
         The first actor always runs, so each poll makes progress.
         """
         is_late = self._node.scheduler.is_late
-        for index, (number, deliveries) in enumerate(claims):
+        for index, (number, deliveries) in enumerate(checkouts):
             cell = self._cells.get(number)
             in_time = index == 0 or not is_late()
             if cell is None:

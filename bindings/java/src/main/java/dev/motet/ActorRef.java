@@ -376,9 +376,9 @@ public final class ActorRef {
         Reference.reachabilityFence(target);
     }
 
-    /** Returns the handle, for which a direct ask is handed over. The caller must keep this object reachable while it uses it. */
+    /** Returns the handle, for which a direct ask is promoted. The caller must keep this object reachable while it uses it. */
     long handle() {
-        return handle != 0 ? handle : ((DirectAsk) target).handOver().handle;
+        return handle != 0 ? handle : ((DirectAsk) target).promote().handle;
     }
 
     private void check(int code, String verb, ActorRef other) {

@@ -383,12 +383,12 @@ final class ActorRunner {
 
     /** Ends when the system has closed. */
     private void poll() {
-        PollLoan loan = executor instanceof Pool pool
-                ? new PollLoan(pool, ready, () -> handOutAll(batch.poll(dispatcher, BATCH_MAX, 0)), asks::tick)
+        DelegatedPolling delegated = executor instanceof Pool pool
+                ? new DelegatedPolling(pool, ready, () -> handOutAll(batch.poll(dispatcher, BATCH_MAX, 0)), asks::tick)
                 : null;
         while (!ended) {
-            if (take(asks.tick()) && loan != null) {
-                loan.runReady();
+            if (take(asks.tick()) && delegated != null) {
+                delegated.runReady();
             }
         }
         try {
@@ -458,7 +458,7 @@ final class ActorRunner {
             switch (batch.kind(first)) {
                 case Motet.DELIVERY_MESSAGE, Motet.DELIVERY_TURN -> run(first, end);
                 case Motet.DELIVERY_CANCEL -> withCell(batch.correlation(first), Cell::cancel);
-                case Motet.DELIVERY_RECALL -> withCell(batch.correlation(first), Cell::recall);
+                case Motet.DELIVERY_REVOKE -> withCell(batch.correlation(first), Cell::revoke);
                 case Motet.DELIVERY_REPLY, Motet.DELIVERY_FAILURE, Motet.DELIVERY_ITEM -> answer(batch.get(first));
                 default -> requests.take(batch.get(first));
             }

@@ -27,7 +27,7 @@ final class Asks {
     private final long dispatcher;
     private final Executor executor;
     private final Executor handlers;
-    private final YoungAsks young;
+    private final PendingAsks pending;
     private final ActorRef afterClose; // Stands for the direct asks that the engine no longer takes.
     private final Map<Long, Ask> open = new ConcurrentHashMap<>();
     private final Map<Long, StreamReader<?>> streams = new ConcurrentHashMap<>();
@@ -87,7 +87,7 @@ final class Asks {
         this.dispatcher = dispatcher;
         this.executor = executor;
         this.handlers = handlers;
-        young = new YoungAsks(() -> Motet.dispatcher_wakeup(dispatcher));
+        pending = new PendingAsks(() -> Motet.dispatcher_wakeup(dispatcher));
         afterClose = system.ref("/temp/closed");
         for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
             batches.add(new Batch(new RefCache(system)));
@@ -218,7 +218,7 @@ final class Asks {
     /** Returns null if the ask must take the way of the engine. */
     private CompletableFuture<Object> askDirectly(
             ActorRef target, Object message, long millis, byte[] trace, ActorRef within) {
-        boolean may = millis > YoungAsks.MARGIN_MILLIS
+        boolean may = millis > PendingAsks.MARGIN_MILLIS
                 && message != null
                 && DirectAsk.nesting(within) < DirectAsk.MOST_NESTED;
         Cell cell = may ? target.receiver(message) : null;
@@ -228,9 +228,9 @@ final class Asks {
             return null;
         }
         if (system.runner().isSimulated()) {
-            ask.handOver(); // Only the engine knows the simulated time.
+            ask.promote(); // Only the engine knows the simulated time.
         } else {
-            young.add(ask);
+            pending.add(ask);
         }
         return ask.future;
     }
@@ -270,12 +270,12 @@ final class Asks {
 
     /** For the poll thread. Returns how many milliseconds it may wait; negative: without limit. */
     long tick() {
-        return young.tick();
+        return pending.tick();
     }
 
     /** Completes the future of a direct ask. If possible, the replying thread does so when it has left its actor. */
     void finishAfterHandler(DirectAsk ask) {
-        if (!(handlers instanceof Pool pool && pool.addSequel(ask))) {
+        if (!(handlers instanceof Pool pool && pool.addContinuation(ask))) {
             ask.runElsewhere();
         }
     }
@@ -348,7 +348,7 @@ final class Asks {
 
     /** Fails the asks that are still open after the replies that were taken before. */
     void close() {
-        young.close();
+        pending.close();
         open.keySet().forEach(number -> fail(number, closed()));
         streams.keySet().forEach(number -> fail(number, closed()));
     }

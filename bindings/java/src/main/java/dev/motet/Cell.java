@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * docs/internals/direct-messages.md describes.
  *
  * <p>One thread at a time owns the cell. It gives the cell up in one of three ways: it schedules it, the actor becomes idle
- * until a direct message or a recall comes, or it waits for the next deliveries.
+ * until a direct message or a REVOKE comes, or it waits for the next deliveries.
  */
 final class Cell implements Runnable {
     private enum Next {
@@ -30,7 +30,7 @@ final class Cell implements Runnable {
     private static final VarHandle ARRIVED = Fields.of(MethodHandles.lookup(), Cell.class, "arrived", Object.class);
 
     private static final long SLICE_NANOS = 1_000_000;
-    private static final int MESSAGES_PER_LOOK = 256; // At the clock, at most.
+    private static final int MESSAGES_PER_CHECK = 256; // At most, between two readings of the clock.
     private static final int WANTS_TURN = Motet.DIRECT_MAIL | Motet.DIRECT_INTERRUPTED;
 
     private final ActorRunner runner;
@@ -142,10 +142,10 @@ final class Cell implements Runnable {
         }
     }
 
-    /** Lets an idle actor look at its state. It returns the turn on this thread, which saves waking another one. */
-    void recall() {
+    /** Lets an idle actor read its state. It returns the turn on this thread, which saves waking another one. */
+    void revoke() {
         if (mailbox != null && mailbox.wake()) {
-            handOver((mailbox.state() & WANTS_TURN) != 0 ? Next.COMPLETE : Next.SCHEDULE);
+            pauseOrSchedule((mailbox.state() & WANTS_TURN) != 0 ? Next.COMPLETE : Next.SCHEDULE);
         }
     }
 
@@ -224,7 +224,7 @@ final class Cell implements Runnable {
             handled++;
         }
         leave(slice, Next.COMPLETE);
-        handOver(Next.COMPLETE);
+        pauseOrSchedule(Next.COMPLETE);
     }
 
     @Override
@@ -240,7 +240,7 @@ final class Cell implements Runnable {
         }
     }
 
-    private void handOver(Next next) {
+    private void pauseOrSchedule(Next next) {
         if (!pause(next, null)) {
             schedule();
         }
@@ -319,11 +319,11 @@ final class Cell implements Runnable {
             return next == Next.CONTINUE ? Next.SCHEDULE : next;
         }
         long began = System.nanoTime(); // Not before: most slices have one message.
-        for (int count = 1; next == Next.CONTINUE; count += Math.min(count, MESSAGES_PER_LOOK)) {
+        for (int count = 1; next == Next.CONTINUE; count += Math.min(count, MESSAGES_PER_CHECK)) {
             if (count > 1 && System.nanoTime() - began > SLICE_NANOS) {
                 return Next.SCHEDULE;
             }
-            for (int left = Math.min(count, MESSAGES_PER_LOOK); left > 0 && next == Next.CONTINUE; left--) {
+            for (int left = Math.min(count, MESSAGES_PER_CHECK); left > 0 && next == Next.CONTINUE; left--) {
                 next = handleNext(slice, rejection);
             }
             if (next == Next.CONTINUE && mailbox != null) {
@@ -407,7 +407,7 @@ final class Cell implements Runnable {
         }
         boolean idle = next == Next.IDLE ? mailbox.idle() : ended.direct.removeFirstAndIdle();
         mailbox.updateBacklog();
-        // A recall or a close that came just before has found the actor busy.
+        // A REVOKE or a close that came just before has found the actor busy.
         return idle
                 && !(((mailbox.state() & (WANTS_TURN | Motet.DIRECT_FULL)) != 0 || arrived == CLOSED)
                         && mailbox.wake());

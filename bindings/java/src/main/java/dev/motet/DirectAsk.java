@@ -9,13 +9,13 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * An ask whose message is direct. The engine does not know it, and its reference has no handle. It ends here with a direct
- * reply, or is handed over to the engine as soon as anything else needs the handle.
+ * reply, or is promoted to the engine as soon as anything else needs the handle.
  */
-final class DirectAsk implements Pool.Sequel {
+final class DirectAsk implements Pool.Continuation {
     /** So many direct asks can be within each other. It limits the recursion, and the memory that one of them keeps. */
     static final int MOST_NESTED = 8;
 
-    private static final Object HANDED_OVER = new Object();
+    private static final Object PROMOTED = new Object();
     private static final VarHandle END = Fields.of(MethodHandles.lookup(), DirectAsk.class, "end", Object.class);
 
     final Cell receiver;
@@ -25,11 +25,11 @@ final class DirectAsk implements Pool.Sequel {
     final long timeoutMillis;
     final long began = System.nanoTime();
     final CompletableFuture<Object> future;
-    long number; // In the engine, once it is handed over.
-    DirectAsk next; // For YoungAsks.
+    long number; // In the engine, once it is promoted.
+    DirectAsk next; // For PendingAsks.
 
     private final Asks asks;
-    private volatile Object end; // The reply, or HANDED_OVER; null while the ask is open.
+    private volatile Object end; // The reply, or PROMOTED; null while the ask is open.
     private ActorRef inEngine; // Under this, as is the next field.
     private Meter waiter; // That of a handler which waits for the future; null: none.
     private Thread passer; // The thread that passes the reply to the executor at this moment.
@@ -51,7 +51,7 @@ final class DirectAsk implements Pool.Sequel {
         future = new Answer<>(target, asks, 0, this);
     }
 
-    /** Returns whether the ask has no reply, and was not handed over. */
+    /** Returns whether the ask has no reply, and was not promoted. */
     boolean isOpen() {
         return end == null;
     }
@@ -68,7 +68,7 @@ final class DirectAsk implements Pool.Sequel {
 
     /** Returns whether the caller is sure to wait. Otherwise the engine decides. An ask with a long timeout needs no clock. */
     boolean isAwaited() {
-        return isOpen() && (timeoutMillis > YoungAsks.SAFE_MILLIS || ownNanosLeft() > 0) && !Call.isGivenUp(within);
+        return isOpen() && (timeoutMillis > PendingAsks.SAFE_MILLIS || ownNanosLeft() > 0) && !Call.isGivenUp(within);
     }
 
     long nanosLeft() {
@@ -82,7 +82,7 @@ final class DirectAsk implements Pool.Sequel {
 
     void cancel() {
         if (!hasDirectReply()) {
-            handOver();
+            promote();
             asks.cancel(number);
         }
     }
@@ -99,9 +99,9 @@ final class DirectAsk implements Pool.Sequel {
     }
 
     /** Returns the reference of the ask in the engine. The first call creates it. */
-    synchronized ActorRef handOver() {
+    synchronized ActorRef promote() {
         if (inEngine == null) {
-            inEngine = asks.adopt(this, END.compareAndSet(this, null, HANDED_OVER));
+            inEngine = asks.adopt(this, END.compareAndSet(this, null, PROMOTED));
             if (waiter != null) {
                 waiter.setWaits(number);
             }

@@ -106,8 +106,8 @@ final class DirectMailbox {
                     return Pushed.FULL;
                 }
             }
-            boolean hasStep = !empty && hasStep(before, message);
-            if (hasStep && Motet.direct_reserve(actor) != 0) {
+            boolean hasBlock = !empty && hasBlock(before, message);
+            if (hasBlock && Motet.direct_reserve(actor) != 0) {
                 return Pushed.CROWDED;
             }
             if (LAST.compareAndSet(this, before, message)) {
@@ -116,20 +116,20 @@ final class DirectMailbox {
                 } else {
                     NEXT.setRelease(before, message);
                 }
-                if (!empty && (int) message.position % Motet.METER_BACKLOG_STEP == 0) {
-                    reportBacklog(Motet.METER_BACKLOG_STEP);
+                if (!empty && (int) message.position % Motet.METER_BACKLOG_INTERVAL == 0) {
+                    reportBacklog(Motet.METER_BACKLOG_INTERVAL);
                 }
                 return before == IDLE ? Pushed.WOKEN : Pushed.QUEUED;
             }
-            if (hasStep) {
+            if (hasBlock) {
                 Motet.direct_release(actor);
             }
         }
     }
 
-    /** Returns whether a message completes a step of motet_direct_reserve(). The step is released when it becomes the first. */
-    private static boolean hasStep(DirectMessage before, DirectMessage message) {
-        return ((memory(before.position) ^ memory(message.position)) & -Motet.DIRECT_STEP) != 0;
+    /** Returns whether a message completes a block of motet_direct_reserve(). The block is released when it becomes the first. */
+    private static boolean hasBlock(DirectMessage before, DirectMessage message) {
+        return ((memory(before.position) ^ memory(message.position)) & -Motet.DIRECT_BLOCK) != 0;
     }
 
     private static int memory(long position) {
@@ -272,7 +272,7 @@ final class DirectMailbox {
                 }
                 publish();
             }
-            if (hasStep(oldest, first)) {
+            if (hasBlock(oldest, first)) {
                 Motet.direct_release(mailbox.actor);
             }
             oldest.next = null; // A message in the old generation must not keep young ones alive.

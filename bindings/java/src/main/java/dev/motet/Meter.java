@@ -24,7 +24,7 @@ final class Meter {
     Thread thread;
     boolean isInUse;
     private long usualWaits;
-    private int steps;
+    private int sequence;
     private boolean hasTrace;
     private boolean isTimed;
     private long began;
@@ -35,7 +35,7 @@ final class Meter {
 
     // Under this.
     private boolean closed;
-    private long seen; // The step at the last look of the watcher.
+    private long seen; // The sequence at the last tick of the watcher.
     private long described;
 
     Meter(Meters owner, long address) {
@@ -44,7 +44,7 @@ final class Meter {
         bytes = (address == 0 ? ByteBuffer.allocateDirect(SIZE) : Motet.view_memory(address, SIZE))
                 .order(ByteOrder.nativeOrder());
         words = bytes.asLongBuffer();
-        steps = (int) (words.get(Motet.METER_STEP) >>> Integer.SIZE);
+        sequence = (int) (words.get(Motet.METER_SEQUENCE) >>> Integer.SIZE);
     }
 
     /** Returns the first word of the row of an actor. */
@@ -68,7 +68,7 @@ final class Meter {
         int type = message instanceof DirectMessage direct
                 ? typeOf(direct.message.getClass())
                 : ((Delivery) message).type();
-        words.put(Motet.METER_STEP, (long) ++steps << Integer.SIZE | Integer.toUnsignedLong(type));
+        words.put(Motet.METER_SEQUENCE, (long) ++sequence << Integer.SIZE | Integer.toUnsignedLong(type));
         words.put(Motet.METER_ACTOR, actor);
     }
 
@@ -147,9 +147,9 @@ final class Meter {
      * For the watcher. Gives the engine the stack if it wants that. Returns the actor whose handler has run since the last call;
      * 0 if there is none.
      */
-    synchronized long look(Function<Thread, String> stackOf) {
+    synchronized long tick(Function<Thread, String> stackOf) {
         long before = seen;
-        if (closed || (seen = read(Motet.METER_STEP)) != before) {
+        if (closed || (seen = read(Motet.METER_SEQUENCE)) != before) {
             return 0;
         }
         long actor = read(Motet.METER_ACTOR);

@@ -16,7 +16,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class Meters {
     private static final int SPARE = 64; // A power of two.
-    private static final long LOOK_NANOS = 250_000_000;
+    private static final long TICK_NANOS = 250_000_000;
 
     final ActorRunner runner;
     private final long dispatcher;
@@ -121,18 +121,18 @@ final class Meters {
 
     private void watch() {
         while (!ended) {
-            LockSupport.parkNanos(LOOK_NANOS);
+            LockSupport.parkNanos(TICK_NANOS);
             Thread.interrupted(); // It would end each pause at once.
             try {
-                open.forEach(this::look);
+                open.forEach(this::tick);
             } catch (OutOfMemoryError noMemory) {
-                // The next look may have more.
+                // The next tick may have more.
             }
         }
     }
 
-    private void look(Meter meter) {
-        long actor = meter.look(Stacks::of);
+    private void tick(Meter meter) {
+        long actor = meter.tick(Stacks::of);
         Cell slow = actor == 0 ? null : runner.cell(actor);
         if (slow != null) {
             slow.reportBacklog();

@@ -30,16 +30,16 @@ final class Pool implements Executor {
 
     private static final int LEAST = 2;
     private static final int KEEP_MILLIS = 60_000;
-    private static final int LOOK_MILLIS = 1;
-    private static final int LOOKS_WITHOUT_PROGRESS = 100; // Then all threads compute for long.
+    private static final int TICK_MILLIS = 1;
+    private static final int TICKS_WITHOUT_PROGRESS = 100; // Then all threads compute for long.
     private static final int OLDEST_EACH = 16;
     private static final int YIELDS = 20; // Before a thread without a task sleeps.
-    private static final int PROBE_EACH = 8; // looks, while a thread seems to wait in the same task
+    private static final int PROBE_EACH = 8; // ticks, while a thread seems to wait in the same task
     private static final int FIRST_VIRTUAL_JDK =
             24; // Before, one that waits in a synchronized block keeps its carrier.
 
     /** The short rest of the work of a task, which must not run inside it. */
-    interface Sequel extends Runnable {
+    interface Continuation extends Runnable {
         /** Passes it to another executor, because its thread has stalled. Does not wait, and does not throw. */
         void runElsewhere();
     }
@@ -52,9 +52,9 @@ final class Pool implements Executor {
     private final Thread monitor;
     private final ThreadFactory virtual; // Null before FIRST_VIRTUAL_JDK.
     private volatile boolean monitored; // Written under this.
-    private volatile boolean takesSequels = true; // Written under this. If they block, threads must be left for tasks.
+    private volatile boolean takesContinuations = true; // Written under this. If they block, threads must be left for tasks.
     private volatile boolean hasWork; // Written under this.
-    private volatile int looksWithQueue; // Counts the looks of the monitor that have found queued tasks.
+    private volatile int ticksWithQueue; // Counts the ticks of the monitor that have found queued tasks.
     private final Deque<Runnable> tasks = new ArrayDeque<>(); // Under this, as all below.
     private final Deque<Yielded> yielded = new ArrayDeque<>();
     private final Set<Worker> threads = new HashSet<>();
@@ -105,19 +105,19 @@ final class Pool implements Executor {
         return takeWhenIdle() != null;
     }
 
-    /** Lets the calling thread run a sequel after its present task, which saves waking another one. Returns whether it will. */
-    boolean addSequel(Sequel sequel) {
-        if (!(Thread.currentThread() instanceof Worker worker && worker.pool == this && takesSequels)) {
+    /** Lets the calling thread run a continuation after its present task, which saves waking another one. Returns whether it will. */
+    boolean addContinuation(Continuation continuation) {
+        if (!(Thread.currentThread() instanceof Worker worker && worker.pool == this && takesContinuations)) {
             return false;
         }
-        worker.sequels.add(sequel);
+        worker.continuations.add(continuation);
         if (!monitored) {
             wakeMonitor();
         }
         return true;
     }
 
-    /** Lets other threads run the sequels and the next task of the calling thread, which is about to wait. */
+    /** Lets other threads run the continuations and the next task of the calling thread, which is about to wait. */
     static void beforeWait() {
         if (Thread.currentThread() instanceof Worker worker) {
             worker.release();
@@ -135,8 +135,8 @@ final class Pool implements Executor {
     /** Ends the threads when the queue is empty. */
     synchronized void end() {
         ended = true;
-        takesSequels = false;
-        threads.forEach(Worker::releaseSequels);
+        takesContinuations = false;
+        threads.forEach(Worker::releaseContinuations);
         notifyAll();
         LockSupport.unpark(monitor);
     }
@@ -149,13 +149,13 @@ final class Pool implements Executor {
         Scope scope; // Faster than a ThreadLocal.
         Meter meter; // Null until it has run an actor.
         private final Pool pool;
-        private final Queue<Sequel> sequels = new ConcurrentLinkedQueue<>();
+        private final Queue<Continuation> continuations = new ConcurrentLinkedQueue<>();
         private volatile Runnable next;
         private volatile ThreadProbe probe;
         private volatile boolean isIdle;
         private int begun; // tasks
-        private int begunAtLook; // For the monitor, as is the next field.
-        private int looksAsleep;
+        private int begunAtTick; // For the monitor, as is the next field.
+        private int ticksAsleep;
 
         private Worker(Pool pool, String name) {
             super(null, null, name, 0, false); // It does not inherit the thread-local values of its creator.
@@ -163,15 +163,15 @@ final class Pool implements Executor {
             setDaemon(true);
         }
 
-        /** Queued tasks wait for at most one look of the monitor behind tasks that follow each other. */
+        /** Queued tasks wait for at most one tick of the monitor behind tasks that follow each other. */
         @Override
         public void run() {
             probe = new ThreadProbe();
             for (Runnable task = find(); task != null; task = find()) {
-                int looks = pool.looksWithQueue;
+                int ticks = pool.ticksWithQueue;
                 do {
                     runTask(task);
-                } while (looks == pool.looksWithQueue && (task = takeNext()) != null);
+                } while (ticks == pool.ticksWithQueue && (task = takeNext()) != null);
                 if ((task = takeNext()) != null) {
                     pool.queueLast(task);
                 }
@@ -195,7 +195,7 @@ final class Pool implements Executor {
 
         private void runTask(Runnable task) {
             BEGUN.setOpaque(this, begun + 1);
-            for (Runnable part = task; part != null; part = sequels.poll()) {
+            for (Runnable part = task; part != null; part = continuations.poll()) {
                 runPart(part);
             }
         }
@@ -218,21 +218,21 @@ final class Pool implements Executor {
             if (task != null) {
                 pool.queue(task);
             }
-            releaseSequels();
+            releaseContinuations();
         }
 
-        private void releaseSequels() {
-            for (Sequel sequel = sequels.poll(); sequel != null; sequel = sequels.poll()) {
-                sequel.runElsewhere();
+        private void releaseContinuations() {
+            for (Continuation continuation = continuations.poll(); continuation != null; continuation = continuations.poll()) {
+                continuation.runElsewhere();
             }
         }
 
         /** For the monitor. Returns whether the thread has begun a task since the last call. */
         private boolean hasAdvanced() {
-            int before = begunAtLook;
-            begunAtLook = (int) BEGUN.getOpaque(this);
-            looksAsleep = begunAtLook == before ? looksAsleep : 0;
-            return begunAtLook != before;
+            int before = begunAtTick;
+            begunAtTick = (int) BEGUN.getOpaque(this);
+            ticksAsleep = begunAtTick == before ? ticksAsleep : 0;
+            return begunAtTick != before;
         }
 
         /** For the monitor, without the lock. Returns whether the task of the thread waits. */
@@ -245,9 +245,9 @@ final class Pool implements Executor {
             if (state == State.WAITING || state == State.TIMED_WAITING) {
                 return true;
             }
-            boolean asleep = looksAsleep % PROBE_EACH != 0 || probe != null && probe.isAsleep();
-            looksAsleep = asleep ? looksAsleep + 1 : 0;
-            return asleep && (state != State.BLOCKED || looksAsleep > 1); // The lock of the pool is free again soon.
+            boolean asleep = ticksAsleep % PROBE_EACH != 0 || probe != null && probe.isAsleep();
+            ticksAsleep = asleep ? ticksAsleep + 1 : 0;
+            return asleep && (state != State.BLOCKED || ticksAsleep > 1); // The lock of the pool is free again soon.
         }
     }
 
@@ -310,7 +310,7 @@ final class Pool implements Executor {
     }
 
     private void countThreads() {
-        takesSequels = !ended && threads.size() < MOST / 2;
+        takesContinuations = !ended && threads.size() < MOST / 2;
     }
 
     /** Returns the next task; null if the thread is no longer needed. */
@@ -371,22 +371,22 @@ final class Pool implements Executor {
 
     private void monitor() {
         long seen = 0;
-        int looks = 0;
+        int ticks = 0;
         while (true) {
             Worker[] observed;
             synchronized (this) {
                 if (ended) {
                     return;
                 }
-                looks = taken == seen && queued() > 0 ? looks + 1 : 0;
+                ticks = taken == seen && queued() > 0 ? ticks + 1 : 0;
                 seen = taken;
-                observed = look();
+                observed = tick();
             }
             grow(
                     (int) Arrays.stream(observed).filter(Worker::isBlocked).count(),
-                    looks > 0 && looks % LOOKS_WITHOUT_PROGRESS == 0);
+                    ticks > 0 && ticks % TICKS_WITHOUT_PROGRESS == 0);
             if (monitored) {
-                LockSupport.parkNanos(LOOK_MILLIS * 1_000_000L);
+                LockSupport.parkNanos(TICK_MILLIS * 1_000_000L);
             } else {
                 LockSupport.park();
             }
@@ -394,7 +394,7 @@ final class Pool implements Executor {
     }
 
     /** Queues the next tasks of threads that have stalled. Returns all threads if tasks are queued, and none otherwise. */
-    private Worker[] look() {
+    private Worker[] tick() {
         monitored = false; // Before the threads are looked at: one that sets its next task later wakes the monitor.
         boolean advances = false;
         Worker[] all = threads.toArray(Worker[]::new);
@@ -404,7 +404,7 @@ final class Pool implements Executor {
             } else {
                 thread.release();
             }
-            advances |= thread.next != null || !thread.sequels.isEmpty();
+            advances |= thread.next != null || !thread.continuations.isEmpty();
         }
         monitored = advances || queued() > 0;
         return queued() > 0 ? all : new Worker[0];
@@ -416,7 +416,7 @@ final class Pool implements Executor {
         if (queued() == 0) {
             return;
         }
-        looksWithQueue++;
+        ticksWithQueue++;
         for (int missing = Math.max(processors - (threads.size() - waiting), stuck ? 1 : 0); missing > 0; missing--) {
             if (threads.size() < MOST) {
                 start();

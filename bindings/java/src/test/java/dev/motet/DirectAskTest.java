@@ -187,17 +187,17 @@ class DirectAskTest {
     }
 
     @Test
-    void theTickEndsWithTheLastYoungAsk() {
-        YoungAsks young = new YoungAsks(() -> seen.add("woken"));
+    void theTickEndsWithTheLastPendingAsk() {
+        PendingAsks pending = new PendingAsks(() -> seen.add("woken"));
         ActorRef actor = spawn(ECHO);
         actor.ask(new Job(1), LONG).join(); // It has started then.
         for (int round = 0; round < 2; round++) {
-            assertEquals(-1, young.tick());
+            assertEquals(-1, pending.tick());
             DirectAsk ask =
                     new DirectAsk(system.runner().asks(), actor, actor.receiver(new Job(1)), Job.class, null, null, 50);
-            young.add(ask);
+            pending.add(ask);
             assertEquals("woken", seen.poll());
-            Soon.await(() -> young.tick() < 0, "the last tick");
+            Soon.await(() -> pending.tick() < 0, "the last tick");
             assertFalse(ask.isOpen());
         }
     }
@@ -294,7 +294,7 @@ class DirectAskTest {
     }
 
     @Test
-    void aReplyThatRacesWithTheHandOverCountsOnce() throws Exception {
+    void aReplyThatRacesWithThePromotionCountsOnce() throws Exception {
         ActorRef actor = spawn((context, message) -> {
             ActorRef sender = context.sender();
             Threads.BLOCKING.execute(() -> seen.add(sender.tell(message)));

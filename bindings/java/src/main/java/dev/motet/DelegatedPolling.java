@@ -8,16 +8,16 @@ import java.util.function.BooleanSupplier;
  * Lets the threads for handlers poll, while their handlers cause the next deliveries. A message through the engine then wakes
  * no thread. The poll thread pauses meanwhile. It continues when a poll finds nothing, or when none has run for a while.
  */
-final class PollLoan implements Runnable {
-    private static final long LOOK_NANOS = 1_000_000;
-    private static final int WORTH = 4; // The number of batches from which a loan has saved more than it has cost.
-    private static final int PAUSE = 256; // The number of batches without a loan, after one that was not worth it.
+final class DelegatedPolling implements Runnable {
+    private static final long TICK_NANOS = 1_000_000;
+    private static final int WORTH = 4; // The number of batches from which delegation has saved more than it has cost.
+    private static final int PAUSE = 256; // The number of batches without delegation, after it was not worth it.
 
     private final Pool pool;
     private final List<Runnable> ready;
     private final BooleanSupplier poll;
     private final Runnable tick;
-    private volatile Thread lender; // Null while the poll thread polls.
+    private volatile Thread pausedPoller; // Null while the poll thread polls.
     private volatile int batches;
     private int pause;
 
@@ -25,7 +25,7 @@ final class PollLoan implements Runnable {
      * poll: hands out a batch without waiting, and returns whether there was one. It adds the actors for the pool to ready.
      * tick: the other work of the poll thread.
      */
-    PollLoan(Pool pool, List<Runnable> ready, BooleanSupplier poll, Runnable tick) {
+    DelegatedPolling(Pool pool, List<Runnable> ready, BooleanSupplier poll, Runnable tick) {
         this.pool = pool;
         this.ready = ready;
         this.poll = poll;
@@ -43,14 +43,14 @@ final class PollLoan implements Runnable {
             return;
         }
         batches = 0;
-        lender = Thread.currentThread();
+        pausedPoller = Thread.currentThread();
         pool.executeAll(ready, this);
-        while (lender != null) {
+        while (pausedPoller != null) {
             int seen = batches;
-            LockSupport.parkNanos(LOOK_NANOS);
+            LockSupport.parkNanos(TICK_NANOS);
             tick.run();
             if (batches == seen && pool.withdrawWhenIdle()) {
-                lender = null;
+                pausedPoller = null;
             }
         }
         pause = batches < WORTH ? PAUSE : 0;
@@ -68,8 +68,8 @@ final class PollLoan implements Runnable {
             }
         } finally {
             if (!continues) {
-                Thread waiting = lender;
-                lender = null;
+                Thread waiting = pausedPoller;
+                pausedPoller = null;
                 LockSupport.unpark(waiting);
             }
         }

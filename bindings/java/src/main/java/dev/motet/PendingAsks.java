@@ -9,16 +9,16 @@ import java.util.concurrent.atomic.AtomicReference;
  * The direct asks of one system. They have no timers: most end within microseconds. A tick of the poll thread hands the others
  * over to the engine, before their time is up. There is no tick while no such ask exists.
  */
-final class YoungAsks {
+final class PendingAsks {
     private static final long TICK_MILLIS = 10;
     private static final long OLD_MILLIS = 1000;
     private static final long NESTED_OLD_MILLIS =
             50; // Only the engine ends an ask together with the call that it inherits.
 
-    /** An ask with a longer timeout is handed over in time, even if the poll thread is seconds late. */
+    /** An ask with a longer timeout is promoted in time, even if the poll thread is seconds late. */
     static final long SAFE_MILLIS = 4 * OLD_MILLIS;
 
-    /** An ask is handed over this long before its deadline. So one with a shorter timeout is never direct. */
+    /** An ask is promoted this long before its deadline. So one with a shorter timeout is never direct. */
     static final long MARGIN_MILLIS = 3 * TICK_MILLIS;
 
     private final Runnable wakePoller;
@@ -30,7 +30,7 @@ final class YoungAsks {
     private final Queue<DirectAsk> waiting = new PriorityQueue<>((one, other) -> Long.signum(due(one) - due(other)));
     private long nextTick = System.nanoTime();
 
-    YoungAsks(Runnable wakePoller) {
+    PendingAsks(Runnable wakePoller) {
         this.wakePoller = wakePoller;
     }
 
@@ -39,7 +39,7 @@ final class YoungAsks {
             ask.next = newest.get();
         } while (!newest.compareAndSet(ask.next, ask));
         if (closed) {
-            ask.handOver();
+            ask.promote();
         } else if (!ticks) {
             ticks = true;
             wakePoller.run();
@@ -58,7 +58,7 @@ final class YoungAsks {
         nextTick = now + TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS);
         boolean hasNew = collect();
         while (!waiting.isEmpty() && (!waiting.peek().isOpen() || now - due(waiting.peek()) >= 0)) {
-            handOverIfOpen(waiting.poll());
+            promoteIfOpen(waiting.poll());
         }
         if (!hasNew && waiting.isEmpty()) {
             ticks = false; // Before the look: a later ask wakes the poll thread.
@@ -70,11 +70,11 @@ final class YoungAsks {
         return TICK_MILLIS;
     }
 
-    /** Hands all asks over, also later ones. */
+    /** Promotes all asks, also later ones. */
     void close() {
         closed = true;
         collect();
-        waiting.forEach(YoungAsks::handOverIfOpen);
+        waiting.forEach(PendingAsks::promoteIfOpen);
         waiting.clear();
     }
 
@@ -91,9 +91,9 @@ final class YoungAsks {
         return first != null;
     }
 
-    private static void handOverIfOpen(DirectAsk ask) {
+    private static void promoteIfOpen(DirectAsk ask) {
         if (ask.isOpen()) {
-            ask.handOver();
+            ask.promote();
         }
     }
 
