@@ -240,7 +240,7 @@ func sourceOf(sender *cell, trace *Trace) *source {
 	return &source{cell: sender, trace: trace}
 }
 
-// tell sends a direct message to this actor. It returns CodeOk, CodeMailboxFull or notDirect. If a handler sends
+// tell sends a direct message to this actor. It returns the result of Tell, or notDirect. If a handler sends
 // it, teller is the actor of that handler. Otherwise teller is nil.
 func (c *cell) tell(access access, teller *cell, from *source, message any) Code {
 	s := c.self.system
@@ -263,8 +263,7 @@ func (c *cell) tell(access access, teller *cell, from *source, message any) Code
 	}
 	if !in.hasRoom(&c.handled) {
 		in.Unlock()
-		c.deadLetter(&envelope{message: message, from: from}, CodeMailboxFull)
-		return CodeMailboxFull
+		return c.deadLetter(&envelope{message: message, from: from}, CodeMailboxFull)
 	}
 	wake, mutable := !in.busy && c.hasTurn, shape != nil && !shape.IsImmutable()
 	sum := size + directOverhead
@@ -273,8 +272,7 @@ func (c *cell) tell(access access, teller *cell, from *source, message any) Code
 	}
 	if sum >= directBlock && raw.Direct_reserve(c.self.handle) != int(CodeOk) {
 		in.Unlock()
-		c.deadLetter(&envelope{message: message, from: from}, CodeNoMemory)
-		return CodeMailboxFull
+		return c.deadLetter(&envelope{message: message, from: from}, CodeNoMemory)
 	}
 	if !wake && shape != nil && !mutable && shape.Borrows(message) && !in.burst.admits() {
 		message = shape.Copy(message, true)
@@ -309,11 +307,12 @@ func (c *cell) open() bool {
 	return capacity >= 0
 }
 
-// deadLetter makes a direct message a dead letter.
-func (c *cell) deadLetter(env *envelope, cause Code) {
+// deadLetter makes a direct message a dead letter. It returns the result for its sender.
+func (c *cell) deadLetter(env *envelope, cause Code) (result Code) {
 	c.encoded(env, func(sender uintptr, number int, data []byte) {
-		raw.Direct_dead_letter(c.self.handle, int(cause), "", sender, number, data, env.from.trace.bytes())
+		result = Code(raw.Direct_dead_letter(c.self.handle, int(cause), "", sender, number, data, env.from.trace.bytes()))
 	})
+	return result
 }
 
 // encoded passes a direct message to a function in the form that the engine needs.

@@ -180,9 +180,6 @@ func (r *Ref) TellAs(ctx context.Context, sender *Ref, message any) error {
 		if from := sender.cell(); from != nil || sender == nil {
 			code = target.tell(access, teller, sourceOf(from, r.system.traceOf(ctx)), message)
 		}
-		if access == byKey && code == CodeMailboxFull { // A proxy accepts the message before it becomes a dead letter.
-			return nil
-		}
 	}
 	return r.finishTell(ctx, nil, code, sender, message)
 }

@@ -145,11 +145,12 @@ int32_t motet_direct_dead_letter(const motet_ref_t *actor, int32_t cause, const 
         !motet::is_given_up(static_cast<Code>(cause))) {
         return MOTET_E_INVALID;
     }
-    return with_direct_message(actor, sender, type, data, size, trace, trace_size,
-                               [&](motet::Cell &cell, motet::Envelope *message) {
-                                   return cell.polled()->dispatcher().refuse_direct(
-                                       cell, message, static_cast<Code>(cause), reason == nullptr ? "" : reason);
-                               });
+    return with_direct_message(
+        actor, sender, type, data, size, trace, trace_size, [&](motet::Cell &cell, motet::Envelope *message) {
+            const Code result = cell.polled()->dispatcher().refuse_direct(cell, message, static_cast<Code>(cause),
+                                                                          reason == nullptr ? "" : reason);
+            return result == Code::MAILBOX_FULL && cell.polled()->access() == Access::by_proxy ? Code::OK : result;
+        });
 }
 
 int32_t motet_direct_return(const motet_ref_t *actor, int32_t state, const motet_ref_t *sender, motet_type_t type,

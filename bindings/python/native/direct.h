@@ -220,7 +220,8 @@ struct CellBase : Instance<CellBase> {
     void record_time(int64_t since);
     void report_backlog();
     bool has_engine_work() const { return must_complete || (state() & (MOTET_DIRECT_MAIL | MOTET_DIRECT_INTERRUPTED)); }
-    bool is_full() const { return count > capacity || bytes >= most_bytes; }
+    // As in the engine, only the message that wakes an idle actor does not count.
+    bool is_full() const { return count + !idle > capacity || bytes >= most_bytes; }
     Object refuse(int32_t cause, const Copy &copy, PyObject *sender, PyObject *trace);
     bool take(Object &context);
     Object make_variables(PyObject *trace, PyObject *within);

@@ -99,6 +99,14 @@ Hops hops_to(const Cell &receiver) {
     return hops;
 }
 
+Cell &entrance_of(Cell &receiver) {
+    Cell *first = &receiver;
+    while (first->parent()->is_proxy()) {
+        first = first->parent();
+    }
+    return first == &receiver || key_field_of(*first) ? *first : *first->parent();
+}
+
 void close_proxy(Cell &proxy) {
     while (proxy.state().cold_if_any()->is_borrowed.exchange(true)) {
         std::this_thread::yield();

@@ -104,7 +104,8 @@ MOTET_API void motet_direct_release(const motet_ref_t *actor);
  *           TIMEOUT or CANCELED: it is an ask that is not begun, because its caller has given up
  *   reason  a description for the log; NULL: none
  *
- * Returns the cause; or INVALID, or NO_MEMORY. Since 0.1. */
+ * Returns the cause; or INVALID, or NO_MEMORY. For a full mailbox, the result is that of the sender's tell:
+ * MAILBOX_FULL, or MOTET_OK if the actor is FENCED, because its proxy would have accepted the message. Since 0.1. */
 MOTET_API int32_t motet_direct_dead_letter(const motet_ref_t *actor, int32_t cause, MOTET_NULLABLE const char *reason,
                                            MOTET_NULLABLE const motet_ref_t *sender, motet_type_t type,
                                            MOTET_NULLABLE const uint8_t *data, size_t size,
@@ -112,7 +113,7 @@ MOTET_API int32_t motet_direct_dead_letter(const motet_ref_t *actor, int32_t cau
 
 /* Gives back a direct message that an actor has not handled, because it has stopped. Call it for each, in their order,
  * before POST_STOP is completed. If the actor has a successor, because it moves or was idle, the message goes there.
- * Otherwise it becomes a dead letter with the cause STOPPED.
+ * Otherwise it becomes a dead letter with the cause STOPPED, and an ask learns why the actor has stopped.
  *
  * state: that of the actor when the message was sent. Returns MOTET_OK, INVALID or NO_MEMORY. Since 0.1. */
 MOTET_API int32_t motet_direct_return(const motet_ref_t *actor, int32_t state, MOTET_NULLABLE const motet_ref_t *sender,

@@ -3,9 +3,11 @@
 #include <algorithm>
 
 #include "core/local/actor/ask/open_asks.h"
+#include "core/local/actor/cell.h"
 #include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/local/actor/name.h"
 #include "core/local/actor/path.h"
+#include "core/local/actor/proxy.h"
 #include "core/local/message/signals.h"
 
 namespace motet {
@@ -60,7 +62,11 @@ Result<Ptr<Ask>> Ask::send(System &system, ActorRef &target, Message &message, c
 
 Result<Ptr<Ask>> Ask::adopt(System &system, ActorRef &target, TypeId type, const AskOptions &options, Nanos elapsed,
                             AskDone done) {
-    Ptr<Ask> ask = make(system, Kind::question, target, type, options, elapsed, std::move(done));
+    // The errors of an ask name the reference that its caller has used. For an entity, that is the router.
+    Cell *receiver = Cell::from(&target);
+    const ActorRef &asked = receiver && receiver->polled() ? entrance_of(*receiver) : target;
+    Ptr<Ask> ask = make(system, Kind::question, asked, type, options, elapsed, std::move(done));
+    ask->place().note(target, CallPlace::Stage::queued);
     ask->add_holder();
     if (Status refused = ask->open(options); !refused.ok()) {
         return refused;

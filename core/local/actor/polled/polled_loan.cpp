@@ -3,6 +3,7 @@
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/cell.h"
+#include "core/local/actor/lifecycle/terminate.h"
 #include "core/local/actor/polled/polled_dispatcher.h"
 #include "core/local/actor/stash.h"
 #include "core/local/actor/system.h"
@@ -100,13 +101,21 @@ Code PolledDispatcher::stash_direct(Cell &cell, Envelope *message) {
 }
 
 void PolledDispatcher::return_direct(Cell &cell, Envelope *message) {
-    if (const std::lock_guard lock(mutex_);
-        cell.inbox().returns_messages() && running(cell.polled()->number()) == &cell) {
+    std::unique_lock lock(mutex_);
+    const bool has_turn = running(cell.polled()->number()) == &cell;
+    if (has_turn && cell.inbox().returns_messages()) {
         message->question = message->sender() && message->sender()->is_ask();  // it is counted already
         cell.state().cold().left_direct.push_back(message);
         return;
     }
-    system_->dead_letters().take(message, Code::STOPPED, cell);
+    lock.unlock();
+    // The reason for the end of the actor may be read only while no other thread can write it. That is not certain if
+    // the language returns its messages because the dispatcher has closed.
+    if (has_turn || cell.stopped()) {
+        discard_late_message(cell, message);
+    } else {
+        system_->dead_letters().take(message, Code::STOPPED, cell);
+    }
 }
 
 void PolledDispatcher::release_direct(Cell &cell, const ActorRef &ask) {

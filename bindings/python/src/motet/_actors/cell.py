@@ -258,7 +258,7 @@ class Cell(_native.CellBase):
             self.release_ask(context._sender)
             return None
         if direct:
-            self._dead_letter(Code.UNHANDLED, context._message, context._sender, context._trace)
+            self.refuse(Code.UNHANDLED, context._message, context._sender, context._trace)
         elif result is UNHANDLED and isinstance(context._message, Terminated):
             return Error(Code.UNHANDLED, f"Terminated of {context.sender} is not handled")
         else:  # the engine ignores signals without a reason
@@ -292,7 +292,11 @@ class Cell(_native.CellBase):
         node = self.node
         if node.closed:
             return  # cut off
-        code = int(code_of(error))
+        code = code_of(error)
+        # These two codes tell the engine that the actor has declined its message. A handler that raises one has failed,
+        # usually because another actor has declined an ask.
+        if code is Code.TYPE_MISMATCH or (code is Code.UNHANDLED and not isinstance(context._message, Terminated)):
+            code = Code.FAILED
         text = describe(error)
         if _native.log_admit_stack_trace(node.any_handle, text):
             node.actor_log.error("%s failed: %s", ActorRef(node, self), text, exc_info=error)
@@ -318,13 +322,9 @@ class Cell(_native.CellBase):
         except Exception:
             return self.node.codec.number_of(type(message)), b""
 
-    def _dead_letter(self, cause: Code, message: Any, sender: Any, trace: bytes | None) -> None:
-        _native.direct_dead_letter(self, cause, None, sender, *self.encode(message), trace)
-
     def refuse(self, cause: int, message: Any, sender: Any, trace: bytes | None) -> Code:
-        """Makes a dead letter of a message for which the direct mailbox or the process has no space."""
-        self._dead_letter(Code(cause), message, sender, trace)
-        return Code.MAILBOX_FULL
+        """Makes a direct message a dead letter. Returns the result for its sender."""
+        return Code(_native.direct_dead_letter(self, cause, None, sender, *self.encode(message), trace))
 
     def close(self) -> None:
         """Closes the direct mailbox. Its messages go to the successor of the actor, or become dead letters."""

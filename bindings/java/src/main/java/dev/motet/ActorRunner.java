@@ -276,9 +276,10 @@ final class ActorRunner {
         return result;
     }
 
-    void deadLetter(ActorRef target, DirectMessage direct, Code cause) {
+    /** Returns the result for the sender of the message. */
+    Code deadLetter(ActorRef target, DirectMessage direct, Code cause) {
         Types.Outgoing message = encodeLost(direct);
-        Motet.direct_dead_letter(
+        int result = Motet.direct_dead_letter(
                 target.handle(),
                 cause.number(),
                 null,
@@ -288,6 +289,7 @@ final class ActorRunner {
                 direct.trace());
         Reference.reachabilityFence(target);
         Reference.reachabilityFence(direct);
+        return Code.of(result);
     }
 
     /** Passes a message that a stopped actor has not handled to its successor, or makes it a dead letter. */

@@ -116,9 +116,8 @@ final class Cell implements Runnable {
         if (pushed == DirectMailbox.Pushed.WOKEN) {
             schedule();
         } else if (pushed == DirectMailbox.Pushed.FULL || pushed == DirectMailbox.Pushed.CROWDED) {
-            runner.deadLetter(
+            return runner.deadLetter(
                     context.self(), direct, pushed == DirectMailbox.Pushed.FULL ? Code.MAILBOX_FULL : Code.NO_MEMORY);
-            return Code.MAILBOX_FULL;
         }
         return pushed == DirectMailbox.Pushed.CLOSED ? null : Code.OK;
     }
