@@ -164,6 +164,11 @@ enum motet_constants {
     MOTET_DIRECT_SIZE = 1024,
     MOTET_DIRECT_BLOCK = 16384,
     MOTET_DIRECT_OVERHEAD = 64,
+    MOTET_DIRECT_ASK_AGE_MS = 250,
+    MOTET_DIRECT_ASK_MARGIN_MS = 30,
+    MOTET_DIRECT_ASK_TICK_MS = 10,
+    MOTET_DIRECT_ASK_SHARE = 16,
+    MOTET_DIRECT_ASK_DEPTH = 8,
     MOTET_METER_ACTOR = 0,
     MOTET_METER_SEQUENCE = 1,
     MOTET_METER_TRACE = 2,
@@ -402,7 +407,7 @@ uint64_t motet_meter_open(motet_dispatcher_t *dispatcher);
 void motet_meter_close(uint64_t meter);
 int32_t motet_meter_group(const motet_ref_t *actor);
 void motet_meter_record(uint64_t meter, const motet_ref_t *actor, int64_t duration_ns);
-void motet_meter_describe(uint64_t meter, uint64_t step, const char *stack);
+void motet_meter_describe(uint64_t meter, uint64_t sequence, const char *stack);
 void motet_meter_backlog(const motet_ref_t *actor, int64_t waiting);
 typedef struct motet_bytes motet_bytes_t;
 int32_t motet_utf8_valid(const uint8_t *data, size_t size);

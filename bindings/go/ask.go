@@ -32,9 +32,9 @@ type answer struct {
 // waiter is what a goroutine needs to wait for one answer. It is reused.
 type waiter struct {
 	answers chan answer
-	// direct is the ask that waits, if it is a direct one. watched is true while a timer runs that will promote it.
-	direct  atomic.Pointer[directAsk]
-	watched atomic.Bool
+	// direct is the ask that waits, if it is a direct one. due is when a timer will promote it; 0 if none runs.
+	direct atomic.Pointer[directAsk]
+	due    atomic.Int64
 }
 
 var waiters = sync.Pool{New: func() any { return &waiter{answers: make(chan answer, 1)} }}
@@ -164,8 +164,12 @@ func (r *Ref) request(ctx context.Context, message any) (any, error) {
 	waiting := beginWait(ctx)
 	defer waiting.end()
 	if stepOf(ctx, actorOf(ctx)) == nil {
-		if direct := r.askDirectly(ctx, message, l, waiting); direct != nil {
-			return direct.await(ctx, message, inherited)
+		left := l.timeout
+		if l.within != nil && inherited < left {
+			left = inherited
+		}
+		if direct := r.askDirectly(ctx, message, l, left, waiting); direct != nil {
+			return direct.await(ctx, message, left)
 		}
 	}
 	return r.question(ctx, message, l, func(q question, correlation uint64) error {
@@ -319,7 +323,7 @@ func (r *Ref) await(ctx context.Context, message any, w *waiter, direct *directA
 // awaitTimeout waits for the engine to time an ask out, because only its error says where the message is. It returns
 // false if there is no answer soon.
 func (w *waiter) awaitTimeout(direct *directAsk, got *answer) bool {
-	if direct != nil && direct.state.Load() == askOpen {
+	if direct != nil && direct.state.Load() == askPending {
 		_ = direct.promote() // A failure is an answer too.
 	}
 	late := time.NewTimer(25 * rounding)

@@ -10,14 +10,19 @@ import (
 	"motet.dev/motet/internal/raw"
 )
 
-// promoteAfter is how long an ask stays in Go at most. The engine then watches its timeout and the end of the system.
-const promoteAfter = 250 * time.Millisecond
+// When a pending ask is promoted: see MOTET_DIRECT_ASK_AGE_MS.
+const (
+	askAge    = time.Duration(raw.DIRECT_ASK_AGE_MS) * time.Millisecond
+	askMargin = time.Duration(raw.DIRECT_ASK_MARGIN_MS) * time.Millisecond
+	askShare  = time.Duration(raw.DIRECT_ASK_SHARE)
+	askDepth  = uint8(raw.DIRECT_ASK_DEPTH)
+)
 
 // askState says what can end a direct ask.
 type askState = uint32
 
 const (
-	askOpen     askState = iota // a direct reply, or the caller
+	askPending  askState = iota // a direct reply, or the caller
 	askEnded                    // one of these has ended it
 	askPromoted                 // the engine
 )
@@ -28,10 +33,12 @@ type directAsk struct {
 	source
 	target *Ref
 	number int32
-	// hasTime is true if it inherits no call, and is promoted long before its deadline.
+	// hasTime is true if it inherits no call, and is promoted for its age before it has waited for its share.
 	hasTime bool
-	began   time.Duration
-	waiter  *waiter
+	// depth is the number of pending asks that it inherits.
+	depth  uint8
+	began  time.Duration
+	waiter *waiter
 	// caller is the wait of the handler that asks.
 	caller wait
 	// context is that of its handler. Its cell is the receiver.
@@ -67,8 +74,16 @@ func (a *directAsk) senderRef() *Ref {
 	return &a.sender
 }
 
-// askDirectly sends the message of an ask. It returns nil if the caller must give it to the engine.
-func (r *Ref) askDirectly(ctx context.Context, message any, l limits, caller wait) *directAsk {
+// askDirectly sends the message of an ask. It returns nil if the caller must give it to the engine. left is the time
+// until its own or its inherited deadline.
+func (r *Ref) askDirectly(ctx context.Context, message any, l limits, left time.Duration, caller wait) *directAsk {
+	var depth uint8
+	if outer, ok := l.within.(*directAsk); ok && outer.state.Load() == askPending {
+		depth = outer.depth + 1
+	}
+	if left <= askMargin || depth >= askDepth {
+		return nil
+	}
 	receiver, access := r.receiver(message)
 	if receiver == nil {
 		return nil
@@ -79,7 +94,7 @@ func (r *Ref) askDirectly(ctx context.Context, message any, l limits, caller wai
 		return nil
 	}
 	a := &directAsk{target: r, number: int32(known.number),
-		began: s.world.Now(), limits: l, hasTime: l.within == nil && l.timeout >= 4*promoteAfter,
+		began: s.world.Now(), limits: l, hasTime: l.within == nil && left >= askShare*askAge, depth: depth,
 		waiter: waiters.Get().(*waiter), caller: caller}
 	a.trace, a.ask = s.traceOf(ctx), a
 	a.context.cell, a.context.trace, a.context.direct, a.context.call = receiver, a.trace, true, a
@@ -90,38 +105,41 @@ func (r *Ref) askDirectly(ctx context.Context, message any, l limits, caller wai
 	return a
 }
 
-// await waits for the reply. inherited is the time that the call within which it asks has left; 0 if there is none.
-func (a *directAsk) await(ctx context.Context, message any, inherited time.Duration) (any, error) {
+// await waits for the reply. left is as for askDirectly.
+func (a *directAsk) await(ctx context.Context, message any, left time.Duration) (any, error) {
 	if a.target.system.world != nil {
 		_ = a.promote() // Only the engine has the time of a test kit.
-	} else if inherited > 0 && inherited < promoteAfter {
-		defer time.AfterFunc(inherited, func() { _ = a.promote() }).Stop()
+	} else if left-askMargin < askAge {
+		a.waiter.watch(a, left-askMargin)
 	} else {
-		a.waiter.watch(a)
+		a.waiter.watch(a, askAge)
 	}
 	actorOf(ctx).beforeBlocking()
 	return a.target.await(ctx, message, a.waiter, a, a.withdraw)
 }
 
-// watch makes sure that an ask is promoted in time. One timer serves all asks of the waiter until it fires, because a timer
-// for each would cost a fifth of an ask.
-func (w *waiter) watch(a *directAsk) {
+// watch makes sure that an ask is promoted within a time. A timer for each ask would cost a fifth of it. So a timer that is
+// still running for an earlier ask of the waiter serves this one too, unless it would be too late.
+func (w *waiter) watch(a *directAsk, within time.Duration) {
 	w.direct.Store(a)
-	if !w.watched.Load() && !w.watched.Swap(true) {
-		time.AfterFunc(promoteAfter, func() {
-			w.watched.Store(false)
-			if waiting := w.direct.Load(); waiting != nil {
-				_ = waiting.promote()
-			}
-		})
+	due := int64(a.began + within)
+	if running := w.due.Load(); running != 0 && running <= due {
+		return
 	}
+	w.due.Store(due)
+	time.AfterFunc(within, func() {
+		w.due.CompareAndSwap(due, 0)
+		if waiting := w.direct.Load(); waiting != nil {
+			_ = waiting.promote()
+		}
+	})
 }
 
-// end ends an open ask. It returns the state before.
+// end ends a pending ask. It returns the state before.
 func (a *directAsk) end(cause Code) askState {
 	a.mutex.Lock()
 	before := a.state.Load()
-	if before == askOpen {
+	if before == askPending {
 		a.cause, a.within = cause, nil
 		a.state.Store(askEnded)
 	}
@@ -132,13 +150,13 @@ func (a *directAsk) end(cause Code) askState {
 // withdraw ends the ask for its caller. It returns false if an answer is on its way.
 func (a *directAsk) withdraw(cause Code) bool {
 	before := a.end(cause)
-	return before == askOpen || before == askPromoted && a.target.system.withdraw(a.correlation, cause)
+	return before == askPending || before == askPromoted && a.target.system.withdraw(a.correlation, cause)
 }
 
 // reply ends the ask with a message. It returns false if the caller must give the message to the engine.
 func (a *directAsk) reply(message any) bool {
 	value, _, _ := a.target.system.asDirect(message)
-	if value == nil || a.end(codeAnswered) != askOpen {
+	if value == nil || a.end(codeAnswered) != askPending {
 		return false
 	}
 	a.waiter.answers <- answer{value: value}
@@ -227,14 +245,14 @@ func (a *directAsk) ref() *Ref {
 // begin decides whether the handler begins, as motet_call_begin does.
 func (a *directAsk) begin() Code {
 	state := a.state.Load()
-	if state == askOpen && a.hasTime { // the usual case, without a clock
+	if state == askPending && a.hasTime { // the usual case, without a clock
 		return CodeOk
 	}
 	code, left := a.status()
 	if code.isGivenUp() {
 		return code
 	}
-	if code != CodeOk || state == askOpen && left > 15*(a.target.system.world.Now()-a.began) {
+	if code != CodeOk || state == askPending && left > (askShare-1)*(a.target.system.world.Now()-a.began) {
 		return CodeOk
 	}
 	defer runtime.KeepAlive(a)

@@ -141,7 +141,7 @@ func TestWaitingDirectAskFailsWithItsMailbox(t *testing.T) {
 // deadlineOnly has a deadline, but does not end.
 type deadlineOnly struct{ context.Context }
 
-func (deadlineOnly) Deadline() (time.Time, bool) { return time.Now().Add(promoteAfter), true }
+func (deadlineOnly) Deadline() (time.Time, bool) { return time.Now().Add(askAge), true }
 
 func TestEngineTimesOutAWaitingDirectAsk(t *testing.T) {
 	target, _ := held(t, local(t), nil, (*Context).Reply)

@@ -6,13 +6,12 @@
 namespace motet::python {
 
 static constexpr int64_t kMillisecond = 1'000'000;
-static constexpr int64_t kOldest = 1000 * kMillisecond;  // an older ask is promoted
-static constexpr int64_t kMargin = 30 * kMillisecond;  // three ticks: an ask is promoted so long before its timeout
-static constexpr int kDeepest = 16;                    // each ask looks at all direct ones that it inherits
+static constexpr int64_t kOldest = MOTET_DIRECT_ASK_AGE_MS * kMillisecond;
+static constexpr int64_t kMargin = MOTET_DIRECT_ASK_MARGIN_MS * kMillisecond;
 
 // Returns nanoseconds; 0 if the engine must take the ask, because its timeout is short or may be invalid.
 static int64_t direct_timeout(PyObject *timeout) {
-    constexpr double kShortest = 0.05, kLongest = 1e9;
+    constexpr double kShortest = MOTET_DIRECT_ASK_MARGIN_MS / 1000.0, kLongest = 1e9;
     const double seconds = PyFloat_CheckExact(timeout) || PyLong_CheckExact(timeout) ? PyFloat_AsDouble(timeout) : 0;
     if (seconds > kShortest && seconds < kLongest) {
         return std::llrint(seconds * 1000) * kMillisecond;
@@ -68,7 +67,7 @@ Object AsksBase::send(SchedulerBase &scheduler, PyObject *target, PyObject *mess
     const int64_t inherited = time_left(within);
     const Ask *outer = inherited < 0 ? nullptr : as_ask(within);
     const int depth = outer && !outer->ref ? outer->depth + 1 : 0;
-    const bool may_stay = nanoseconds > 0 && (inherited < 0 || inherited > kMargin) && depth <= kDeepest;
+    const bool may_stay = nanoseconds > 0 && (inherited < 0 || inherited > kMargin) && depth < MOTET_DIRECT_ASK_DEPTH;
     Route route = may_stay ? scheduler.route(target, message, trace) : Route();
     if (!route.receiver || route.receiver.get() == asker) {  // the other way refuses an ask that cannot be answered
         return PyErr_Occurred() ? Object() : none();
@@ -139,9 +138,9 @@ Object AsksBase::call_of(PyObject *sender) {
     return ask && ask->is_answered ? none() : Object::share(sender);
 }
 
-// The engine decides on an ask that has waited for a sixteenth of its time: it knows whether the actor is overloaded.
+// The engine decides on an ask that has waited for its share of its time: it knows whether the actor is overloaded.
 int32_t Ask::begin(const motet_ref_t *actor) {
-    if (!ref && 16 * (coarse_now() - begun) < deadline - begun && !is_given_up(object())) {
+    if (!ref && MOTET_DIRECT_ASK_SHARE * (coarse_now() - begun) < deadline - begun && !is_given_up(object())) {
         return MOTET_OK;
     }
     return promote() ? motet_call_begin(actor, ref, type) : 1;

@@ -2085,6 +2085,11 @@ const DIRECT_FENCED int = 16
 const DIRECT_SIZE int = 1024
 const DIRECT_BLOCK int = 16384
 const DIRECT_OVERHEAD int = 64
+const DIRECT_ASK_AGE_MS int = 250
+const DIRECT_ASK_MARGIN_MS int = 30
+const DIRECT_ASK_TICK_MS int = 10
+const DIRECT_ASK_SHARE int = 16
+const DIRECT_ASK_DEPTH int = 8
 func Direct_actor(arg1 uintptr, arg2 uintptr) (_swig_ret uint64) {
 	var swig_r uint64
 	_swig_i_0 := arg1

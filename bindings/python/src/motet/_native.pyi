@@ -103,7 +103,7 @@ class AsksBase:
     replies: list[tuple[asyncio.Future[Any], Any]]
     # The event loop is going to call promote_old().
     ticking: bool
-    # Promotes the pending asks that are a second old, near their deadlines, or within a call that has ended; or all.
+    # Promotes the pending asks that are old, near their deadlines, or within a call that has ended; or all.
     def promote_old(self, all: bool) -> None: ...
     # Returns a sender for the functions of calls: None for a direct ask with its answer. Promotes one without it.
     def call_of(self, sender: RefHandle | None) -> RefHandle | None: ...

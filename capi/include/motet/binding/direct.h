@@ -38,6 +38,22 @@ extern "C" {
 #define MOTET_DIRECT_BLOCK 16384
 #define MOTET_DIRECT_OVERHEAD 64
 
+/* When a language promotes a pending ask with motet_direct_ask(). Only the engine has timers, sheds load, and explains
+ * a timeout, so it must get an ask in time. But most asks end within microseconds, and should not pay for any of this.
+ *
+ *   AGE_MS     an ask is promoted when it is this old, at the latest
+ *   MARGIN_MS  it is promoted this long before its own or its inherited deadline. One with less time is never direct
+ *   TICK_MS    a language without a timer for each ask checks them this often. It also promotes those whose inherited
+ *              call was canceled
+ *   SHARE      an ask that has waited for 1/SHARE of its time is promoted before its handler begins
+ *   DEPTH      so many pending asks can inherit from each other. The next one is not direct
+ */
+#define MOTET_DIRECT_ASK_AGE_MS 250
+#define MOTET_DIRECT_ASK_MARGIN_MS 30
+#define MOTET_DIRECT_ASK_TICK_MS 10
+#define MOTET_DIRECT_ASK_SHARE 16
+#define MOTET_DIRECT_ASK_DEPTH 8
+
 /* Returns the number of an actor of this dispatcher that accepts direct messages to its reference, and 0 for every
  * other reference. Routees of a pool, and actors whose mailbox has priorities, a size, a high watermark or another
  * overflow policy accept none. For singletons, partitions and entities, see motet_direct_receiver(). Since 0.1. */

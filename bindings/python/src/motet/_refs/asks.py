@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from motet._runtime.node import Node
 
 #: The seconds between two ticks, which check the asks that the engine does not know.
-_TICK = 0.01
+_TICK = _native.DIRECT_ASK_TICK_MS / 1000
 #: A hundred years, in seconds. It stands for any longer time, which the engine would refuse.
 _LONGEST_TIMEOUT = 3.15e9
 

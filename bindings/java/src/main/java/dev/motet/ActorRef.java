@@ -345,7 +345,7 @@ public final class ActorRef {
 
     Code beginCall(ActorRef actor, Incoming message) {
         DirectAsk ask = directAsk();
-        if (ask != null && ask.isAwaited()) {
+        if (ask != null && ask.mayBegin()) {
             return Code.OK;
         }
         int type = ask != null ? system.types().register(ask.type) : ((Delivery) message).type();

@@ -218,10 +218,7 @@ final class Asks {
     /** Returns null if the ask must take the way of the engine. */
     private CompletableFuture<Object> askDirectly(
             ActorRef target, Object message, long millis, byte[] trace, ActorRef within) {
-        boolean may = millis > PendingAsks.MARGIN_MILLIS
-                && message != null
-                && DirectAsk.nesting(within) < DirectAsk.MOST_NESTED;
-        Cell cell = may ? target.receiver(message) : null;
+        Cell cell = message != null && DirectAsk.isAllowed(millis, within) ? target.receiver(message) : null;
         DirectAsk ask =
                 cell == null ? null : new DirectAsk(this, target, cell, message.getClass(), trace, within, millis);
         if (ask == null || cell.tell(message, new ActorRef(system, ask), trace) == null) {

@@ -12,8 +12,11 @@ import java.util.concurrent.TimeUnit;
  * reply, or is promoted to the engine as soon as anything else needs the handle.
  */
 final class DirectAsk implements Pool.Continuation {
-    /** So many direct asks can be within each other. It limits the recursion, and the memory that one of them keeps. */
-    static final int MOST_NESTED = 8;
+    private static final long AGE_NANOS = TimeUnit.MILLISECONDS.toNanos(Motet.DIRECT_ASK_AGE_MS);
+    private static final long MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(Motet.DIRECT_ASK_MARGIN_MS);
+
+    /** With such a timeout, an ask is promoted for its age before it has waited for its share. So it needs no clock. */
+    private static final long LONG_MILLIS = Motet.DIRECT_ASK_SHARE * Motet.DIRECT_ASK_AGE_MS;
 
     private static final Object PROMOTED = new Object();
     private static final VarHandle END = Fields.of(MethodHandles.lookup(), DirectAsk.class, "end", Object.class);
@@ -60,15 +63,35 @@ final class DirectAsk implements Pool.Continuation {
         return end instanceof DirectMessage;
     }
 
-    /** Returns the number of direct asks within which an ask of this call would be. */
-    static int nesting(ActorRef within) {
-        DirectAsk outer = within == null ? null : within.directAsk();
-        return outer == null ? 0 : 1 + nesting(outer.within);
+    /** Returns whether an ask with this timeout can be direct. within: the call that it inherits; null: none. */
+    static boolean isAllowed(long timeoutMillis, ActorRef within) {
+        long inherited = within == null ? -1 : within.callNanosLeft();
+        return timeoutMillis > Motet.DIRECT_ASK_MARGIN_MS
+                && (inherited < 0 || inherited > MARGIN_NANOS)
+                && depth(within) < Motet.DIRECT_ASK_DEPTH;
     }
 
-    /** Returns whether the caller is sure to wait. Otherwise the engine decides. An ask with a long timeout needs no clock. */
+    /** An ask keeps those that it inherits, so the limit also bounds its memory. That is why ended ones count too. */
+    private static int depth(ActorRef within) {
+        DirectAsk outer = within == null ? null : within.directAsk();
+        return outer == null ? 0 : 1 + depth(outer.within);
+    }
+
+    /** Returns whether the tick must promote the ask, if that is still open. */
+    boolean isDue(long now) {
+        return now - began >= AGE_NANOS || nanosLeft() <= MARGIN_NANOS || Call.isGivenUp(within);
+    }
+
+    /** Returns whether the caller is sure to wait. Otherwise the engine decides. */
     boolean isAwaited() {
-        return isOpen() && (timeoutMillis > PendingAsks.SAFE_MILLIS || ownNanosLeft() > 0) && !Call.isGivenUp(within);
+        return isOpen() && (timeoutMillis >= LONG_MILLIS || ownNanosLeft() > 0) && !Call.isGivenUp(within);
+    }
+
+    /** Returns whether the handler is sure to begin. Otherwise the engine decides, which knows if the actor is overloaded. */
+    boolean mayBegin() {
+        return isAwaited()
+                && (timeoutMillis >= LONG_MILLIS && within == null
+                        || nanosLeft() / (Motet.DIRECT_ASK_SHARE - 1) > System.nanoTime() - began);
     }
 
     long nanosLeft() {

@@ -1,25 +1,17 @@
 package dev.motet;
 
-import java.util.PriorityQueue;
-import java.util.Queue;
+import dev.motet.internal.ffi.Motet;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * The direct asks of one system. They have no timers: most end within microseconds. A tick of the poll thread hands the others
- * over to the engine, before their time is up. There is no tick while no such ask exists.
+ * The direct asks of one system. They have no timers: most end within microseconds. A tick of the poll thread promotes the
+ * others, by the rules at MOTET_DIRECT_ASK_AGE_MS. There is no tick while no such ask exists.
  */
 final class PendingAsks {
-    private static final long TICK_MILLIS = 10;
-    private static final long OLD_MILLIS = 1000;
-    private static final long NESTED_OLD_MILLIS =
-            50; // Only the engine ends an ask together with the call that it inherits.
-
-    /** An ask with a longer timeout is promoted in time, even if the poll thread is seconds late. */
-    static final long SAFE_MILLIS = 4 * OLD_MILLIS;
-
-    /** An ask is promoted this long before its deadline. So one with a shorter timeout is never direct. */
-    static final long MARGIN_MILLIS = 3 * TICK_MILLIS;
+    private static final long TICK_MILLIS = Motet.DIRECT_ASK_TICK_MS;
 
     private final Runnable wakePoller;
     private final AtomicReference<DirectAsk> newest = new AtomicReference<>(); // A list of those since the last tick.
@@ -27,7 +19,7 @@ final class PendingAsks {
     private volatile boolean closed;
 
     // For the poll thread.
-    private final Queue<DirectAsk> waiting = new PriorityQueue<>((one, other) -> Long.signum(due(one) - due(other)));
+    private final List<DirectAsk> waiting = new ArrayList<>();
     private long nextTick = System.nanoTime();
 
     PendingAsks(Runnable wakePoller) {
@@ -57,11 +49,14 @@ final class PendingAsks {
         }
         nextTick = now + TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS);
         boolean hasNew = collect();
-        while (!waiting.isEmpty() && (!waiting.peek().isOpen() || now - due(waiting.peek()) >= 0)) {
-            promoteIfOpen(waiting.poll());
+        for (DirectAsk ask : waiting) {
+            if (ask.isDue(now)) {
+                promoteIfOpen(ask);
+            }
         }
+        waiting.removeIf(ask -> !ask.isOpen());
         if (!hasNew && waiting.isEmpty()) {
-            ticks = false; // Before the look: a later ask wakes the poll thread.
+            ticks = false; // Before the check: a later ask wakes the poll thread.
             if (newest.get() == null) {
                 return -1;
             }
@@ -95,10 +90,5 @@ final class PendingAsks {
         if (ask.isOpen()) {
             ask.promote();
         }
-    }
-
-    private static long due(DirectAsk ask) {
-        long old = ask.within == null ? OLD_MILLIS : NESTED_OLD_MILLIS;
-        return ask.began + TimeUnit.MILLISECONDS.toNanos(Math.min(ask.timeoutMillis - MARGIN_MILLIS, old));
     }
 }
