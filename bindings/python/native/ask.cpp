@@ -51,14 +51,14 @@ static bool is_given_up(PyObject *handle) {
     return status == MOTET_E_TIMEOUT || status == MOTET_E_CANCELED;
 }
 
-// In Python 3.11, asyncio makes a system call to find the loop. Two of them are a tenth of an ask.
-Object AsksBase::running_loop() const {
-    const Object thread = loop_names_thread ? Object(PyObject_GetAttr(loop, constants.thread_id)) : none();
-    if (thread && PyLong_CheckExact(thread.get()) &&
-        PyLong_AsUnsignedLong(thread.get()) == PyThread_get_thread_ident()) {
-        return Object::share(loop);
+// Returns the event loop of this thread, or None.
+static Object running_loop() {
+    Object loop(PyObject_CallNoArgs(constants.running_loop));
+    if (!loop && PyErr_ExceptionMatches(PyExc_RuntimeError)) {
+        PyErr_Clear();
+        return none();
     }
-    return Object(thread ? PyObject_CallNoArgs(constants.running_loop) : nullptr);
+    return loop;
 }
 
 Object AsksBase::send(SchedulerBase &scheduler, PyObject *target, PyObject *message, PyObject *timeout, PyObject *asker,
@@ -110,12 +110,6 @@ Object AsksBase::send(SchedulerBase &scheduler, PyObject *target, PyObject *mess
     return future;
 }
 
-bool AsksBase::add_reply(PyObject *future, PyObject *reply) {
-    const Object pair(PyTuple_Pack(2, future, reply));
-    return pair && PyList_Append(replies, pair.get()) == 0 &&
-           (PyList_Size(replies) > 1 || call_method(object(), constants.resume_soon));
-}
-
 Object AsksBase::promote_old(PyObject *all) {
     const Object open(PySequence_List(pending));
     const int64_t now = now_on(CLOCK_MONOTONIC);
@@ -151,7 +145,7 @@ Object Ask::answer(SchedulerBase &scheduler, PyObject *reply) {
     const Object waiting = Object::share(future);
     const Object own = waiting ? scheduler.copy(reply).message : Object();
     const Object is_cancelled = own ? call_method(waiting.get(), constants.done) : Object();
-    const Object running = is_cancelled ? owner.running_loop() : Object();
+    const Object running = is_cancelled ? running_loop() : Object();
     if (!running) {
         return PyErr_Occurred() ? Object() : none();
     }
@@ -163,9 +157,8 @@ Object Ask::answer(SchedulerBase &scheduler, PyObject *reply) {
     assign(future, nullptr);
     assign(within, nullptr);
     PySet_Discard(owner.pending, object());
-    const bool is_passed_on = running.get() == loop && loop == owner.loop
-                                  ? owner.add_reply(waiting.get(), own.get())
-                                  : static_cast<bool>(call_method(asks, constants.settle, waiting.get(), own.get()));
+    const Object is_passed_on = running.get() == loop ? call_method(waiting.get(), constants.set_result, own.get())
+                                                      : call_method(asks, constants.settle, waiting.get(), own.get());
     return is_passed_on ? Object::share(scheduler.accepted) : Object();
 }
 

@@ -137,44 +137,18 @@ Object CellBase::make_variables(PyObject *trace, PyObject *within) {
                                                                                           : Object();
 }
 
-// Copies of context variables share their map until one of them changes. Returns whether there is such a copy.
-static bool has_copies(PyObject *variables) {
-    const auto traverse = reinterpret_cast<traverseproc>(PyType_GetSlot(Py_TYPE(variables), Py_tp_traverse));
-    return traverse(
-               variables, [](PyObject *map, void *) { return Py_REFCNT(map) > 1 ? 1 : 0; }, nullptr) != 0;
-}
-
-// Each ask needs a scope of its own, because tasks inherit its call. A new one would be a tenth of an ask. So the
-// previous one is used again, unless a copy of its variables is left. A copy that has changed refers to the scope.
-Object CellBase::variables_of_ask(PyObject *ask) {
-    SchedulerBase &owner = *SchedulerBase::from(scheduler);
-    if (owner.ask_scope && Py_REFCNT(owner.ask_scope) == 2 && !has_copies(owner.ask_variables)) {
-        assign(ScopeBase::from(owner.ask_scope)->self_handle, object());
-        assign(ScopeBase::from(owner.ask_scope)->call, ask);
-    } else {
-        const Object made = make_variables(Py_None, ask);
-        const Object scope(made ? PyObject_GetItem(made.get(), constants.current_scope) : nullptr);
-        if (!scope) {
-            return Object();
-        }
-        assign(owner.ask_variables, made.get());
-        assign(owner.ask_scope, scope.get());
-    }
-    return call(constants.copy_variables, owner.ask_variables);
-}
-
 // A copy of the variables of an earlier message is faster than new ones. Keeping them takes time too, so that is done
 // only now and then. A busy actor soon gets its turn.
 Object CellBase::variables_for(PyObject *trace, PyObject *within) {
     constexpr Py_ssize_t kMaxKept = 256;
     constexpr uint32_t kKeptOneIn = 31;
     SchedulerBase &owner = *SchedulerBase::from(scheduler);
-    if (trace == Py_None && within != Py_None) {
-        return variables_of_ask(within);
+    if (trace != Py_None || within != Py_None) {  // these differ for each message, and tasks inherit them
+        return make_variables(trace, within);
     }
-    Object first = Object::share(trace == Py_None ? PyDict_GetItem(owner.variables, object()) : nullptr);
+    Object first = Object::share(PyDict_GetItem(owner.variables, object()));
     if (!first) {
-        if (trace != Py_None || ++owner.misses % kKeptOneIn != 0) {
+        if (++owner.misses % kKeptOneIn != 0) {
             return make_variables(trace, within);
         }
         if (PyDict_Size(owner.variables) >= kMaxKept) {

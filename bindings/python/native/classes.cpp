@@ -90,9 +90,6 @@ static PyTypeObject *make_asks_class() {
                                    object_field("futures", offsetof(AsksBase, futures)),
                                    object_field("pending", offsetof(AsksBase, pending)),
                                    object_field("nobody", offsetof(AsksBase, nobody)),
-                                   object_field("loop", offsetof(AsksBase, loop)),
-                                   object_field("replies", offsetof(AsksBase, replies)),
-                                   flag_field("loop_names_thread", offsetof(AsksBase, loop_names_thread)),
                                    flag_field("ticking", offsetof(AsksBase, ticking)),
                                    {}};
     static PyMethodDef methods[] = {
@@ -176,12 +173,11 @@ static bool make_constants() {
                                                           {&constants.ask_encoded, "ask_encoded"},
                                                           {&constants.create_future, "create_future"},
                                                           {&constants.done, "done"},
-                                                          {&constants.resume_soon, "resume_soon"},
+                                                          {&constants.set_result, "set_result"},
                                                           {&constants.settle, "settle"},
                                                           {&constants.fail_closed, "fail_closed"},
                                                           {&constants.number_of, "number_of"},
                                                           {&constants.start_ticks, "start_ticks"},
-                                                          {&constants.thread_id, "_thread_id"},
                                                           {&constants.correlation, "correlation"},
                                                           {&constants.tag, "$type"}};
     for (const auto &[constant, text] : names) {
@@ -196,7 +192,7 @@ static bool make_constants() {
     const Object without_scope(name ? Py_BuildValue("{sO}", "default", Py_None) : nullptr);
     const Object asyncio(without_scope ? PyImport_ImportModule("asyncio") : nullptr);
     constants.new_variables = Py_XNewRef(variables.get());
-    return asyncio && (constants.running_loop = PyObject_GetAttrString(asyncio.get(), "_get_running_loop")) &&
+    return asyncio && (constants.running_loop = PyObject_GetAttrString(asyncio.get(), "get_running_loop")) &&
            (constants.current_scope = PyObject_Call(variable_class.get(), name.get(), without_scope.get())) &&
            (constants.get_scope = PyObject_GetAttrString(constants.current_scope, "get")) &&
            (constants.set_scope = PyObject_GetAttrString(constants.current_scope, "set")) &&

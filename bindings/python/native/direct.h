@@ -133,13 +133,10 @@ struct AsksBase : Instance<AsksBase> {
     PyObject *futures;
     PyObject *pending;
     PyObject *nobody;
-    PyObject *loop;
-    PyObject *replies;
-    bool loop_names_thread;
     bool ticking;
 
     void each_object(auto visit) {
-        for (PyObject **field : {&dispatcher, &numbers, &futures, &pending, &nobody, &loop, &replies}) {
+        for (PyObject **field : {&dispatcher, &numbers, &futures, &pending, &nobody}) {
             visit(*field);
         }
     }
@@ -147,10 +144,6 @@ struct AsksBase : Instance<AsksBase> {
     // Returns the future of the reply, or None if the engine must take the ask. asker, within: a handle, or None.
     Object send(SchedulerBase &scheduler, PyObject *target, PyObject *message, PyObject *timeout, PyObject *asker,
                 PyObject *within, PyObject *trace);
-    // Returns the event loop of this thread, or None.
-    Object running_loop() const;
-    // Returns false after an exception.
-    bool add_reply(PyObject *future, PyObject *reply);
     Object promote_old(PyObject *all);
     Object call_of(PyObject *sender);
 };
@@ -225,7 +218,6 @@ struct CellBase : Instance<CellBase> {
     Object refuse(int32_t cause, const Copy &copy, PyObject *sender, PyObject *trace);
     bool take(Object &context);
     Object make_variables(PyObject *trace, PyObject *within);
-    Object variables_of_ask(PyObject *ask);
     Object handle_next(Object &context);
     template <class Condition> Object handle_while(Object &context, Condition may_begin);
 };
@@ -244,8 +236,6 @@ struct SchedulerBase : Instance<SchedulerBase> {
     PyObject *shapes;
     PyObject *keys;
     PyObject *variables;
-    PyObject *ask_variables;  // of which the handlers of asks get copies; nullptr: none yet
-    PyObject *ask_scope;      // their scope
     PyObject *context_class;
     PyObject *scope_class;
     PyObject *accepted;
@@ -272,8 +262,7 @@ struct SchedulerBase : Instance<SchedulerBase> {
     ~SchedulerBase();
 
     void each_object(auto visit) {
-        for (PyObject **field : {&node, &asks, &dispatcher, &cells, &shapes, &keys, &variables, &ask_variables,
-                                 &ask_scope, &context_class, &scope_class, &accepted, &find_trace, &ready}) {
+        for (PyObject **field : {&node, &asks, &dispatcher, &cells, &shapes, &keys, &variables, &context_class, &scope_class, &accepted, &find_trace, &ready}) {
             visit(*field);
         }
     }
@@ -313,11 +302,11 @@ struct Constants {
     PyObject *get_scope, *set_scope;                              // its methods
     PyObject *new_variables, *copy_variables, *run_in_variables;  // contextvars.Context and its methods
     PyObject *handle_message;                                     // a function of a context, which calls its handler
-    PyObject *running_loop;  // a function that returns the event loop of this thread, or None
+    PyObject *running_loop;  // asyncio.get_running_loop
     // Names of attributes.
     PyObject *receive, *share_trace, *resume, *complete, *refuse, *fields_of, *key_attribute, *schedule, *scheduler;
-    PyObject *tell_encoded, *ask_encoded, *create_future, *done, *resume_soon, *settle, *fail_closed, *number_of,
-        *start_ticks, *thread_id, *correlation;
+    PyObject *tell_encoded, *ask_encoded, *create_future, *done, *set_result, *settle, *fail_closed, *number_of,
+        *start_ticks, *correlation;
     PyObject *tag;  // the key that names the type of a map
 };
 inline Constants constants;

@@ -83,7 +83,7 @@ class RefBase:
 
     def _ask(self, message: Any, timeout: float) -> asyncio.Future[Any]: ...
 
-# It calls resume_soon(), settle(), fail_closed(), number_of() and start_ticks() of its subclass.
+# It calls settle(), fail_closed(), number_of() and start_ticks() of its subclass.
 class AsksBase:
     dispatcher: DispatcherHandle
     # For correlation numbers.
@@ -95,12 +95,6 @@ class AsksBase:
     pending: set[RefHandle]
     # Stands for an ask that the engine has refused, because the system is closed.
     nobody: RefHandle
-    # Of the system.
-    loop: asyncio.AbstractEventLoop
-    # Its attribute _thread_id names the thread in which it runs.
-    loop_names_thread: bool
-    # The direct replies for tasks of that loop. The first one calls resume_soon().
-    replies: list[tuple[asyncio.Future[Any], Any]]
     # The event loop is going to call promote_old().
     ticking: bool
     # Promotes the pending asks that are old, near their deadlines, or within a call that has ended; or all.

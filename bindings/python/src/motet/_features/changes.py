@@ -19,6 +19,7 @@ from motet._actors.results import UNHANDLED
 from motet._base.codes import Code
 from motet._base.errors import Error, make_error
 from motet._refs.refs import ActorRef
+from motet._refs.scope import running_loop
 from motet.signals import Failure, Terminated
 
 _M = TypeVar("_M")
@@ -104,7 +105,7 @@ class _Unread(Generic[_T]):
                 return taken
 
     def _wake(self) -> None:
-        if self._loop is asyncio._get_running_loop():
+        if self._loop is running_loop():
             self._changed.set()
             return
         with contextlib.suppress(RuntimeError):  # that loop has ended

@@ -18,7 +18,7 @@ from motet import _native
 from motet._base.codes import Code
 from motet._base.errors import Error, describe, make_error
 from motet._refs.refs import ActorRef
-from motet._refs.scope import HandlerScope, current, outside_spans
+from motet._refs.scope import HandlerScope, current, outside_spans, running_loop
 
 if TYPE_CHECKING:
     from motet._runtime.node import Node
@@ -68,9 +68,6 @@ class Asks(_native.AsksBase):
         self.futures = {}
         self.pending = set()
         self.nobody = _native.system_ref(node.any_handle, "/temp/closed")
-        self.loop = node.loop
-        self.loop_names_thread = hasattr(node.loop, "_thread_id")
-        self.replies = []
         self._node = node
         self._inboxes: dict[int, Inbox] = {}
 
@@ -177,28 +174,6 @@ class Asks(_native.AsksBase):
             reason = str(error) if isinstance(error, ValueError) else describe(error)
         raise make_error(Code.TYPE_MISMATCH, f"reply {codec.name(number)}: {reason}")
 
-    def resume_soon(self) -> None:
-        self.loop.call_soon(self._resume, context=contextvars.Context())
-
-    def _resume(self) -> None:
-        """Resumes the tasks that have got direct replies.
-
-        A callback of the loop for each would be an eighth of an ask.
-        """
-        replies, self.replies = iter(self.replies), []
-        try:
-            for future, reply in replies:
-                if waiters := future._callbacks:  # only the task that asks has the future
-                    ((resume, variables),) = waiters
-                    future.remove_done_callback(resume)
-                    future.set_result(reply)
-                    variables.run(resume, future)
-                else:
-                    self.settle(future, reply)
-        finally:
-            for future, reply in replies:  # a task has raised SystemExit or KeyboardInterrupt
-                self.settle(future, reply)
-
     def settle(self, future: asyncio.Future[Any], reply: Any) -> None:
         _settle(future, future.set_result, reply)
 
@@ -212,8 +187,8 @@ class Asks(_native.AsksBase):
         return self._node.codec.number_of(cls)
 
     def start_ticks(self) -> None:
-        loop = self.loop
-        if loop is asyncio._get_running_loop():
+        loop = self._node.loop
+        if loop is running_loop():
             loop.call_later(_TICK, self._tick, context=contextvars.Context())
         else:
             with contextlib.suppress(RuntimeError):  # the loop has ended, which closes the system
@@ -242,7 +217,7 @@ def _milliseconds(seconds: float) -> int:
 def _settle(future: asyncio.Future[Any], end: Callable[[Any], None], outcome: Any) -> None:
     """Ends the wait for a reply, on the loop that waits."""
     loop = future.get_loop()
-    if loop is not asyncio._get_running_loop():
+    if loop is not running_loop():
         with contextlib.suppress(RuntimeError):  # that loop has ended
             loop.call_soon_threadsafe(_settle, future, end, outcome)
     elif not future.done():

@@ -6,6 +6,7 @@ Must never know its readers: refs take sender and trace from here without any co
 
 from __future__ import annotations
 
+import asyncio
 from typing import TYPE_CHECKING, Any
 
 from motet import _native
@@ -78,3 +79,11 @@ def outside_spans() -> Scope | None:
 
 
 current = _native.current_scope
+
+
+def running_loop() -> asyncio.AbstractEventLoop | None:
+    """Returns the event loop that runs in this thread, if there is one."""
+    try:
+        return asyncio.get_running_loop()
+    except RuntimeError:
+        return None

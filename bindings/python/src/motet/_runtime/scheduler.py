@@ -16,7 +16,7 @@ from motet import _native
 from motet._actors.context import Context
 from motet._base.codes import Code
 from motet._messages.messages import record_of
-from motet._refs.scope import HandlerScope
+from motet._refs.scope import HandlerScope, running_loop
 from motet._runtime.simulated import SimulatedLoop
 
 if TYPE_CHECKING:
@@ -67,7 +67,7 @@ class Scheduler(_native.SchedulerBase):
 
     def schedule(self) -> None:
         loop = self.node.loop
-        call_soon = loop.call_soon if loop is asyncio._get_running_loop() else loop.call_soon_threadsafe
+        call_soon = loop.call_soon if loop is running_loop() else loop.call_soon_threadsafe
         try:  # noqa: SIM105, because contextlib.suppress takes as long as several messages
             call_soon(self._run, context=self._no_variables)
         except RuntimeError:  # the loop has ended, which closes the system

@@ -31,7 +31,7 @@ from motet._features.shutdown import Shutdown, ShutdownReason
 from motet._features.trace import Span, TraceBridge
 from motet._messages.messages import all_types, read
 from motet._refs.refs import LOOK, ActorRef
-from motet._refs.scope import outside_spans
+from motet._refs.scope import outside_spans, running_loop
 from motet._runtime.log import LogReader
 from motet._runtime.node import Node
 from motet._system import process
@@ -266,7 +266,7 @@ class System:
         motet.ClosedError, and `close` has no effect.
         """
         loop = self._node.loop
-        if asyncio._get_running_loop() is loop:
+        if running_loop() is loop:
             work.close()
             raise RuntimeError("system.run() would block the event loop of the system; here, await instead")
         if self._node.forked:
@@ -408,7 +408,7 @@ class System:
 
     def _close_from_thread(self) -> None:
         """Prefers a loop of its own, because a handler can block that of the system."""
-        if asyncio._get_running_loop() is not None:
+        if running_loop() is not None:
             self.run(self.close())
             return
         with asyncio.Runner(loop_factory=asyncio.new_event_loop) as runner:
