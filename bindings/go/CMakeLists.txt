@@ -27,7 +27,7 @@ function(add_go_test name)
     set_tests_properties(go/${name} PROPERTIES ENVIRONMENT "${go_environment}" TIMEOUT 600)
 endfunction()
 
-add_go_test(vet ${GO} vet -unsafeptr=false ./...)
+add_go_test(vet ${GO} vet ./...)
 add_go_test(package ${GO} test -count=1 ./...)
 add_go_test(race env ${strict_pointers} ${GO} test -count=1 -race ./...)
 set_tests_properties(go/race PROPERTIES LABELS extended)

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"sync/atomic"
 	"time"
-	"unsafe"
 
 	"motet.dev/motet/internal/raw"
 )
@@ -70,7 +69,7 @@ func (c *cell) attach(handle uintptr) bool {
 	if c.self.handle == 0 && !c.inbox.closed {
 		c.self.handle = raw.Ref_retain(handle)
 		c.group = uint8(raw.Meter_group(handle))
-		c.state = (*atomic.Uint32)(unsafe.Pointer(uintptr(raw.Direct_state(handle))))
+		c.state = inEngine[atomic.Uint32](raw.Direct_state(handle))
 		if c.readState()&stateFenced != 0 {
 			c.inbox.access = byKey
 		} else if c.state != nil {

@@ -34,6 +34,13 @@ type meterRow struct{ messages, asks, nextTimed uint64 }
 // The layout is a part of the C interface.
 var _ = [1]struct{}{}[unsafe.Sizeof(meterWords{})-8*uintptr(raw.METER_WORDS)]
 
+// inEngine returns a pointer to memory of the engine, whose address the C interface passes as a number; nil for 0. Converting a
+// number to a pointer is wrong for the memory of Go, which can move or be freed. The garbage collector ignores that of C.
+func inEngine[T any](address uint64) *T {
+	word := uintptr(address)
+	return *(**T)(unsafe.Pointer(&word))
+}
+
 // meter belongs to one goroutine at a time, which runs handlers.
 type meter struct {
 	words *meterWords
@@ -80,7 +87,7 @@ func (all *meters) take() *meter {
 	m.mutex.Lock() // A goroutine that finds it with meterOf has no other order with this one.
 	defer m.mutex.Unlock()
 	m.labels = pprof.WithLabels(context.Background(), pprof.Labels(executorLabel, m.name()))
-	if m.words = (*meterWords)(unsafe.Pointer(uintptr(m.address))); m.words == nil {
+	if m.words = inEngine[meterWords](m.address); m.words == nil {
 		m.words = new(meterWords)
 	} else {
 		all.open[m] = struct{}{}
