@@ -69,84 +69,20 @@ func TestAskAndItsReplyAreDirectCopies(t *testing.T) {
 	}
 }
 
-func TestDirectAskGetsItsReplyOnEveryWay(t *testing.T) {
-	system, ctx, large := local(t), within(t), text{strings.Repeat("x", 1<<20)}
-	echo := mustSpawn(t, system, "", func(ctx *Context, _ any) error { return ctx.Reply(large) })
-	helper := mustSpawn(t, system, "", func(ctx *Context, message any) error { return message.(parcel).To.Tell(ctx, large) })
-	stashed := false
-	for name, receive := range map[string]ActorFunc{
-		"a large reply": func(ctx *Context, _ any) error { return ctx.Reply(large) },
-		"a forward":     func(ctx *Context, _ any) error { defer ctx.Stop(); return ctx.Forward(echo) },
-		"a field":       func(ctx *Context, _ any) error { defer ctx.Stop(); return helper.Tell(ctx, parcel{To: ctx.Sender()}) },
-		"the path": func(ctx *Context, _ any) error {
-			return mustRef(t, system, ctx.Sender().String()).Tell(ctx, large)
-		},
-		"a later handler": func(ctx *Context, _ any) error {
-			sender := ctx.Sender()
-			sender.Close()
-			_ = ctx.Become(func(ctx *Context, _ any) error { return sender.Tell(ctx, large) })
-			return ctx.Self().Tell(ctx, number{})
-		},
-		"the stash": func(ctx *Context, _ any) error {
-			if stashed {
-				return ctx.Reply(large)
-			}
-			stashed = true
-			defer ctx.UnstashAll()
-			return ctx.Stash()
-		},
-	} {
-		if reply, err := Ask[text](ctx, spawnWith(t, system, nil, receive), number{}); err != nil || reply != large {
-			t.Errorf("%s: %d bytes, %v", name, len(reply.Value), err)
-		}
-	}
-}
-
-func TestDirectAskFailsAsAnEncodedOne(t *testing.T) {
+func TestPanicAndInvalidReplyFailAnAskOnBothPaths(t *testing.T) {
 	system, ctx := local(t), within(t)
-	for _, row := range []struct {
-		receive ActorFunc
-		code    *Error
-		text    string
-	}{
-		{func(*Context, any) error { return ErrUnhandled }, ErrUnhandled, "ask to "},
-		{func(*Context, any) error { panic("as told") }, ErrFailed, "as told"},
-		{func(ctx *Context, _ any) error { return ctx.Reply(&Error{CodeNotFound, "as told"}) }, ErrNotFound, "as told"},
-		{func(ctx *Context, _ any) error { return ctx.Reply(text{"\xff"}) }, ErrInvalid, "cannot be encoded"},
-		{func(ctx *Context, _ any) error { return ctx.Stop() }, ErrStopped, "has stopped before it had answered"},
-		{func(ctx *Context, _ any) error {
-			_ = ctx.Become(func(*Context, any) error { return errors.New("as told") })
-			return ctx.Self().Tell(ctx, number{})
-		}, ErrFailed, "was restarted before it had answered"},
-	} {
-		for _, message := range []any{number{}, text{strings.Repeat("x", 2000)}} {
-			wantFailure(t, askLater(ctx, spawnWith(t, system, nil, row.receive), message), row.code, row.text)
-		}
+	panics := mustSpawn(t, system, "", func(*Context, any) error { panic("as told") })
+	invalid := mustSpawn(t, system, "", func(ctx *Context, _ any) error { return ctx.Reply(text{"\xff"}) })
+	for _, message := range []any{number{}, text{strings.Repeat("x", 2000)}} {
+		wantFailure(t, askLater(ctx, panics, message), ErrFailed, "as told")
+		wantFailure(t, askLater(ctx, invalid, message), ErrInvalid, "cannot be encoded")
 	}
-}
-
-func TestWaitingDirectAskFailsWithItsMailbox(t *testing.T) {
-	system, ctx := start(t, map[string]string{"remote.enabled": "off", "actor.mailbox-capacity": "1"}), within(t)
-	target, release := held(t, system, nil, (*Context).Reply)
-	waiting := askLater(ctx, target, number{1})
-	accepted(t, target, 2)
-	wantFailure(t, askLater(ctx, target, number{2}), ErrMailboxFull, "ask to ")
-	if err := target.Stop(); err != nil {
-		t.Fatal(err)
-	}
-	release()
-	wantFailure(t, waiting, ErrStopped, "ask to ")
 }
 
 // deadlineOnly has a deadline, but does not end.
 type deadlineOnly struct{ context.Context }
 
 func (deadlineOnly) Deadline() (time.Time, bool) { return time.Now().Add(askAge), true }
-
-func TestEngineTimesOutAWaitingDirectAsk(t *testing.T) {
-	target, _ := held(t, local(t), nil, (*Context).Reply)
-	wantFailure(t, askLater(deadlineOnly{context.Background()}, target, number{}), ErrTimeout, "ask of test.Number to ")
-}
 
 func TestCloseFailsADirectAskOfAStuckActor(t *testing.T) {
 	system := local(t)
@@ -156,21 +92,6 @@ func TestCloseFailsADirectAskOfAStuckActor(t *testing.T) {
 	system.asks.close() // as the end of the dispatcher does, which takes seconds with such an actor
 	wantFailure(t, waiting, ErrClosed, "closed")
 	release()
-}
-
-func TestSecondReplyToADirectAskIsADeadLetter(t *testing.T) {
-	system := local(t)
-	letters, second := deadLetters(t, system), make(chan any, 1)
-	target := mustSpawn(t, system, "", func(ctx *Context, _ any) error {
-		err := ctx.Reply(number{1})
-		second <- ctx.Sender().Tell(ctx, text{})
-		return err
-	})
-	wantNext(t, askLater(within(t), target, number{}), number{1})
-	wantFailure(t, second, ErrStopped, "/temp/")
-	if got := expect[DeadLetter](t, letters); got.Cause != CodeStopped || got.Type != "test.Text" {
-		t.Errorf("%+v", got)
-	}
 }
 
 func TestEachReplyArrivesOrIsADeadLetter(t *testing.T) {

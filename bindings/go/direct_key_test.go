@@ -59,8 +59,6 @@ func TestMessagesByKeyAreDirect(t *testing.T) {
 				}
 				return got.isDirect()
 			})
-			tell(t, ctx, self, newParcel())
-			wantWay(t, "the own ref of "+name, next(t, received).(parcel), false)
 		}
 	}
 }
@@ -79,7 +77,7 @@ func TestTimeoutOfAContextNamesTheKey(t *testing.T) {
 	awaitDirect(t, target, "c17", received)
 	for _, message := range []parcel{{Key: "c17"}, {Key: "c17", Data: make([]byte, 2000)}} {
 		eventually(t, "a timeout names the key", func() bool { // On a slow machine, the error of the engine can be too late.
-			ctx, cancel := context.WithTimeout(context.Background(), 30*time.Millisecond)
+			ctx, cancel := context.WithTimeout(context.Background(), 2*askMargin)
 			defer cancel()
 			_, err := Ask[parcel](ctx, target, message)
 			return errors.Is(err, context.DeadlineExceeded) &&
@@ -159,30 +157,6 @@ func (c *counted) PreStart(ctx *Context) error { c.living[ctx.Self().Name()[0]-'
 func (c *counted) PostStop(ctx *Context) error {
 	c.living[ctx.Self().Name()[0]-'0'].Add(-1)
 	return nil
-}
-
-func TestFullEntityAcceptsATellAsItsProxyDoes(t *testing.T) {
-	system, ctx := alone(t, map[string]string{"actor.mailbox-capacity": "100"}), within(t)
-	letters, received := deadLetters(t, system), make(chan any)
-	target := spawnRouter(t, system, Partitions(Func(into(received)), 1, PartitionOptions{Key: "key", Entities: true}), "full")
-	awaitDirect(t, target, "a", received)
-	sent := 0
-	eventually(t, "a message is refused", func() bool {
-		tell(t, ctx, target, parcel{Key: "a"})
-		sent++
-		return len(letters) > 0
-	})
-	for ; sent > 0; sent-- {
-		select {
-		case <-received:
-		case letter := <-letters:
-			if got := letter.(DeadLetter); got.Cause != CodeMailboxFull || got.Type != "test.Parcel" {
-				t.Errorf("%+v", letter)
-			}
-		case <-ctx.Done():
-			t.Fatalf("%d messages are lost", sent)
-		}
-	}
 }
 
 func TestDirectMessagesEndWhenTheNodeMayNotAct(t *testing.T) {

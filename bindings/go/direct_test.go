@@ -223,6 +223,15 @@ func TestContextKeepsTheTraceOfItsMessage(t *testing.T) {
 	}
 }
 
+func TestDeadLetterKeepsTheTraceOfADirectMessage(t *testing.T) {
+	system, trace := local(t), mustTrace(t, "00")
+	letters := deadLetters(t, system)
+	tell(t, WithTrace(within(t), trace), mustSpawn(t, system, "", func(*Context, any) error { return ErrUnhandled }), number{})
+	if got := expect[DeadLetter](t, letters); got.Trace != trace.String() {
+		t.Errorf("%+v", got)
+	}
+}
+
 func TestDirectFailureKeepsTheMailbox(t *testing.T) {
 	system, ctx := local(t), within(t)
 	received := make(chan any, 16)
@@ -249,83 +258,6 @@ func TestDirectFailureKeepsTheMailbox(t *testing.T) {
 	wantNext(t, received, append(messages, number{4})...)
 }
 
-func TestDirectDeadLettersHaveTheirCauses(t *testing.T) {
-	system, ctx := local(t), WithTrace(within(t), mustTrace(t, "00"))
-	letters := deadLetters(t, system)
-	sender, _ := probe(t, system)
-	target, release := held(t, system, nil, func(ctx *Context, message any) error {
-		if message == (text{"stop"}) {
-			return ctx.Stop()
-		}
-		return ErrUnhandled
-	})
-	for _, message := range []any{number{1}, text{"stop"}, number{2}, number{3}} {
-		if err := target.TellAs(ctx, sender, message); err != nil {
-			t.Fatal(err)
-		}
-	}
-	release()
-	for _, cause := range []Code{CodeUnhandled, CodeStopped, CodeStopped} {
-		got := expect[DeadLetter](t, letters)
-		if got.Cause != cause || got.Type != "test.Number" || got.Size == 0 || !strings.HasPrefix(sender.String(), got.Sender+"#") ||
-			!strings.HasPrefix(target.String(), got.Target+"#") || got.Trace != TraceFrom(ctx).String() {
-			t.Errorf("%+v, wanted %s", got, cause)
-		}
-	}
-	eventually(t, "a tell fails", func() bool { return errors.Is(target.Tell(ctx, number{4}), ErrStopped) })
-}
-
-func TestFullDirectMailboxRefusesUntilWritable(t *testing.T) {
-	system, ctx := start(t, map[string]string{"remote.enabled": "off", "actor.mailbox-capacity": "3"}), within(t)
-	letters, received := deadLetters(t, system), make(chan any, 8)
-	notified, notices := probe(t, system)
-	target, release := held(t, system, nil, into(received))
-	for i := int64(1); i <= 3; i++ {
-		tell(t, ctx, target, number{i})
-	}
-	wantCode(t, target.Tell(ctx, number{4}), ErrMailboxFull)
-	if got := expect[DeadLetter](t, letters); got.Cause != CodeMailboxFull || got.Type != "test.Number" {
-		t.Errorf("%+v", got)
-	}
-	wantCode(t, target.Tell(ctx, Message{Type: "test.Encoded"}), ErrMailboxFull)
-	ended, cancel := context.WithCancel(ctx)
-	cancel()
-	if err := target.WaitWritable(ended, number{4}); !errors.Is(err, context.Canceled) {
-		t.Errorf("a full actor is writable: %v", err)
-	}
-	if err := target.NotifyWritable(number{4}, notified); err != nil {
-		t.Fatal(err)
-	}
-	release()
-	if got := expect[Writable](t, notices); got.Code != CodeOk {
-		t.Errorf("%+v", got)
-	}
-	tell(t, ctx, target, number{4})
-	wantNext(t, received, number{1}, number{2}, number{3}, number{4})
-}
-
-func TestStashedDirectMessageComesBackFirst(t *testing.T) {
-	system, ctx := local(t), within(t)
-	sender, replies := probe(t, system)
-	open := false
-	target, release := held(t, system, nil, func(ctx *Context, message any) error {
-		if message == (text{"open"}) {
-			open = true
-			ctx.UnstashAll()
-		} else if !open {
-			return ctx.Stash()
-		}
-		return ctx.Reply(message)
-	})
-	for _, message := range []any{number{1}, number{2}, text{"open"}, number{3}} {
-		if err := target.TellAs(ctx, sender, message); err != nil {
-			t.Fatal(err)
-		}
-	}
-	release()
-	wantNext(t, replies, text{"open"}, number{1}, number{2}, number{3})
-}
-
 func TestSmallMessagesFillAMailboxByTheirBytes(t *testing.T) {
 	system, ctx := start(t, map[string]string{"remote.enabled": "off", "actor.mailbox-size": "64KiB"}), within(t)
 	received, accepted := make(chan any, 1000), 0
@@ -340,27 +272,6 @@ func TestSmallMessagesFillAMailboxByTheirBytes(t *testing.T) {
 		next(t, received)
 	}
 	tell(t, ctx, target, parcel{Data: make([]byte, 900)})
-}
-
-func TestCloseWaitsForDirectMessages(t *testing.T) {
-	const hops = 5
-	system, received := local(t), make(chan any, 1000)
-	target := spawnWith(t, system, nil, into(received))
-	for i := 0; i < hops; i++ {
-		onward := target
-		target = mustSpawn(t, system, "", func(ctx *Context, _ any) error { return ctx.Forward(onward) })
-	}
-	first, release := held(t, system, nil, func(ctx *Context, _ any) error { return ctx.Forward(target) })
-	for i := 0; i < cap(received); i++ {
-		tell(t, within(t), first, number{})
-	}
-	addTask(t, system, "before-actor-system-terminate", func(context.Context) error { release(); return nil })
-	if err := system.Close(within(t)); err != nil || len(received) != cap(received) {
-		t.Errorf("%d of %d were handled: %v", len(received), cap(received), err)
-	}
-	if err := first.Tell(context.Background(), number{}); err == nil || cells(system) != 0 {
-		t.Errorf("a closed system has %d actors, and a tell returns %v", cells(system), err)
-	}
 }
 
 func TestToldActorDoesNotWaitForItsTeller(t *testing.T) {

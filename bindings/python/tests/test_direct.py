@@ -46,32 +46,16 @@ class Recorder(motet.Actor):
     def __init__(self, seen, gate=None):
         self.seen = seen
         self.gate = gate
-        self.stashes = False
-
-    def post_restart(self, context, reason):
-        self.seen.append(Note("restarted"))
 
     def receive(self, context, message):
-        word = getattr(message, "word", "")
-        if self.stashes and word != "unstash":
-            return context.stash()
         self.seen.append(message)
-        match word:
+        match getattr(message, "word", ""):
             case "fail":
                 raise RuntimeError("as told")
-            case "unknown":
-                return motet.UNHANDLED
-            case "stop":
-                context.stop()
             case "ask":
                 context.reply(Note("answer"))
             case "wait":
                 return self.gate.wait()
-            case "stash":
-                self.stashes = True
-            case "unstash":
-                self.stashes = False
-                context.unstash_all()
         return None
 
 
@@ -85,12 +69,6 @@ async def arrives(target, seen, message, **keys):
     assert target.tell(message, **keys) is Code.OK
     await until(lambda: len(seen) > count, "the message has arrived")
     return seen[-1]
-
-
-def dead_letters(system):
-    probe = Probe(system)
-    system.events.subscribe(probe.ref, "dead-letters")
-    return probe
 
 
 def test_tell_reply_and_forward_keep_the_object():
@@ -308,6 +286,11 @@ def test_only_a_recorded_trace_makes_a_copy(export, tmp_path):
             assert traces[-1].startswith(f"00-{'a' * 32}-") and traces[-1].endswith(flags)
         await arrives(relay, seen, note)
         assert traces[-1] is None
+        letters = Probe(system)
+        system.events.subscribe(letters.ref, "dead-letters")
+        with system.span("step", f"00-{'a' * 32}-{'b' * 16}-00"):
+            system.spawn(lambda context, message: motet.UNHANDLED).tell(note)
+        assert "a" * 32 in (await letters.expect(motet.DeadLetter)).trace
 
     run_local(main, **{"trace.export": export, "trace.file": tmp_path / "spans"})
 
@@ -364,75 +347,6 @@ def test_a_thread_wakes_an_idle_actor_each_time():
     run_local(main)
 
 
-def test_an_ask_comes_behind_earlier_direct_messages():
-    async def main(system):
-        seen = []
-        target = system.spawn(motet.Props(Recorder, seen))
-        for turn in range(1, 20):
-            for _ in range(100):
-                target.tell(Note())
-            await target.ask(Note("ask"))
-            assert len(seen) == 101 * turn and seen[-1].word == "ask"
-
-    run_local(main)
-
-
-def test_terminated_comes_behind_the_last_messages():
-    async def main(system):
-        probe = Probe(system)
-
-        def last_words(context, message):
-            for number in range(200):
-                context.reply(Note(number=number))
-            context.stop()
-
-        target = system.spawn(last_words)
-        probe.watch(target)
-        probe.tell(target, Note())
-        assert [(await probe.expect(Note)).number for _ in range(200)] == list(range(200))
-        await probe.expect_terminated(target)
-
-    run_local(main)
-
-
-@pytest.mark.parametrize("end", [motet.PoisonPill(), Note("stop")], ids=["pill", "stop"])
-def test_messages_behind_the_end_are_dead_letters(end):
-    async def main(system):
-        seen, letters, sender = [], dead_letters(system), Probe(system)
-        target = system.spawn(motet.Props(Recorder, seen))
-        for message in (Note("a"), end, Note("b"), Note("c")):
-            sender.tell(target, message)
-        for _ in "bc":
-            letter = await letters.expect(motet.DeadLetter)
-            assert (letter.cause, letter.type, letter.target, letter.sender) == (
-                Code.STOPPED,
-                "direct.Note",
-                *map(place, (target, sender.ref)),
-            )
-        assert words(seen).removesuffix(" stop") == "a"
-        await target.graceful_stop(PATIENCE)
-        assert target.tell(Note()) is Code.STOPPED
-
-    run_local(main)
-
-
-def place(ref):
-    return ref.path.partition("#")[0]
-
-
-def test_a_restart_keeps_the_direct_mailbox():
-    async def main(system):
-        seen, notes = [], [Note(word) for word in ("a", "fail", "b", "fail", "c")]
-        target = system.spawn(motet.Props(Recorder, seen))
-        for note in notes:
-            target.tell(note)
-        await target.ask(Note("ask"))
-        assert words(seen) == "a fail restarted b fail restarted c ask"
-        assert seen[-2] is notes[-1]
-
-    run_local(main)
-
-
 def test_a_waiting_handler_can_fail_and_the_actor_resume():
     async def main(system):
         seen = []
@@ -451,37 +365,6 @@ def test_a_waiting_handler_can_fail_and_the_actor_resume():
     run_local(main)
 
 
-def test_an_unhandled_message_is_a_dead_letter():
-    async def main(system):
-        seen, letters = [], dead_letters(system)
-        target = system.spawn(motet.Props(Recorder, seen))
-        with system.span("step", f"00-{'a' * 32}-{'b' * 16}-00"):
-            target.tell(Note("unknown"))
-        letter = await letters.expect(motet.DeadLetter)
-        assert (
-            (letter.cause, letter.type) == (Code.UNHANDLED, "direct.Note")
-            and letter.size > 0
-            and "a" * 32 in letter.trace
-        )
-        await arrives(target, seen, Note("a"))
-        assert words(seen) == "unknown a"
-
-    run_local(main)
-
-
-def test_unstashed_messages_come_before_direct_ones():
-    async def main(system):
-        seen = []
-        target = system.spawn(motet.Props(Recorder, seen))
-        await target.ask(Note("ask"))
-        for word in "stash a b unstash c".split():
-            target.tell(Note(word))
-        await target.ask(Note("ask"))
-        assert words(seen) == "ask stash unstash a b c ask"
-
-    run_local(main)
-
-
 def test_a_reply_to_a_full_mailbox_is_ok():
     async def main(system):
         seen, gate, codes = [], asyncio.Event(), []
@@ -495,66 +378,6 @@ def test_a_reply_to_a_full_mailbox_is_ok():
         assert codes == [Code.OK]
 
     run_local(main, **{"actor.mailbox.small.capacity": 4})
-
-
-def test_a_full_mailbox_refuses_until_it_is_writable():
-    async def main(system):
-        seen, gate, letters = [], asyncio.Event(), dead_letters(system)
-        target = system.spawn(motet.Props(Recorder, seen, gate).with_mailbox(name="small"))
-        await arrives(target, seen, Note("wait"))
-        codes = [target.tell(Note("a")) for _ in range(7)]
-        assert codes == [Code.OK] * 5 + [Code.MAILBOX_FULL] * 2  # the first one does not count
-        assert (await letters.expect(motet.DeadLetter)).cause is Code.MAILBOX_FULL
-        assert target.tell(Note(padding=LARGE)) is Code.MAILBOX_FULL
-        assert await target.wait_writable(Note(), 0.01) is Code.TIMEOUT
-        gate.set()
-        assert await target.wait_writable(Note(), PATIENCE) is Code.OK
-        await target.ask(Note("ask"))
-        assert words(seen) == "wait a a a a a ask"
-
-    run_local(main, **{"actor.mailbox.small.capacity": 4})
-
-
-def test_direct_messages_delay_the_receive_timeout():
-    async def story():
-        async with motet.System(LOCAL) as system:
-            timeouts = []
-
-            def wait(context, message):
-                if isinstance(message, motet.ReceiveTimeout):
-                    timeouts.append(kit.now)
-                elif message.word == "begin":
-                    context.receive_timeout(1.0)
-
-            target = system.spawn(wait)
-            target.tell(Note("begin"))
-            for _ in range(5):
-                await asyncio.sleep(0.6)
-                target.tell(Note())
-            last = kit.now
-            await asyncio.sleep(1.5)
-            assert timeouts == [pytest.approx(last + 1.0, abs=0.05)]
-
-    kit = TestKit()
-    kit.run(story())
-
-
-def test_a_timer_fires_while_direct_messages_never_end():
-    async def main(system):
-        fired = []
-
-        def busy(context, message):
-            if message.word == "begin":
-                context.timer("tick", 0.001, Note("tick"))
-            if message.word == "tick":
-                fired.append(message)
-            elif not fired:
-                context.self.tell(Note())
-
-        system.spawn(busy).tell(Note("begin"))
-        await until(lambda: fired, "the timer has fired")
-
-    run_local(main)
 
 
 def test_other_tasks_and_actors_run_between_slow_handlers():
@@ -762,24 +585,6 @@ def test_the_backlog_of_a_turn_is_handled_in_it():
     run_local(main)
 
 
-def test_close_waits_for_direct_messages():
-    async def main(system):
-        seen = []
-
-        async def relay(context, message):
-            await asyncio.sleep(0)
-            last.tell(message)
-
-        last, first = system.spawn(motet.Props(Recorder, seen)), system.spawn(relay)
-        for number in range(500):
-            first.tell(Note(number=number))
-        await system.close()
-        assert [note.number for note in seen] == list(range(500))
-        assert first.tell(Note()) is not Code.OK
-
-    run_local(main)
-
-
 def test_each_handler_has_its_own_context_and_variables():
     variable = contextvars.ContextVar("variable", default=0)
 
@@ -843,20 +648,6 @@ def order_in_kit(seed):
 def test_the_seed_of_a_kit_chooses_the_next_actor():
     assert order_in_kit(1) == order_in_kit(1) != order_in_kit(2)
     assert sorted(order_in_kit(1)) == list(range(20))
-
-
-def test_no_direct_message_is_handled_after_a_crash():
-    async def story():
-        seen = []
-        target = motet.System(LOCAL).spawn(motet.Props(Recorder, seen))
-        await arrives(target, seen, Note("a"))
-        target.tell(Note("b"))
-        kit.crash(1)
-        await asyncio.sleep(1)
-        assert words(seen) == "a"
-
-    kit = TestKit()
-    kit.run(story())
 
 
 @pytest.mark.parametrize("size", [10_000_000, 60_000_000])

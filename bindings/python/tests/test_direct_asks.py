@@ -5,17 +5,16 @@ An immutable direct reply arrives as the object that was sent.
 
 import asyncio
 import gc
-import sys
 import threading
 import time
 import weakref
 
 import pytest
-from conftest import LOCAL, PATIENCE, run_local, until
+from conftest import PATIENCE, run_local, until
 
 import motet
 from motet import Code
-from motet.testkit import Probe, TestKit
+from motet.testkit import Probe
 
 
 @motet.message("direct.asks.Note")
@@ -28,11 +27,6 @@ class Note:
 @motet.message("direct.asks.Box")
 class Box:
     items: list[int]
-
-
-@motet.message("direct.asks.Pointer")
-class Pointer:
-    ref: motet.ActorRef
 
 
 LARGE = bytes(1024)
@@ -89,6 +83,15 @@ def test_an_ask_and_its_reply_keep_the_object(handler):
     run_local(main)
 
 
+def test_a_context_replies_after_its_handler():
+    async def main(system):
+        target = system.spawn(lambda context, message: asyncio.get_running_loop().call_soon(context.reply, message))
+        assert await target.ask(NOTE, PATIENCE) == NOTE
+        assert is_settled(system)
+
+    run_local(main)
+
+
 def test_a_question_and_its_reply_are_values():
     async def main(system):
         def change(context, box):
@@ -124,25 +127,6 @@ def test_a_reply_gets_the_verdict_of_an_encoded_one():
     run_local(main)
 
 
-@pytest.mark.parametrize(
-    "first, second", [(b"", b""), (b"", LARGE), (LARGE, b"")], ids=["direct", "large second", "large first"]
-)
-def test_a_second_reply_is_a_dead_letter(first, second):
-    async def main(system):
-        letters, codes = dead_letters(system), []
-
-        def twice(context, message):
-            codes.extend(
-                [context.sender.tell(Note("first", padding=first)), context.sender.tell(Note("second", padding=second))]
-            )
-
-        assert (await system.spawn(twice).ask(NOTE, PATIENCE)).word == "first"
-        letter = await letters.expect(motet.DeadLetter)
-        assert letter.cause is Code.STOPPED and "/temp/" in letter.target and codes == [Code.OK, Code.STOPPED]
-
-    run_local(main)
-
-
 def test_of_the_replies_of_threads_one_wins():
     async def main(system):
         letters, barrier = dead_letters(system), threading.Barrier(3)
@@ -160,37 +144,6 @@ def test_of_the_replies_of_threads_one_wins():
         for _ in range(50):
             assert (await target.ask(NOTE, PATIENCE)).number in range(3)
             assert [(await letters.expect(motet.DeadLetter)).cause for _ in range(2)] == [Code.STOPPED] * 2
-
-    run_local(main)
-
-
-@pytest.mark.parametrize("way", ["path", "forward", "field", "sender", "stash", "later"])
-def test_the_sender_of_an_ask_is_a_whole_reference(way):
-    async def main(system):
-        other, kept = system.spawn(echo), []
-        pointed = system.spawn(lambda context, pointer: pointer.ref.tell(NOTE))
-
-        def pass_on(context, message):
-            kept.append(context.sender)
-            if way == "path":
-                assert len({context.sender, context.sender}) == 1
-                system.ref(context.sender.path).tell(message)
-            elif way == "forward":
-                context.forward(other)
-            elif way == "field":
-                pointed.tell(Pointer(context.sender))
-            elif way == "sender":
-                other.tell(message, context.sender)
-            elif way == "stash" and len(kept) == 1:
-                context.stash()
-                context.unstash_all()
-            elif way == "stash":
-                context.reply(message)
-            else:
-                asyncio.get_running_loop().call_soon(context.reply, message)
-
-        assert await system.spawn(pass_on).ask(NOTE, PATIENCE) == NOTE
-        assert is_settled(system)
 
     run_local(main)
 
@@ -217,57 +170,13 @@ def test_an_unanswered_ask_ends_with_the_instance(end, code, result, waits):
     run_local(main)
 
 
-def test_a_forwarded_ask_outlives_the_first_actor():
+def test_an_ask_of_another_loop_times_out():
     async def main(system):
-        probe = Probe(system)
-        relay = system.spawn(lambda context, message: context.forward(probe.ref))
-        ask = asyncio.create_task(relay.ask(NOTE, PATIENCE))
-        await probe.expect(Note)
-        await relay.graceful_stop(PATIENCE)
-        probe.sender.tell(NOTE)
-        assert await ask == NOTE
-
-    run_local(main)
-
-
-def test_asks_in_a_full_or_stopped_mailbox_fail():
-    async def main(system):
-        gate, begun = asyncio.Event(), []
-        target = system.spawn(
-            motet.Props(lambda context, message: begun.append(1) or gate.wait()).with_mailbox(name="small")
-        )
+        gate = asyncio.Event()
+        target = system.spawn(lambda context, message: gate.wait())
         target.tell(NOTE)
-        await until(lambda: begun, "the handler waits")
-        asks = [asyncio.create_task(failure_of(target.ask(NOTE, PATIENCE))) for _ in range(6)]
-        assert (await asks.pop()).code is Code.MAILBOX_FULL
-        target.stop()
+        assert (await asyncio.to_thread(asyncio.run, failure_of(target.ask(NOTE, 0.1)))).code is Code.TIMEOUT
         gate.set()
-        assert [failure.code for failure in await asyncio.gather(*asks)] == [Code.STOPPED] * 5
-
-    run_local(main, **{"actor.mailbox.small.capacity": 4})
-
-
-@pytest.mark.parametrize("other_loop", [False, True])
-def test_an_ask_times_out_while_it_waits_or_is_handled(other_loop):
-    async def main(system):
-        gate, letters = asyncio.Event(), dead_letters(system)
-
-        async def slow(context, message):
-            await gate.wait()
-            context.reply(message)
-
-        async def ask_twice():
-            return await asyncio.gather(*(failure_of(target.ask(NOTE, 0.1)) for _ in range(2)))
-
-        target = system.spawn(slow, "slow")
-        for failure in await (asyncio.to_thread(asyncio.run, ask_twice()) if other_loop else ask_twice()):
-            assert (
-                failure.code is Code.TIMEOUT and "direct.asks.Note to " in str(failure) and "/user/slow" in str(failure)
-            )
-            assert "no answer within 100 ms" in str(failure)
-        gate.set()
-        late_reply_or_not_begun, not_begun = [(await letters.expect(motet.DeadLetter)).cause for _ in range(2)]
-        assert late_reply_or_not_begun in (Code.STOPPED, Code.TIMEOUT) and not_begun == Code.TIMEOUT
         await until(lambda: not system._node.asks.ticking, "the end of the ticks")
         assert is_settled(system)
 
@@ -286,30 +195,6 @@ def test_a_reply_after_the_timeout_of_a_blocked_loop_is_late():
         assert (await letters.expect(motet.DeadLetter)).cause is Code.STOPPED
 
     run_local(main)
-
-
-def test_an_old_ask_is_handed_over_and_answered():
-    async def main(system):
-        async def slow(context, message):
-            await until(lambda: system._node.asks.futures, "the promotion")
-            context.reply(message)
-
-        assert await system.spawn(slow).ask(NOTE, PATIENCE) == NOTE
-
-    run_local(main)
-
-
-def test_a_kit_times_an_ask_out_in_its_own_time():
-    async def story():
-        async with motet.System(LOCAL) as system:
-            seen = []
-            target, begun = system.spawn(lambda context, message: seen.append(message) or asyncio.sleep(700)), kit.now
-            assert (await failure_of(target.ask(NOTE, 600))).code is Code.TIMEOUT
-            assert kit.now - begun == pytest.approx(600, abs=0.1) and seen[0] is NOTE
-            await asyncio.sleep(200)
-
-    kit = TestKit()
-    kit.run(story())
 
 
 def test_a_close_fails_the_asks_of_all_loops():
@@ -376,28 +261,6 @@ def test_an_ask_carries_its_trace_and_leaves_the_scope_alone():
             assert set(traces) == {span.traceparent} == {motet.current_traceparent()} != {None}
 
     run_local(main)
-
-
-def test_a_task_that_cancels_or_exits_holds_up_no_other_reply():
-    async def ask(target, then):
-        await target.ask(NOTE, PATIENCE)
-        return then()
-
-    async def begin():
-        system = motet.System(LOCAL)
-        target = system.spawn(echo)
-        assert await is_direct(target)
-        tasks.extend(asyncio.create_task(ask(target, then)) for then in (lambda: tasks[1].cancel(), int, sys.exit, int))
-        return system
-
-    tasks = []
-    with asyncio.Runner() as runner:
-        system, loop = runner.run(begin()), runner.get_loop()
-        with pytest.raises(SystemExit):
-            loop.run_until_complete(asyncio.wait(tasks, timeout=PATIENCE))
-        assert loop.run_until_complete(asyncio.wait_for(tasks[3], PATIENCE)) == 0
-        assert tasks[0].result() and tasks[1].cancelled() and isinstance(tasks[2].exception(), SystemExit)
-        loop.run_until_complete(system.close())
 
 
 def test_an_answered_ask_keeps_nothing():

@@ -12,7 +12,7 @@ from conftest import PATIENCE, until
 
 import motet
 from motet import Code
-from motet.testkit import Probe, TestKit
+from motet.testkit import TestKit
 
 MEMBER = {"log.level": "off", "cluster.seed-nodes": "motet.tcp://motet@10.0.0.1:2551"}
 LARGE = bytes(1024)
@@ -145,20 +145,6 @@ def test_a_renamed_field_is_the_key():
 
 
 @each_kind
-def test_its_own_reference_takes_the_way_of_the_engine(kind):
-    async def story():
-        log, work = Log(), Work()
-        system, workers = await start(KINDS[kind](log.work))
-        assert await log.is_direct(workers, work) and not await log.is_direct(log.places[-1], work)
-        probe = Probe(system)
-        probe.tell(workers, work)
-        assert await probe.expect(Work) is work and probe.sender == log.places[-1]
-        await system.close()
-
-    TestKit().run(story())
-
-
-@each_kind
 @pytest.mark.parametrize("seed", [1, 2])
 def test_mixed_messages_stay_in_order_through_moves(kind, seed):
     async def story():
@@ -221,44 +207,6 @@ def test_the_successor_gets_the_messages_that_were_left_in_order():
 
 
 @each_kind
-@pytest.mark.parametrize("padding", [b"", LARGE], ids=["direct", "encoded"])
-def test_an_actor_that_stops_fails_the_asks_that_were_left(kind, padding):
-    async def story():
-        log = Log()
-        system, workers = await start(KINDS[kind](log.work))
-        assert await log.is_direct(workers, Work())
-        workers.tell(Work(seconds=1.0))
-        ask = asyncio.create_task(workers.ask(Work(number=1, padding=padding)))
-        await asyncio.sleep(0.5)
-        log.places[-1].stop()
-        with pytest.raises(motet.Error) as failed:
-            await ask
-        assert failed.value.code is Code.STOPPED and not log.numbers()
-        await system.close()
-
-    TestKit().run(story())
-
-
-def test_an_entity_passivates_only_without_direct_messages():
-    async def story():
-        log = Log()
-        system, workers = await start(KINDS["entities"](log.work, passivate_after=2))
-        assert await log.is_direct(workers, Work())
-        for number in range(1, 21):
-            workers.tell(Work(number=number))
-            await asyncio.sleep(0.5)
-        for number in range(21, 41):  # a backlog of 10 s
-            workers.tell(Work(number=number, seconds=0.5))
-        await asyncio.sleep(10.5)
-        assert log.numbers() == list(range(1, 41)) and len(set(log.places)) == 1
-        await asyncio.sleep(10)
-        assert await log.is_direct(workers, Work()) and len(set(log.places)) == 2
-        await system.close()
-
-    TestKit().run(story())
-
-
-@each_kind
 def test_a_downed_node_cancels_the_handler_and_begins_no_other(kind):
     async def story():
         log = Log()
@@ -303,29 +251,6 @@ def test_no_direct_message_is_handled_after_the_lease_has_expired():
 
     kit = TestKit()
     kit.run(story())
-
-
-def test_a_stashed_direct_message_keeps_its_place():
-    async def story():
-        log = Log()
-
-        def load(context, work):
-            if work.number < 0:
-                context.become(log.work)
-                return context.unstash_all()
-            return context.stash() if work.number else log.work(context, work)
-
-        system, workers = await start(KINDS["entities"](load))
-        assert await log.is_direct(workers, Work())
-        asks = asyncio.gather(*(workers.ask(Work(number=number)) for number in (1, 2)))
-        await asyncio.sleep(1)
-        for number in (3, -1, 4):
-            workers.tell(Work(number=number))
-        assert [work.number for work in await asks] == [1, 2]
-        await system.close()
-        assert log.numbers() == [1, 2, 3, 4]
-
-    TestKit().run(story())
 
 
 def test_threads_ask_entities_that_passivate():
@@ -417,22 +342,19 @@ def test_large_backlog_moves_without_loss(waiting_on_successor):
     TestKit().run(story())
 
 
-@pytest.mark.parametrize("asker", ["direct", "encoded", "remote"])
-def test_a_timeout_names_the_node_and_the_key_of_an_entity(asker):
+def test_a_timeout_names_the_node_and_the_key_of_a_remote_entity():
     async def slow(context, work):
         await asyncio.sleep(work.seconds)
         context.reply(work)
 
     async def story():
-        backend, near = await start(KINDS["entities"](slow))
-        frontend, far = await start(KINDS["entities"](None))
-        target = far if asker == "remote" else near
+        backend, _ = await start(KINDS["entities"](slow))
+        frontend, target = await start(KINDS["entities"](None))
         await target.ask(Work("c 17"), PATIENCE)
         await asyncio.sleep(0.01)
         with pytest.raises(motet.Error) as timeout:
-            await target.ask(Work("c 17", seconds=4.0, padding=LARGE if asker == "encoded" else b""), 2)
+            await target.ask(Work("c 17", seconds=4.0), 2)
         assert str(timeout.value).endswith(f"its message is at {backend.address}/user/workers key c 17")
-        assert ("/singleton/" in str(timeout.value)) == (asker == "direct")
         await frontend.close()
         await backend.close()
 

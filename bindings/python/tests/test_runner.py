@@ -1,44 +1,76 @@
 """The scenarios that the actor runners of all languages share: tests/vectors/actor-runner.tsv."""
 
+import asyncio
 import pathlib
+import re
 
 import pytest
-from conftest import run_local, until
+from conftest import LOCAL, PATIENCE, until
 
 import motet
+from motet import Code
+from motet.testkit import TestKit
 
 FILE = pathlib.Path(__file__).parents[3] / "tests/vectors/actor-runner.tsv"
-SCENARIOS = [line.split("\t") for line in FILE.read_text().splitlines() if not line.startswith("#")]
+MEMBER = {"log.level": "off", "cluster.seed-nodes": "motet.tcp://motet@10.0.0.1:2551"}
+#: Only a direct message arrives with one of these objects.
+SMALL, LARGE = "a small mark", "x" * 1100
 
 
-class Noting(motet.Actor):
-    def __init__(self, notes):
-        self.notes = notes
+@motet.message("runner.Word")
+class Word:
+    word: str
+    mark: str = ""
+    key: str = "k"
+
+
+@motet.message("runner.Pointer")
+class Pointer:
+    ref: motet.ActorRef
+
+
+class Subject(motet.Actor):
+    def __init__(self, run):
+        self.run = run
         self.ready = False
 
-    def pre_start(self, context):
-        self.notes.append("start")
+    async def pre_start(self, context):
+        self.run.own = context.self
+        self.run.notes.append("start")
+        if "start" in self.run.options:
+            await self.run.gate.wait()
+        if self.run.options.get("start") == "fail":
+            raise RuntimeError("as told")
 
     def pre_restart(self, context, reason):
-        self.notes.append("failed")
+        self.run.notes.append("failed")
 
     def post_restart(self, context, reason):
-        self.notes.append("restarted")
+        self.run.notes.append("restarted")
 
     def post_stop(self, context):
-        self.notes.append("stop")
+        self.run.notes.append("stop")
 
     def receive(self, context, message, prefix=""):
-        word = message.value
-        if word == "unknown":
-            return motet.UNHANDLED
-        if word == "later" and not self.ready:
-            context.stash()
-            return None
-        self.notes.append(prefix + word)
-        match word:
+        if isinstance(message, motet.ReceiveTimeout):
+            return self.run.notes.append("idle")
+        if message.word == "later" and not self.ready:
+            return context.stash()
+        if message.word == "spin":
+            return context.self.tell(message)
+        self.run.note(prefix + message.word, message.mark is SMALL or message.mark is LARGE)
+        return self.act(context, message)
+
+    def act(self, context, message):
+        match message.word:
             case "fail":
                 raise RuntimeError("as told")
+            case "raise":
+                raise motet.Error(Code.UNHANDLED, "as told")
+            case "unknown":
+                return motet.UNHANDLED
+            case "hold":
+                return self.run.reply_when_open(context, message)
             case "ready":
                 self.ready = True
                 context.unstash_all()
@@ -48,31 +80,209 @@ class Noting(motet.Actor):
                 context.unbecome()
             case "end":
                 context.stop()
+            case "timer":
+                context.timer(1, 0.05, Word("tick"))
+            case "untimer":
+                context.cancel_timer(1)
+            case "patience":
+                context.receive_timeout(3.0)
+            case "relay":
+                self.run.helper.tell(message)
+            case "" | "silent" | "relayed":
+                pass
+            case _ if context.sender is not None:
+                self.answer(context, message)
+            case "answer":
+                self.run.kept.tell(message)
+        return None
+
+    def answer(self, context, message):
+        match message.word:
+            case "large":
+                context.reply(Word("large", LARGE))
+                context.reply(message)
+            case "refuse":
+                context.reply(motet.Failure(Code.NOT_FOUND, "as told"))
+            case "keep":
+                self.run.kept = context.sender
+            case "path":
+                self.run.kept = self.run.system.ref(context.sender.path)
+            case "forward":
+                context.forward(self.run.helper)
+            case "sender":
+                self.run.helper.tell(message, context.sender)
+            case "field":
+                self.run.helper.tell(Pointer(context.sender))
+            case word if word != "tick":
+                for _ in range(2 if word == "twice" else 1):
+                    context.reply(message)
 
 
-@pytest.mark.parametrize(("name", "messages", "expected"), SCENARIOS, ids=[name for name, *_ in SCENARIOS])
-def test_scenario(name, messages, expected):
-    async def main(system):
-        notes = []
-        actor = system.spawn(motet.Props(Noting, notes))
-        for word in messages.split():
-            actor.tell(motet.Message("test.Word", word))
-        actor.tell(motet.PoisonPill())
-        await until(lambda: notes[-1:] == ["stop"], "the actor has stopped")
-        assert notes == expected.split()
+class Run:
+    """One run of a scenario."""
 
-    run_local(main)
+    def __init__(self, kind, options, path, kit):
+        self.kind, self.options, self.path, self.kit = kind, options, path, kit
+        self.notes, self.results, self.heard, self.lost, self.systems = [], [], [], [], []
+        self.gate, self.is_warm, self.saw_direct, self.sent = asyncio.Event(), False, False, 0
+
+    def note(self, word, is_direct):
+        self.is_warm = True
+        if word:
+            self.saw_direct |= is_direct
+            self.notes.append(word if is_direct else word + "~")
+
+    async def open(self):
+        self.gate.set()
+
+    async def reply_when_open(self, context, message):
+        await self.gate.wait()
+        if isinstance(message, Pointer):
+            message.ref.tell(Word("field"))
+        elif message.word == "relay":
+            context.reply(Word("relayed", message.mark))
+        elif context.sender is not None:
+            context.reply(message)
+
+    def observe(self, context, message):
+        if isinstance(message, motet.DeadLetter):
+            is_whole = message.type == "runner.Word" and message.size > 0
+            self.lost.append(message.cause.name + "@" * message.sender.endswith("/observer") if is_whole else message)
+        elif isinstance(message, motet.Terminated):
+            self.heard.append("@terminated")
+        elif context.sender is None:
+            context.watch(self.subject)
+        else:
+            self.heard.append("@" + message.word)
+
+    def start_node(self):
+        settings = {key: value for key, value in self.options.items() if "." in key}
+        self.systems.append(motet.System({**(LOCAL if self.kind in ("plain", "kit") else MEMBER), **settings}))
+        props = motet.Props(Subject, self)
+        if self.kind == "singleton":
+            props = motet.singleton(props)
+        elif self.kind in ("partitions", "entities"):
+            idle = {"passivate_after": int(self.options["passivate"]) / 1000} if "passivate" in self.options else {}
+            props = motet.partitions(props, 1, key="key", entities=self.kind == "entities", **idle)
+        return self.systems[-1].spawn(props, "subject")
+
+    async def begin(self):
+        self.subject = self.start_node()
+        self.system = self.systems[0]
+        self.helper = self.system.spawn(self.reply_when_open)
+        self.observer = self.system.spawn(self.observe, "observer")
+        self.system.events.subscribe(self.observer, "dead-letters")
+        if self.kind not in ("plain", "kit"):
+            self.subject.tell(Word(""))
+            await self.until(lambda: self.is_warm, "the first message")
+        await self.until(lambda: self.notes, "the start")
+
+    async def until(self, condition, what):
+        await until(condition, what)
+        if self.kit:
+            await asyncio.sleep(0.01)  # the proxies become idle
+
+    async def ask(self, message, timeout, index):
+        try:
+            self.results[index] = (await self.subject.ask(message, timeout)).word
+        except motet.Error as error:
+            self.results[index] = f"{error.code.name} {error.message}"
+
+    async def send(self, step):
+        word, _, timeout = step.lstrip("?@").partition("/")
+        is_small = self.path == "direct" or (self.path == "mixed" and self.sent % 2 == 0)
+        message = Word(word, SMALL if is_small else LARGE, "" if word == "keyless" else "k")
+        self.sent += 1
+        if step[0] == "?":
+            self.results.append(None)
+            seconds = int(timeout) / 1000 if timeout else PATIENCE
+            self.asking = asyncio.create_task(self.ask(message, seconds, len(self.results) - 1))
+            await asyncio.sleep(0)
+        elif (code := self.subject.tell(message, self.observer if step[0] == "@" else None)) is not Code.OK:
+            self.results.append(code.name)
+        if word == "hold":
+            await self.command("until", "hold")
+
+    async def command(self, name, argument=""):
+        match name:
+            case "open":
+                self.gate.set()
+            case "pill" | "identify":
+                self.subject.tell(motet.PoisonPill() if name == "pill" else motet.Identify())
+            case "stop":
+                self.own.stop()
+            case "own":
+                self.subject = self.own
+            case "watch":
+                self.observer.tell(Word("watch"))
+            case "wait":
+                await self.until(self.asking.done, "the end of the ask")
+            case "until":
+                await self.until(lambda: {argument, argument + "~"} & {*self.notes, *self.heard}, argument)
+            case "fill":
+                while not self.results:
+                    await self.send("@")
+            case "writable":
+                assert await self.subject.wait_writable(Word(""), PATIENCE) is Code.OK
+            case "unwritable":
+                assert await self.subject.wait_writable(Word(""), 0) is Code.TIMEOUT
+            case "close":
+                self.system.shutdown.add("before-actor-system-terminate", "open", self.open)
+                await self.system.close()
+            case "advance":
+                await asyncio.sleep(int(argument) / 1000)
+            case "crash":
+                self.kit.crash(1)
+                await asyncio.sleep(1)
+            case "join":
+                self.start_node()
+                await asyncio.sleep(30)
+            case "leave":
+                self.system.cluster.leave()
+            case _:
+                pytest.fail(f"unknown command {name}")
+
+    async def play(self, script, notes, results, lost):
+        await self.begin()
+        try:
+            for step in script.split():
+                await (self.command(*step[1:].split(":")) if step[0] == "!" else self.send(step))
+            await until(
+                lambda: (
+                    len(self.notes) >= len(notes.split()) - 1
+                    and None not in self.results
+                    and len(self.results + self.heard) >= len(results.split(" | ") if results else [])
+                    and len(self.lost) >= len(lost.split())
+                ),
+                "the outcome",
+            )
+        finally:
+            print(self.notes, self.results, self.heard, self.lost)
+            self.gate.set()
+            for system in self.systems:
+                await system.close()
 
 
-def test_a_poison_pill_behind_an_identify_waits_for_earlier_messages():
-    async def main(system):
-        notes = []
-        actor = system.spawn(motet.Props(Noting, notes))
-        for word in ["later", "ready"]:
-            actor.tell(motet.Message("test.Word", word))
-        actor.tell(motet.Identify())
-        actor.tell(motet.PoisonPill())
-        await until(lambda: notes[-1:] == ["stop"], "the actor has stopped")
-        assert notes == ["start", "ready", "later", "stop"]
+def runs():
+    for line in FILE.read_text().splitlines():
+        if not line.startswith("#"):
+            name, setup, *columns = ("" if column == "-" else column for column in [*line.split("\t"), "", ""][:6])
+            words = setup.split()
+            options = dict(word.split("=") for word in words if "=" in word)
+            for kind in (word for word in words if "=" not in word and word != "unmixed"):
+                for path in ("direct", "engine", "mixed")[: 2 if "unmixed" in words else 3]:
+                    yield pytest.param(kind, options, path, columns, id=f"{name}, {kind}, {path}")
 
-    run_local(main)
+
+@pytest.mark.parametrize(("kind", "options", "path", "columns"), runs())
+def test_scenario(kind, options, path, columns):
+    run = Run(kind, options, path, None if kind == "plain" else TestKit())
+    (run.kit or asyncio).run(run.play(*columns))
+    _, notes, results, lost = columns
+    if path == "direct":
+        assert " ".join(run.notes) == notes
+    assert " ".join(run.notes).replace("~", "") == notes.replace("~", "")
+    assert not (path == "engine" and run.saw_direct)
+    pattern = re.escape(results).replace(r"\.\.\.", "[^|]*").replace(r"\*", r"\S*")
+    assert re.fullmatch(pattern, " | ".join(run.results + run.heard))
+    assert " ".join(sorted(run.lost)) == lost

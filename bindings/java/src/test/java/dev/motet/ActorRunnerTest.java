@@ -1,43 +1,81 @@
 package dev.motet;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.motet.testkit.TestKit;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.Test;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
 
 /** The scenarios that the actor runners of all languages share: tests/vectors/actor-runner.tsv. */
 class ActorRunnerTest {
     private static final Path FILE = Path.of("../../tests/vectors/actor-runner.tsv");
+    private static final Duration LONG = Duration.ofSeconds(60);
 
-    private static final class Noting implements Actor {
-        private final List<String> notes;
+    // Only a direct message arrives with one of these objects.
+    private static final String SMALL = "a small mark";
+    private static final String LARGE = "x".repeat(1100);
+
+    @MessageType("runner.Word")
+    record Word(String word, String mark, String key) {
+        Word(String word, String mark) {
+            this(word, mark, word.equals("keyless") ? "" : "k");
+        }
+    }
+
+    @MessageType("runner.Pointer")
+    record Pointer(ActorRef ref) {}
+
+    private static final class Subject implements Actor {
+        private final Run run;
         private boolean ready;
 
-        Noting(List<String> notes) {
-            this.notes = notes;
+        Subject(Run run) {
+            this.run = run;
         }
 
         @Override
         public void preStart(Context context) {
-            notes.add("start");
+            run.own = context.self();
+            run.notes.add("start");
+            if (run.options.containsKey("start")) {
+                run.awaitGate();
+            }
+            if ("fail".equals(run.options.get("start"))) {
+                throw new IllegalStateException("as told");
+            }
         }
 
         @Override
         public void preRestart(Context context, Failure reason) {
-            notes.add("failed");
+            run.notes.add("failed");
         }
 
         @Override
         public void postRestart(Context context, Failure reason) {
-            notes.add("restarted");
+            run.notes.add("restarted");
         }
 
         @Override
         public void postStop(Context context) {
-            notes.add("stop");
+            run.notes.add("stop");
         }
 
         @Override
@@ -46,18 +84,24 @@ class ActorRunnerTest {
         }
 
         private void receive(Context context, Object message, String prefix) {
-            String word = (String) ((Message) message).value();
-            if (word.equals("unknown")) {
-                context.unhandled();
-                return;
-            }
-            if (word.equals("later") && !ready) {
+            if (!(message instanceof Word word)) {
+                run.notes.add("idle");
+            } else if (word.word().equals("later") && !ready) {
                 context.stash();
-                return;
+            } else if (word.word().equals("spin")) {
+                context.self().tell(word);
+            } else {
+                run.note(prefix + word.word(), word.mark() == SMALL || word.mark() == LARGE);
+                act(context, word);
             }
-            notes.add(prefix + word);
-            switch (word) {
+        }
+
+        private void act(Context context, Word message) {
+            switch (message.word()) {
                 case "fail" -> throw new IllegalStateException("as told");
+                case "raise" -> throw MotetException.of(Code.UNHANDLED, "as told");
+                case "unknown" -> context.unhandled();
+                case "hold" -> run.replyWhenOpen(context, message);
                 case "ready" -> {
                     ready = true;
                     context.unstashAll();
@@ -65,29 +109,281 @@ class ActorRunnerTest {
                 case "other" -> context.become((other, next) -> receive(other, next, "other:"));
                 case "same" -> context.unbecome();
                 case "end" -> context.stop();
-                default -> {}
+                case "timer" -> context.startTimer(1, new Word("tick", ""), Duration.ofMillis(50));
+                case "untimer" -> context.cancelTimer(1);
+                case "patience" -> context.setReceiveTimeout(Duration.ofSeconds(3));
+                case "relay" -> run.helper.tell(message);
+                case "large" -> List.of(new Word("large", LARGE), message).forEach(context::reply);
+                case "refuse" -> context.reply(new Failure(Code.NOT_FOUND, "as told"));
+                case "twice" -> List.of(message, message).forEach(context::reply);
+                case "keep" -> run.kept = context.sender();
+                case "path" -> run.kept = context.system().ref(context.sender().path());
+                case "answer" -> run.kept.tell(message);
+                case "forward" -> context.forward(run.helper);
+                case "sender" -> run.helper.tell(message, context.sender());
+                case "field" -> run.helper.tell(new Pointer(context.sender()));
+                case "", "silent", "relayed", "tick" -> {}
+                default -> {
+                    if (context.sender() != null) {
+                        context.reply(message);
+                    }
+                }
             }
         }
     }
 
-    @Test
-    void scenarios() throws Exception {
-        try (ActorSystem system =
-                ActorSystem.start(new Config().set("remote.enabled", "off").set("log.level", "off"))) {
-            for (String line : Files.readAllLines(FILE)) {
-                if (line.startsWith("#")) {
-                    continue;
-                }
-                String[] columns = line.split("\t");
-                List<String> notes = new CopyOnWriteArrayList<>();
-                ActorRef actor = system.spawn(Props.of(() -> new Noting(notes)));
-                for (String word : columns[1].split(" ")) {
-                    actor.tell(new Message("test.Word", word));
-                }
-                actor.tell(new PoisonPill());
-                Soon.await(() -> notes.contains("stop"), columns[0]);
-                assertEquals(columns[2], String.join(" ", notes), columns[0]);
+    /** One run of a scenario. */
+    private static final class Run {
+        final String kind;
+        final Map<String, String> options;
+        final String path;
+        final TestKit kit; // Null in real time.
+        final List<String> notes = new CopyOnWriteArrayList<>();
+        final List<CompletableFuture<String>> results = new ArrayList<>();
+        final List<String> heard = new CopyOnWriteArrayList<>();
+        final List<String> lost = new CopyOnWriteArrayList<>();
+        final Queue<String> steps = new ArrayDeque<>();
+        final List<ActorSystem> systems = new ArrayList<>();
+        volatile boolean isOpen, isWarm, sawDirect;
+        volatile ActorRef subject, own, helper, observer, kept;
+        int sent;
+
+        Run(String kind, Map<String, String> options, String path, TestKit kit) {
+            this.kind = kind;
+            this.options = options;
+            this.path = path;
+            this.kit = kit;
+        }
+
+        void note(String word, boolean isDirect) {
+            isWarm = true;
+            if (!word.isEmpty()) {
+                sawDirect |= isDirect;
+                notes.add(isDirect ? word : word + "~");
             }
         }
+
+        void awaitGate() {
+            if (kit == null) {
+                Wait.until(() -> isOpen, LONG);
+                return;
+            }
+            // A kit has one thread, so the script goes on inside the handler that waits, but not in the name of its actor.
+            Scope handler = Scope.current();
+            Scope.restore(null);
+            while (!isOpen) {
+                step(steps.remove());
+            }
+            Scope.restore(handler);
+        }
+
+        void replyWhenOpen(Context context, Object message) {
+            awaitGate();
+            if (message instanceof Pointer pointer) {
+                pointer.ref().tell(new Word("field", ""));
+            } else if (message instanceof Word word && context.sender() != null) {
+                context.reply(word.word().equals("relay") ? new Word("relayed", word.mark()) : word);
+            }
+        }
+
+        void observe(Context context, Object message) {
+            if (message instanceof DeadLetter letter) {
+                boolean isWhole = letter.type().equals("runner.Word") && letter.size() > 0;
+                lost.add(isWhole ? letter.cause() + (letter.sender().endsWith("/observer") ? "@" : "") : "" + letter);
+            } else if (message instanceof Terminated) {
+                heard.add("@terminated");
+            } else if (context.sender() == null) {
+                context.watch(subject);
+            } else {
+                heard.add("@" + ((Word) message).word());
+            }
+        }
+
+        boolean isLocal() {
+            return kind.equals("plain") || kind.equals("kit");
+        }
+
+        ActorRef startNode() {
+            Config config = new Config().set("log.level", "off").register(Word.class, Pointer.class);
+            if (isLocal()) {
+                config.set("remote.enabled", "off");
+            } else {
+                config.set("cluster.seed-nodes", "motet.tcp://motet@10.0.0.1:2551");
+            }
+            options.keySet().stream().filter(key -> key.contains(".")).forEach(key -> config.set(key, options.get(key)));
+            systems.add(ActorSystem.start(config));
+            Props props = Props.of(() -> new Subject(this));
+            Partitions keyed = Partitions.of(1).key("key");
+            if (options.containsKey("passivate")) {
+                keyed = keyed.passivateAfter(millis(options.get("passivate")));
+            }
+            props = switch (kind) {
+                case "singleton" -> Props.singleton(props, Singleton.of());
+                case "partitions" -> Props.partitions(props, keyed);
+                case "entities" -> Props.partitions(props, keyed.entities());
+                default -> props;
+            };
+            return systems.get(systems.size() - 1).spawn(props, "subject");
+        }
+
+        void begin() {
+            subject = startNode();
+            helper = systems.get(0).spawn(Props.of(() -> this::replyWhenOpen));
+            observer = systems.get(0).spawn(Props.of(() -> this::observe), "observer");
+            systems.get(0).events().subscribe(observer, "dead-letters");
+            if (!isLocal()) {
+                subject.tell(new Word("", ""));
+            }
+            until(() -> isLocal() ? !notes.isEmpty() : isWarm, "the start");
+        }
+
+        void until(BooleanSupplier condition, String what) {
+            assertTrue(Wait.until(condition, LONG), () -> what + ", after " + List.of(notes, heard, lost));
+            if (kit != null) {
+                kit.advance(Duration.ofMillis(10)); // The proxies become idle.
+            }
+        }
+
+        void step(String step) {
+            if (step.startsWith("!")) {
+                command(step.substring(1).split(":"));
+            } else {
+                send(step);
+            }
+        }
+
+        void send(String step) {
+            String[] parts = step.replaceFirst("^[?@]", "").split("/");
+            boolean isSmall = path.equals("direct") || path.equals("mixed") && sent++ % 2 == 0;
+            Word message = new Word(parts[0], isSmall ? SMALL : LARGE);
+            if (step.startsWith("?")) {
+                results.add(subject.ask(message, parts.length > 1 ? millis(parts[1]) : LONG)
+                        .handle((reply, error) -> error instanceof MotetException ours
+                                ? ours.code() + " " + ours.getMessage()
+                                : ((Word) reply).word()));
+            } else {
+                Code code = subject.tell(message, step.startsWith("@") ? observer : null);
+                if (code != Code.OK) {
+                    results.add(CompletableFuture.completedFuture(code.name()));
+                }
+            }
+            if (parts[0].equals("hold")) {
+                command("until", "hold");
+            }
+        }
+
+        void command(String... parts) {
+            switch (parts[0]) {
+                case "open" -> isOpen = true;
+                case "pill" -> subject.tell(new PoisonPill());
+                case "identify" -> subject.tell(new Identify(null));
+                case "stop" -> own.stop();
+                case "own" -> subject = own;
+                case "watch" -> observer.tell(new Word("watch", ""));
+                case "wait" -> until(results.get(results.size() - 1)::isDone, "the end of the ask");
+                case "until" -> until(
+                        () -> notes.contains(parts[1]) || notes.contains(parts[1] + "~") || heard.contains(parts[1]),
+                        parts[1]);
+                case "fill" -> {
+ while (results.isEmpty()) {
+ send("@");
+}
+}
+                case "writable" -> assertEquals(Code.OK, subject.awaitWritable(new Word("", ""), LONG));
+                case "unwritable" -> assertEquals(Code.TIMEOUT, subject.awaitWritable(new Word("", ""), Duration.ZERO));
+                case "close" -> {
+                    systems.get(0).shutdown().add("before-actor-system-terminate", "open", () -> isOpen = true);
+                    systems.get(0).close();
+                }
+                case "advance" -> kit.advance(millis(parts[1]));
+                case "crash" -> {
+                    kit.crash(1);
+                    kit.advance(Duration.ofSeconds(1));
+                }
+                case "join" -> {
+                    startNode();
+                    kit.advance(Duration.ofSeconds(30));
+                }
+                case "leave" -> systems.get(0).cluster().leave();
+                default -> throw new AssertionError("unknown command " + parts[0]);
+            }
+        }
+
+        void play(String script, String expectedNotes, String expectedResults, String expectedLost) {
+            try {
+                begin();
+                steps.addAll(List.of(script.split(" ")));
+                while (!steps.isEmpty()) {
+                    step(steps.remove());
+                }
+                until(
+                        () -> notes.size() >= count(expectedNotes, " ") - 1
+                                && results.stream().allMatch(CompletableFuture::isDone)
+                                && results.size() + heard.size() >= count(expectedResults, " \\| ")
+                                && lost.size() >= count(expectedLost, " "),
+                        "the outcome");
+            } finally {
+                isOpen = true;
+                systems.forEach(ActorSystem::close);
+            }
+            if (path.equals("direct")) {
+                assertEquals(expectedNotes, String.join(" ", notes));
+            }
+            assertEquals(expectedNotes.replace("~", ""), String.join(" ", notes).replace("~", ""));
+            assertFalse(path.equals("engine") && sawDirect);
+            String found = String.join(
+                    " | ", Stream.concat(results.stream().map(CompletableFuture::join), heard.stream()).toList());
+            String pattern = Pattern.quote(expectedResults).replace("*", "\\E\\S*\\Q").replace("...", "\\E[^|]*\\Q");
+            assertTrue(found.matches(pattern), found + ", not " + expectedResults);
+            Collections.sort(lost);
+            assertEquals(expectedLost, String.join(" ", lost));
+        }
+    }
+
+    private static Duration millis(String number) {
+        return Duration.ofMillis(Long.parseLong(number));
+    }
+
+    private static int count(String column, String separator) {
+        return column.isEmpty() ? 0 : column.split(separator).length;
+    }
+
+    private static DynamicTest test(List<String> columns, String kind, Map<String, String> options, String path) {
+        String name = columns.get(0) + ", " + kind + ", " + path;
+        TestKit.Story story = kit ->
+                new Run(kind, options, path, kit).play(columns.get(2), columns.get(3), columns.get(4), columns.get(5));
+        return DynamicTest.dynamicTest(name, () -> {
+            try {
+                if (kind.equals("plain")) {
+                    story.tell(null);
+                } else {
+                    TestKit.run(1, story);
+                }
+            } catch (AssertionError failure) { // The report of Maven has only the number of a dynamic test.
+                throw new AssertionError(name + ": " + failure.getMessage(), failure);
+            }
+        });
+    }
+
+    @TestFactory
+    List<DynamicTest> scenarios() throws IOException {
+        List<DynamicTest> tests = new ArrayList<>();
+        for (String line : Files.readAllLines(FILE).stream().filter(each -> !each.startsWith("#")).toList()) {
+            List<String> columns = Stream.of((line + "\t-\t-").split("\t"))
+                    .map(column -> column.equals("-") ? "" : column)
+                    .toList();
+            Map<String, String> options = new HashMap<>();
+            List<String> kinds = new ArrayList<>();
+            for (String word : columns.get(1).split(" ")) {
+                if (word.contains("=")) {
+                    options.put(word.split("=")[0], word.split("=")[1]);
+                } else {
+                    kinds.add(word);
+                }
+            }
+            List<String> paths = List.of("direct", "engine", "mixed").subList(0, kinds.remove("unmixed") ? 2 : 3);
+            kinds.forEach(kind -> paths.forEach(path -> tests.add(test(columns, kind, options, path))));
+        }
+        return tests;
     }
 }

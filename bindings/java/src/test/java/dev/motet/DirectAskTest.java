@@ -4,12 +4,10 @@ import static dev.motet.ActorTest.failure;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.motet.testkit.Probe;
-import dev.motet.testkit.TestKit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,12 +18,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Asks whose message and reply stay objects. */
 class DirectAskTest {
@@ -117,75 +112,6 @@ class DirectAskTest {
         assertTrue(second.path().contains("/temp/"), second::path);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"later", "forward", "sender", "stash", "field", "path"})
-    void anotherWayCanReply(String way) throws Exception {
-        ActorRef helper = spawn((context, message) -> {
-            gate.await();
-            (message instanceof Result result ? result.ref() : context.sender()).tell(new Job(1));
-        });
-        AtomicInteger count = new AtomicInteger();
-        ActorRef actor = spawn((context, message) -> {
-            if (count.getAndIncrement() > 0) {
-                context.reply(message);
-                return;
-            }
-            switch (way) {
-                case "later" -> seen.add(context.sender());
-                case "forward" -> context.forward(helper);
-                case "sender" -> helper.tell(message, context.sender());
-                case "field" -> helper.tell(new Result(List.of(), context.sender()));
-                case "path" -> seen.add(system.ref(context.sender().path()));
-                default -> {
-                    context.stash();
-                    context.unstashAll();
-                }
-            }
-        });
-        CompletableFuture<Object> future = actor.ask(new Job(1), LONG);
-        assertEquals(new Job(2), reply(actor.ask(new Job(2), LONG)));
-        if (!way.equals("later")) { // The actor is no longer the only one that can reply.
-            actor.gracefulStop(LONG).join();
-        }
-        gate.countDown();
-        if (seen.poll() instanceof ActorRef sender) {
-            sender.tell(new Job(1));
-        }
-        assertEquals(new Job(1), reply(future));
-    }
-
-    @Test
-    void anUnansweredAskFailsWithItsInstance() {
-        ActorRef actor = spawn((context, message) -> {
-            if (message.equals(new Job(0))) {
-                throw new IllegalStateException("restart");
-            }
-        });
-        CompletableFuture<Object> beforeRestart = actor.ask(new Job(1), LONG);
-        actor.tell(new Job(0));
-        assertEquals(Code.FAILED, failure(beforeRestart).code());
-        CompletableFuture<Object> beforeStop = actor.ask(new Job(1), LONG);
-        actor.tell(new PoisonPill());
-        CompletableFuture<Object> afterStop = actor.ask(new Job(1), LONG);
-        assertEquals(
-                List.of(Code.STOPPED, Code.STOPPED),
-                List.of(failure(beforeStop).code(), failure(afterStop).code()));
-    }
-
-    @Test
-    void anAskTimesOutInAHandlerAndInAMailbox() throws Exception {
-        ActorRef actor = spawn(this::block);
-        for (int millis : new int[] {100, 31, 5}) {
-            MotetException timeout = failure(actor.ask(new Job(1), Duration.ofMillis(millis)));
-            assertTrue(
-                    timeout.getMessage()
-                            .matches(".*ask of ask.Job to .*/user/.*: no answer within " + millis
-                                    + " ms(; its message is at .*)?"),
-                    timeout::getMessage);
-        }
-        assertEquals(Code.STOPPED, ((ActorRef) next()).tell(new Job(1)));
-    }
-
     @Test
     void theTickEndsWithTheLastPendingAsk() {
         PendingAsks pending = new PendingAsks(() -> seen.add("woken"));
@@ -199,19 +125,6 @@ class DirectAskTest {
             assertEquals("woken", seen.poll());
             Soon.await(() -> pending.tick() < 0, "the last tick");
             assertFalse(ask.isOpen());
-        }
-    }
-
-    @Test
-    void aFullMailboxFailsAnAsk() throws Exception {
-        try (ActorSystem small = ActorSystem.start(config().set("actor.mailbox-capacity", "1"))) {
-            ActorRef actor = small.spawn(Props.of(() -> this::block));
-            actor.ask(new Job(1), LONG);
-            next();
-            actor.ask(new Job(2), LONG);
-            CompletableFuture<Object> refused = actor.ask(new Job(3), LONG);
-            gate.countDown();
-            assertEquals(Code.MAILBOX_FULL, failure(refused).code());
         }
     }
 
@@ -322,20 +235,5 @@ class DirectAskTest {
         IntStream.range(0, open.size())
                 .forEach(
                         number -> assertEquals(new Job(number), open.get(number).join()));
-    }
-
-    @Test
-    void aTestKitTimesOutInItsOwnTime() throws Exception {
-        TestKit.run(1, kit -> {
-            Job job = new Job(1);
-            CompletableFuture<Object> future = ActorSystem.start(config())
-                    .spawn(Props.of(() -> (context, message) -> seen.add(message)))
-                    .ask(job, LONG);
-            kit.advance(LONG.minusMillis(1));
-            assertSame(job, seen.poll());
-            assertFalse(future.isDone());
-            kit.advance(Duration.ofMillis(2));
-            assertTrue(future.isCompletedExceptionally());
-        });
     }
 }

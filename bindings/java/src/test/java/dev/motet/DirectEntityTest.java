@@ -1,12 +1,10 @@
 package dev.motet;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.motet.router.ConsistentHashableEnvelope;
-import dev.motet.testkit.Probe;
 import dev.motet.testkit.TestKit;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +21,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -120,19 +117,6 @@ class DirectEntityTest {
     }
 
     @Test
-    void aTimeoutOfADirectAskNamesTheKey() throws Exception {
-        ActorSystem system = start(new Config());
-        ActorRef accounts = system.spawn(Props.partitions(recorder(), ENTITIES), "accounts");
-        awaitDirect(accounts, new Order("c17", 0, ""));
-        String error = accounts.ask(new Order("c17", -1, ""), Duration.ofMillis(300))
-                .handle((reply, failure) -> "" + failure)
-                .get();
-        assertTrue(
-                error.contains(system.address() + "/user/accounts key c17") || error.contains("/c17: not begun"),
-                error);
-    }
-
-    @Test
     void aMessageWithoutAKeyIsADeadLetter() throws Exception {
         ActorSystem system = start(new Config());
         ActorRef keyed = system.spawn(Props.partitions(recorder(), ENTITIES));
@@ -148,14 +132,6 @@ class DirectEntityTest {
         }
         keyless.tell(new ConsistentHashableEnvelope("a", new Order("a", 1, "")));
         assertEquals(new Order("a", 1, ""), ((Seen) next()).message());
-    }
-
-    @Test
-    void theOwnReferenceOfAnEntityTakesTheWayOfTheEngine() throws Exception {
-        Order order = new Order("a", 0, "");
-        awaitDirect(start(new Config()).spawn(Props.partitions(recorder(), ENTITIES)), order)
-                .tell(order);
-        assertNotSame(order, ((Seen) next()).message());
     }
 
     /** Checks that each key has one actor at a time, which gets its numbers without a gap. */
@@ -248,54 +224,6 @@ class DirectEntityTest {
             assertTrue(ledger.starts.get() > 8);
             assertNull(seen.poll());
         });
-    }
-
-    @Test
-    void stashedMessagesMoveWithTheirEntity() throws Exception {
-        ActorSystem system = start(new Config());
-        ActorRef target = system.spawn(
-                Props.partitions(
-                        Props.of(() -> (context, message) -> {
-                            if (((Order) message).number() > 0) {
-                                context.stash();
-                            }
-                            record(context, message);
-                        }),
-                        Partitions.of(1).key("accountId").entities()),
-                "accounts");
-        awaitDirect(target, new Order("a", 0, ""));
-        for (int number = 1; number <= 3; number++) {
-            target.tell(new Order("a", number, ""));
-            next();
-        }
-        ActorSystem other = start(new Config());
-        other.spawn(
-                Props.partitions(
-                        recorder(), Partitions.of(1).key("accountId").entities().preferred(0)),
-                "accounts");
-        for (int number = 1; number <= 3; number++) {
-            Seen moved = (Seen) next();
-            assertEquals(new Order("a", number, ""), moved.message());
-            assertTrue(moved.by().path().startsWith(other.address()));
-        }
-    }
-
-    @Test
-    void anEntityThatStopsLeavesDeadLetters() throws Exception {
-        ActorSystem system = start(new Config());
-        Probe letters = new Probe(system);
-        system.events().subscribe(letters.ref(), "dead-letters");
-        ActorRef target = system.spawn(Props.partitions(recorder(), ENTITIES));
-        ActorRef entity = awaitDirect(target, new Order("a", 0, ""));
-        target.tell(new Order("a", -1, ""));
-        next();
-        IntStream.range(0, 3).forEach(number -> target.tell(new Order("a", number, "")));
-        entity.stop();
-        gate.countDown();
-        for (int i = 0; i < 3; i++) {
-            DeadLetter letter = letters.expect(DeadLetter.class);
-            assertEquals(List.of(Code.STOPPED, "entity.Order"), List.of(letter.cause(), letter.type()));
-        }
     }
 
     @Test

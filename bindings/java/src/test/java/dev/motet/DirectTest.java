@@ -186,80 +186,6 @@ class DirectTest {
         assertTrue(IntStream.of(expected).allMatch(count -> count == each));
     }
 
-    @Test
-    void terminatedComesAfterTheLastMessagesOfItsSubject() throws Exception {
-        for (int round = 0; round < 100; round++) {
-            ActorRef subject = system.spawn(Props.of(() -> (context, message) -> {
-                IntStream.range(0, 3).forEach(number -> context.reply(new Item(number)));
-                context.stop();
-            }));
-            system.spawn(Props.of(() -> (context, message) -> {
-                        if (context.sender() == null) {
-                            context.watch(subject);
-                            context.tell(subject, message);
-                        } else {
-                            seen.add(message);
-                        }
-                    }))
-                    .tell(new Item(0));
-            expectNumbers(0, 1, 2);
-            assertInstanceOf(Terminated.class, next());
-        }
-    }
-
-    @Test
-    void lostMessagesAreDeadLettersWithTheirCauses() throws Exception {
-        Probe letters = new Probe(system);
-        system.events().subscribe(letters.ref(), "dead-letters");
-        ActorRef actor = blocked(system, (context, message) -> {
-            context.unhandled();
-            context.stop();
-        });
-        actor.tell(new Item(1), letters.ref());
-        actor.tell(new Item(2));
-        gate.countDown();
-        DeadLetter unhandled = letters.expect(DeadLetter.class);
-        assertEquals(List.of(Code.UNHANDLED, "direct.Item"), List.of(unhandled.cause(), unhandled.type()));
-        assertTrue(letters.ref().path().startsWith(unhandled.sender()));
-        assertEquals(Code.STOPPED, letters.expect(DeadLetter.class).cause());
-        actor.gracefulStop(LONG).join();
-        assertEquals(Code.STOPPED, actor.tell(new Item(3)));
-    }
-
-    @Test
-    void aFullMailboxRefusesAllMessagesUntilThereIsRoom() throws Exception {
-        try (ActorSystem small = start(new Config().set("actor.mailbox-capacity", "3"))) {
-            ActorRef actor = blocked(small, (context, message) -> seen.add(message));
-            IntStream.range(0, 3).forEach(number -> assertEquals(Code.OK, actor.tell(new Item(number))));
-            assertEquals(Code.MAILBOX_FULL, actor.tell(new Item(9)));
-            assertEquals(Code.MAILBOX_FULL, actor.tell(new Item(0, 9, LARGE)));
-            assertEquals(Code.TIMEOUT, actor.awaitWritable(new Item(3), Duration.ZERO));
-            gate.countDown();
-            assertEquals(Code.OK, actor.awaitWritable(new Item(3), LONG));
-            expectNumbers(0, 1, 2);
-            assertEquals(Code.OK, actor.tell(new Item(0, 3, LARGE)));
-            expectNumbers(3);
-        }
-    }
-
-    @Test
-    void unstashedMessagesComeBeforeDirectOnes() throws Exception {
-        AtomicBoolean stashes = new AtomicBoolean(true);
-        ActorRef actor = blocked(system, (context, message) -> {
-            if (((Item) message).number() == 2) {
-                stashes.set(false);
-                context.unstashAll();
-            } else if (stashes.get()) {
-                context.stash();
-            } else {
-                seen.add(message);
-            }
-        });
-        IntStream.range(0, 5).forEach(number -> actor.tell(new Item(number)));
-        gate.countDown();
-        expectNumbers(0, 1, 3, 4);
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"off", "file"})
     void aMessageKeepsItsTrace(String export, @TempDir Path directory) throws Exception {
@@ -372,20 +298,6 @@ class DirectTest {
     }
 
     @Test
-    void closingWaitsForDirectMessagesAndWhatTheyCause() throws Exception {
-        ActorRef last = recorder();
-        ActorRef actor = blocked(system, (context, message) -> context.forward(last));
-        IntStream.range(0, 1000).forEach(number -> actor.tell(new Item(number)));
-        Thread closing = new Thread(system::close);
-        closing.start();
-        Soon.await(() -> closing.getState() == Thread.State.WAITING, "the close");
-        gate.countDown();
-        closing.join();
-        assertEquals(1000, seen.size());
-        assertNotEquals(Code.OK, actor.tell(new Item(0)));
-    }
-
-    @Test
     void anActorDoesNotWaitBehindTheHandlerThatHasToldIt() throws Exception {
         ActorRef opens = system.spawn(Props.of(() -> (context, message) -> {
             if (((Item) message).number() == 1) {
@@ -448,26 +360,6 @@ class DirectTest {
             assertSame(values, other.types().copy(values, other.types().budget()));
             assertNull(system.types().copy(values, system.types().budget()));
         }
-    }
-
-    @Test
-    void directMessagesPutOffAReceiveTimeout() throws Exception {
-        TestKit.run(1, kit -> {
-            ActorSystem simulated = start(new Config());
-            Probe probe = new Probe(simulated);
-            ActorRef actor = simulated.spawn(Props.of(() -> (context, message) -> {
-                if (message instanceof ReceiveTimeout) {
-                    context.tell(probe.ref(), new Item(0));
-                } else if (((Item) message).number() == 0) {
-                    context.setReceiveTimeout(Duration.ofSeconds(3));
-                }
-            }));
-            for (int number = 0; number < 5; number++) {
-                actor.tell(new Item(number));
-                probe.expectNone(Duration.ofSeconds(2));
-            }
-            probe.expect(Item.class, Duration.ofMillis(1001));
-        });
     }
 
     private static List<Integer> orderWithSeed(long seed) throws Exception {
