@@ -42,10 +42,10 @@ uint64_t Meter::plan_next(Group group, Nanos duration) {
     return std::max<uint64_t>(std::exchange(gaps_[group], gap), 1);
 }
 
-void Meter::describe(uint64_t of_step, std::string_view stack) {
+void Meter::describe(uint64_t of_sequence, std::string_view stack) {
     constexpr size_t kLongestStack = 4096;
     const std::lock_guard lock(owner_->mutex_);
-    if (of_step == seen_step_ && of_step == step.load(std::memory_order_relaxed)) {
+    if (of_sequence == seen_sequence_ && of_sequence == sequence.load(std::memory_order_relaxed)) {
         stack_ = stack.substr(0, kLongestStack);
         wants_stack.store(0, std::memory_order_relaxed);
     }
@@ -59,7 +59,7 @@ void Meter::close() {
         owner->of_closed_[i].messages += rows[i].messages.load(std::memory_order_relaxed);
         owner->of_closed_[i].asks += rows[i].asks.load(std::memory_order_relaxed);
     }
-    owner->has_closed_progress_ |= seen_step_ != 0 || messages_of(*this, rows.size()) != seen_messages_;
+    owner->has_closed_progress_ |= seen_sequence_ != 0 || messages_of(*this, rows.size()) != seen_messages_;
     removed.splice(removed.end(), owner->meters_, position_);
 }
 
@@ -112,7 +112,7 @@ void Meters::add_counts(std::vector<GroupReport> &groups) const {
 }
 
 Meters::Running Meters::read(Meter &meter, uint64_t actor, Nanos age, Nanos stack_after) {
-    Running running{{}, meter.dispatcher_, actor, meter.seen_step_, meter.waits.load(), age, {}, meter.stack_};
+    Running running{{}, meter.dispatcher_, actor, meter.seen_sequence_, meter.waits.load(), age, {}, meter.stack_};
     TraceContext trace;
     trace.trace_high = be64toh(meter.trace[0].load());
     trace.trace_low = be64toh(meter.trace[1].load());
@@ -122,7 +122,7 @@ Meters::Running Meters::read(Meter &meter, uint64_t actor, Nanos age, Nanos stac
         running.stack = "thread " + std::to_string(meter.thread_id_) + "; `eu-stack -p " + std::to_string(getpid()) +
                         "` prints its stack";
     } else if (age >= stack_after && meter.stack_.empty()) {
-        meter.wants_stack.store(meter.seen_step_);
+        meter.wants_stack.store(meter.seen_sequence_);
     }
     return running;
 }
@@ -136,15 +136,15 @@ Meters::Look Meters::look(Nanos now, Nanos stack_after, size_t groups) {
         (void)if_memory_allows([&]() MOTET_REQUIRES(mutex_) {
             for (Meter &meter : meters_) {
                 const uint64_t actor = meter.actor.load();
-                const uint64_t step = actor == 0 ? 0 : meter.step.load();
+                const uint64_t sequence = actor == 0 ? 0 : meter.sequence.load();
                 const uint64_t messages = messages_of(meter, groups);
                 const uint64_t begun = messages - std::exchange(meter.seen_messages_, messages);
-                if (step != 0 && step == meter.seen_step_) {
+                if (sequence != 0 && sequence == meter.seen_sequence_) {
                     found.running.push_back(read(meter, actor, now - meter.seen_since_, stack_after));
                     continue;
                 }
-                found.has_progress |= meter.seen_step_ != 0 || begun > (step == 0 ? 0 : 1);
-                meter.seen_step_ = step;
+                found.has_progress |= meter.seen_sequence_ != 0 || begun > (sequence == 0 ? 0 : 1);
+                meter.seen_sequence_ = sequence;
                 meter.seen_since_ = now;
                 meter.stack_.clear();
                 meter.wants_stack.store(0, std::memory_order_relaxed);

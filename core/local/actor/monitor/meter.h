@@ -30,7 +30,7 @@ struct alignas(64) MeterWords {
     };
 
     std::atomic<uint64_t> actor{0};  // its number in another language, or the address of its cell
-    std::atomic<uint64_t> step{0};
+    std::atomic<uint64_t> sequence{0};
     std::array<std::atomic<uint64_t>, 2> trace = {};
     std::atomic<uint64_t> waits{0};
     std::atomic<uint64_t> wants_stack{0};
@@ -57,7 +57,7 @@ class Meter final : public MeterWords {
     uint64_t plan_next(Group group, Nanos duration);
 
     // See motet_meter_describe() and motet_meter_close().
-    void describe(uint64_t of_step, std::string_view stack);
+    void describe(uint64_t of_sequence, std::string_view stack);
     void close();
 
   private:
@@ -74,7 +74,7 @@ class Meter final : public MeterWords {
 
     // Under the lock of the owner.
     Ptr<PolledDispatcher> dispatcher_;
-    uint64_t seen_step_ = 0;  // of the handler that ran at the last look; 0: none
+    uint64_t seen_sequence_ = 0;  // of the handler that ran at the last look; 0: none
     uint64_t seen_messages_ = 0;
     Nanos seen_since_ = 0;
     std::string stack_;
@@ -87,7 +87,7 @@ class Meters final : public RefCounted {
         Ptr<Cell> actor;
         Ptr<PolledDispatcher> dispatcher;  // nullptr on a thread of the engine
         uint64_t number = 0;               // of the actor there
-        uint64_t step = 0;
+        uint64_t sequence = 0;
         uint64_t waits = 0;
         Nanos age = 0;
         std::string trace;

@@ -23,8 +23,8 @@ class Metered {
         outer_ = meter_->actor.load(std::memory_order_relaxed);  // the handler that collects a batch
         meter_->trace[0].store(htobe64(message.trace().trace_high), std::memory_order_relaxed);
         meter_->trace[1].store(htobe64(message.trace().trace_low), std::memory_order_relaxed);
-        const uint64_t number = (meter_->step.load(std::memory_order_relaxed) >> 32) + 1;
-        meter_->step.store(number << 32 | static_cast<uint32_t>(message.type()), std::memory_order_relaxed);
+        const uint64_t number = (meter_->sequence.load(std::memory_order_relaxed) >> 32) + 1;
+        meter_->sequence.store(number << 32 | static_cast<uint32_t>(message.type()), std::memory_order_relaxed);
         meter_->actor.store(reinterpret_cast<uintptr_t>(&cell), std::memory_order_release);
         if (is_new && !is_lifecycle_signal(message.type())) [[likely]] {
             Meter::Row &row = meter_->rows[place.group];

@@ -193,7 +193,7 @@ void ActorMonitor::add_handlers(const Meters::Look &look, Findings &findings) {
         GroupReport &group = findings.report.groups[running.actor->state().place().group];
         group.oldest_handler = std::max(group.oldest_handler, running.age);
         if (++listed[waits] <= kMaxOfKind) {
-            const char *type = system_.types().name(static_cast<TypeId>(running.step));
+            const char *type = system_.types().name(static_cast<TypeId>(running.sequence));
             findings.report.handlers.push_back({id_of(*running.actor), type ? type : "a message", running.trace,
                                                 dispatcher, running.age, top_actors_.waiting(*running.actor), waits,
                                                 running.stack});
