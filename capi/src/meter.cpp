@@ -11,7 +11,8 @@
 using motet::MeterWords;
 using namespace motet::capi;
 
-static_assert(sizeof(MeterWords) == 8 * MOTET_METER_WORDS && offsetof(MeterWords, sequence) == 8 * MOTET_METER_SEQUENCE &&
+static_assert(sizeof(MeterWords) == 8 * MOTET_METER_WORDS &&
+              offsetof(MeterWords, sequence) == 8 * MOTET_METER_SEQUENCE &&
               offsetof(MeterWords, trace) == 8 * MOTET_METER_TRACE &&
               offsetof(MeterWords, waits) == 8 * MOTET_METER_WAITS &&
               offsetof(MeterWords, wants_stack) == 8 * MOTET_METER_WANTS_STACK &&

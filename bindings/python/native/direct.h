@@ -262,7 +262,8 @@ struct SchedulerBase : Instance<SchedulerBase> {
     ~SchedulerBase();
 
     void each_object(auto visit) {
-        for (PyObject **field : {&node, &asks, &dispatcher, &cells, &shapes, &keys, &variables, &context_class, &scope_class, &accepted, &find_trace, &ready}) {
+        for (PyObject **field : {&node, &asks, &dispatcher, &cells, &shapes, &keys, &variables, &context_class,
+                                 &scope_class, &accepted, &find_trace, &ready}) {
             visit(*field);
         }
     }
@@ -302,7 +303,7 @@ struct Constants {
     PyObject *get_scope, *set_scope;                              // its methods
     PyObject *new_variables, *copy_variables, *run_in_variables;  // contextvars.Context and its methods
     PyObject *handle_message;                                     // a function of a context, which calls its handler
-    PyObject *running_loop;  // asyncio.get_running_loop
+    PyObject *running_loop;                                       // asyncio.get_running_loop
     // Names of attributes.
     PyObject *receive, *share_trace, *resume, *complete, *refuse, *fields_of, *key_attribute, *schedule, *scheduler;
     PyObject *tell_encoded, *ask_encoded, *create_future, *done, *set_result, *settle, *fail_closed, *number_of,

@@ -19,7 +19,8 @@ static void show(uint64_t *meter, uint64_t actor, motet_type_t type, PyObject *t
     }
     store(meter[MOTET_METER_TRACE], id[0]);
     store(meter[MOTET_METER_TRACE + 1], id[1]);
-    store(meter[MOTET_METER_SEQUENCE], ((load(meter[MOTET_METER_SEQUENCE]) >> 32) + 1) << 32 | static_cast<uint32_t>(type));
+    store(meter[MOTET_METER_SEQUENCE],
+          ((load(meter[MOTET_METER_SEQUENCE]) >> 32) + 1) << 32 | static_cast<uint32_t>(type));
     store(meter[MOTET_METER_ACTOR], actor);
 }
 

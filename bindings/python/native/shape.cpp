@@ -4,8 +4,8 @@ namespace motet::python {
 
 namespace {
 
-// Copies the values of one message that have their shapes, and adds up their sizes. _messages/types.py describes shapes. Each
-// function returns the value itself if no part of it can change, and nothing if it does not fit.
+// Copies the values of one message that have their shapes, and adds up their sizes. _messages/types.py describes
+// shapes. Each function returns the value itself if no part of it can change, and nothing if it does not fit.
 class Copier {
   public:
     Copier(SchedulerBase &scheduler, bool shares_items) : scheduler_(scheduler), shares_items_(shares_items) {}

@@ -141,9 +141,9 @@ MOTET_API int32_t motet_direct_stash(const motet_ref_t *actor, MOTET_NULLABLE co
                                      motet_type_t type, MOTET_NULLABLE const uint8_t *data, size_t size,
                                      MOTET_NULLABLE const uint8_t *trace, size_t trace_size);
 
-/* Promotes an ask whose message was sent directly. Until then it is pending, and only the language knows it. From now on
- * it is like one of motet_dispatcher_ask(): its end is a delivery with this correlation number, and *out is the sender
- * of its message. Free *out with motet_ref_free().
+/* Promotes an ask whose message was sent directly. Until then it is pending, and only the language knows it. From now
+ * on it is like one of motet_dispatcher_ask(): its end is a delivery with this correlation number, and *out is the
+ * sender of its message. Free *out with motet_ref_free().
  *
  *   target        the actor whose direct mailbox got the message, so the entity and not its router
  *   correlation   0 if the ask has ended, and only its sender is needed. Its timeout is then not counted

@@ -52,7 +52,8 @@ final class Pool implements Executor {
     private final Thread monitor;
     private final ThreadFactory virtual; // Null before FIRST_VIRTUAL_JDK.
     private volatile boolean monitored; // Written under this.
-    private volatile boolean takesContinuations = true; // Written under this. If they block, threads must be left for tasks.
+    private volatile boolean takesContinuations =
+            true; // Written under this. If they block, threads must be left for tasks.
     private volatile boolean hasWork; // Written under this.
     private volatile int ticksWithQueue; // Counts the ticks of the monitor that have found queued tasks.
     private final Deque<Runnable> tasks = new ArrayDeque<>(); // Under this, as all below.
@@ -222,7 +223,9 @@ final class Pool implements Executor {
         }
 
         private void releaseContinuations() {
-            for (Continuation continuation = continuations.poll(); continuation != null; continuation = continuations.poll()) {
+            for (Continuation continuation = continuations.poll();
+                    continuation != null;
+                    continuation = continuations.poll()) {
                 continuation.runElsewhere();
             }
         }

@@ -168,7 +168,8 @@ class ActorRunnerTest {
                 Wait.until(() -> isOpen, LONG);
                 return;
             }
-            // A kit has one thread, so the script goes on inside the handler that waits, but not in the name of its actor.
+            // A kit has one thread, so the script goes on inside the handler that waits, but not in the name of its
+            // actor.
             Scope handler = Scope.current();
             Scope.restore(null);
             while (!isOpen) {
@@ -210,7 +211,9 @@ class ActorRunnerTest {
             } else {
                 config.set("cluster.seed-nodes", "motet.tcp://motet@10.0.0.1:2551");
             }
-            options.keySet().stream().filter(key -> key.contains(".")).forEach(key -> config.set(key, options.get(key)));
+            options.keySet().stream()
+                    .filter(key -> key.contains("."))
+                    .forEach(key -> config.set(key, options.get(key)));
             systems.add(ActorSystem.start(config));
             Props props = Props.of(() -> new Subject(this));
             Partitions keyed = Partitions.of(1).key("key");
@@ -281,14 +284,17 @@ class ActorRunnerTest {
                 case "own" -> subject = own;
                 case "watch" -> observer.tell(new Word("watch", ""));
                 case "wait" -> until(results.get(results.size() - 1)::isDone, "the end of the ask");
-                case "until" -> until(
-                        () -> notes.contains(parts[1]) || notes.contains(parts[1] + "~") || heard.contains(parts[1]),
-                        parts[1]);
+                case "until" ->
+                    until(
+                            () -> notes.contains(parts[1])
+                                    || notes.contains(parts[1] + "~")
+                                    || heard.contains(parts[1]),
+                            parts[1]);
                 case "fill" -> {
- while (results.isEmpty()) {
- send("@");
-}
-}
+                    while (results.isEmpty()) {
+                        send("@");
+                    }
+                }
                 case "writable" -> assertEquals(Code.OK, subject.awaitWritable(new Word("", ""), LONG));
                 case "unwritable" -> assertEquals(Code.TIMEOUT, subject.awaitWritable(new Word("", ""), Duration.ZERO));
                 case "close" -> {
@@ -332,8 +338,11 @@ class ActorRunnerTest {
             assertEquals(expectedNotes.replace("~", ""), String.join(" ", notes).replace("~", ""));
             assertFalse(path.equals("engine") && sawDirect);
             String found = String.join(
-                    " | ", Stream.concat(results.stream().map(CompletableFuture::join), heard.stream()).toList());
-            String pattern = Pattern.quote(expectedResults).replace("*", "\\E\\S*\\Q").replace("...", "\\E[^|]*\\Q");
+                    " | ",
+                    Stream.concat(results.stream().map(CompletableFuture::join), heard.stream())
+                            .toList());
+            String pattern =
+                    Pattern.quote(expectedResults).replace("*", "\\E\\S*\\Q").replace("...", "\\E[^|]*\\Q");
             assertTrue(found.matches(pattern), found + ", not " + expectedResults);
             Collections.sort(lost);
             assertEquals(expectedLost, String.join(" ", lost));
@@ -368,7 +377,9 @@ class ActorRunnerTest {
     @TestFactory
     List<DynamicTest> scenarios() throws IOException {
         List<DynamicTest> tests = new ArrayList<>();
-        for (String line : Files.readAllLines(FILE).stream().filter(each -> !each.startsWith("#")).toList()) {
+        for (String line : Files.readAllLines(FILE).stream()
+                .filter(each -> !each.startsWith("#"))
+                .toList()) {
             List<String> columns = Stream.of((line + "\t-\t-").split("\t"))
                     .map(column -> column.equals("-") ? "" : column)
                     .toList();
