@@ -389,7 +389,7 @@ int64_t motet_batch_arena_size(const motet_batch_t *batch);
 uint64_t motet_direct_actor(motet_dispatcher_t *dispatcher, const motet_ref_t *actor);
 int64_t motet_direct_key_field(const motet_ref_t *target, char *buffer, size_t capacity);
 uint64_t motet_direct_receiver(motet_dispatcher_t *dispatcher, const motet_ref_t *target, const uint8_t *data, size_t size);
-int32_t motet_direct_may_act(const motet_ref_t *actor);
+int32_t motet_direct_holds_lease(const motet_ref_t *actor);
 int32_t motet_direct_records_spans(motet_dispatcher_t *dispatcher);
 uint64_t motet_direct_state(const motet_ref_t *actor);
 int64_t motet_direct_open(const motet_ref_t *actor);

@@ -278,7 +278,7 @@ class TYPE: ...
 %ignore motet_direct_actor;
 %ignore motet_direct_key_field;
 %ignore motet_direct_receiver;
-%ignore motet_direct_may_act;
+%ignore motet_direct_holds_lease;
 %ignore motet_direct_ask;
 %ignore motet_direct_unanswered;
 %ignore motet_direct_state;

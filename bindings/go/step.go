@@ -112,7 +112,7 @@ func (s *durableStep) dropIfInterrupted(ctx *Context) {
 	switch {
 	case s == nil || s.life == nil:
 	case s.life != ctx.cell.life.Load():
-		s.drop("this node has lost the right to act for the cluster while the message was handled")
+		s.drop("this node has lost its quorum lease while the message was handled")
 	case s.watched.Load() && s.life.Err() != nil:
 		s.drop("the system has canceled the context of the handler, because it closes")
 	case ctx.called.Load() != nil:

@@ -185,7 +185,7 @@ func (c *cell) abandon() {
 func (c *cell) runDirect(e *executor, most int, state uint32) int {
 	env := c.waiting.front()
 	from, ctx := env.from, e.contextFor(c, env.from)
-	if c.inbox.access == byKey && raw.Direct_may_act(c.self.handle) == 0 { // The context exists, so a later CANCEL ends it.
+	if c.inbox.access == byKey && raw.Direct_holds_lease(c.self.handle) == 0 { // The context exists, so a later CANCEL ends it.
 		c.complete(CodeOk, "")
 		return 0
 	}

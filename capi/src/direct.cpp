@@ -17,7 +17,7 @@ using namespace motet::capi;
 static_assert(MOTET_DIRECT_OPEN == DirectState::kOpen && MOTET_DIRECT_MAIL == DirectState::kMail &&
               MOTET_DIRECT_INTERRUPTED == DirectState::kInterrupted && MOTET_DIRECT_FULL == DirectState::kFull &&
               MOTET_DIRECT_FENCED == DirectState::kFenced && MOTET_DIRECT_SIZE == motet::kHeavy &&
-              MOTET_DIRECT_BLOCK == motet::kCountStep);
+              MOTET_DIRECT_BLOCK == motet::kCountBlock);
 
 // Returns the cell of an actor that accepts direct messages, and nullptr for every other reference.
 static motet::Cell *direct_cell(const motet_ref_t *actor) {
@@ -84,7 +84,7 @@ uint64_t motet_direct_receiver(motet_dispatcher_t *dispatcher, const motet_ref_t
     });
 }
 
-int32_t motet_direct_may_act(const motet_ref_t *actor) {
+int32_t motet_direct_holds_lease(const motet_ref_t *actor) {
     return guard_or(0, [&] { return direct_cell(actor) != nullptr && to_cell(actor)->allows_handlers() ? 1 : 0; });
 }
 
@@ -107,7 +107,7 @@ int64_t motet_direct_open(const motet_ref_t *actor) {
             return MOTET_E_INVALID;
         }
         cell->polled()->open_direct(*cell);
-        const int64_t capacity = cell->backlog() == nullptr ? 0 : cell->backlog()->settings().capacity;
+        const int64_t capacity = cell->locked_mailbox() == nullptr ? 0 : cell->locked_mailbox()->settings().capacity;
         const int64_t bound = cell->inbox().mailbox().bound();
         return capacity > 0 ? std::min(capacity, bound) : bound;
     });
@@ -125,16 +125,16 @@ int32_t motet_direct_reserve(const motet_ref_t *actor) {
         return MOTET_E_INVALID;
     }
     DirectState &state = cell->polled()->direct();
-    if (state.has_steps() && cell->system().mailboxes().is_filled(1)) {
+    if (state.has_blocks() && cell->system().mailboxes().is_filled(1)) {
         return MOTET_E_NO_MEMORY;
     }
-    state.count_steps(1);
+    state.count_blocks(1);
     return MOTET_OK;
 }
 
 void motet_direct_release(const motet_ref_t *actor) {
-    if (const motet::Cell *cell = direct_cell(actor); cell != nullptr && cell->polled()->direct().has_steps()) {
-        cell->polled()->direct().count_steps(-1);
+    if (const motet::Cell *cell = direct_cell(actor); cell != nullptr && cell->polled()->direct().has_blocks()) {
+        cell->polled()->direct().count_blocks(-1);
     }
 }
 

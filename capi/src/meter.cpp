@@ -48,7 +48,7 @@ void motet_meter_close(uint64_t meter) {
 
 int32_t motet_meter_group(const motet_ref_t *actor) {
     const motet::Cell *cell = motet::Cell::from(as_ref(actor));
-    return cell == nullptr ? 0 : cell->state().place().group;
+    return cell == nullptr ? 0 : cell->state().tag().group;
 }
 
 void motet_meter_record(uint64_t meter, const motet_ref_t *actor, int64_t duration_ns) {

@@ -52,7 +52,7 @@ struct Tally {
 thread_local __attribute__((tls_model("initial-exec"))) Tally thread_tally;
 
 struct TallyOwner {
-    TallyOwner() { thread_tally.step = kCountStep; }
+    TallyOwner() { thread_tally.step = kCountBlock; }
     ~TallyOwner() { count_bytes(std::exchange(thread_tally, {}).bytes); }
 };
 

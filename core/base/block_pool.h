@@ -35,7 +35,7 @@ class ReservedBlock {
 };
 
 // A thread adds its small counted blocks to counted_bytes() when they make this difference, and when it ends.
-constexpr std::ptrdiff_t kCountStep = 16 * 1024;
+constexpr std::ptrdiff_t kCountBlock = 16 * 1024;
 
 // Do the same as allocate_block() and free_block(), but count small blocks too.
 void *allocate_counted_block(std::size_t size) noexcept;
@@ -45,7 +45,7 @@ void free_counted_block(void *block, std::size_t size) noexcept;
 void count_bytes(std::ptrdiff_t bytes) noexcept;
 
 // Returns the bytes of large blocks that are not reserved, of counted blocks, and of count_bytes(). The error is less
-// than kCountStep for each thread.
+// than kCountBlock for each thread.
 std::size_t counted_bytes() noexcept;
 
 // Base of classes whose objects come from the pool.

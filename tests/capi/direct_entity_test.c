@@ -5,7 +5,7 @@
 
 #include "polled.h"
 
-enum { MAKER = 7, LENT = 1 };
+enum { MAKER = 7, DELEGATED = 1 };
 static const int64_t MILLISECOND = 1000000;
 
 static motet_testkit_t *kit_;
@@ -131,7 +131,7 @@ static uint64_t receiver(polled_t *polled, const motet_ref_t *target, const char
 static void borrow(polled_t *polled, made_t actor) {
     CHECK_CODE(100000, motet_direct_open(actor.self));
     CHECK(take(polled, MOTET_DELIVERY_TURN)->actor == actor.number);
-    CHECK_CODE(LENT, complete(polled, actor.number, 1));
+    CHECK_CODE(DELEGATED, complete(polled, actor.number, 1));
 }
 
 /* Returns the entity of the key "a", whose turn the language has. */
@@ -307,11 +307,11 @@ static void direct_messages_wait_while_the_node_may_not_act(void) {
     polled_t third = start_member(3);
     motet_ref_t *orders = spawn_entities(&first, "0s");
     const made_t entity = start_entity(&first, orders);
-    CHECK_CODE(1, motet_direct_may_act(entity.self));
+    CHECK_CODE(1, motet_direct_holds_lease(entity.self));
 
     CHECK_CODE(MOTET_OK, motet_testkit_partition(kit_, (const int32_t[]){1}, 1));
     pass_ms(15000);
-    CHECK_CODE(0, motet_direct_may_act(entity.self));
+    CHECK_CODE(0, motet_direct_holds_lease(entity.self));
     CHECK_CODE(0, receiver(&first, orders, "a"));
     CHECK(take(&first, MOTET_DELIVERY_CANCEL)->correlation == entity.number);
     CHECK_CODE(1, motet_batch_count(first.batch));
@@ -324,8 +324,8 @@ static void direct_messages_wait_while_the_node_may_not_act(void) {
     motet_testkit_heal_all(kit_);
     pass_ms(15000);
     CHECK(take(&first, MOTET_DELIVERY_TURN)->actor == entity.number);
-    CHECK_CODE(1, motet_direct_may_act(entity.self));
-    CHECK_CODE(LENT, complete(&first, entity.number, 1));
+    CHECK_CODE(1, motet_direct_holds_lease(entity.self));
+    CHECK_CODE(DELEGATED, complete(&first, entity.number, 1));
     end(&third);
     end(&second);
     end_cluster(&first);

@@ -3,7 +3,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "polled.h"
 
-enum { ACTOR = 7, LENT = 1 };
+enum { ACTOR = 7, DELEGATED = 1 };
 
 static uint32_t state_of(const motet_ref_t *actor) {
     return atomic_load((const _Atomic uint32_t *)(uintptr_t)motet_direct_state(actor));
@@ -18,16 +18,16 @@ static int32_t complete(polled_t *polled, int64_t handled) {
 }
 
 /* Expects a TURN after which the language keeps the turn. */
-static void expect_loan(polled_t *polled) {
+static void expect_delegation(polled_t *polled) {
     const motet_delivery_t *got = next(polled);
     CHECK(got->kind == MOTET_DELIVERY_TURN && got->actor == ACTOR && got->arrival == 0);
-    CHECK_CODE(LENT, complete(polled, 1));
+    CHECK_CODE(DELEGATED, complete(polled, 1));
 }
 
-/* Completes a delivery. If the actor was woken meanwhile, the loan comes with one more turn. */
-static void complete_until_lent(polled_t *polled) {
-    if (complete(polled, 1) != LENT) {
-        expect_loan(polled);
+/* Completes a delivery. If the actor was woken meanwhile, the delegation comes with one more turn. */
+static void complete_until_delegated(polled_t *polled) {
+    if (complete(polled, 1) != DELEGATED) {
+        expect_delegation(polled);
     }
 }
 
@@ -40,13 +40,13 @@ static void expect_recall(polled_t *polled) {
 }
 
 /* Returns a running actor whose turn the language has. */
-static motet_ref_t *spawn_lent(polled_t *polled) {
+static motet_ref_t *spawn_delegated(polled_t *polled) {
     motet_ref_t *actor = spawn_polled(polled, ACTOR, "worker");
     expect(polled, ACTOR, MOTET_TYPE_PRE_START);
     CHECK_CODE(ACTOR, motet_direct_actor(polled->dispatcher, actor));
     CHECK_CODE(0, state_of(actor) & MOTET_DIRECT_OPEN);
     CHECK_CODE(100000, motet_direct_open(actor));
-    expect_loan(polled);
+    expect_delegation(polled);
     CHECK_CODE(MOTET_DIRECT_OPEN, state_of(actor) % 32);
     return actor;
 }
@@ -84,7 +84,7 @@ static void only_plain_actors_of_the_dispatcher_accept_direct_messages(void) {
 
 static void a_message_of_the_engine_recalls_the_turn_and_has_its_place(void) {
     polled_t polled = begin();
-    motet_ref_t *actor = spawn_lent(&polled);
+    motet_ref_t *actor = spawn_delegated(&polled);
     const uint32_t before = state_of(actor);
     CHECK_CODE(MOTET_OK, tell(actor, polled.type, "between"));
     const uint32_t after = state_of(actor);
@@ -94,7 +94,7 @@ static void a_message_of_the_engine_recalls_the_turn_and_has_its_place(void) {
     const motet_delivery_t *got = next(&polled);
     CHECK_CODE(polled.type, got->type);
     CHECK(comes_before(before, got) && !comes_before(after, got));
-    CHECK_CODE(LENT, complete(&polled, 1));
+    CHECK_CODE(DELEGATED, complete(&polled, 1));
     CHECK_CODE(0, state_of(actor) & MOTET_DIRECT_MAIL);
     end(&polled);
     motet_ref_free(actor);
@@ -102,7 +102,7 @@ static void a_message_of_the_engine_recalls_the_turn_and_has_its_place(void) {
 
 static void a_poison_pill_waits_for_earlier_direct_messages(void) {
     polled_t polled = begin();
-    motet_ref_t *actor = spawn_lent(&polled);
+    motet_ref_t *actor = spawn_delegated(&polled);
     const uint32_t before = state_of(actor);
     CHECK_CODE(MOTET_OK, tell(actor, MOTET_TYPE_POISON_PILL, NULL));
     expect_recall(&polled);
@@ -116,9 +116,9 @@ static void a_poison_pill_waits_for_earlier_direct_messages(void) {
     motet_ref_free(actor);
 }
 
-static void a_stop_interrupts_the_loan(void) {
+static void a_stop_interrupts_the_delegation(void) {
     polled_t polled = begin();
-    motet_ref_t *actor = spawn_lent(&polled);
+    motet_ref_t *actor = spawn_delegated(&polled);
     CHECK_CODE(MOTET_OK, motet_ref_stop(actor, NULL, 0));
     CHECK((state_of(actor) & MOTET_DIRECT_INTERRUPTED) != 0);
     CHECK_CODE(MOTET_OK, complete(&polled, 0));
@@ -130,7 +130,7 @@ static void a_stop_interrupts_the_loan(void) {
 
 static void a_failed_direct_message_goes_to_the_supervisor(void) {
     polled_t polled = begin();
-    motet_ref_t *actor = spawn_lent(&polled);
+    motet_ref_t *actor = spawn_delegated(&polled);
     const uint8_t *data = (const uint8_t *)"the message";
     CHECK_CODE(MOTET_E_INVALID,
                motet_direct_fail(polled.dispatcher, ACTOR, 0, MOTET_OK, "", NULL, polled.type, data, 11, NULL, 0));
@@ -143,14 +143,14 @@ static void a_failed_direct_message_goes_to_the_supervisor(void) {
     CHECK_CODE(MOTET_E_NOT_FOUND, motet_direct_fail(polled.dispatcher, ACTOR, 0, MOTET_E_FAILED, NULL, NULL,
                                                     polled.type, data, 11, NULL, 0));
     CHECK_CODE(MOTET_TYPE_POST_RESTART, next(&polled)->type);
-    complete_until_lent(&polled);
+    complete_until_delegated(&polled);
     end(&polled);
     motet_ref_free(actor);
 }
 
 static void a_full_direct_mailbox_refuses_all_messages_until_there_is_room(void) {
     polled_t polled = begin();
-    motet_ref_t *actor = spawn_lent(&polled);
+    motet_ref_t *actor = spawn_delegated(&polled);
     CHECK_CODE(MOTET_E_INVALID,
                motet_direct_dead_letter(actor, MOTET_E_GATED, NULL, NULL, polled.type, NULL, 0, NULL, 0));
     CHECK_CODE(MOTET_E_MAILBOX_FULL,
@@ -166,15 +166,15 @@ static void a_full_direct_mailbox_refuses_all_messages_until_there_is_room(void)
     motet_ref_free(actor);
 }
 
-static void timers_and_the_stash_work_during_a_loan(void) {
+static void timers_and_the_stash_work_during_a_delegation(void) {
     polled_t polled = begin();
-    motet_ref_t *actor = spawn_lent(&polled);
+    motet_ref_t *actor = spawn_delegated(&polled);
     CHECK_CODE(MOTET_OK, motet_direct_stash(actor, NULL, polled.type, NULL, 0, NULL, 0));
     CHECK_CODE(1, motet_dispatcher_unstash_all(polled.dispatcher, ACTOR));
     CHECK_CODE(MOTET_OK, complete(&polled, 0));
     const motet_delivery_t *got = next(&polled);
     CHECK(got->type == polled.type && got->arrival == 0);
-    complete_until_lent(&polled);
+    complete_until_delegated(&polled);
 
     CHECK_OK(motet_dispatcher_receive_timeout(polled.dispatcher, ACTOR, 1));
     expect_recall(&polled);
@@ -185,9 +185,9 @@ static void timers_and_the_stash_work_during_a_loan(void) {
     motet_ref_free(actor);
 }
 
-static void a_language_that_stands_still_during_a_loan_is_stalled(void) {
+static void a_language_that_stands_still_during_a_delegation_is_stalled(void) {
     polled_t polled = begin();
-    motet_ref_t *actor = spawn_lent(&polled);
+    motet_ref_t *actor = spawn_delegated(&polled);
     CHECK_SOON(motet_system_stall_time(polled.system, "polled") > 0);
     CHECK_CODE(MOTET_DELIVERY_REVOKE, next(&polled)->kind);
     CHECK_CODE(0, motet_system_stall_time(polled.system, "polled"));
@@ -231,11 +231,11 @@ int main(int argc, char **argv) {
         TEST(only_plain_actors_of_the_dispatcher_accept_direct_messages),
         TEST(a_message_of_the_engine_recalls_the_turn_and_has_its_place),
         TEST(a_poison_pill_waits_for_earlier_direct_messages),
-        TEST(a_stop_interrupts_the_loan),
+        TEST(a_stop_interrupts_the_delegation),
         TEST(a_failed_direct_message_goes_to_the_supervisor),
         TEST(a_full_direct_mailbox_refuses_all_messages_until_there_is_room),
-        TEST(timers_and_the_stash_work_during_a_loan),
-        TEST(a_language_that_stands_still_during_a_loan_is_stalled),
+        TEST(timers_and_the_stash_work_during_a_delegation),
+        TEST(a_language_that_stands_still_during_a_delegation_is_stalled),
         TEST(the_thread_that_asks_takes_the_reply_itself),
     };
     return run_tests(tests, sizeof tests / sizeof *tests, argc, argv);

@@ -75,7 +75,7 @@ class Workers final : public TroubledCluster {
                 simulation.scheduler.after((number == slow_ ? 100 : 10) * kMillisecond,
                                            [is_free, self = Ptr<Cell>(&context.self())] {
                                                *is_free = true;
-                                               self->nudge();
+                                               self->wake();
                                            });
             }
             return Code::OK;

@@ -224,7 +224,7 @@ template <class Condition> Object CellBase::handle_while(Object &context, Condit
             return none();
         }
         const uint32_t seen = state();
-        must_complete = (seen & MOTET_DIRECT_FENCED) && motet_direct_may_act(ref) == 0;
+        must_complete = (seen & MOTET_DIRECT_FENCED) && motet_direct_holds_lease(ref) == 0;
         if (must_complete || (seen & MOTET_DIRECT_INTERRUPTED)) {
             break;
         }

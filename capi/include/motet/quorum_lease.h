@@ -10,7 +10,7 @@
  *     }
  *     // write to the storage, with the epoch
  *
- * How it works: each member renews its right to act several times within cluster.quorum-lease.duration. For this it
+ * How it works: each member renews its quorum lease several times within cluster.quorum-lease.duration. For this it
  * needs the confirmation of a quorum of the members. Without it, the right ends after this time, even if the process
  * was paused meanwhile. Members that take over its work wait for this time and 5 % longer, because clocks differ. An
  * act that was allowed may take cluster.quorum-lease.margin.

@@ -105,9 +105,10 @@ bool DurableActor::is_ready() {
         }
     }
     if (queue_.is_full()) {
-        const bool has_work = cell_.backlog()->waiting() > 0 || !cell_.inbox().set_aside().empty() || has_message();
+        const bool has_work =
+            cell_.locked_mailbox()->waiting() > 0 || !cell_.inbox().set_aside().empty() || has_message();
         if (has_work && output_.await_empty()) {
-            nudge_later(cell_);
+            wake_later(cell_);
         }
         return false;
     }
@@ -151,15 +152,15 @@ Envelope *DurableActor::take_own(bool mailbox_has_one) {
 // A Post never reaches the handlers: it is stored in a step of its own, and the actor gets its content from the store
 // later. That step can close the gate, so the result then makes the caller begin again, as after a wake-up.
 Inbox::Popped DurableActor::take(Cell &) {
-    constexpr Inbox::Popped kAgain{.nudged = true};
+    constexpr Inbox::Popped kAgain{.again = true};
     Inbox &inbox = cell_.inbox();
     if (inbox.set_aside_all()) {
         return kAgain;
     }
-    if (Envelope *own = take_own(!inbox.set_aside().empty() || cell_.backlog()->waiting() > 0)) {
+    if (Envelope *own = take_own(!inbox.set_aside().empty() || cell_.locked_mailbox()->waiting() > 0)) {
         return {own};
     }
-    Envelope *message = inbox.set_aside().empty() ? cell_.backlog()->pop() : inbox.pop().envelope;
+    Envelope *message = inbox.set_aside().empty() ? cell_.locked_mailbox()->pop() : inbox.pop().envelope;
     if (message && !admits(*message)) {
         inbox.put_back(message);
         return kAgain;
@@ -396,7 +397,7 @@ bool DurableActor::intercept(Envelope *notice) {
         const std::lock_guard lock(mutex_);
         ticks_.push_back(notice);
     }
-    cell_.nudge();
+    cell_.wake();
     return true;
 }
 
@@ -429,7 +430,7 @@ void DurableActor::loaded(std::shared_ptr<const store::State> state) {
         was_read_ = false;
         is_checked_ = false;
     }
-    cell_.nudge();
+    cell_.wake();
 }
 
 // Another writer may have changed the state since the claim was lost. So the state, the unconfirmed steps and the
@@ -465,7 +466,7 @@ void DurableActor::offer(std::list<store::Message> messages) {
         }
         stored_.swap(messages);
     }
-    cell_.nudge();
+    cell_.wake();
 }
 
 bool DurableActor::has_stored() const {

@@ -123,7 +123,7 @@ void Output::flush() {
     const bool is_awaited = std::exchange(is_awaited_, false);
     lock.unlock();
     if (is_awaited) {
-        actor_.nudge();
+        actor_.wake();
     }
 }
 

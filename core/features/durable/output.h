@@ -59,7 +59,7 @@ class Output {
     // Removes the unconfirmed steps, and all behind them.
     HeldSteps take_unconfirmed();
 
-    // Return whether nothing is held, and whether another step may begin. After false, the actor gets a nudge.
+    // Return whether nothing is held, and whether another step may begin. After false, the actor gets a wake-up.
     bool await_empty();
     bool await_capacity();
 

@@ -102,7 +102,7 @@ std::unique_ptr<Singletons::HeldPartition> Singletons::begin(Ptr<LocalPartition>
     running_.insert(one.get());
     cluster_->add_acts(1);
     if (running_.size() == 1) {
-        had_right_ = true;
+        had_lease_ = true;
         watch_right();
     }
     return one;
@@ -157,18 +157,18 @@ void Singletons::watch_right() {
     const auto tick = [](RefCounted &object, int64_t, uint64_t) {
         auto &all = static_cast<Singletons &>(object);
         Ptr<System> system;
-        bool had_right = false;
+        bool had_lease = false;
         {
             const std::lock_guard lock(all.mutex_);
             if (!all.cluster_ || all.running_.empty()) {
                 return;
             }
             system = all.cluster_->fencing_token() == 0 ? all.system_ : Ptr<System>();
-            had_right = std::exchange(all.had_right_, !system);
+            had_lease = std::exchange(all.had_lease_, !system);
             all.watch_right();
         }
         if (system) {
-            system->dispatchers().polled().cancel_unlawful(had_right);
+            system->dispatchers().polled().cancel_disallowed(had_lease);
         }
     };
     const Nanos next = std::max(cluster_->quorum_lease().until(), system_->clock().mono() + kOften);

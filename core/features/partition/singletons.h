@@ -98,7 +98,7 @@ class Singletons final : public Extension {
     std::set<const HeldPartition *> waiting_ MOTET_GUARDED_BY(mutex_);
     bool leaving_ MOTET_GUARDED_BY(mutex_) = false;
     std::vector<std::function<void()>> none_left_ MOTET_GUARDED_BY(mutex_);
-    bool had_right_ MOTET_GUARDED_BY(mutex_) = true;  // at the last check of watch_right()
+    bool had_lease_ MOTET_GUARDED_BY(mutex_) = true;  // at the last check of watch_right()
     Timer right_timer_ MOTET_GUARDED_BY(mutex_);      // while some run
 };
 

@@ -98,8 +98,8 @@ class SmallestMailbox final : public RoutingLogic {
         if (routee.actor->stopped()) {
             return kUnknown + 1;
         }
-        const Delegate *delegate = routee.actor->delegate();
-        const bool is_dormant = delegate && delegate->state() == Delegate::State::dormant;
+        const Offload *offload = offload_of(*routee.actor);
+        const bool is_dormant = offload && offload->state() == Offload::State::dormant;
         return load.queued() + (load.is_idle() && !is_dormant ? 0 : 1) + (load.is_available() ? 0 : kUnavailable);
     }
 

@@ -186,8 +186,8 @@ void RouterActor::check() {
 bool RouterActor::has_starting_routee() const {
     const auto routees = router_.routees();
     return std::ranges::any_of(*routees, [](const Routee &routee) {
-        const Delegate *delegate = routee.actor ? routee.actor->delegate() : nullptr;
-        return delegate && delegate->state() == Delegate::State::starting;
+        const Offload *offload = routee.actor ? offload_of(*routee.actor) : nullptr;
+        return offload && offload->state() == Offload::State::starting;
     });
 }
 

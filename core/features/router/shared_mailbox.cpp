@@ -15,14 +15,14 @@ class SharedMailbox::Taker final : public HandlerObserver {
     Taker(std::shared_ptr<SharedMailbox> mailbox, Cell &routee)
         : mailbox_(std::move(mailbox)), slot_(std::make_shared<RouteeSlot>(routee)) {
         mailbox_->join(slot_);
-        if (slot_->delegate) {
-            slot_->delegate->on_accepting([shared = mailbox_, slot = slot_] { shared->offer(slot); });
+        if (slot_->offload) {
+            slot_->offload->on_accepting([shared = mailbox_, slot = slot_] { shared->offer(slot); });
         }
     }
     ~Taker() override {
         mailbox_->leave(slot_);
-        if (slot_->delegate) {
-            slot_->delegate->on_accepting({});
+        if (slot_->offload) {
+            slot_->offload->on_accepting({});
         }
     }
 
@@ -98,7 +98,7 @@ void SharedMailbox::leave(const Cell &routee) {
 Code SharedMailbox::put(Envelope *envelope, Cell &router) {
     std::shared_ptr<RouteeSlot> slot;
     Ptr<Cell> routee;
-    Backlog::Pushed pushed;
+    LockedMailbox::Pushed pushed;
     int64_t waiting = 0;
     DeadLetters &dead_letters = router.system().dead_letters();
     if (router.system().mailboxes().crowded(*envelope, queue_) && !router.tree().is_system_actor()) {
@@ -127,13 +127,13 @@ Code SharedMailbox::put(Envelope *envelope, Cell &router) {
     return pushed.code == Code::OK ? Code::OK : dead_letters.take(envelope, pushed.code, router);
 }
 
-// Returns the routee that became idle last; or the delegate with the least work, a dormant one last; or nullptr.
+// Returns the routee that became idle last; or the offload with the least work, a dormant one last; or nullptr.
 std::shared_ptr<SharedMailbox::RouteeSlot> SharedMailbox::take_free() {
     auto best = free_.rbegin();
-    if (!free_.empty() && free_.back()->delegate) {
+    if (!free_.empty() && free_.back()->offload) {
         const auto work = [](const std::shared_ptr<RouteeSlot> &slot) {
-            const bool runs = slot->delegate->state() == Delegate::State::running;
-            return !slot->accepts() ? INT64_MAX : runs ? slot->delegate->unfinished() : INT64_MAX - 1;
+            const bool runs = slot->offload->state() == Offload::State::running;
+            return !slot->accepts() ? INT64_MAX : runs ? slot->offload->unfinished() : INT64_MAX - 1;
         };
         best = std::ranges::min_element(free_.rbegin(), free_.rend(), {}, work);
         if (!(*best)->accepts() || queue_.waiting() > 0) {  // older messages come first, and offer() will follow

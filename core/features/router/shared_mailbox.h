@@ -3,7 +3,7 @@
 // A routee gets one message at a time into its own mailbox. So supervision, spans and dead letters work as for other
 // actors. All routees share one lock, which is held only briefly.
 //
-// A routee with a Delegate is idle when it has passed its message on. It gets the next one when the delegate accepts
+// A routee with an Offload is idle when it has passed its message on. It gets the next one when the offload accepts
 // it.
 #pragma once
 
@@ -14,7 +14,7 @@
 #include "core/base/lock_check.h"
 #include "core/base/spin_lock.h"
 #include "core/local/actor/cell.h"
-#include "core/local/actor/mailbox/backlog.h"
+#include "core/local/actor/mailbox/locked_mailbox.h"
 #include "core/local/actor/mailbox/mailbox_load.h"
 
 namespace motet {
@@ -46,11 +46,11 @@ class SharedMailbox : public std::enable_shared_from_this<SharedMailbox> {
 
     // One instance of a routee, in any language.
     struct RouteeSlot {
-        explicit RouteeSlot(Cell &routee) : cell(&routee), delegate(routee.delegate()) {}
-        bool accepts() const { return !delegate || (delegate->is_available() && delegate->accepts()); }
+        explicit RouteeSlot(Cell &routee) : cell(&routee), offload(offload_of(routee)) {}
+        bool accepts() const { return !offload || (offload->is_available() && offload->accepts()); }
 
         Cell *const cell;                              // owns the instance
-        Delegate *const delegate;                      // of the cell, or nullptr
+        Offload *const offload;                        // of the cell, or nullptr
         std::atomic<const Envelope *> given{nullptr};  // a message that it has received but not begun
         std::atomic<int> in_flight{0};                 // messages in flight to its mailbox; started under lock_
         bool left = false;                             // under lock_
@@ -64,7 +64,7 @@ class SharedMailbox : public std::enable_shared_from_this<SharedMailbox> {
     Code give(Envelope *envelope, const std::shared_ptr<RouteeSlot> &slot, Ptr<Cell> routee);
 
     SpinLock lock_;
-    Backlog queue_;  // changed under lock_, so that a message and an idle routee find each other
+    LockedMailbox queue_;  // changed under lock_, so that a message and an idle routee find each other
     std::vector<std::shared_ptr<RouteeSlot>> slots_ MOTET_GUARDED_BY(lock_);  // all
     std::vector<std::shared_ptr<RouteeSlot>> free_ MOTET_GUARDED_BY(lock_);   // idle ones
 };

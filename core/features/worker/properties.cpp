@@ -45,7 +45,7 @@ Status check_worker(System &system, const Props &props) {
 int free_index(const Cell &parent) {
     std::set<int> used;
     for (const Ptr<Cell> &routee : parent.routing() ? parent.children().all() : std::vector<Ptr<Cell>>()) {
-        if (const auto *worker = dynamic_cast<const Worker *>(routee->delegate())) {
+        if (const auto *worker = dynamic_cast<const Worker *>(offload_of(*routee))) {
             used.insert(worker->settings().index);
         }
     }
@@ -120,11 +120,11 @@ Result<Ptr<Cell>> ProcessStrategy::spawn(Cell &parent, const Props &props, Actor
     if (props.arguments) {
         settings.arguments.assign(props.arguments->begin(), props.arguments->end());
     }
-    const auto delegate = std::make_shared<Worker>(std::move(settings));
-    Result<Ptr<Cell>> proxy = system.spawner().create(parent, worker_proxy_props(props, delegate), std::move(name));
+    const auto offload = std::make_shared<Worker>(std::move(settings));
+    Result<Ptr<Cell>> proxy = system.spawner().create(parent, worker_proxy_props(props, offload), std::move(name));
     if (proxy.ok() && worker.affects_readiness) {
         system.extensions().find<WorkerProcesses>()->add_proxy(*proxy.value(),
-                                                               [delegate] { return delegate->problem(); });
+                                                               [offload] { return offload->problem(); });
     }
     return proxy;
 }

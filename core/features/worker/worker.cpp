@@ -131,8 +131,8 @@ void Worker::update() {
             if (listener) {
                 (*listener)();
             }
-            if (effects.has_held_message || proxy->backlog()->waiting() > 0) {
-                proxy->nudge();
+            if (effects.has_held_message || proxy->locked_mailbox()->waiting() > 0) {
+                proxy->wake();
             }
         }
         if (effects.start) {

@@ -1,4 +1,4 @@
-// Worker is the Delegate of one proxy, and outlasts its instances. It decides which process runs, and gives it jobs
+// Worker is the Offload of one proxy, and outlasts its instances. It decides which process runs, and gives it jobs
 // while it has capacity. It ends an idle process, and replaces a worn one when the successor is ready.
 //
 // A proxy takes no message while its worker accepts none. So the threads of the processes make these decisions, and
@@ -19,17 +19,17 @@
 #include "core/features/worker/pace.h"
 #include "core/features/worker/worker_process.h"
 #include "core/local/actor/context.h"
-#include "core/local/actor/delegate.h"
+#include "core/local/actor/offload.h"
 
 namespace motet {
 
-class Worker final : public Delegate, public std::enable_shared_from_this<Worker> {
+class Worker final : public Offload, public std::enable_shared_from_this<Worker> {
   public:
     explicit Worker(WorkerSettings settings) : settings_(std::make_shared<const WorkerSettings>(std::move(settings))) {}
 
     const WorkerSettings &settings() const { return *settings_; }
 
-    // Delegate
+    // Offload
     State state() const override { return state_.load(); }
     int64_t unfinished() const override { return unfinished_.load(); }
     bool accepts() const override { return accepts_.load(); }

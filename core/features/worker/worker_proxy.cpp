@@ -40,7 +40,7 @@ class WorkerProxy final : public Behavior {
 
     // A message from the queue of a pool must take the usual way, on which a late ask is skipped.
     bool passes_messages() const override {
-        return worker_->settings().is_plain && worker_->state() == Delegate::State::running;
+        return worker_->settings().is_plain && worker_->state() == Offload::State::running;
     }
 
   private:

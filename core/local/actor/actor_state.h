@@ -11,8 +11,8 @@
 #include "core/local/actor/gates.h"
 #include "core/local/actor/lifecycle/actor_lifecycle.h"
 #include "core/local/actor/lifecycle/supervisor.h"
-#include "core/local/actor/mailbox/backlog.h"
-#include "core/local/actor/monitor/place.h"
+#include "core/local/actor/mailbox/locked_mailbox.h"
+#include "core/local/actor/monitor/monitor_tag.h"
 #include "core/local/actor/props.h"
 #include "core/local/dispatch/timers.h"
 #include "core/local/message/actor_ref.h"
@@ -21,7 +21,7 @@ namespace motet {
 
 class ActorTimers;
 class Continuations;
-class Delegate;
+class Offload;
 class Stash;
 class System;
 
@@ -33,12 +33,12 @@ struct ColdState : Pooled {
     void drop_failed_message();
 
     // Set when the cell is created, and constant. Any thread can read them.
-    Ptr<System> system;                // of the root, which keeps it alive for all actors
-    std::unique_ptr<Routing> routing;  // of a router
-    std::unique_ptr<Backlog> backlog;  // of an actor whose mailbox is not plain
-    Gates gates;                       // an actor with a gate has a locked mailbox
-    Delegate *delegate = nullptr;      // its input gate, if that is one
-    bool is_proxy = false;             // see Props
+    Ptr<System> system;                             // of the root, which keeps it alive for all actors
+    std::unique_ptr<Routing> routing;               // of a router
+    std::unique_ptr<LockedMailbox> locked_mailbox;  // of an actor whose mailbox is not plain
+    Gates gates;                                    // an actor with a gate has a locked mailbox
+    Offload *offload = nullptr;                     // its input gate, if that is one
+    bool is_proxy = false;                          // see Props
 
     std::atomic<bool> is_borrowed{false};  // a sender has the turn of this proxy, or tries to take it
 
@@ -77,8 +77,8 @@ class ActorState {
     void set_behavior(std::unique_ptr<Behavior> behavior) { behavior_ = std::move(behavior); }
 
     // It is set before any other thread knows the actor, so all can read it.
-    Place place() const { return place_; }
-    void set_place(Place place) { place_ = place; }
+    MonitorTag tag() const { return tag_; }
+    void set_tag(MonitorTag tag) { tag_ = tag; }
 
     // Creates the cold state if needed, and waits for memory.
     ColdState &cold();
@@ -93,7 +93,7 @@ class ActorState {
     std::unique_ptr<Behavior> behavior_;
     std::unique_ptr<ColdState> cold_;
     ActorLifecycle lifecycle_;
-    Place place_;
+    MonitorTag tag_;
 };
 
 }  // namespace motet

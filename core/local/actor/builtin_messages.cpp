@@ -5,7 +5,7 @@
 #include "core/local/actor/inner_message.h"
 #include "core/local/actor/lifecycle/handover.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
-#include "core/local/actor/polled/polled_claim.h"
+#include "core/local/actor/polled/checkout.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -89,14 +89,14 @@ Envelope *receive_builtin(Cell &cell, Envelope *message) {
 
 bool wait_for_direct_messages(Cell &cell, Envelope *message) {
     const TypeId type = message->type();
-    PolledClaim *claim = cell.polled() && cell.polled()->has_direct() ? cell.polled()->claim() : nullptr;
+    Checkout *checkout = cell.polled() && cell.polled()->has_direct() ? cell.polled()->checkout() : nullptr;
     const bool is_for_engine = controls_actor(type) || type == types::timer_tick || type == types::identify ||
                                type == types::flush || type == types::catch_up_mark;
-    if (!claim || !is_for_engine || message->arrival() == 0) {
+    if (!checkout || !is_for_engine || message->arrival() == 0) {
         return false;
     }
     cell.inbox().put_back(message);
-    claim->set_barrier(claim->messages().empty() ? message : nullptr);
+    checkout->set_barrier(checkout->messages().empty() ? message : nullptr);
     return true;
 }
 

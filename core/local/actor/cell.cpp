@@ -18,7 +18,7 @@ namespace motet {
 
 namespace {
 
-// A backlog has its own limit, so the mailbox beside it has none.
+// A locked mailbox has its own limit, so the mailbox beside it has none.
 Inbox make_inbox(const MailboxSettings &settings, bool is_plain, const Props &props) {
     const bool is_bounded = is_plain && settings.capacity > 0 && settings.capacity < Mailbox::kNoBound;
     return {is_bounded ? static_cast<uint32_t>(settings.capacity) : Mailbox::kNoBound, settings.size,
@@ -27,13 +27,13 @@ Inbox make_inbox(const MailboxSettings &settings, bool is_plain, const Props &pr
 
 Code refuse(Cell &cell, Envelope *envelope, Code cause) {
     // stopped() makes visible what the last turn wrote before it closed the mailbox.
-    const bool has_reason = cause == Code::STOPPED && (cell.stopped() || cell.backlog());
+    const bool has_reason = cause == Code::STOPPED && (cell.stopped() || cell.locked_mailbox());
     return cell.system().dead_letters().take(envelope, cause, cell, 0, has_reason ? cell.end_reason() : "");
 }
 
-// Applies the policy of a backlog that has refused a message.
+// Applies the policy of a locked mailbox that has refused a message.
 void apply_overflow(Cell &cell, const Envelope &envelope) {
-    const Overflow policy = cell.backlog()->settings().overflow;
+    const Overflow policy = cell.locked_mailbox()->settings().overflow;
     if (policy == Overflow::stop) {
         cell.deliver_system(new SystemMessage{.kind = SystemKind::stop, .subject = {}, .trace = envelope.trace()});
     } else if (policy == Overflow::fail_sender) {
@@ -47,35 +47,35 @@ void apply_overflow(Cell &cell, const Envelope &envelope) {
     }
 }
 
-void announce_backlog(Cell &cell) {
+void announce_message(Cell &cell) {
     if (cell.polled()) {
         cell.polled()->direct().set(DirectState::kMail);
     }
-    cell.nudge();
+    cell.wake();
 }
 
-[[gnu::noinline]] Code push_to_backlog(Cell &cell, Backlog &backlog, Envelope *envelope) {
+[[gnu::noinline]] Code push_to_locked(Cell &cell, LockedMailbox &locked, Envelope *envelope) {
     PolledActor *polled = cell.polled();
     const bool is_full = MailboxLoad(cell).is_crowded(*envelope) || (polled && polled->is_full(cell.inbox()));
     if (polled && !is_full) {
         envelope = polled->numbered(envelope);
     }
-    Backlog::Pushed pushed = is_full ? Backlog::Pushed{Code::MAILBOX_FULL} : backlog.push(envelope);
+    LockedMailbox::Pushed pushed = is_full ? LockedMailbox::Pushed{Code::MAILBOX_FULL} : locked.push(envelope);
     if (pushed.code == Code::MAILBOX_FULL) {
         (void)if_memory_allows([&] { apply_overflow(cell, *envelope); });  // else the next refused message tries again
     }
     if (pushed.code != Code::OK) {
         return refuse(cell, envelope, pushed.code);
     }
-    if (backlog.waiting() % TopActors::kBacklog == 0) {
+    if (locked.waiting() % TopActors::kBacklog == 0) {
         cell.system().monitor().top_actors().note_backlog(cell);
     }
-    announce_backlog(cell);
+    announce_message(cell);
     while (Envelope *dropped = pushed.dropped.pop_front()) {
         refuse(cell, dropped, Code::MAILBOX_FULL);
     }
     if (pushed.high_watermark) {
-        const MailboxSettings &settings = backlog.settings();
+        const MailboxSettings &settings = locked.settings();
         (void)if_memory_allows([&] {
             cell.system().events().publish(
                 types::mailbox_high_watermark,
@@ -95,21 +95,21 @@ void announce_backlog(Cell &cell) {
         if (Routing *routing = cell.routing(); routing && routing->routes(envelope->type())) {
             return routing->route(envelope, cell);
         }
-        if (lends_turns(cell)) {
+        if (runs_on_senders(cell)) {
             if (envelope->type() >= types::first_user && pass_proxy(cell, envelope)) {
                 return Code::OK;
             }
             note_place(cell, envelope->sender());
         }
-        if (Backlog *backlog = cell.backlog()) {
-            return push_to_backlog(cell, *backlog, envelope);
+        if (LockedMailbox *locked = cell.locked_mailbox()) {
+            return push_to_locked(cell, *locked, envelope);
         }
     }
-    if (inbox.mailbox().is_at_step(Mailboxes::kFew)) [[unlikely]] {
+    if (inbox.mailbox().is_at_multiple(Mailboxes::kFew)) [[unlikely]] {
         if (MailboxLoad(cell).is_crowded(*envelope)) {
             return refuse(cell, envelope, Code::MAILBOX_FULL);
         }
-        if (inbox.mailbox().is_at_step(TopActors::kBacklog)) {
+        if (inbox.mailbox().is_at_multiple(TopActors::kBacklog)) {
             cell.system().monitor().top_actors().note_backlog(cell);
         }
     }
@@ -148,9 +148,10 @@ Cell::Cell(System &system, Cell *parent, ActorName name, const Props &props, Dis
         cold->system = Ptr<System>(parent ? nullptr : &system);
         cold->routing = props.make_routing ? props.make_routing() : nullptr;
         cold->gates = props.make_gates ? props.make_gates(*this) : Gates{props.input_gate, nullptr};
-        cold->delegate = dynamic_cast<Delegate *>(props.input_gate.get());
+        cold->offload = dynamic_cast<Offload *>(props.input_gate.get());
         cold->is_proxy = props.is_proxy;
-        cold->backlog = mailbox.plain(system.mailboxes().size()) ? nullptr : std::make_unique<Backlog>(mailbox);
+        cold->locked_mailbox =
+            mailbox.plain(system.mailboxes().size()) ? nullptr : std::make_unique<LockedMailbox>(mailbox);
         state_.set_cold(std::move(cold));
     }
 }
@@ -178,12 +179,12 @@ Code Cell::tell(TypeId type, Bytes payload, const ActorRef *sender, const TraceC
 Code Cell::deliver(Envelope *envelope) { return accept(*this, envelope); }
 
 void Cell::deliver_unbounded(Envelope *envelope) {
-    if (Backlog *backlog = this->backlog()) [[unlikely]] {
+    if (LockedMailbox *locked = this->locked_mailbox()) [[unlikely]] {
         if (input_gate() && input_gate()->intercept(envelope)) {
             return;
         }
-        backlog->append(polled() ? polled()->numbered(envelope) : envelope);
-        announce_backlog(*this);
+        locked->append(polled() ? polled()->numbered(envelope) : envelope);
+        announce_message(*this);
         return;
     }
     const Mailbox::Pushed pushed =
@@ -200,7 +201,7 @@ void Cell::deliver_system(SystemMessage *message) {
         if (polled()) {
             polled()->direct().set(DirectState::kInterrupted | DirectState::kMail);
         }
-        nudge();
+        wake();
         return;
     }
     if (message->kind == SystemKind::watch) {
@@ -212,8 +213,8 @@ void Cell::deliver_system(SystemMessage *message) {
     delete message;
 }
 
-void Cell::nudge() {
-    if (inbox_.nudge()) {
+void Cell::wake() {
+    if (inbox_.wake()) {
         dispatcher_.schedule(this);
     }
 }

@@ -58,7 +58,7 @@ class Cell final : public ActorRef, public Runnable, public Pooled {
     void deliver_unbounded(Envelope *envelope);
 
     // Makes sure that the actor gets a turn, after work was put beside its mailbox.
-    void nudge();
+    void wake();
 
     // Starts or ends a death watch by this actor.
     void watch(ActorRef &target);
@@ -80,14 +80,15 @@ class Cell final : public ActorRef, public Runnable, public Pooled {
 
     // Where messages go instead of the mailbox; mostly nullptr.
     Routing *routing() const { return inbox_.is_diverted() ? state_.cold_if_any()->routing.get() : nullptr; }
-    Backlog *backlog() const { return inbox_.is_diverted() ? state_.cold_if_any()->backlog.get() : nullptr; }
+    LockedMailbox *locked_mailbox() const {
+        return inbox_.is_diverted() ? state_.cold_if_any()->locked_mailbox.get() : nullptr;
+    }
 
-    // Each is mostly nullptr; see gates.h and delegate.h.
+    // Each is mostly nullptr; see gates.h.
     InputGate *input_gate() const { return inbox_.is_diverted() ? state_.cold_if_any()->gates.input.get() : nullptr; }
     OutputGate *output_gate() const {
         return inbox_.is_diverted() ? state_.cold_if_any()->gates.output.get() : nullptr;
     }
-    Delegate *delegate() const { return inbox_.is_diverted() ? state_.cold_if_any()->delegate : nullptr; }
     bool allows_handlers() const { return !input_gate() || input_gate()->allows_handlers(); }
 
     bool is_proxy() const { return inbox_.is_diverted() && state_.cold_if_any()->is_proxy; }
@@ -131,5 +132,10 @@ class Cell final : public ActorRef, public Runnable, public Pooled {
 };
 
 static_assert(sizeof(Cell) <= 192, "an idle actor is small: three cache lines");
+
+// Returns nullptr unless the handlers of the actor run outside of this system.
+inline Offload *offload_of(const Cell &cell) {
+    return cell.inbox().is_diverted() ? cell.state().cold_if_any()->offload : nullptr;
+}
 
 }  // namespace motet

@@ -5,7 +5,7 @@
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
 #include "core/local/actor/lifecycle/system_messages.h"
 #include "core/local/actor/lifecycle/terminate.h"
-#include "core/local/actor/polled/polled_claim.h"
+#include "core/local/actor/polled/checkout.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -18,14 +18,15 @@ Passage passage_of(InputGate *gate) { return gate ? gate->passage() : Passage::m
 // turn must look for them, or they would be left until the next message arrives.
 bool has_waiting_message(Cell &cell) {
     return cell.state().lifecycle().is_active() &&
-           (!cell.inbox().set_aside().empty() || (cell.backlog() && cell.backlog()->waiting() > 0) ||
+           (!cell.inbox().set_aside().empty() || (cell.locked_mailbox() && cell.locked_mailbox()->waiting() > 0) ||
             (cell.input_gate() && cell.input_gate()->has_message()));
 }
 
 // Messages that were set aside are older than those in either kind of mailbox, and the inbox returns them first.
 inline Inbox::Popped pop_message(Cell &cell) {
     const Inbox::Popped popped = cell.inbox().pop();
-    return popped.envelope || popped.nudged || !cell.backlog() ? popped : Inbox::Popped{cell.backlog()->pop()};
+    return popped.envelope || popped.again || !cell.locked_mailbox() ? popped
+                                                                     : Inbox::Popped{cell.locked_mailbox()->pop()};
 }
 
 }  // namespace
@@ -34,14 +35,14 @@ Inbox::Popped InputGate::take(Cell &cell) { return pop_message(cell); }
 
 // One timer is enough, however many messages arrive meanwhile. The flag is cleared before the actor is woken, so a turn
 // that finds the gate still closed sets the timer again.
-void nudge_later(Cell &cell) {
+void wake_later(Cell &cell) {
     constexpr Nanos kLater = 250 * kMillisecond;
     ColdState &cold = cell.state().cold();
     if (!cold.retry_is_set.exchange(true)) {
         const auto retry = [](RefCounted &object, int64_t, uint64_t) {
             auto &due = static_cast<Cell &>(object);
             due.state().cold_if_any()->retry_is_set.store(false);
-            due.nudge();
+            due.wake();
         };
         cell.system().timers().schedule(cold.retry, kLater, {retry, Ptr<RefCounted>(&cell)});
     }
@@ -73,7 +74,7 @@ bool admit(Cell &cell, Envelope *message) {
 Envelope *take_for_batch(Cell &cell, TypeId type) {
     Inbox &inbox = cell.inbox();
     while (cell.props().batch_size > 1 && !is_signal(type) && !inbox.has_system_messages() && cell.allows_handlers()) {
-        Envelope *next = inbox.set_aside().empty() ? cell.backlog()->pop() : inbox.pop().envelope;
+        Envelope *next = inbox.set_aside().empty() ? cell.locked_mailbox()->pop() : inbox.pop().envelope;
         if (HandlerObserver *observer = next ? nullptr : handler_observer_of(cell)) {
             next = observer->take_shared();
         }
@@ -121,12 +122,12 @@ Envelope *take_next_message(Cell &cell) {
         }
         if (!takes_messages) {
             if (has_waiting_message(cell)) {
-                nudge_later(cell);
+                wake_later(cell);
             }
             return nullptr;
         }
         const Inbox::Popped popped = gate ? gate->take(cell) : pop_message(cell);
-        if (popped.nudged) {
+        if (popped.again) {
             continue;
         }
         Envelope *message = popped.envelope;
@@ -145,7 +146,7 @@ Envelope *take_next_message(Cell &cell) {
         } else if (!admit(cell, message)) {
             message = nullptr;
         }
-        if (message || open_claim(cell)) {  // a checkout must look at the next message before it takes it
+        if (message || open_checkout(cell)) {  // a checkout must look at the next message before it takes it
             return message;
         }
     }
@@ -160,7 +161,7 @@ bool has_ready_message(Cell &cell) {
     }
     const Passage passage = passage_of(cell.input_gate());
     if (passage == Passage::lifecycle && !has_signal) {
-        nudge_later(cell);
+        wake_later(cell);
         return false;
     }
     return passage != Passage::nothing;

@@ -27,6 +27,6 @@ bool admit(Cell &cell, Envelope *message);
 bool has_ready_message(Cell &cell);
 
 // Wakes an actor after some time, because its input gate does not tell it when messages may pass again.
-void nudge_later(Cell &cell);
+void wake_later(Cell &cell);
 
 }  // namespace motet

@@ -85,7 +85,7 @@ class Routing {
     virtual void close(Cell &router) = 0;
 };
 
-// How the monitor counts an actor; see Place.
+// How the monitor counts an actor; see MonitorTag.
 struct Metering {
     bool is_metered = false;  // actors with the handlers of a program always are
     bool has_entities = false;

@@ -34,7 +34,7 @@ class BorrowedTurn {
         }
         Inbox &inbox = proxy_.inbox();
         const bool has_work = inbox.has_system_messages() || !inbox.set_aside().empty() ||
-                              (proxy_.backlog() && proxy_.backlog()->waiting() > 0);
+                              (proxy_.locked_mailbox() && proxy_.locked_mailbox()->waiting() > 0);
         const bool runs = proxy_.state().lifecycle().is_running() && !proxy_.system().cut_off();
         return !has_work && runs && proxy_.allows_handlers() ? proxy_.state().behavior() : nullptr;
     }
@@ -48,7 +48,7 @@ class BorrowedTurn {
 
 }  // namespace
 
-bool lends_turns(const Cell &cell) { return cell.is_proxy() || cell.delegate(); }
+bool runs_on_senders(const Cell &cell) { return cell.is_proxy() || offload_of(cell); }
 
 bool pass_proxy(Cell &proxy, Envelope *message) {
     const BorrowedTurn turn(proxy);

@@ -3,7 +3,7 @@
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/mailbox/mailbox_load.h"
-#include "core/local/actor/polled/polled_claim.h"
+#include "core/local/actor/polled/checkout.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -65,8 +65,8 @@ Envelope *Stash::pop() {
 }
 
 int64_t Stash::unstash_all() {
-    if (PolledClaim *claim = open_claim(owner_)) {
-        claim->keep_unstashed(messages_);
+    if (Checkout *checkout = open_checkout(owner_)) {
+        checkout->keep_unstashed(messages_);
     } else {
         owner_.inbox().push_front(messages_);
     }

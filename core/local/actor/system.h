@@ -21,7 +21,7 @@
 #include "core/local/actor/event_stream.h"
 #include "core/local/actor/extensions.h"
 #include "core/local/actor/lifecycle/guardians.h"
-#include "core/local/actor/mailbox/backlog.h"
+#include "core/local/actor/mailbox/locked_mailbox.h"
 #include "core/local/actor/mailbox/mailboxes.h"
 #include "core/local/actor/monitor/monitor.h"
 #include "core/local/actor/props.h"

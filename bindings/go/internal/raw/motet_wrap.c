@@ -2788,14 +2788,14 @@ long long _wrap_direct_receiver_raw(motet_dispatcher_t *_swig_go_0, motet_ref_t 
 }
 
 
-intgo _wrap_direct_may_act_raw(motet_ref_t *_swig_go_0) {
+intgo _wrap_direct_holds_lease_raw(motet_ref_t *_swig_go_0) {
   motet_ref_t *arg1 = (motet_ref_t *) 0 ;
   int32_t result;
   intgo _swig_go_result;
   
   arg1 = *(motet_ref_t **)&_swig_go_0; 
   
-  result = (int32_t)motet_direct_may_act((struct motet_ref const *)arg1);
+  result = (int32_t)motet_direct_holds_lease((struct motet_ref const *)arg1);
   _swig_go_result = result; 
   return _swig_go_result;
 }

@@ -423,7 +423,7 @@ extern swig_type_161 _wrap_batch_arena_size_raw(uintptr_t arg1);
 extern swig_type_162 _wrap_direct_actor_raw(uintptr_t arg1, uintptr_t arg2);
 extern swig_type_163 _wrap_direct_key_field_raw(uintptr_t arg1, swig_type_164 arg2);
 extern swig_type_165 _wrap_direct_receiver_raw(uintptr_t arg1, uintptr_t arg2, swig_type_166 arg3);
-extern swig_intgo _wrap_direct_may_act_raw(uintptr_t arg1);
+extern swig_intgo _wrap_direct_holds_lease_raw(uintptr_t arg1);
 extern swig_intgo _wrap_direct_records_spans_raw(uintptr_t arg1);
 extern swig_type_167 _wrap_direct_state_raw(uintptr_t arg1);
 extern swig_type_168 _wrap_direct_open_raw(uintptr_t arg1);
@@ -2121,10 +2121,10 @@ func Direct_receiver(arg1 uintptr, arg2 uintptr, arg3 []byte) (_swig_ret uint64)
 	return swig_r
 }
 
-func Direct_may_act(arg1 uintptr) (_swig_ret int) {
+func Direct_holds_lease(arg1 uintptr) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
-	swig_r = (int)(C._wrap_direct_may_act_raw(C.uintptr_t(_swig_i_0)))
+	swig_r = (int)(C._wrap_direct_holds_lease_raw(C.uintptr_t(_swig_i_0)))
 	return swig_r
 }
 

@@ -23,7 +23,7 @@ extern "C" {
  *   INTERRUPTED  a system message waits, which also comes before the remaining deliveries
  *   FULL         a direct message was refused. Call motet_direct_make_room() after some were handled
  *   FENCED       it is a singleton, a partition or an entity; this never changes. Send it direct messages only after
- *                motet_direct_receiver(), and call motet_direct_may_act() before it handles each one
+ *                motet_direct_receiver(), and call motet_direct_holds_lease() before it handles each one
  */
 #define MOTET_DIRECT_OPEN 1
 #define MOTET_DIRECT_MAIL 2
@@ -77,7 +77,7 @@ MOTET_API uint64_t motet_direct_receiver(motet_dispatcher_t *dispatcher, const m
 
 /* Returns 1 if an actor with the flag FENCED may handle a message now (motet/quorum_lease.h). After 0, complete it: the
  * engine gives the turn back when it may act again. Since 0.1. */
-MOTET_API int32_t motet_direct_may_act(const motet_ref_t *actor);
+MOTET_API int32_t motet_direct_holds_lease(const motet_ref_t *actor);
 
 /* Returns 1 if the system records spans, and otherwise 0. This never changes. If it does, a message with a sampled
  * trace must take the way of the engine. Since 0.1. */

@@ -284,7 +284,7 @@ void Ask::node_lost(const RefCounted &node, uint64_t time, const std::string &re
     if (is_over && holders > 0) {  // the parent of a worker process ends its streams, and knows the cause
         const CallPlace::Seen last = place().seen();
         const Cell *parent = Cell::from(last.actor.get());
-        is_over = !parent || !parent->delegate();
+        is_over = !parent || !offload_of(*parent);
     }
     for (; holders > 0 && !is_over; --holders) {
         is_over = remove_holder() == 0;

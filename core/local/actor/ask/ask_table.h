@@ -10,7 +10,7 @@
 #include "core/base/lock_check.h"
 #include "core/base/pool_allocator.h"
 #include "core/base/recent_set.h"
-#include "core/local/actor/ask/margin.h"
+#include "core/local/actor/ask/load_shedder.h"
 #include "core/local/message/actor_ref.h"
 
 namespace motet {
@@ -35,8 +35,8 @@ class AskTable {
     uint64_t timeouts() const { return timeouts_.load(std::memory_order_relaxed); }
     void count_timeout() { timeouts_.fetch_add(1, std::memory_order_relaxed); }
 
-    // Returns the margin of an actor for a type.
-    Margin &margin(uint64_t what) { return margins_[(what ^ what >> 32) % margins_.size()]; }
+    // Returns the shedder of an actor for a type.
+    LoadShedder &shedder(uint64_t what) { return shedders_[(what ^ what >> 32) % shedders_.size()]; }
 
   private:
     std::vector<Ref> all() const;
@@ -47,7 +47,7 @@ class AskTable {
     RecentSet<std::pair<uint64_t, bool>> given_up_ MOTET_GUARDED_BY(mutex_);
     std::atomic<uint64_t> last_name_{0};
     std::atomic<uint64_t> timeouts_{0};
-    std::array<Margin, 256> margins_;
+    std::array<LoadShedder, 256> shedders_;
 };
 
 }  // namespace motet

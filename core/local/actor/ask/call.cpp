@@ -55,12 +55,12 @@ Call::Due Call::end(Code status) {
         return due;
     }
     status_.store(status);
-    if (margin_) {
+    if (shedder_) {
         const Nanos now = clock_.mono();
         if (status == Code::TIMEOUT || deadline_ - now < kMillisecond) {  // or canceled by a timer
-            margin_->missed(attempt_, now);
+            shedder_->missed(attempt_, now);
         } else if (status == kReplied) {
-            margin_->answered(attempt_, now - start_ - attempt_.waited);
+            shedder_->answered(attempt_, now - start_ - attempt_.waited);
         }
     }
     patiently([&]() MOTET_REQUIRES(mutex_) { due.waiters.reserve(waiters_.size()); });
@@ -165,15 +165,15 @@ Code Call::begin(uint64_t what) {
         return is_given_up(ended) ? ended : Code::OK;
     }
     const Nanos now = clock_.mono();
-    const Margin::Attempt attempt{what, now - start_, deadline_ - now};
+    const LoadShedder::Attempt attempt{what, now - start_, deadline_ - now};
     if (attempt.is_fresh()) [[likely]] {
         return Code::OK;
     }
-    Margin &margin = ref_.system().asks().margin(what);
-    const bool begins = attempt.left > 0 && margin.admits(attempt, now);
+    LoadShedder &shedder = ref_.system().asks().shedder(what);
+    const bool begins = attempt.left > 0 && shedder.admits(attempt, now);
     {
         const std::lock_guard lock(mutex_);
-        margin_ = begins ? &margin : nullptr;
+        shedder_ = begins ? &shedder : nullptr;
         attempt_ = attempt;
     }
     if (!begins) {

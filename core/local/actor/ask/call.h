@@ -13,7 +13,7 @@
 #include "core/base/clock.h"
 #include "core/base/lock_check.h"
 #include "core/local/actor/ask/call_place.h"
-#include "core/local/actor/ask/margin.h"
+#include "core/local/actor/ask/load_shedder.h"
 #include "core/local/message/actor_ref.h"
 
 namespace motet {
@@ -115,8 +115,8 @@ class Call {
     Credit credit_ MOTET_GUARDED_BY(mutex_);
     Credit sent_ MOTET_GUARDED_BY(mutex_);
     std::map<uint64_t, Waiter> waiters_ MOTET_GUARDED_BY(mutex_);
-    Margin *margin_ MOTET_GUARDED_BY(mutex_) = nullptr;  // of the actor that has begun it after a wait
-    Margin::Attempt attempt_ MOTET_GUARDED_BY(mutex_);
+    LoadShedder *shedder_ MOTET_GUARDED_BY(mutex_) = nullptr;  // of the actor that has begun it after a wait
+    LoadShedder::Attempt attempt_ MOTET_GUARDED_BY(mutex_);
 };
 
 // Returns whether the sender of a message reads a stream.

@@ -112,8 +112,8 @@ void fail_open_asks(Cell &cell) {
 
 void abandon_handling(Cell &cell, const Envelope &message) {
     const bool is_ask = fail_unanswered(cell, message.sender(), message.trace());
-    if (Envelope *letter = is_ask || is_signal(message.type()) ? nullptr : message.copy()) {
-        cell.system().dead_letters().take(letter, Code::STOPPED, cell);
+    if (Envelope *copy = is_ask || is_signal(message.type()) ? nullptr : message.copy()) {
+        cell.system().dead_letters().take(copy, Code::STOPPED, cell);
     }
 }
 

@@ -49,7 +49,7 @@ Ptr<Cell> blocker_at(const CallPlace::Seen &place) {
 // Returns the actor that has the message, also through its worker process; nullptr if none of this node has it.
 const Cell *receiver_at(const CallPlace::Seen &place) {
     const Cell *actor = Cell::from(place.actor.get());
-    return actor && (place.stage != CallPlace::Stage::sent || actor->delegate()) ? actor : nullptr;
+    return actor && (place.stage != CallPlace::Stage::sent || offload_of(*actor)) ? actor : nullptr;
 }
 
 const char *stage_text(const Cell &actor, CallPlace::Stage stage) {

@@ -4,7 +4,7 @@
 #include "core/local/actor/ask/continuations.h"
 #include "core/local/actor/lifecycle/handover.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
-#include "core/local/actor/polled/polled_claim.h"
+#include "core/local/actor/polled/checkout.h"
 #include "core/local/actor/proxy.h"
 #include "core/local/actor/stash.h"
 #include "core/local/actor/system.h"
@@ -38,12 +38,12 @@ void close_mailbox(Cell &cell) {
             (void)cold->stash->unstash_all();
         }
     }
-    if (PolledClaim *claim = open_claim(cell)) {
-        (void)claim->end(0, claim->begun_at());
+    if (Checkout *checkout = open_checkout(cell)) {
+        (void)checkout->end(0, checkout->begun_at());
     }
-    if (Backlog *backlog = cell.backlog()) {
+    if (LockedMailbox *locked = cell.locked_mailbox()) {
         (void)inbox.set_aside_all();
-        backlog->close(inbox.set_aside());
+        locked->close(inbox.set_aside());
     }
     do {
         (void)inbox.set_aside_all();
@@ -109,7 +109,7 @@ void terminate_actor(Cell &cell) {
 }
 
 void abandon_actor(Cell &cell) {
-    if (lends_turns(cell)) {
+    if (runs_on_senders(cell)) {
         close_proxy(cell);
     }
     for (const Ptr<Cell> &child : cell.children().all()) {

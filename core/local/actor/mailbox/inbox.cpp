@@ -50,11 +50,11 @@ void Inbox::count_returned(const Envelope &envelope) {
     }
 }
 
-// Returns nullptr for the nudge.
+// Returns nullptr for the wake-up.
 Envelope *Inbox::remove(QueueNode &front) {
     mailbox_.remove(front);
-    if (&front == &nudge_) {
-        nudged_.exchange(false);  // an exchange, to see what the threads wrote whose nudge was left out
+    if (&front == &wakeup_) {
+        has_wakeup_.exchange(false);  // an exchange, to see what the threads wrote whose wake-up was left out
     }
     return as_envelope(&front);
 }
@@ -65,7 +65,7 @@ Inbox::Popped Inbox::pop() {
         QueueNode *front = mailbox_.front();
         envelope = front ? remove(*front) : nullptr;
         if (!envelope) {
-            return {.nudged = front != nullptr};
+            return {.again = front != nullptr};
         }
     }
     count_taken(*envelope);
@@ -73,15 +73,15 @@ Inbox::Popped Inbox::pop() {
 }
 
 bool Inbox::move_mailbox() {
-    bool nudged = false;
+    bool again = false;
     while (QueueNode *front = mailbox_.front()) {
         if (Envelope *envelope = remove(*front)) {
             set_aside_.push_back(envelope);
         } else {
-            nudged = true;
+            again = true;
         }
     }
-    return nudged;
+    return again;
 }
 
 void Inbox::push_front(EnvelopeList &envelopes) {

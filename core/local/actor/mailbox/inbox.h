@@ -1,6 +1,6 @@
 // Inbox holds what waits for one actor, in the order in which the actor takes it:
 //
-//  1. system messages, in a list of their own. The nudge, a node in the mailbox, announces them and wakes the actor;
+//  1. system messages, in a list of their own. The wake-up, a node in the mailbox, announces them and wakes the actor;
 //  2. messages that are out of the mailbox but not handled: set aside during a failure, unstashed, or returned;
 //  3. the mailbox.
 //
@@ -22,8 +22,8 @@ namespace motet {
 
 class Inbox {
   public:
-    // bound: see Mailbox. size: the limit in bytes. diverted: messages can go to a Routing or a Backlog instead, or
-    // pass a proxy. polled: see PolledActor.
+    // bound: see Mailbox. size: the limit in bytes. diverted: messages can go to a Routing or a LockedMailbox instead,
+    // or pass a proxy. polled: see PolledActor.
     Inbox(uint32_t bound, int64_t size, bool diverted, bool polled)
         : diverted_(diverted), polled_(polled),
           least_weighed_(static_cast<uint16_t>(std::min<int64_t>(size / bound + 1, kHeavy)) & kSizeMask),
@@ -40,15 +40,16 @@ class Inbox {
     Mailbox::Pushed push(Envelope &envelope) { return mailbox_.push(envelope); }
     Mailbox::Pushed push_unbounded(Envelope &envelope) { return mailbox_.push<false>(envelope); }
 
-    // Takes the message; the caller must then nudge. false: the actor has ended, and the caller keeps the message.
+    // Takes the message; the caller must then wake the actor. false: the actor has ended, and the caller keeps the
+    // message.
     bool push_system(SystemMessage *message);
     bool has_system_messages() const { return system_messages_.load(std::memory_order_relaxed) != nullptr; }
 
     // Makes sure that the actor gets a turn after this call. true: the caller must schedule it.
-    bool nudge() { return !nudged_.exchange(true) && mailbox_.push<false>(nudge_) == Mailbox::Pushed::woken; }
+    bool wake() { return !has_wakeup_.exchange(true) && mailbox_.push<false>(wakeup_) == Mailbox::Pushed::woken; }
 
     // Returns whether payloads of this size must be weighed. The bound keeps smaller ones within the limit in bytes,
-    // which saves two atomic steps.
+    // which saves two atomic operations.
     bool weighs(size_t size) const { return size >= least_weighed_; }
 
     // Counts the bytes of a message as waiting. false: limit or more bytes wait already.
@@ -78,10 +79,11 @@ class Inbox {
     // Returns the message that pop() would take; nullptr if there is none yet.
     const Envelope *peek() const { return set_aside_.empty() ? as_envelope(mailbox_.front()) : set_aside_.front(); }
 
-    // Takes the next message, or the nudge. After a nudge, the caller must look for system messages again.
+    // Takes the next message, or the wake-up. again: there is no message, but the caller must look for system messages
+    // and then try again.
     struct Popped {
         Envelope *envelope = nullptr;
-        bool nudged = false;
+        bool again = false;
     };
     Popped pop();
 
@@ -92,7 +94,7 @@ class Inbox {
     }
     void count_returned(const Envelope &envelope);
 
-    // Moves the content of the mailbox behind the messages that are set aside. Returns whether the nudge was in it.
+    // Moves the content of the mailbox behind the messages that are set aside. Returns whether the wake-up was in it.
     bool set_aside_all() { return mailbox_.front() && move_mailbox(); }
     EnvelopeList &set_aside() { return set_aside_; }
 
@@ -119,7 +121,7 @@ class Inbox {
     }
     // The weight is signed here, so that a message that another inbox has counted does no harm.
     static int64_t bytes_of(uint32_t weight) { return int64_t{static_cast<int32_t>(weight)} * kWeightUnit; }
-    Envelope *as_envelope(QueueNode *node) const { return node == &nudge_ ? nullptr : static_cast<Envelope *>(node); }
+    Envelope *as_envelope(QueueNode *node) const { return node == &wakeup_ ? nullptr : static_cast<Envelope *>(node); }
     Envelope *remove(QueueNode &front);
     bool move_mailbox();
 
@@ -127,13 +129,13 @@ class Inbox {
     const bool diverted_ : 1;
     const bool polled_ : 1;
     const uint16_t least_weighed_ : 14;
-    std::atomic<bool> nudged_{false};  // the nudge is in the mailbox
+    std::atomic<bool> has_wakeup_{false};  // the wake-up is in the mailbox
     std::atomic<bool> returns_messages_{false};
     std::atomic<uint32_t> weight_{0};  // of the weighed messages that wait
     Mailbox mailbox_;
     EnvelopeList set_aside_;
     std::atomic<SystemMessage *> system_messages_{nullptr};  // the newest first
-    QueueNode nudge_;
+    QueueNode wakeup_;
 };
 
 }  // namespace motet

@@ -1,8 +1,8 @@
 // Mailbox is the queue of an actor. It also decides which thread must schedule the actor.
 //
 // Many threads push. Only the thread that has the turn of the actor takes nodes. The newest node stays in the queue
-// while it is handled, so that one atomic step removes it and makes the actor idle. A message to an idle actor then
-// costs two atomic steps in all.
+// while it is handled, so that one atomic operation removes it and makes the actor idle. A message to an idle actor
+// then costs two atomic operations in all.
 //
 // The values of last_:
 //   kIdle     nothing is queued and the actor does not run; the thread that pushes must schedule it
@@ -69,7 +69,7 @@ class Mailbox {
     bool full() const { return waiting() >= bound_; }
 
     // Returns true before one of so many counted messages, and stays true until one is pushed. It is cheap for senders.
-    bool is_at_step(uint32_t step) const { return accepted_.load(std::memory_order_relaxed) % step == step - 1; }
+    bool is_at_multiple(uint32_t count) const { return accepted_.load(std::memory_order_relaxed) % count == count - 1; }
 
     uint32_t bound() const { return bound_; }
     bool closed() const { return last_.load(std::memory_order_acquire) == kClosed; }

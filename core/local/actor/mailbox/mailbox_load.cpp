@@ -12,16 +12,16 @@ bool MailboxLoad::is_writable(size_t size) const {
     if (cell_.polled() && cell_.polled()->direct().has(DirectState::kFull)) {
         return false;
     }
-    if (backlog_) {
-        return backlog_->is_writable(size);
+    if (locked_) {
+        return locked_->is_writable(size);
     }
     return !cell_.inbox().mailbox().full() && (is_exempt(size) || cell_.inbox().bytes() < limits.size());
 }
 
 bool MailboxLoad::is_filled(int part) const {
     const Mailboxes &limits = cell_.system().mailboxes();
-    const int64_t bytes = backlog_ ? backlog_->bytes() : cell_.inbox().bytes();
-    const int64_t size = backlog_ ? backlog_->settings().size : limits.size();
+    const int64_t bytes = locked_ ? locked_->bytes() : cell_.inbox().bytes();
+    const int64_t size = locked_ ? locked_->settings().size : limits.size();
     return bytes >= size / part || limits.is_filled(part);
 }
 
@@ -38,7 +38,7 @@ int64_t MailboxLoad::byte_limit(const Envelope &message) const {
 }
 
 bool MailboxLoad::has_many() const {
-    return waiting() >= Mailboxes::kFew || (cell_.polled() && cell_.polled()->direct().has_steps());
+    return waiting() >= Mailboxes::kFew || (cell_.polled() && cell_.polled()->direct().has_blocks());
 }
 
 bool MailboxLoad::is_exempt(size_t size) const {

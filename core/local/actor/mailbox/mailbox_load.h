@@ -5,31 +5,31 @@
 #include <algorithm>
 
 #include "core/local/actor/cell.h"
-#include "core/local/actor/delegate.h"
+#include "core/local/actor/offload.h"
 
 namespace motet {
 
 class MailboxLoad {
   public:
-    explicit MailboxLoad(const Cell &cell) : cell_(cell), backlog_(cell.backlog()) {}
+    explicit MailboxLoad(const Cell &cell) : cell_(cell), locked_(cell.locked_mailbox()) {}
 
     // Returns about how many messages wait.
-    int64_t waiting() const { return backlog_ ? backlog_->waiting() : cell_.inbox().mailbox().waiting(); }
+    int64_t waiting() const { return locked_ ? locked_->waiting() : cell_.inbox().mailbox().waiting(); }
 
-    // Returns whether the actor neither runs nor is scheduled, and has no work for a delegate.
+    // Returns whether the actor neither runs nor is scheduled, and has no work for an offload.
     bool is_idle() const {
-        return (!delegate() || waiting() == 0) && cell_.inbox().mailbox().is_idle() &&
-               (!delegate() || delegate()->unfinished() == 0);
+        return (!offload() || waiting() == 0) && cell_.inbox().mailbox().is_idle() &&
+               (!offload() || offload()->unfinished() == 0);
     }
 
-    // Returns about how many messages have not begun, also those that a delegate has.
-    int64_t queued() const { return waiting() + (delegate() ? std::max<int64_t>(delegate()->unfinished() - 1, 0) : 0); }
+    // Returns about how many messages have not begun, also those that an offload has.
+    int64_t queued() const { return waiting() + (offload() ? std::max<int64_t>(offload()->unfinished() - 1, 0) : 0); }
 
-    // Returns false while messages must wait for the start of a delegate.
-    bool is_available() const { return !delegate() || delegate()->is_available(); }
+    // Returns false while messages must wait for the start of an offload.
+    bool is_available() const { return !offload() || offload()->is_available(); }
 
     // Returns how many messages the actor has ever taken, with the ticks of its timers; 0 for a plain mailbox.
-    int64_t taken() const { return backlog_ ? backlog_->taken() : 0; }
+    int64_t taken() const { return locked_ ? locked_->taken() : 0; }
 
     // Returns whether the mailbox would accept a payload of this size now.
     bool is_writable(size_t size) const;
@@ -44,7 +44,7 @@ class MailboxLoad {
     int64_t byte_limit(const Envelope &message) const;
 
   private:
-    Delegate *delegate() const { return cell_.delegate(); }
+    Offload *offload() const { return offload_of(cell_); }
 
     // Returns whether so many messages wait that the limit of the process applies to small ones.
     bool has_many() const;
@@ -53,7 +53,7 @@ class MailboxLoad {
     bool is_exempt(size_t size) const;
 
     const Cell &cell_;
-    const Backlog *const backlog_;
+    const LockedMailbox *const locked_;
 };
 
 }  // namespace motet

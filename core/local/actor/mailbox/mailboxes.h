@@ -3,7 +3,7 @@
 #pragma once
 
 #include "core/base/config/config.h"
-#include "core/local/actor/mailbox/backlog.h"
+#include "core/local/actor/mailbox/locked_mailbox.h"
 #include "core/local/actor/props.h"
 #include "core/local/message/type_table.h"
 

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "core/base/lock_check.h"
-#include "core/local/actor/monitor/place.h"
+#include "core/local/actor/monitor/monitor_tag.h"
 #include "core/local/actor/monitor/report.h"
 #include "core/local/actor/name.h"
 

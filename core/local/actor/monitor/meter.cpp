@@ -127,8 +127,8 @@ Meters::Running Meters::read(Meter &meter, uint64_t actor, Nanos age, Nanos stac
     return running;
 }
 
-Meters::Look Meters::look(Nanos now, Nanos stack_after, size_t groups) {
-    Look found;
+Meters::Sample Meters::sample(Nanos now, Nanos stack_after, size_t groups) {
+    Sample found;
     {
         const std::lock_guard lock(mutex_);
         found.has_progress = std::exchange(has_closed_progress_, false);

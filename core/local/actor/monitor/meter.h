@@ -74,7 +74,7 @@ class Meter final : public MeterWords {
 
     // Under the lock of the owner.
     Ptr<PolledDispatcher> dispatcher_;
-    uint64_t seen_sequence_ = 0;  // of the handler that ran at the last look; 0: none
+    uint64_t seen_sequence_ = 0;  // of the handler that ran at the last sample; 0: none
     uint64_t seen_messages_ = 0;
     Nanos seen_since_ = 0;
     std::string stack_;
@@ -93,9 +93,9 @@ class Meters final : public RefCounted {
         std::string trace;
         std::string stack;
     };
-    struct Look {
+    struct Sample {
         std::vector<Running> running;  // the oldest first
-        bool has_progress = false;     // a handler has ended since the last look
+        bool has_progress = false;     // a handler has ended since the last sample
     };
 
     // is_simulated: one thread at a time runs the actors of many systems.
@@ -119,7 +119,7 @@ class Meters final : public RefCounted {
     void add_counts(std::vector<GroupReport> &groups) const;
 
     // Asks for the stacks of handlers that have reached an age. groups: Groups::size().
-    Look look(Nanos now, Nanos stack_after, size_t groups);
+    Sample sample(Nanos now, Nanos stack_after, size_t groups);
 
     // Releases the dispatchers. Open meters stay valid.
     void close();

@@ -1,6 +1,6 @@
 // Metered is the time in which a thread of the engine runs a handler. It writes the meter of the thread, as the
 // bindings do for their threads (motet/binding/meter.h).
-// Knows: the meter, the place of an actor. Must never know: the handler.
+// Knows: the meter, the tag of an actor. Must never know: the handler.
 #pragma once
 
 #include <endian.h>
@@ -15,8 +15,8 @@ class Metered {
   public:
     // is_new: false if the handler continues a message that was counted.
     Metered(Cell &cell, const Envelope &message, bool is_new) : cell_(cell) {
-        const Place place = cell.state().place();
-        if (!place.is_metered) {
+        const MonitorTag tag = cell.state().tag();
+        if (!tag.is_metered) {
             return;
         }
         meter_ = &cell.system().monitor().meters().of_this_thread();
@@ -27,7 +27,7 @@ class Metered {
         meter_->sequence.store(number << 32 | static_cast<uint32_t>(message.type()), std::memory_order_relaxed);
         meter_->actor.store(reinterpret_cast<uintptr_t>(&cell), std::memory_order_release);
         if (is_new && !is_lifecycle_signal(message.type())) [[likely]] {
-            Meter::Row &row = meter_->rows[place.group];
+            Meter::Row &row = meter_->rows[tag.group];
             if (message.question) {
                 count(row.asks);
             }

@@ -81,36 +81,36 @@ void ActorMonitor::close() {
 }
 
 // All actors below one of the engine, such as a router, belong to the group of that one.
-Place ActorMonitor::place_of_child(const Cell &parent, const ActorName &name, const Props &props) {
-    const Place above = parent.state().place();
-    Place place{above.group, props.metering.is_metered || props.has_program_handlers(), false,
-                props.metering.has_entities};
+MonitorTag ActorMonitor::tag_of_child(const Cell &parent, const ActorName &name, const Props &props) {
+    const MonitorTag above = parent.state().tag();
+    MonitorTag tag{above.group, props.metering.is_metered || props.has_program_handlers(), false,
+                   props.metering.has_entities};
     const bool is_user_guardian = parent.parent() && !parent.parent()->parent() && parent.tree().name().is("user");
     if (above.is_metered || is_user_guardian) {
-        place.group = groups_.below(above.group, name);
-    } else if (above.group == 0 && place.is_metered) {
-        place.group = groups_.named("/remote");
+        tag.group = groups_.below(above.group, name);
+    } else if (above.group == 0 && tag.is_metered) {
+        tag.group = groups_.named("/remote");
     } else {
-        place.is_entity = above.is_entity || above.has_entities;
+        tag.is_entity = above.is_entity || above.has_entities;
     }
-    return place;
+    return tag;
 }
 
 void ActorMonitor::note_start(const Cell &actor) {
-    if (const Place place = actor.state().place(); place.is_metered) {
-        groups_.count_start(place.group);
+    if (const MonitorTag tag = actor.state().tag(); tag.is_metered) {
+        groups_.count_start(tag.group);
     }
 }
 
 void ActorMonitor::note_stop(const Cell &actor) {
-    if (const Place place = actor.state().place(); place.is_metered) {
-        groups_.count_stop(place.group);
+    if (const MonitorTag tag = actor.state().tag(); tag.is_metered) {
+        groups_.count_stop(tag.group);
         meters_->await_look();
     }
 }
 
 void ActorMonitor::note_failure(const Cell &actor, std::string_view text) {
-    if (const Group group = actor.state().place().group; group != 0) {
+    if (const Group group = actor.state().tag().group; group != 0) {
         groups_.count_failure(group);
         (void)if_memory_allows([&] { faults_.add_failure(id_of(actor), text, system_.clock().now()); });
     }
@@ -123,7 +123,7 @@ void ActorMonitor::note_lost(Code cause, const std::string &target, const std::s
 }
 
 void ActorMonitor::record(Meter &meter, Cell &actor, Nanos duration) {
-    const Group group = actor.state().place().group;
+    const Group group = actor.state().tag().group;
     const uint64_t messages = meter.plan_next(group, duration);
     groups_.record(group, duration, messages);
     if (!system_.driver()) {
@@ -137,13 +137,13 @@ void ActorMonitor::add_source(Source source) {
 }
 
 ActorId ActorMonitor::id_of(const Cell &actor) {
-    const Place place = actor.state().place();
+    const MonitorTag tag = actor.state().tag();
     const Cell *entity = &actor;  // it can be a router, whose routees have its key
-    while (entity->parent() && entity->parent()->state().place().is_entity) {
+    while (entity->parent() && entity->parent()->state().tag().is_entity) {
         entity = entity->parent();
     }
-    return {actor.tree().local_path(), place.group == 0 ? "" : actor.system().monitor().groups_.name(place.group),
-            place.is_entity ? unescape_name(entity->name()) : ""};
+    return {actor.tree().local_path(), tag.group == 0 ? "" : actor.system().monitor().groups_.name(tag.group),
+            tag.is_entity ? unescape_name(entity->name()) : ""};
 }
 
 std::vector<GroupReport> ActorMonitor::count_groups() const {
@@ -173,11 +173,11 @@ void ActorMonitor::add_rates(MonitorReport &report) {
     report.lost_rate = rate(history_.back().lost - before.lost);
 }
 
-void ActorMonitor::add_handlers(const Meters::Look &look, Findings &findings) {
+void ActorMonitor::add_handlers(const Meters::Sample &sample, Findings &findings) {
     constexpr size_t kMaxOfKind = 50;  // that block, and that await
     constexpr size_t kMaxAwaiting = 1000;
     std::array<size_t, 2> listed = {};
-    for (const Meters::Running &running : look.running) {
+    for (const Meters::Running &running : sample.running) {
         const bool waits = running.waits != 0;
         if (const InputGate *gate = running.actor->input_gate(); waits && gate && !gate->describe_wait().empty()) {
             continue;  // its gate holds the ask back, and the owner of the gate reports that
@@ -190,7 +190,7 @@ void ActorMonitor::add_handlers(const Meters::Look &look, Findings &findings) {
         if (waits && running.waits != Meter::kWaiting && findings.awaiting.size() < kMaxAwaiting) {
             findings.awaiting.push_back({running.actor, running.dispatcher, running.waits, running.age});
         }
-        GroupReport &group = findings.report.groups[running.actor->state().place().group];
+        GroupReport &group = findings.report.groups[running.actor->state().tag().group];
         group.oldest_handler = std::max(group.oldest_handler, running.age);
         if (++listed[waits] <= kMaxOfKind) {
             const char *type = system_.types().name(static_cast<TypeId>(running.sequence));
@@ -201,11 +201,11 @@ void ActorMonitor::add_handlers(const Meters::Look &look, Findings &findings) {
     }
 }
 
-void ActorMonitor::add_actors(const Meters::Look &look, Nanos elapsed, MonitorReport &report) {
+void ActorMonitor::add_actors(const Meters::Sample &sample, Nanos elapsed, MonitorReport &report) {
     constexpr size_t kMaxActors = 20;
     std::vector<TopActors::Entry> entries = top_actors_.take(elapsed);
     const auto count_waiting = [&report](const Cell &actor, int64_t waiting) {
-        if (const Group number = actor.state().place().group; number < report.groups.size()) {
+        if (const Group number = actor.state().tag().group; number < report.groups.size()) {
             report.groups[number].waiting += waiting;
             report.groups[number].longest = std::max(report.groups[number].longest, waiting);
         }
@@ -213,7 +213,7 @@ void ActorMonitor::add_actors(const Meters::Look &look, Nanos elapsed, MonitorRe
     for (const TopActors::Entry &entry : entries) {
         count_waiting(*entry.actor, entry.waiting);
     }
-    for (const Meters::Running &running : look.running) {
+    for (const Meters::Running &running : sample.running) {
         const auto is_counted = [&running](const TopActors::Entry &entry) {
             return entry.actor.get() == running.actor.get() && entry.waiting > 0;
         };
@@ -228,7 +228,7 @@ void ActorMonitor::add_actors(const Meters::Look &look, Nanos elapsed, MonitorRe
               [](const auto &a, const auto &b) { return a.busy > b.busy; });
     keep_first(entries, kMaxActors);
     for (const TopActors::Entry &entry : entries) {
-        const Group group = entry.actor->state().place().group;
+        const Group group = entry.actor->state().tag().group;
         const bool is_pool = entry.actor->routing() && group < report.groups.size();  // its routees do the work
         const double rate = is_pool ? report.groups[group].message_rate : entry.message_rate;
         report.actors.push_back(
@@ -277,15 +277,15 @@ void ActorMonitor::tick() {
 
     release_free_segments(kSegmentsStayFree);
 
-    const Meters::Look look =
-        meters_->look(time_, slow_after_ > 0 ? slow_after_ - kTimeForStack : INT64_MAX, groups_.size());
-    progress_at_ = look.has_progress ? time_ : progress_at_;
+    const Meters::Sample sample =
+        meters_->sample(time_, slow_after_ > 0 ? slow_after_ - kTimeForStack : INT64_MAX, groups_.size());
+    progress_at_ = sample.has_progress ? time_ : progress_at_;
     Findings findings;
     MonitorReport &report = findings.report;
     report.paused = paused_;
     add_rates(report);
-    add_handlers(look, findings);
-    add_actors(look, elapsed, report);
+    add_handlers(sample, findings);
+    add_actors(sample, elapsed, report);
     diagnose(report, slow_after_);
     faults_.report(now, report);
     if (last_pause_ > 0 && now - last_pause_at_ < kPauseIsShown) {

@@ -46,7 +46,7 @@ class ActorMonitor {
 
     // ---- What the system tells it
 
-    Place place_of_child(const Cell &parent, const ActorName &name, const Props &props);
+    MonitorTag tag_of_child(const Cell &parent, const ActorName &name, const Props &props);
     void note_start(const Cell &actor);
     void note_stop(const Cell &actor);
     void note_failure(const Cell &actor, std::string_view text);
@@ -88,8 +88,8 @@ class ActorMonitor {
     void schedule();
     std::vector<GroupReport> count_groups() const;
     void add_rates(MonitorReport &report);
-    void add_handlers(const Meters::Look &look, Findings &findings);
-    void add_actors(const Meters::Look &look, Nanos elapsed, MonitorReport &report);
+    void add_handlers(const Meters::Sample &sample, Findings &findings);
+    void add_actors(const Meters::Sample &sample, Nanos elapsed, MonitorReport &report);
     void log_slow_handlers(const std::vector<HandlerReport> &handlers);
 
     System &system_;

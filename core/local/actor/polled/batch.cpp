@@ -4,7 +4,7 @@
 #include <new>
 
 #include "core/local/actor/ask/call.h"
-#include "core/local/actor/polled/polled_claim.h"
+#include "core/local/actor/polled/checkout.h"
 #include "core/local/actor/polled/polled_dispatcher.h"
 #include "core/local/actor/process_span.h"
 
@@ -53,17 +53,17 @@ Delivery &Batch::add(DeliveryKind kind, const Envelope &envelope) {
     return delivery;
 }
 
-std::vector<std::unique_ptr<Span>> Batch::add_claim(Cell &cell) {
+std::vector<std::unique_ptr<Span>> Batch::add_checkout(Cell &cell) {
     const uint64_t number = cell.polled()->number();
-    const PolledClaim *claim = cell.polled()->claim();
+    const Checkout *checkout = cell.polled()->checkout();
     std::vector<std::unique_ptr<Span>> spans;
-    for (size_t i = 0; i < std::max<size_t>(claim->messages().size(), 1); ++i) {
-        const Envelope *message = claim->at(i);
+    for (size_t i = 0; i < std::max<size_t>(checkout->messages().size(), 1); ++i) {
+        const Envelope *message = checkout->at(i);
         Delivery &delivery = message ? add(DeliveryKind::message, *message) : add(DeliveryKind::turn, 0, {});
         delivery.actor = number;
         delivery.self = &cell;
         delivery.index = static_cast<int32_t>(i);
-        delivery.arrival = message ? message->arrival() : claim->barrier() ? claim->barrier()->arrival() : 0;
+        delivery.arrival = message ? message->arrival() : checkout->barrier() ? checkout->barrier()->arrival() : 0;
         if (const Call *call = message && message->question ? Call::of(message->sender()) : nullptr) {
             delivery.flags = Delivery::kIsAsk | (call->is_stream() ? Delivery::kIsStream : 0);
         }

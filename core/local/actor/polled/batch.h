@@ -20,7 +20,7 @@ enum class DeliveryKind : int32_t {
     discovery = 6,
     cancel = 7,
     turn = 8,
-    recall = 9,
+    revoke = 9,
     item = 10,
 };
 
@@ -46,7 +46,7 @@ struct Delivery {
 };
 static_assert(sizeof(Delivery) == 96, "the layout of motet_delivery_t is frozen");
 
-// A delivery that passes no mailbox: the end of an ask or of a router, a request, a cancellation or a recall.
+// A delivery that passes no mailbox: the end of an ask or of a router, a request, a cancellation or a revocation.
 struct PolledReply {
     DeliveryKind kind;
     uint64_t number;  // of the ask, the request, the router or the actor
@@ -79,7 +79,7 @@ class Batch {
     void add(PolledReply &reply);
 
     // Returns the spans of its messages that are recorded: at most that of the last one, unless they are a batch.
-    std::vector<std::unique_ptr<Span>> add_claim(Cell &cell);
+    std::vector<std::unique_ptr<Span>> add_checkout(Cell &cell);
 
     std::vector<Delivery> records_;
     std::vector<uint8_t> arena_;

@@ -21,8 +21,8 @@ class DirectState {
     }
 
     ~DirectState() {
-        if (has_steps()) {
-            count_bytes(-kCountStep * steps_.load());
+        if (has_blocks()) {
+            count_bytes(-kCountBlock * blocks_.load());
         }
     }
 
@@ -39,18 +39,18 @@ class DirectState {
         return arrival != 0 ? arrival : (word_.fetch_add(kStep) + kStep) & ~(kStep - 1);
     }
 
-    // Counts so many more steps of kCountStep bytes as waiting in the direct mailbox.
-    void count_steps(int32_t steps) {
-        steps_.fetch_add(steps, std::memory_order_relaxed);
-        count_bytes(kCountStep * steps);
+    // Counts so many more blocks of kCountBlock bytes as waiting in the direct mailbox.
+    void count_blocks(int32_t blocks) {
+        blocks_.fetch_add(blocks, std::memory_order_relaxed);
+        count_bytes(kCountBlock * blocks);
     }
-    bool has_steps() const { return steps_.load(std::memory_order_relaxed) != 0; }
+    bool has_blocks() const { return blocks_.load(std::memory_order_relaxed) != 0; }
 
   private:
     static constexpr uint32_t kStep = 32;  // a bit above the flags
 
     std::atomic<uint32_t> word_{0};
-    std::atomic<int32_t> steps_{0};
+    std::atomic<int32_t> blocks_{0};
 };
 
 }  // namespace motet

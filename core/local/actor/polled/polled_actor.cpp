@@ -1,6 +1,6 @@
 #include "core/local/actor/polled/polled_actor.h"
 
-#include "core/local/actor/polled/polled_claim.h"
+#include "core/local/actor/polled/checkout.h"
 #include "core/local/actor/polled/polled_dispatcher.h"
 
 namespace motet {
@@ -18,7 +18,7 @@ void PolledActor::schedule(Runnable *runnable) { dispatcher_->schedule(runnable)
 
 void PolledActor::open_direct(Cell &cell) {
     if (!has_direct_.exchange(true)) {
-        cell.nudge();  // this turn ends with a loan
+        cell.wake();  // this turn ends with a delegation
     }
     direct_.set(DirectState::kOpen);
 }
@@ -37,14 +37,14 @@ Mailbox::Pushed PolledActor::push(Inbox &inbox, Envelope *&envelope, bool bounde
     return pushed;
 }
 
-PolledClaim &PolledActor::begin_claim(Cell &cell) {
-    claim_ = patiently([&] { return std::make_unique<PolledClaim>(cell, claim_limit_); });
-    return *claim_;
+Checkout &PolledActor::begin_checkout(Cell &cell) {
+    checkout_ = patiently([&] { return std::make_unique<Checkout>(cell, checkout_limit_); });
+    return *checkout_;
 }
 
-void PolledActor::end_claim() {
-    claim_limit_ = static_cast<uint8_t>(claim_->limit());
-    claim_.reset();
+void PolledActor::end_checkout() {
+    checkout_limit_ = static_cast<uint8_t>(checkout_->limit());
+    checkout_.reset();
 }
 
 }  // namespace motet

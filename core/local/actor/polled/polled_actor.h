@@ -1,6 +1,6 @@
 // PolledActor is the part of a cell whose handlers run in another language. It is the dispatcher of this one cell, so
 // other cells need no room for it. The cell owns it.
-// Knows: its number, its claim, the state for direct messages. Must never know: the language.
+// Knows: its number, its checkout, the state for direct messages. Must never know: the language.
 #pragma once
 
 #include <atomic>
@@ -15,16 +15,16 @@
 namespace motet {
 
 class Cell;
-class PolledClaim;
+class Checkout;
 class PolledDispatcher;
 
 class PolledActor final : public Dispatcher, public Pooled {
   public:
     // Whether the language has the turn of the actor without deliveries, to run direct messages.
-    enum class Loan : uint8_t {
+    enum class Delegation : uint8_t {
         none,
-        lent,      // the mailbox is idle, or the cell is in the queue of the dispatcher
-        recalled,  // a poll has taken the cell from this queue, and has asked for the turn
+        granted,  // the mailbox is idle, or the cell is in the queue of the dispatcher
+        revoked,  // a poll has taken the cell from this queue, and has asked for the turn
     };
 
     // How direct messages can reach it.
@@ -63,23 +63,23 @@ class PolledActor final : public Dispatcher, public Pooled {
 
     // ---- Under the lock of the dispatcher
 
-    Loan loan() const { return loan_; }
-    void set_loan(Loan loan) { loan_ = loan; }
+    Delegation delegation() const { return delegation_; }
+    void set_delegation(Delegation delegation) { delegation_ = delegation; }
 
     // ---- In a turn of the actor
 
-    // The claim exists only during a turn, because a system can have millions of idle actors.
-    PolledClaim *claim() const { return claim_.get(); }
-    PolledClaim &begin_claim(Cell &cell);
-    void end_claim();
+    // The checkout exists only during a turn, because a system can have millions of idle actors.
+    Checkout *checkout() const { return checkout_.get(); }
+    Checkout &begin_checkout(Cell &cell);
+    void end_checkout();
 
   private:
     const Ptr<PolledDispatcher> dispatcher_;
     const uint64_t number_;
-    std::unique_ptr<PolledClaim> claim_;
+    std::unique_ptr<Checkout> checkout_;
     DirectState direct_;
-    uint8_t claim_limit_ = 16;
-    Loan loan_ = Loan::none;
+    uint8_t checkout_limit_ = 16;
+    Delegation delegation_ = Delegation::none;
     const Access access_;
     std::atomic<bool> has_direct_{false};
 };

@@ -9,7 +9,7 @@
 #include "core/local/actor/cell.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
 #include "core/local/actor/lifecycle/terminate.h"
-#include "core/local/actor/polled/polled_claim.h"
+#include "core/local/actor/polled/checkout.h"
 #include "core/local/actor/polled/polled_turn.h"
 #include "core/local/actor/stash.h"
 #include "core/local/actor/system.h"
@@ -49,7 +49,7 @@ void PolledDispatcher::close() {
         if (OutputGate *gate = turn.cell->output_gate()) {
             gate->cut_off();
         }
-        complete_polled_claim(*turn.cell, INT64_MAX, Code::OK, {});
+        complete_checkout(*turn.cell, INT64_MAX, Code::OK, {});
         end_turn(*turn.cell);
     }
     while (Runnable *left = queue_.take(false)) {
@@ -60,17 +60,18 @@ void PolledDispatcher::close() {
     for (const Ptr<Cell> &cell : cells) {
         cell->deliver_system(new SystemMessage{SystemKind::stop, {}});
         if (cell->polled()) {
-            end_loan(cell->polled()->number());
+            end_delegation(cell->polled()->number());
         }
     }
     replies_.close();
 }
 
-// The engine cannot see whether direct messages wait. So it leaves a recall for no actor, which only a poll removes.
+// The engine cannot see whether direct messages wait. So it leaves a revocation for no actor, which only a poll
+// removes.
 Nanos PolledDispatcher::stall_time(Nanos now) {
     const Nanos age = watch_.age(*this, now);
-    if (has_lent_.load() && !progress().working) {
-        (void)if_memory_allows([&] { replies_.add({DeliveryKind::recall, 0}); });
+    if (has_delegated_.load() && !progress().working) {
+        (void)if_memory_allows([&] { replies_.add({DeliveryKind::revoke, 0}); });
     }
     return age;
 }
@@ -159,7 +160,7 @@ int64_t PolledDispatcher::poll(Batch &batch, int64_t max, Nanos timeout) {
             if (ready == &replies_) {
                 add_replies(batch);
             } else {
-                add_turn(batch, static_cast<Cell &>(*ready), std::min(PolledClaim::kMax, most - batch.records_.size()));
+                add_turn(batch, static_cast<Cell &>(*ready), std::min(Checkout::kMax, most - batch.records_.size()));
             }
         }
         if (!batch.records_.empty()) {
@@ -184,21 +185,21 @@ int64_t PolledDispatcher::await(Batch &batch, uint64_t correlation, Nanos timeou
 void PolledDispatcher::add_turn(Batch &batch, Cell &cell, size_t most) {
     Ptr<Cell> held(&cell);
     const uint64_t number = cell.polled()->number();
-    if (cell.polled()->has_direct() && recall(cell)) {
-        batch.add(DeliveryKind::recall, 0, {}).correlation = number;
+    if (cell.polled()->has_direct() && revoke(cell)) {
+        batch.add(DeliveryKind::revoke, 0, {}).correlation = number;
         return;
     }
     if (!begin_polled_turn(cell, most)) {
         return;
     }
     const size_t before = batch.records_.size();
-    std::vector<std::unique_ptr<Span>> spans = batch.add_claim(cell);
+    std::vector<std::unique_ptr<Span>> spans = batch.add_checkout(cell);
     if (std::lock_guard lock(mutex_); !closed_) {
         turns_[number] = {std::move(held), std::move(spans)};
         return;
     }
     batch.records_.resize(before);  // close() has missed this turn, and the language may never complete it
-    complete_polled_claim(cell, 0, Code::OK, {});
+    complete_checkout(cell, 0, Code::OK, {});
     end_turn(cell);
 }
 
@@ -209,11 +210,11 @@ Result<bool> PolledDispatcher::complete(uint64_t actor, int64_t handled, Code co
         found = turns_.extract(actor);
     }
     if (!found) {
-        return end_loan(actor) ? Result<bool>(false) : Status(Code::NOT_FOUND);
+        return end_delegation(actor) ? Result<bool>(false) : Status(Code::NOT_FOUND);
     }
     OpenTurn &turn = found.mapped();
     const size_t count = handled < 0 ? 0 : static_cast<size_t>(handled);
-    if (!turn.spans.empty() && !turn.cell->polled()->claim()->at(code == Code::OK ? count : count + 1)) {
+    if (!turn.spans.empty() && !turn.cell->polled()->checkout()->at(code == Code::OK ? count : count + 1)) {
         for (std::unique_ptr<Span> &span : turn.spans) {
             system_->recorder().finish(std::move(span), system_->clock().now(), code, text);
         }
@@ -221,9 +222,9 @@ Result<bool> PolledDispatcher::complete(uint64_t actor, int64_t handled, Code co
     if (turn.cancelled && turn.cell->output_gate()) {
         turn.cell->output_gate()->abort(Code::NOT_STORED, "its node lost the quorum lease while the handler ran");
     }
-    complete_polled_claim(*turn.cell, count, code, text);
-    if (may_lend_turn(*turn.cell)) {
-        return lend(*turn.cell);
+    complete_checkout(*turn.cell, count, code, text);
+    if (may_delegate_turn(*turn.cell)) {
+        return delegate(*turn.cell);
     }
     end_turn(*turn.cell);
     return false;
@@ -231,7 +232,7 @@ Result<bool> PolledDispatcher::complete(uint64_t actor, int64_t handled, Code co
 
 Cell *PolledDispatcher::running(uint64_t actor) const {
     const auto turn = turns_.find(actor);
-    return closed_ ? nullptr : turn != turns_.end() ? turn->second.cell.get() : lent(actor);
+    return closed_ ? nullptr : turn != turns_.end() ? turn->second.cell.get() : delegated(actor);
 }
 
 ActorTimers *PolledDispatcher::timers_of(uint64_t actor) const {
@@ -240,12 +241,12 @@ ActorTimers *PolledDispatcher::timers_of(uint64_t actor) const {
 }
 
 // Lifecycle hooks are not cancelled, because an actor that ends may still clean up.
-void PolledDispatcher::cancel_unlawful(bool is_first) {
+void PolledDispatcher::cancel_disallowed(bool is_first) {
     std::vector<uint64_t> actors;
     {
         std::lock_guard lock(mutex_);
         for (auto &[number, turn] : turns_) {
-            const Envelope *first = turn.cell->polled()->claim()->at(0);
+            const Envelope *first = turn.cell->polled()->checkout()->at(0);
             if (!turn.cancelled && !(first && is_lifecycle_signal(first->type())) && !turn.cell->allows_handlers()) {
                 turn.cancelled = true;
                 actors.push_back(number);
@@ -253,7 +254,7 @@ void PolledDispatcher::cancel_unlawful(bool is_first) {
         }
         for (auto cell = cells_.begin(); is_first && cell != cells_.end(); ++cell) {
             const PolledActor *polled = (*cell)->polled();
-            if (polled && polled->loan() != PolledActor::Loan::none && !(*cell)->allows_handlers()) {
+            if (polled && polled->delegation() != PolledActor::Delegation::none && !(*cell)->allows_handlers()) {
                 actors.push_back(polled->number());
             }
         }
@@ -267,19 +268,19 @@ void PolledDispatcher::cancel_unlawful(bool is_first) {
 bool PolledDispatcher::is_cancelled(uint64_t actor) {
     const std::lock_guard lock(mutex_);
     const auto turn = turns_.find(actor);
-    const Cell *cell = lent(actor);
+    const Cell *cell = delegated(actor);
     return turn != turns_.end() ? turn->second.cancelled : cell && !cell->allows_handlers();
 }
 
 Code PolledDispatcher::unhandled(uint64_t actor, int32_t index, std::string_view why) {
     Ptr<Cell> cell;
-    Envelope *letter = nullptr;
+    Envelope *copy = nullptr;
     {
         std::lock_guard lock(mutex_);
         auto found = turns_.find(actor);
         const Envelope *envelope = found == turns_.end() || index < 0
                                        ? nullptr
-                                       : found->second.cell->polled()->claim()->at(static_cast<size_t>(index));
+                                       : found->second.cell->polled()->checkout()->at(static_cast<size_t>(index));
         if (!envelope) {
             return Code::NOT_FOUND;
         }
@@ -287,21 +288,21 @@ Code PolledDispatcher::unhandled(uint64_t actor, int32_t index, std::string_view
             return Code::OK;
         }
         cell = found->second.cell;
-        letter = envelope->copy();
+        copy = envelope->copy();
     }
     const Code cause = why.empty() ? Code::UNHANDLED : Code::TYPE_MISMATCH;
     if (OutputGate *gate = cell->output_gate()) {
         gate->abort(cause, why);
-        if (letter && gate->owns_message()) {
-            letter->destroy();
+        if (copy && gate->owns_message()) {
+            copy->destroy();
             return Code::OK;
         }
     }
-    const Call *call = letter && why.empty() ? Call::of(letter->sender()) : nullptr;
+    const Call *call = copy && why.empty() ? Call::of(copy->sender()) : nullptr;
     if (const Code state = call ? call->status() : Code::OK; is_given_up(state)) {
-        skip_ask(*cell, letter, state);
-    } else if (letter) {  // without the lock: the end of an ask comes back to this dispatcher
-        system_->dead_letters().take(letter, cause, *cell, 0, why);
+        skip_ask(*cell, copy, state);
+    } else if (copy) {  // without the lock: the end of an ask comes back to this dispatcher
+        system_->dead_letters().take(copy, cause, *cell, 0, why);
     } else {
         system_->dead_letters().count(cause, 1);
     }
@@ -316,8 +317,8 @@ Code PolledDispatcher::stash(uint64_t actor, const ActorRef *sender, TypeId type
         return Code::NOT_FOUND;
     }
     Envelope *message = Envelope::make(type, payload, sender, trace);
-    const PolledClaim *claim = open_claim(*cell);
-    const Envelope *handled = claim && !claim->at(1) ? claim->at(0) : nullptr;
+    const Checkout *checkout = open_checkout(*cell);
+    const Envelope *handled = checkout && !checkout->at(1) ? checkout->at(0) : nullptr;
     if (message && handled && handled->type() == type) {  // mostly it is the same message
         message->set_hops(handled->hops());
     }
@@ -341,14 +342,15 @@ void PolledDispatcher::add_replies(Batch &batch) {
 // ---- Direct messages: the turns that the language takes by itself, and the messages that need the engine after all
 
 // Ends the turn of the engine. Returns false if work has just arrived, so that the actor is scheduled instead.
-bool PolledDispatcher::lend(Cell &cell) {
+bool PolledDispatcher::delegate(Cell &cell) {
     {
         const std::lock_guard lock(mutex_);
         cell.polled()->direct().clear(DirectState::kMail);
-        const bool has_backlog = cell.backlog() && cell.backlog()->waiting() > 0;  // after the flag was cleared
-        if (!closed_ && !has_backlog && cell.inbox().mailbox().try_idle()) {
-            cell.polled()->set_loan(PolledActor::Loan::lent);
-            has_lent_.store(true, std::memory_order_relaxed);
+        const bool has_messages =
+            cell.locked_mailbox() && cell.locked_mailbox()->waiting() > 0;  // after the flag was cleared
+        if (!closed_ && !has_messages && cell.inbox().mailbox().try_idle()) {
+            cell.polled()->set_delegation(PolledActor::Delegation::granted);
+            has_delegated_.store(true, std::memory_order_relaxed);
             return true;
         }
     }
@@ -356,30 +358,30 @@ bool PolledDispatcher::lend(Cell &cell) {
     return false;
 }
 
-// Returns whether the turn of a scheduled actor is lent. It then begins when the language has returned it.
-bool PolledDispatcher::recall(Cell &cell) {
+// Returns whether the turn of a scheduled actor is delegated. It then begins when the language has returned it.
+bool PolledDispatcher::revoke(Cell &cell) {
     const std::lock_guard lock(mutex_);
-    if (cell.polled()->loan() == PolledActor::Loan::none) {
+    if (cell.polled()->delegation() == PolledActor::Delegation::none) {
         return false;
     }
-    cell.polled()->set_loan(PolledActor::Loan::recalled);
+    cell.polled()->set_delegation(PolledActor::Delegation::revoked);
     cell.polled()->direct().set(DirectState::kMail);
     return true;
 }
 
-bool PolledDispatcher::end_loan(uint64_t actor) {
+bool PolledDispatcher::end_delegation(uint64_t actor) {
     std::unique_lock lock(mutex_);
-    const Ptr<Cell> cell(lent(actor));
+    const Ptr<Cell> cell(delegated(actor));
     if (!cell) {
         return false;
     }
-    const bool is_recalled = cell->polled()->loan() == PolledActor::Loan::recalled;
-    cell->polled()->set_loan(PolledActor::Loan::none);
+    const bool is_revoked = cell->polled()->delegation() == PolledActor::Delegation::revoked;
+    cell->polled()->set_delegation(PolledActor::Delegation::none);
     lock.unlock();
-    if (is_recalled) {
+    if (is_revoked) {
         schedule(cell.get());
     } else if (cell->inbox().mailbox().is_idle()) {
-        cell->nudge();
+        cell->wake();
     }
     return true;
 }
@@ -391,7 +393,7 @@ Code PolledDispatcher::refuse_direct(Cell &cell, Envelope *message, Code cause, 
     }
     if (cause == Code::MAILBOX_FULL && cell.polled()->direct().set(DirectState::kFull)) {
         // The actor may have become idle meanwhile, and would then never clear the flag.
-        patiently([&] { replies_.add({DeliveryKind::recall, cell.polled()->number()}); });
+        patiently([&] { replies_.add({DeliveryKind::revoke, cell.polled()->number()}); });
     }
     return system_->dead_letters().take(message, cause == Code::NO_MEMORY ? Code::MAILBOX_FULL : cause, cell, 0, why);
 }
@@ -455,10 +457,10 @@ void PolledDispatcher::release_direct(Cell &cell, const ActorRef &ask) {
     }
 }
 
-Cell *PolledDispatcher::lent(uint64_t actor) const {
+Cell *PolledDispatcher::delegated(uint64_t actor) const {
     const auto found = cells_.find(actor);
     const PolledActor *polled = found == cells_.end() ? nullptr : (*found)->polled();
-    return polled && polled->loan() != PolledActor::Loan::none ? found->get() : nullptr;
+    return polled && polled->delegation() != PolledActor::Delegation::none ? found->get() : nullptr;
 }
 
 }  // namespace motet

@@ -1,5 +1,5 @@
 // PolledDispatcher gives the messages of its actors, in batches, to threads of the program.
-// Knows: claims, which side has the turn of an actor. Must never know: the language on the other side.
+// Knows: checkouts, which side has the turn of an actor. Must never know: the language on the other side.
 #pragma once
 
 #include <atomic>
@@ -57,7 +57,7 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
     // See motet/dispatcher.h and motet/binding/dispatcher.h.
     int64_t poll(Batch &batch, int64_t max, Nanos timeout);
     int64_t await(Batch &batch, uint64_t correlation, Nanos timeout);
-    Result<bool> complete(uint64_t actor, int64_t handled, Code code, std::string text);  // true: the turn is lent
+    Result<bool> complete(uint64_t actor, int64_t handled, Code code, std::string text);  // true: the turn is delegated
     Code unhandled(uint64_t actor, int32_t index, std::string_view why);
     Code stash(uint64_t actor, const ActorRef *sender, TypeId type, Bytes payload, const TraceContext &trace);
     int64_t unstash_all(uint64_t actor);
@@ -79,8 +79,8 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
     void release_direct(Cell &cell, const ActorRef &ask);
 
     // Cancels the running handlers of actors whose input gates no longer allow them. The engine cannot see
-    // which of the lent actors run. So it cancels all of them, but only the first time.
-    void cancel_unlawful(bool is_first);
+    // which of the delegated actors run. So it cancels all of them, but only the first time.
+    void cancel_disallowed(bool is_first);
 
     PolledReplies &replies() { return replies_; }
     void wake() { queue_.wake(); }
@@ -88,21 +88,21 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
     System &system() const { return *system_; }
 
   private:
-    // An actor whose claimed messages are with the language.
+    // An actor whose taken messages are with the language.
     struct OpenTurn {
         Ptr<Cell> cell;
-        std::vector<std::unique_ptr<Span>> spans;  // see Batch::add_claim()
+        std::vector<std::unique_ptr<Span>> spans;  // see Batch::add_checkout()
         bool cancelled = false;
     };
 
-    // Return nullptr unless the language has the turn of the actor: as a loan, or in any way.
-    Cell *lent(uint64_t actor) const MOTET_REQUIRES(mutex_);
+    // Return nullptr unless the language has the turn of the actor: as a delegation, or in any way.
+    Cell *delegated(uint64_t actor) const MOTET_REQUIRES(mutex_);
     Cell *running(uint64_t actor) const MOTET_REQUIRES(mutex_);
     ActorTimers *timers_of(uint64_t actor) const MOTET_REQUIRES(mutex_);
 
-    bool lend(Cell &cell);
-    bool recall(Cell &cell);
-    bool end_loan(uint64_t actor);
+    bool delegate(Cell &cell);
+    bool revoke(Cell &cell);
+    bool end_delegation(uint64_t actor);
     void add_turn(Batch &batch, Cell &cell, size_t most);
     void add_replies(Batch &batch);
     bool is_cancelled(uint64_t actor);
@@ -111,7 +111,7 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
 
     Ptr<System> system_;
     std::atomic<uint64_t> made_here_{0};
-    std::atomic<bool> has_lent_{false};
+    std::atomic<bool> has_delegated_{false};
     PolledQueue queue_;
     ProgressWatch watch_;
     PolledReplies replies_;

@@ -24,14 +24,14 @@ void PolledDispatchers::remove(const PolledDispatcher &dispatcher) {
     std::erase_if(all_, [&](const Ptr<PolledDispatcher> &kept) { return kept.get() == &dispatcher; });
 }
 
-void PolledDispatchers::cancel_unlawful(bool is_first) {
+void PolledDispatchers::cancel_disallowed(bool is_first) {
     std::vector<Ptr<PolledDispatcher>> all;
     {
         const std::lock_guard lock(mutex_);
         all = all_;
     }
     for (const Ptr<PolledDispatcher> &dispatcher : all) {
-        dispatcher->cancel_unlawful(is_first);
+        dispatcher->cancel_disallowed(is_first);
     }
 }
 

@@ -26,7 +26,7 @@ class PolledDispatchers {
 
     // Cancels the running handlers of actors that may no longer act, in languages that can do so.
     // is_first: they could still act at the last call.
-    void cancel_unlawful(bool is_first);
+    void cancel_disallowed(bool is_first);
 
     // Returns the longest stall time; nothing if there is no dispatcher.
     std::optional<Nanos> stall_time(Nanos now);

@@ -6,16 +6,17 @@
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
 #include "core/local/actor/next_message.h"
-#include "core/local/actor/polled/polled_claim.h"
+#include "core/local/actor/polled/checkout.h"
 #include "core/local/actor/system.h"
 #include "core/local/actor/turn.h"
 
 namespace motet {
 
-// These are never claimed behind other messages. A handler can cancel the timer of a tick. It can also fail or unstash
-// messages, and what the claim then returns must come before the end of the actor. It can also create a child.
+// These are never checked out behind other messages. A handler can cancel the timer of a tick. It can also fail or
+// unstash messages, and what the checkout then returns must come before the end of the actor. It can also create a
+// child.
 static bool next_comes_alone(const Cell &cell) {
-    const Envelope *next = cell.backlog() ? nullptr : cell.inbox().peek();
+    const Envelope *next = cell.locked_mailbox() ? nullptr : cell.inbox().peek();
     if (!next) {
         return true;  // such a message can arrive at this moment
     }
@@ -30,7 +31,8 @@ static bool comes_last(const Cell &cell, const Envelope &message) {
            (cold && cold->timers && cold->timers->ticked());
 }
 
-// The watch ended when Terminated was claimed, but the actor has not seen it. Its subject ignores the system message.
+// The watch ended when Terminated was checked out, but the actor has not seen it. Its subject ignores the system
+// message.
 static void watch_again(Cell &cell, const Envelope &terminated) {
     patiently([&] {
         cell.watches().get().watch(*hold(terminated.sender()),
@@ -43,8 +45,8 @@ static bool may_run_direct_messages(const Cell &cell) {
     return cell.polled()->has_direct() && lifecycle.is_running() && lifecycle.signal() == ActorLifecycle::Signal::none;
 }
 
-static void add_to_claim(Cell &cell, Envelope *message) {
-    patiently([&] { cell.polled()->claim()->add(message); });
+static void add_to_checkout(Cell &cell, Envelope *message) {
+    patiently([&] { cell.polled()->checkout()->add(message); });
     if (HandlerObserver *observer = handler_observer_of(cell)) {
         observer->begins(*message);
     }
@@ -54,79 +56,79 @@ static void add_to_claim(Cell &cell, Envelope *message) {
 }
 
 // Adds the further messages of a batch. None follows the message of a timer, or a signal.
-static void fill_batch(Cell &cell, const std::vector<Envelope *> &claimed) {
+static void fill_batch(Cell &cell, const std::vector<Envelope *> &taken) {
     const ColdState &cold = cell.state().cold();
-    while (claimed.size() < static_cast<size_t>(cell.props().batch_size) && !(cold.timers && cold.timers->ticked())) {
-        Envelope *next = take_for_batch(cell, claimed.front()->type());
+    while (taken.size() < static_cast<size_t>(cell.props().batch_size) && !(cold.timers && cold.timers->ticked())) {
+        Envelope *next = take_for_batch(cell, taken.front()->type());
         if (!next) {
             return;
         }
-        add_to_claim(cell, next);
+        add_to_checkout(cell, next);
     }
 }
 
 bool begin_polled_turn(Cell &cell, size_t most) {
     constexpr size_t kMaxBytes = size_t{1024} * 1024;  // that are copied at a time, apart from the last message
-    PolledClaim &claim = cell.polled()->begin_claim(cell);
+    Checkout &checkout = cell.polled()->begin_checkout(cell);
     cell.polled()->direct().clear(DirectState::kInterrupted);
-    most = claim.begin(most, cell.system().clock().mono());
+    most = checkout.begin(most, cell.system().clock().mono());
     for (size_t bytes = 0; Envelope *message = take_next_message(cell);) {
-        add_to_claim(cell, message);
+        add_to_checkout(cell, message);
         if (cell.props().batch_size > 1) {
-            fill_batch(cell, claim.messages());
+            fill_batch(cell, checkout.messages());
             break;
         }
         bytes += message->payload().size();
-        if (claim.messages().size() >= most || bytes >= kMaxBytes || comes_last(cell, *message) ||
+        if (checkout.messages().size() >= most || bytes >= kMaxBytes || comes_last(cell, *message) ||
             next_comes_alone(cell)) {
             break;
         }
     }
-    if (!claim.messages().empty()) {
+    if (!checkout.messages().empty()) {
         return true;
     }
     if (may_run_direct_messages(cell)) {
         if (cell.allows_handlers()) {
             return true;
         }
-        nudge_later(cell);
+        wake_later(cell);
     }
-    cell.polled()->end_claim();
+    cell.polled()->end_checkout();
     end_turn(cell);
     return false;
 }
 
-void complete_polled_claim(Cell &cell, size_t handled, Code code, std::string_view text) {
-    PolledClaim &claim = *cell.polled()->claim();
-    const std::vector<Envelope *> &claimed = claim.messages();
-    if (claimed.empty()) {
-        if (claim.barrier() && handled > 0) {
-            claim.barrier()->clear_arrival();  // all earlier direct messages are handled
+void complete_checkout(Cell &cell, size_t handled, Code code, std::string_view text) {
+    Checkout &checkout = *cell.polled()->checkout();
+    const std::vector<Envelope *> &taken = checkout.messages();
+    if (taken.empty()) {
+        if (checkout.barrier() && handled > 0) {
+            checkout.barrier()->clear_arrival();  // all earlier direct messages are handled
         }
-        cell.polled()->end_claim();
+        cell.polled()->end_checkout();
         if (code != Code::OK) {
             LifecycleDriver(cell).fail(code, text.empty() ? code_text(code) : text, FailedAt::work);
         }
         return;
     }
     if (OutputGate *gate = cell.output_gate();
-        gate && handled == 0 && code == Code::OK && !is_lifecycle_signal(claimed[0]->type())) {
+        gate && handled == 0 && code == Code::OK && !is_lifecycle_signal(taken[0]->type())) {
         handled = gate->owns_message() ? 1 : 0;  // that one goes back to the gate, and not to the mailbox
         gate->withdraw();
     }
-    const size_t ended = std::min(handled + (code == Code::OK ? 0 : 1), claimed.size());
+    const size_t ended = std::min(handled + (code == Code::OK ? 0 : 1), taken.size());
     if (const ColdState *cold = cell.state().cold_if_any(); cold && cold->timers) {
         cold->timers->handled();
     }
-    for (size_t i = ended; i < claimed.size(); ++i) {
-        if (claimed[i]->type() == types::terminated) {
-            watch_again(cell, *claimed[i]);
+    for (size_t i = ended; i < taken.size(); ++i) {
+        if (taken[i]->type() == types::terminated) {
+            watch_again(cell, *taken[i]);
         }
     }
-    const bool returns_signal = ended < claimed.size() && is_lifecycle_signal(claimed.back()->type());
-    Envelope *signal = returns_signal ? claim.take_last() : nullptr;
-    const std::vector<Envelope *> messages = claim.end(ended, cell.system().clock().mono());
-    cell.polled()->end_claim();
+    const bool returns_signal = ended < taken.size() && is_lifecycle_signal(taken.back()->type());
+    Envelope *signal = returns_signal ? checkout.take_last() : nullptr;
+    const std::vector<Envelope *> messages = checkout.end(ended, cell.system().clock().mono());
+    cell.polled()->end_checkout();
     if (signal) {
         LifecycleDriver(cell).return_signal(signal);
     }
@@ -139,7 +141,7 @@ void complete_polled_claim(Cell &cell, size_t handled, Code code, std::string_vi
     }
 }
 
-bool may_lend_turn(Cell &cell) {
+bool may_delegate_turn(Cell &cell) {
     Inbox &inbox = cell.inbox();
     return may_run_direct_messages(cell) && !inbox.has_system_messages() && inbox.set_aside().empty() &&
            !inbox.mailbox().front();

@@ -128,9 +128,9 @@ Result<Ptr<Cell>> Spawner::create(Cell &parent, Ptr<const Props> props, ActorNam
     }
     Ptr<Cell> cell;
     (void)if_memory_allows([&] {
-        const Place place = system_.monitor().place_of_child(parent, name, *props);
+        const MonitorTag tag = system_.monitor().tag_of_child(parent, name, *props);
         cell = make_counted<Cell>(system_, &parent, std::move(name), *props, *runs, mailbox.value());
-        cell->state().set_place(place);
+        cell->state().set_tag(tag);
         (void)polled.release();
         Status joined = props->polled ? props->polled->add(*cell) : Status();
         added = joined.ok() ? parent.tree().family().add(*cell) : std::move(joined);

@@ -14,7 +14,7 @@ namespace {
 
 constexpr size_t kKiB = 1024;
 constexpr size_t kMiB = 1024 * kKiB;
-constexpr size_t kCountError = 8 * kCountStep;  // of the threads of a test
+constexpr size_t kCountError = 8 * kCountBlock;  // of the threads of a test
 
 class HeavyMessages : public ActorTest {
   protected:

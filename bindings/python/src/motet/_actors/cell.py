@@ -134,7 +134,7 @@ class Cell(_native.CellBase):
     def cancel(self) -> None:
         """Cancels the waiting handler, because another node may have taken over the work of this actor."""
         if waiting := self.scheduler.waiting.get(self):
-            reason = "this node has lost the right to act for the cluster while the message was handled"
+            reason = "this node has lost its quorum lease while the message was handled"
             if (step := waiting[2]._step) is not None:
                 step.drop(reason)
             # A task that is cancelled before its first step would never complete the actor.

@@ -349,7 +349,7 @@ final class Cell implements Runnable {
     }
 
     private Next handle(Slice slice, DirectMessage direct, Throwable rejection) {
-        if (slice.direct.isFenced && Motet.direct_may_act(context.self().handle()) == 0) {
+        if (slice.direct.isFenced && Motet.direct_holds_lease(context.self().handle()) == 0) {
             return Next.COMPLETE;
         }
         slice.hadDirectMessage = true;

@@ -1,4 +1,4 @@
-// PolledClaim holds the messages of one actor that a polled dispatcher has given to another language. It is the record
+// Checkout holds the messages of one actor that a polled dispatcher has given to another language. It is the record
 // of a turn that polled_turn.h has begun and not yet completed. Knows: envelopes, how long the handlers took. Must
 // never know: how a message is handled.
 #pragma once
@@ -9,13 +9,13 @@
 
 namespace motet {
 
-class PolledClaim final : public Pooled {
+class Checkout final : public Pooled {
   public:
     static constexpr size_t kMax = 64;  // messages
 
-    // limit: that of the last claim of the actor.
-    PolledClaim(Cell &owner, size_t limit) : owner_(owner), limit_(limit) {}
-    ~PolledClaim();
+    // limit: that of the last checkout of the actor.
+    Checkout(Cell &owner, size_t limit) : owner_(owner), limit_(limit) {}
+    ~Checkout();
 
     const std::vector<Envelope *> &messages() const { return messages_; }
 
@@ -24,7 +24,7 @@ class PolledClaim final : public Pooled {
     Nanos begun_at() const { return begun_at_; }
     size_t limit() const { return limit_; }
 
-    // A claim without messages gives the turn to the language, for its direct messages up to a barrier: the next
+    // A checkout without messages gives the turn to the language, for its direct messages up to a barrier: the next
     // message in the inbox, which the engine handles itself. nullptr: there is none.
     Envelope *barrier() const { return barrier_; }
     void set_barrier(Envelope *barrier) { barrier_ = barrier; }
@@ -35,10 +35,11 @@ class PolledClaim final : public Pooled {
     // Messages behind the first one still count as waiting in the inbox.
     void add(Envelope *message);
 
-    // Takes the messages that a handler has unstashed. They go before the claimed messages that are not handled.
+    // Takes the messages that a handler has unstashed. They go before the messages of the checkout that are not
+    // handled.
     void keep_unstashed(EnvelopeList &messages);
 
-    // Takes the last message out of the claim.
+    // Takes the last message out of the checkout.
     Envelope *take_last();
 
     // Puts all but the first ended messages back into the inbox, and returns these first ones.
@@ -53,10 +54,10 @@ class PolledClaim final : public Pooled {
     size_t limit_;
 };
 
-// Returns the claim of an actor if it has messages, and nullptr otherwise.
-inline PolledClaim *open_claim(const Cell &cell) {
-    PolledClaim *claim = cell.polled() ? cell.polled()->claim() : nullptr;
-    return claim && !claim->messages().empty() ? claim : nullptr;
+// Returns the checkout of an actor if it has messages, and nullptr otherwise.
+inline Checkout *open_checkout(const Cell &cell) {
+    Checkout *checkout = cell.polled() ? cell.polled()->checkout() : nullptr;
+    return checkout && !checkout->messages().empty() ? checkout : nullptr;
 }
 
 }  // namespace motet

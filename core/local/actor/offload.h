@@ -1,5 +1,5 @@
-// A Delegate runs the handlers of an actor outside of this system. The actor only passes its messages on, and they wait
-// in its mailbox until the delegate accepts them. So it is the input gate of the actor. Routers and the close of a
+// An Offload runs the handlers of an actor outside of this system. The actor only passes its messages on, and they wait
+// in its mailbox until the offload accepts them. So it is the input gate of the actor. Routers and the close of a
 // system see the unfinished work through this interface, and must never know where the work is done.
 #pragma once
 
@@ -11,7 +11,7 @@
 namespace motet {
 
 // Any thread can call these functions. The const ones take no lock.
-class Delegate : public InputGate {
+class Offload : public InputGate {
   public:
     enum class State : uint8_t {
         running,
@@ -30,10 +30,10 @@ class Delegate : public InputGate {
     virtual bool accepts() const = 0;
     bool allows_handlers() const final { return accepts(); }
 
-    // Sets the function that is called, on any thread, after the delegate has begun to accept messages. Empty: none.
+    // Sets the function that is called, on any thread, after the offload has begun to accept messages. Empty: none.
     virtual void on_accepting(std::function<void()> listener) = 0;
 
-    // The actor will stop when it has caught up with its messages; see CatchUp. From now on, the delegate accepts a
+    // The actor will stop when it has caught up with its messages; see CatchUp. From now on, the offload accepts a
     // message only if none is unfinished. It stops the actor if it cannot run soon.
     virtual void catch_up() = 0;
 };

@@ -1,6 +1,6 @@
-// Backlog is the queue of an actor whose mailbox is not plain: it has priorities, or another overflow policy than to
-// refuse the newest message. It needs a lock, which plain mailboxes avoid.
-// Knows: envelopes, an order, a limit. Must never know: the thread that runs the actor.
+// LockedMailbox is the queue of an actor whose mailbox is not plain: it has priorities, or another overflow policy than
+// to refuse the newest message. It needs a lock, which plain mailboxes avoid. Knows: envelopes, an order, a limit. Must
+// never know: the thread that runs the actor.
 #pragma once
 
 #include <map>
@@ -38,10 +38,10 @@ constexpr bool passes_heavy_messages(size_t size, int64_t waiting, int64_t limit
     return size < kHeavy && waiting < limit / int64_t{kHeavy};
 }
 
-class Backlog : public Pooled {
+class LockedMailbox : public Pooled {
   public:
-    explicit Backlog(MailboxSettings settings);
-    ~Backlog();
+    explicit LockedMailbox(MailboxSettings settings);
+    ~LockedMailbox();
 
     const MailboxSettings &settings() const { return settings_; }
 

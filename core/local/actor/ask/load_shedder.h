@@ -1,11 +1,12 @@
-// Margin is the time that an ask must have left, so that an overloaded actor still begins it.
+// LoadShedder keeps an overloaded actor at the asks that it can still finish. It begins only those that have a margin
+// of time left.
 //
 // Under overload, the oldest ask that waits is always about to time out. An actor that begins it works for a reply that
-// comes too late, and so does it for the next one. A margin keeps the actor at asks that it can finish.
+// comes too late, and so does it for the next one.
 //
-// It grows when an ask that has waited is begun and times out, and then fades. So it is 0 unless the actor has lately
-// missed a deadline. It applies to asks that have waited for half of their time. After several misses without a quick
-// answer in between, the handler seems to need more than the other half. Then it applies from an eighth on.
+// The margin grows when an ask that has waited is begun and times out, and then fades. So it is 0 unless the actor has
+// lately missed a deadline. It applies to asks that have waited for half of their time. After several misses without a
+// quick answer in between, the handler seems to need more than the other half. Then it applies from an eighth on.
 //
 // Knows: times. Must never know: asks.
 #pragma once
@@ -18,7 +19,7 @@
 namespace motet {
 
 // Any thread. Concurrent changes can be lost, which only delays the adaptation.
-class Margin {
+class LoadShedder {
   public:
     // An ask at the moment in which an actor can begin it.
     struct Attempt {

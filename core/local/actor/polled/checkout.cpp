@@ -1,10 +1,10 @@
-#include "core/local/actor/polled/polled_claim.h"
+#include "core/local/actor/polled/checkout.h"
 
 #include <algorithm>
 
 namespace motet {
 
-PolledClaim::~PolledClaim() {
+Checkout::~Checkout() {
     for (Envelope *message : messages_) {
         message->destroy();
     }
@@ -13,33 +13,33 @@ PolledClaim::~PolledClaim() {
     }
 }
 
-size_t PolledClaim::begin(size_t most, Nanos now) {
+size_t Checkout::begin(size_t most, Nanos now) {
     begun_at_ = now;
     most = std::min(most, limit_);
     patiently([&] { messages_.reserve(most); });
     return most;
 }
 
-void PolledClaim::add(Envelope *message) {
+void Checkout::add(Envelope *message) {
     messages_.push_back(message);
     if (messages_.size() > 1) {
         owner_.inbox().count_returned(*message);
     }
 }
 
-void PolledClaim::keep_unstashed(EnvelopeList &messages) {
+void Checkout::keep_unstashed(EnvelopeList &messages) {
     while (Envelope *message = messages.pop_front()) {
         unstashed_.push_back(message);
     }
 }
 
-Envelope *PolledClaim::take_last() {
+Envelope *Checkout::take_last() {
     Envelope *last = messages_.back();
     messages_.pop_back();
     return last;
 }
 
-std::vector<Envelope *> PolledClaim::end(size_t ended, Nanos now) {
+std::vector<Envelope *> Checkout::end(size_t ended, Nanos now) {
     constexpr Nanos kSoon = 5 * kMillisecond;  // the thread that runs the handlers must have time for other actors
     const Nanos each = (now - begun_at_) / std::max(Nanos{1}, static_cast<Nanos>(ended)) + 1;
     limit_ = std::clamp<size_t>(kSoon / each, 1, std::min(2 * limit_, kMax));

@@ -1,4 +1,4 @@
-// Place is what the monitor knows about an actor. It is fixed at the spawn, so any thread can read it.
+// MonitorTag is what the monitor knows about an actor. It is fixed at the spawn, so any thread can read it.
 // Knows: a few values. Must never know: their use.
 #pragma once
 
@@ -9,7 +9,7 @@ namespace motet {
 // The number of a group of actors; see Groups. 0: none, as for the actors of the engine below /system.
 using Group = uint8_t;
 
-struct Place {
+struct MonitorTag {
     Group group = 0;
     bool is_metered : 1 = false;    // a program has written its handlers
     bool is_entity : 1 = false;     // it belongs to a key

@@ -1,4 +1,4 @@
-#include "core/local/actor/ask/margin.h"
+#include "core/local/actor/ask/load_shedder.h"
 
 #include <algorithm>
 
@@ -11,22 +11,22 @@ static constexpr Nanos kLongestMargin = 3600 * kSecond;
 // the actor works in vain for a few percent of its time.
 static Nanos fading_time(Nanos margin) { return kSecond + 64 * std::min(margin, kLongestMargin); }
 
-Nanos Margin::value(Nanos now) const {
+Nanos LoadShedder::value(Nanos now) const {
     const Nanos margin = margin_.load();
     const double faded = static_cast<double>(now - missed_at_.load()) / static_cast<double>(fading_time(margin));
     return static_cast<Nanos>(static_cast<double>(margin) * std::clamp(1 - faded, 0.0, 1.0));
 }
 
-bool Margin::applies_to(const Attempt &attempt) const {
+bool LoadShedder::applies_to(const Attempt &attempt) const {
     return attempt.waited >= (misses_.load() < kSeveralMisses ? attempt.left : attempt.left / 7);
 }
 
-bool Margin::admits(const Attempt &attempt, Nanos now) const {
+bool LoadShedder::admits(const Attempt &attempt, Nanos now) const {
     return what_.load() != attempt.what || !applies_to(attempt) || attempt.left >= value(now);
 }
 
 // The next ask must have twice as much time left, or have waited half as long.
-void Margin::missed(const Attempt &attempt, Nanos now) {
+void LoadShedder::missed(const Attempt &attempt, Nanos now) {
     const bool is_known = what_.exchange(attempt.what) == attempt.what;
     const bool is_recent = is_known && now - missed_at_.load() < fading_time(attempt.left);
     misses_.store(is_recent ? std::min(misses_.load() + 1, kSeveralMisses) : 1);
@@ -35,7 +35,7 @@ void Margin::missed(const Attempt &attempt, Nanos now) {
     missed_at_.store(now);
 }
 
-void Margin::answered(const Attempt &attempt, Nanos took) {
+void LoadShedder::answered(const Attempt &attempt, Nanos took) {
     if (what_.load() == attempt.what && took < (attempt.waited + attempt.left) / 4) {
         misses_.store(0);
     }

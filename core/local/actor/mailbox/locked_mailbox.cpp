@@ -1,4 +1,4 @@
-#include "core/local/actor/mailbox/backlog.h"
+#include "core/local/actor/mailbox/locked_mailbox.h"
 
 #include <mutex>
 
@@ -6,14 +6,14 @@
 
 namespace motet {
 
-Backlog::Backlog(MailboxSettings settings) : settings_(std::move(settings)) {
+LockedMailbox::LockedMailbox(MailboxSettings settings) : settings_(std::move(settings)) {
     levels_[0];
     for (const auto &[type, level] : settings_.priorities) {
         levels_[level];
     }
 }
 
-Backlog::~Backlog() {
+LockedMailbox::~LockedMailbox() {
     EnvelopeList left;
     close(left);
     while (Envelope *envelope = left.pop_front()) {
@@ -23,7 +23,7 @@ Backlog::~Backlog() {
 
 static int64_t bytes_of(const Envelope &envelope) { return static_cast<int64_t>(envelope.payload().size()); }
 
-EnvelopeList &Backlog::level_of(const Envelope &envelope) {
+EnvelopeList &LockedMailbox::level_of(const Envelope &envelope) {
     auto found = settings_.priorities.find(is_poison(envelope.type()) ? types::poison_pill : envelope.type());
     if (found != settings_.priorities.end()) {
         return levels_.find(found->second)->second;
@@ -33,21 +33,21 @@ EnvelopeList &Backlog::level_of(const Envelope &envelope) {
     return comes_last ? levels_.rbegin()->second : levels_.find(0)->second;
 }
 
-bool Backlog::is_writable(size_t size) const {
+bool LockedMailbox::is_writable(size_t size) const {
     const std::lock_guard lock(lock_);
     return settings_.overflow == Overflow::drop_oldest || fits(size);
 }
 
-bool Backlog::has_bytes_for(size_t size) const {
+bool LockedMailbox::has_bytes_for(size_t size) const {
     return bytes_ < settings_.size || passes_heavy_messages(size, waiting_, settings_.size);
 }
 
-bool Backlog::fits(size_t size) const {
+bool LockedMailbox::fits(size_t size) const {
     const bool full = settings_.capacity > 0 && waiting_ >= settings_.capacity;
     return !full && has_bytes_for(size);
 }
 
-Backlog::Pushed Backlog::push(Envelope *envelope) {
+LockedMailbox::Pushed LockedMailbox::push(Envelope *envelope) {
     std::lock_guard lock(lock_);
     Pushed result;
     if (closed_) {
@@ -74,7 +74,7 @@ Backlog::Pushed Backlog::push(Envelope *envelope) {
     return result;
 }
 
-void Backlog::append(Envelope *envelope) {
+void LockedMailbox::append(Envelope *envelope) {
     std::lock_guard lock(lock_);
     if (closed_) {
         envelope->destroy();
@@ -83,14 +83,14 @@ void Backlog::append(Envelope *envelope) {
     put(envelope);
 }
 
-void Backlog::put(Envelope *envelope) {
+void LockedMailbox::put(Envelope *envelope) {
     level_of(*envelope).push_back(envelope);
     ++waiting_;
     bytes_ += bytes_of(*envelope);
 }
 
 // Takes the oldest message of the highest priority (first), or of the lowest.
-Envelope *Backlog::pop_from(bool first) {
+Envelope *LockedMailbox::pop_from(bool first) {
     auto step = [this](auto begin, auto end) MOTET_REQUIRES(lock_) -> Envelope * {
         for (auto level = begin; level != end; ++level) {
             if (Envelope *envelope = level->second.pop_front()) {
@@ -104,7 +104,7 @@ Envelope *Backlog::pop_from(bool first) {
     return first ? step(levels_.begin(), levels_.end()) : step(levels_.rbegin(), levels_.rend());
 }
 
-Envelope *Backlog::pop() {
+Envelope *LockedMailbox::pop() {
     std::lock_guard lock(lock_);
     Envelope *envelope = pop_from(true);
     taken_ += envelope ? 1 : 0;
@@ -114,7 +114,7 @@ Envelope *Backlog::pop() {
     return envelope;
 }
 
-void Backlog::close(EnvelopeList &left) {
+void LockedMailbox::close(EnvelopeList &left) {
     std::lock_guard lock(lock_);
     closed_ = true;
     while (Envelope *envelope = pop_from(true)) {
@@ -122,17 +122,17 @@ void Backlog::close(EnvelopeList &left) {
     }
 }
 
-int64_t Backlog::bytes() const {
+int64_t LockedMailbox::bytes() const {
     std::lock_guard lock(lock_);
     return bytes_;
 }
 
-int64_t Backlog::waiting() const {
+int64_t LockedMailbox::waiting() const {
     std::lock_guard lock(lock_);
     return waiting_;
 }
 
-int64_t Backlog::taken() const {
+int64_t LockedMailbox::taken() const {
     std::lock_guard lock(lock_);
     return taken_;
 }
