@@ -91,7 +91,8 @@ def scraped(contest, build, turns, seconds, other):
 
 
 def metrics(build, turns, seconds, other):
-    """Yields a line for each contest, and then the figure. other: the name and the Build of a commit, which is then the yardstick."""
+    """Yields a line for each contest, and then the figure. other: the name and the Build of a commit, which is then the
+    yardstick."""
     results = []
     for name in SCRAPED:
         rate, ratio = scraped(contests.CONTESTS[name], build, turns, seconds, other)

@@ -1,8 +1,8 @@
 """Contests: figures for which a program of Motet and a yardstick run the same scenario, each in its own process.
 
-Both programs stay alive and measure in turns. A program reads lines "SCENARIO SECONDS", prints one number for each, and ends
-with its input. A scenario between two processes starts the program twice. With the argument "serve" it prints its address.
-The second process gets that address as its argument.
+Both programs stay alive and measure in turns. A program reads lines "SCENARIO SECONDS", prints one number for each, and
+ends with its input. A scenario between two processes starts the program twice. With the argument "serve" it prints its
+address. The second process gets that address as its argument.
 """
 
 import contextlib
@@ -11,7 +11,7 @@ import functools
 import os
 import statistics
 import subprocess
-from typing import Callable
+from collections.abc import Callable
 
 from . import programs
 
@@ -139,7 +139,8 @@ class Process:
 
 
 class Side:
-    """The processes of one program that run a scenario, warmed up. variables: for the environment of the one that measures."""
+    """The processes of one program that run a scenario, warmed up. variables: for the environment of the one that
+    measures."""
 
     def __init__(self, command, scenario, variables=None):
         self.scenario = scenario
@@ -190,7 +191,8 @@ class Arena:
         return values
 
     def figure(self, name, build, turns, seconds, other=None):
-        """Returns the line of a figure. other: the name and the Build of a commit, which then replaces the yardstick."""
+        """Returns the line of a figure. other: the name and the Build of a commit, which then replaces the
+        yardstick."""
         contest = CONTESTS[name]
         entries = [(command_of(contest.program, build), contest.scenario)]
         if other:

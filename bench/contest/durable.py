@@ -1,4 +1,5 @@
-"""Durable actors, beside programs that commit each save. Each program gets the URL of an empty store as its argument."""
+"""Durable actors, beside programs that commit each save. Each program gets the URL of an empty store as its
+argument."""
 
 import contextlib
 import functools
@@ -45,7 +46,7 @@ def measure(contest, store, build, turns, seconds, other):
     with store() as urls, contextlib.ExitStack() as processes:
         sides = [
             processes.enter_context(contextlib.closing(contests.Side([*command, url], scenario)))
-            for (command, scenario), url in zip((ours, theirs), urls)
+            for (command, scenario), url in zip((ours, theirs), urls, strict=True)
         ]
         value, ratio = console.in_turns(
             *(functools.partial(side.measure, max(seconds, LEAST_TURN)) for side in sides), turns or 5

@@ -1,7 +1,8 @@
 import asyncio
 
-import motet
 import numpy
+
+import motet
 
 
 @motet.message("model.Image")

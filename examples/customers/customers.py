@@ -1,4 +1,5 @@
 import asyncio
+
 import motet
 
 
@@ -13,8 +14,7 @@ def customer(context, visit):
 
 
 with motet.System({"remote.port": 2551}) as system:
-    system.spawn(
-        motet.partitions(motet.durable(customer), 10, key="customer", entities=True), "customers"
-    )
+    customers = motet.partitions(motet.durable(customer), 10, key="customer", entities=True)
+    system.spawn(customers, "customers")
     system.cluster.join(system.address)
     asyncio.run(system.run_until_terminated())

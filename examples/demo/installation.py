@@ -1,4 +1,5 @@
-"""Puts the parts of Motet in one folder, from a build or from packages. The programs of the demo see no difference:
+"""Puts the parts of Motet in one folder, from a build or from packages. The programs of the demo
+see no difference:
 
 include/, lib/   headers and library for C and C++
 python/          the Python package
@@ -6,7 +7,6 @@ java/            the jar
 go/              the Go module
 """
 
-import pathlib
 import platform
 import shutil
 import sys

@@ -1,6 +1,8 @@
-"""Runs the demo: one cluster of programs in C, C++, Python, Java and Go, which continues after the loss of a member.
+"""Runs the demo: one cluster of programs in C, C++, Python, Java and Go, which continues after the
+loss of a member.
 
-main.py [--build FOLDER | --installed [FOLDER]] [--text FILE] [--rate JOBS_A_SECOND] [--window JOBS] [--kill BACKEND] [--logs FOLDER]
+main.py [--build FOLDER | --installed [FOLDER]] [--text FILE] [--rate JOBS_A_SECOND] [--window JOBS]
+[--kill BACKEND] [--logs FOLDER]
         [--picture FILE | --stay]
 """
 
@@ -81,7 +83,10 @@ def arguments():
     parser.add_argument(
         "--logs",
         type=pathlib.Path,
-        help="where logs, events, results and traces are written (default: demo/run in the build folder)",
+        help=(
+            "where logs, events, results and traces are written (default: demo/run in the "
+            "build folder)"
+        ),
     )
     ending = parser.add_mutually_exclusive_group()
     ending.add_argument("--picture", type=pathlib.Path, help="also draw the run, as SVG")
@@ -125,7 +130,8 @@ def main():
             )
         backends = [name for key, name in picture.NAMES.items() if key in programs]
         print(
-            f"A seed and a frontend in C, backends in {', '.join(backends)}; the {chosen.kill} backend is killed half-way."
+            f"A seed and a frontend in C, backends in {', '.join(backends)}; the "
+            f"{chosen.kill} backend is killed half-way."
         )
         print(f"Everything they write is in {folder}.\n", flush=True)
         outcome = Scenario(
@@ -142,7 +148,8 @@ def main():
     if wrong:
         sys.exit(f"{len(wrong)} things did not hold.")
     print(
-        f"All held: every line once and right, the death noticed and repaired, the trace whole. {outcome.seconds:.1f} s."
+        "All held: every line once and right, the death noticed and repaired, the trace "
+        f"whole. {outcome.seconds:.1f} s."
     )
 
 

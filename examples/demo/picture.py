@@ -1,4 +1,5 @@
-"""Draws a run of the demo as SVG: the lines that each language handles over time, and the events of the killed member."""
+"""Draws a run of the demo as SVG: the lines that each language handles over time, and the events of
+the killed member."""
 
 import collections
 
@@ -27,7 +28,7 @@ def draw(outcome):
     begin, end = min(span.start for span in spans) / 1e9, max(span.end for span in spans) / 1e9
     columns = int((end - begin) / STEP) + 1
     done = rates(spans, begin, columns)
-    top = max(map(sum, zip(*done.values())))
+    top = max(map(sum, zip(*done.values(), strict=True)))
 
     def x(seconds):
         return LEFT + seconds * (WIDTH - LEFT - 12) / (columns * STEP)
@@ -39,7 +40,8 @@ def draw(outcome):
     marks[f"{NAMES[outcome.killed.language]} node killed"] = outcome.killed_at
     marks["its replacement is ready"] = outcome.replacement.find("ready ")[0]
     parts = [
-        f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {WIDTH} {HEIGHT}" font-family="sans-serif" font-size="12">',
+        f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {WIDTH} {HEIGHT}" '
+        'font-family="sans-serif" font-size="12">',
         f'<rect width="{WIDTH}" height="{HEIGHT}" fill="white"/>',
     ]
     base = [0.0] * columns
@@ -48,23 +50,27 @@ def draw(outcome):
             if value:
                 upper = y(base[column] + value)
                 parts.append(
-                    f'<rect x="{x(column * STEP):.1f}" y="{upper:.1f}" width="{x(STEP) - x(0) - 1:.1f}" '
+                    f'<rect x="{x(column * STEP):.1f}" y="{upper:.1f}" '
+                    f'width="{x(STEP) - x(0) - 1:.1f}" '
                     f'height="{y(base[column]) - upper:.1f}" fill="{COLORS[language]}"/>'
                 )
             base[column] += value
         parts.append(
-            f'<rect x="{LEFT + 90 * number}" y="10" width="12" height="12" fill="{COLORS[language]}"/>'
+            f'<rect x="{LEFT + 90 * number}" y="10" width="12" height="12" '
+            f'fill="{COLORS[language]}"/>'
             f'<text x="{LEFT + 90 * number + 17}" y="20">{NAMES[language]}</text>'
         )
     for number, (text, when) in enumerate(marks.items()):
         place = x(when - begin)
         parts.append(
-            f'<path d="M{place:.1f} {TOP - 8}V{HEIGHT - BOTTOM}" stroke="black" stroke-dasharray="4 3"/>'
+            f'<path d="M{place:.1f} {TOP - 8}V{HEIGHT - BOTTOM}" stroke="black" '
+            'stroke-dasharray="4 3"/>'
             f'<text x="{place + 5:.1f}" y="{TOP + 4 + 16 * number}">{text}</text>'
         )
     for seconds in range(0, int(columns * STEP) + 1, 5):
         parts.append(
-            f'<text x="{x(seconds):.1f}" y="{HEIGHT - BOTTOM + 18}" text-anchor="middle">{seconds} s</text>'
+            f'<text x="{x(seconds):.1f}" y="{HEIGHT - BOTTOM + 18}" '
+            f'text-anchor="middle">{seconds} s</text>'
         )
     parts.append(
         f'<text x="{LEFT - 6}" y="{y(top) + 4:.1f}" text-anchor="end">{top:.0f}</text>'

@@ -12,7 +12,8 @@ class Failed(Exception):
 
 
 class Process:
-    """A program of the cluster. Its standard output is kept. Standard error goes to <folder>/<name>.log."""
+    """A program of the cluster. Its standard output is kept. Standard error goes to
+    <folder>/<name>.log."""
 
     def __init__(self, name, language, command, environment, folder):
         self.name, self.language = name, language
@@ -41,14 +42,16 @@ class Process:
             self.changed.notify_all()
 
     def find(self, prefix):
-        """Returns the time and text of the first line that starts with prefix; None if there is none."""
+        """Returns the time and text of the first line that starts with prefix; None if there is
+        none."""
         with self.changed:
             return next(
                 ((when, line) for when, line in self.lines if line.startswith(prefix)), None
             )
 
     def wait(self, prefix, seconds):
-        """Waits for a line that starts with prefix. Returns its time and the text after the prefix."""
+        """Waits for a line that starts with prefix. Returns its time and the text after the
+        prefix."""
         deadline = time.monotonic() + seconds
         while True:
             found = self.find(prefix)

@@ -37,7 +37,7 @@ def check_tools():
     """Raises BuildFailed if the machine lacks a tool of the languages."""
     tools = {"cc": "a C compiler", "javac": "JDK 17 or later", "go": "Go 1.19 or later"}
     missing = [name for tool, name in tools.items() if not shutil.which(tool)]
-    if sys.version_info < (3, 11):
+    if sys.version_info < (3, 11):  # noqa: UP036 - an older Python gets a clear message
         missing.append("Python 3.11 or later")
     if not importlib.util.find_spec("pip"):
         missing.append("pip for Python")
@@ -144,7 +144,8 @@ def build_go(folder, prefix):
     work.write_text(
         f"go 1.19\n\nuse {example}\n\nreplace motet.dev/motet => {(prefix / 'go').resolve()}\n"
     )
-    # Where the module contains no library, pkg-config finds the installed one. Go's cache notices another one only by CGO_LDFLAGS.
+    # Where the module contains no library, pkg-config finds the installed one. Go's cache notices
+    # another one only by CGO_LDFLAGS.
     environment = {
         "GOWORK": str(work),
         "PKG_CONFIG_PATH": f"{library}/pkgconfig",

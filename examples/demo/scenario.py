@@ -1,4 +1,5 @@
-"""Runs the cluster example: backends in four languages do the jobs of a frontend, and one of them is killed halfway."""
+"""Runs the cluster example: backends in four languages do the jobs of a frontend, and one of them
+is killed halfway."""
 
 import dataclasses
 import json
@@ -12,7 +13,8 @@ SETTINGS = {
     "remote.host": "127.0.0.1",
     "remote.port": "0",
     "log.level": "warning",
-    # On one machine, a crash can be detected earlier than with the defaults, which are for real networks.
+    # On one machine, a crash can be detected earlier than with the defaults, which are for real
+    # networks.
     "cluster.heartbeat-interval": "250ms",
     "cluster.failure-detector.acceptable-pause": "1500ms",
     "cluster.failure-detector.expected-response": "250ms",
@@ -20,7 +22,8 @@ SETTINGS = {
     "cluster.seed-contact-timeout": "1s",
     "trace.export": "file",
 }
-# Long, because a busy machine needs many seconds to start a JVM. Without a failure, no wait takes this long.
+# Long, because a busy machine needs many seconds to start a JVM. Without a failure, no wait takes
+# this long.
 PATIENCE = 60
 FREEZE = 0.3
 
@@ -150,7 +153,8 @@ class Scenario:
         replacement = self.start(f"{self.kill}-2", self.kill, "backend", seed)
         self.address(replacement)
 
-        # The frontend ends by itself when all lines are done, the last job has returned, and the killed backend is removed.
+        # The frontend ends by itself when all lines are done, the last job has returned, and the
+        # killed backend is removed.
         self.members["frontend"].wait_end(PATIENCE + len(jobs) / self.rate)
         for name in ["seed", *backends]:
             if name != self.kill:

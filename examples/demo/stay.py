@@ -1,4 +1,5 @@
-"""Keeps the cluster of the demo working, so that the console can show it. A backend that ends is started again."""
+"""Keeps the cluster of the demo working, so that the console can show it. A backend that ends is
+started again."""
 
 import os
 import re
@@ -9,7 +10,8 @@ import time
 from process import Failed, Process
 from scenario import PATIENCE
 
-# Failures are detected as in production. No spans are written, because their file would grow without end.
+# Failures are detected as in production. No spans are written, because their file would grow
+# without end.
 SETTINGS = {
     "system.name": "Demo",
     "remote.host": "127.0.0.1",
@@ -89,7 +91,8 @@ class Stay:
         print(f"\nThe console:     {self.page()}")
         print(f"In a terminal:   {command} top --socket {socket}")
         print(
-            f"To see a fault:  kill -STOP {self.members[backends[-1]].child.pid}, and later kill -KILL"
+            f"To see a fault:  kill -STOP {self.members[backends[-1]].child.pid}, and "
+            "later kill -KILL"
         )
         print(f"The logs are in {self.folder}. Ctrl-C ends the cluster.", flush=True)
         while True:

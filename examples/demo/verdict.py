@@ -13,7 +13,7 @@ def of_event(outcome, name):
 def wrong_results(outcome):
     """Checks that each line has one result, which is equal to that of str.upper()."""
     times = collections.Counter(result["id"] for result in outcome.results)
-    for number, line in enumerate(outcome.text):
+    for number in range(len(outcome.text)):
         if times[number] != 1:
             yield f"line {number + 1} has {times[number]} results"
     for unknown in times.keys() - set(range(len(outcome.text))):
@@ -21,7 +21,10 @@ def wrong_results(outcome):
     for result in outcome.results:
         expected = outcome.text[result["id"]].upper() if result["id"] < len(outcome.text) else None
         if expected is not None and result["text"] != expected:
-            yield f"line {result['id'] + 1} from {result['language']}: got {result['text']!r}, expected {expected!r}"
+            yield (
+                f"line {result['id'] + 1} from {result['language']}: got {result['text']!r}, "
+                f"expected {expected!r}"
+            )
 
 
 def shares(outcome):
@@ -39,7 +42,8 @@ def missing_shares(outcome):
 
 
 def missing_reactions(outcome):
-    """Checks that every member has removed the killed backend, and that its jobs were sent to others."""
+    """Checks that every member has removed the killed backend, and that its jobs were sent to
+    others."""
     address = outcome.killed_address
     if not any(event["address"] == address for event in of_event(outcome, "terminated")):
         yield f"Terminated of {address} never reached the frontend"
@@ -69,7 +73,10 @@ def broken_trace(outcome):
     languages, ids = {span.language for span in spans}, {span.id for span in spans}
     roots = [span for span in spans if span.parent not in ids]
     if len(languages) < 3:
-        yield f"the relayed job's trace crossed {len(languages)} languages ({', '.join(sorted(languages))}), not 3"
+        yield (
+            f"the relayed job's trace crossed {len(languages)} languages "
+            f"({', '.join(sorted(languages))}), not 3"
+        )
     if len(roots) != 1 or roots[0].parent:
         yield f"the relayed job's trace has {len(roots)} spans without a parent, not the one root"
 
@@ -91,7 +98,10 @@ def failures(outcome):
 def table(rows):
     widths = [max(len(str(row[column])) for row in rows) for column in range(len(rows[0]))]
     return [
-        "  " + "  ".join(f"{str(cell):{width}}" for cell, width in zip(row, widths)).rstrip()
+        "  "
+        + "  ".join(
+            f"{str(cell):{width}}" for cell, width in zip(row, widths, strict=True)
+        ).rstrip()
         for row in rows
     ]
 
@@ -121,7 +131,8 @@ def kill_table(outcome):
     found.append(
         (
             outcome.killed_at,
-            f"SIGKILL to the {outcome.killed.language} backend {address}, after it was frozen for {FREEZE} s",
+            f"SIGKILL to the {outcome.killed.language} backend {address}, after it was frozen "
+            f"for {FREEZE} s",
         )
     )
     found += [

@@ -7,7 +7,8 @@ Span = collections.namedtuple("Span", "trace id parent name start end language")
 
 
 def read_spans(files):
-    """Returns all spans of the files. files: {path: language}. Skips an incomplete last line of a killed program."""
+    """Returns all spans of the files. files: {path: language}. Skips an incomplete last line of a
+    killed program."""
     spans = []
     for path, language in files.items():
         lines = path.read_text().split("\n") if path.exists() else []

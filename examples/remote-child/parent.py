@@ -1,4 +1,5 @@
-"""Creates an actor in Java on another node, and supervises it. The argument is the address that Host.java prints."""
+"""Creates an actor in Java on another node, and supervises it. The argument is the address that
+Host.java prints."""
 
 import asyncio
 import sys

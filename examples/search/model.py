@@ -1,13 +1,15 @@
-"""A pool of worker processes that turn texts into vectors. The node starts this file again for each worker, with the files of the model."""
+"""A pool of worker processes that turn texts into vectors. The node starts this file again for each
+worker, with the files of the model."""
 
 import asyncio
 import sys
 
-import motet
 import numpy
 import onnxruntime
 import tokenizers
 from huggingface_hub import hf_hub_download
+
+import motet
 
 
 @motet.message("search.Embed")

@@ -1,5 +1,6 @@
 #!/usr/bin/python3
-"""Builds and starts the search on this machine, and uploads the first paragraph of each page of Motet's docs. Ctrl-C ends it."""
+"""Builds and starts the search on this machine, and uploads the first paragraph of each page of
+Motet's docs. Ctrl-C ends it."""
 
 import argparse
 import contextlib
@@ -58,7 +59,8 @@ def build(motet):
 
 
 class Application:
-    """The processes. The web page has the given port, the console the next one, and the nodes the six after that."""
+    """The processes. The web page has the given port, the console the next one, and the nodes the
+    six after that."""
 
     def __init__(self, commands, folder, store, port):
         for number in range(port, port + 8):
@@ -109,7 +111,8 @@ class Application:
             process.wait()
 
     def request(self, method, path, **fields):
-        """Returns the status and the lines of the response. Repeats the request for up to five minutes while it fails."""
+        """Returns the status and the lines of the response. Repeats the request for up to five
+        minutes while it fails."""
         deadline = time.monotonic() + 300
         while time.monotonic() < deadline:
             try:
@@ -175,7 +178,8 @@ def main():
         for hit in application.request("GET", "/search", customer="motet", text=query)[1]:
             print(f"{query}  {hit['Score']:.2f}  {hit['ID']}")
         print(
-            f"Search at http://127.0.0.1:{options.port}, console at http://127.0.0.1:{options.port + 1}",
+            f"Search at http://127.0.0.1:{options.port}, console at "
+            f"http://127.0.0.1:{options.port + 1}",
             flush=True,
         )
         while True:

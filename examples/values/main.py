@@ -1,5 +1,5 @@
 import asyncio
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from decimal import Decimal
 
 import motet
@@ -18,7 +18,7 @@ async def main():
         shop.spawn(lambda context, payment: context.reply(payment), "echo")
         echo = office.ref(f"{shop.address}/user/echo")
 
-        sent = Payment(datetime.now(timezone.utc), Decimal("3.60"), ["bread", "milk"])
+        sent = Payment(datetime.now(UTC), Decimal("3.60"), ["bread", "milk"])
         back = await echo.ask(sent, timeout=60)
         print(back.amount, "for", len(back.items), "items")
 

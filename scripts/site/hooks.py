@@ -8,7 +8,6 @@ import re
 import textwrap
 
 from mkdocs.structure.files import File
-
 from pages import EXAMPLE, PROGRAMS, ROOT, links
 
 DOCS = ROOT / "docs"

@@ -14,7 +14,8 @@ PROGRAMS = [
     ("Go", "go", "main*.go"),
 ]
 
-# A Git host cannot include files. So a page has links to the programs, and a copy of one. The site replaces both with tabs.
+# A Git host cannot include files. So a page has links to the programs, and a copy of one. The site replaces both with
+# tabs.
 EXAMPLE = re.compile(
     r"^Source: \[C\+\+\]\(\.\./(?P<folder>examples/[\w-]+)/.*?\n\n```python\n(?P<copy>.*?)^```\n"
     r"(?=\nIt prints\n\n```text\n(?P<output>.*?)^```|)",

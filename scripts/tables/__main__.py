@@ -2,8 +2,22 @@
 
 import sys
 
-from tables import codes, core, cpp, documents, go, java, properties, python, routing_documents, routing_languages
-from tables import option_cpp, option_go, option_java, option_python
+from tables import (
+    codes,
+    core,
+    cpp,
+    documents,
+    go,
+    java,
+    option_cpp,
+    option_go,
+    option_java,
+    option_python,
+    properties,
+    python,
+    routing_documents,
+    routing_languages,
+)
 from tables.text import ROOT
 
 

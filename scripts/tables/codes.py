@@ -15,7 +15,7 @@ def codes():
 
 def c_header(rows):
     names = [f"MOTET_E_{name} ({number})" if number else "MOTET_OK 0" for name, number, _, _ in rows]
-    body = aligned([(f"#define {name}", f"/* {text} */") for name, (_, _, _, text) in zip(names, rows)])
+    body = aligned([(f"#define {name}", f"/* {text} */") for name, (_, _, _, text) in zip(names, rows, strict=True)])
     return f"""/* Status codes of Motet: 0 is success, every failure is negative.
  * {MARK}.
  */

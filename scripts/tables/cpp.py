@@ -74,7 +74,10 @@ def within(namespace, declarations):
 
 def consistency():
     members = aligned([(f"    {word},", f"// {meaning}") for word, meaning in types.CONSISTENCIES.items()], "  ")
-    return f"// {types.CONSISTENCY}\nenum class Consistency {{\n{members}\n}};\nMOTET_ENUM(Consistency, {', '.join(types.CONSISTENCIES)})\n"
+    return (
+        f"// {types.CONSISTENCY}\nenum class Consistency {{\n{members}\n}};\nMOTET_ENUM(Consistency, "
+        f"{', '.join(types.CONSISTENCIES)})\n"
+    )
 
 
 def declarations(messages):
@@ -111,7 +114,8 @@ def header(messages):
         if not message.internal and all(field.type in TYPES or field.type == "any" for field in message.fields)
     ]
     with_sender = types.by_namespace([message for message in messages if has_sender(message)])
-    return f"""// Signals and events: the messages that the engine itself sends to actors, and those that actors, routers and replicated
+    return f"""// Signals and events: the messages that the engine itself sends to actors, and those that actors, \
+routers and replicated
 // maps understand. {upper_first(mark("the tables of the modules in core"))}.
 //
 // The messages of a feature are in its namespace, such as motet::cluster::MemberUp. An actor class lists those that it

@@ -135,19 +135,24 @@ def page(messages, structs):
     ]
     return f"""# Messages of the engine
 
-This page lists the messages that the engine sends to actors, and those that actors, routers and replicated maps understand. Use it
+This page lists the messages that the engine sends to actors, and those that actors, routers and replicated maps \
+understand. Use it
 to look up a signal or event and its fields. It is {MARK}.
 
-Every language has these names. Fields follow the style of the language: `up_number` is `upNumber` in Java and `UpNumber` in Go.
+Every language has these names. Fields follow the style of the language: `up_number` is `upNumber` in Java and \
+`UpNumber` in Go.
 
-The messages of a feature are in its namespace: `motet::cluster::MemberUp` in C++, `motet.cluster.MemberUp` in Python, and
+The messages of a feature are in its namespace: `motet::cluster::MemberUp` in C++, `motet.cluster.MemberUp` in Python, \
+and
 `dev.motet.cluster.MemberUp` in Java. Go has one package: `motet.MemberUp`.
 
 | language | difference |
 |---|---|
-| C | The constants are `MOTET_TYPE_*` in `motet/types.h`, such as `MOTET_TYPE_MEMBER_UP`. The payload is a MessagePack map |
+| C | The constants are `MOTET_TYPE_*` in `motet/types.h`, such as `MOTET_TYPE_MEMBER_UP`. The payload is a \
+MessagePack map |
 | C++, Python, Java, Go | `(sender)` is the field `ref` |
-| Python, Java, Go | `(payload)` is the field `correlation`. `type, payload` is one field: `value` in `PutEntry` and `Entry`, else `message` |
+| Python, Java, Go | `(payload)` is the field `correlation`. `type, payload` is one field: `value` in `PutEntry` and \
+`Entry`, else `message` |
 | Python, Java | Events about a member, such as `MemberUp`, have it in the field `member` |
 | C++ | `Identify` and `ActorIdentity` have no `correlation`. It is the payload, which `Message::data()` returns |
 | Python, Java, Go | `PreStart`, `PostStop`, `PreRestart` and `PostRestart` are methods of the actor |

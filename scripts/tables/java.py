@@ -1,4 +1,5 @@
-"""The messages of the engine in Java: a record for each, in the package of its feature, and SignalTable with their numbers."""
+"""The messages of the engine in Java: a record for each, in the package of its feature, and SignalTable with their
+numbers."""
 
 import re
 
@@ -139,7 +140,8 @@ def source(namespace, text):
 def sealed(name, base, meaning, permitted, fields=()):
     """The interface of a family of events."""
     accessors = "".join(
-        f"\n{javadoc(f'Returns {meaning_of(field)}.', indent='    ')}\n    {TYPES[field.type]} {component(field.name)}();\n"
+        f"\n{javadoc(f'Returns {meaning_of(field)}.', indent='    ')}\n    {TYPES[field.type]} "
+        f"{component(field.name)}();\n"
         for field in fields
     )
     listed = ",\n                ".join(permitted)
@@ -178,7 +180,10 @@ def shared_types(messages, structs):
         return [message.name for message in messages if interface_of(message) == interface]
 
     member, event = structs["Member"], structs["RemotingEvent"]
-    cluster = 'An event for subscribers of "cluster". They first receive a {@link ClusterState}, then one event for each change.'
+    cluster = (
+        'An event for subscribers of "cluster". They first receive a {@link ClusterState}, then one event for '
+        "each change."
+    )
     change = 'A change of the status or reachability of one member. Subscribers of "members" receive these events.'
     return {
         ("cluster", "Member"): record("Member", member.meaning, member.fields, "", HAS_ROLE),

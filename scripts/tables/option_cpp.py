@@ -42,12 +42,14 @@ def feature(of):
         kind = TYPES[option.type]
         parameters.append(f"const {kind} &{option.name}" if kind.startswith("std::") else f"{kind} {option.name}")
         lines.append(
-            f'props.set("{option.key}", detail::{"command_line" if option.type == "command" else "property_text"}({option.name}));'
+            f'props.set("{option.key}", '
+            f"detail::{'command_line' if option.type == 'command' else 'property_text'}({option.name}));"
         )
     if of.options:
         fields = "\n".join(map(field, of.options))
         parts.append(
-            f"// The options of {of.function}(). An empty one leaves its property unchanged.\nstruct {of.name}Options {{\n{fields}\n}};\n"
+            f"// The options of {of.function}(). An empty one leaves its property unchanged.\nstruct "
+            f"{of.name}Options {{\n{fields}\n}};\n"
         )
         parameters.append(f"const {of.name}Options &options = {{}}")
         lines += [f'detail::set_if_given(props, "{option.key}", options.{option.name});' for option in of.options]
@@ -64,10 +66,12 @@ def feature(of):
 
 def outputs():
     return {
-        "bindings/cpp/include/motet/options.hpp": f"""// Options: partitions, singletons, worker processes, supervision, mailboxes and the placement of actors.
+        "bindings/cpp/include/motet/options.hpp": f"""// Options: partitions, singletons, worker processes, \
+supervision, mailboxes and the placement of actors.
 // {options.MARK}.
 //
-//     system.spawn(motet::partitions(motet::actor<Account>(), 50, {{.key = "customer", .entities = true}}), "accounts");
+//     system.spawn(motet::partitions(motet::actor<Account>(), 50, {{.key = "customer", .entities = true}}), \
+"accounts");
 //
 // Each function takes props and returns them with more properties. It throws Error with Code::bad_value for a value
 // that is out of range. The spawn throws that for an option without effect, such as passivate_after without entities.

@@ -67,7 +67,8 @@ def feature(of):
     start = "props" if of.has_handler else "Props{}"
     receiver = "" if of.is_kind else "(props Props) "
     parts.append(
-        f"{wrap(meaning, '// ')}\nfunc {receiver}{name}({', '.join(parameters)}) Props {{\n\treturn {start}.with(property.Set{{{first}}}{calls})\n}}\n"
+        f"{wrap(meaning, '// ')}\nfunc {receiver}{name}({', '.join(parameters)}) Props {{\n\treturn "
+        f"{start}.with(property.Set{{{first}}}{calls})\n}}\n"
     )
     return "\n".join(parts)
 

@@ -72,7 +72,8 @@ def feature(name, of):
         )
         meaning = f" {{@code {option.name}}} is {option.description}."
     heading = (
-        f"The options of {{@link Props#{lower_first(camel(of.function))}}}. Immutable: each method returns a copy. The values are checked when"
+        f"The options of {{@link Props#{lower_first(camel(of.function))}}}. Immutable: each method returns a "
+        "copy. The values are checked when"
         " the actor is spawned. One that is out of range or has no effect is an error with the code BAD_VALUE."
     )
     return f"""{javadoc(heading)}

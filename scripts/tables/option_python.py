@@ -102,7 +102,8 @@ class PropsOptions(_properties.Properties):
     __slots__ = ()
 
 {chr(10).join(function(of) for of in features if not of.is_kind)}''',
-        "bindings/python/src/motet/_actors/kinds.py": f'''"""Partitions, singletons, durable actors, work queues and worker processes.
+        "bindings/python/src/motet/_actors/kinds.py": f'''"""Partitions, singletons, durable actors, work queues and \
+worker processes.
 
 {options.MARK}.
 """

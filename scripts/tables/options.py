@@ -1,4 +1,5 @@
-"""The typed options of actors: which properties form a feature, and their types. The option_* modules write the languages."""
+"""The typed options of actors: which properties form a feature, and their types. The option_* modules write the
+languages."""
 
 from dataclasses import dataclass
 
@@ -117,8 +118,10 @@ def features():
         Feature(
             "partitions",
             "Partition",
-            "Describes partitions: the cluster has a fixed number of such actors, distributed over its members. Each node spawns them under"
-            " the same name, and forwards each message to the actor that is responsible for its key (docs/partitions.md).",
+            "Describes partitions: the cluster has a fixed number of such actors, distributed over its members. "
+            "Each node spawns them under"
+            " the same name, and forwards each message to the actor that is responsible for its key "
+            "(docs/partitions.md).",
             None,
             required("partitions", "count", "the number of partitions, which must be equal on all nodes"),
             below("partitions"),
@@ -127,7 +130,8 @@ def features():
         Feature(
             "durable",
             "Durable",
-            "Describes a durable actor: its state, posts and reminders are in the store, and outlive its process. It can be an entity, a"
+            "Describes a durable actor: its state, posts and reminders are in the store, and outlive its "
+            "process. It can be an entity, a"
             " singleton, or a plain actor with a name (docs/durable-actors.md).",
             option("durable").key,
             [],
@@ -137,7 +141,8 @@ def features():
         Feature(
             "work_queue",
             "WorkQueue",
-            "Describes a work queue: it stores its posts as jobs, and asks one worker with each, until that has replied. In a cluster,"
+            "Describes a work queue: it stores its posts as jobs, and asks one worker with each, until that has "
+            "replied. In a cluster,"
             " make it a singleton (docs/work-queues.md).",
             None,
             required("work-queue", "service", "the name of the service to which the workers are added"),
@@ -148,7 +153,8 @@ def features():
         Feature(
             "singleton",
             "Singleton",
-            "Describes a singleton: the cluster has one such actor, on its oldest member. Each node spawns it under the same name, and"
+            "Describes a singleton: the cluster has one such actor, on its oldest member. Each node spawns it "
+            "under the same name, and"
             " forwards messages to it (docs/singleton.md).",
             option("singleton").key,
             [],
@@ -158,7 +164,8 @@ def features():
         Feature(
             "worker_process",
             "WorkerProcess",
-            "Describes an actor that runs in a new process. The props name a type that this process registers (docs/worker-processes.md).",
+            "Describes an actor that runs in a new process. The props name a type that this process registers "
+            "(docs/worker-processes.md).",
             None,
             required("process.command", "command", "the program and its arguments. No shell reads them"),
             below("process"),
@@ -194,7 +201,8 @@ def features():
         Feature(
             "on_node",
             None,
-            "Returns props whose actor is created on another node. They name a type that is registered there (docs/remoting.md).",
+            "Returns props whose actor is created on another node. They name a type that is registered there "
+            "(docs/remoting.md).",
             None,
             required("remote", "address", "the address of the node, such as motet.tcp://System@host:2552"),
             [],
@@ -203,7 +211,8 @@ def features():
         Feature(
             "across_nodes",
             None,
-            "Returns the props of a pool that creates its routees on other nodes. They name a type that is registered there.",
+            "Returns the props of a pool that creates its routees on other nodes. They name a type that is "
+            "registered there.",
             None,
             required("router.target-nodes", "addresses", "the addresses of the nodes, which get routees in turn"),
             [],

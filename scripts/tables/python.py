@@ -196,7 +196,8 @@ from motet import {", ".join(public)}
 from motet._signals import {", ".join(private)}
 
 #: The classes of received messages, by their type numbers.
-RECEIVED: dict[int, type[signals.Signal]] = {mapping((number(message), name(message)) for message in messages if message.group not in ("command", "request"))}
+RECEIVED: dict[int, type[signals.Signal]] = \
+{mapping((number(message), name(message)) for message in messages if message.group not in ("command", "request"))}
 
 #: The type numbers of messages that programs send.
 SENT: dict[type, int] = {mapping((name(message), number(message)) for message in messages if message.is_sent)}

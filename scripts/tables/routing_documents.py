@@ -1,4 +1,5 @@
-"""The logics and properties of routers in motet/router.h and docs/routers.md. The other text of these files is written by hand."""
+"""The logics and properties of routers in motet/router.h and docs/routers.md. The other text of these files is written
+by hand."""
 
 from tables import routing
 from tables.text import ROOT, replaced, table
@@ -26,7 +27,8 @@ def page_logics(choices):
 
 def page_properties(properties):
     rows = "\n".join(
-        f"| `{known.key}` | {f'`{known.default}`' if known.default else ''} | {routing.OWNERS[known.owner]} | {known.meaning} |"
+        f"| `{known.key}` | {f'`{known.default}`' if known.default else ''} | {routing.OWNERS[known.owner]} | "
+        f"{known.meaning} |"
         for known in properties.values()
     )
     return f"\n| property | default | for | meaning |\n|---|---|---|---|\n{rows}\n"

@@ -35,7 +35,8 @@ def cpp_class(choice):
 
 
 def cpp(choices):
-    return f"""// Routing: the logics, which choose the routee for a message, and the resizers, which change the size of a pool.
+    return f"""// Routing: the logics, which choose the routee for a message, and the resizers, which change the size \
+of a pool.
 // {MARK}.
 //
 // Use them with motet::pool() and motet::group() (motet/router.hpp).
@@ -70,7 +71,10 @@ def python_class(choice):
                 meaning.replace("time", "time in seconds", 1),
             )
         lines += [wrap(f"{upper_first(meaning)}.", "    #: "), f"    {field.name}: {hints[field.type]} = {default}"]
-    return f"@dataclass(frozen=True, slots=True)\nclass {choice.class_name}({base}):\n{docstring(choice.meaning)}\n\n{chr(10).join(lines)}\n"
+    return (
+        f"@dataclass(frozen=True, slots=True)\nclass {choice.class_name}({base}):\n{docstring(choice.meaning)}\n\n"
+        f"{chr(10).join(lines)}\n"
+    )
 
 
 def python(choices):
@@ -108,7 +112,10 @@ def java_constructor(choice, given):
         *map(java_default, choice.fields[given:]),
     ]
     which = "The other" if given else "All"
-    return f"        /** {which} components have their defaults. */\n        public {choice.class_name}({parameters}) {{\n            this({', '.join(values)});\n        }}\n"
+    return (
+        f"        /** {which} components have their defaults. */\n        public {choice.class_name}({parameters}) "
+        f"{{\n            this({', '.join(values)});\n        }}\n"
+    )
 
 
 def java_wither(choice, field):
@@ -117,7 +124,10 @@ def java_wither(choice, field):
         f"public {choice.class_name} with{camel(field.name)}({JAVA_TYPES[field.type]} {lower_first(camel(field.name))})"
     )
     values = wrap(f"{', '.join(names)});", " " * 20)
-    return f"        /** Returns a copy with another value of this component. */\n        {heading} {{\n            return new {choice.class_name}(\n{values}\n        }}\n"
+    return (
+        f"        /** Returns a copy with another value of this component. */\n        {heading} {{\n            "
+        f"return new {choice.class_name}(\n{values}\n        }}\n"
+    )
 
 
 JAVA_TYPES = {"int": "int", "double": "double", "Nanos": "Duration", "text": "String"}
@@ -128,7 +138,7 @@ def java_class(choice):
         return f"{field.meaning}{f' (default: {field.default})' if field.default else ''}"
 
     names = [lower_first(camel(field.name)) for field in choice.fields]
-    components = [f"{JAVA_TYPES[field.type]} {name}" for field, name in zip(choice.fields, names)]
+    components = [f"{JAVA_TYPES[field.type]} {name}" for field, name in zip(choice.fields, names, strict=True)]
     interface = "Resizer" if choice.is_resizer else "Logic"
     heading = f"    public record {choice.class_name}({', '.join(components)}) implements {interface} {{"
     if len(heading) > 120:
@@ -138,7 +148,7 @@ def java_class(choice):
             + f")\n            implements {interface} {{"
         )
     parts = [java_constructor(choice, given) for given in sorted({0, choice.main}) if given < len(choice.fields)]
-    pairs = [f'"{field.key}", {name}' for field, name in zip(choice.fields, names)]
+    pairs = [f'"{field.key}", {name}' for field, name in zip(choice.fields, names, strict=True)]
     if choice.is_resizer:
         parts += [java_wither(choice, field) for field in choice.fields[choice.main :]]
         pairs.insert(0, f'"router.resizer", "{choice.name}"')
@@ -149,10 +159,11 @@ def java_class(choice):
     if pairs:
         listed = ",\n                    ".join(pairs)
         parts.append(
-            f"        @Override\n        public Map<String, String> settings() {{\n            return present(\n                    {listed});\n        }}\n"
+            f"        @Override\n        public Map<String, String> settings() {{\n            return present(\n"
+            f"                    {listed});\n        }}\n"
         )
     documentation = javadoc(
-        choice.meaning, [(name, meaning(field)) for field, name in zip(choice.fields, names)], "    "
+        choice.meaning, [(name, meaning(field)) for field, name in zip(choice.fields, names, strict=True)], "    "
     )
     return f"{documentation}\n{heading}\n{chr(10).join(parts)}    }}\n"
 
@@ -173,7 +184,8 @@ import java.util.concurrent.TimeUnit;
 // {MARK}.
 
 /**
- * Logics, which choose the routee for a message, and resizers, which change the number of routees of a pool. See {{@link
+ * Logics, which choose the routee for a message, and resizers, which change the number of routees of a pool. See \
+{{@link
  * Props#pool}}.
  */
 public final class Routing {{
@@ -240,7 +252,8 @@ def go_class(choice):
         first = f'property.Set{{"router.resizer": "{choice.name}"}}' if choice.is_resizer else "property.Set{}"
         calls = ".\n\t\t".join(f'Put("{field.key}", {receiver}.{camel(field.name)})' for field in choice.fields)
         parts.append(
-            f"// Settings returns the properties that describe it.\nfunc ({receiver} {name}) Settings() map[string]string {{\n\treturn {first}.\n\t\t{calls}\n}}\n"
+            f"// Settings returns the properties that describe it.\nfunc ({receiver} {name}) Settings() "
+            f"map[string]string {{\n\treturn {first}.\n\t\t{calls}\n}}\n"
         )
     return "\n".join(parts)
 

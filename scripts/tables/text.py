@@ -54,7 +54,8 @@ def go_columns(rows):
     """Pads all but the last cell of each row, the way gofmt does, so that gofmt has nothing to change."""
     widths = [max(len(row[cell]) for row in rows) for cell in range(len(rows[0]) - 1)]
     return "\n".join(
-        "\t" + " ".join([*(text.ljust(width) for text, width in zip(row, widths)), row[-1]]) for row in rows
+        "\t" + " ".join([*(text.ljust(width) for text, width in zip(row[:-1], widths, strict=True)), row[-1]])
+        for row in rows
     )
 
 

@@ -1,4 +1,5 @@
-"""The messages of the engine: the rows of core/<module>/{signals,events,messages}.def, and the types of their fields."""
+"""The messages of the engine: the rows of core/<module>/{signals,events,messages}.def, and the types of their
+fields."""
 
 import re
 from dataclasses import dataclass, field

@@ -1,4 +1,5 @@
-"""The page of the console in Chromium: with the cluster of `scripts/demo --stay`, and with snapshots that a test makes up.
+"""The page of the console in Chromium: with the cluster of `scripts/demo --stay`, and with snapshots that a test makes
+up.
 
   browser_test.py BUILD_FOLDER
 

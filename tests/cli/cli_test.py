@@ -74,7 +74,9 @@ class Usage(Scratch):
             {
                 "old": "1",
                 "verdict": "incompatible",
-                "description": "shop.Order.count: the writer has i32, and the reader has text (writer: old; reader: new)",
+                "description": (
+                    "shop.Order.count: the writer has i32, and the reader has text (writer: old; reader: new)"
+                ),
             },
         )
         (self.folder / "empty").write_text("")

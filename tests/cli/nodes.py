@@ -31,14 +31,15 @@ def node_command(motet, socket, settings, *options):
 
 
 def stop(process):
-    """Stops a process until it gets SIGCONT. On a busy machine, its threads continue for tens of ms after the signal."""
+    """Stops a process until it gets SIGCONT. On a busy machine, its threads continue for tens of ms after the
+    signal."""
     process.send_signal(signal.SIGSTOP)
     os.waitid(os.P_PID, process.pid, os.WSTOPPED)
 
 
 def reserve_port(test):
-    """Returns a port that stays bound on all interfaces during a test, so that no other test gets it. A server can still
-    listen there."""
+    """Returns a port that stays bound on all interfaces during a test, so that no other test gets it. A server can
+    still listen there."""
     reserved = socket.socket()
     test.addCleanup(reserved.close)
     reserved.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)

@@ -97,7 +97,8 @@ SNAPSHOT = {
 
 
 def with_each_value(snapshot, kind, value):
-    """Returns a snapshot in which a value replaces each one of a kind: str, float, or list. The lists at the top stay."""
+    """Returns a snapshot in which a value replaces each one of a kind: str, float, or list. The lists at the top
+    stay."""
 
     def replaced(old, depth):
         if isinstance(old, (int, float) if kind is float else kind) and not (kind is list and depth == 1):

@@ -3,6 +3,7 @@
 import asyncio
 import base64
 import contextlib
+import functools
 import json
 import logging
 import pathlib
@@ -11,8 +12,9 @@ import sys
 import time
 import unittest
 
-import motet
 from nodes import FAST, PATIENCE, Scratch, reserve_port
+
+import motet
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "durable"))
 
@@ -294,7 +296,7 @@ class Sqlite(OfEachStore, WithNodes):
         async def expect_answers(system, text):
             for name in kinds:
                 for key in "abcd":
-                    await self.expect(text, lambda: system.ref(f"/user/{name}").ask(Add(key), PATIENCE))
+                    await self.expect(text, functools.partial(system.ref(f"/user/{name}").ask, Add(key), PATIENCE))
 
         def spawn(system):
             for name, props in kinds.items():
@@ -329,7 +331,7 @@ class Sqlite(OfEachStore, WithNodes):
             (second.spawn(entities(self.durable), "plain"), "/user/plain is durable here"),
             (first.spawn(entities(self.durable), "late"), "but another store"),
         ):
-            await self.expect(text, lambda: ref.ask(Add("a"), PATIENCE))
+            await self.expect(text, functools.partial(ref.ask, Add("a"), PATIENCE))
 
     async def test_a_post_that_no_member_would_read_fails(self):
         backend = await self.start()

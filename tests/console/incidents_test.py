@@ -18,8 +18,9 @@ HERE = pathlib.Path(__file__).resolve().parent
 BUILD, LANGUAGE = pathlib.Path(sys.argv[1]).resolve(), sys.argv[2]
 sys.path[:0] = [str(BUILD / "python"), str(HERE / "python")]
 
-import motet
-from incidents import Do
+from incidents import Do  # noqa: E402
+
+import motet  # noqa: E402
 
 PATIENCE = 120
 ENTITIES = 30_000
@@ -222,7 +223,7 @@ async def stuck_handlers(cluster):
     frame = "eu-stack" if LANGUAGE == "cpp" else "forever"
     for member, texts in ((first, ["/user/back"]), (second, [f"/user/accounts key {blocked} ", TRACE])):
 
-        async def has_stack():
+        async def has_stack(member=member, texts=texts):
             lines = member.log.read_text().lower().splitlines()
             return any(
                 all(text.lower() in line for text in ["slow handler", "incident.Do", frame, *texts]) for line in lines

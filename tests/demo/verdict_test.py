@@ -84,7 +84,7 @@ class Verdict(unittest.TestCase):
     def assert_fails(self, *expected):
         found = failures(self.outcome)
         self.assertEqual(len(found), len(expected), found)
-        for text, part in zip(found, expected):
+        for text, part in zip(found, expected, strict=True):
             self.assertIn(part, text)
 
     def change(self, **fields):

@@ -1,10 +1,12 @@
 """Numbered payments between 1,000 durable accounts on PostgreSQL, under faults: payments_test.py BUILD_FOLDER [SEED]
 
-Three nodes in Python, Go and Java run the accounts (tests/polyglot). An account handles a Pay by saving the debit and posting a Credit.
-Its state has the balance, and an entry for each payment: its number, which is negative for a debit. It does not look for duplicates.
+Three nodes in Python, Go and Java run the accounts (tests/polyglot). An account handles a Pay by saving the debit and
+posting a Credit. Its state has the balance, and an entry for each payment: its number, which is negative for a debit.
+It does not look for duplicates.
 
-This driver is not a member. It posts each payment through any node, and repeats it with its id until it is confirmed. The seed chooses
-the payments, the order of the faults, and their nodes. At the end, the driver compares the rows of the database with what it has sent.
+This driver is not a member. It posts each payment through any node, and repeats it with its id until it is confirmed.
+The seed chooses the payments, the order of the faults, and their nodes. At the end, the driver compares the rows of the
+database with what it has sent.
 """
 
 import asyncio
@@ -26,11 +28,12 @@ BUILD = pathlib.Path(sys.argv[1]).resolve()
 sys.dont_write_bytecode = True
 sys.path[1:1] = str(BUILD / "python"), str(PROGRAMS / "python")
 
-import motet  # noqa: E402
 import msgpack  # noqa: E402
 from accounts import Account, Pay, Read  # noqa: E402
-from motet.testkit import ProcessKit  # noqa: E402
 from postgres import Postgres, state_and_parent  # noqa: E402
+
+import motet  # noqa: E402
+from motet.testkit import ProcessKit  # noqa: E402
 
 ACCOUNTS = 1000
 SENDERS = 20
@@ -145,7 +148,8 @@ class Payments:
         self.seen.append((account, state))
 
     async def send(self, sender):
-        """Each account has one sender, and pays at least once. Several payments to the same account show their order."""
+        """Each account has one sender, and pays at least once. Several payments to the same account show their
+        order."""
         chance, own = random.Random(f"{self.seed} {sender}"), range(sender, ACCOUNTS, SENDERS)
         for count, account in enumerate(itertools.cycle(own)):
             if self.is_ending and count >= len(own):
@@ -218,7 +222,9 @@ class Checker:
         for node in nodes:
             old = self.nodes.processes[node]
             self.nodes.signal(node, signal.SIGTERM)
-            await self.nodes.until(f"node {node} has left", lambda: self.nodes.processes[node] != old)
+            await self.nodes.until(
+                f"node {node} has left", lambda node=node, old=old: self.nodes.processes[node] != old
+            )
             await self.nodes.all_up()
 
     async def restart_database(self, how):
@@ -243,7 +249,7 @@ class Checker:
         chance, payments, begun = random.Random(seed), self.payments, time.monotonic()
         order = chance.sample(list(COMMANDS), len(COMMANDS))
         faults = [
-            *zip((self.kill, self.pause, self.partition), order),
+            *zip((self.kill, self.pause, self.partition), order, strict=True),
             (self.kill, *order),
             (self.rolling_restart, *order),
             (self.restart_database, "stop"),
@@ -269,7 +275,8 @@ class Checker:
         assert not broken, broken
         assert {state.writer for _, state in payments.seen} >= {"python", "go", "java"}
         print(
-            f"{time.monotonic() - begun:5.1f} s, {payments.confirmed} payments and {payments.repeats} repeated requests: all promises hold"
+            f"{time.monotonic() - begun:5.1f} s, {payments.confirmed} payments and {payments.repeats} repeated "
+            "requests: all promises hold"
         )
 
     def change_commit(self, pattern, replacement):

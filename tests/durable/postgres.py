@@ -1,8 +1,8 @@
 #!/usr/bin/python3
 """Runs a PostgreSQL server in a temporary folder: postgres.py COMMAND [ARGUMENT ...]
 
-The command finds the URL in POSTGRES_URL, and psql in its PATH. POSTGRES_CONTROL is the number of a socket. It takes lines with stop,
-start, restart, kill, pause or resume, and answers each with an empty line when that is done.
+The command finds the URL in POSTGRES_URL, and psql in its PATH. POSTGRES_CONTROL is the number of a socket. It takes
+lines with stop, start, restart, kill, pause or resume, and answers each with an empty line when that is done.
 
 As a module: `with Postgres() as server`. `scripts/lib/setup postgres` unpacks the programs.
 """
@@ -60,7 +60,8 @@ def wait_until(condition, what):
 
 
 class Postgres:
-    """A server with full durability, on an address of this machine. Keywords are its settings, such as max_connections=200."""
+    """A server with full durability, on an address of this machine. Keywords are its settings, such as
+    max_connections=200."""
 
     def __init__(self, host="127.0.0.1", **settings):
         self.host, self.port = host, free_port(host)

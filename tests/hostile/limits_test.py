@@ -1,8 +1,8 @@
 """Each field with its largest value and in its largest number, from one peer and from many addresses: limits_test.py
 BUILD
 
-Meanwhile another node asks. It must get all replies, unless the flooded actor itself is full. The memory and the log of the node must
-stay small. The attacks run against low limits, and against the default ones.
+Meanwhile another node asks. It must get all replies, unless the flooded actor itself is full. The memory and the log of
+the node must stay small. The attacks run against low limits, and against the default ones.
 """
 
 import concurrent.futures

@@ -85,7 +85,7 @@ class CurveConnection:
 
     def __init__(self, host, port, keys):
         self.socket = ctypes.c_void_p(self.ZMQ.zmq_socket(self.CONTEXT, 5))
-        for option, key in zip((48, 49, 50), keys):  # CURVE_PUBLICKEY, CURVE_SECRETKEY, CURVE_SERVERKEY
+        for option, key in zip((48, 49, 50), keys, strict=True):  # CURVE_PUBLICKEY, CURVE_SECRETKEY, CURVE_SERVERKEY
             self.ZMQ.zmq_setsockopt(self.socket, option, key, ctypes.c_size_t(len(key)))
         for option, value in ((17, 0), (27, 2000), (28, 2000)):  # LINGER, RCVTIMEO, SNDTIMEO
             self.ZMQ.zmq_setsockopt(self.socket, option, ctypes.byref(ctypes.c_int(value)), ctypes.c_size_t(4))

@@ -15,22 +15,23 @@ from world import UNTRUSTED
 SOURCE = pathlib.Path(__file__).resolve().parents[2] / "core/local/message"
 
 TYPES = {
-    CLIENT: """Identify ActorIdentity Failure StreamEnd client.Question client.Answer GetEntry GetEntries SubscribeEntries GetData SubscribeData
-        GetListing GetLoads ticket.Question ticket.Answer contract.Summary contract.Request contract.Page Post Posted""",
-    MEMBER: """PoisonPill Kill Stopped GetRoutees Routees AddRoutee RemoveRoutee AdjustPoolSize Broadcast ConsistentHashableEnvelope
-        StopAfterStreams Flush Flushed singleton.Recall
-        SetPartitionShare singleton.Question singleton.Answer handover.Question handover.Answer Entry Entries map.Exchange PutEntry
-        AddToCounter AddToSet RemoveFromSet SetFlag SetRegister RemoveData DataUpdated MergedData map.Quorum
-        cluster.Packet Subscribe Unsubscribe Subscribed Unsubscribed WatchListing Listing topic.Update WatchLoads SetLoad Loads load.Gossip
+    CLIENT: """Identify ActorIdentity Failure StreamEnd client.Question client.Answer GetEntry GetEntries
+        SubscribeEntries GetData SubscribeData GetListing GetLoads ticket.Question ticket.Answer contract.Summary
+        contract.Request contract.Page Post Posted""",
+    MEMBER: """PoisonPill Kill Stopped GetRoutees Routees AddRoutee RemoveRoutee AdjustPoolSize Broadcast
+        ConsistentHashableEnvelope StopAfterStreams Flush Flushed singleton.Recall SetPartitionShare singleton.Question
+        singleton.Answer handover.Question handover.Answer Entry Entries map.Exchange PutEntry AddToCounter AddToSet
+        RemoveFromSet SetFlag SetRegister RemoveData DataUpdated MergedData map.Quorum cluster.Packet Subscribe
+        Unsubscribe Subscribed Unsubscribed WatchListing Listing topic.Update WatchLoads SetLoad Loads load.Gossip
         FinishSpan SpanFinished PartitionShare ChildEnvelope console.Question console.Answer durable.Wake""",
-    SELF: """PreStart PostStop PreRestart PostRestart Terminated DeadLetter MailboxHighWatermark TimerTick ReceiveTimeout RemoteChild Writable
-        CatchUpMark ChildrenCaughtUp
-        Continuation Check ContractMismatch cluster.Tick cluster.State cluster.MemberJoined cluster.MemberWeaklyUp cluster.MemberUp cluster.MemberLeft
-        cluster.MemberExited cluster.MemberDowned cluster.MemberRemoved cluster.MemberUnreachable cluster.MemberReachable
-        cluster.LeaderChanged cluster.JoinRefused cluster.MemberPreparingForShutdown cluster.MemberReadyForShutdown
-        cluster.RoleLeaderChanged cluster.ConvergenceBlocked cluster.MemberDataChanged cluster.ShuttingDown
-        remote.Error remote.Associated remote.Disassociated
-        remote.AssociationError remote.Listening remote.Quarantined remote.ThisSystemQuarantined remote.ShutDown durable.Start""",
+    SELF: """PreStart PostStop PreRestart PostRestart Terminated DeadLetter MailboxHighWatermark TimerTick
+        ReceiveTimeout RemoteChild Writable CatchUpMark ChildrenCaughtUp Continuation Check ContractMismatch
+        cluster.Tick cluster.State cluster.MemberJoined cluster.MemberWeaklyUp cluster.MemberUp cluster.MemberLeft
+        cluster.MemberExited cluster.MemberDowned cluster.MemberRemoved cluster.MemberUnreachable
+        cluster.MemberReachable cluster.LeaderChanged cluster.JoinRefused cluster.MemberPreparingForShutdown
+        cluster.MemberReadyForShutdown cluster.RoleLeaderChanged cluster.ConvergenceBlocked cluster.MemberDataChanged
+        cluster.ShuttingDown remote.Error remote.Associated remote.Disassociated remote.AssociationError
+        remote.Listening remote.Quarantined remote.ThisSystemQuarantined remote.ShutDown durable.Start""",
 }
 NEEDED = {f"motet.{name}": rights for rights, names in TYPES.items() for name in names.split()} | {
     "hostile.Question": CLIENT
@@ -38,7 +39,8 @@ NEEDED = {f"motet.{name}": rights for rights, names in TYPES.items() for name in
 # In these protocols, a node may send only in its own name.
 PROTOCOLS = {
     f"motet.{name}"
-    for name in """singleton.Recall singleton.Question singleton.Answer handover.Question handover.Answer client.Question client.Answer
+    for name in """singleton.Recall singleton.Question singleton.Answer handover.Question handover.Answer \
+client.Question client.Answer
     map.Exchange map.Quorum cluster.Packet topic.Update load.Gossip ticket.Question ticket.Answer
     contract.Summary contract.Request contract.Page console.Question console.Answer durable.Wake""".split()
 }
@@ -68,7 +70,8 @@ class Rights(world.World):
         self.node, self.other = self.start_cluster(first, second)
 
     def check(self, row, allowed, peer, records, lane=ORDINARY):
-        """Sends records. Checks whether they are refused as UNTRUSTED or MALFORMED, and that the cluster still works."""
+        """Sends records. Checks whether they are refused as UNTRUSTED or MALFORMED, and that the cluster still
+        works."""
         before = self.refusals()
         peer.send(records, lane)
         self.assertEqual(peer.hello(lane), WELCOME, row)  # then it has read all earlier frames

@@ -100,7 +100,7 @@ class UnixSocket(world.World):
     def offer_payload(
         self,
         peer,
-        payload=array_payload(),
+        payload=None,
         name="motet-segment",
         seals=SEALS,
         cut=0,
@@ -108,6 +108,7 @@ class UnixSocket(world.World):
         **wrong,
     ):
         """Offers a payload as the next large message, and returns the file. wrong: other fields of the offer."""
+        payload = array_payload() if payload is None else payload
         file = os.memfd_create(name, os.MFD_ALLOW_SEALING)
         self.addCleanup(os.close, file)
         os.write(file, payload[: len(payload) - cut] + struct.pack("<Q", SECRET))
@@ -259,7 +260,8 @@ class UnixSocket(world.World):
         self.assertEqual(node.close(), 0)
 
     def called_by(self, node):
-        """Makes this test the listener. Returns its port, the connection of the node after its request, and its own uid."""
+        """Makes this test the listener. Returns its port, the connection of the node after its request, and its own
+        uid."""
         server = self.enterContext(socket.create_server(("127.0.0.1", 0)))
         server.settimeout(PATIENCE)
         own, uid = f"motet.tcp://motet@127.0.0.1:{server.getsockname()[1]}", int.from_bytes(os.urandom(7), "little")
@@ -290,7 +292,7 @@ class UnixSocket(world.World):
         (_, missing, uid), (_, refused, other_uid) = map(self.called_by, nodes)
         missing.send(notice(OFFER, uid, 7))
         self.offer(refused, other_uid).close()
-        for node, link in zip(nodes, (missing, refused)):
+        for node, link in zip(nodes, (missing, refused), strict=True):
             self.assertEqual(
                 link.receive()[5], HELLO
             )  # it checks the connection, because its frame is not acknowledged

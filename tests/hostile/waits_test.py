@@ -99,8 +99,8 @@ class Waits(world.World):
         self.assertEqual(node.close(), 0)
 
     def stage_cycle(self, settings, is_done):
-        """The relay handles an ask of a peer, and awaits an ask to that peer. The peer and a stranger send all that they can.
-        Returns the node and the peer."""
+        """The relay handles an ask of a peer, and awaits an ask to that peer. The peer and a stranger send all that
+        they can. Returns the node and the peer."""
         node = self.start("node", **settings)
         peer, stranger = self.enterContext(Listener(node.address)), self.enterContext(Listener(node.address))
         terms = section(0x05, struct.pack("<Q", 10**12))

@@ -24,7 +24,8 @@ UNTRUSTED = {"remote.untrusted-mode": "on", "remote.trusted-selection-paths": f"
 
 
 class Node:
-    """A process of the program hostile_node. memory: the bytes that it may use, which determine some default settings."""
+    """A process of the program hostile_node. memory: the bytes that it may use, which determine some default
+    settings."""
 
     def __init__(self, folder, name, memory=None, **settings):
         settings = {**FAST, "control.socket": f"{folder}/{name}", "remote.host": "127.0.0.1", **settings}

@@ -8,10 +8,11 @@ For each sender and target, these rules must hold:
 
   sum      each sent message was handled once or became a dead letter
   promise  each message was handled that was sent before its target's node or its sender's node began to close. For a
-           service, a singleton or a partition, this holds for messages sent long enough before the last node began to close. For a
-           sender outside of the cluster, it holds if the sender had closed before its target's node began to
-  cancel   a close cancels the open asks of its node. So in place of the promise, such an ask fails with CLOSED, and is handled or
-           becomes a dead letter with the cause CANCELED
+           service, a singleton or a partition, this holds for messages sent long enough before the last node began
+           to close. For a sender outside of the cluster, it holds if the sender had closed before its target's
+           node began to
+  cancel   a close cancels the open asks of its node. So in place of the promise, such an ask fails with CLOSED, and
+           is handled or becomes a dead letter with the cause CANCELED
   reply    each ask that got a reply got its own, and its message was handled
   topic    a message to all members reached each one once that was up when it was sent, and did not close soon after
   map      the last node has every change of the others, also those of their last handlers
@@ -67,7 +68,8 @@ def faults(notes: dict[int, Notes], killed: set[int]) -> list[str]:
             if len(sent) != len(once) + dead[type]:
                 lost = sorted(set(sent) - set(once))
                 found.append(
-                    f"sum: {type}: {len(sent)} sent, {len(once)} handled, {dead[type]} dead letters; not handled: {lost[:8]}"
+                    f"sum: {type}: {len(sent)} sent, {len(once)} handled, {dead[type]} dead letters; not "
+                    f"handled: {lost[:8]}"
                 )
             if wrong := [
                 number for number, replied in each.receipts.get(type, ()) if replied != number or number not in once
@@ -94,7 +96,8 @@ def faults(notes: dict[int, Notes], killed: set[int]) -> list[str]:
                     if cause.endswith(" " + type)
                 ]
                 found.append(
-                    f"promise: {type}: {len(broken)} messages were accepted before a close and not handled, such as {broken[:8]}; "
+                    f"promise: {type}: {len(broken)} messages were accepted before a close and not handled, such "
+                    f"as {broken[:8]}; "
                     f"the first one {until - sent[broken[0]]:.3f} s before it; dead letters: {causes}"
                 )
     return found
@@ -322,7 +325,8 @@ def run(mode: str, seed: int) -> list[str]:
     direct = sum(each.direct for each in notes.values())
     replies = sum(len(receipts) for each in notes.values() for receipts in each.receipts.values())
     print(
-        f"{len(notes)} nodes, {len(killed)} killed, {sent} messages, {direct} direct, {replies} replies, {dead.total()} dead letters",
+        f"{len(notes)} nodes, {len(killed)} killed, {sent} messages, {direct} direct, {replies} replies, "
+        f"{dead.total()} dead letters",
         flush=True,
     )
     found = faults(notes, killed) + topic_faults(notes, killed) + map_faults(notes, killed)

@@ -107,8 +107,9 @@ class _LastWriter(motet.Actor):
 
 
 class Member:
-    """One instance of a node, with workers. In a cluster, it also has partitions and entities, and takes part in a singleton.
-    Before it is up, it subscribes to two topics and a service. It counts each handled message in a replicated map."""
+    """One instance of a node, with workers. In a cluster, it also has partitions and entities, and takes part in a
+    singleton. Before it is up, it subscribes to two topics and a service. It counts each handled message in a
+    replicated map."""
 
     def __init__(self, number: int, settings: dict[str, object], clock: Any) -> None:
         self.number = number

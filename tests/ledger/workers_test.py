@@ -2,8 +2,8 @@
 
   workers_test.py BUILD FIRST_SEED COUNT
 
-For each seed, a node sends numbered messages to a single worker or to a pool, and closes while some still wait. Handlers kill
-their process, and the node kills processes at any moment. These rules must hold:
+For each seed, a node sends numbered messages to a single worker or to a pool, and closes while some still wait.
+Handlers kill their process, and the node kills processes at any moment. These rules must hold:
 
   sum      no message began twice. Each one that did not begin is a dead letter, and no more than these say "not begun"
   reply    an ask got its own reply, FAILED or NOT_BEGUN. After NOT_BEGUN, its handler never began
@@ -116,7 +116,7 @@ async def run(seed: int, path: pathlib.Path) -> list[str]:
     found = []
     if len(begun) != len(once) or dead.total() < lost or dead[Code.STOPPED] > lost + len(probes):
         found.append(f"sum: {len(begun) - len(once)} began twice, and {lost} never; dead letters: {dead}")
-    for number, outcome in zip(asks, await asyncio.gather(*asks.values(), return_exceptions=True)):
+    for number, outcome in zip(asks, await asyncio.gather(*asks.values(), return_exceptions=True), strict=True):
         may_fail = [] if number > MESSAGES else [Code.FAILED] if number in once else [Code.FAILED, Code.NOT_BEGUN]
         if outcome.number != number if isinstance(outcome, Done) else outcome.code not in may_fail:
             found.append(f"reply: ask {number}, which has {'' if number in once else 'not '}begun: {outcome!r}")

@@ -13,9 +13,10 @@ import urllib.error
 import urllib.parse
 import urllib.request
 
-import motet
 from metrics_test import PATIENCE, SETTINGS, Order, account
 from nodes import reserve_port
+
+import motet
 
 HERE = pathlib.Path(__file__).resolve().parent
 EXAMPLE = HERE.parents[1] / "examples/monitoring"

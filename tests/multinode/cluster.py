@@ -201,7 +201,7 @@ class Cluster:
         began = time.time()
         for number in numbers:
             self.leave(number)
-            self.wait(f"{number} has left", lambda: number in self.ended)
+            self.wait(f"{number} has left", lambda number=number: number in self.ended)
             assert self.ended[number] == 0, self.ended
             self.start(number)
             last = self.wait(f"{number} is back", lambda: self.all_up(everybody))

@@ -1,5 +1,5 @@
-"""Measures clusters of real processes, each on its own host with the default settings. Prints a Markdown table that also has
-the figures of the simulator for clusters of the same size.
+"""Measures clusters of real processes, each on its own host with the default settings. Prints a Markdown table that
+also has the figures of the simulator for clusters of the same size.
 
   measure_cluster.py <folder of the build> [<size>]... [--light <nodes>]
 

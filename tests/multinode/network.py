@@ -39,7 +39,7 @@ class Network:
         # The bridge forwards at once: it has no spanning tree and no forward delay.
         run("ip", "-n", self.switch, "link", "add", "switch", "type", "bridge", "stp_state", "0", "forward_delay", "0")
         run("ip", "-n", self.switch, "link", "set", "switch", "up")
-        for number, (name, host) in enumerate(zip(self.names, self.hosts)):
+        for number, (name, host) in enumerate(zip(self.names, self.hosts, strict=True)):
             run("ip", "netns", "add", name)
             run(
                 "ip",

@@ -56,7 +56,7 @@ class Node:
             code = self.process.wait(20)
         except subprocess.TimeoutExpired:
             self.process.kill()
-            raise AssertionError("a node did not end")
+            raise AssertionError("a node did not end") from None
         assert code in (0, -signal.SIGKILL), f"a node has ended with {code}"
 
 

@@ -1,4 +1,5 @@
-"""The export of spans and metrics to a collector: the data that it gets, and the effect of a missing, busy or slow collector."""
+"""The export of spans and metrics to a collector: the data that it gets, and the effect of a missing, busy or slow
+collector."""
 
 import asyncio
 import http.server
@@ -133,8 +134,8 @@ class Spans(WithCollector):
             with self.subTest(answer[:80]), self.system(collector) as system:
                 with system.span("one"), system.span("two"):
                     system.span("three").__enter__().__exit__(None, None, None)
-                self.wait_for(lambda: len(collector.spans()) == taken + 3)
-                self.wait_for(lambda: self.lost(system) >= lost)
+                self.wait_for(lambda taken=taken: len(collector.spans()) == taken + 3)
+                self.wait_for(lambda lost=lost: self.lost(system) >= lost)
                 self.assertEqual(self.lost(system), lost)
 
     def test_lost_spans_are_counted(self):

@@ -23,10 +23,11 @@ import unittest
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / "examples/demo"), f"{sys.argv[1]}/python"]
 
-import motet  # noqa: E402
-from motet.testkit import await_until  # noqa: E402
 from process import Process  # noqa: E402
 from programs import run  # noqa: E402
+
+import motet  # noqa: E402
+from motet.testkit import await_until  # noqa: E402
 
 BUILD = pathlib.Path(sys.argv.pop(1)).resolve()
 PATIENCE = 60
@@ -184,7 +185,7 @@ class Polyglot(unittest.IsolatedAsyncioTestCase):
                 self.system.ref(peer.path.partition("/user")[0] + "/user/board"), timeout=PATIENCE
             )
 
-            async def has_the_sum():
+            async def has_the_sum(board=board):
                 self.assertEqual(await board.counter("sum").get(), 54321)
                 return True
 

@@ -1,9 +1,9 @@
 """A rolling update of programs in Python, Java and Go over three releases, under load: rolling_test.py BUILD_FOLDER
 
-Each program answers a shop.Order with a receipt: its language and release, and the account, color and total that it has read. After a
-line on its standard input, it sends orders without a pause, four at a time, until the input ends. It prints each new receipt, and at last
-the number of its asks. It exits with an error if one fails. This driver is the seed node. It knows no types, and its router passes the
-orders on.
+Each program answers a shop.Order with a receipt: its language and release, and the account, color and total that it has
+read. After a line on its standard input, it sends orders without a pause, four at a time, until the input ends. It
+prints each new receipt, and at last the number of its asks. It exits with an error if one fails. This driver is the
+seed node. It knows no types, and its router passes the orders on.
 
   release 1  account id, color (red, or the fallback), cents
   release 2  adds the color blue and a quantity with a default; also reads the name "amount cents"

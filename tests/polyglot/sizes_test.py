@@ -5,7 +5,8 @@
 Each language has a program with an actor type that returns its message, {key: 1, data: BYTES}:
 
   PROGRAM                     is a worker process for this type
-  PROGRAM COMMAND SIZE ...    asks such an actor on each path with data of each size, and prints path and size if the reply is equal
+  PROGRAM COMMAND SIZE ...    asks such an actor on each path with data of each size, and prints path and size
+                              if the reply is equal
 
 The paths: an actor of the same node, one of another node, an entity on that node, and a worker process of COMMAND.
 """
@@ -26,8 +27,8 @@ PROGRAM = {
     "go": [f"{BUILD}/tests/polyglot/sizes_go"],
 }[LANGUAGE]
 PATHS = ["local", "remote", "entity", "worker"]
-# With key and heads, this is the default of remote.max-message-size, and twice that of actor.mailbox-size. It comes first, so it
-# waits for the start of the entity and the worker.
+# With key and heads, this is the default of remote.max-message-size, and twice that of actor.mailbox-size. It comes
+# first, so it waits for the start of the entity and the worker.
 LARGEST = (128 << 20) - 16
 SIZES = [LARGEST, 10_000_000, 70_000, 1_000]
 

@@ -1,4 +1,5 @@
-"""Pools of local actors and of worker processes behave alike. Worker processes are kept healthy, and lose nothing silently.
+"""Pools of local actors and of worker processes behave alike. Worker processes are kept healthy, and lose nothing
+silently.
 
   worker_pools_test.py BUILD_FOLDER [CLASS]
 
@@ -16,8 +17,11 @@ import unittest
 
 from workers_test import BUILD, HERE, PATIENCE, Fixture, exists, in_process, until
 
-import motet
+# isort: split
+# The import above has put these modules on the path.
 from model import Job, Model
+
+import motet
 from motet import Code, routing
 
 COMMAND = shlex.join(["/usr/bin/python3", f"{HERE}/python/model.py"])
@@ -64,16 +68,16 @@ class Models(Fixture):
     async def asyncSetUp(self):
         asyncio.get_running_loop().set_debug(False)  # it records a stack for each task
 
-    def props(self, settings={}):
+    def props(self, settings=None):
         return in_process(COMMAND, settings, motet.Props.of_type("test.Model", str(self.folder)))
 
-    def start(self, settings={}):
-        system = super().start({"cluster.enabled": "off", **settings})
+    def start(self, settings=None):
+        system = super().start({"cluster.enabled": "off", **(settings or {})})
         self.addCleanup(self.release)
         return system
 
-    def start_with_console(self, settings={}):
-        return self.start({"cluster.enabled": "on", "control.socket": f"{self.folder}/socket", **settings})
+    def start_with_console(self, settings=None):
+        return self.start({"cluster.enabled": "on", "control.socket": f"{self.folder}/socket", **(settings or {})})
 
     async def problems(self, kind, condition=bool):
         """Waits until the problems of this kind in `motet stuck` meet a condition, and returns them."""
@@ -101,7 +105,7 @@ class Models(Fixture):
         await until(lambda: number in self.begun())
         return task
 
-    async def pool(self, logic, size=2, settings={}, system=None):
+    async def pool(self, logic, size=2, settings=None, system=None):
         """Returns a pool whose routees run, and the reply of each."""
         pool = (system or self.start()).spawn(motet.pool(self.props(settings), logic, size))
         return pool, [await ask(routee) for routee in await routees(pool)]
@@ -130,7 +134,7 @@ class Alike:
                 (self.folder / "release").unlink(missing_ok=True)
                 pool, _ = await self.pool(logic, system=system)
                 tasks = await send(pool, "hold", [number])
-                await until(lambda: self.begun().count(number) == 2)
+                await until(lambda number=number: self.begun().count(number) == 2)
                 self.release()
                 self.assertEqual(await codes(tasks), [Code.OK])
                 with self.assertRaisesRegex(motet.Error, "a stream has one producer"):
@@ -259,7 +263,7 @@ class Alike:
 
 
 class Local(Alike, Models):
-    def props(self, settings={}):
+    def props(self, settings=None):
         return in_process("", settings, motet.Props(Model, str(self.folder)))
 
 

@@ -4,6 +4,7 @@ workers_test.py BUILD_FOLDER
 """
 
 import asyncio
+import itertools
 import logging
 import os
 import pathlib
@@ -21,11 +22,13 @@ sys.dont_write_bytecode = True
 sys.path[:0] = [str(HERE / "python"), str(HERE.parent / "cli"), str(BUILD / "python")]
 os.environ.update(PYTHONPATH=str(BUILD / "python"), PYTHONDONTWRITEBYTECODE="1")
 
-import motet  # noqa: E402
 from nodes import reserve_port  # noqa: E402
 from worker import Request, Worker  # noqa: E402
 
+import motet  # noqa: E402
+
 PATIENCE = 60
+WORKER = motet.Props.of_type("test.Worker")
 PROGRAMS = {
     "c": [f"{BUILD}/tests/polyglot/parent_c"],
     "cpp": [f"{BUILD}/tests/polyglot/parent_cpp"],
@@ -39,8 +42,8 @@ def command(text="text", language="python"):
     return shlex.join([*PROGRAMS[language], "worker", text])
 
 
-def in_process(line, settings={}, props=motet.Props.of_type("test.Worker")):
-    for key, value in {"process.command": line, **settings}.items():
+def in_process(line, settings=None, props=WORKER):
+    for key, value in {"process.command": line, **(settings or {})}.items():
         props = props.with_setting(key, value)
     return props
 
@@ -108,14 +111,14 @@ class Fixture(unittest.IsolatedAsyncioTestCase):
         self.log = Log()
         self.ended = []
 
-    def start(self, settings={}):
+    def start(self, settings=None):
         logger = logging.Logger("engine")
         logger.addHandler(self.log)
-        system = motet.System(settings, log=logger)
+        system = motet.System(settings or {}, log=logger)
         self.addAsyncCleanup(system.close)
         return system
 
-    def spawn(self, line, settings={}):
+    def spawn(self, line, settings=None):
         """Returns the parent of an actor in a process."""
         return self.start().spawn(motet.Props(Parent, in_process(line, settings), self.ended), "parent")
 
@@ -239,7 +242,7 @@ class Failures(Fixture):
         await self.logged("exited with code 3", 4)
         starts = [float(match[1]) for match in await self.logged(r"\]: (\d+\.\d+) ", 4)]
         self.assertEqual(len(starts), 4)
-        for pause, (before, after) in zip((0.1, 0.2, 0.4), zip(starts, starts[1:])):
+        for pause, (before, after) in zip((0.1, 0.2, 0.4), itertools.pairwise(starts), strict=True):
             self.assertGreater(after - before, pause - 0.02)  # a slow machine only makes it longer
 
     async def test_resume_pauses_as_a_restart_does(self):
@@ -260,15 +263,15 @@ class Failures(Fixture):
         await self.logged('cannot start ".*text": Exec format error')
 
     async def test_spawn_rejects_what_cannot_work(self):
-        system = self.start()
+        plain = self.start()
         for system, props, text in (
-            (system, in_process("no-such-program"), 'the program "no-such-program" was not found in PATH'),
-            (system, in_process("'open"), "with closed quotes"),
-            (system, in_process("true", {"process.directory": "/no/such"}), "is not a directory"),
-            (system, in_process("true", props=motet.Props(Worker)), "must name a type"),
-            (system, in_process("true", props=motet.Props.of_type("test.Worker", bytes(40_000))), "bytes of arguments"),
-            (system, in_process("true", {"singleton": "on"}), "fencing cannot stop it"),
-            (system, in_process("true", {"remote": "motet.tcp://motet@127.0.0.1:1"}), "leave out one of the two"),
+            (plain, in_process("no-such-program"), 'the program "no-such-program" was not found in PATH'),
+            (plain, in_process("'open"), "with closed quotes"),
+            (plain, in_process("true", {"process.directory": "/no/such"}), "is not a directory"),
+            (plain, in_process("true", props=motet.Props(Worker)), "must name a type"),
+            (plain, in_process("true", props=motet.Props.of_type("test.Worker", bytes(40_000))), "bytes of arguments"),
+            (plain, in_process("true", {"singleton": "on"}), "fencing cannot stop it"),
+            (plain, in_process("true", {"remote": "motet.tcp://motet@127.0.0.1:1"}), "leave out one of the two"),
             (self.start({"remote.enabled": "off"}), in_process("true"), "remote.enabled is off"),
             (self.start({"remote.untrusted-mode": "on"}), in_process("true"), "give it keys"),
         ):

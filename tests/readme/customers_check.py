@@ -1,4 +1,5 @@
-"""Runs the programs of README.md in the working directory, which has customers.py and the built server. Kills the Python one."""
+"""Runs the programs of README.md in the working directory, which has customers.py and the built server. Kills the
+Python one."""
 
 import contextlib
 import itertools

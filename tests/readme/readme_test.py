@@ -21,7 +21,7 @@ import urllib.request
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "scripts/site"))
-from pages import EXAMPLE
+from pages import EXAMPLE  # noqa: E402
 
 STRICT = ["-Wall", "-Wextra", "-pedantic", "-Werror"]
 
@@ -100,7 +100,8 @@ class Readme(unittest.TestCase):
             **os.environ,
             "PKG_CONFIG_PATH": f"{sys.build}/pkgconfig",
             "LD_LIBRARY_PATH": f"{sys.build}/capi",
-            "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{sys.build}/capi",  # distinguishes the caches of Go for several build trees
+            # This distinguishes the caches of Go for several build trees.
+            "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{sys.build}/capi",
             "PYTHONPATH": f"{sys.build}/python",
             "PYTHONDONTWRITEBYTECODE": "1",
         }
@@ -281,8 +282,8 @@ class Readme(unittest.TestCase):
         self.assertEqual(self.run_as_told("bindings/java/README.md"), "Hello, world!\n")
 
     def run_configured(self, feature, *changes):
-        """Runs the example of a feature with the configuration of its page, and these changes of its code. Returns its output,
-        and that on the page."""
+        """Runs the example of a feature with the configuration of its page, and these changes of its code. Returns its
+        output, and that on the page."""
         self.take("toml", "motet.toml", f"docs/{feature}.md")
         program = (ROOT / "examples" / feature / "main.py").read_text()
         for by_code, by_configuration in (*changes, (") as ", ', file="motet.toml") as ')):

@@ -18,7 +18,8 @@ template <typename Call> void repeat(Call call) { call(); }
 
 
 def check(**sources):
-    """Runs the script on a module of these sources; alone.cpp is in another one. Returns the exit code and the output."""
+    """Runs the script on a module of these sources; alone.cpp is in another one. Returns the exit code and the
+    output."""
     with tempfile.TemporaryDirectory() as folder:
         module = pathlib.Path(folder, "core/base")
         module.mkdir(parents=True)
@@ -35,7 +36,10 @@ def check(**sources):
 
 class CheckCalls(unittest.TestCase):
     def test_reports_a_cycle_between_two_files(self):
-        report = "core/base/a.cpp: first reaches itself through another file:\n    calls core/base/b.cpp: second\n    calls core/base/a.cpp: first\n"
+        report = (
+            "core/base/a.cpp: first reaches itself through another file:\n    calls core/base/b.cpp: second\n    "
+            "calls core/base/a.cpp: first\n"
+        )
         self.assertEqual(check(a="void first() { second(); }", b="void second() { first(); }"), (1, report))
 
     def test_follows_templates_constructors_and_units(self):

@@ -12,7 +12,9 @@ GOOD = {
     "core/local/message/types.h": "constexpr TypeId cluster_state = 16;\n",
     "core/features/router/router.h": "// in a cluster\n",
     "core/base/trace/context.h": '#include "core/base/clock.h"\n',
-    "core/base/trace/export.cpp": '#include <spdlog/spdlog.h>\n#include "core/base/trace/context.h"\n#include "context.h"\n',
+    "core/base/trace/export.cpp": (
+        '#include <spdlog/spdlog.h>\n#include "core/base/trace/context.h"\n#include "context.h"\n'
+    ),
     "capi/src/actor.cpp": '#include "core/local/message/envelope.h"\n#include <motet/actor.h>\n',
     "capi/include/motet/actor.h": "#include <motet/message.h>\n",
     "bindings/cpp/include/motet/actor.hpp": "#include <motet/actor.h>\n#include <motet/ref.hpp>\n",

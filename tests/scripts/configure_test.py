@@ -1,4 +1,5 @@
-"""A second configure changes no command of the compiler. Each build begins with one, and would compile everything again."""
+"""A second configure changes no command of the compiler. Each build begins with one, and would compile everything
+again."""
 
 import pathlib
 import subprocess

@@ -23,8 +23,8 @@ from selenium.webdriver.chrome.service import Service
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path += [str(ROOT / "examples/search"), str(ROOT / "tests/durable")]
-import run
-from postgres import Postgres, state_and_parent
+import run  # noqa: E402
+from postgres import Postgres, state_and_parent  # noqa: E402
 
 PORT = 21080
 # A query shares no important word with its document.
@@ -107,7 +107,7 @@ class Scenario:
                 assert not task.ready(), task.get()
             for name, process in self.application.processes.items():
                 assert process.poll() is None, f"{name} has ended"
-            return all(client.rounds >= goal for client, goal in zip(self.clients, goals))
+            return all(client.rounds >= goal for client, goal in zip(self.clients, goals, strict=True))
 
         wait_until(reached, "the clients")
 
@@ -164,7 +164,7 @@ class Scenario:
         yield "freeze a worker", lambda: self.signal_worker(signal.SIGSTOP)
         yield "kill a worker", lambda: self.signal_worker(signal.SIGKILL)
         for name in "model", "customers-1", "index-1", "web":
-            yield f"kill {name}", lambda: self.restart(name, signal.SIGKILL)
+            yield f"kill {name}", lambda name=name: self.restart(name, signal.SIGKILL)
         yield "kill the database", lambda: (self.database.kill(), self.database.start())
         yield "roll out", self.roll_out
 

@@ -35,7 +35,7 @@ def read_tables():
 
 def members_of(array, names):
     """Returns the members with named keys, each with its fingerprint."""
-    for uid, packed in zip(array[::2], array[1::2]):
+    for uid, packed in zip(array[::2], array[1::2], strict=True):
         fields = msgpack.unpackb(packed, strict_map_key=False)
         assert {names[key] for key in fields} | {"dead", "successor", "inactive", "decision"} == set(names.values()), (
             fields

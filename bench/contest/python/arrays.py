@@ -1,7 +1,7 @@
 """Round trips of an array of float32 between two processes: arrays.py motet|pyzmq
 
-The other process reads one element of each page, and replies with an array of its own of the same size. The caller reads
-that in the same way. The result is the processor time of both processes for one round trip, in microseconds.
+The other process reads one element of each page, and replies with an array of its own of the same size. The caller
+reads that in the same way. The result is the processor time of both processes for one round trip, in microseconds.
 """
 
 import asyncio

@@ -6,11 +6,13 @@ import itertools
 import sys
 import time
 
-import motet
 from rounds import BATCH, Ball, answer, together
+
+import motet
 
 ASKS_IN_FLIGHT = 64
 CUSTOMERS = 10_000
+FIRST_BALL = Ball(1)
 TIMEOUT = 60
 
 
@@ -126,7 +128,7 @@ async def main(server=None):
             print(system.address, flush=True)
         await accounts.ask(Order("first", 0, ITEMS), TIMEOUT)
 
-        def ping_pong(props, name=None, ball=Ball(1)):
+        def ping_pong(props, name=None, ball=FIRST_BALL):
             partner = system.spawn(props, name)
             return together(1, lambda counter: system.spawn(motet.Props(Player, counter, partner, ball)).tell(ball))
 

@@ -9,8 +9,9 @@ import contextlib
 import sys
 import time
 
-import motet
 import rounds
+
+import motet
 
 HANDLER, TIMEOUT = 0.005, 0.1
 SETTLING = 3 * TIMEOUT  # the first asks find an empty queue, so they do not count

@@ -60,7 +60,8 @@ def resident_bytes():
 
 
 def idle_bytes(handled, spawn):
-    """The scenario for the memory of an idle actor. spawn creates one and sends it a message; the handler releases handled."""
+    """The scenario for the memory of an idle actor. spawn creates one and sends it a message; the handler releases
+    handled."""
 
     async def spawn_batch():
         for _ in range(BATCH):

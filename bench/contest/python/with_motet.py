@@ -5,8 +5,9 @@ import statistics
 import sys
 import time
 
-import motet
 from rounds import BATCH, BATCHES_IN_FLIGHT, Ball, Credit, answer, idle_bytes, together
+
+import motet
 
 ASKS_IN_FLIGHT = 64
 

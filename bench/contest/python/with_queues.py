@@ -1,6 +1,7 @@
 """The scenarios of with_motet.py with asyncio alone: an actor is a queue and a task that reads it.
 
-The messages are of the same classes. They have no sender, so each sender has a queue that the receiver knows beforehand.
+The messages are of the same classes. They have no sender, so each sender has a queue that the receiver knows
+beforehand.
 """
 
 import asyncio

@@ -1,4 +1,5 @@
-"""The backend of the cluster example in Python. It registers at every frontend, and converts text to upper case.
+"""The backend of the cluster example in Python. It registers at every frontend, and converts text
+to upper case.
 
 python3 backend.py [--key=value ...]     settings also come from MOTET_* of the environment
 """
