@@ -14,7 +14,7 @@ folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 cd "$folder"
 export PYTHONPATH=$folder/packages PATH=$folder/packages/bin:$PATH
-pip() { PYTHONPATH= python3 -m pip "$@" --quiet --disable-pip-version-check; }
+pip() { PYTHONPATH='' python3 -m pip "$@" --quiet --disable-pip-version-check; }
 pip install --root-user-action=ignore --target packages auditwheel==6.8.2 patchelf==0.17.2.4 wheel==0.45.1
 pip download --no-deps --only-binary :all: --platform manylinux2014_aarch64 --python-version 3.12 msgpack==1.1.2
 python3 -m wheel tags --remove --platform-tag linux_aarch64 ./*.whl >/dev/null  # as a compiler for ARM64 leaves it

@@ -25,7 +25,8 @@ result() { # result VERSION: what look_up(1) returns in Python
     python3 -m pip install --quiet --disable-pip-version-check --root-user-action=ignore --target "swig-$1" "swig==$1"
     mkdir "module-$1"
     PYTHONPATH=swig-$1 "swig-$1/bin/swig" -python -outdir "module-$1" -o "module-$1/wrap.c" probe.i
-    cc -shared -fPIC $(python3-config --includes) "module-$1/wrap.c" -o "module-$1/_probe.so"
+    read -ra includes < <(python3-config --includes)
+    cc -shared -fPIC "${includes[@]}" "module-$1/wrap.c" -o "module-$1/_probe.so"
     PYTHONPATH=module-$1 python3 -c 'import probe; print(probe.look_up(1))'
 }
 
