@@ -9,8 +9,9 @@ find_program(GO go REQUIRED)
 set(go_environment PKG_CONFIG_PATH=${PROJECT_BINARY_DIR}/pkgconfig
     "CGO_LDFLAGS=-g -O2 -Wl,-rpath,${PROJECT_BINARY_DIR}/capi")
 
-# Fills Go's cache. Otherwise tests that start together each compile the package.
-add_custom_target(motet_go ALL COMMAND ${CMAKE_COMMAND} -E env ${go_environment} ${GO} build .
+# Fills Go's cache. Otherwise tests that start together each compile the package. The cache knows the C compiler too, and the tests
+# do not see the one that the preset names.
+add_custom_target(motet_go ALL COMMAND ${CMAKE_COMMAND} -E env --unset=CC --unset=CXX ${go_environment} ${GO} build .
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR} VERBATIM)
 add_dependencies(motet_go motet)
 
@@ -32,6 +33,10 @@ add_go_test(package ${GO} test -count=1 ./...)
 add_go_test(race env ${strict_pointers} ${GO} test -count=1 -race ./...)
 set_tests_properties(go/race PROPERTIES LABELS extended)
 set_tests_properties(go/package go/race go/vet PROPERTIES COST 200)
+set_tests_properties(go/vet PROPERTIES DEPENDS go/package)  # both need the compiled tests, and the second finds them in the cache
+
+# The bridge to OpenTelemetry is a module of its own, so the pattern ./... above leaves it out.
+add_go_test(vet/motetotel ${CMAKE_COMMAND} -E chdir motetotel ${GO} vet ./...)
 
 # What is committed is what SWIG makes of the headers.
 add_go_test(generated ${PROJECT_SOURCE_DIR}/scripts/generate go --check)

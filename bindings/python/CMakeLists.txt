@@ -83,14 +83,18 @@ endforeach()
 file(CREATE_LINK ${stub} ${package_dir}/_c_api.pyi SYMBOLIC)
 
 if(MOTET_TESTS)
+    # The tests write no bytecode, to keep the checkout clean. Without this, each of their processes would compile the package anew.
+    add_custom_target(motet_python_bytecode ALL COMMAND ${Python3_EXECUTABLE} -m compileall -q ${package_dir} VERBATIM)
+
     set(path ${CMAKE_BINARY_DIR}/python:${CMAKE_SOURCE_DIR}/build/tools/python)  # see scripts/lib/setup
     file(GLOB test_files CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/test_*.py)
     foreach(file ${test_files})
         get_filename_component(name ${file} NAME_WE)
         string(REGEX REPLACE "^test_" "" name ${name})
         add_test(NAME python/${name} COMMAND ${Python3_EXECUTABLE} -m pytest -q -p no:cacheprovider ${file})
+        # The tests use no plugin of pytest, and loading those that happen to be installed takes a quarter of each start.
         set_tests_properties(python/${name} PROPERTIES TIMEOUT 600 COST 10
-            ENVIRONMENT "PYTHONPATH=${path};PYTHONDONTWRITEBYTECODE=1;MOTET_TEST_BUILD=${CMAKE_BINARY_DIR}")
+            ENVIRONMENT "PYTHONPATH=${path};PYTHONDONTWRITEBYTECODE=1;PYTEST_DISABLE_PLUGIN_AUTOLOAD=1;MOTET_TEST_BUILD=${CMAKE_BINARY_DIR}")
     endforeach()
     set_tests_properties(python/install PROPERTIES LABELS extended)
 endif()
