@@ -21,6 +21,7 @@ include(cmake/compiler_cache.cmake)
 include(cmake/warnings.cmake)
 include(cmake/processor.cmake)
 include(cmake/unity.cmake)
+include(cmake/inlining.cmake)
 include(cmake/dependencies.cmake)
 
 if(MOTET_TESTS)

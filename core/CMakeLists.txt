@@ -13,6 +13,12 @@ foreach(source ${core_sources})
     set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${folder})
 endforeach()
 
+# The simulations spend more than half of their time in these two units.
+foreach(folder cluster local)
+    set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/motet_core.dir/Unity/unity_${folder}_cxx.cxx
+        PROPERTIES COMPILE_FLAGS "${more_inlining}")
+endforeach()
+
 # toml++ asks whether a character that is not ASCII is a space by a function that reaches an unreachable place for most of
 # them; what it answers then leads to an error in any case.
 if(MOTET_SANITIZE MATCHES "undefined")

@@ -5,6 +5,12 @@ find_package(GTest REQUIRED)
 # A test that takes long has a COST, so that it starts early and short ones fill the end of a run. Only the order of the numbers matters.
 
 add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)  # so that other clones can use the compiler's cache
+if(NOT MOTET_SANITIZE)
+    add_compile_options(-g0)  # a failed test names its line itself, and tables of lines cost 7 % of the time to compile it
+endif()
+
+# Otherwise the linker reads all libraries behind libmotet for each of some sixty programs. The link of libmotet has checked them.
+add_link_options(LINKER:--allow-shlib-undefined)
 
 # add_google_tests(TARGET [PROPERTY VALUE ...]): each test of the program becomes one of CTest, after the build.
 function(add_google_tests target)
@@ -17,6 +23,14 @@ if(NOT found)
 endif()
 " @ONLY)
     set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${list}.include)
+endfunction()
+
+# link_first(TARGET LIBRARY ...): of the copies of a template or inline function, the linker keeps the first. With the libraries
+# before the objects of an unoptimized test, that is the optimized copy. Otherwise the simulations take more than twice as long.
+function(link_first target)
+    list(TRANSFORM ARGN REPLACE ".+" "$<TARGET_FILE:\\0>" OUTPUT_VARIABLE files)
+    list(JOIN files "," files)
+    target_link_options(${target} PRIVATE "LINKER:--whole-archive,${files},--no-whole-archive")
 endfunction()
 
 set(with_etcd ENVIRONMENT_MODIFICATION PATH=path_list_append:${PROJECT_SOURCE_DIR}/build/tools/usr/bin)  # see scripts/lib/setup
@@ -42,6 +56,7 @@ function(add_unit_tests target)
     motet_unity(${target})
     target_link_libraries(${target} PRIVATE motet_core motet_warnings motet_msgpack GTest::gtest_main)
     target_compile_options(${target} PRIVATE -O0)
+    link_first(${target} motet_core)
 endfunction()
 foreach(module base local remote cluster features node capi)
     file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/unit/${module}/*.cpp)
@@ -78,9 +93,10 @@ endif()
 
 # The other checks of the source code, and their own tests. They do not depend on the preset.
 if(NOT MOTET_SANITIZE)
-    foreach(check format layers ownership prose sizes)
+    foreach(check format layers lint ownership prose sizes)
         add_test(NAME source/${check} COMMAND ${PROJECT_SOURCE_DIR}/scripts/check/${check})
     endforeach()
+    set_tests_properties(source/format source/sizes PROPERTIES COST 100)
     add_test(NAME source/pages COMMAND ${PROJECT_SOURCE_DIR}/scripts/check/pages WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
     add_test(NAME source/tables COMMAND ${PROJECT_SOURCE_DIR}/scripts/generate tables --check)
     add_test(NAME source/abi COMMAND ${PROJECT_SOURCE_DIR}/scripts/check/abi $<TARGET_FILE:motet>)
@@ -88,6 +104,7 @@ if(NOT MOTET_SANITIZE)
     foreach(test ${script_tests})
         get_filename_component(name ${test} NAME_WE)
         add_test(NAME scripts/${name} COMMAND /usr/bin/python3 ${test})
+        set_tests_properties(scripts/${name} PROPERTIES COST 10)
     endforeach()
     add_test(NAME scripts/verdict_test COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/demo/verdict_test.py)
 
@@ -104,6 +121,10 @@ if(MOTET_BINDINGS)
     endforeach()
     set_tests_properties(readme demo PROPERTIES RUN_SERIAL ON)
     set_tests_properties(readme PROPERTIES LABELS install)
+    # Only the run of the demo needs the machine for itself. Its programs are built before, while other tests run.
+    add_test(NAME demo/programs COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/demo/build_programs.py ${PROJECT_BINARY_DIR})
+    set_tests_properties(demo/programs PROPERTIES TIMEOUT 600 COST 100)
+    set_tests_properties(demo PROPERTIES DEPENDS demo/programs)
     add_test(NAME search COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/search/search_test.py ${PROJECT_BINARY_DIR})
     set_tests_properties(search PROPERTIES LABELS search TIMEOUT 1800 RUN_SERIAL ON)
     add_test(NAME source/api COMMAND ${PROJECT_SOURCE_DIR}/scripts/check/api --build ${PROJECT_BINARY_DIR})
@@ -156,10 +177,10 @@ if(single_threaded)
         set_tests_properties(sim/swarm/all PROPERTIES TIMEOUT 1800 PROCESSORS 2 LABELS long)
     endif()
     set(seeds 2)
-    target_compile_options(test_sim PRIVATE -O1)  # its time is spent in the engine
+    target_compile_options(test_sim PRIVATE -O0)  # its time is spent in the engine
+    link_first(test_sim motet_sim_parts motet_core)
     if(MOTET_SANITIZE)
         set(seeds 1)  # the sanitizers slow a simulation down a lot
-        target_compile_options(test_sim PRIVATE -O0)  # optimizing would take longer than these few seeds
     endif()
     target_compile_definitions(test_sim PRIVATE MOTET_SIM_SEEDS=${seeds})
     add_google_tests(test_sim COST 10)
@@ -186,10 +207,11 @@ endif()
 target_compile_definitions(test_stress PRIVATE MOTET_STRESS_SEEDS=${seeds} MOTET_STRESS_ROUNDS=${rounds} MOTET_EXHAUSTION_STEP=${step})
 add_google_tests(test_stress COST 10)
 
-# The library from outside: in C, in C++, and as a peer of other languages.
-add_subdirectory(capi)
+# The library from outside: in C++, as a peer of other languages, and in C. The build starts its steps in this order, so the short
+# ones of C fill its end.
 add_subdirectory(cpp)
 add_subdirectory(polyglot)
+add_subdirectory(capi)
 add_subdirectory(console)
 add_subdirectory(security)
 add_subdirectory(cli)

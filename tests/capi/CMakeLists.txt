@@ -1,9 +1,13 @@
 # The C interface from outside: only public headers, only the shared library.
 set(tests bad_input basics codec contract meeting system fork stuck actor life mailbox timers dispatch ref find ask call stream future continuation trace dispatcher direct direct_entity remote cluster testkit process_kit shutdown router map events security lease topic discovery requests control health log meter signals durable)
+add_compile_options(-O0)
+add_library(capi_test_parts OBJECT check.c world.c)
+set_target_properties(capi_test_parts PROPERTIES C_STANDARD 11)
+target_link_libraries(capi_test_parts PUBLIC motet motet_warnings motet_msgpack_c Threads::Threads)
 foreach(test ${tests})
-    add_executable(capi_${test}_test ${test}_test.c check.c world.c)
+    add_executable(capi_${test}_test ${test}_test.c)
     set_target_properties(capi_${test}_test PROPERTIES C_STANDARD 11)
-    target_link_libraries(capi_${test}_test PRIVATE motet motet_warnings motet_msgpack_c Threads::Threads)
+    target_link_libraries(capi_${test}_test PRIVATE capi_test_parts)
     add_test(NAME capi/${test} COMMAND capi_${test}_test WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
     set_tests_properties(capi/${test} PROPERTIES TIMEOUT 600 COST 10 ENVIRONMENT
         "TSAN_OPTIONS=suppressions=${PROJECT_SOURCE_DIR}/tests/tsan.suppressions")
@@ -43,5 +47,5 @@ if(NOT MOTET_SANITIZE)
     find_program(VALGRIND valgrind REQUIRED)
     add_test(NAME capi/valgrind COMMAND ${VALGRIND} --quiet --error-exitcode=99 --leak-check=full
         --show-leak-kinds=definite,indirect,possible --errors-for-leak-kinds=definite,indirect,possible $<TARGET_FILE:hello>)
-    set_tests_properties(capi/valgrind PROPERTIES TIMEOUT 600)
+    set_tests_properties(capi/null capi/valgrind PROPERTIES TIMEOUT 600 COST 30)
 endif()

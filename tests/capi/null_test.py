@@ -1,6 +1,7 @@
 """Calls every function of the C interface with only NULL and 0. No call may crash or block."""
 
 import ctypes
+import ctypes.util
 import os
 import signal
 import sys
@@ -23,6 +24,8 @@ def call(library, name):
 
 def main():
     names = sorted(declared())
+    # Each child loads libmotet anew. Most of that time would go into libcurl and its many libraries.
+    ctypes.CDLL(ctypes.util.find_library("curl"))
     ended = {name: status for name in names if (status := call(sys.argv[1], name)) != 0}
     if ended:
         sys.exit(

@@ -24,7 +24,7 @@ foreach(decoder ${decoders})
     else()
         add_test(NAME fuzz/${decoder} COMMAND motet_fuzz ${corpus} ${mutations})
     endif()
-    set_tests_properties(fuzz/${decoder} PROPERTIES ENVIRONMENT MOTET_FUZZER=${decoder})
+    set_tests_properties(fuzz/${decoder} PROPERTIES COST 10 ENVIRONMENT MOTET_FUZZER=${decoder})
 endforeach()
 
 # What shows that a finding is one: a reader with a fault, which must be found, and the input kept.

@@ -9,5 +9,5 @@ set_tests_properties(services/prometheus PROPERTIES
 set(state_test /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/../cli/state_test.py $<TARGET_FILE:motet-command>)
 add_test(NAME cli/state COMMAND ${state_test} Sqlite)
 add_test(NAME postgres/state COMMAND ${state_test} Postgresql)
-set_tests_properties(cli/state postgres/state PROPERTIES TIMEOUT 600 ENVIRONMENT PYTHONPATH=${PROJECT_BINARY_DIR}/python)
+set_tests_properties(cli/state postgres/state PROPERTIES TIMEOUT 600 COST 30 ENVIRONMENT PYTHONPATH=${PROJECT_BINARY_DIR}/python)
 set_tests_properties(postgres/state PROPERTIES LABELS postgres)

@@ -4,5 +4,5 @@ target_link_libraries(security_start PRIVATE motet motet_warnings)
 if(NOT MOTET_SANITIZE)
     add_test(NAME security COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/security_test.py
         $<TARGET_FILE:security_start> $<TARGET_FILE:motet-command>)
-    set_tests_properties(security PROPERTIES TIMEOUT 600)
+    set_tests_properties(security PROPERTIES TIMEOUT 600 COST 30)
 endif()

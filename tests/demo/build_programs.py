@@ -1,0 +1,16 @@
+"""Builds the programs of the demo where it looks for them, so that it finds little left to do.
+
+build_programs.py BUILD_FOLDER
+"""
+
+import pathlib
+import sys
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "examples/demo"))
+
+from installation import install_build
+from programs import prepare
+
+build = pathlib.Path(sys.argv[1]).resolve()
+install_build(build, build / "demo/prefix")
+prepare(build / "demo", build / "demo/prefix")
