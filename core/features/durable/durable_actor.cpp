@@ -222,7 +222,7 @@ void DurableActor::begin(const Envelope *message) {
             return copy ? copy : throw std::bad_alloc();
         }));
     }
-    history_.begin();
+    history_.begin(!message);
     Step &step = *held.step;
     step.number = history_.last();
     step.load = phase_ == Phase::started ? load_.load() : load_.load() - 1;

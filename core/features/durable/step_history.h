@@ -20,8 +20,9 @@ class StepHistory {
 
     StepNumber last() const { return last_; }
 
-    void begin() {
+    void begin(bool starts_instance = false) {
         ++last_;
+        start_ = starts_instance ? last_ : start_;
         is_running_ = true;
     }
     void end() { is_running_ = false; }
@@ -39,6 +40,7 @@ class StepHistory {
     };
 
     StepNumber last_ = 0;
+    StepNumber start_ = 0;  // of the present instance
     bool is_running_ = false;
     std::vector<Range> dropped_;  // in their order
 };

@@ -33,4 +33,17 @@ TEST(StepHistory, ManyDropsBlurOnlyTheStepsBetweenTheOldest) {
     }
 }
 
+TEST(StepHistory, ManyDropsNeverIncludeTheStartOfTheInstance) {
+    StepHistory history;
+    for (StepNumber step = 1; step <= static_cast<StepNumber>(8 * StepHistory::kMaxRanges); ++step) {
+        history.begin(step == 3);
+        if (step % 2 == 0) {
+            history.drop_since(step);
+        }
+    }
+    EXPECT_TRUE(history.is_dropped(2));
+    EXPECT_FALSE(history.is_dropped(3));
+    EXPECT_TRUE(history.is_dropped(4));
+}
+
 }  // namespace motet::durable
