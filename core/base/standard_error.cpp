@@ -124,7 +124,7 @@ class ErrorWriter final : public spdlog::sinks::base_sink<spdlog::details::null_
 
   private:
     using Steady = std::chrono::steady_clock;
-    static constexpr size_t kMaxLines = 8192;
+    static constexpr size_t kMaxLines = 2048;  // spdlog allocates all slots at once, with about 400 bytes each
 
     explicit ErrorWriter(ErrorWriter *of_parent) : of_parent_(of_parent) {}
 
