@@ -4,6 +4,7 @@ import dev.motet.internal.Simulation;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -24,6 +25,27 @@ final class Answer<T> extends CompletableFuture<T> {
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
         return new Answer<>(asked, asks, number, direct);
+    }
+
+    /**
+     * A function that is chained with an Async method runs on another thread. It keeps the trace and the durable step
+     * of the ask, because its messages would otherwise leave although that step was dropped.
+     */
+    @Override
+    public Executor defaultExecutor() {
+        return task -> {
+            Scope origin = Scope.current();
+            Scope scope = origin == null ? null : Scope.continuing(null, origin.trace(), null, origin.step());
+            super.defaultExecutor().execute(() -> {
+                Scope outer = Scope.current();
+                Scope.restore(scope);
+                try {
+                    task.run();
+                } finally {
+                    Scope.restore(outer);
+                }
+            });
+        };
     }
 
     /** Cancels the ask too, also if this future is derived from that of the ask. */

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -226,6 +227,25 @@ class DurableTest {
             assertTrue(failureOf(later).contains("has ended with its handler"), failureOf(later));
             probe.expect(new Note("chained"));
             assertEquals(0, add(0));
+        });
+    }
+
+    @Test
+    void anAsyncFunctionCannotSendForADroppedStep() throws Exception {
+        inKit(() -> {
+            CompletableFuture<Code> sent = new CompletableFuture<>();
+            script = context -> {
+                probe.ref()
+                        .ask(new Note("asked"), LONG)
+                        .whenCompleteAsync(
+                                (reply, failure) -> sent.complete(probe.ref().tell(new Note("late"))));
+                throw new IllegalStateException("broken");
+            };
+            counter.tell(new Run("a"));
+            probe.expect(new Note("asked"));
+            probe.reply(new Note(""));
+            kit.advance(SECOND);
+            assertEquals(Code.NOT_STORED, sent.orTimeout(5, TimeUnit.MINUTES).join());
         });
     }
 
