@@ -53,6 +53,7 @@ class CheckLayers(unittest.TestCase):
 
     def test_reports_every_forbidden_include(self):
         planted = [
+            ("core/base/bad.h", '#include "core/base/../local/actor/cell.h"\n', "layer 0 may not include layer 4"),
             (
                 "core/local/actor/mailbox/bad.h",
                 '#include "core/local/actor/ask/call.h"\n',
