@@ -123,6 +123,9 @@ Code ReplicatedMap::receive(Context &context, const Envelope &envelope) {
             context.drop(Code::MALFORMED);
         }
         break;
+    case types::post:
+        context.drop(Code::UNHANDLED, "only a durable actor accepts posts, and this is a replicated map");
+        break;
     case types::terminated:
         forget(*envelope.sender());
         break;
