@@ -239,11 +239,11 @@ func TestSchemasNameTheTypesOfGo(t *testing.T) {
 		{typeFor[level](), `{"enum":[-1,5],"fallback":-1}`},
 		{typeFor[nested](), `{"map":["text","any"]}`},
 	} {
-		described, err := value.Of(row.goType)
+		form, err := value.Of(row.goType)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if text, _ := json.Marshal(described.Schema().Type); string(text) != row.schema {
+		if text, _ := json.Marshal(form.Schema().Type); string(text) != row.schema {
 			t.Errorf("%s: %s, not %s", row.goType, text, row.schema)
 		}
 	}

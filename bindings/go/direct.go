@@ -52,9 +52,9 @@ type directType struct {
 	size   uint16
 	// shape is that of the registered type; nil if its messages are always encoded.
 	shape *value.Shape
-	// described and number are set if shape is.
-	described *value.Type
-	number    int
+	// form and number are set if shape is.
+	form   *value.Form
+	number int
 }
 
 // directTypes are the types that were sent to actors of a system.
@@ -87,8 +87,8 @@ func (s *System) directTypeOf(message any) *directType {
 		return nil
 	}
 	if number, err := s.typeNumber(entry.name); err == nil && number >= raw.TYPE_FIRST_USER && s.codecOf(number) == "" {
-		described, _ := value.Of(entry.goType) // Register has checked it.
-		found.shape, found.described, found.number = described.Shape(), entry.described, number
+		form, _ := value.Of(entry.goType) // Register has checked it.
+		found.shape, found.form, found.number = form.Shape(), entry.form, number
 	}
 	if goType != entry.goType {
 		found.convertTo = entry.goType
@@ -198,7 +198,7 @@ func (r *Ref) receiver(message any) (*cell, access) {
 	}
 	var key []byte
 	if len(*field) > 0 {
-		if key = known.described.Key(message, *field); key == nil {
+		if key = known.form.Key(message, *field); key == nil {
 			return nil, byKey
 		}
 	}

@@ -16,8 +16,8 @@ type messageType struct {
 	registration
 	// content is goType without the pointer.
 	content reflect.Type
-	// described is nil if the codec is not MessagePack or JSON.
-	described *value.Type
+	// form is nil if the codec is not MessagePack or JSON.
+	form *value.Form
 	// draft is the schema without the name of the reply, which can be registered later.
 	draft string
 	// schema is set when a system first needs it. The mutex of the registry guards it.
@@ -139,10 +139,10 @@ func (t *messageType) describe() (err error) {
 		return err
 	}
 	if codec := codecOf(t.name); codec == "" || codec == "json" {
-		if t.described, err = value.Of(t.content); err != nil {
+		if t.form, err = value.Of(t.content); err != nil {
 			return err
 		}
-		if codec == "json" && t.described.Schema().HasArray {
+		if codec == "json" && t.form.Schema().HasArray {
 			return fmt.Errorf("JSON has no bytes for a motet.Array: remove +json from the name, or use a slice")
 		}
 	}
@@ -154,8 +154,8 @@ func (t *messageType) describe() (err error) {
 func (t *messageType) schemaWith(reply *messageType) string {
 	schema := value.Object{"name": t.name, "language": "go", "type": "opaque"}
 	switch codec := codecOf(t.name); {
-	case t.described != nil:
-		described := t.described.Schema()
+	case t.form != nil:
+		described := t.form.Schema()
 		schema["type"], schema["records"] = described.Type, described.Records
 	case codec == "utf8":
 		schema["type"] = "text"

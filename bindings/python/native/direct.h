@@ -332,7 +332,7 @@ inline motet_dispatcher_t *dispatcher_of(PyObject *handle) {
     return static_cast<motet_dispatcher_t *>(PyCapsule_GetPointer(handle, "motet_dispatcher_t"));
 }
 
-// Copies a message if it is small, and its fields have their shapes (_messages/types.py). fields: None fits no message.
+// Copies a message if it is small, and its fields have their shapes (_messages/forms.py). fields: None fits no message.
 // changes: what an earlier copy has found. Items that cannot change are then not compared again.
 Copy copy_message(PyObject *message, PyObject *fields, Mutable changes, SchedulerBase &scheduler);
 

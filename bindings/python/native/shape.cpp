@@ -4,7 +4,7 @@ namespace motet::python {
 
 namespace {
 
-// Copies the values of one message that have their shapes, and adds up their sizes. _messages/types.py describes
+// Copies the values of one message that have their shapes, and adds up their sizes. _messages/forms.py describes
 // shapes. Each function returns the value itself if no part of it can change, and nothing if it does not fit.
 class Copier {
   public:

@@ -107,7 +107,7 @@ func (a array) check(dtype *dtype, rank int) error {
 	return nil
 }
 
-func (t *Type) encodeArray(to []byte, value reflect.Value, depth int) ([]byte, error) {
+func (t *Form) encodeArray(to []byte, value reflect.Value, depth int) ([]byte, error) {
 	a := array{dtype: t.dtype}
 	if t.dtype == nil {
 		if value.IsNil() {
@@ -252,7 +252,7 @@ func (a array) toValue(goType reflect.Type) reflect.Value {
 	return made
 }
 
-func (t *Type) decodeArray(r *reader, h head, into reflect.Value, depth int) error {
+func (t *Form) decodeArray(r *reader, h head, into reflect.Value, depth int) error {
 	a, err := r.array(h, t.dtype, t.rank, depth)
 	if err != nil {
 		return err

@@ -13,19 +13,19 @@ func (s *Shape) IsImmutable() bool { return s.immutable }
 
 // findTexts appends the offsets of the strings of an immutable type. It returns false for any other type.
 func (s *Shape) findTexts(offset uintptr, found *[]uintptr) bool {
-	switch s.form {
-	case formText:
+	switch s.rule {
+	case ruleText:
 		*found = append(*found, offset)
-	case formNullable:
+	case ruleNullable:
 		return s.item.findTexts(offset, found)
-	case formStruct:
+	case ruleStruct:
 		for _, each := range s.members {
 			if !each.shape.findTexts(offset+each.offset, found) {
 				return false
 			}
 		}
 	default:
-		return s.form == formFixed || s.form == formEnum || s.form == formTime || s.form == formRef
+		return s.rule == ruleFixed || s.rule == ruleEnum || s.rule == ruleTime || s.rule == ruleRef
 	}
 	return true
 }
@@ -81,23 +81,23 @@ func (s *Shape) detach(value reflect.Value, texts bool) {
 		}
 		return
 	}
-	switch s.form {
-	case formAny:
+	switch s.rule {
+	case ruleAny:
 		if text, ok := value.Interface().(string); ok && texts && mayBorrow(text) {
 			value.Set(reflect.ValueOf(strings.Clone(text)))
 		}
-	case formNullable:
+	case ruleNullable:
 		if !value.IsZero() {
 			s.item.detach(value, texts)
 		}
-	case formPointer:
+	case rulePointer:
 		if !value.IsNil() {
 			made := reflect.New(value.Type().Elem())
 			made.Elem().Set(value.Elem())
 			s.item.detach(made.Elem(), texts)
 			value.Set(made)
 		}
-	case formSlice:
+	case ruleSlice:
 		if value.Len() == 0 {
 			value.Set(reflect.Zero(value.Type()))
 		} else {
@@ -106,11 +106,11 @@ func (s *Shape) detach(value reflect.Value, texts bool) {
 			value.Set(made)
 			s.detachItems(value, texts)
 		}
-	case formArray:
+	case ruleArray:
 		s.detachItems(value, texts)
-	case formMap:
+	case ruleMap:
 		value.Set(s.copyMap(value, texts))
-	case formStruct:
+	case ruleStruct:
 		for _, each := range s.members {
 			each.shape.detach(each.in(value), texts)
 		}

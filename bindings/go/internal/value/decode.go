@@ -38,7 +38,7 @@ func Decode(data []byte, into reflect.Value, refs Refs) error {
 // noFields is what a message without a value is for a struct.
 var noFields = []byte{0x80}
 
-func (r *reader) read(t *Type, into reflect.Value, depth int) error {
+func (r *reader) read(t *Form, into reflect.Value, depth int) error {
 	h, err := r.next()
 	if err != nil {
 		return err
@@ -50,7 +50,7 @@ func wrong(goType reflect.Type, found head) error {
 	return refuse("%s is expected, not %s", goType, found)
 }
 
-func (t *Type) decoder() decoder {
+func (t *Form) decoder() decoder {
 	switch t.class {
 	case classBool:
 		return decodeBool

@@ -2,7 +2,7 @@ package value
 
 import "reflect"
 
-func (t *Type) decodeOptional(r *reader, h head, into reflect.Value, depth int) error {
+func (t *Form) decodeOptional(r *reader, h head, into reflect.Value, depth int) error {
 	if h.kind == kindNil {
 		into.Set(reflect.Zero(t.goType))
 		return nil
@@ -27,7 +27,7 @@ func decodeBytes(r *reader, h head, into reflect.Value, _ int) error {
 }
 
 // A slice of numbers also reads an array of rank 1.
-func decodeSlice(item *Type) decoder {
+func decodeSlice(item *Form) decoder {
 	return func(r *reader, h head, into reflect.Value, depth int) error {
 		goType := into.Type()
 		if h.kind == kindMap && item.isElement() && item.class != classBool {
@@ -87,7 +87,7 @@ func ofLength(goType reflect.Type, slice decoder) decoder {
 	}
 }
 
-func decodeMap(keyType, item *Type) decoder {
+func decodeMap(keyForm, item *Form) decoder {
 	return func(r *reader, h head, into reflect.Value, depth int) error {
 		goType := into.Type()
 		if h.kind != kindMap {
@@ -102,7 +102,7 @@ func decodeMap(keyType, item *Type) decoder {
 		items := reflect.MakeMapWithSize(goType, min(int(h.number), maxAhead))
 		for left := h.number; left > 0; left-- {
 			key, value := reflect.New(goType.Key()).Elem(), reflect.New(goType.Elem()).Elem()
-			if err := r.read(keyType, key, depth+1); err != nil {
+			if err := r.read(keyForm, key, depth+1); err != nil {
 				return within(" key", err)
 			}
 			if err := r.read(item, value, depth+1); err != nil {

@@ -38,7 +38,7 @@ func appendAny(to []byte, value any, depth int) ([]byte, error) {
 	return t.encode(to, reflect.ValueOf(value), depth)
 }
 
-func (t *Type) encoder() encoder {
+func (t *Form) encoder() encoder {
 	switch t.class {
 	case classBool:
 		return func(to []byte, value reflect.Value, _ int) ([]byte, error) {
@@ -160,7 +160,7 @@ func encodeByMethod(to []byte, value reflect.Value, _ int) ([]byte, error) {
 }
 
 // Nil behind a pointer would be read as a pointer that is nil.
-func encodePointer(item *Type) encoder {
+func encodePointer(item *Form) encoder {
 	return func(to []byte, value reflect.Value, depth int) ([]byte, error) {
 		if value.IsNil() {
 			return append(to, 0xc0), nil
@@ -174,7 +174,7 @@ func encodePointer(item *Type) encoder {
 	}
 }
 
-func encodeNullable(item *Type) encoder {
+func encodeNullable(item *Form) encoder {
 	return func(to []byte, value reflect.Value, depth int) ([]byte, error) {
 		if value.IsZero() {
 			return append(to, 0xc0), nil
@@ -191,7 +191,7 @@ func encodeBytes(to []byte, value reflect.Value, _ int) ([]byte, error) {
 }
 
 // A slice or a map that is nil is an empty one, as everywhere in Go.
-func encodeList(item *Type) encoder {
+func encodeList(item *Form) encoder {
 	return func(to []byte, value reflect.Value, depth int) ([]byte, error) {
 		if depth == MaxDepth {
 			return nil, refuse(errTooDeep)
@@ -208,7 +208,7 @@ func encodeList(item *Type) encoder {
 	}
 }
 
-func encodeMap(key, item *Type) encoder {
+func encodeMap(key, item *Form) encoder {
 	// Of other types two keys may be encoded the same.
 	distinct := key.class >= classBool && key.class <= classText || key.class == classEnum
 	return func(to []byte, value reflect.Value, depth int) ([]byte, error) {

@@ -25,7 +25,7 @@ var enums = map[reflect.Type]*enum{}
 
 // checkUnused fails if messages already depend on the encoding of a type. The caller holds building.
 func checkUnused(goType reflect.Type) error {
-	if _, used := types.Load(goType); used {
+	if _, used := forms.Load(goType); used {
 		return fmt.Errorf("%s is already part of a message: declare it before the messages that contain it", goType)
 	}
 	return nil

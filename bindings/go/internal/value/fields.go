@@ -24,7 +24,7 @@ type fieldName struct {
 
 // field is a field of a struct that is sent.
 type field struct {
-	*Type
+	*Form
 	name string
 	was  []string
 	key  []byte // the name, encoded
@@ -38,7 +38,7 @@ type field struct {
 	omitted []byte
 }
 
-// fold appends a name in the form in which names are compared.
+// fold appends a name in the spelling in which names are compared.
 func fold[Text string | []byte](to []byte, name Text) []byte {
 	for i := 0; i < len(name); i++ {
 		if c := name[i]; c >= 'A' && c <= 'Z' {
@@ -145,16 +145,16 @@ func (b *builder) addFields(to *record, goType reflect.Type, path []int, offset 
 }
 
 func (b *builder) addField(to *record, made field, member reflect.StructField, tags tags) (err error) {
-	if made.Type, err = b.of(member.Type); err != nil {
+	if made.Form, err = b.of(member.Type); err != nil {
 		return err
 	}
 	if rank, ok := member.Tag.Lookup("rank"); ok {
-		if made.Type, err = made.withRank(rank); err != nil {
+		if made.Form, err = made.withRank(rank); err != nil {
 			return err
 		}
 	}
 	if tags.nullable && !made.isOptional() {
-		made.Type = variant(Type{goType: member.Type, class: classNullable, item: made.Type})
+		made.Form = variant(Form{goType: member.Type, class: classNullable, item: made.Form})
 	}
 	if was := member.Tag.Get("was"); was != "" {
 		made.was = strings.Split(strings.ReplaceAll(was, " ", ""), ",")
@@ -184,7 +184,7 @@ func (b *builder) addField(to *record, made field, member reflect.StructField, t
 	return nil
 }
 
-func (t *Type) withRank(text string) (*Type, error) {
+func (t *Form) withRank(text string) (*Form, error) {
 	changed := *t
 	rank, err := strconv.Atoi(text)
 	switch {
@@ -205,7 +205,7 @@ func (t *Type) withRank(text string) (*Type, error) {
 
 // setDefault reads the tag default. It is JSON, but text needs no quotes.
 func (f *field) setDefault(text string) (err error) {
-	inner := f.Type
+	inner := f.Form
 	for inner.isOptional() && inner.item != nil {
 		inner = inner.item
 	}
@@ -232,7 +232,7 @@ var errOmitEmpty = errors.New("with omitempty, the receiver would use another va
 func (f *field) checkDefault(omitEmpty bool) (err error) {
 	value := reflect.New(f.goType).Elem()
 	if f.preset != nil {
-		if err := (&reader{data: f.preset, refs: noRefs{}}).read(f.Type, value, 0); err != nil {
+		if err := (&reader{data: f.preset, refs: noRefs{}}).read(f.Form, value, 0); err != nil {
 			return refuse("its default does not fit: %v", err)
 		}
 	}

@@ -8,7 +8,7 @@ import (
 
 // Key returns a field of a struct, or of a pointer to one, as the engine reads it from the payload: the bytes of a text, or the
 // digits of an integer. It returns nil for any other field, and for an empty text. Do not change the result.
-func (t *Type) Key(value any, name []byte) []byte {
+func (t *Form) Key(value any, name []byte) []byte {
 	if t.class != classRecord {
 		return nil
 	}

@@ -20,7 +20,7 @@ func TestKeyIsATextOrAnInteger(t *testing.T) {
 	value := keys{embedded: embedded{-7}, CustomerID: "größer", Large: math.MaxUint64, Float: 1, Pointer: new(string)}
 	host.FromJSON = func(string) ([]byte, error) { return []byte{0}, nil }
 	defer func() { host.FromJSON = nil }()
-	described, err := Of(reflect.TypeOf(value))
+	form, err := Of(reflect.TypeOf(value))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -29,12 +29,12 @@ func TestKeyIsATextOrAnInteger(t *testing.T) {
 		"client": "", "empty": "", "omitted": "", "float": "", "pointer": "", "missing": "",
 	} {
 		for _, each := range []any{value, &value} {
-			if key := described.Key(each, []byte(name)); string(key) != wanted || wanted == "" && key != nil {
+			if key := form.Key(each, []byte(name)); string(key) != wanted || wanted == "" && key != nil {
 				t.Errorf("%s of a %T is %q, wanted %q", name, each, key, wanted)
 			}
 		}
 	}
-	if key := described.Key((*keys)(nil), []byte("large")); key != nil {
+	if key := form.Key((*keys)(nil), []byte("large")); key != nil {
 		t.Errorf("nil has the key %q", key)
 	}
 }

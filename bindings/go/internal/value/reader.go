@@ -6,7 +6,7 @@ import (
 	"math"
 )
 
-// kind is a form of MessagePack; forms that differ only in size are one.
+// kind is a format of MessagePack; formats that differ only in size are one.
 type kind uint8
 
 const (

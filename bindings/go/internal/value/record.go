@@ -7,7 +7,7 @@ import (
 )
 
 // encodeRecord appends a struct. tag is the encoded first entry of a member of a union, or nil.
-func (t *Type) encodeRecord(to []byte, value reflect.Value, depth int, tag []byte) ([]byte, error) {
+func (t *Form) encodeRecord(to []byte, value reflect.Value, depth int, tag []byte) ([]byte, error) {
 	if depth == MaxDepth {
 		return nil, refuse(errTooDeep)
 	}
@@ -46,7 +46,7 @@ func countOneLess(head []byte) {
 	}
 }
 
-func (t *Type) decodeRecord(r *reader, h head, into reflect.Value, depth int) error {
+func (t *Form) decodeRecord(r *reader, h head, into reflect.Value, depth int) error {
 	if h.kind != kindMap {
 		return wrong(t.goType, h)
 	}
@@ -94,7 +94,7 @@ func (t *Type) decodeRecord(r *reader, h head, into reflect.Value, depth int) er
 		}
 		seen[found.index] = true
 		count++
-		if err := r.read(f.Type, f.find(into, true), depth+1); err != nil {
+		if err := r.read(f.Form, f.find(into, true), depth+1); err != nil {
 			return within("."+f.name, err)
 		}
 	}
@@ -113,9 +113,9 @@ func (f *field) complete(r *reader, former int, record reflect.Value, depth int)
 	into := f.find(record, true)
 	switch {
 	case former != 0:
-		return (&reader{data: r.data, at: former, refs: r.refs}).read(f.Type, into, depth)
+		return (&reader{data: r.data, at: former, refs: r.refs}).read(f.Form, into, depth)
 	case f.preset != nil:
-		return (&reader{data: f.preset, refs: r.refs}).read(f.Type, into, depth)
+		return (&reader{data: f.preset, refs: r.refs}).read(f.Form, into, depth)
 	case f.isOptional():
 		return nil
 	}

@@ -15,13 +15,13 @@ type Schema struct {
 	// HasArray is true if a part of the type is an array.
 	HasArray bool
 	// names has the keys of Records. open has the other types whose description is not finished.
-	names map[*Type]string
-	open  map[*Type]bool
+	names map[*Form]string
+	open  map[*Form]bool
 }
 
 // Schema describes the type.
-func (t *Type) Schema() *Schema {
-	s := &Schema{Records: map[string][]Object{}, names: map[*Type]string{}, open: map[*Type]bool{}}
+func (t *Form) Schema() *Schema {
+	s := &Schema{Records: map[string][]Object{}, names: map[*Form]string{}, open: map[*Form]bool{}}
 	s.Type = s.of(t)
 	return s
 }
@@ -29,7 +29,7 @@ func (t *Type) Schema() *Schema {
 var schemaWords = map[class]string{classText: "text", classBytes: "bytes", classAny: "any", classTime: "time", classBig: "int",
 	classRef: "ref", classTypedRef: "ref"}
 
-func (s *Schema) of(t *Type) any {
+func (s *Schema) of(t *Form) any {
 	switch {
 	case schemaWords[t.class] != "":
 		return schemaWords[t.class]
@@ -67,7 +67,7 @@ func (s *Schema) of(t *Type) any {
 	return Object{"optional": s.of(t.item)}
 }
 
-func (s *Schema) record(t *Type) string {
+func (s *Schema) record(t *Form) string {
 	if name, ok := s.names[t]; ok {
 		return name
 	}
@@ -76,9 +76,9 @@ func (s *Schema) record(t *Type) string {
 		name += "#" + strconv.Itoa(len(s.Records))
 	}
 	fields, outer := make([]Object, len(t.record.fields)), s.open
-	s.names[t], s.Records[name], s.open = name, fields, map[*Type]bool{}
+	s.names[t], s.Records[name], s.open = name, fields, map[*Form]bool{}
 	for i, f := range t.record.fields {
-		fields[i] = Object{"name": f.name, "type": s.of(f.Type)}
+		fields[i] = Object{"name": f.name, "type": s.of(f.Form)}
 		if f.was != nil {
 			fields[i]["was"] = f.was
 		}
@@ -103,7 +103,7 @@ func (s *Schema) union(u *union) Object {
 	return Object{"union": members}
 }
 
-func (s *Schema) array(t *Type) Object {
+func (s *Schema) array(t *Form) Object {
 	s.HasArray = true
 	described := Object{"array": "any"}
 	if t.dtype != nil {
@@ -116,6 +116,6 @@ func (s *Schema) array(t *Type) Object {
 }
 
 // isElement returns whether an array can have elements of this type.
-func (t *Type) isElement() bool {
+func (t *Form) isElement() bool {
 	return t.class >= classBool && t.class <= classFloat && t.goType != durationType
 }

@@ -15,28 +15,28 @@ type Owner interface {
 	Shares(ref any) bool
 }
 
-// form says how the values of a type are checked.
-type form uint8
+// rule says how the values of a type are checked.
+type rule uint8
 
 const (
-	formNever form = iota // decoding can give another value, or encoding can fail
-	formFixed             // numbers and booleans only: all values pass
-	formText
-	formTime
-	formRef
-	formEnum // of integers; one of strings is text
-	formAny
-	formNullable
-	formPointer
-	formSlice
-	formArray
-	formMap
-	formStruct
+	ruleNever rule = iota // decoding can give another value, or encoding can fail
+	ruleFixed             // numbers and booleans only: all values pass
+	ruleText
+	ruleTime
+	ruleRef
+	ruleEnum // of integers; one of strings is text
+	ruleAny
+	ruleNullable
+	rulePointer
+	ruleSlice
+	ruleArray
+	ruleMap
+	ruleStruct
 )
 
 // Shape finds the values of a type that need no encoding between two actors of one process.
 type Shape struct {
-	form      form
+	rule      rule
 	size      int
 	key, item *Shape
 	members   []member // of a struct, without the fixed ones
@@ -53,10 +53,10 @@ type member struct {
 }
 
 // Shape returns the shape of a type; nil if all its values must be encoded. It is slow, so keep the result.
-func (t *Type) Shape() *Shape {
+func (t *Form) Shape() *Shape {
 	known := shapes{}
 	s := known.of(t)
-	if s.form == formNever || s.form == formPointer && s.item.form == formNever {
+	if s.rule == ruleNever || s.rule == rulePointer && s.item.rule == ruleNever {
 		return nil
 	}
 	for _, each := range known {
@@ -71,11 +71,11 @@ func (s *Shape) isPlain() bool {
 			return false
 		}
 	}
-	return s.form == formStruct || s.form == formText && s.enum == nil
+	return s.rule == ruleStruct || s.rule == ruleText && s.enum == nil
 }
 
 // FixedSize returns the bytes of each value of the type. It returns false if they differ, or if values must be checked.
-func (s *Shape) FixedSize() (int, bool) { return s.size, s.form == formFixed }
+func (s *Shape) FixedSize() (int, bool) { return s.size, s.rule == ruleFixed }
 
 // Measure returns the bytes of a value. It returns false if it has limit or more, or its copy differs from what a receiver
 // would decode.
@@ -89,78 +89,78 @@ func (s *Shape) Measure(value any, limit int, owner Owner) (int, bool) {
 	return limit - left, left > 0
 }
 
-// shapes are those of one call of Type.Shape. A type that contains itself finds its unfinished shape here.
-type shapes map[*Type]*Shape
+// shapes are those of one call of Form.Shape. A type that contains itself finds its unfinished shape here.
+type shapes map[*Form]*Shape
 
-func (known shapes) of(t *Type) *Shape {
+func (known shapes) of(t *Form) *Shape {
 	s := known[t]
 	if s == nil {
 		s = &Shape{size: int(t.goType.Size()), enum: t.enum}
 		known[t] = s
-		s.form = known.fill(s, t)
+		s.rule = known.fill(s, t)
 	}
 	return s
 }
 
-func (known shapes) fill(s *Shape, t *Type) form {
+func (known shapes) fill(s *Shape, t *Form) rule {
 	if t.item != nil {
 		s.item = known.of(t.item)
 	}
 	switch t.class {
 	case classBool, classInt, classUint, classFloat:
-		return formFixed
+		return ruleFixed
 	case classText, classEnum:
 		if t.goType.Kind() == reflect.String {
-			return formText
+			return ruleText
 		}
-		return formEnum
+		return ruleEnum
 	case classRef:
-		return formRef
+		return ruleRef
 	case classTypedRef:
-		s.members = []member{{&field{index: []int{0}}, &Shape{form: formRef}}}
-		return formStruct
+		s.members = []member{{&field{index: []int{0}}, &Shape{rule: ruleRef}}}
+		return ruleStruct
 	case classTime:
-		return formTime
+		return ruleTime
 	case classAny:
-		return formAny
+		return ruleAny
 	case classPointer:
-		return formPointer
+		return rulePointer
 	case classNullable:
-		return formNullable
+		return ruleNullable
 	case classBytes, classList:
 		if t.class == classBytes {
-			s.item = &Shape{form: formFixed, size: 1, immutable: true}
+			s.item = &Shape{rule: ruleFixed, size: 1, immutable: true}
 		}
 		if t.goType.Kind() == reflect.Slice {
-			return formSlice
-		} else if s.item.form == formFixed {
-			return formFixed
+			return ruleSlice
+		} else if s.item.rule == ruleFixed {
+			return ruleFixed
 		}
-		return formArray
+		return ruleArray
 	case classMap:
 		if key := t.key.class; key == classInt || key == classUint || key == classText || key == classEnum {
 			s.key = known.of(t.key)
-			return formMap
+			return ruleMap
 		}
 	case classRecord:
 		return known.fillStruct(s, t.record)
 	}
-	return formNever
+	return ruleNever
 }
 
-func (known shapes) fillStruct(s *Shape, record *record) form {
+func (known shapes) fillStruct(s *Shape, record *record) rule {
 	if record.partial {
-		return formNever
+		return ruleNever
 	}
 	for i := range record.fields {
-		if shape := known.of(record.fields[i].Type); shape.form != formFixed {
+		if shape := known.of(record.fields[i].Form); shape.rule != ruleFixed {
 			s.members = append(s.members, member{&record.fields[i], shape})
 		}
 	}
 	if len(s.members) == 0 {
-		return formFixed
+		return ruleFixed
 	}
-	return formStruct
+	return ruleStruct
 }
 
 // in returns the value of a member in its struct.
@@ -181,39 +181,39 @@ func (s *Shape) spend(value reflect.Value, left, depth int, owner Owner) int {
 			return 0
 		}
 	}
-	switch s.form {
-	case formFixed, formEnum:
+	switch s.rule {
+	case ruleFixed, ruleEnum:
 		return left
-	case formNullable:
+	case ruleNullable:
 		if value.IsZero() {
 			return left
 		}
 		return s.item.spend(value, left, depth, owner)
-	case formText:
+	case ruleText:
 		return spendText(value.String(), left)
-	case formTime: // It arrives in UTC, and without the monotonic clock.
+	case ruleTime: // It arrives in UTC, and without the monotonic clock.
 		moment := value.Interface().(time.Time)
 		return leftIf(moment == time.Unix(moment.Unix(), int64(moment.Nanosecond())).UTC(), left)
-	case formRef:
+	case ruleRef:
 		return leftIf(!value.IsNil() && owner.Shares(value.Interface()), left)
-	case formAny:
+	case ruleAny:
 		switch inner := value.Interface().(type) {
 		case nil, bool, int64, float64:
 			return left
 		case string:
 			return spendText(inner, left)
 		}
-	case formPointer:
+	case rulePointer:
 		if value.IsNil() {
 			return left
 		}
-		mayBeNil := s.item.form == formAny || s.item.form == formPointer
+		mayBeNil := s.item.rule == ruleAny || s.item.rule == rulePointer
 		return s.item.spend(value.Elem(), leftIf(!mayBeNil || !value.Elem().IsZero(), left-s.item.size), depth+1, owner)
-	case formSlice:
+	case ruleSlice:
 		return s.spendItems(value, left-min(value.Len(), left)*max(s.item.size, 1), depth, owner)
-	case formArray:
+	case ruleArray:
 		return s.spendItems(value, left, depth, owner)
-	case formMap:
+	case ruleMap:
 		if value.Len() == 0 {
 			return left
 		}
@@ -222,7 +222,7 @@ func (s *Shape) spend(value reflect.Value, left, depth int, owner Owner) int {
 			left = s.item.spend(items.Value(), s.key.spend(items.Key(), left, depth+1, owner), depth+1, owner)
 		}
 		return left
-	case formStruct:
+	case ruleStruct:
 		for _, each := range s.members {
 			left = each.shape.spend(each.in(value), left, depth+1, owner)
 		}
@@ -232,8 +232,8 @@ func (s *Shape) spend(value reflect.Value, left, depth int, owner Owner) int {
 }
 
 func (s *Shape) spendItems(list reflect.Value, left, depth int, owner Owner) int {
-	plain := s.item.plain && s.form == formSlice
-	for i := 0; s.item.form != formFixed && left > 0 && i < list.Len(); i++ {
+	plain := s.item.plain && s.rule == ruleSlice
+	for i := 0; s.item.rule != ruleFixed && left > 0 && i < list.Len(); i++ {
 		if plain {
 			left = s.item.spendTexts(unsafe.Add(list.UnsafePointer(), i*s.item.size), left)
 		} else {

@@ -24,7 +24,7 @@ type unionMember struct {
 	// ownTag is set by the program, or "".
 	ownTag string
 	// These are set with byTag. entry is the encoded key and tag.
-	record *Type
+	record *Form
 	tag    string
 	entry  []byte
 }

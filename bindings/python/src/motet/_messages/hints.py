@@ -1,4 +1,4 @@
-"""Hints: finds the kind for each hint of a class, and rejects the hints that messages cannot have.
+"""Hints: finds the form for each hint of a class, and rejects the hints that messages cannot have.
 
 Knows the module `typing`. Must never know systems, or how values are converted.
 """
@@ -31,8 +31,7 @@ from motet._messages.classes import (
     own_annotations,
 )
 from motet._messages.fields import ArrayOf, Exactly, Fallback, Names, Tag
-from motet._messages.records import Field, Record, Tagged, new_record
-from motet._messages.types import (
+from motet._messages.forms import (
     ANY,
     WORDS,
     Arrays,
@@ -41,11 +40,12 @@ from motet._messages.types import (
     Either,
     Entries,
     Fixed,
+    Form,
     Items,
-    Kind,
     Optional,
     Refined,
 )
+from motet._messages.records import Field, Record, Tagged, new_record
 from motet._messages.values import fold, plain_member
 from motet._refs.refs import ActorRef
 
@@ -96,7 +96,7 @@ Bound = dict[Any, Any]
 
 
 class Hints:
-    """Makes the kinds for one class and all classes inside it.
+    """Makes the forms for one class and all classes inside it.
 
     Its functions raise TypeError for a hint that messages cannot have, and NameError for one that is not defined yet.
     """
@@ -118,7 +118,7 @@ class Hints:
             for field in record.fields:
                 if field.default is not REQUIRED and field.default is not COMPUTED:
                     with _place(f"{record.what}.{field.attribute}: its default"):
-                        field.kind.write(field.default)
+                        field.form.write(field.default)
         return root
 
     def resolve(self, hint: Any, owner: type) -> Any:
@@ -177,10 +177,10 @@ class Hints:
         hint, marks = unwrap(hint)
         names = next((mark for mark in marks if isinstance(mark, Names)), Names(None, ()))
         default = COMPUTED if _Key.NOT_REQUIRED in marks else REQUIRED if _Key.REQUIRED in marks else declared.default
-        kind = self._marked(hint, [mark for mark in marks if mark is not names], 0)
-        return Field(declared.attribute, names.name or declared.name, names.was, declared.parameter, default, kind)
+        form = self._marked(hint, [mark for mark in marks if mark is not names], 0)
+        return Field(declared.attribute, names.name or declared.name, names.was, declared.parameter, default, form)
 
-    def _kind(self, hint: Any, depth: int) -> Kind:
+    def _form(self, hint: Any, depth: int) -> Form:
         if depth > _DEEPEST:
             raise TypeError(
                 "the hint contains itself: use a class with fields for the part that repeats, or typing.Any"
@@ -188,9 +188,9 @@ class Hints:
         self.most_levels += 1
         return self._marked(*unwrap(hint), depth + 1)
 
-    def _marked(self, hint: Any, marks: list[Any], depth: int) -> Kind:
-        kind = self._bare(hint, depth)
-        if kind is ANY:
+    def _marked(self, hint: Any, marks: list[Any], depth: int) -> Form:
+        form = self._bare(hint, depth)
+        if form is ANY:
             self.most_levels = math.inf
         for mark in marks:
             if isinstance(mark, Names):
@@ -198,18 +198,18 @@ class Hints:
                     "motet.field() applies to the whole hint, once: Annotated[int | None, motet.field(...)]"
                 )
             if isinstance(mark, Exactly):
-                kind = WORDS[mark.word]
+                form = WORDS[mark.word]
             elif isinstance(mark, (Fallback, Tag, ArrayOf)):
-                kind = self._apply(mark, kind)
+                form = self._apply(mark, form)
             elif type(mark).__name__ == "Meta" and type(mark).__module__.startswith("msgspec"):
-                kind = _checked_by_msgspec(kind, typing.get_origin(hint) or hint, mark)
-        return kind
+                form = _checked_by_msgspec(form, typing.get_origin(hint) or hint, mark)
+        return form
 
-    def _bare(self, hint: Any, depth: int) -> Kind:
+    def _bare(self, hint: Any, depth: int) -> Form:
         origin, arguments = typing.get_origin(hint) or hint, typing.get_args(hint)
         if origin in UNIONS:
-            kinds = [self._kind(each, depth) for each in arguments if each is not types.NoneType]
-            return self._union(kinds, types.NoneType in arguments)
+            forms = [self._form(each, depth) for each in arguments if each is not types.NoneType]
+            return self._union(forms, types.NoneType in arguments)
         if origin is typing.Literal:
             if any(
                 each is not None and type(each) not in (str, int) and not isinstance(each, enum.Enum)
@@ -230,17 +230,17 @@ class Hints:
         if origin in _SIMPLE:
             return WORDS[_SIMPLE[origin]]
         if origin in _MAPS:
-            key, item = (self._kind(each, depth) for each in arguments or (Any, Any))
+            key, item = (self._form(each, depth) for each in arguments or (Any, Any))
             if key is not ANY and key.encodings & {list, dict, Array}:
                 raise TypeError("the keys of a map are simple values, such as text or integers: use a list of pairs")
             return Entries(key, item)
         if origin is tuple and hint not in (tuple, typing.Tuple) and arguments[-1:] != (...,):  # noqa: UP006
-            return Fixed([self._kind(each, depth) for each in arguments], tuple)
+            return Fixed([self._form(each, depth) for each in arguments], tuple)
         if origin in _LISTS:
-            return Items(_LISTS[origin], self._kind(arguments[0] if arguments else Any, depth))
+            return Items(_LISTS[origin], self._form(arguments[0] if arguments else Any, depth))
         return self._of_class(origin, arguments, depth)
 
-    def _of_class(self, cls: Any, arguments: tuple[Any, ...], depth: int) -> Kind:
+    def _of_class(self, cls: Any, arguments: tuple[Any, ...], depth: int) -> Form:
         package = cls.__module__.partition(".")[0]
         if cls is Array:
             return Arrays(False, None, None)
@@ -264,35 +264,35 @@ class Hints:
         if issubclass(cls, tuple) and hasattr(cls, "_make"):
             owner: Any = next(base for base in cls.__mro__ if "_fields" in vars(base))
             hints, bound = own_annotations(owner), bound_variables(cls, arguments)[owner]
-            kinds = [
-                self._kind(substitute(self.resolve(hints.get(name, Any), owner), bound), depth)
+            forms = [
+                self._form(substitute(self.resolve(hints.get(name, Any), owner), bound), depth)
                 for name in owner._fields
             ]
-            return Fixed(kinds, cls._make)
+            return Fixed(forms, cls._make)
         if is_record(cls):
             return self._record(cls, arguments)
         raise _unknown(cls)
 
-    def _union(self, parts: list[Kind], is_optional: bool) -> Kind:
-        kinds: list[Kind] = []
+    def _union(self, parts: list[Form], is_optional: bool) -> Form:
+        forms: list[Form] = []
         for part in parts:
             if isinstance(part, Optional):
                 part, is_optional = part.inner, True
-            for kind in part.kinds if isinstance(part, Either) else [part]:
-                if kind is ANY:
+            for form in part.forms if isinstance(part, Either) else [part]:
+                if form is ANY:
                     return Optional(ANY) if is_optional else ANY
-                same = next((index for index, other in enumerate(kinds) if other.encodings & kind.encodings), None)
+                same = next((index for index, other in enumerate(forms) if other.encodings & form.encodings), None)
                 if same is None:
-                    kinds.append(kind)
-                elif kinds[same] is not kind:
-                    kinds[same] = self._merge(kinds[same], kind)
-        if not kinds:
+                    forms.append(form)
+                elif forms[same] is not form:
+                    forms[same] = self._merge(forms[same], form)
+        if not forms:
             raise _unknown(None)
-        whole = kinds[0] if len(kinds) == 1 else Either(kinds)
+        whole = forms[0] if len(forms) == 1 else Either(forms)
         return Optional(whole) if is_optional else whole
 
-    def _merge(self, first: Kind, second: Kind) -> Kind:
-        """The kind for two members of a union that have the same encoding."""
+    def _merge(self, first: Form, second: Form) -> Form:
+        """The form for two members of a union that have the same encoding."""
         if isinstance(first, Choice) and isinstance(second, Choice):
             others = [member for member in second.members if all(member is not known for known in first.members)]
             merged = Choice([*first.members, *others], second.fallback if first.fallback is None else first.fallback)
@@ -311,33 +311,33 @@ class Hints:
             "use two fields, or a union of two dataclasses"
         )
 
-    def _tagged(self, kind: Kind) -> Tagged | None:
-        if isinstance(kind, Record) and not is_typed_dict(kind.cls):
-            return Tagged({self._tag_of(kind.cls): kind})
-        return kind if isinstance(kind, Tagged) else None
+    def _tagged(self, form: Form) -> Tagged | None:
+        if isinstance(form, Record) and not is_typed_dict(form.cls):
+            return Tagged({self._tag_of(form.cls): form})
+        return form if isinstance(form, Tagged) else None
 
-    def _apply(self, mark: Fallback | Tag | ArrayOf, kind: Kind) -> Kind:
-        if isinstance(kind, Optional):
-            return Optional(self._apply(mark, kind.inner))
+    def _apply(self, mark: Fallback | Tag | ArrayOf, form: Form) -> Form:
+        if isinstance(form, Optional):
+            return Optional(self._apply(mark, form.inner))
         if isinstance(mark, ArrayOf):
             if (
-                isinstance(kind, Arrays)
+                isinstance(form, Arrays)
                 and mark.dtype in (None, *DTYPES)
                 and mark.rank in (None, *range(HIGHEST_RANK + 1))
             ):
-                return Arrays(kind.as_numpy, mark.dtype or kind.dtype, kind.rank if mark.rank is None else mark.rank)
+                return Arrays(form.as_numpy, mark.dtype or form.dtype, form.rank if mark.rank is None else mark.rank)
             raise TypeError(
                 f"{mark} needs the hint of an array, one of {', '.join(DTYPES)}, and a rank up to {HIGHEST_RANK}"
             )
-        tagged = self._tagged(kind)
+        tagged = self._tagged(form)
         if isinstance(mark, Tag):
-            if tagged is not None and isinstance(kind, Record):
-                return Tagged({mark.name: kind})
+            if tagged is not None and isinstance(form, Record):
+                return Tagged({mark.name: form})
             raise TypeError(f"{mark} applies to one class with fields")
-        if isinstance(kind, Choice) and any(
-            type(member) is type(mark.member) and member == mark.member for member in kind.members
+        if isinstance(form, Choice) and any(
+            type(member) is type(mark.member) and member == mark.member for member in form.members
         ):
-            return Choice(kind.members, mark.member)
+            return Choice(form.members, mark.member)
         for tag, record in tagged.members.items() if tagged else ():
             if tagged and record.cls is mark.member:
                 return Tagged(tagged.members, tag)
@@ -393,7 +393,7 @@ def bound_variables(cls: type, arguments: tuple[Any, ...]) -> dict[type, Bound]:
     return bound
 
 
-def _of_numpy(cls: type, arguments: tuple[Any, ...]) -> Kind:
+def _of_numpy(cls: type, arguments: tuple[Any, ...]) -> Form:
     numpy = sys.modules["numpy"]
     if cls is not numpy.ndarray:
         word = _dtype(numpy, cls)
@@ -416,7 +416,7 @@ def _dtype(numpy: Any, cls: Any) -> str:
     )
 
 
-def _checked_by_msgspec(kind: Kind, cls: Any, meta: Any) -> Kind:
+def _checked_by_msgspec(form: Form, cls: Any, meta: Any) -> Form:
     """msgspec checks its constraints only when it converts a value, not in a constructor."""
     hint, msgspec = typing.cast(Any, Annotated)[cls, meta], sys.modules["msgspec"]
 
@@ -430,7 +430,7 @@ def _checked_by_msgspec(kind: Kind, cls: Any, meta: Any) -> Kind:
     limits = ("gt", "ge", "lt", "le", "multiple_of", "pattern", "min_length", "max_length", "tz")
     if cls is datetime.datetime and meta.tz is False:
         return WORDS["localdatetime"]
-    return Refined(kind, check) if any(getattr(meta, limit) is not None for limit in limits) else kind
+    return Refined(form, check) if any(getattr(meta, limit) is not None for limit in limits) else form
 
 
 def _unknown(hint: Any) -> TypeError:

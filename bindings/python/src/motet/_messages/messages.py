@@ -21,9 +21,9 @@ from motet._base.protocols import Request
 from motet._messages.classes import is_of_library, is_typed_dict
 from motet._messages.codecs import BUILT_IN, codec_of
 from motet._messages.fields import names_of
+from motet._messages.forms import Records
 from motet._messages.hints import UNIONS, Hints, bound_variables, unwrap
 from motet._messages.records import Record
-from motet._messages.types import Records
 
 _Class = TypeVar("_Class", bound=type)
 _Value = TypeVar("_Value")
@@ -74,7 +74,7 @@ class MessageType:
             self.most_levels = hints.most_levels
             if self.codec not in PLAIN:
                 described |= {"type": record.schema(records), "records": records}
-            elif [field.kind.word for field in record.fields] != [PLAIN[self.codec]]:
+            elif [field.form.word for field in record.fields] != [PLAIN[self.codec]]:
                 raise TypeError(
                     f"a class for {self.codec} has one field of {PLAIN[self.codec]}, whose value is the payload"
                 )
@@ -292,7 +292,7 @@ def _tag_of(cls: type) -> str:
 
 @functools.lru_cache(maxsize=4096)
 def record_of(cls: type) -> Record:
-    """The kind of a class that need not be registered: a signal, or a value in a field without a type."""
+    """The form of a class that need not be registered: a signal, or a value in a field without a type."""
     record = type_of(cls).record if cls in _types else None
     try:
         return record or Hints(_tag_of, {}, any_for_variables=True).record(cls)

@@ -1,4 +1,4 @@
-"""Records: the kinds of classes with fields, and of unions of them.
+"""Records: the forms of classes with fields, and of unions of them.
 
 Knows how the keys of a map find their fields. Must never know hints, message types or systems.
 """
@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 from motet._base.errors import describe
 from motet._messages.arrays import ARRAY
 from motet._messages.classes import COMPUTED, REQUIRED, is_typed_dict, only_stores_fields
-from motet._messages.types import Kind, Optional, Records, Shape
+from motet._messages.forms import Form, Optional, Records, Shape
 from motet._messages.values import TAG, TypeMismatch, expected, fold, within
 
 _MUTABLE = frozenset({list, dict, set})
@@ -27,10 +27,10 @@ class Field(NamedTuple):
     #: Its keyword in the constructor; None if it is set afterwards.
     parameter: str | None
     default: Any
-    kind: Kind
+    form: Form
 
 
-class Record(Kind):
+class Record(Form):
     """A class. Its fields are set later, because they can contain the class itself."""
 
     encodings = frozenset({dict})
@@ -51,9 +51,9 @@ class Record(Kind):
         self._names = frozenset(field.name for field in fields)
         self._unset = [field for field in fields if field.default is REQUIRED]
         self._renamed = [field for field in fields if field.parameter != field.name]
-        self._readers = {field.name: (field.kind.as_it_is, field.kind.read) for field in fields}
+        self._readers = {field.name: (field.form.as_it_is, field.form.read) for field in fields}
         self._writers = [
-            (field.attribute, field.name, field.kind.written_as_it_is(), field.kind.write) for field in fields
+            (field.attribute, field.name, field.form.written_as_it_is(), field.form.write) for field in fields
         ]
         self._can_change = not is_typed_dict(self.cls) and not only_stores_fields(self.cls)
 
@@ -90,7 +90,7 @@ class Record(Kind):
         for field in self.fields:
             if field.name in given:
                 old, new = given[field.name], getattr(made, field.attribute)
-                if old is not new and not _is_same(field.kind, old, new):
+                if old is not new and not _is_same(field.form, old, new):
                     return made, field
         return made, None
 
@@ -99,7 +99,7 @@ class Record(Kind):
         with contextlib.suppress(Exception):
             written = self.write(made)
             _, again = self._make_and_compare(
-                {field.name: field.kind.read(copy.copy(written[field.name])) for field in self.fields}
+                {field.name: field.form.read(copy.copy(written[field.name])) for field in self.fields}
             )
             if again is None:
                 return
@@ -130,7 +130,7 @@ class Record(Kind):
             found = former | found
         for field in self._unset:
             if field.name not in found:
-                if not isinstance(field.kind, Optional):
+                if not isinstance(field.form, Optional):
                     raise TypeMismatch("the field is missing", f".{field.name}")
                 found[field.name] = None
         return found
@@ -178,7 +178,7 @@ class Record(Kind):
         if self._shape is None and only_stores_fields(self.cls):
             self._shape = [bool(self.cls.__dataclass_params__.frozen)]
             for field in self.fields:
-                self._shape += sys.intern(field.attribute), field.kind.shape()
+                self._shape += sys.intern(field.attribute), field.form.shape()
         return {} if self._shape is None else {self.cls: self._shape}
 
 
@@ -190,7 +190,7 @@ class _TypedDict(Record):
         for field in self.fields:
             try:
                 if field.attribute in value:
-                    written[field.name] = field.kind.write(value[field.attribute])
+                    written[field.name] = field.form.write(value[field.attribute])
                 elif field.default is REQUIRED:
                     raise TypeMismatch("the field is missing")
             except (TypeError, ValueError) as error:
@@ -205,7 +205,7 @@ def new_record(cls: type, key: str) -> Record:
     return (_TypedDict if is_typed_dict(cls) else Record)(cls, key)
 
 
-def _is_same(kind: Kind, old: Any, new: Any) -> bool:
+def _is_same(form: Form, old: Any, new: Any) -> bool:
     """Whether two values are equal, or would be sent as the same."""
     try:
         if (old == new) is True:
@@ -213,7 +213,7 @@ def _is_same(kind: Kind, old: Any, new: Any) -> bool:
     except (RuntimeError, ValueError):  # arrays inside them
         pass
     try:
-        return repr(kind.write(old)) == repr(kind.write(new))  # NaN is not equal to itself
+        return repr(form.write(old)) == repr(form.write(new))  # NaN is not equal to itself
     except (TypeError, ValueError):
         return False
 
@@ -229,12 +229,12 @@ def _refusal(error: Exception) -> TypeMismatch:
 
 
 def _schema_of(field: Field, records: Records) -> dict[str, Any]:
-    described = {"name": field.name, "type": field.kind.schema(records)} | ({"was": field.was} if field.was else {})
-    if field.default is REQUIRED or (field.default is None and isinstance(field.kind, Optional)):
+    described = {"name": field.name, "type": field.form.schema(records)} | ({"was": field.was} if field.was else {})
+    if field.default is REQUIRED or (field.default is None and isinstance(field.form, Optional)):
         return described
     try:
         if field.default is not COMPUTED:
-            default = field.kind.write(field.default)
+            default = field.form.write(field.default)
             if json.loads(json.dumps(default, allow_nan=False, ensure_ascii=False).encode()) == default:
                 return described | {"default": default}
     except (TypeError, ValueError):  # JSON cannot show it
@@ -242,7 +242,7 @@ def _schema_of(field: Field, records: Records) -> dict[str, Any]:
     return described | {"computed-default": True}
 
 
-class Tagged(Kind):
+class Tagged(Form):
     """A union of records."""
 
     encodings = frozenset({dict})

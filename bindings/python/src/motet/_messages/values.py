@@ -24,7 +24,7 @@ _FOLDED = str.maketrans("ABCDEFGHIJKLMNOPQRSTUVWXYZ", "abcdefghijklmnopqrstuvwxy
 
 
 def fold(name: str) -> str:
-    """The form in which names of fields and members are compared."""
+    """The spelling in which names of fields and members are compared."""
     return name.translate(_FOLDED)
 
 

@@ -23,8 +23,8 @@ from motet._messages import payloads
 from motet._messages.arrays import borrow, is_array, is_packed_array, number_of, write_array
 from motet._messages.classes import is_record
 from motet._messages.codecs import BUILT_IN, codec_of, registered
+from motet._messages.forms import ANY, Unreadable
 from motet._messages.messages import PLAIN, Message, MessageType, is_registered, record_of, type_named, type_of
-from motet._messages.types import ANY, Unreadable
 from motet._messages.values import TypeMismatch, plain, shown, within
 from motet._refs.refs import ActorRef
 from motet._signals.convert import TOPICS, read_signal, signal_types, write_signal
@@ -289,7 +289,7 @@ class Codec:
         return ANY.read(self._parse(data))
 
     def _parse(self, data: bytes | memoryview) -> Any:
-        """Returns the value that a kind reads."""
+        """Returns the value that a form reads."""
         if not data:
             return None
         _native.msgpack_check(data)

@@ -1,10 +1,10 @@
-"""Types: the kinds of values that fields can have.
+"""Forms: how the values of each type that a field can have are converted.
 
-A kind checks and converts values in both directions, and describes itself.
+A form checks and converts the values of one type in both directions, and describes that type in a schema.
 
 Knows the values of MessagePack. Must never know hints, message types or systems.
 
-A kind also has a shape: the values that a receiver would get unchanged. Only they can stay objects in a direct message.
+A form also has a shape: the values that a receiver would get unchanged. Only they can stay objects in a direct message.
 A shape need not be complete, because a value without one is encoded, which is always correct. It is a dict. Its keys
 are exact classes, and the value for a class describes the parts of its objects:
 
@@ -70,8 +70,8 @@ class Unreadable:
     why: str
 
 
-class Kind:
-    """A type. Its functions raise ValueError or TypeError for a value that does not fit."""
+class Form:
+    """The form of a type. Its functions raise ValueError or TypeError for a value that does not fit."""
 
     #: Its name in a schema, if it has no parts.
     word = ""
@@ -127,7 +127,7 @@ def _convert_all(items: list[Any], as_it_is: frozenset[type], convert: Callable[
     return made
 
 
-class Simple(Kind):
+class Simple(Form):
     """A type that MessagePack has too. A sender can also give objects of other classes."""
 
     def __init__(self, word: str, what: str, cls: type, *others: type) -> None:
@@ -149,7 +149,7 @@ class _Ref(Simple):
         return {ActorRef: ...}
 
 
-class Integer(Kind):
+class Integer(Form):
     encodings = frozenset({int})
 
     def __init__(self, word: str, least: int, most: int) -> None:
@@ -183,7 +183,7 @@ class Integer(Kind):
         return {int: None if self.word in ("int", "i64") else range(self._least, self._most + 1)}
 
 
-class Float(Kind):
+class Float(Form):
     word, what = "f64", "a float"
     encodings = as_it_is = frozenset({float})
 
@@ -216,7 +216,7 @@ class _Float32(Float):
         return {float: self}
 
 
-class _Time(Kind):
+class _Time(Form):
     word, what = "time", "a point in time"
     encodings = frozenset({Timestamp})
 
@@ -235,7 +235,7 @@ class _Time(Kind):
         return plain_moment(value)
 
 
-class _Duration(Kind):
+class _Duration(Form):
     word, what = "duration", "a duration"
     encodings = frozenset({int})
 
@@ -250,8 +250,8 @@ class _Duration(Kind):
         return plain_span(value)
 
 
-class AsText(Kind):
-    """A type that is sent as text. Its pattern keeps out the forms that only Python would parse."""
+class AsText(Form):
+    """A type that is sent as text. Its pattern keeps out the notations that only Python would parse."""
 
     encodings = frozenset({str})
 
@@ -279,7 +279,7 @@ class AsText(Kind):
         return {self._class: None} if self.word in ("date", "uuid") else {}
 
 
-class _Anything(Kind):
+class _Anything(Form):
     """The packer converts the values that are sent."""
 
     word = "any"
@@ -316,10 +316,10 @@ class _Anything(Kind):
         return shape
 
 
-class Refined(Kind):
-    """Another kind, whose values pass a function when they have been read."""
+class Refined(Form):
+    """Another form, whose values pass a function when they have been read."""
 
-    def __init__(self, inner: Kind, refine: Callable[[Any], Any]) -> None:
+    def __init__(self, inner: Form, refine: Callable[[Any], Any]) -> None:
         self.word, self.what, self.encodings = inner.word, inner.what, inner.encodings
         self._inner, self._refine = inner, refine
 
@@ -333,7 +333,7 @@ class Refined(Kind):
         return self._inner.schema(records)
 
 
-class Choice(Kind):
+class Choice(Form):
     """An enum or a Literal. Its members are sent either as names or as numbers."""
 
     def __init__(self, members: Sequence[Any], fallback: Any = None) -> None:
@@ -376,13 +376,13 @@ class Choice(Kind):
         return {cls: frozenset(each for each in self.members if type(each) is cls) for cls in map(type, self.members)}
 
 
-class Items(Kind):
+class Items(Form):
     """A list or a set, which arrives as an object of a given class."""
 
     what = "a list"
     encodings = frozenset({list})
 
-    def __init__(self, cls: Any, each: Kind) -> None:
+    def __init__(self, cls: Any, each: Form) -> None:
         self._class, self._each, self._is_set = cls, each, cls in (set, frozenset)
         #: The type of the arrays that it reads too.
         self._dtype = each.word if each.word in DTYPES and each.word != "bool" and not self._is_set else ""
@@ -423,47 +423,47 @@ class Items(Kind):
         return {self._class: self._each.shape()}
 
 
-class Fixed(Kind):
-    """A tuple with a kind for each item."""
+class Fixed(Form):
+    """A tuple with a form for each item."""
 
     encodings = frozenset({list})
 
-    def __init__(self, kinds: list[Kind], make: Callable[[Iterable[Any]], Any]) -> None:
-        self._kinds, self._make, self.what = kinds, make, f"a list of {len(kinds)} items"
+    def __init__(self, forms: list[Form], make: Callable[[Iterable[Any]], Any]) -> None:
+        self._forms, self._make, self.what = forms, make, f"a list of {len(forms)} items"
 
-    def _convert(self, value: Any, convert: Callable[[Kind, Any], Any]) -> list[Any]:
+    def _convert(self, value: Any, convert: Callable[[Form, Any], Any]) -> list[Any]:
         if not isinstance(value, (list, tuple)):
             raise expected(self.what, value)
-        if len(value) != len(self._kinds):
-            raise TypeMismatch(f"{len(self._kinds)} items are expected, not {len(value)}")
+        if len(value) != len(self._forms):
+            raise TypeMismatch(f"{len(self._forms)} items are expected, not {len(value)}")
         made: list[Any] = []
         try:
-            for kind, item in zip(self._kinds, value, strict=True):
-                made.append(item if type(item) in kind.as_it_is else convert(kind, item))
+            for form, item in zip(self._forms, value, strict=True):
+                made.append(item if type(item) in form.as_it_is else convert(form, item))
         except (TypeError, ValueError) as error:
             raise _Item(len(made), error) from None
         return made
 
     def read(self, value: Any) -> Any:
-        return self._make(self._convert(value, lambda kind, item: kind.read(item)))
+        return self._make(self._convert(value, lambda form, item: form.read(item)))
 
     def write(self, value: Any) -> Any:
-        return self._convert(value, lambda kind, item: kind.write(item))
+        return self._convert(value, lambda form, item: form.write(item))
 
     def schema(self, records: Records) -> Any:
-        return {"tuple": [kind.schema(records) for kind in self._kinds]}
+        return {"tuple": [form.schema(records) for form in self._forms]}
 
     def shape(self) -> Shape:
-        return {tuple: tuple(kind.shape() for kind in self._kinds)} if self._make is tuple else {}
+        return {tuple: tuple(form.shape() for form in self._forms)} if self._make is tuple else {}
 
 
-class Entries(Kind):
+class Entries(Form):
     """A map."""
 
     what = "a map"
     encodings = frozenset({dict})
 
-    def __init__(self, key: Kind, item: Kind) -> None:
+    def __init__(self, key: Form, item: Form) -> None:
         self._key, self._item = key, item
         self._as_they_are = key.as_it_is, item.as_it_is
         self._written_as_they_are = key.as_it_is, item.written_as_it_is()
@@ -511,7 +511,7 @@ def _convert_entries(
     return made
 
 
-class Arrays(Kind):
+class Arrays(Form):
     """An array, which arrives as a motet.Array or as one of NumPy."""
 
     what = "an array"
@@ -538,8 +538,8 @@ class Arrays(Kind):
         return {"array": self.dtype or "any"} | ({} if self.rank is None else {"rank": self.rank})
 
 
-class Optional(Kind):
-    def __init__(self, inner: Kind) -> None:
+class Optional(Form):
+    def __init__(self, inner: Form) -> None:
         self.inner, self.what = inner, inner.what
         self.encodings, self.as_it_is = inner.encodings | {NoneType}, inner.as_it_is | {NoneType}
 
@@ -559,51 +559,51 @@ class Optional(Kind):
         return self.inner.shape() | {NoneType: None}
 
 
-class Either(Kind):
-    """Kinds whose encodings differ."""
+class Either(Form):
+    """Forms whose encodings differ."""
 
-    def __init__(self, kinds: list[Kind]) -> None:
-        self.kinds, self.what = kinds, " or ".join(kind.what for kind in kinds)
-        self._readers = {encoding: kind for kind in kinds for encoding in kind.encodings}
+    def __init__(self, forms: list[Form]) -> None:
+        self.forms, self.what = forms, " or ".join(form.what for form in forms)
+        self._readers = {encoding: form for form in forms for encoding in form.encodings}
         self.encodings = frozenset(self._readers)
-        self.as_it_is = frozenset[type]().union(*(kind.as_it_is for kind in kinds))
+        self.as_it_is = frozenset[type]().union(*(form.as_it_is for form in forms))
         for own, other in ((float, int), (list, Array)):
             if own in self._readers:
                 self._readers.setdefault(other, self._readers[own])
         # A float takes an integer too, a list an array, and an array a number of NumPy.
         self._writers = sorted(
-            kinds, key=lambda kind: (isinstance(kind, Items), isinstance(kind, Arrays), float in kind.encodings)
+            forms, key=lambda form: (isinstance(form, Items), isinstance(form, Arrays), float in form.encodings)
         )
 
     def read(self, value: Any) -> Any:
-        kind = self._readers.get(Array if is_packed_array(value) else type(value))
-        if kind is None:
+        form = self._readers.get(Array if is_packed_array(value) else type(value))
+        if form is None:
             raise expected(self.what, value)
-        return kind.read(value)
+        return form.read(value)
 
     def write(self, value: Any) -> Any:
         mismatch = None
-        for kind in self._writers:
+        for form in self._writers:
             try:
-                return kind.write(value)
+                return form.write(value)
             except TypeMismatch as error:
                 mismatch = error if error.place else mismatch
         raise mismatch or expected(self.what, value)
 
     def schema(self, records: Records) -> Any:
-        return {"either": [kind.schema(records) for kind in self.kinds]}
+        return {"either": [form.schema(records) for form in self.forms]}
 
     def shape(self) -> Shape:
-        return {cls: parts for kind in self.kinds for cls, parts in kind.shape().items()}
+        return {cls: parts for form in self.forms for cls, parts in form.shape().items()}
 
 
 ANY = _Anything()
 _ANY_MAP = Entries(ANY, ANY)
 
-#: The kinds without parts, by their names in a schema.
+#: The forms without parts, by their names in a schema.
 WORDS = {
-    kind.word: kind
-    for kind in (
+    form.word: form
+    for form in (
         Simple("bool", "a boolean", bool),
         Simple("text", "text", str),
         Simple("bytes", "bytes", bytes, bytearray, memoryview),

@@ -37,14 +37,14 @@ const (
 	classArray
 )
 
-// Type is a Go type that messages can contain. It never changes after Of has returned it.
-type Type struct {
+// Form describes a Go type that messages can contain, and converts its values. It never changes after Of has returned it.
+type Form struct {
 	goType reflect.Type
 	class  class
 	encode encoder
 	decode decoder
-	// key is that of a map. item is the type inside a pointer, a list, a map or a nullable field.
-	key, item *Type
+	// key is that of a map. item is the form inside a pointer, a list, a map or a nullable field.
+	key, item *Form
 	record    *record
 	enum      *enum
 	union     *union
@@ -54,19 +54,19 @@ type Type struct {
 }
 
 var (
-	types sync.Map // reflect.Type -> *Type
-	// building guards additions to types, and all declarations.
+	forms sync.Map // reflect.Type -> *Form
+	// building guards additions to forms, and all declarations.
 	building sync.Mutex
 )
 
-// Of returns the description of a Go type. The error names the part that no message can contain, and the cure.
-func Of(goType reflect.Type) (*Type, error) {
-	if known, ok := types.Load(goType); ok {
-		return known.(*Type), nil
+// Of returns the form of a Go type. The error names the part that no message can contain, and the cure.
+func Of(goType reflect.Type) (*Form, error) {
+	if known, ok := forms.Load(goType); ok {
+		return known.(*Form), nil
 	}
 	building.Lock()
 	defer building.Unlock()
-	b := builder{made: map[reflect.Type]*Type{}}
+	b := builder{made: map[reflect.Type]*Form{}}
 	t, err := b.of(goType)
 	for i := 0; err == nil && i < len(b.checks); i++ {
 		err = b.checks[i]()
@@ -75,26 +75,26 @@ func Of(goType reflect.Type) (*Type, error) {
 		return nil, err
 	}
 	for goType, made := range b.made {
-		types.Store(goType, made)
+		forms.Store(goType, made)
 	}
 	return t, nil
 }
 
-// builder describes the types of one call of Of. A type that contains itself finds its unfinished description in made.
+// builder makes the forms of one call of Of. A type that contains itself finds its unfinished form in made.
 type builder struct {
-	made map[reflect.Type]*Type
-	// checks run when all types are finished.
+	made map[reflect.Type]*Form
+	// checks run when all forms are finished.
 	checks []func() error
 }
 
-func (b *builder) of(goType reflect.Type) (*Type, error) {
-	if known, ok := types.Load(goType); ok {
-		return known.(*Type), nil
+func (b *builder) of(goType reflect.Type) (*Form, error) {
+	if known, ok := forms.Load(goType); ok {
+		return known.(*Form), nil
 	}
 	if t := b.made[goType]; t != nil {
 		return t, nil
 	}
-	t := &Type{goType: goType, class: classOf(goType), rank: anyRank}
+	t := &Form{goType: goType, class: classOf(goType), rank: anyRank}
 	b.made[goType] = t
 	if err := b.fill(t); err != nil {
 		return nil, err
@@ -103,7 +103,7 @@ func (b *builder) of(goType reflect.Type) (*Type, error) {
 	return t, nil
 }
 
-func (b *builder) fill(t *Type) (err error) {
+func (b *builder) fill(t *Form) (err error) {
 	switch t.class {
 	case classNone:
 		return unfit(t.goType)
@@ -131,8 +131,8 @@ func (b *builder) fill(t *Type) (err error) {
 	return err
 }
 
-// variant returns the type of a field whose tags change the encoding.
-func variant(t Type) *Type {
+// variant returns the form of a field whose tags change the encoding.
+func variant(t Form) *Form {
 	t.encode, t.decode = t.encoder(), t.decoder()
 	return &t
 }
@@ -256,4 +256,4 @@ func checkMethods(goType reflect.Type) error {
 }
 
 // isOptional returns whether a field of this type may be missing.
-func (t *Type) isOptional() bool { return t.class == classPointer || t.class == classNullable }
+func (t *Form) isOptional() bool { return t.class == classPointer || t.class == classNullable }
