@@ -290,7 +290,7 @@ std::vector<Line> overview_lines(const json &value, size_t rows) {
     const Item snapshot(value);
     std::vector<Item> answering = snapshot.list("nodes");
     const size_t members = answering.size();
-    std::erase_if(answering, [](const Item &node) { return node.is("silent"); });  // their figures are old
+    std::erase_if(answering, [](const Item &node) { return node.is("silent"); });  // their metrics are old
     double messages = 0, failures = 0, lost = 0;
     for (const Item &node : answering) {
         messages += node.sum("groups", "rate");

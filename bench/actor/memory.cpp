@@ -36,26 +36,26 @@ void grow(Crowd &crowd, motet_props_t *props, int64_t actors) {
     crowd.stage.await();
 }
 
-// The receiver of waiting messages: its first message blocks until the gate opens.
-struct Gate {
+// The receiver of waiting messages: its first message blocks until the latch opens.
+struct Latch {
     Stage stage{{"actor.mailbox-capacity", "10000000"}, {"actor.mailbox-size", "16GiB"}};
     std::atomic<bool> open{false};
     int64_t left = 0;
 };
 
-int32_t pass_gate(motet_context_t *, const motet_message_t *message, void *state) {
-    auto &gate = *static_cast<Gate *>(state);
+int32_t pass_latch(motet_context_t *, const motet_message_t *message, void *state) {
+    auto &latch = *static_cast<Latch *>(state);
     motet_type_t type = motet_message_type(message);
-    if (type == gate.stage.credit) {
-        gate.stage.raise();
-        gate.open.wait(false);
+    if (type == latch.stage.credit) {
+        latch.stage.raise();
+        latch.open.wait(false);
         return MOTET_OK;
     }
-    if (type != gate.stage.ball) {
+    if (type != latch.stage.ball) {
         return MOTET_E_UNHANDLED;
     }
-    if (--gate.left == 0) {
-        gate.stage.raise();
+    if (--latch.left == 0) {
+        latch.stage.raise();
     }
     return MOTET_OK;
 }
@@ -76,21 +76,21 @@ void print_idle_memory(const char *name) {
 
 void print_message_memory(const char *name) {
     constexpr int64_t kMessages = 3'000'000;
-    Gate gate;
-    gate.left = kMessages;
-    motet_ref_t *ref = gate.stage.spawn(pass_gate, &gate);
-    motet_ref_t *sender = gate.stage.spawn(pass_gate, &gate);
-    gate.stage.tell(ref, gate.stage.credit);
-    gate.stage.await();
+    Latch latch;
+    latch.left = kMessages;
+    motet_ref_t *ref = latch.stage.spawn(pass_latch, &latch);
+    motet_ref_t *sender = latch.stage.spawn(pass_latch, &latch);
+    latch.stage.tell(ref, latch.stage.credit);
+    latch.stage.await();
     double before = memory_of(getpid()).resident;
     for (int64_t i = 0; i < kMessages; ++i) {
-        check(int64_t{motet_ref_tell(ref, sender, gate.stage.ball, kPayload, sizeof kPayload, nullptr, 0)});
+        check(int64_t{motet_ref_tell(ref, sender, latch.stage.ball, kPayload, sizeof kPayload, nullptr, 0)});
     }
     print_figure(name, (memory_of(getpid()).resident - before) / kMessages, "bytes/message");
-    gate.open.store(true);
-    gate.open.notify_one();
-    gate.stage.await();
-    gate.stage.close();
+    latch.open.store(true);
+    latch.open.notify_one();
+    latch.stage.await();
+    latch.stage.close();
     motet_ref_free(ref);
     motet_ref_free(sender);
 }

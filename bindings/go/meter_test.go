@@ -12,16 +12,18 @@ import (
 	"motet.dev/motet/internal/raw"
 )
 
-// figures are those of a group of actors.
-type figures struct {
+// groupMetrics are the metrics of a group of actors.
+type groupMetrics struct {
 	Name              string
 	Messages, Waiting int
 	P99               float64
 }
 
-// figuresOf reads the snapshot of the console, which can be two seconds old.
-func figuresOf(system *System, group string) figures {
-	var snapshot struct{ Nodes []struct{ Groups []figures } }
+// metricsOf reads the snapshot of the console, which can be two seconds old.
+func metricsOf(system *System, group string) groupMetrics {
+	var snapshot struct {
+		Nodes []struct{ Groups []groupMetrics }
+	}
 	_ = json.Unmarshal([]byte(readText(func(buffer []byte) int64 { return raw.Console_snapshot(system.handle, "", buffer) })), &snapshot)
 	for _, node := range snapshot.Nodes {
 		for _, each := range node.Groups {
@@ -30,7 +32,7 @@ func figuresOf(system *System, group string) figures {
 			}
 		}
 	}
-	return figures{Waiting: -1}
+	return groupMetrics{Waiting: -1}
 }
 
 // impatient starts the only member of a cluster, for which a handler is slow after a second. logged waits for a line with a text.
@@ -84,7 +86,7 @@ func TestMessagesAreCountedOnEachPath(t *testing.T) {
 			for _, result := range results {
 				next(t, result)
 			}
-			eventually(t, "all are counted", func() bool { return figuresOf(model.host, "/user/model").Messages == 12 })
+			eventually(t, "all are counted", func() bool { return metricsOf(model.host, "/user/model").Messages == 12 })
 		})
 	}
 }
@@ -104,7 +106,7 @@ func TestCountsOutliveTheirMeters(t *testing.T) {
 	together.Wait()
 	meters := &system.executors.meters
 	eventually(t, "unused meters are closed", func() bool { return len(meters.all()) <= spareMeters+maxParked })
-	eventually(t, "all are counted", func() bool { return figuresOf(system, "/user/guest-*").Messages == actors })
+	eventually(t, "all are counted", func() bool { return metricsOf(system, "/user/guest-*").Messages == actors })
 	if err := system.Close(within(t)); err != nil {
 		t.Fatal(err)
 	}
@@ -240,7 +242,7 @@ func TestHandlersThatWaitInMotetLeaveTheNodeAlive(t *testing.T) {
 
 func TestMeterNamesTheAskThatAHandlerAwaits(t *testing.T) {
 	for _, message := range []any{text{}, filled(2000)} {
-		system, senders, meters, gate := local(t), make(chan any, 1), make(chan any, 1), make(chan any)
+		system, senders, meters, latch := local(t), make(chan any, 1), make(chan any, 1), make(chan any)
 		target := mustSpawn(t, system, "", func(ctx *Context, _ any) error { senders <- ctx.Sender(); return nil })
 		message := message
 		tell(t, within(t), mustSpawn(t, system, "", func(ctx *Context, _ any) error {
@@ -248,7 +250,7 @@ func TestMeterNamesTheAskThatAHandlerAwaits(t *testing.T) {
 			waiting, cancel := context.WithTimeout(ctx, patience)
 			defer cancel()
 			_, err := Ask[any](waiting, target, message)
-			<-gate
+			<-latch
 			return err
 		}), text{})
 		waits, sender := &next(t, meters).(*meter).words.waits, next(t, senders).(*Ref)
@@ -259,7 +261,7 @@ func TestMeterNamesTheAskThatAHandlerAwaits(t *testing.T) {
 		})
 		tell(t, within(t), sender, text{})
 		eventually(t, "the wait has ended", func() bool { return atomic.LoadUint64(waits) == 0 })
-		close(gate)
+		close(latch)
 	}
 }
 
@@ -273,9 +275,9 @@ func TestBacklogOfDirectMessagesIsSeen(t *testing.T) {
 	eventually(t, "the backlog is seen, and handlers are timed", func() bool {
 		tokens <- struct{}{} // so that no handler is slow
 		tell(t, within(t), slow, number{})
-		seen := figuresOf(system, "/user/slow")
+		seen := metricsOf(system, "/user/slow")
 		return seen.Waiting > 4900 && seen.P99 > 0
 	})
 	close(tokens)
-	eventually(t, "the backlog has gone", func() bool { return figuresOf(system, "/user/slow").Waiting == 0 })
+	eventually(t, "the backlog has gone", func() bool { return metricsOf(system, "/user/slow").Waiting == 0 })
 }

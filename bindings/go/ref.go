@@ -154,7 +154,7 @@ func (r *Ref) Equal(other *Ref) bool {
 // The receiver gets the value that the message has now, so the caller may change and reuse its slices, maps and pointers.
 func (r *Ref) Tell(ctx context.Context, message any) error {
 	handling, inHandler := ctx.(*Context)
-	if target := r.linked(); inHandler && target != nil && handling.step == nil { // the usual case, with fewer steps
+	if target := r.linked(); inHandler && target != nil && handling.step == nil { // the usual case, which needs fewer checks
 		if code := target.tell(byRef, handling.cell, &handling.source, message); code != CodeOk {
 			return r.finishTell(ctx, nil, code, handling.Self(), message)
 		}

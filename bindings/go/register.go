@@ -296,7 +296,7 @@ type Union[T any] struct{}
 
 // RegisterUnion declares all types that a field of the interface T can have. Each is a struct, or a pointer to one:
 //
-//	motet.RegisterUnion[Step](Deposit{}, Withdraw{}, Unknown{}).Fallback(Unknown{})
+//	motet.RegisterUnion[Operation](Deposit{}, Withdraw{}, Unknown{}).Fallback(Unknown{})
 //
 // A member is sent with a tag in the key "$type". This is its registered name without the codec, or else the name of its Go type.
 //

@@ -31,13 +31,13 @@ func init() {
 type workers struct {
 	made    atomic.Int64
 	waiting atomic.Int64
-	gate    chan struct{}
+	latch   chan struct{}
 
 	mutex   sync.Mutex
 	stopped map[int64]int
 }
 
-func newWorkers() *workers { return &workers{gate: make(chan struct{}), stopped: map[int64]int{}} }
+func newWorkers() *workers { return &workers{latch: make(chan struct{}), stopped: map[int64]int{}} }
 
 func (w *workers) props() Props { return Props{New: w.new} }
 func (w *workers) new() Actor   { return &worker{all: w, instance: w.made.Add(1)} }
@@ -69,7 +69,7 @@ func (w *worker) Receive(ctx *Context, message any) error {
 		}
 	case "wait":
 		w.all.waiting.Add(1)
-		<-w.all.gate
+		<-w.all.latch
 	}
 	if ctx.Sender() == nil {
 		return nil
@@ -218,7 +218,7 @@ func TestRouteesOfABalancingPoolShareOneMailbox(t *testing.T) {
 		}
 		askToFail(t, pool)
 		wantInstances(t, askEach(t, pool, 1), 4)
-		close(all.gate)
+		close(all.latch)
 		for i := 0; i < cap(waiting); i++ {
 			if err := <-waiting; err != nil {
 				t.Fatal(err)

@@ -71,7 +71,7 @@ func ParseTrace(traceparent string) (Trace, error) {
 	return trace, codeError(int(code), func() string { return fmt.Sprintf("the traceparent %q", traceparent) })
 }
 
-// Span is a step of the work in a trace. Use it in one goroutine at a time.
+// Span is a unit of work in a trace. Use it in one goroutine at a time.
 type Span struct {
 	system *System
 	handle uintptr

@@ -1,4 +1,4 @@
-// What a handler sends passes the gate of its actor, if that has one.
+// What a handler sends passes the output gate of its actor, if that has one.
 // Knows: the gate of this thread. Must never know: why it holds messages back.
 #pragma once
 

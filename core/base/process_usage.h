@@ -7,7 +7,7 @@
 
 namespace motet {
 
-// A figure that the operating system does not report is 0.
+// A value that the operating system does not report is 0.
 struct ProcessUsage {
     Nanos cpu = 0;        // of all threads, since the start of the process
     uint64_t memory = 0;  // resident bytes

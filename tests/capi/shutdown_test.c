@@ -175,50 +175,50 @@ static void *end_it(void *system) {
     return NULL;
 }
 
-typedef struct gate {
+typedef struct latch {
     atomic_int entered;
     atomic_bool open;
     atomic_int released;
-} gate_t;
+} latch_t;
 
-static void wait_at_gate(motet_system_t *system, uint64_t task, void *argument) {
-    gate_t *gate = argument;
-    atomic_fetch_add(&gate->entered, 1);
-    CHECK_SOON(atomic_load(&gate->open));
+static void wait_at_latch(motet_system_t *system, uint64_t task, void *argument) {
+    latch_t *latch = argument;
+    atomic_fetch_add(&latch->entered, 1);
+    CHECK_SOON(atomic_load(&latch->open));
     motet_shutdown_complete(system, task, MOTET_OK, NULL);
 }
 
-static void release_gate(void *argument) { atomic_fetch_add(&((gate_t *)argument)->released, 1); }
+static void release_latch(void *argument) { atomic_fetch_add(&((latch_t *)argument)->released, 1); }
 
 static void tasks_of_a_phase_run_together_and_may_block(void) {
     motet_system_t *system = start_system(NULL);
-    gate_t gate = {0};
+    latch_t latch = {0};
     for (int i = 0; i < 40; i++) {
-        CHECK_OK(motet_shutdown_add(system, "service-stop", "wait", wait_at_gate, &gate, release_gate, NULL));
+        CHECK_OK(motet_shutdown_add(system, "service-stop", "wait", wait_at_latch, &latch, release_latch, NULL));
     }
-    CHECK_OK(motet_shutdown_add(system, "service-stop", "slow", wait_at_gate, &gate, release_gate, NULL));
+    CHECK_OK(motet_shutdown_add(system, "service-stop", "slow", wait_at_latch, &latch, release_latch, NULL));
     pthread_t closer;
     CHECK(pthread_create(&closer, NULL, end_it, system) == 0);
-    CHECK_SOON(atomic_load(&gate.entered) == 41);
-    atomic_store(&gate.open, true);
+    CHECK_SOON(atomic_load(&latch.entered) == 41);
+    atomic_store(&latch.open, true);
     pthread_join(closer, NULL);
-    CHECK_SOON(atomic_load(&gate.released) == 41);
+    CHECK_SOON(atomic_load(&latch.released) == 41);
 }
 
 static void what_hangs_is_left_behind(void) {
     motet_system_t *system = start_system("shutdown.phase.service-stop.timeout", "20ms", NULL);
     notes_t *notes = notes_new();
-    gate_t *gate = calloc(1, sizeof *gate);
-    CHECK_OK(motet_shutdown_add(system, "service-stop", "hang", wait_at_gate, gate, release_gate, NULL));
+    latch_t *latch = calloc(1, sizeof *latch);
+    CHECK_OK(motet_shutdown_add(system, "service-stop", "hang", wait_at_latch, latch, release_latch, NULL));
     add(system, "before-cluster-shutdown", notes, "a");
     CHECK_OK(motet_system_close(system, PATIENCE_MS));
     CHECK_TEXT("a", notes->text);
-    CHECK(atomic_load(&gate->released) == 0);
+    CHECK(atomic_load(&latch->released) == 0);
     motet_system_free(system);
-    atomic_store(&gate->open, true);
-    CHECK_SOON(atomic_load(&gate->released) == 1);
+    atomic_store(&latch->open, true);
+    CHECK_SOON(atomic_load(&latch->released) == 1);
     CHECK_SOON(atomic_load(&notes->released) == 1);
-    free(gate);
+    free(latch);
     free(notes);
 }
 

@@ -137,7 +137,7 @@ class Cluster:
         await asyncio.gather(*(ask() for _ in range(64)))
 
 
-def figures(snapshot, group, field):
+def metric_values(snapshot, group, field):
     return sum(each[field] for node in snapshot["nodes"] for each in node.get("groups", ()) if each["name"] == group)
 
 
@@ -162,7 +162,7 @@ async def healthy_load(cluster):
     async def is_counted():
         snapshot = await cluster.first.snapshot()
         return [
-            figures(snapshot, *each)
+            metric_values(snapshot, *each)
             for each in (("/user/accounts", "actors"), ("/user/accounts", "messages"), ("/user/back", "messages"))
         ] == [ENTITIES, ENTITIES, 5000]
 

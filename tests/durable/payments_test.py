@@ -286,7 +286,7 @@ class Checker:
         assert count == 1, f"the procedure motet.commit has {count} matches of {pattern}"
         self.database.sql(changed)
 
-    async def remove_fence(self):
+    async def ignore_claims(self):
         """A commit arrives once more, after a later one. Only the check of its claim keeps it from counting."""
         database = self.database
         count = int(database.sql("SELECT pronargs FROM pg_proc WHERE oid = 'motet.commit'::regproc"))
@@ -315,7 +315,7 @@ class Checker:
         broken = self.payments.violations(await self.stored_states())
         first, second = (pay.number for pay in self.payments.sent[-2:])
         assert broken == {"sum": [12], "balance": [0, 1], "lost": [(0, -second)], "doubled": [(1, first)]}, broken
-        print("without the fence, the checker fails:", broken)
+        print("if claims are ignored, the checker fails:", broken)
 
 
 async def main(seed):
@@ -340,7 +340,7 @@ async def main(seed):
             ) as system:
                 checker = Checker(database, nodes, Payments(system, kit, seed))
                 await checker.run_faults(seed)
-                await checker.remove_fence()
+                await checker.ignore_claims()
         except BaseException:
             for log in sorted(nodes.folder.glob("*.log")):
                 lines = [line for line in log.read_text(errors="replace").splitlines() if "dead letter" not in line]

@@ -102,23 +102,23 @@ class Metrics(unittest.IsolatedAsyncioTestCase):
         self.assertNotIn("customer", system.metrics())
 
     async def test_partitions_wait_and_move(self):
-        def figures(**values):
+        def metric_values(**values):
             return {f'motet_{name}{{group="/user/shop-*"}}': value for name, value in values.items()}
 
         props = motet.partitions(account, 4, key="customer", entities=True)
         first = await self.start()
         first.spawn(props, "shop-1").tell(Order("a"))
         await self.expect(
-            first, figures(partitions=0, partitions_configured=4, partition_moves_total=0, partition_waiting=1)
+            first, metric_values(partitions=0, partitions_configured=4, partition_moves_total=0, partition_waiting=1)
         )
         first.cluster.join(first.address)
         await self.expect(
-            first, figures(partitions=4, partition_moves_total=4, partition_waiting=0, partition_wait_seconds=0)
+            first, metric_values(partitions=4, partition_moves_total=4, partition_waiting=0, partition_wait_seconds=0)
         )
         second = await self.start(**{"cluster.seed-nodes": first.address})
         second.spawn(props, "shop-1")
-        await self.expect(second, figures(partitions=2, partition_moves_total=2))
-        await self.expect(first, figures(partitions=2, partition_moves_total=4))
+        await self.expect(second, metric_values(partitions=2, partition_moves_total=2))
+        await self.expect(first, metric_values(partitions=2, partition_moves_total=4))
 
     async def test_groups_beyond_the_limit_share_their_series(self):
         (system,) = await self.start_cluster(1)
@@ -134,7 +134,7 @@ class Metrics(unittest.IsolatedAsyncioTestCase):
         async def wait(context, order):
             await released.wait()
 
-        def figures(idle, busy, waiting):
+        def metric_values(idle, busy, waiting):
             return {
                 'motet_pool_routees{group="/user/packers",state="idle"}': idle,
                 'motet_pool_routees{group="/user/packers",state="busy"}': busy,
@@ -142,14 +142,14 @@ class Metrics(unittest.IsolatedAsyncioTestCase):
             }
 
         pool = system.spawn(motet.pool(wait, motet.routing.Balancing(), 3), "packers")
-        await self.expect(system, figures(3, 0, 0))
+        await self.expect(system, metric_values(3, 0, 0))
         for _ in range(10):
             pool.tell(Order("a"))
-        await self.expect(system, figures(0, 3, 7))
+        await self.expect(system, metric_values(0, 3, 7))
         released.set()
-        await self.expect(system, figures(3, 0, 0))
+        await self.expect(system, metric_values(3, 0, 0))
         pool.stop()
-        await self.expect(system, figures(None, None, None))
+        await self.expect(system, metric_values(None, None, None))
 
     async def test_a_message_to_a_topic_counts_once_in_a_cluster(self):
         first, second = await self.start_cluster(2)

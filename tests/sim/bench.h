@@ -40,10 +40,10 @@ class Bench {
 
     // Returns the time until the condition holds, or the timeout.
     template <typename Condition> double until(Condition condition, Nanos most = 60 * kSecond) {
-        constexpr Nanos kLook = 10 * kMillisecond;
+        constexpr Nanos kTick = 10 * kMillisecond;
         const Nanos begun = now();
         while (now() - begun < most && !condition()) {
-            simulation_.scheduler.run_for(kLook);
+            simulation_.scheduler.run_for(kTick);
         }
         return seconds(now() - begun);
     }

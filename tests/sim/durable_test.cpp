@@ -507,7 +507,7 @@ TEST(Durable, DamagedPostsAndWakesDoNoHarm) {
 
 // Senders outside repeat each post until it is confirmed. Its receiver posts its next number to another entity.
 // Returns whether each entity has got all numbers once and in order.
-bool survives_troubles(uint64_t seed, bool is_fenced) {
+bool survives_troubles(uint64_t seed, bool checks_claims) {
     constexpr int kSenders = 8;
     const auto pay = [](Turn &turn) {
         turn.append("x");
@@ -517,7 +517,7 @@ bool survives_troubles(uint64_t seed, bool is_fenced) {
     std::vector<int> sent(kSenders);
     bool sends = true;
     Notes notes(seed, 3, on("pay", pay), {{"partitions.passivate-after", seed % 2 == 0 ? "200ms" : "0s"}});
-    notes.store().set_fenced(is_fenced);
+    notes.store().set_checks_claims(checks_claims);
     notes.store().set_faults(0.1);
     std::function<void()> send = [&] {
         for (size_t i = 0; i < kSenders; ++i) {
@@ -560,7 +560,7 @@ TEST(Durable, PostsCountOnceAndInOrder) {
     }
 }
 
-TEST(Durable, PostsAreDoubledWithoutTheFence) { EXPECT_FALSE(survives_troubles(1, false)); }
+TEST(Durable, PostsAreDoubledIfClaimsAreIgnored) { EXPECT_FALSE(survives_troubles(1, false)); }
 
 // Three nodes with a work queue. Its workers keep their jobs until the test finishes them.
 class WorkQueueTest : public testing::Test {

@@ -48,8 +48,8 @@ class Invariants final : public ClusterSimulation::Checker {
     // survive.
     void never_down(std::set<uint32_t> slots);
     // The same for members for which the condition holds at that moment.
-    void never_down_if(std::function<bool(const Member &, const Membership &by)> claim) {
-        never_down_ = std::move(claim);
+    void never_down_if(std::function<bool(const Member &, const Membership &by)> condition) {
+        never_down_ = std::move(condition);
     }
     void allow_two_sides() { two_sides_allowed_ = true; }
     // Allows this because clocks run faster or slower than the quorum lease allows for.

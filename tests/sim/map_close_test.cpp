@@ -71,7 +71,7 @@ class ClosingMaps final : public TroubledCluster {
     int keys_ = 0;
 };
 
-TEST(MapClose, CloseHandsOverAllChanges) {
+TEST(MapClose, ClosePassesOnAllChanges) {
     ClosingMaps cluster(3);
     cluster.simulation.network.delay(3, 1, 20 * kMillisecond);
     cluster.write(3, 150);
@@ -80,7 +80,7 @@ TEST(MapClose, CloseHandsOverAllChanges) {
     EXPECT_EQ(cluster.count(1), 150u);
 }
 
-TEST(MapClose, StopOfTheMapHandsOverAllChanges) {
+TEST(MapClose, StopOfTheMapPassesOnAllChanges) {
     ClosingMaps cluster(2);
     cluster.write(2, 20);
     cluster.maps[2]->deliver(Envelope::make(types::poison_pill, {}, nullptr, {}));

@@ -236,17 +236,17 @@ class Run {
     }
 
     // Whether the quorum lease lets a member act.
-    bool may_act(uint32_t slot) const {
+    bool holds_lease(uint32_t slot) const {
         const Life &life = simulation_.life(slot);
         return life.machine->quorum_lease().valid_until() > life.clock.local(now());
     }
 
     // Whether the member may act, or has too few others for that.
-    bool may_act_if_ever(uint32_t slot) const {
+    bool holds_lease_if_ever(uint32_t slot) const {
         const Life &life = simulation_.life(slot);
         const State &state = life.machine->state();
         const std::set<uint64_t> all(state.members().uids().begin(), state.members().uids().end());
-        return !state.own()->full() || may_act(slot) ||
+        return !state.own()->full() || holds_lease(slot) ||
                !is_quorum(life.machine->settings().downing, state.members(), all, state.settled_up_number());
     }
 
@@ -275,7 +275,7 @@ class Run {
 
     bool settled() const {
         for (uint32_t slot = 0; slot < plan_.nodes; ++slot) {
-            if (simulation_.active(slot) && is_member(slot) && !may_act_if_ever(slot)) {
+            if (simulation_.active(slot) && is_member(slot) && !holds_lease_if_ever(slot)) {
                 return false;
             }
         }
@@ -297,12 +297,12 @@ class Run {
     void check_quiet() {
         constexpr Nanos kWindow = 5 * kSecond;
         // Six heartbeats and their replies, and gossip. A node that may not act also asks three members twice a second
-        // for that right. A node without a cluster asks other nodes for one.
-        bool all_may_act = plan_.downing != DowningStrategy::lease_majority;  // a lease can change this at any time
+        // for that lease. A node without a cluster asks other nodes for one.
+        bool all_hold_lease = plan_.downing != DowningStrategy::lease_majority;  // a lease can change this at any time
         for (uint32_t slot = 0; slot < plan_.nodes; ++slot) {
-            all_may_act = all_may_act && (!simulation_.active(slot) || (is_member(slot) && may_act(slot)));
+            all_hold_lease = all_hold_lease && (!simulation_.active(slot) || (is_member(slot) && holds_lease(slot)));
         }
-        const uint64_t most_each_second = all_may_act ? 20 : 32;
+        const uint64_t most_each_second = all_hold_lease ? 20 : 32;
         if (plan_.loss > 0 || !invariants_.violations().empty()) {
             return;
         }

@@ -49,16 +49,16 @@ motet_ref_t *spawn(motet_system_t *system, motet_receive_fn receive, void *state
     return ref;
 }
 
-// An actor whose handler blocks until the gate opens.
-struct Gate {
+// An actor whose handler blocks until the latch opens.
+struct Latch {
     std::atomic<int> inside{0};
     std::atomic<bool> open{false};
 
     static int32_t receive(motet_context_t *, const motet_message_t *message, void *state) {
-        auto &gate = *static_cast<Gate *>(state);
-        if (motet_message_type(message) >= MOTET_TYPE_FIRST_USER && !gate.open.load()) {
-            ++gate.inside;
-            gate.open.wait(false);
+        auto &latch = *static_cast<Latch *>(state);
+        if (motet_message_type(message) >= MOTET_TYPE_FIRST_USER && !latch.open.load()) {
+            ++latch.inside;
+            latch.open.wait(false);
         }
         return MOTET_OK;
     }
@@ -97,14 +97,14 @@ TEST_P(Floods, StayWithinTheBound) {
     settings.emplace_back("actor.mailbox-capacity", "500");
     motet_system_t *system = start(settings);
     const motet_type_t type = motet_system_type(system, "load.Word");
-    Gate gate;
+    Latch latch;
     Settings properties = GetParam().properties;
     properties.emplace_back("dispatcher", "blocking");
-    motet_ref_t *ref = spawn(system, Gate::receive, &gate, properties);
+    motet_ref_t *ref = spawn(system, Latch::receive, &latch, properties);
     const std::vector<uint8_t> payload(900);
     const auto tell = [&] { return motet_ref_tell(ref, nullptr, type, payload.data(), payload.size(), nullptr, 0); };
     ASSERT_EQ(tell(), MOTET_OK);
-    ASSERT_TRUE(soon([&] { return gate.inside == 1; }));
+    ASSERT_TRUE(soon([&] { return latch.inside == 1; }));
     const int64_t blocks = blocks_in_use();
     const int64_t bytes = resident_bytes();
     std::atomic<int64_t> most{0};
@@ -135,7 +135,7 @@ TEST_P(Floods, StayWithinTheBound) {
 #else
     (void)bytes;
 #endif
-    gate.let_go();
+    latch.let_go();
     expect_ok(motet_system_close(system, kPatienceMs));
     motet_ref_free(ref);
     motet_system_free(system);
@@ -179,15 +179,15 @@ TEST_P(Blocked, DelaysNoOtherDispatcher) {
                                     {"actor.dispatcher.second.threads", "1"}});
     const motet_type_t type = motet_system_type(system, "load.Word");
     const auto tell = [&](motet_ref_t *ref) { return motet_ref_tell(ref, nullptr, type, nullptr, 0, nullptr, 0); };
-    Gate gate;
+    Latch latch;
     std::vector<motet_ref_t *> refs;
     const bool pinned = std::string(GetParam()) == "pinned";
     for (int i = 0; i < (pinned ? 1 : 5); ++i) {
-        refs.push_back(spawn(system, Gate::receive, &gate, {{"dispatcher", GetParam()}}));
+        refs.push_back(spawn(system, Latch::receive, &latch, {{"dispatcher", GetParam()}}));
         ASSERT_EQ(tell(refs.back()), MOTET_OK);
         ASSERT_EQ(tell(refs.back()), MOTET_OK);
     }
-    ASSERT_TRUE(soon([&] { return gate.inside == (pinned ? 1 : 2); }));
+    ASSERT_TRUE(soon([&] { return latch.inside == (pinned ? 1 : 2); }));
     std::deque<Progress> all;  // must exist as long as the actors
     for (const char *other : {"default", "blocking", "first", "second", "pinned"}) {
         if (std::string(other) == GetParam() && !pinned) {
@@ -214,8 +214,8 @@ TEST_P(Blocked, DelaysNoOtherDispatcher) {
         motet_ref_free(watcher);
         motet_ref_free(watched);
     }
-    EXPECT_EQ(gate.inside, pinned ? 1 : 2) << "they were stuck all the time";
-    gate.let_go();
+    EXPECT_EQ(latch.inside, pinned ? 1 : 2) << "they were stuck all the time";
+    latch.let_go();
     expect_ok(motet_system_close(system, kPatienceMs));
     for (motet_ref_t *ref : refs) {
         motet_ref_free(ref);

@@ -66,13 +66,13 @@ async def test_dispatch_finds_the_nearest_class_and_inherits(system):
 
 
 async def test_one_message_at_a_time_while_other_actors_run(system):
-    running, most, gate = 0, 0, asyncio.Event()
+    running, most, latch = 0, 0, asyncio.Event()
 
     async def slow(context, message):
         nonlocal running, most
         running += 1
         most = max(most, running)
-        await gate.wait()
+        await latch.wait()
         await asyncio.sleep(0)
         running -= 1
         context.reply(Total(message.number))
@@ -80,7 +80,7 @@ async def test_one_message_at_a_time_while_other_actors_run(system):
     ref, other = system.spawn(slow), system.spawn(Counter)
     asks = [asyncio.create_task(ref.ask(Add(n))) for n in range(5)]
     assert await other.ask(Total()) == Total(0)  # not delayed by the waiting actor
-    gate.set()
+    latch.set()
     assert [answer.number for answer in await asyncio.gather(*asks)] == list(range(5))
     assert most == 1
 

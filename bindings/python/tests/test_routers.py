@@ -31,7 +31,7 @@ class Worker(motet.Actor):
 
     instances = 0
     stopped: collections.Counter = collections.Counter()
-    gate: asyncio.Event | None = None
+    latch: asyncio.Event | None = None
 
     def __init__(self):
         Worker.instances += 1
@@ -45,7 +45,7 @@ class Worker(motet.Actor):
         if message.name == "stop":
             context.stop()
         if message.name == "wait":
-            await Worker.gate.wait()
+            await Worker.latch.wait()
         context.reply(Done(message.name, self.handled, self.instance))
 
     def post_stop(self, context):
@@ -54,7 +54,7 @@ class Worker(motet.Actor):
 
 @pytest.fixture(autouse=True)
 def fresh():
-    Worker.instances, Worker.stopped, Worker.gate = 0, collections.Counter(), None
+    Worker.instances, Worker.stopped, Worker.latch = 0, collections.Counter(), None
 
 
 def pool_of(routee=Worker, logic=None, instances=3):
@@ -104,7 +104,7 @@ async def test_what_a_routee_escalates_restarts_the_pool(system):
 
 @pytest.mark.parametrize("by_type", [False, True])
 async def test_routees_of_a_balancing_pool_share_one_mailbox(system, by_type):
-    Worker.gate = asyncio.Event()
+    Worker.latch = asyncio.Event()
     system.register_actor("test.Worker", Worker)
     props = motet.Props.of_type("test.Worker") if by_type else motet.Props(Worker)
     pool = system.spawn(pool_of(props, routing.Balancing()), "pool")
@@ -114,7 +114,7 @@ async def test_routees_of_a_balancing_pool_share_one_mailbox(system, by_type):
     with pytest.raises(motet.FailedError):
         await pool.ask(Job("fail"))
     assert (await pool.ask(Job("a"))).instance == 4, "it takes the next as a new instance"
-    Worker.gate.set()
+    Worker.latch.set()
     assert len({said.instance for said in await asyncio.gather(*waiting)}) == 2
 
 

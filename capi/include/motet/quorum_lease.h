@@ -11,7 +11,7 @@
  *     // write to the storage, with the epoch
  *
  * How it works: each member renews its quorum lease several times within cluster.quorum-lease.duration. For this it
- * needs the confirmation of a quorum of the members. Without it, the right ends after this time, even if the process
+ * needs the confirmation of a quorum of the members. Without it, the lease ends after this time, even if the process
  * was paused meanwhile. Members that take over its work wait for this time and 5 % longer, because clocks differ. An
  * act that was allowed may take cluster.quorum-lease.margin.
  *
@@ -20,7 +20,7 @@
  * holds after the whole cluster was restarted, unless the clock of its first node was set back. Each new owner of a
  * singleton or partition has a higher epoch than the earlier owners had while they ran it, whatever has moved it.
  *
- * For singletons and partitions, the engine checks the quorum lease before each message. If the right ends while a
+ * For singletons and partitions, the engine checks the quorum lease before each message. If the lease ends while a
  * handler runs, the engine cancels the handler in languages that support this (docs/singleton.md). A handler that
  * computes for a long time must check the quorum lease itself.
  *

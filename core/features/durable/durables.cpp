@@ -117,7 +117,7 @@ Status Durables::with_store(std::function<Status(store::Store *)> work) {
             return state_ == State::closed ? Status(Code::CLOSED, "the system is closed")
                                            : Status(Code::INVALID_STATE, "this node runs no durable actor");
         }
-        lent_.push_back(std::move(work));
+        queued_work_.push_back(std::move(work));
     }
     notify();
     return {};
@@ -185,10 +185,10 @@ void Durables::simulate() {
 Nanos Durables::run() {
     const Nanos next = writer_->run();
     decltype(on_open_) on_open;
-    decltype(lent_) lent;
+    decltype(queued_work_) queued_work;
     {
         const std::lock_guard lock(mutex_);
-        lent.swap(lent_);
+        queued_work.swap(queued_work_);
         if (!writer_->report().id.empty()) {
             on_open.swap(on_open_);
         } else if (!writer_->report().error.empty()) {
@@ -200,7 +200,7 @@ Nanos Durables::run() {
     }
     (void)if_memory_allows([&] {
         send_wakes(writer_->take_posted());
-        for (const auto &work : lent) {
+        for (const auto &work : queued_work) {
             writer_->with_store(work);
         }
     });
@@ -235,7 +235,7 @@ void Durables::close(Nanos) {
     std::thread thread;
     Ptr<Cell> endpoint;  // these are destroyed after the lock is released
     decltype(on_open_) on_open;
-    decltype(lent_) lent;
+    decltype(queued_work_) queued_work;
     {
         const std::lock_guard lock(mutex_);
         state_ = State::closed;
@@ -243,7 +243,7 @@ void Durables::close(Nanos) {
         thread.swap(thread_);
         endpoint = std::move(endpoint_);
         on_open.swap(on_open_);
-        lent.swap(lent_);
+        queued_work.swap(queued_work_);
     }
     if (thread.joinable()) {
         changed_.notify_one();

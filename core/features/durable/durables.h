@@ -71,7 +71,7 @@ class Durables final : public Extension {
     Timer timer_ MOTET_GUARDED_BY(mutex_);
     Ptr<Cell> endpoint_ MOTET_GUARDED_BY(mutex_);
     std::vector<std::function<void(const std::string &)>> on_open_ MOTET_GUARDED_BY(mutex_);
-    std::vector<std::function<Status(store::Store *)>> lent_ MOTET_GUARDED_BY(mutex_);
+    std::vector<std::function<Status(store::Store *)>> queued_work_ MOTET_GUARDED_BY(mutex_);
 };
 
 }  // namespace motet::durable

@@ -33,10 +33,10 @@ void Maps::remove(const Cell &map) {
     removed = running_.extract(map.incarnation());
 }
 
-void Maps::set_figures(const Cell &map, MapReport figures) {
+void Maps::set_report(const Cell &map, MapReport latest) {
     const std::lock_guard lock(mutex_);
     if (const auto found = running_.find(map.incarnation()); found != running_.end()) {
-        found->second.figures = figures;
+        found->second.latest = latest;
     }
 }
 
@@ -45,7 +45,7 @@ std::map<std::string, MapReport> Maps::report() const {
     {
         const std::lock_guard lock(mutex_);
         for (const auto &[incarnation, map] : running_) {
-            maps.emplace_back(map.cell, map.figures);
+            maps.emplace_back(map.cell, map.latest);
         }
     }
     std::map<std::string, MapReport> groups;

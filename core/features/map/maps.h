@@ -30,8 +30,8 @@ class Maps final : public Extension {
     void release_hold(const Cell &map) MOTET_OUTWARD;
     void remove(const Cell &map) MOTET_OUTWARD;
 
-    // Each map sets its figures once a second. report() returns their sums by the group of the maps.
-    void set_figures(const Cell &map, MapReport figures);
+    // Each map sets its report once a second. report() returns their sums by the group of the maps.
+    void set_report(const Cell &map, MapReport latest);
     std::map<std::string, MapReport> report() const;
 
     // A shutdown also waits from each begin_sending() to its end_sending(). loss: the result of the close, unless it
@@ -49,7 +49,7 @@ class Maps final : public Extension {
     struct Running {
         Ptr<Cell> cell;
         std::optional<std::shared_ptr<void>> hold = {};
-        MapReport figures = {};
+        MapReport latest = {};
     };
     using Table = std::map<uint64_t, Running>;  // by incarnation
 

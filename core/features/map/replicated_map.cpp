@@ -160,7 +160,7 @@ void ReplicatedMap::tick() {
     data_.tick();
     if (maps_) {
         const Entries &entries = replica_.entries();
-        maps_->set_figures(self_, {entries.count(), entries.size(), replica_.peers().size(), askers_.size()});
+        maps_->set_report(self_, {entries.count(), entries.size(), replica_.peers().size(), askers_.size()});
     }
 }
 

@@ -1,4 +1,4 @@
-// The figures of all topics and services on one node. They have no names, because a program can have any number.
+// The metrics of all topics and services on one node. They have no names, because a program can have any number.
 #pragma once
 
 #include <cstdint>

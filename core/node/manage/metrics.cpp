@@ -43,18 +43,18 @@ struct MetricList {
     std::vector<Metric> all;
 };
 
-// Adds a series for each group. figure: a member of a report, or a function of it.
-template <typename Report, typename Figure>
-void add_groups(Metric &metric, const std::vector<Report> &groups, Figure figure) {
+// Adds a series for each group. read: a member of a report, or a function of it.
+template <typename Report, typename Read>
+void add_groups(Metric &metric, const std::vector<Report> &groups, Read read) {
     for (const Report &group : groups) {
-        metric.add(std::invoke(figure, group), {{"group", group.name}});
+        metric.add(std::invoke(read, group), {{"group", group.name}});
     }
 }
 
-template <typename Report, typename Figure>
-void add_groups(Metric &metric, const std::map<std::string, Report> &groups, Figure figure) {
+template <typename Report, typename Read>
+void add_groups(Metric &metric, const std::map<std::string, Report> &groups, Read read) {
     for (const auto &[name, group] : groups) {
-        metric.add(std::invoke(figure, group), {{"group", name}});
+        metric.add(std::invoke(read, group), {{"group", name}});
     }
 }
 
@@ -257,7 +257,7 @@ void measure_remoting(MetricList &list, const Remoting::Counters &counters) {
 }
 
 void measure_peers(MetricList &list, const std::vector<PeerReport> &peers,
-                   const std::map<std::string, PeerFigures> &named) {
+                   const std::map<std::string, PeerMetrics> &named) {
     constexpr std::array kStates = {"idle", "handshaking", "active", "gated", "quarantined"};
     std::array<int, kStates.size()> counts = {};
     for (const PeerReport &peer : peers) {
@@ -269,12 +269,12 @@ void measure_peers(MetricList &list, const std::vector<PeerReport> &peers,
     }
     Metric &queued =
         list.gauge("motet.remote.queued", "Bytes that wait to be sent to another node.", Metric::Unit::bytes);
-    for (const auto &[peer, figures] : named) {
-        queued.add(figures.queued, {{"peer", peer}});
+    for (const auto &[peer, values] : named) {
+        queued.add(values.queued, {{"peer", peer}});
     }
     Metric &phi = list.gauge("motet.remote.phi", "Output of the failure detector for another node.");
-    for (const auto &[peer, figures] : named) {
-        phi.add(figures.phi, {{"peer", peer}});
+    for (const auto &[peer, values] : named) {
+        phi.add(values.phi, {{"peer", peer}});
     }
 }
 
@@ -302,9 +302,9 @@ void measure_cluster(MetricList &list, const Cluster &cluster, const ClusterSnap
 
 }  // namespace
 
-std::map<std::string, PeerFigures> figures_by_peer(const std::vector<PeerReport> &peers,
+std::map<std::string, PeerMetrics> metrics_by_peer(const std::vector<PeerReport> &peers,
                                                    const std::vector<Member> &members, const Address &self) {
-    std::map<std::string, PeerFigures> named = {{"other", {}}};
+    std::map<std::string, PeerMetrics> named = {{"other", {}}};
     for (const Member &member : members) {
         if (member.node.address != self && named.size() <= kMaxNamedPeers) {
             named.try_emplace(member.node.address.text());
@@ -312,8 +312,8 @@ std::map<std::string, PeerFigures> figures_by_peer(const std::vector<PeerReport>
     }
     for (const PeerReport &peer : peers) {
         const auto found = named.find(peer.address.text());
-        PeerFigures &figures = found != named.end() ? found->second : named["other"];
-        figures = {figures.queued + peer.queued, std::max(figures.phi, peer.phi)};
+        PeerMetrics &values = found != named.end() ? found->second : named["other"];
+        values = {values.queued + peer.queued, std::max(values.phi, peer.phi)};
     }
     return named;
 }
@@ -334,7 +334,7 @@ std::vector<Metric> collect_metrics(const MetricSources &sources) {
     measure_store(list, system);
     if (sources.remoting) {
         measure_remoting(list, sources.remoting->counters());
-        measure_peers(list, sources.peers, figures_by_peer(sources.peers, snapshot.members, system.address()));
+        measure_peers(list, sources.peers, metrics_by_peer(sources.peers, snapshot.members, system.address()));
     }
     if (sources.cluster) {
         measure_cluster(list, *sources.cluster, snapshot);

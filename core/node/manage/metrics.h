@@ -17,14 +17,14 @@ namespace motet {
 // The members with their own value of the label "peer". All further nodes share the value "other".
 constexpr size_t kMaxNamedPeers = 100;
 
-struct PeerFigures {
+struct PeerMetrics {
     size_t queued = 0;  // bytes; of several peers: the sum
     double phi = 0;     // of several peers: the highest
 };
 
-// Returns the figures by the value of that label. Only members are named, because clients and worker processes come and
+// Returns the metrics by the value of that label. Only members are named, because clients and worker processes come and
 // go, each time with another address.
-std::map<std::string, PeerFigures> figures_by_peer(const std::vector<PeerReport> &peers,
+std::map<std::string, PeerMetrics> metrics_by_peer(const std::vector<PeerReport> &peers,
                                                    const std::vector<Member> &members, const Address &self);
 
 struct MetricSources {

@@ -13,8 +13,8 @@ namespace motet {
 namespace {
 
 // The writer can keep it longer than its caller waits.
-struct LentCommand {
-    explicit LentCommand(StateCommand of) : command(std::move(of)) {}
+struct QueuedCommand {
+    explicit QueuedCommand(StateCommand of) : command(std::move(of)) {}
 
     Status run(store::Store *store, const durable::Durables &durables) {
         if (is_taken.exchange(true)) {
@@ -46,10 +46,10 @@ Result<std::string> run_on_node(const StateCommand &command, System &system) {
         return Status(Code::INVALID, "state create: a node creates its schema by itself; use --store URL");
     }
     durable::Durables &durables = durable::Durables::of(system);
-    const auto lent = std::make_shared<LentCommand>(command);
-    std::future<Result<std::string>> outcome = lent->outcome.get_future();
+    const auto job = std::make_shared<QueuedCommand>(command);
+    std::future<Result<std::string>> outcome = job->outcome.get_future();
     const Status queued =
-        durables.with_store([lent, &durables](store::Store *store) { return lent->run(store, durables); });
+        durables.with_store([job, &durables](store::Store *store) { return job->run(store, durables); });
     if (!queued.ok()) {
         return Status(queued.code(), queued.message() + "; use another node, or --store URL");
     }
@@ -59,7 +59,7 @@ Result<std::string> run_on_node(const StateCommand &command, System &system) {
         if (system.guardians().closing()) {
             return Status(Code::CLOSED, "the node shuts down; the command may or may not have run");
         }
-        if (clock.mono() >= deadline && !lent->is_taken.exchange(true)) {
+        if (clock.mono() >= deadline && !job->is_taken.exchange(true)) {
             return Status(Code::TIMEOUT,
                           "the command has not run, because the node waits for the store " + durables.report().name);
         }

@@ -107,7 +107,7 @@ Association::Effects Association::wanted(Now now) {
         return start_handshake(now);
     }
     if ((state_ == State::quarantined || (state_ == State::gated && !refused_)) && !probing_) {
-        // A handshake follows the probe of a gate. After a quarantine, the probe is the only way to meet a new
+        // A handshake follows the probe of a gated peer. After a quarantine, the probe is the only way to meet a new
         // instance.
         const Nanos duration = std::max(settings_.reconnect_backoff, kShortestProbe);
         probing_ = true;

@@ -113,7 +113,7 @@ class Association {
     Effects on_shutdown_notice(Now now, const std::string &reason);
     // This node must never communicate with that instance again. If it is not the current one, it is only remembered.
     Effects quarantine(uint64_t uid, const std::string &reason);
-    // The cluster knows that the instance runs. Ends its quarantine, and the gate of the address. Returns true if it is
+    // The cluster knows that the instance runs. Ends its quarantine, and the reconnect backoff. Returns true if it is
     // the current instance and was quarantined. Both nodes must then forget their session.
     bool expect(uint64_t uid);
     Effects tick(Now now);
@@ -154,18 +154,18 @@ class Association {
     AssociationSettings settings_;
     State state_ = State::idle;
     uint64_t uid_ = 0;
-    Nanos until_ = 0;                       // when a handshake, confirmation or probe fails; gated: when the gate ends
-    Nanos retry_at_ = 0;                    // handshaking, confirming, probing: the next HELLO, on a new connection
-    Nanos pause_ = 0;                       // before the next HELLO; it grows, so that slow peers get time to answer
-    uint64_t session_generation_ = 0;       // of the current instance
-    bool has_shut_down_ = false;            // is_over()
-    bool readmitted_ = false;               // expect() has ended its quarantine: it counts as a new instance
-    bool inbound_ = false;                  // the peer has opened the current association
-    bool probing_ = false;                  // gated or quarantined, and sending HELLOs to find a new instance
-    bool refused_ = false;                  // gated, because the peer has refused this node
-    bool answered_ = false;                 // has_answered()
-    uint64_t secret_ = 0;                   // secret()
-    bool proved_ = false;                   // is_proved()
+    Nanos until_ = 0;                  // when a handshake, confirmation or probe fails; gated: when the backoff ends
+    Nanos retry_at_ = 0;               // handshaking, confirming, probing: the next HELLO, on a new connection
+    Nanos pause_ = 0;                  // before the next HELLO; it grows, so that slow peers get time to answer
+    uint64_t session_generation_ = 0;  // of the current instance
+    bool has_shut_down_ = false;       // is_over()
+    bool readmitted_ = false;          // expect() has ended its quarantine: it counts as a new instance
+    bool inbound_ = false;             // the peer has opened the current association
+    bool probing_ = false;             // gated or quarantined, and sending HELLOs to find a new instance
+    bool refused_ = false;             // gated, because the peer has refused this node
+    bool answered_ = false;            // has_answered()
+    uint64_t secret_ = 0;              // secret()
+    bool proved_ = false;              // is_proved()
     std::optional<Nanos> verifying_since_;  // the first unanswered HELLO of verify_instance()
     Contact contact_ = Contact::called;
     Nanos renewable_at_ = 0;    // until then, another lost link gates the association

@@ -328,7 +328,7 @@ void Peer::set_rights(Now now, std::optional<Rights> rights) {
 
 void Peer::scan(Now now) {
     apply(now, association.tick(now));
-    connection.refuse_messages();  // the end of a gate has no other effect
+    connection.refuse_messages();  // the end of a backoff has no other effect
     if (const std::string reason = messenger.unacknowledged().give_up_reason(now); !reason.empty()) {
         lose(now, 0, reason);
     }

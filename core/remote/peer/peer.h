@@ -79,7 +79,7 @@ class Peer final : public AskHolder {
     // The instance with this uid is permanently gone; 0: the current one.
     void lose(Now now, uint64_t uid, const std::string &reason);
 
-    // The instance with this uid runs. Ends its quarantine, and the gate of the address.
+    // The instance with this uid runs. Ends its quarantine, and the reconnect backoff of the address.
     void expect(uint64_t uid);
 
     // Forgets the session with an instance that has ended. Returns the system messages that the instance has not

@@ -20,11 +20,11 @@ Status IoLoop::open() {
     wakeups_ = Descriptor(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC));
     interrupts_ = Descriptor(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC));
     inputs_ = Descriptor(epoll_create1(EPOLL_CLOEXEC));
-    gate_ = Descriptor(epoll_create1(EPOLL_CLOEXEC));
+    outer_set_ = Descriptor(epoll_create1(EPOLL_CLOEXEC));
     epoll_event readable{};
     readable.events = EPOLLIN;
-    if (std::min({wakeups_.get(), interrupts_.get(), inputs_.get(), gate_.get()}) < 0 ||
-        epoll_ctl(gate_.get(), EPOLL_CTL_ADD, inputs_.get(), &readable) != 0) {
+    if (std::min({wakeups_.get(), interrupts_.get(), inputs_.get(), outer_set_.get()}) < 0 ||
+        epoll_ctl(outer_set_.get(), EPOLL_CTL_ADD, inputs_.get(), &readable) != 0) {
         return Status(Code::TRANSPORT, std::string("no descriptor for wake-ups: ") + std::strerror(errno));
     }
     return {};
@@ -91,7 +91,7 @@ void IoLoop::wait() {
     for (const Watch &each : awaited_) {
         polled_.push_back({each.descriptor, POLLIN, 0});
     }
-    polled_.push_back({gate_.get(), POLLIN, 0});
+    polled_.push_back({outer_set_.get(), POLLIN, 0});
     polled_.push_back({wakeups_.get(), POLLIN, 0});
     const Nanos left = std::clamp<Nanos>(wait_ends_ - clock_.mono(), 0, kLongest);
     owner_.unlock();
@@ -148,7 +148,7 @@ void IoLoop::flush() {
 }
 
 bool IoLoop::read(Nanos timeout) {
-    set_gate(false);
+    wake_on_inputs(false);
     std::array<pollfd, 2> files = {{{inputs_.get(), POLLIN, 0}, {interrupts_.get(), POLLIN, 0}}};
     const timespec most = {timeout / kSecond, timeout % kSecond};
     ppoll(files.data(), files.size(), timeout < 0 ? nullptr : &most, nullptr);
@@ -157,17 +157,17 @@ bool IoLoop::read(Nanos timeout) {
         eventfd_t count;
         eventfd_read(interrupts_.get(), &count);
     }
-    set_gate(true);
+    wake_on_inputs(true);
     acquired_.store(false);
     return handled;
 }
 
 void IoLoop::interrupt() { eventfd_write(interrupts_.get(), 1); }
 
-void IoLoop::set_gate(bool open) const {
+void IoLoop::wake_on_inputs(bool wakes) const {
     epoll_event event{};
-    event.events = open ? uint32_t{EPOLLIN} : 0;
-    epoll_ctl(gate_.get(), EPOLL_CTL_MOD, inputs_.get(), &event);
+    event.events = wakes ? uint32_t{EPOLLIN} : 0;
+    epoll_ctl(outer_set_.get(), EPOLL_CTL_MOD, inputs_.get(), &event);
 }
 
 // Runs a turn in place of the thread, and wakes the thread if it must wait for other things than before.

@@ -2,8 +2,8 @@
 // wake(). While it waits, another thread may take its place: to send, or to run a whole turn.
 //
 // The descriptors on which frames arrive are in an epoll set. The thread waits for that set through a second one, the
-// gate. A reader (see SharedIo) closes the gate and waits for the first set itself, so the thread is not woken. The
-// thread still looks into the set in each of its turns, in case the reader does not get the processor.
+// outer set. A reader (see SharedIo) disables the first set in it and waits for that itself, so the thread is not
+// woken. The thread still checks the set in each of its turns, in case the reader does not get the processor.
 //
 // Knows: descriptors, times. Must never know: ZeroMQ, connections, frames.
 #pragma once
@@ -77,7 +77,7 @@ class IoLoop final : public SharedIo {
     void wait();
     Nanos run_turn();
     bool try_turn() noexcept;
-    void set_gate(bool open) const;
+    void wake_on_inputs(bool wakes) const;
 
     const Clock &clock_;
     const bool is_shared_;
@@ -87,7 +87,7 @@ class IoLoop final : public SharedIo {
     Descriptor wakeups_;
     Descriptor interrupts_;
     Descriptor inputs_;  // the epoll set of add()
-    Descriptor gate_;
+    Descriptor outer_set_;
     std::atomic<bool> signaled_{false};  // wakeups_ is readable, or will be soon
     std::atomic<bool> acquired_{false};
     std::atomic<bool> stopping_{false};

@@ -237,13 +237,13 @@ TEST(NodeShutdown, ShortestTimeoutAppliesToAllCallers) {
 TEST(NodeShutdown, EndlessHandlerDoesNotExtendTheTimeout) {
     // Objects used by such a handler are never freed. The leak checker finds them here.
     static const auto &node = *new Ptr<Node>(start_alone());
-    static auto &gate = *new std::promise<void>;
+    static auto &latch = *new std::promise<void>;
     const TypeId word = node->system().types().intern("test.Word").value();
     auto stuck = std::make_shared<std::promise<void>>();
     const Ptr<Cell> cell = spawn(*node, [word, stuck](Context &, const Envelope &envelope) {
         if (envelope.type() == word) {
             stuck->set_value();
-            gate.get_future().wait();
+            latch.get_future().wait();
         }
         return Code::OK;
     });
@@ -253,7 +253,7 @@ TEST(NodeShutdown, EndlessHandlerDoesNotExtendTheTimeout) {
     const Nanos begun = clock.now().mono;
     EXPECT_EQ(node->close(4 * kSecond).code(), Code::TIMEOUT);
     EXPECT_LT(clock.now().mono - begun, 6 * kSecond);
-    gate.set_value();
+    latch.set_value();
 }
 
 TEST(NodeShutdown, ManyMayCloseAtOnceUnderLoad) {

@@ -18,7 +18,7 @@ namespace motet::detail {
 // request fails. It can outlive the system.
 template <class Raw, void (*complete)(Raw *, std::int32_t, const char *)> class Request {
   public:
-    explicit Request(Raw *raw) : held_(std::make_shared<Held>(raw)) {}
+    explicit Request(Raw *raw) : held_(std::make_shared<HeldRequest>(raw)) {}
 
     void answer(Code code, const std::string &text) const { held_->answer(code, escape_nul(text).c_str()); }
 
@@ -48,11 +48,11 @@ template <class Raw, void (*complete)(Raw *, std::int32_t, const char *)> class 
         }
     }
 
-    struct Held {
-        explicit Held(Raw *raw) : unanswered(raw) {}
-        Held(const Held &) = delete;
-        Held &operator=(const Held &) = delete;
-        ~Held() { answer(Code::failed, "the request got no answer"); }
+    struct HeldRequest {
+        explicit HeldRequest(Raw *raw) : unanswered(raw) {}
+        HeldRequest(const HeldRequest &) = delete;
+        HeldRequest &operator=(const HeldRequest &) = delete;
+        ~HeldRequest() { answer(Code::failed, "the request got no answer"); }
 
         void answer(Code code, const char *text) {
             if (Raw *raw = unanswered.exchange(nullptr)) {
@@ -63,7 +63,7 @@ template <class Raw, void (*complete)(Raw *, std::int32_t, const char *)> class 
         std::atomic<Raw *> unanswered;
     };
 
-    std::shared_ptr<Held> held_;
+    std::shared_ptr<HeldRequest> held_;
 };
 
 }  // namespace motet::detail

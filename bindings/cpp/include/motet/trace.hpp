@@ -74,7 +74,7 @@ class Trace {
     std::array<std::uint8_t, MOTET_TRACE_SIZE> bytes_{};
 };
 
-// A step of the work in a trace. It ends with end(), or with its destructor. The destructor ends it as failed if an
+// A unit of work in a trace. It ends with end(), or with its destructor. The destructor ends it as failed if an
 // exception leaves its scope, and successfully otherwise.
 class Span {
   public:

@@ -26,9 +26,9 @@ void MemoryDatabase::set_away(bool is_away) {
     is_away_ = is_away;
 }
 
-void MemoryDatabase::set_fenced(bool is_fenced) {
+void MemoryDatabase::set_checks_claims(bool checks_claims) {
     const std::lock_guard lock(mutex_);
-    is_fenced_ = is_fenced;
+    checks_claims_ = checks_claims;
 }
 
 MemoryDatabase::Snapshot MemoryDatabase::snapshot() {
@@ -67,29 +67,29 @@ Store &MemoryDatabase::sql() {
     return *sql_;
 }
 
-// Without the fence, each request presents the claims that are stored, even those of another node.
+// To ignore claims, each request presents the claims that are stored, even those of another node.
 Result<std::vector<Due>> MemoryDatabase::read(const Read &read) {
-    if (is_fenced_) {
+    if (checks_claims_) {
         return sql().read(read);
     }
-    Read unfenced = read;
-    for (Read::Partition &partition : unfenced.partitions) {
+    Read unchecked = read;
+    for (Read::Partition &partition : unchecked.partitions) {
         if (Result<std::vector<Claim>> stored = sql().check({&partition.claim, 1}); stored.ok()) {
             partition.claim = stored.value()[0];
         }
     }
-    return sql().read(unfenced);
+    return sql().read(unchecked);
 }
 
 Result<bool> MemoryDatabase::commit(const Batch &batch) {
-    if (is_fenced_) {
+    if (checks_claims_) {
         return sql().commit(batch);
     }
-    Batch unfenced = batch;
+    Batch unchecked = batch;
     if (Result<std::vector<Claim>> stored = sql().check(batch.claims); stored.ok()) {
-        unfenced.claims = std::move(stored.value());
+        unchecked.claims = std::move(stored.value());
     }
-    return sql().commit(unfenced);
+    return sql().commit(unchecked);
 }
 
 class MemoryStore final : public Store {

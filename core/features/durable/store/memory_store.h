@@ -32,8 +32,8 @@ class MemoryDatabase {
     // While the database is away, each request fails without an effect.
     void set_away(bool is_away);
 
-    // Without the fence, commits and reads ignore the claims. That shows whether a test can find two writers.
-    void set_fenced(bool is_fenced);
+    // With false, commits and reads ignore the claims. That shows whether a test can find two writers.
+    void set_checks_claims(bool checks_claims);
 
     // restore() takes all rows back to a snapshot, as a failover to an outdated standby does.
     Snapshot snapshot();
@@ -66,7 +66,7 @@ class MemoryDatabase {
     std::vector<LateWrite> late_;
     double faults_ = 0;
     bool is_away_ = false;
-    bool is_fenced_ = true;
+    bool checks_claims_ = true;
 };
 
 // Returns a new connection, which is not open yet.

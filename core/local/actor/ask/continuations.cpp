@@ -84,8 +84,8 @@ void Continuations::cancel_all() {
         }
         const Envelope *unseen = entry->future->done() ? entry->future->reply() : nullptr;
         if (unseen) {
-            if (Envelope *letter = Envelope::share(unseen->message(), unseen->sender(), unseen->trace())) {
-                owner_.system().dead_letters().take(letter, Code::STOPPED, owner_);
+            if (Envelope *reply = Envelope::share(unseen->message(), unseen->sender(), unseen->trace())) {
+                owner_.system().dead_letters().take(reply, Code::STOPPED, owner_);
             }
         }
     }

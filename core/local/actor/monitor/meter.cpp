@@ -118,7 +118,7 @@ Meters::Running Meters::read(Meter &meter, uint64_t actor, Nanos age, Nanos stac
     trace.trace_low = be64toh(meter.trace[1].load());
     running.trace = trace.trace_high == 0 && trace.trace_low == 0 ? "" : trace_id_hex(trace);
     if (meter.thread_id_ != 0) {
-        running.actor = Ptr<Cell>(reinterpret_cast<Cell *>(actor));  // see await_look()
+        running.actor = Ptr<Cell>(reinterpret_cast<Cell *>(actor));  // see await_sample()
         running.stack = "thread " + std::to_string(meter.thread_id_) + "; `eu-stack -p " + std::to_string(getpid()) +
                         "` prints its stack";
     } else if (age >= stack_after && meter.stack_.empty()) {
@@ -132,7 +132,7 @@ Meters::Sample Meters::sample(Nanos now, Nanos stack_after, size_t groups) {
     {
         const std::lock_guard lock(mutex_);
         found.has_progress = std::exchange(has_closed_progress_, false);
-        is_looking_.store(true);
+        is_sampling_.store(true);
         (void)if_memory_allows([&]() MOTET_REQUIRES(mutex_) {
             for (Meter &meter : meters_) {
                 const uint64_t actor = meter.actor.load();
@@ -150,7 +150,7 @@ Meters::Sample Meters::sample(Nanos now, Nanos stack_after, size_t groups) {
                 meter.wants_stack.store(0, std::memory_order_relaxed);
             }
         });
-        is_looking_.store(false);
+        is_sampling_.store(false);
     }
     for (Running &running : found.running) {
         if (running.dispatcher) {

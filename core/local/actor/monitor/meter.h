@@ -82,7 +82,7 @@ class Meter final : public MeterWords {
 
 class Meters final : public RefCounted {
   public:
-    // A handler that has run at two looks.
+    // A handler that two samples in a row have seen.
     struct Running {
         Ptr<Cell> actor;
         Ptr<PolledDispatcher> dispatcher;  // nullptr on a thread of the engine
@@ -109,8 +109,8 @@ class Meters final : public RefCounted {
     Meter &of_this_thread() { return current_owner_ == this ? *current_ : open_for_this_thread(); }
 
     // Must be called before the cell of a metered actor is released, and after a sequentially consistent write.
-    void await_look() {
-        if (is_looking_.load()) [[unlikely]] {
+    void await_sample() {
+        if (is_sampling_.load()) [[unlikely]] {
             const std::lock_guard lock(mutex_);
         }
     }
@@ -139,7 +139,7 @@ class Meters final : public RefCounted {
 
     const bool is_simulated_;
     Meter *shared_ = nullptr;  // for a simulation, and for threads without the memory for their own
-    std::atomic<bool> is_looking_{false};
+    std::atomic<bool> is_sampling_{false};
     mutable std::mutex mutex_;
     std::list<Meter> meters_ MOTET_GUARDED_BY(mutex_);
     std::array<Counts, Groups::kOther + 1> of_closed_ MOTET_GUARDED_BY(mutex_);

@@ -105,7 +105,7 @@ void ActorMonitor::note_start(const Cell &actor) {
 void ActorMonitor::note_stop(const Cell &actor) {
     if (const MonitorTag tag = actor.state().tag(); tag.is_metered) {
         groups_.count_stop(tag.group);
-        meters_->await_look();
+        meters_->await_sample();
     }
 }
 

@@ -4,8 +4,8 @@
 namespace motet {
 namespace {
 
-// Handlers wait here until a test opens the gate.
-class Gate {
+// Handlers wait here until a test opens the latch.
+class Latch {
   public:
     void open() {
         std::lock_guard lock(mutex_);
@@ -30,16 +30,16 @@ class BalancingTest : public RouteTest {
         RouteTest::SetUp();
     }
 
-    // Records its messages. It waits at the gate on "wait" and fails on "fail".
+    // Records its messages. It waits at the latch on "wait" and fails on "fail".
     Ptr<Props> working() {
-        return props([gate = gate_, this](Context &context, const Envelope &envelope) {
+        return props([latch = latch_, this](Context &context, const Envelope &envelope) {
             if (envelope.type() == types::post_restart) {
                 journal.add("restarted");
             } else if (envelope.type() == word) {
                 const std::string what = text(envelope.payload());
                 journal.add(context.self().name() + ":" + what);
                 if (what == "wait") {
-                    gate->pass();
+                    latch->pass();
                 } else if (what == "fail") {
                     return context.fail(Code::FAILED, "told to");
                 }
@@ -53,7 +53,7 @@ class BalancingTest : public RouteTest {
                       std::move(routee));
     }
 
-    std::shared_ptr<Gate> gate_ = std::make_shared<Gate>();
+    std::shared_ptr<Latch> latch_ = std::make_shared<Latch>();
 };
 
 TEST_F(BalancingTest, AnIdleRouteeTakesTheWork) {
@@ -67,7 +67,7 @@ TEST_F(BalancingTest, AnIdleRouteeTakesTheWork) {
     std::vector<std::string> lines = journal.wait_for(22);
     ASSERT_EQ(lines.size(), 22u);
     EXPECT_EQ(std::set<std::string>(lines.begin() + 2, lines.end()).size(), 1u) << "only one is free";
-    gate_->open();
+    latch_->open();
 }
 
 TEST_F(BalancingTest, SharedMailboxIsOrderedAndBounded) {
@@ -80,7 +80,7 @@ TEST_F(BalancingTest, SharedMailboxIsOrderedAndBounded) {
         EXPECT_EQ(tell(pool, payload), Code::OK);
     }
     EXPECT_EQ(tell(pool, "4"), Code::MAILBOX_FULL);
-    gate_->open();
+    latch_->open();
     EXPECT_EQ(journal.wait_for(4), (std::vector<std::string>{"$a:wait", "$a:1", "$a:2", "$a:3"}));
     EXPECT_EQ(dead(Code::MAILBOX_FULL), 1u);
 }
@@ -148,7 +148,7 @@ TEST_F(BalancingTest, ARemovedRouteeFinishesItsMessage) {
     for (int i = 0; i < 5; ++i) {
         tell(pool, "x");
     }
-    gate_->open();
+    latch_->open();
     EXPECT_EQ(received(6).size(), 6u);
     EXPECT_TRUE(soon([&] { return pool->children().all().size() == 1; }));
     EXPECT_EQ(dead(Code::STOPPED), 0u);
@@ -162,7 +162,7 @@ TEST_F(BalancingTest, QueuedMessagesAreDeadLettersAtPoolStop) {
         tell(pool, "late");
     }
     send(pool, types::poison_pill);
-    gate_->open();
+    latch_->open();
     wait_stopped(pool);
     EXPECT_EQ(tell(pool, "later"), Code::STOPPED);
     EXPECT_EQ(journal.lines().size() + dead(Code::STOPPED), 7u);
@@ -208,7 +208,7 @@ TEST_F(BalancingTest, EveryMessageIsHandledOnceWhileRouteesComeAndGo) {
 
 TEST_F(BalancingTest, APoolUnderPressureGrowsAndShrinksAgain) {
     for (const char *kind : {"round-robin-pool", "balancing-pool"}) {
-        gate_ = std::make_shared<Gate>();
+        latch_ = std::make_shared<Latch>();
         Ptr<Cell> pool = router({{"router", kind},
                                  {"router.resizer", "pressure"},
                                  {"router.resizer.lower-bound", "2"},
@@ -223,7 +223,7 @@ TEST_F(BalancingTest, APoolUnderPressureGrowsAndShrinksAgain) {
             });
         };
         EXPECT_TRUE(becomes("wait", 4)) << kind;
-        gate_->open();
+        latch_->open();
         EXPECT_TRUE(becomes("x", 2)) << kind;
         EXPECT_EQ(dead(Code::STOPPED), 0u);
     }

@@ -77,14 +77,14 @@ TEST_F(LogicTest, RandomIsUniformAndFollowsItsSeed) {
 }
 
 TEST_F(LogicTest, SmallestMailboxPrefersTheLeastBusy) {
-    auto gate = std::make_shared<std::mutex>();
-    gate->lock();
+    auto latch = std::make_shared<std::mutex>();
+    latch->lock();
     std::vector<Ptr<Cell>> actors;
     Routees routees;
     for (int waiting : {3, 0, 2}) {
-        Ptr<Cell> actor = spawn([gate](Context &, const Envelope &envelope) {
+        Ptr<Cell> actor = spawn([latch](Context &, const Envelope &envelope) {
             if (envelope.type() >= types::first_user) {
-                std::lock_guard wait(*gate);
+                std::lock_guard wait(*latch);
             }
             return Code::OK;
         });
@@ -106,7 +106,7 @@ TEST_F(LogicTest, SmallestMailboxPrefersTheLeastBusy) {
     for (int i = 0; i < 8; ++i) {
         EXPECT_EQ(choose(*smallest, routees), 2u);
     }
-    gate->unlock();
+    latch->unlock();
     for (const Ptr<Cell> &actor : actors) {
         stop(actor);
         wait_stopped(actor);

@@ -27,21 +27,21 @@ TEST_F(RouterTest, BroadcastReachesAllWithTheOriginalSender) {
 
 TEST_F(RouterTest, RandomAndSmallestMailboxUseEveryRoutee) {
     for (const char *kind : {"random-pool", "smallest-mailbox-pool"}) {
-        auto gate = std::make_shared<std::mutex>();  // holds all messages back, so that no mailbox becomes empty
-        auto waiting = props([this, gate](Context &context, const Envelope &envelope) {
+        auto latch = std::make_shared<std::mutex>();  // holds all messages back, so that no mailbox becomes empty
+        auto waiting = props([this, latch](Context &context, const Envelope &envelope) {
             if (envelope.type() == word) {
-                std::lock_guard wait(*gate);
+                std::lock_guard wait(*latch);
                 journal.add(context.self().name() + ":" + text(envelope.payload()));
             }
             return Code::OK;
         });
         Ptr<Cell> pool = router({{"router", kind}, {"router.instances", "3"}}, waiting, kind);
         const size_t before = journal.lines().size();
-        gate->lock();
+        latch->lock();
         for (int i = 0; i < 100; ++i) {
             tell(pool, kind);
         }
-        gate->unlock();
+        latch->unlock();
         Lines lines = received(before + 100);
         for (const char *name : {"$a:", "$b:", "$c:"}) {
             EXPECT_GT(lines.count(name + std::string(kind)), 5u) << kind;

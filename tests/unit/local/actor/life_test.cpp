@@ -322,10 +322,10 @@ TEST_F(LifeTest, KillStopsAndUnhandledIsADeadLetter) {
 }
 
 TEST_F(LifeTest, AFullMailboxRefusesWithACause) {
-    auto gate = std::make_shared<std::mutex>();  // the actor outlives this function
-    gate->lock();
-    auto description = props([gate](Context &, const Envelope &) {
-        std::lock_guard wait(*gate);
+    auto latch = std::make_shared<std::mutex>();  // the actor outlives this function
+    latch->lock();
+    auto description = props([latch](Context &, const Envelope &) {
+        std::lock_guard wait(*latch);
         return Code::OK;
     });
     description->mailbox_capacity = 10;
@@ -335,7 +335,7 @@ TEST_F(LifeTest, AFullMailboxRefusesWithACause) {
         last = tell(actor, "x");
     }
     EXPECT_EQ(last, Code::MAILBOX_FULL);
-    gate->unlock();
+    latch->unlock();
     EXPECT_GE(system->dead_letters().counts().at(Code::MAILBOX_FULL), 1u);
 }
 

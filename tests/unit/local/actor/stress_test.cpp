@@ -182,20 +182,20 @@ TEST_F(StressTest, CloseUnderLoadEnds) {
 }
 
 TEST_F(StressTest, AHandlerThatDoesNotEndIsCutOff) {
-    auto gate = std::make_shared<std::mutex>();  // outlives the test, like the thread
-    gate->lock();
+    auto latch = std::make_shared<std::mutex>();  // outlives the test, like the thread
+    latch->lock();
     auto seen = std::make_shared<Journal>();
-    Ptr<Cell> stuck = spawn([gate, seen](Context &, const Envelope &envelope) {
+    Ptr<Cell> stuck = spawn([latch, seen](Context &, const Envelope &envelope) {
         if (envelope.type() >= types::first_user) {
             seen->add("stuck");
-            std::lock_guard wait(*gate);
+            std::lock_guard wait(*latch);
         }
         return Code::OK;
     });
     tell(stuck, "x");
     ASSERT_TRUE(seen->wait_for_line("stuck"));
     EXPECT_EQ(system->close(50 * kMillisecond).code(), Code::TIMEOUT);
-    gate->unlock();
+    latch->unlock();
     // Objects used by a handler that never ends are never freed. The leak checker finds them here.
     static auto *cut_off = new std::vector<Ptr<System>>;
     cut_off->push_back(system);

@@ -49,7 +49,7 @@ std::unique_ptr<ThreadPool> pool(int threads) {
     return std::move(started.value());
 }
 
-TEST(ReadyBatchTest, HandsOverAtItsEndInOrder) {
+TEST(ReadyBatchTest, SchedulesAtItsEndInOrder) {
     std::unique_ptr<ThreadPool> one = pool(1);
     Note::Order order;
     std::deque<Note> notes;
@@ -64,7 +64,7 @@ TEST(ReadyBatchTest, HandsOverAtItsEndInOrder) {
     EXPECT_EQ(order.numbers, (std::vector<int>{0, 1, 2, 3, 4, 5, 6, 7, 8, 9}));
 }
 
-TEST(ReadyBatchTest, OverflowIsHandedOverEarlyWithoutLoss) {
+TEST(ReadyBatchTest, OverflowIsScheduledEarlyWithoutLoss) {
     std::deque<std::unique_ptr<ThreadPool>> pools;
     for (int i = 0; i < 6; ++i) {
         pools.push_back(pool(2));

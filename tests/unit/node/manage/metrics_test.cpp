@@ -86,11 +86,11 @@ TEST(Metrics, PeersBeyondTheLimitShareASeries) {
             peers.push_back({.address = members[i].node.address, .phi = 2, .queued = 10});
         }
     }
-    const std::map<std::string, PeerFigures> figures = figures_by_peer(peers, members, self);
-    EXPECT_EQ(figures.size(), kMaxNamedPeers + 1);
-    EXPECT_EQ(figures.at(peers[0].address.text()).queued, 10u);
-    EXPECT_EQ(figures.at("other").queued, 30u);
-    EXPECT_EQ(figures.at("other").phi, 2);
+    const std::map<std::string, PeerMetrics> values = metrics_by_peer(peers, members, self);
+    EXPECT_EQ(values.size(), kMaxNamedPeers + 1);
+    EXPECT_EQ(values.at(peers[0].address.text()).queued, 10u);
+    EXPECT_EQ(values.at("other").queued, 30u);
+    EXPECT_EQ(values.at("other").phi, 2);
 }
 
 }  // namespace

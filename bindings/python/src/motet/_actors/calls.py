@@ -107,10 +107,10 @@ async def produce(context: Context, items: AsyncIterator[Any]) -> None:
 async def _send_items(context: Context, items: AsyncIterator[Any]) -> None:
     cell, call = context._cell, context._call
     encode, now = cell.node.codec.encode, cell.node.loop.time
-    step, pause_at = _first_step(items), now() + _LONGEST_RUN
+    next_item, pause_at = _first_item(items), now() + _LONGEST_RUN
     while True:
         try:
-            number, data = encode(await step)
+            number, data = encode(await next_item)
         except StopAsyncIteration:
             _native.call_finish(call)
             return
@@ -124,10 +124,10 @@ async def _send_items(context: Context, items: AsyncIterator[Any]) -> None:
         if now() > pause_at:
             await asyncio.sleep(0)
             pause_at = now() + _LONGEST_RUN
-        step = anext(items)
+        next_item = anext(items)
 
 
-def _first_step(items: AsyncIterator[Any]) -> Awaitable[Any]:
+def _first_item(items: AsyncIterator[Any]) -> Awaitable[Any]:
     """Hides a generator from the event loop.
 
     The end of asyncio.run() would close it, which looks like its normal end.

@@ -137,7 +137,7 @@ class Cell(_native.CellBase):
             reason = "this node has lost its quorum lease while the message was handled"
             if (step := waiting[2]._step) is not None:
                 step.drop(reason)
-            # A task that is cancelled before its first step would never complete the actor.
+            # A task that is cancelled before it has started would never complete the actor.
             self.node.loop.call_soon(waiting[0].cancel, reason)
 
     def _deliver(self, delivery: Delivery) -> Outcome | None:

@@ -42,7 +42,7 @@ def current_traceparent() -> str | None:
 
 
 class Span:
-    """A step of the work in a trace. `System.span` creates it.
+    """A unit of work in a trace. `System.span` creates it.
 
     Inside its `with` block it is the current span: messages belong to it, and new spans are its children.
     """

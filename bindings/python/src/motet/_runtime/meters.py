@@ -80,7 +80,7 @@ class HandlerWatch:
 
         handlers = list(
             itertools.islice(scheduler.waiting.values(), _MOST_TASKS)
-        )  # in one step, under the interpreter lock
+        )  # atomically, under the interpreter lock
         if is_blocked and running is not None:
             handlers += [each for each in list(scheduler.waiting.values())[_MOST_TASKS:] if each[0] is running]
         before = self._meters.copy()

@@ -107,7 +107,7 @@ class Scheduler(_native.SchedulerBase):
         return self._run_time
 
     def _schedule_rest(self) -> None:
-        self.scheduled = False  # before the last look, because another thread can add an actor in between
+        self.scheduled = False  # before the last check, because another thread can add an actor in between
         if self.ready:
             self.scheduled = True
             self.schedule()

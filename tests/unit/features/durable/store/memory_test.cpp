@@ -53,10 +53,10 @@ TEST_F(MemoryFaults, AwayStoreChangesNothing) {
     commit({});
 }
 
-TEST_F(MemoryFaults, RevokedOwnerWritesOnlyWithoutTheFence) {
+TEST_F(MemoryFaults, RevokedOwnerWritesOnlyIfClaimsAreIgnored) {
     memory->revoke(kPath, 0);
     EXPECT_FALSE(must(store->commit({claims})));
-    memory->set_fenced(false);
+    memory->set_checks_claims(false);
     commit({.posts = {post("a", "1")}});
     EXPECT_EQ(data_of(due()), "1");
 }

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  * actor, as the engine's Mailbox does.
  *
  * <p>Many threads push. Only the thread that runs the actor takes messages. A message stays first while it is handled, so that
- * one atomic step removes it and makes the actor idle.
+ * one atomic operation removes it and makes the actor idle.
  */
 final class DirectMailbox {
     enum Pushed {

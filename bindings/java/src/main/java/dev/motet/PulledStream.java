@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 final class PulledStream implements Flow.Subscription {
     private final Stream<?> stream;
     private final Flow.Subscriber<Object> writer;
-    private final AtomicLong steps = new AtomicLong(); // Above 0 while one thread uses the stream, and after its end.
+    private final AtomicLong demand = new AtomicLong(); // Above 0 while one thread uses the stream, and after its end.
     private volatile boolean canceled;
     private Iterator<?> elements;
 
@@ -20,7 +20,7 @@ final class PulledStream implements Flow.Subscription {
 
     @Override
     public void request(long count) {
-        if (steps.getAndAdd(count) != 0) {
+        if (demand.getAndAdd(count) != 0) {
             return;
         }
         try {
@@ -52,7 +52,7 @@ final class PulledStream implements Flow.Subscription {
                 return false;
             }
             writer.onNext(elements.next());
-        } while (steps.decrementAndGet() != 0);
+        } while (demand.decrementAndGet() != 0);
         return true;
     }
 }

@@ -7,7 +7,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * A step of the work in a trace. Until it is closed, it is the current span of the thread that has started it. Any
+ * A unit of work in a trace. Until it is closed, it is the current span of the thread that has started it. Any
  * thread can close it, and spans can be closed in any order. With a {@link TraceBridge}, the rules of its library apply:
  * OpenTelemetry needs the same thread, and the innermost span first.
  */

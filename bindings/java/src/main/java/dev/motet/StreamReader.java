@@ -103,7 +103,7 @@ final class StreamReader<T> implements Flow.Subscription, Runnable {
     private void passOn() {
         int unreported = 0;
         for (Flow.Subscriber<? super T> to = subscriber; to != null; to = subscriber) {
-            Object last = end; // Before the look at the items, which come before it.
+            Object last = end; // Read first, because all items arrive before the end.
             if (misuse != null || last != null && items.isEmpty()) {
                 finish(to, misuse != null ? misuse : last);
                 return;

@@ -149,13 +149,13 @@ final class StreamWriter implements Flow.Subscriber<Object> {
         }
     }
 
-    private void later(Runnable step) {
-        guarded(() -> executor.execute(() -> guarded(() -> origin.run(self.system(), step))));
+    private void later(Runnable task) {
+        guarded(() -> executor.execute(() -> guarded(() -> origin.run(self.system(), task))));
     }
 
-    private void guarded(Runnable step) {
+    private void guarded(Runnable task) {
         try {
-            step.run();
+            task.run();
         } catch (Throwable thrown) {
             fail(thrown);
             if (!canceled) {

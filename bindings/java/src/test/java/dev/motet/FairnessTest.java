@@ -74,11 +74,11 @@ class FairnessTest {
             ActorRef echo = system.spawn(Props.of(() -> (context, message) -> context.reply(message)));
             for (int round = 0; round < 5; round++) {
                 CountDownLatch rally = new CountDownLatch(1000);
-                CountDownLatch gate = new CountDownLatch(1);
+                CountDownLatch latch = new CountDownLatch(1);
                 system.spawn(Props.of(() -> (context, message) -> {
                             rally.countDown();
                             if (rally.getCount() == 0) {
-                                gate.await();
+                                latch.await();
                             } else {
                                 echo.tell(message);
                             }
@@ -88,7 +88,7 @@ class FairnessTest {
                     assertTrue(rally.await(60, TimeUnit.SECONDS));
                     assertEquals(large, echo.ask(large, LONG).get(60, TimeUnit.SECONDS));
                 } finally {
-                    gate.countDown();
+                    latch.countDown();
                 }
             }
         }

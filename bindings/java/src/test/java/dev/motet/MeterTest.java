@@ -36,8 +36,8 @@ class MeterTest {
     private final LogTest.Kept log = new LogTest.Kept();
     private final Object ledger = new Object();
 
-    /** Returns a figure of a group from the snapshot of the console, which can be two seconds old; -1 if there is none. */
-    private static double figure(ActorSystem system, String group, String name) {
+    /** Returns a metric of a group from the snapshot of the console, which can be two seconds old; -1 if there is none. */
+    private static double metric(ActorSystem system, String group, String name) {
         String snapshot = Buffers.text(buffer -> Motet.console_snapshot(system.handle(), null, buffer));
         Matcher found = Pattern.compile(
                         "\\{(?=[^{}]*\"name\":\"" + Pattern.quote(group) + "\")[^{}]*\"" + name + "\":([^,}]+)")
@@ -96,7 +96,7 @@ class MeterTest {
                 held.cancel(false);
                 replies.forEach(CompletableFuture::join);
                 ActorSystem host = site.other != null ? site.other : site.system;
-                await(() -> figure(host, "/user/models", "messages") == 12);
+                await(() -> metric(host, "/user/models", "messages") == 12);
             }
         }
     }
@@ -119,7 +119,7 @@ class MeterTest {
                         .tell(new Note(""));
             }
             await(() -> together.getCount() == 0 && meters.count() < actors);
-            await(() -> figure(system, "/user/guest-*", "messages") == actors);
+            await(() -> metric(system, "/user/guest-*", "messages") == actors);
         }
         await(() -> meters.count() == 0);
     }
@@ -175,14 +175,14 @@ class MeterTest {
                 : (ExecutorService) Executors.class
                         .getMethod("newVirtualThreadPerTaskExecutor")
                         .invoke(null);
-        Semaphore gate = new Semaphore(0);
+        Semaphore permits = new Semaphore(0);
         try (ActorSystem system = ActorSystem.start(impatient(), (Executor) threads)) {
             try {
-                system.spawn(Props.of(() -> (context, message) -> gate.acquire()), "clerk")
+                system.spawn(Props.of(() -> (context, message) -> permits.acquire()), "clerk")
                         .tell(new Note(""));
                 logged("/user/clerk has handled model.Note", "Semaphore.acquire", "MeterTest.java:");
             } finally {
-                gate.release();
+                permits.release();
             }
         } finally {
             threads.shutdown();
@@ -233,12 +233,12 @@ class MeterTest {
                 await(() -> {
                     tokens.release(); // So no handler is slow.
                     slow.tell(new Note(""));
-                    return figure(system, "/user/slow", "waiting") > 4900 && figure(system, "/user/slow", "p99") > 0;
+                    return metric(system, "/user/slow", "waiting") > 4900 && metric(system, "/user/slow", "p99") > 0;
                 });
             } finally {
                 tokens.release(Integer.MAX_VALUE / 2);
             }
-            await(() -> figure(system, "/user/slow", "waiting") == 0);
+            await(() -> metric(system, "/user/slow", "waiting") == 0);
         }
     }
 }

@@ -40,7 +40,7 @@ class RouterTest {
 
     private final AtomicInteger made = new AtomicInteger();
     private final Map<Integer, Integer> stopped = new ConcurrentHashMap<>();
-    private final CountDownLatch gate = new CountDownLatch(1);
+    private final CountDownLatch latch = new CountDownLatch(1);
 
     /** Replies with its name. Fails, stops or waits on request. */
     private final class Worker implements Actor {
@@ -54,7 +54,7 @@ class RouterTest {
             switch (name) {
                 case "fail" -> throw new IllegalStateException("as told");
                 case "stop" -> context.stop();
-                case "wait" -> gate.await();
+                case "wait" -> latch.await();
                 default -> {}
             }
             context.reply(new Done(name, handled, instance));
@@ -85,7 +85,7 @@ class RouterTest {
 
     @AfterEach
     void close() {
-        gate.countDown();
+        latch.countDown();
         system.close();
     }
 
@@ -165,7 +165,7 @@ class RouterTest {
         assertEquals(1, new HashSet<>(askEach(pool, 6)).size());
         askToFail(pool);
         assertEquals(List.of(4), askEach(pool, 1));
-        gate.countDown();
+        latch.countDown();
         for (CompletableFuture<Object> answer : waiting) {
             answer.get();
         }

@@ -115,14 +115,14 @@ class WaitTest {
     void aPoolHasABoundAndGoesOnWhenItsTasksHaveWaited() throws Exception {
         int most = Runtime.version().feature() >= 24 ? 2 * Pool.MOST : Pool.MOST; // The others have virtual threads.
         Pool pool = new Pool("test-");
-        CountDownLatch gate = new CountDownLatch(1);
+        CountDownLatch latch = new CountDownLatch(1);
         CountDownLatch ended = new CountDownLatch(2 * Pool.MOST);
         AtomicInteger running = new AtomicInteger();
         for (int i = 0; i < 2 * Pool.MOST; i++) {
             pool.execute(() -> {
                 running.incrementAndGet();
                 try {
-                    gate.await();
+                    latch.await();
                 } catch (InterruptedException never) {
                     throw new AssertionError(never);
                 }
@@ -130,7 +130,7 @@ class WaitTest {
             });
         }
         Soon.await(() -> running.get() == most, "as many threads as there may be");
-        gate.countDown();
+        latch.countDown();
         assertTrue(ended.await(60, TimeUnit.SECONDS));
         pool.end();
         assertThrows(RejectedExecutionException.class, () -> pool.execute(() -> {}));

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 
 /**
- * A value of a {@link ReplicatedMap} that merges. Methods without a {@link Consistency} use the local copy.
+ * A CRDT of a {@link ReplicatedMap}. Methods without a {@link Consistency} use the local copy.
  *
  * @param <T> the type of the value
  */
