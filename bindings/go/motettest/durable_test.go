@@ -162,27 +162,6 @@ func TestMessagesFindTheirStepInTheContext(t *testing.T) {
 	})
 }
 
-func TestStreamWaitsForEarlierSteps(t *testing.T) {
-	durably(t, "store away", 1, func(f *fixture) {
-		f.start(counter(func(ctx *motet.Context) error {
-			limited, cancel := context.WithTimeout(ctx, 10*time.Minute)
-			defer cancel()
-			items, _ := motet.Stream[remark](limited, f.probe.Ref(), custom{}, motet.StreamOptions{})
-			items.Next()
-			return ctx.Reply(items.Value())
-		}))
-		f.expect(add{}, 0)
-		f.kit.StoreAway(true)
-		f.must(f.ref.Tell(f.ctx, add{Amount: 1}))
-		f.probe.Tell(f.ref, custom{})
-		f.probe.ExpectNone(5 * time.Second)
-		f.kit.StoreAway(false)
-		f.probe.ExpectMessage(custom{})
-		f.probe.Reply(remark{"answer"})
-		f.probe.ExpectMessage(remark{"answer"})
-	})
-}
-
 func TestIncompleteStepHasNoEffect(t *testing.T) {
 	var kit *Kit
 	for name, end := range map[string]handler{
@@ -299,24 +278,6 @@ func TestOldStateIsReadAndDeleted(t *testing.T) {
 		f.start(counter(nil))
 		f.expect(add{}, 0)
 	})
-}
-
-func TestSchedulesReachTheEngine(t *testing.T) {
-	for schedule, count := range map[motet.Schedule]int{
-		motet.After(90 * time.Second): 1, motet.After(time.Hour): 0, motet.At(time.Unix(1e6, 0)): 1, motet.At(time.Unix(7e9, 0)): 0,
-		motet.Every(40 * time.Second): 3, motet.Cron("* * * * *", "Europe/Berlin"): 2, motet.OnStart(): 1,
-	} {
-		durably(t, schedule.String(), 1, func(f *fixture) {
-			f.start(counter(func(ctx *motet.Context) error {
-				_ = ctx.Remind("kept", add{Amount: 1}, schedule)
-				return ctx.Reply(custom{})
-			}))
-			f.must(f.ask(custom{}))
-			f.start(counter(nil))
-			f.kit.Advance(125 * time.Second)
-			f.expect(add{}, count)
-		})
-	}
 }
 
 func TestWorkQueueKeepsJobsAndPostsResults(t *testing.T) {

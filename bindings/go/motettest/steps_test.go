@@ -23,6 +23,11 @@ func init() {
 	motet.Register[stepNote]("steps.Note")
 }
 
+var schedules = map[string]motet.Schedule{
+	"remind": motet.After(30 * time.Second), "remind-past": motet.At(time.Unix(1e6, 0)), "remind-future": motet.At(time.Unix(7e9, 0)),
+	"remind-every": motet.Every(40 * time.Second), "remind-cron": motet.Cron("* * * * *", "Europe/Berlin"), "remind-start": motet.OnStart(),
+}
+
 // stepScenario runs one scenario of tests/vectors/durable-steps.tsv, which describes the commands and actions.
 type stepScenario struct {
 	*fixture
@@ -42,8 +47,10 @@ func (s *stepScenario) startNode() {
 		if !ok {
 			note.Text = "forward"
 		}
-		if s.log = append(s.log, note.Text); note.Text == "ask" {
+		if s.log = append(s.log, note.Text); note.Text == "ask" || note.Text == "stream" {
 			return ctx.Reply(note)
+		} else if note.Text == "stop" {
+			return ctx.Stop()
 		}
 		return nil
 	})
@@ -70,6 +77,8 @@ func (s *stepScenario) handle(ctx *motet.Context, words string) error {
 
 func (s *stepScenario) act(ctx *motet.Context, word string) (err error) {
 	note, add := stepNote{word, s.padding}, stepActions{"add", s.padding}
+	limited, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
 	switch word {
 	case "add", "total":
 		var state total
@@ -84,8 +93,6 @@ func (s *stepScenario) act(ctx *motet.Context, word string) (err error) {
 		err = ctx.DeleteState()
 	case "post":
 		err = ctx.Post(s.ref, add)
-	case "remind":
-		err = ctx.Remind("reminder", add, motet.After(30*time.Second))
 	case "cancel":
 		err = ctx.CancelReminder("reminder")
 	case "tell":
@@ -97,9 +104,14 @@ func (s *stepScenario) act(ctx *motet.Context, word string) (err error) {
 	case "reply":
 		err = ctx.Reply(note)
 	case "ask":
-		limited, cancel := context.WithTimeout(ctx, time.Minute)
-		defer cancel()
 		_, err = motet.Ask[any](limited, s.recorder, note)
+	case "stream":
+		items, _ := motet.Stream[stepNote](limited, s.recorder, note, motet.StreamOptions{})
+		for items.Next() {
+		}
+		err = items.Err()
+	case "stop":
+		err = s.recorder.GracefulStop(limited, note)
 	case "bad-post":
 		err = ctx.Post(s.recorder, add)
 	case "bad-save":
@@ -110,6 +122,9 @@ func (s *stepScenario) act(ctx *motet.Context, word string) (err error) {
 		s.log = append(s.log, fmt.Sprint("attempt ", ctx.Attempt(), " of message ", ctx.MessageID()))
 	case "keep":
 		s.kept = ctx
+	case "retry":
+	default:
+		err = ctx.Remind("reminder", add, schedules[word])
 	}
 	return err
 }

@@ -3,9 +3,8 @@
 import asyncio
 import contextlib
 import signal
-from datetime import UTC, datetime, timedelta
+from datetime import datetime
 from typing import Annotated
-from zoneinfo import ZoneInfo
 
 import pytest
 from conftest import LOCAL, PATIENCE, run_local, script
@@ -158,45 +157,6 @@ def test_messages_find_their_step_in_the_scope():
         kit.store_away(False)
         for text in ("kept", "sender", "forward", "as other", "span", "task", "thread", "topic"):
             await probe.expect(Note(text))
-
-    simulate(story)
-
-
-def test_a_stream_waits_for_earlier_steps():
-    async def story(kit, system, probe):
-        async def run(context):
-            context.save(Total(2))
-            context.reply(await anext(probe.ref.stream(Get())))
-
-        counter = spawn(system, run)
-        await counter.ask(Get())
-        kit.store_away()
-        counter.tell(Add(1))
-        probe.tell(counter, Run())
-        await probe.expect_none(5)
-        kit.store_away(False)
-        await probe.expect(Get)
-        probe.reply(Note("answer"))
-        await probe.expect(Note("answer"))
-
-    simulate(story)
-
-
-def test_a_graceful_stop_waits_for_earlier_steps():
-    async def story(kit, system, probe):
-        async def run(context):
-            await other.graceful_stop(PATIENCE)
-            context.reply(Note("stopped"))
-
-        counter, other = spawn(system, run), system.spawn(Counter)
-        await counter.ask(Get())
-        kit.store_away()
-        counter.tell(Add(1))
-        probe.watch(other)
-        probe.tell(counter, Run())
-        await probe.expect_none(5)
-        kit.store_away(False)
-        await probe.find(Note)
 
     simulate(story)
 
@@ -386,32 +346,6 @@ def test_an_old_state_is_read_as_a_message_is_and_deleted():
         counter.tell(Run())
         assert await counter.ask(Get()) == Note("none")
         assert await spawn(await restart(kit, system)).ask(Get()) == Note("none")
-
-    simulate(story)
-
-
-@pytest.mark.parametrize(
-    ("schedule", "counts"),
-    [
-        ({"after": 90}, {1}),
-        ({"after": timedelta(hours=1)}, {0}),
-        ({"at": datetime(1971, 1, 1, tzinfo=UTC)}, {1}),
-        ({"at": datetime(2200, 1, 1, tzinfo=UTC)}, {0}),
-        ({"every": timedelta(seconds=40)}, {3}),
-        ({"cron": "* * * * *", "zone": ZoneInfo("Europe/Berlin")}, {2, 3}),
-        ({"on_start": True}, {1}),
-    ],
-)
-def test_schedules_reach_the_engine(schedule, counts):
-    def run(context):
-        context.remind("kept", Add(1), **schedule)
-        context.reply(Run())
-
-    async def story(kit, system, _):
-        await spawn(system, run).ask(Run())
-        counter = spawn(await restart(kit, system))
-        await asyncio.sleep(130)
-        assert (await counter.ask(Add(0))).amount in counts
 
     simulate(story)
 

@@ -4,6 +4,8 @@ import asyncio
 import contextvars
 import pathlib
 import re
+from datetime import UTC, datetime, timedelta
+from zoneinfo import ZoneInfo
 
 import pytest
 from conftest import LOCAL
@@ -14,6 +16,14 @@ from motet.testkit import TestKit
 
 FILE = pathlib.Path(__file__).parents[3] / "tests/vectors/durable-steps.tsv"
 SCENARIOS = {name: lines for name, *lines in map(str.splitlines, FILE.read_text().split("\n\n")[1:])}
+SCHEDULES = {
+    "remind": {"after": timedelta(seconds=30)},
+    "remind-past": {"at": datetime(1971, 1, 1, tzinfo=UTC)},
+    "remind-future": {"at": datetime(2200, 1, 1, tzinfo=UTC)},
+    "remind-every": {"every": 40},
+    "remind-cron": {"cron": "* * * * *", "zone": ZoneInfo("Europe/Berlin")},
+    "remind-start": {"on_start": True},
+}
 
 
 @motet.message("steps.Actions")
@@ -62,8 +72,10 @@ class Scenario:
 
     def record(self, context, message):
         self.log.append(getattr(message, "text", "forward"))
-        if self.log[-1] == "ask":
+        if self.log[-1] in ("ask", "stream"):
             context.reply(message)
+        elif self.log[-1] == "stop":
+            context.stop()
 
     def handle(self, context, words):
         for word in words.split():
@@ -73,6 +85,10 @@ class Scenario:
                 return motet.UNHANDLED
             if word == "ask":
                 return self.recorder.ask(Note(word, self.padding), 60)
+            if word == "stream":
+                return anext(self.recorder.stream(Note(word, self.padding), 60))
+            if word == "stop":
+                return self.recorder.graceful_stop(60, Note(word, self.padding))
             if word.startswith("late:"):
                 self.handle_late(word.removeprefix("late:"))
             elif word == "keep":
@@ -94,7 +110,6 @@ class Scenario:
             "save-note": lambda: context.save(note),
             "delete": context.delete_state,
             "post": lambda: context.post(self.subject, add),
-            "remind": lambda: context.remind("reminder", add, after=30),
             "cancel": lambda: context.cancel_reminder("reminder"),
             "tell": lambda: self.recorder.tell(note),
             "publish": lambda: self.system.events.publish(note),
@@ -104,7 +119,7 @@ class Scenario:
             "bad-save": lambda: context.save(Note(1, 2)),
             "bad-reply": lambda: context.reply(Note(1, 2)),
             "attempt": lambda: self.log.append(f"attempt {context.attempt} of message {context.message_id or 0}"),
-        }[word]
+        }.get(word, lambda: context.remind("reminder", add, **SCHEDULES[word]))
         try:
             if isinstance(code := action(), Code) and code != Code.OK:
                 self.log.append(f"{word}: {code.name}")

@@ -12,8 +12,6 @@ import dev.motet.testkit.Probe;
 import dev.motet.testkit.TestKit;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
@@ -146,12 +144,6 @@ class DurableTest {
                 context -> echo.ask(note, LONG).thenAccept(probe.ref()::tell));
     }
 
-    private void expectOneAfterTheCommit() {
-        probe.expectNone(SECOND);
-        kit.storeAway(false);
-        probe.next();
-    }
-
     @Test
     void eachMessageWaitsForItsStep() throws Exception {
         inKit(() -> {
@@ -163,24 +155,9 @@ class DurableTest {
                     context.save(new Total(before + 1));
                 };
                 probe.tell(counter, new Run("a"));
-                expectOneAfterTheCommit();
-            }
-        });
-    }
-
-    @Test
-    void stopsAndStreamsWaitForEarlierSteps() throws Exception {
-        inKit(() -> {
-            Note note = new Note("");
-            for (Script ask : List.<Script>of(
-                    context -> probe.ref().gracefulStop(LONG, note),
-                    context -> new Collector<>(probe.ref().stream(note, LONG, Note.class), 1))) {
-                add(0);
-                kit.storeAway(true);
-                script = ask;
-                counter.tell(new Add("a", 1));
-                counter.tell(new Run("a"));
-                expectOneAfterTheCommit();
+                probe.expectNone(SECOND);
+                kit.storeAway(false);
+                probe.next();
             }
         });
     }
@@ -271,27 +248,6 @@ class DurableTest {
     }
 
     @Test
-    void schedulesReachTheEngine() throws Exception {
-        inKit(() -> {
-            run(context -> {
-                context.remind("after", new Add("a", 1), Schedule.after(Duration.ofSeconds(30)));
-                context.remind("at", new Add("a", 10), Schedule.at(Instant.ofEpochSecond(1)));
-                context.remind("every", new Add("a", 100), Schedule.every(Duration.ofSeconds(40)));
-                context.remind("start", new Add("a", 1000), Schedule.onStart());
-                context.remind("canceled", new Add("a", 10_000), Schedule.cron("* * * * *", ZoneOffset.UTC));
-                context.cancelReminder("canceled");
-            });
-            crashAndStart();
-            kit.advance(Duration.ofSeconds(100));
-            assertEquals(1211, add(0));
-            run(context -> context.remind(
-                    "every", new Add("a", -1211), Schedule.cron("* * * * *", ZoneId.of("Europe/Berlin"))));
-            kit.advance(Duration.ofSeconds(62));
-            assertEquals(0, add(0));
-        });
-    }
-
-    @Test
     void invalidArgumentsThrow() throws Exception {
         inKit(() -> {
             for (Duration bad : List.of(Duration.ZERO, Duration.ofNanos(-1))) {
@@ -304,6 +260,8 @@ class DurableTest {
             }
             assertTrue(failureOf(begin(context -> context.save(new Message("test.Holder", counter))))
                     .contains("reference"));
+            run(context -> context.remind(
+                    "a", new Note(""), Schedule.cron("0 0 1 1 *", ZoneOffset.UTC))); // An offset is no error.
             assertTells(() -> kit.storeFaults(2), Code.INVALID);
             counter = system.spawn(counter().with("durable", "off"));
             run(context -> assertTells(() -> context.state(Total.class), Code.INVALID_STATE, "durable"));

@@ -6,8 +6,11 @@ import dev.motet.testkit.TestKit;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -16,6 +19,13 @@ import org.junit.jupiter.api.Test;
 class StepScenariosTest {
     private static final Path FILE = Path.of("../../tests/vectors/durable-steps.tsv");
     private static final Duration MINUTE = Duration.ofMinutes(1);
+    private static final Map<String, Schedule> SCHEDULES = Map.of(
+            "remind", Schedule.after(Duration.ofSeconds(30)),
+            "remind-past", Schedule.at(Instant.parse("1971-01-01T00:00:00Z")),
+            "remind-future", Schedule.at(Instant.parse("2200-01-01T00:00:00Z")),
+            "remind-every", Schedule.every(Duration.ofSeconds(40)),
+            "remind-cron", Schedule.cron("* * * * *", ZoneId.of("Europe/Berlin")),
+            "remind-start", Schedule.onStart());
 
     @MessageType("steps.Actions")
     record Actions(String words, String padding) {}
@@ -52,8 +62,10 @@ class StepScenariosTest {
     private void record(Context context, Object message) {
         String text = message instanceof Note note ? note.text() : "forward";
         log.add(text);
-        if (text.equals("ask")) {
+        if (text.equals("ask") || text.equals("stream")) {
             context.reply(message);
+        } else if (text.equals("stop")) {
+            context.stop();
         }
     }
 
@@ -97,13 +109,14 @@ class StepScenariosTest {
             case "save-note" -> context.save(note);
             case "delete" -> context.deleteState();
             case "post" -> context.post(subject, add);
-            case "remind" -> context.remind("reminder", add, Schedule.after(Duration.ofSeconds(30)));
             case "cancel" -> context.cancelReminder("reminder");
             case "tell" -> code = recorder.tell(note);
             case "publish" -> system.events().publish(note);
             case "forward" -> code = context.forward(recorder);
             case "reply" -> code = context.reply(note);
             case "ask" -> recorder.ask(note, MINUTE);
+            case "stream" -> new Collector<>(recorder.stream(note, MINUTE, Note.class), 1);
+            case "stop" -> recorder.gracefulStop(MINUTE, note);
             case "bad-post" -> context.post(recorder, add);
             case "bad-save" -> context.save(new Note(null, null));
             case "bad-reply" -> context.reply(new Note(null, null));
@@ -113,7 +126,8 @@ class StepScenariosTest {
                 keptContext = context;
                 keptScope = Scope.current();
             }
-            default -> {}
+            case "retry" -> {}
+            default -> context.remind("reminder", add, SCHEDULES.get(word));
         }
         return code;
     }
