@@ -211,21 +211,6 @@ func TestCanceledAskIsNotBegun(t *testing.T) {
 	})
 }
 
-func TestExpiredAskIsADeadLetter(t *testing.T) {
-	for _, settings := range []map[string]string{nil, {"mailbox.overflow": "stop"}} {
-		system, received := local(t), make(chan any, 1)
-		letters := deadLetters(t, system)
-		target, release := held(t, system, settings, into(received))
-		wantFailure(t, askLater(deadlineOnly{context.Background()}, target, number{1}), ErrTimeout, "")
-		release()
-		tell(t, within(t), target, number{2})
-		wantNext(t, received, number{2})
-		if got := expect[DeadLetter](t, letters); got.Cause != CodeTimeout || got.Type != "test.Number" {
-			t.Errorf("%+v", got)
-		}
-	}
-}
-
 func TestAskOfAHandlerInheritsItsCall(t *testing.T) {
 	onEachPath(t, 1, func(t *testing.T, model served) {
 		for i, settings := range []map[string]string{nil, {"mailbox.overflow": "stop"}} {

@@ -73,7 +73,9 @@ func TestPanicAndInvalidReplyFailAnAskOnBothPaths(t *testing.T) {
 	system, ctx := local(t), within(t)
 	panics := mustSpawn(t, system, "", func(*Context, any) error { panic("as told") })
 	invalid := mustSpawn(t, system, "", func(ctx *Context, _ any) error { return ctx.Reply(text{"\xff"}) })
+	noMessage := mustSpawn(t, system, "", func(ctx *Context, _ any) error { return ctx.Reply(func() {}) })
 	for _, message := range []any{number{}, text{strings.Repeat("x", 2000)}} {
+		wantFailure(t, askLater(ctx, noMessage, message), ErrInvalid, "")
 		wantFailure(t, askLater(ctx, panics, message), ErrFailed, "as told")
 		wantFailure(t, askLater(ctx, invalid, message), ErrInvalid, "cannot be encoded")
 	}

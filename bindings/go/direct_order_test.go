@@ -5,6 +5,7 @@ import (
 	"errors"
 	"math/rand"
 	"sync"
+	"sync/atomic"
 	"testing"
 )
 
@@ -47,8 +48,13 @@ func sendSteps(ctx context.Context, sender, count int, target, path *Ref, sample
 func TestOrderHoldsOnMixedWays(t *testing.T) {
 	const senders, each = 6, 2000
 	system, ctx, sampled := recording(t), within(t), mustTrace(t, "01")
-	var counts [senders]int // The race detector finds two handlers that run at once.
+	var counts [senders]int
+	var busy atomic.Int64
 	props := Func(func(ctx *Context, message any) error {
+		if busy.Add(1) != 1 {
+			t.Error("two handlers run at once")
+		}
+		defer busy.Add(-1)
 		got := message.(step)
 		if got.Number != counts[got.Sender] {
 			t.Errorf("sender %d: %d came in place of %d", got.Sender, got.Number, counts[got.Sender])

@@ -7,6 +7,7 @@ import (
 	"os"
 	"regexp"
 	"sort"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -26,7 +27,12 @@ const (
 	largeMark = longMark + longMark + longMark + longMark + longMark + longMark
 )
 
-var marks = [...]string{smallMark, largeMark}
+var (
+	marks      = [...]string{smallMark, largeMark}
+	codes      = map[string]motet.Code{"INVALID_STATE": motet.CodeInvalidState}
+	directives = map[string]motet.Directive{"STOP": motet.DirectiveStop, "RESUME": motet.DirectiveResume}
+	others     = map[string]any{"unfit": motet.Message{Type: "runner.Word", Value: map[string]any{"word": []int{1}}}, "routees": motet.GetRoutees{}}
+)
 
 type word struct{ Word, Mark, Key string }
 
@@ -83,11 +89,23 @@ func (s *subject) PostRestart(*motet.Context, *motet.Error) error { return s.not
 func (s *subject) PostStop(*motet.Context) error                  { return s.notes.add("stop") }
 func (s *subject) Receive(ctx *motet.Context, message any) error  { return s.receive(ctx, message, "") }
 
+func (s *subject) other(ctx *motet.Context, message any) error {
+	return s.receive(ctx, message, "other:")
+}
+
 func (s *subject) receive(ctx *motet.Context, message any, prefix string) error {
+	switch signal := message.(type) {
+	case motet.ReceiveTimeout:
+		return s.notes.add(fmt.Sprint("idle:", signal.Timeout.Seconds()))
+	case motet.Terminated:
+		if signal.Ref.Equal(s.helper) && !signal.AddressTerminated {
+			_ = s.notes.add(map[bool]string{true: "terminated", false: "missing"}[signal.ExistenceConfirmed])
+		}
+	}
 	got, ok := message.(word)
 	switch {
 	case !ok:
-		return s.notes.add("idle")
+		return motet.ErrUnhandled
 	case got.Word == "later" && !s.ready:
 		return ctx.Stash()
 	case got.Word == "spin":
@@ -114,21 +132,54 @@ func (s *subject) act(ctx *motet.Context, message word) (err error) {
 		return motet.ErrUnhandled
 	case "hold":
 		return s.replyWhenOpen(ctx, message)
+	case "pause":
+		s.await(s.isResumed.Load)
 	case "ready":
 		s.ready = true
-		ctx.UnstashAll()
+		if count := ctx.UnstashAll(); ctx.Sender() != nil {
+			return ctx.Reply(word{Word: fmt.Sprint(count)})
+		}
 	case "other":
-		return ctx.Become(func(ctx *motet.Context, message any) error { return s.receive(ctx, message, "other:") })
+		return ctx.Become(s.other)
+	case "deep":
+		for i := 0; i < 1000 && err == nil; i++ {
+			err = ctx.Become(s.other)
+		}
+	case "watch":
+		return ctx.Watch(s.helper)
+	case "unwatch":
+		return ctx.Unwatch(s.helper)
 	case "same":
 		return ctx.Unbecome()
 	case "end":
 		return ctx.Stop()
 	case "timer":
 		return ctx.Timer(1, 50*time.Millisecond, 0, word{Word: "tick"})
+	case "timer-later", "timer-report":
+		return ctx.Timer(1, 50*time.Millisecond, 0, &word{Word: message.Word[len("timer-"):]})
+	case "repeat":
+		return ctx.Timer(1, time.Second, time.Second, word{Word: "tick"})
+	case "rate":
+		return ctx.TimerAtFixedRate(1, time.Second, time.Second, word{Word: "tick"})
 	case "untimer":
 		ctx.CancelTimer(1)
 	case "patience":
 		return ctx.SetReceiveTimeout(3 * time.Second)
+	case "calm":
+		return ctx.SetReceiveTimeout(0)
+	default:
+		return s.communicate(ctx, message)
+	}
+	return err
+}
+
+// communicate handles the words for which the subject sends something.
+func (s *subject) communicate(ctx *motet.Context, message word) (err error) {
+	switch message.Word {
+	case "report":
+		return ctx.Forward(s.observer)
+	case "selfish":
+		_, err = motet.Ask[any](&asking{Context: ctx, timeout: time.Minute}, ctx.Self(), word{})
 	case "relay":
 		return s.helper.Tell(ctx, message)
 	case "large":
@@ -137,8 +188,9 @@ func (s *subject) act(ctx *motet.Context, message word) (err error) {
 	case "refuse":
 		return ctx.Reply(&motet.Error{Code: motet.CodeNotFound, Message: "as told"})
 	case "twice":
-		_ = ctx.Reply(message)
-		return ctx.Reply(message)
+		if err = ctx.Reply(message); err == nil {
+			return ctx.Reply(message)
+		}
 	case "keep":
 		s.kept = ctx.Sender()
 	case "path":
@@ -151,9 +203,9 @@ func (s *subject) act(ctx *motet.Context, message word) (err error) {
 		return s.helper.TellAs(ctx, ctx.Sender(), message)
 	case "field":
 		return s.helper.Tell(ctx, pointer{ctx.Sender()})
-	case "silent", "relayed", "tick":
+	case "silent", "relayed":
 	default:
-		if ctx.Sender() != nil {
+		if ctx.Sender() != nil && !ctx.Sender().Equal(ctx.Self()) {
 			return ctx.Reply(message)
 		}
 	}
@@ -163,16 +215,17 @@ func (s *subject) act(ctx *motet.Context, message word) (err error) {
 // scenario is one run of a scenario. In real time, its kit has no world.
 type scenario struct {
 	*Kit
-	ctx                            context.Context
-	kind, path                     string
-	options                        map[string]string
-	systems                        []*motet.System
-	target, helper, observer, kept *motet.Ref
-	own                            atomic.Pointer[motet.Ref]
-	notes, heard, lost             list
-	results                        []*list
-	isOpen, isWarm, sawDirect      atomic.Bool
-	sent                           int
+	ctx                                  context.Context
+	kind, path                           string
+	options                              map[string]string
+	systems                              []*motet.System
+	target, helper, observer, kept       *motet.Ref
+	own                                  atomic.Pointer[motet.Ref]
+	notes, heard, lost                   list
+	results                              []*list
+	isOpen, isResumed, isWarm, sawDirect atomic.Bool
+	cancel                               context.CancelFunc
+	sent                                 int
 }
 
 func (s *scenario) await(condition func() bool) bool {
@@ -218,17 +271,23 @@ func (s *scenario) replyWhenOpen(ctx *motet.Context, message any) error {
 func (s *scenario) observe(ctx *motet.Context, message any) error {
 	switch message := message.(type) {
 	case motet.DeadLetter:
+		text := message.Cause.String()
 		if message.Type != "runner.Word" || message.Size == 0 {
-			return s.lost.add(fmt.Sprint(message))
-		} else if strings.HasSuffix(message.Sender, "/observer") {
-			return s.lost.add(message.Cause.String() + "@")
+			text += ":" + message.Type
 		}
-		return s.lost.add(message.Cause.String())
+		if message.Cause == motet.CodeUnhandled && !strings.Contains(message.Target, "/subject") {
+			text = fmt.Sprint(message)
+		} else if strings.HasSuffix(message.Sender, "/observer") {
+			text += "@"
+		}
+		return s.lost.add(text)
 	case motet.Terminated:
 		return s.heard.add("@terminated")
 	}
 	if ctx.Sender() == nil {
 		return ctx.Watch(s.own.Load())
+	} else if !ctx.Sender().Equal(s.own.Load()) {
+		return s.heard.add("@" + message.(word).Word + "/" + ctx.Sender().Name())
 	}
 	return s.heard.add("@" + message.(word).Word)
 }
@@ -236,7 +295,17 @@ func (s *scenario) observe(ctx *motet.Context, message any) error {
 func (s *scenario) startNode() *motet.Ref {
 	settings := map[string]string{"cluster.seed-nodes": "motet.tcp://motet@10.0.0.1:2551"}
 	props := motet.Props{New: func() motet.Actor { return &subject{scenario: s} }}
+	if capacity, err := strconv.Atoi(s.options["stash"]); err == nil {
+		props = props.WithMailbox(motet.MailboxOptions{StashCapacity: capacity})
+	}
+	if directive := s.options["directive"]; directive != "" {
+		props = props.Supervised(motet.SupervisionOptions{Directive: directives[directive]})
+	}
+	if code := s.options["resume"]; code != "" {
+		props = props.Supervised(motet.SupervisionOptions{On: map[motet.Code]motet.Directive{codes[code]: motet.DirectiveResume}})
+	}
 	switch s.kind {
+	case "remote":
 	case "singleton":
 		props = motet.Singleton(props, motet.SingletonOptions{})
 	case "partitions", "entities":
@@ -255,7 +324,7 @@ func (s *scenario) startNode() *motet.Ref {
 	return spawnWith(s.t, s.systems[len(s.systems)-1], "subject", props)
 }
 
-// asking is the context of an ask. It has a deadline but never ends, so that a timeout comes from the engine. Ask looks at Done
+// asking is the context of an ask. It does not end at its deadline, so that a timeout comes from the engine. Ask looks at Done
 // only when its message is on its way.
 type asking struct {
 	context.Context
@@ -264,14 +333,20 @@ type asking struct {
 }
 
 func (a *asking) Deadline() (time.Time, bool) { return time.Now().Add(a.timeout), true }
-func (a *asking) Done() <-chan struct{}       { a.isSent.Store(true); return nil }
+func (a *asking) Done() <-chan struct{}       { a.isSent.Store(true); return a.Context.Done() }
 
-func (s *scenario) ask(message word, timeout time.Duration) {
-	ctx, result := &asking{Context: s.ctx, timeout: timeout}, new(list)
+func (s *scenario) ask(message any, timeout time.Duration, stops bool) {
+	ctx, result := &asking{timeout: timeout}, new(list)
+	ctx.Context, s.cancel = context.WithCancel(s.ctx)
 	s.results = append(s.results, result)
 	s.world.Go(func() {
 		ctx.isSent.Store(s.world != nil) // In a kit, no other goroutine runs until this one waits.
-		reply, err := motet.Ask[word](ctx, s.target, message)
+		reply, err := word{Word: "stopped"}, error(nil)
+		if stops {
+			err = s.target.GracefulStop(ctx, message)
+		} else {
+			reply, err = motet.Ask[word](ctx, s.target, message)
+		}
 		if err != nil {
 			reply.Word = strings.Replace(err.Error(), ": ", " ", 1)
 		}
@@ -282,7 +357,7 @@ func (s *scenario) ask(message word, timeout time.Duration) {
 }
 
 func (s *scenario) send(step string) {
-	name, timeout, hasTimeout := strings.Cut(strings.TrimLeft(step, "?@"), "/")
+	name, timeout, hasTimeout := strings.Cut(strings.TrimLeft(step, "?^@"), "/")
 	message, sender := word{name, largeMark, "k"}, s.observer
 	if s.sent++; s.path == "direct" || s.path == "mixed" && s.sent%2 == 1 {
 		message.Mark = smallMark
@@ -296,9 +371,13 @@ func (s *scenario) send(step string) {
 	if step[0] != '@' {
 		sender = nil
 	}
-	if step[0] == '?' {
-		s.ask(message, millis(timeout))
-	} else if err := s.target.TellAs(s.ctx, sender, message); err != nil {
+	sent, isOther := others[name]
+	if !isOther {
+		sent = message
+	}
+	if step[0] == '?' || step[0] == '^' {
+		s.ask(sent, millis(timeout), step[0] == '^')
+	} else if err := s.target.TellAs(s.ctx, sender, sent); err != nil {
 		s.results = append(s.results, &list{texts: []string{err.(*motet.Error).Code.String()}})
 	}
 	if name == "hold" {
@@ -310,10 +389,17 @@ func (s *scenario) command(name, argument string) {
 	switch name {
 	case "open":
 		s.isOpen.Store(true)
-	case "pill":
-		s.must(s.target.Tell(s.ctx, motet.PoisonPill{}))
-	case "identify":
-		s.must(s.target.Tell(s.ctx, motet.Identify{}))
+	case "resume":
+		s.isResumed.Store(true)
+	case "pill", "identify", "kill":
+		s.must(s.target.Tell(s.ctx, map[string]any{"pill": motet.PoisonPill{}, "identify": motet.Identify{}, "kill": motet.Kill{}}[name]))
+	case "cancel":
+		s.cancel()
+		s.command("wait", "")
+	case "dismiss":
+		s.must(s.helper.GracefulStop(&asking{Context: s.ctx, timeout: time.Minute}, motet.PoisonPill{}))
+	case "select":
+		s.target, _ = s.systems[0].Ref("/user/subj*")
 	case "stop":
 		s.must(s.own.Load().Stop())
 	case "own":
@@ -369,8 +455,12 @@ func (s *scenario) allResults() (all []string) {
 
 func (s *scenario) play(script, notes, results, lost string) {
 	s.target = s.startNode()
-	s.helper, s.observer = spawn(s.t, s.systems[0], "", s.replyWhenOpen), spawn(s.t, s.systems[0], "observer", s.observe)
+	s.helper, s.observer = spawn(s.t, s.systems[0], "helper", s.replyWhenOpen), spawn(s.t, s.systems[0], "observer", s.observe)
 	s.must(motet.SubscribeTo[motet.DeadLetter](s.observer))
+	if s.kind == "remote" {
+		s.systems = append(s.systems, node(s.t, s.ctx, nil))
+		s.target = reach(s.t.(*testing.T), s.systems[1], s.target)
+	}
 	if !s.isWarm.Load() {
 		s.must(s.target.Tell(s.ctx, word{Key: "k"}))
 	}
@@ -433,6 +523,9 @@ func TestActorRunnerScenarios(t *testing.T) {
 		}
 		for _, kind := range kinds {
 			for _, path := range paths {
+				if kind == "remote" && path != "engine" {
+					continue
+				}
 				t.Run(columns[0]+", "+kind+", "+path, func(t *testing.T) {
 					story := func(ctx context.Context, kit *Kit) {
 						s := &scenario{Kit: kit, ctx: ctx, kind: kind, path: path, options: options}

@@ -1,4 +1,4 @@
-"""Actors: plain and async handlers, dispatch, lifecycle, supervision, children, watch, timers."""
+"""Actors: what is specific to Python. test_runner.py has the shared rules."""
 
 import asyncio
 import contextvars
@@ -99,43 +99,19 @@ async def test_messages_keep_their_order_and_their_sender(system):
         assert probe.sender == ref
 
 
-async def test_forward_keeps_the_sender_and_may_change_the_message(system):
+async def test_forward_may_change_the_message(system):
     answer = system.spawn(lambda context, message: context.reply(Total(message.number * 2)))
-    same = system.spawn(lambda context, message: context.forward(answer))
     other = system.spawn(lambda context, message: context.forward(answer, Add(message.number + 1)))
-    assert await same.ask(Add(4)) == Total(8)
     assert await other.ask(Add(4)) == Total(10)
-    probe = Probe(system)
-    probe.tell(answer, Add(1))
-    await probe.expect(Total(2))
-    assert probe.sender == answer
 
 
-async def test_an_unhandled_message_is_a_dead_letter(system):
+async def test_a_message_without_a_handler_is_unhandled(system):
     letters = Probe(system)
     system.events.subscribe(letters.ref, "dead-letters")
-    system.spawn(Counter, "counter").tell(motet.Message("test.Unknown", 1))
-    nothing = system.spawn(lambda context, message: motet.UNHANDLED, "nothing")
-    nothing.tell(Add(1))
-    nothing.tell(motet.router.GetRoutees())  # only routers understand it
-    found = [await letters.expect(motet.DeadLetter) for _ in range(3)]
-    assert {(letter.type, letter.cause) for letter in found} == {
-        ("motet.GetRoutees", motet.Code.UNHANDLED),
-        ("test.Unknown", motet.Code.UNHANDLED),
-        ("test.Add", motet.Code.UNHANDLED),
-    }
-
-
-async def test_a_late_reply_is_a_dead_letter(system):
-    def twice(context, message):
-        assert [context.reply(message), context.reply(message)] == [motet.Code.OK] * 2
-
-    letters = Probe(system)
-    system.events.subscribe(letters.ref, "dead-letters")
-    ref = system.spawn(twice)
-    ref.tell(Add(1))  # both replies find no receiver
-    await ref.ask(Add(2))
-    assert {(await letters.expect(motet.DeadLetter)).cause for _ in range(3)} == {motet.Code.STOPPED}
+    with pytest.raises(motet.Error, match="does not handle"):
+        await system.spawn(Counter).ask(motet.Message("test.Unknown", 1))
+    letter = await letters.expect(motet.DeadLetter)
+    assert (letter.type, letter.cause) == ("test.Unknown", motet.Code.UNHANDLED)
 
 
 class Fragile(motet.Actor):
@@ -182,21 +158,6 @@ async def test_a_failing_handler_is_restarted_and_keeps_its_mailbox(system, numb
     await until(lambda: notes[-1] == "post_stop", "the end")
 
 
-async def test_directives_decide_what_a_failure_does(system):
-    notes = []
-    props = motet.Props(Fragile, notes)
-    resumed = system.spawn(props.supervised(directive=motet.Directive.RESUME))
-    resumed.tell(Add(-1))
-    resumed.tell(Add(5))
-    await until(lambda: notes == ["new", "pre_start", 5], "going on")
-    stopped = system.spawn(props.supervised(directive=motet.Directive.STOP))
-    stopped.tell(Add(-1))
-    await until(lambda: notes[-1] == "post_stop", "the stop")
-    await until(lambda: stopped.tell(Add(1)) is motet.Code.STOPPED, "being stopped")
-    with pytest.raises(motet.InvalidError, match="supervision.directive"):
-        system.spawn(props.with_setting("supervision.directive", "dance"))
-
-
 async def test_a_constructor_that_fails_stops_the_actor(system):
     class Broken(motet.Actor):
         def __init__(self):
@@ -228,111 +189,6 @@ async def test_children_are_supervised_and_stop_with_their_parent(system):
     assert notes == ["new", "pre_start", 3, "post_stop", "parent"]
 
 
-async def test_watch_tells_the_end_and_unwatch_does_not(system):
-    kept = []
-
-    class Watcher(motet.Actor):
-        @motet.handles(motet.Message)
-        def act(self, context, message):
-            getattr(context, message.type_name)(message.value)
-
-        @motet.handles(motet.Terminated)
-        def terminated(self, context, message):
-            kept.append(message.ref)
-
-    first, second = system.spawn(Counter), system.spawn(Counter)
-    watcher = system.spawn(Watcher)
-    for verb, ref in (("watch", first), ("watch", second), ("unwatch", first), ("stop", first), ("stop", second)):
-        watcher.tell(motet.Message(verb, ref))
-    await until(lambda: kept, "Terminated")
-    watcher.tell(motet.Message("watch", first))  # the actor has already stopped
-    await until(lambda: len(kept) == 2, "Terminated of the other")
-    assert kept == [second, first]
-
-
-async def test_a_watcher_that_does_not_handle_terminated_is_stopped(system):
-    ended = []
-
-    class Watcher(Counter):
-        @motet.handles(motet.Message)
-        def act(self, context, message):
-            context.watch(message.value)
-            message.value.stop()
-
-        def pre_restart(self, context, reason):
-            ended.append("restarted")
-
-        def post_stop(self, context):
-            ended.append("stopped")
-
-    system.spawn(Watcher).tell(motet.Message("test.Watch", system.spawn(Counter, "short")))
-    await until(lambda: ended, "the end")
-    assert ended == ["stopped"]
-
-
-async def test_supervision_can_decide_by_the_code(system):
-    silent = system.spawn(lambda context, message: None)
-    counts = []
-
-    class Counter(motet.Actor):
-        count = 0
-
-        async def receive(self, context, message):
-            self.count += 1
-            counts.append(self.count)
-            if message.number == 0:
-                raise ValueError
-            await silent.ask(message, timeout=0.001)
-
-    counter = system.spawn(motet.Props(Counter).supervised(on={motet.Code.TIMEOUT: motet.Directive.RESUME}))
-    for number in 1, 1, 0, 1:
-        counter.tell(Add(number))
-    await until(lambda: len(counts) == 4, "the messages")
-    assert counts == [1, 2, 3, 1]
-
-
-async def test_an_actor_becomes_another_until_it_is_restarted(system):
-    def closed(context, message):
-        match message:
-            case Total():
-                context.reply(Total(0))
-            case Add(number=0):
-                raise ValueError("nothing")
-            case Add():
-                context.unbecome()
-
-    def opened(context, message):
-        match message:
-            case Total():
-                context.reply(Total(1))
-            case Add(number=0):
-                context.become(closed)
-            case Add():
-                context.unbecome()
-
-    ref = system.spawn(opened)
-    assert await ref.ask(Total()) == Total(1)
-    ref.tell(Add(0))
-    assert await ref.ask(Total()) == Total(0)
-    ref.tell(Add(1))
-    assert await ref.ask(Total()) == Total(1)
-    ref.tell(Add(0))
-    ref.tell(Add(0))  # fails
-    assert await ref.ask(Total()) == Total(1)
-
-    def deeper(context, message):
-        if isinstance(message, Total):
-            for _ in range(1000):
-                context.become(deeper)
-            context.become(deeper)
-        context.unbecome()
-
-    with pytest.raises(motet.Error, match="1000 handlers"):
-        await system.spawn(deeper).ask(Total())
-    with pytest.raises(motet.Error, match="without a become"):
-        await system.spawn(deeper).ask(Add(1))
-
-
 async def test_actors_find_their_children_and_hear_events_of_the_program(system):
     heard = []
 
@@ -361,47 +217,18 @@ async def test_actors_find_their_children_and_hear_events_of_the_program(system)
         system.events.publish(motet.PoisonPill())
 
 
-async def test_stop_from_inside_leaves_the_rest_to_dead_letters(system):
+async def test_a_stop_by_an_earlier_actor_of_the_batch_leaves_a_dead_letter(system):
     handled, letters = [], Probe(system)
     system.events.subscribe(letters.ref, "dead-letters")
-
-    def once(context, message):
-        handled.append(message.number)
-        context.stop()
-
-    ref = system.spawn(once)
-    for number in range(10):
-        ref.tell(Add(number))
-    for _ in range(9):
-        await letters.expect(motet.DeadLetter)
-    assert handled == [0]
-
-
-async def test_stop_leaves_what_was_not_begun_to_dead_letters(system):
-    handled, letters = [], Probe(system)
-    system.events.subscribe(letters.ref, "dead-letters")
-    begun, end = asyncio.Event(), asyncio.Event()
-
-    async def wait(context, message):
-        handled.append(message.number)
-        begun.set()
-        await end.wait()
-
-    def stop_other(context, message):
-        other.stop()
-
-    waits, stops, other = system.spawn(wait), system.spawn(stop_other), system.spawn(wait)
-    for number in range(10):
-        waits.tell(Add(number))
-    await begun.wait()
-    waits.stop()
-    end.set()
-    for _ in range(9):
-        await letters.expect(motet.DeadLetter)
-    stops.tell(Add(0))
-    other.tell(Add(10))  # polled together with the message that stops the actor
+    stops = system.spawn(lambda context, add: context.stop(other) if add.number else handled.append(0))
+    other = system.spawn(lambda context, add: handled.append(add.number))
+    for ref in stops, other:
+        ref.tell(Add(0))
+    await until(lambda: len(handled) == 2, "the start of both")
+    for ref in stops, other:
+        ref.tell(Add(1))
     await letters.expect(motet.DeadLetter)
-    assert handled == [0]
+    assert handled == [0, 0]
 
 
 async def test_the_loop_has_its_turn_after_a_slow_handler(system):
@@ -433,27 +260,6 @@ async def test_poison_pill_kill_and_identify(system):
     await until(lambda: ref.tell(Add(1)) is motet.Code.STOPPED, "the stop")
 
 
-async def test_an_idle_actor_is_told_so(system):
-    came = []
-
-    class Idle(motet.Actor):
-        def pre_start(self, context):
-            context.receive_timeout(0.001)
-            context.timer("often", 0, Add(1), interval=0.0001, fixed_rate=True)
-
-        def receive(self, context, message):
-            came.append(message)
-            if isinstance(message, motet.ReceiveTimeout):
-                context.receive_timeout(None)
-
-    system.spawn(Idle)
-    await until(
-        lambda: motet.ReceiveTimeout(0.001) in came and len(came) - came.index(motet.ReceiveTimeout(0.001)) > 30,
-        "it",
-    )
-    assert came.count(motet.ReceiveTimeout(0.001)) == 1
-
-
 def test_a_full_mailbox_refuses_no_timer():
     came = []
 
@@ -481,6 +287,8 @@ async def test_only_the_engine_can_send_a_timer_message(system):
     class Clock(motet.Actor):
         def pre_start(self, context):
             context.timer("late", 3600, Add(1))
+            context.timer("soon", 0, Add(2))  # another key, so it replaces nothing
+            context.timer("sooner", 0, Add(3))
 
         def receive(self, context, message):
             came.append(message)
@@ -492,84 +300,30 @@ async def test_only_the_engine_can_send_a_timer_message(system):
         other.tell(motet.Message("python.Tick+raw", number.to_bytes(8, "little")))
         clock.tell(motet.Message("python.Tick+raw", number.to_bytes(8, "little")))
     assert await clock.ask(motet.Identify())
+    await until(lambda: Add(2) in came and Add(3) in came, "the other timers")
     assert Add(1) not in came
 
 
-async def test_timers_tick_until_they_are_cancelled(system):
-    ticks = []
+async def test_a_handler_can_stash_after_it_has_waited(system):
+    seen = []
 
-    class Clock(motet.Actor):
-        def pre_start(self, context):
-            context.timer("often", 0, Add(1), interval=0.001)
-            context.timer("never", 0.001, Add(2))
-            context.timer("never", 3600, Add(3))
-            context.timer("once", 0, Add(4))
+    async def shop(context, message):
+        seen.append(message.number)
+        await asyncio.sleep(0)
+        if message.number == 0:
+            context.unstash_all()
+        elif 0 in seen:
+            context.reply(message)
+        else:
+            context.stash()
 
-        def receive(self, context, message):
-            ticks.append(message.number)
-            if ticks.count(1) == 5:
-                context.cancel_timer("often")
-
-    ref = system.spawn(Clock)
-    await until(lambda: ticks.count(1) == 5, "five ticks")
-    assert await ref.ask(motet.Identify())
-    assert ticks.count(1) == 5 and ticks.count(4) == 1 and 2 not in ticks
-    with pytest.raises(ValueError, match="delay -1"):
-        motet.Context.timer(None, "key", -1, None)
-
-
-@pytest.mark.parametrize("waits", [False, True])
-async def test_what_is_stashed_comes_next_and_keeps_its_sender(system, waits):
-    kept = []
-
-    class Shop(motet.Actor):
-        def __init__(self):
-            self.open, self.served = False, []
-
-        def pre_start(self, context):
-            context.timer("first", 0, Add(0))
-
-        @motet.handles(Add)
-        def add(self, context, message):
-            if self.open:
-                self.served.append(message.number)
-            else:
-                context.stash()
-                kept.append(message)
-
-        @motet.handles(Total)
-        async def tell_total(self, context, message):
-            if waits:
-                await asyncio.sleep(0)
-            if not self.open:
-                return context.stash()
-            context.reply(motet.Message("test.Named", self.served))
-
-        @motet.handles("test.Open")
-        def open_up(self, context, message):
-            self.open = True
-            assert context.unstash_all() == 4 and context.unstash_all() == 0
-
-    shop = system.spawn(motet.Props(Shop).with_mailbox(stash_capacity=4))
-    await until(lambda: kept, "the message of the timer")
-    for message in (Add(1), Add(2)):
-        shop.tell(message)
-    served = asyncio.create_task(shop.ask(Total()))
-    await asyncio.sleep(0)  # the actor now asks
-    for message in (motet.Message("test.Open", None), Add(3)):
-        shop.tell(message)
-    assert (await served).value == [0, 1, 2]
-    assert (await shop.ask(Total())).value == [0, 1, 2, 3]
-
-
-async def test_a_full_stash_is_an_error(system):
-    def hoard(context, message):
-        context.stash()
-
-    hoarder = system.spawn(motet.Props(hoard).with_mailbox(stash_capacity=1))
-    hoarder.tell(Add(1))
-    with pytest.raises(motet.Error, match="test.Total"):
-        await hoarder.ask(Total())
+    ref = system.spawn(shop)
+    ask = asyncio.create_task(ref.ask(Add(1)))
+    await asyncio.sleep(0)
+    for number in 0, 2:
+        ref.tell(Add(number))
+    assert await ask == Add(1) and await ref.ask(Add(3))
+    assert seen == [1, 0, 1, 2, 3]
 
 
 async def test_selections_reach_all_that_match(system):
@@ -581,7 +335,7 @@ async def test_selections_reach_all_that_match(system):
     await other.expect(Add(2))
 
 
-async def test_bad_names_and_behaviors_are_refused(system):
+async def test_bad_arguments_are_refused(system):
     system.spawn(Counter, "taken")
     with pytest.raises(motet.Error) as taken:
         system.spawn(Counter, "taken")
@@ -595,6 +349,10 @@ async def test_bad_names_and_behaviors_are_refused(system):
         system.spawn(None)
     with pytest.raises(TypeError, match="functools.partial"):
         motet.Props(lambda context, message: None, 1)
+    with pytest.raises(motet.InvalidError, match="supervision.directive"):
+        system.spawn(motet.Props(Counter).with_setting("supervision.directive", "dance"))
+    with pytest.raises(ValueError, match="delay -1"):
+        motet.Context.timer(None, "key", -1, None)
 
 
 @pytest.mark.parametrize("text", ["a lone \ud83d", "a zero \0 inside", None])
@@ -642,21 +400,6 @@ def test_a_handler_has_context_variables_of_its_own():
     request.set("of the program")
     run_local(main)
     assert seen == ["none"] * 24
-
-
-async def test_the_message_of_a_timer_may_be_forwarded(system):
-    probe = Probe(system)
-
-    class Waiter(motet.Actor):
-        def pre_start(self, context):
-            context.timer("a", 0, Add(7))
-
-        def receive(self, context, message):
-            context.forward(probe.ref)
-
-    waiter = system.spawn(Waiter)
-    await probe.expect(Add(7))
-    assert probe.sender == waiter
 
 
 def test_an_unlucky_base_exception_leaves_the_loop_and_fails_the_actor():

@@ -15,6 +15,7 @@ FILE = pathlib.Path(__file__).parents[3] / "tests/vectors/actor-runner.tsv"
 MEMBER = {"log.level": "off", "cluster.seed-nodes": "motet.tcp://motet@10.0.0.1:2551"}
 #: Only a direct message arrives with one of these objects.
 SMALL, LARGE = "a small mark", "x" * 1100
+OTHERS = {"unfit": motet.Message("runner.Word", {"word": [1]}), "routees": motet.router.GetRoutees()}
 
 
 @motet.message("runner.Word")
@@ -53,7 +54,12 @@ class Subject(motet.Actor):
 
     def receive(self, context, message, prefix=""):
         if isinstance(message, motet.ReceiveTimeout):
-            return self.run.notes.append("idle")
+            return self.run.notes.append(f"idle:{message.timeout:.0f}")
+        if isinstance(message, motet.Terminated):
+            is_helper = message.ref == self.run.helper and not message.address_terminated
+            self.run.notes.append(("terminated" if message.existence_confirmed else "missing") if is_helper else "?")
+        if not isinstance(message, Word):
+            return motet.UNHANDLED
         if message.word == "later" and not self.ready:
             return context.stash()
         if message.word == "spin":
@@ -71,21 +77,36 @@ class Subject(motet.Actor):
                 return motet.UNHANDLED
             case "hold":
                 return self.run.reply_when_open(context, message)
+            case "pause":
+                return until(lambda: self.run.is_resumed, "!resume")
             case "ready":
                 self.ready = True
-                context.unstash_all()
-            case "other":
-                context.become(lambda context, message: self.receive(context, message, "other:"))
+                count = context.unstash_all()
+                if context.sender is not None:
+                    context.reply(Word(str(count)))
+            case "other" | "deep":
+                for _ in range(1000 if message.word == "deep" else 1):
+                    context.become(lambda context, message: self.receive(context, message, "other:"))
             case "same":
                 context.unbecome()
             case "end":
                 context.stop()
-            case "timer":
-                context.timer(1, 0.05, Word("tick"))
+            case "watch" | "unwatch":
+                getattr(context, message.word)(self.run.helper)
+            case "timer" | "timer-later" | "timer-report":
+                context.timer(1, 0.05, Word(message.word.partition("-")[2] or "tick"))
+            case "repeat" | "rate":
+                context.timer(1, 1, Word("tick"), 1, fixed_rate=message.word == "rate")
             case "untimer":
                 context.cancel_timer(1)
-            case "patience":
-                context.receive_timeout(3.0)
+            case "patience" | "calm":
+                context.receive_timeout(3.0 if message.word == "patience" else None)
+            case "report":
+                context.forward(self.run.observer)
+            case "selfish":
+                return context.self.ask(Word(""), PATIENCE)
+            case "twice":
+                assert [context.reply(message), context.reply(message)] == [Code.OK] * 2
             case "relay":
                 self.run.helper.tell(message)
             case "" | "silent" | "relayed":
@@ -113,9 +134,8 @@ class Subject(motet.Actor):
                 self.run.helper.tell(message, context.sender)
             case "field":
                 self.run.helper.tell(Pointer(context.sender))
-            case word if word != "tick":
-                for _ in range(2 if word == "twice" else 1):
-                    context.reply(message)
+            case _ if context.sender != context.self:
+                context.reply(message)
 
 
 class Run:
@@ -125,6 +145,7 @@ class Run:
         self.kind, self.options, self.path, self.kit = kind, options, path, kit
         self.notes, self.results, self.heard, self.lost, self.systems = [], [], [], [], []
         self.gate, self.is_warm, self.saw_direct, self.sent = asyncio.Event(), False, False, 0
+        self.is_resumed = False
 
     def note(self, word, is_direct):
         self.is_warm = True
@@ -146,19 +167,26 @@ class Run:
 
     def observe(self, context, message):
         if isinstance(message, motet.DeadLetter):
-            is_whole = message.type == "runner.Word" and message.size > 0
-            self.lost.append(message.cause.name + "@" * message.sender.endswith("/observer") if is_whole else message)
+            other_type = "" if message.type == "runner.Word" and message.size > 0 else ":" + message.type
+            text = message.cause.name + other_type + "@" * message.sender.endswith("/observer")
+            self.lost.append(text if message.cause != Code.UNHANDLED or "/subject" in message.target else str(message))
         elif isinstance(message, motet.Terminated):
             self.heard.append("@terminated")
         elif context.sender is None:
             context.watch(self.subject)
         else:
-            self.heard.append("@" + message.word)
+            self.heard.append("@" + message.word + ("" if context.sender == self.own else "/" + context.sender.name))
 
     def start_node(self):
         settings = {key: value for key, value in self.options.items() if "." in key}
         self.systems.append(motet.System({**(LOCAL if self.kind in ("plain", "kit") else MEMBER), **settings}))
         props = motet.Props(Subject, self)
+        if "stash" in self.options:
+            props = props.with_mailbox(stash_capacity=int(self.options["stash"]))
+        if "directive" in self.options:
+            props = props.supervised(directive=motet.Directive[self.options["directive"]])
+        if "resume" in self.options:
+            props = props.supervised(on={Code[self.options["resume"]]: motet.Directive.RESUME})
         if self.kind == "singleton":
             props = motet.singleton(props)
         elif self.kind in ("partitions", "entities"):
@@ -169,9 +197,12 @@ class Run:
     async def begin(self):
         self.subject = self.start_node()
         self.system = self.systems[0]
-        self.helper = self.system.spawn(self.reply_when_open)
+        self.helper = self.system.spawn(self.reply_when_open, "helper")
         self.observer = self.system.spawn(self.observe, "observer")
         self.system.events.subscribe(self.observer, "dead-letters")
+        if self.kind == "remote":
+            self.systems.append(motet.System(MEMBER))
+            self.subject = self.systems[1].ref(self.subject.path)
         if self.kind not in ("plain", "kit"):
             self.subject.tell(Word(""))
             await self.until(lambda: self.is_warm, "the first message")
@@ -182,21 +213,27 @@ class Run:
         if self.kit:
             await asyncio.sleep(0.01)  # the proxies become idle
 
-    async def ask(self, message, timeout, index):
+    async def ask(self, message, timeout, index, stops):
         try:
-            self.results[index] = (await self.subject.ask(message, timeout)).word
+            reply = await (
+                self.subject.graceful_stop(timeout, message) if stops else self.subject.ask(message, timeout)
+            )
+            self.results[index] = "stopped" if stops else reply.word
+        except asyncio.CancelledError:
+            self.results[index] = "CANCELED"
         except motet.Error as error:
             self.results[index] = f"{error.code.name} {error.message}"
 
     async def send(self, step):
-        word, _, timeout = step.lstrip("?@").partition("/")
+        word, _, timeout = step.lstrip("?^@").partition("/")
         is_small = self.path == "direct" or (self.path == "mixed" and self.sent % 2 == 0)
         message = Word(word, SMALL if is_small else LARGE, "" if word == "keyless" else "k")
+        message = OTHERS.get(word, message)
         self.sent += 1
-        if step[0] == "?":
+        if step[0] in "?^":
             self.results.append(None)
             seconds = int(timeout) / 1000 if timeout else PATIENCE
-            self.asking = asyncio.create_task(self.ask(message, seconds, len(self.results) - 1))
+            self.asking = asyncio.create_task(self.ask(message, seconds, len(self.results) - 1, step[0] == "^"))
             await asyncio.sleep(0)
         elif (code := self.subject.tell(message, self.observer if step[0] == "@" else None)) is not Code.OK:
             self.results.append(code.name)
@@ -207,8 +244,17 @@ class Run:
         match name:
             case "open":
                 self.gate.set()
-            case "pill" | "identify":
-                self.subject.tell(motet.PoisonPill() if name == "pill" else motet.Identify())
+            case "pill" | "identify" | "kill":
+                self.subject.tell({"pill": motet.PoisonPill, "identify": motet.Identify, "kill": motet.Kill}[name]())
+            case "cancel":
+                self.asking.cancel()
+                await self.command("wait")
+            case "resume":
+                self.is_resumed = True
+            case "dismiss":
+                await self.helper.graceful_stop(PATIENCE)
+            case "select":
+                self.subject = self.system.ref("/user/subj*")
             case "stop":
                 self.own.stop()
             case "own":
@@ -270,7 +316,8 @@ def runs():
             words = setup.split()
             options = dict(word.split("=") for word in words if "=" in word)
             for kind in (word for word in words if "=" not in word and word != "unmixed"):
-                for path in ("direct", "engine", "mixed")[: 2 if "unmixed" in words else 3]:
+                paths = ("direct", "engine", "mixed")[: 2 if "unmixed" in words else 3]
+                for path in ["engine"] if kind == "remote" else paths:
                     yield pytest.param(kind, options, path, columns, id=f"{name}, {kind}, {path}")
 
 

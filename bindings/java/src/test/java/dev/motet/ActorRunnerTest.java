@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.motet.router.GetRoutees;
 import dev.motet.testkit.TestKit;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +17,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
@@ -33,6 +36,9 @@ class ActorRunnerTest {
     private static final String SMALL = "a small mark";
     private static final String LARGE = "x".repeat(1100);
 
+    private static final Map<String, Object> OTHERS =
+            Map.of("unfit", new Message("runner.Word", Map.of("word", List.of(1))), "routees", new GetRoutees());
+
     @MessageType("runner.Word")
     record Word(String word, String mark, String key) {
         Word(String word, String mark) {
@@ -45,6 +51,7 @@ class ActorRunnerTest {
 
     private static final class Subject implements Actor {
         private final Run run;
+        private final Actor other = (context, message) -> receive(context, message, "other:");
         private boolean ready;
 
         Subject(Run run) {
@@ -84,10 +91,18 @@ class ActorRunnerTest {
         }
 
         private void receive(Context context, Object message, String prefix) {
-            if (!(message instanceof Word word)) {
-                run.notes.add("idle");
+            if (message instanceof Terminated end) {
+                boolean isHelper = end.ref().equals(run.helper) && !end.addressTerminated();
+                run.notes.add(!isHelper ? "?" : end.existenceConfirmed() ? "terminated" : "missing");
+                context.unhandled();
+            } else if (message instanceof ReceiveTimeout idle) {
+                run.notes.add("idle:" + idle.timeout().toSeconds());
+            } else if (!(message instanceof Word word)) {
+                context.unhandled();
             } else if (word.word().equals("later") && !ready) {
                 context.stash();
+            } else if (word.word().isEmpty()) {
+                run.isWarm = true;
             } else if (word.word().equals("spin")) {
                 context.self().tell(word);
             } else {
@@ -102,29 +117,45 @@ class ActorRunnerTest {
                 case "raise" -> throw MotetException.of(Code.UNHANDLED, "as told");
                 case "unknown" -> context.unhandled();
                 case "hold" -> run.replyWhenOpen(context, message);
+                case "pause" -> Wait.until(() -> run.isResumed, LONG);
                 case "ready" -> {
                     ready = true;
-                    context.unstashAll();
+                    int count = context.unstashAll();
+                    if (context.sender() != null) {
+                        context.reply(new Word("" + count, ""));
+                    }
                 }
-                case "other" -> context.become((other, next) -> receive(other, next, "other:"));
+                case "other" -> context.become(other);
+                case "deep" -> Collections.nCopies(1000, other).forEach(context::become);
+                case "watch" -> context.watch(run.helper);
+                case "unwatch" -> context.unwatch(run.helper);
                 case "same" -> context.unbecome();
                 case "end" -> context.stop();
                 case "timer" -> context.startTimer(1, new Word("tick", ""), Duration.ofMillis(50));
+                case "timer-later", "timer-report" ->
+                    context.startTimer(1, new Word(message.word().split("-")[1], ""), Duration.ofMillis(50));
+                case "repeat" -> context.startPeriodicTimer(1, new Word("tick", ""), Duration.ofSeconds(1));
+                case "rate" -> context.startTimerAtFixedRate(1, new Word("tick", ""), Duration.ofSeconds(1));
                 case "untimer" -> context.cancelTimer(1);
                 case "patience" -> context.setReceiveTimeout(Duration.ofSeconds(3));
+                case "calm" -> context.setReceiveTimeout(Duration.ZERO);
+                case "report" -> context.forward(run.observer);
+                case "selfish" ->
+                    Call.detached(() -> context.self().ask(new Word("", ""), LONG))
+                            .join();
                 case "relay" -> run.helper.tell(message);
                 case "large" -> List.of(new Word("large", LARGE), message).forEach(context::reply);
                 case "refuse" -> context.reply(new Failure(Code.NOT_FOUND, "as told"));
-                case "twice" -> List.of(message, message).forEach(context::reply);
+                case "twice" -> List.of(message, message).forEach(each -> assertEquals(Code.OK, context.reply(each)));
                 case "keep" -> run.kept = context.sender();
                 case "path" -> run.kept = context.system().ref(context.sender().path());
                 case "answer" -> run.kept.tell(message);
                 case "forward" -> context.forward(run.helper);
                 case "sender" -> run.helper.tell(message, context.sender());
                 case "field" -> run.helper.tell(new Pointer(context.sender()));
-                case "", "silent", "relayed", "tick" -> {}
+                case "silent", "relayed" -> {}
                 default -> {
-                    if (context.sender() != null) {
+                    if (context.sender() != null && !context.sender().equals(context.self())) {
                         context.reply(message);
                     }
                 }
@@ -144,8 +175,9 @@ class ActorRunnerTest {
         final List<String> lost = new CopyOnWriteArrayList<>();
         final Queue<String> steps = new ArrayDeque<>();
         final List<ActorSystem> systems = new ArrayList<>();
-        volatile boolean isOpen, isWarm, sawDirect;
+        volatile boolean isOpen, isResumed, isWarm, sawDirect;
         volatile ActorRef subject, own, helper, observer, kept;
+        CompletableFuture<?> asking;
         int sent;
 
         Run(String kind, Map<String, String> options, String path, TestKit kit) {
@@ -156,11 +188,8 @@ class ActorRunnerTest {
         }
 
         void note(String word, boolean isDirect) {
-            isWarm = true;
-            if (!word.isEmpty()) {
-                sawDirect |= isDirect;
-                notes.add(isDirect ? word : word + "~");
-            }
+            sawDirect |= isDirect;
+            notes.add(isDirect ? word : word + "~");
         }
 
         void awaitGate() {
@@ -189,14 +218,16 @@ class ActorRunnerTest {
 
         void observe(Context context, Object message) {
             if (message instanceof DeadLetter letter) {
-                boolean isWhole = letter.type().equals("runner.Word") && letter.size() > 0;
-                lost.add(isWhole ? letter.cause() + (letter.sender().endsWith("/observer") ? "@" : "") : "" + letter);
+                String otherType = letter.type().equals("runner.Word") && letter.size() > 0 ? "" : ":" + letter.type();
+                String text = letter.cause() + otherType + (letter.sender().endsWith("/observer") ? "@" : "");
+                lost.add(letter.cause() != Code.UNHANDLED || letter.target().contains("/subject") ? text : "" + letter);
             } else if (message instanceof Terminated) {
                 heard.add("@terminated");
             } else if (context.sender() == null) {
                 context.watch(subject);
             } else {
-                heard.add("@" + ((Word) message).word());
+                ActorRef sender = context.sender();
+                heard.add("@" + ((Word) message).word() + (sender.equals(own) ? "" : "/" + sender.name()));
             }
         }
 
@@ -204,7 +235,7 @@ class ActorRunnerTest {
             return kind.equals("plain") || kind.equals("kit");
         }
 
-        ActorRef startNode() {
+        ActorSystem startSystem() {
             Config config = new Config().set("log.level", "off").register(Word.class, Pointer.class);
             if (isLocal()) {
                 config.set("remote.enabled", "off");
@@ -215,7 +246,20 @@ class ActorRunnerTest {
                     .filter(key -> key.contains("."))
                     .forEach(key -> config.set(key, options.get(key)));
             systems.add(ActorSystem.start(config));
+            return systems.get(systems.size() - 1);
+        }
+
+        ActorRef startNode() {
             Props props = Props.of(() -> new Subject(this));
+            if (options.containsKey("stash")) {
+                props = props.withMailbox(Mailbox.of().stashCapacity(Integer.parseInt(options.get("stash"))));
+            }
+            if (options.containsKey("directive")) {
+                props = props.supervised(Supervision.of().directive(Directive.valueOf(options.get("directive"))));
+            }
+            if (options.containsKey("resume")) {
+                props = props.supervised(Supervision.of().on(Code.valueOf(options.get("resume")), Directive.RESUME));
+            }
             Partitions keyed = Partitions.of(1).key("key");
             if (options.containsKey("passivate")) {
                 keyed = keyed.passivateAfter(millis(options.get("passivate")));
@@ -226,14 +270,17 @@ class ActorRunnerTest {
                 case "entities" -> Props.partitions(props, keyed.entities());
                 default -> props;
             };
-            return systems.get(systems.size() - 1).spawn(props, "subject");
+            return startSystem().spawn(props, "subject");
         }
 
         void begin() {
             subject = startNode();
-            helper = systems.get(0).spawn(Props.of(() -> this::replyWhenOpen));
+            helper = systems.get(0).spawn(Props.of(() -> this::replyWhenOpen), "helper");
             observer = systems.get(0).spawn(Props.of(() -> this::observe), "observer");
             systems.get(0).events().subscribe(observer, "dead-letters");
+            if (kind.equals("remote")) {
+                subject = startSystem().ref(subject.path());
+            }
             if (!isLocal()) {
                 subject.tell(new Word("", ""));
             }
@@ -256,14 +303,13 @@ class ActorRunnerTest {
         }
 
         void send(String step) {
-            String[] parts = step.replaceFirst("^[?@]", "").split("/");
+            String[] parts = step.replaceFirst("^[?^@]", "").split("/");
             boolean isSmall = path.equals("direct") || path.equals("mixed") && sent++ % 2 == 0;
-            Word message = new Word(parts[0], isSmall ? SMALL : LARGE);
-            if (step.startsWith("?")) {
-                results.add(subject.ask(message, parts.length > 1 ? millis(parts[1]) : LONG)
-                        .handle((reply, error) -> error instanceof MotetException ours
-                                ? ours.code() + " " + ours.getMessage()
-                                : ((Word) reply).word()));
+            Object message = OTHERS.getOrDefault(parts[0], new Word(parts[0], isSmall ? SMALL : LARGE));
+            if (step.startsWith("?") || step.startsWith("^")) {
+                Duration timeout = parts.length > 1 ? millis(parts[1]) : LONG;
+                asking = step.startsWith("?") ? subject.ask(message, timeout) : subject.gracefulStop(timeout, message);
+                results.add(asking.handle(ActorRunnerTest::describe));
             } else {
                 Code code = subject.tell(message, step.startsWith("@") ? observer : null);
                 if (code != Code.OK) {
@@ -278,8 +324,13 @@ class ActorRunnerTest {
         void command(String... parts) {
             switch (parts[0]) {
                 case "open" -> isOpen = true;
+                case "resume" -> isResumed = true;
                 case "pill" -> subject.tell(new PoisonPill());
                 case "identify" -> subject.tell(new Identify(null));
+                case "kill" -> subject.tell(new Kill());
+                case "cancel" -> asking.cancel(false);
+                case "dismiss" -> helper.gracefulStop(LONG).join();
+                case "select" -> subject = systems.get(0).ref("/user/subj*");
                 case "stop" -> own.stop();
                 case "own" -> subject = own;
                 case "watch" -> observer.tell(new Word("watch", ""));
@@ -349,6 +400,17 @@ class ActorRunnerTest {
         }
     }
 
+    private static String describe(Object reply, Throwable error) {
+        if (error instanceof CompletionException) {
+            return describe(null, error.getCause());
+        } else if (error == null) {
+            return reply instanceof Word word ? word.word() : "stopped";
+        }
+        return error instanceof MotetException ours
+                ? ours.code() + " " + ours.getMessage()
+                : error instanceof CancellationException ? "CANCELED" : "" + error;
+    }
+
     private static Duration millis(String number) {
         return Duration.ofMillis(Long.parseLong(number));
     }
@@ -393,6 +455,9 @@ class ActorRunnerTest {
                 }
             }
             List<String> paths = List.of("direct", "engine", "mixed").subList(0, kinds.remove("unmixed") ? 2 : 3);
+            if (kinds.remove("remote")) {
+                tests.add(test(columns, "remote", options, "engine"));
+            }
             kinds.forEach(kind -> paths.forEach(path -> tests.add(test(columns, kind, options, path))));
         }
         return tests;

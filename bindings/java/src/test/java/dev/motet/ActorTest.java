@@ -3,14 +3,12 @@ package dev.motet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.motet.cluster.ClusterEvent;
 import dev.motet.partition.ChildEnvelope;
 import dev.motet.remoting.RemotingEvent;
-import dev.motet.router.GetRoutees;
 import dev.motet.testkit.Probe;
 import java.time.Duration;
 import java.util.List;
@@ -69,22 +67,6 @@ class ActorTest {
     }
 
     @Test
-    void aToldMessageArrivesWithItsSender() {
-        ActorRef echo = spawn(ECHO);
-        assertEquals(Code.OK, echo.tell(new Text("Straße 🎵"), probe.ref()));
-        Probe.Received received = probe.next();
-        assertEquals(new Text("Straße 🎵"), received.message());
-        assertEquals(echo, received.sender());
-    }
-
-    @Test
-    void anAskIsAnswered() throws Exception {
-        ActorRef echo = spawn(ECHO);
-        assertEquals(new Number(7), echo.ask(new Number(7), LONG).get(60, TimeUnit.SECONDS));
-        assertEquals(new Number(8), echo.ask(new Number(8), LONG, Number.class).get(60, TimeUnit.SECONDS));
-    }
-
-    @Test
     void anAnswerOfAnotherTypeIsNamed() {
         ActorRef echo = spawn(ECHO);
         MotetException told = failure(echo.ask(new Number(7), LONG, Text.class));
@@ -92,52 +74,6 @@ class ActorTest {
                 told.getMessage().contains("Number[value=7]")
                         && told.getMessage().contains("Text"),
                 told::getMessage);
-    }
-
-    @Test
-    void anAskThatIsNotAnsweredFailsAndNamesTargetAndType() {
-        ActorRef silent = spawn((context, message) -> {});
-        MotetException told = failure(silent.ask(new Number(7), Duration.ofMillis(20)));
-        assertInstanceOf(MotetException.Timeout.class, told);
-        assertTrue(told.getMessage().contains(silent.path().replaceAll("#.*", "")), told::getMessage);
-        assertTrue(told.getMessage().contains("test.Number"), told::getMessage);
-        assertInstanceOf(MotetException.Invalid.class, failure(silent.ask(new Number(7), Duration.ZERO)));
-    }
-
-    @Test
-    void aGracefulStopEndsWhenTheActorHasStopped() throws Exception {
-        ActorRef door = system.spawn(
-                Props.of(() -> new Actor() {
-                    @Override
-                    public void receive(Context context, Object message) {
-                        if (message.equals(new Number(2))) {
-                            context.stop();
-                        }
-                    }
-
-                    @Override
-                    public void postStop(Context context) {
-                        probe.ref().tell(new Text("end"));
-                    }
-                }),
-                "door");
-        MotetException told = failure(door.gracefulStop(Duration.ofMillis(20), new Number(1)));
-        assertInstanceOf(MotetException.Timeout.class, told);
-        assertTrue(told.getMessage().contains("/user/door had not stopped"), told::getMessage);
-        door.gracefulStop(LONG, new Number(2)).get(60, TimeUnit.SECONDS);
-        assertEquals(Code.STOPPED, door.tell(new Number(1)));
-        probe.expect(new Text("end"));
-        door.gracefulStop(LONG).get(60, TimeUnit.SECONDS); // There is no actor.
-        assertInstanceOf(
-                MotetException.Invalid.class, failure(system.ref("/user/*").gracefulStop(LONG)));
-    }
-
-    @Test
-    void anAnswerMayBeAFailure() {
-        ActorRef refusing = spawn((context, message) -> context.reply(new Failure("not today")));
-        MotetException told = failure(refusing.ask(new Number(7), LONG));
-        assertInstanceOf(MotetException.Failed.class, told);
-        assertTrue(told.getMessage().contains("not today"), told::getMessage);
     }
 
     @MessageType("test.Picky")
@@ -186,13 +122,18 @@ class ActorTest {
     }
 
     @Test
-    void whoAskedIsToldHowTheHandlerFailed() {
+    void theErrorsOfAnAskHaveTheirClasses() {
         ActorRef failing = spawn((context, message) -> {
             throw new IllegalStateException("Größe 7 is wrong");
         });
         MotetException told = failure(failing.ask(new Number(7), LONG));
         assertInstanceOf(MotetException.Failed.class, told);
         assertTrue(told.getMessage().contains("IllegalStateException: Größe 7 is wrong"), told::getMessage);
+        ActorRef refusing = spawn((context, message) -> context.reply(new Failure("not today")));
+        assertInstanceOf(MotetException.Failed.class, failure(refusing.ask(new Number(7), LONG)));
+        ActorRef silent = spawn((context, message) -> {});
+        assertInstanceOf(MotetException.Timeout.class, failure(silent.ask(new Number(7), Duration.ofMillis(20))));
+        assertInstanceOf(MotetException.Invalid.class, failure(silent.ask(new Number(7), Duration.ZERO)));
     }
 
     @Test
@@ -254,19 +195,6 @@ class ActorTest {
     }
 
     @Test
-    void anUnhandledMessageBecomesADeadLetter() {
-        system.events().subscribe(probe.ref(), "dead-letters");
-        ActorRef picky = spawn((context, message) -> context.unhandled());
-        picky.tell(new Text("what?"), probe.ref());
-        DeadLetter letter = probe.expect(DeadLetter.class);
-        assertEquals(Code.UNHANDLED, letter.cause());
-        assertEquals("test.Text", letter.type());
-        assertTrue(letter.target().startsWith(picky.path().replaceAll("#.*", "")), letter::target);
-        picky.tell(new GetRoutees(), probe.ref()); // Only routers understand it.
-        assertEquals("motet.GetRoutees", probe.expect(DeadLetter.class).type());
-    }
-
-    @Test
     void subscribeTakesClassesOfEngineEvents() {
         for (Class<?> base : List.of(ClusterEvent.class, RemotingEvent.class)) {
             system.events().subscribe(probe.ref(), base);
@@ -281,158 +209,6 @@ class ActorTest {
         system.events().unsubscribe(probe.ref(), DeadLetter.class);
         CodecTest.assertTells(
                 () -> system.events().subscribe(probe.ref(), Terminated.class), Code.INVALID, "motet.Terminated");
-    }
-
-    @Test
-    void anAnswerThatNobodyWaitsForIsADeadLetter() {
-        system.events().subscribe(probe.ref(), "dead-letters");
-        ActorRef twice = spawn((context, message) -> {
-            assertEquals(Code.OK, context.reply(message));
-            assertEquals(Code.OK, context.reply(message));
-        });
-        twice.tell(new Number(1)); // both replies find no receiver
-        assertEquals(new Number(2), twice.ask(new Number(2), LONG).join());
-        for (int i = 0; i < 3; i++) {
-            assertEquals(Code.STOPPED, probe.expect(DeadLetter.class).cause());
-        }
-    }
-
-    @Test
-    void bytesThatDoNotFitTheRecordAreADeadLetterAndNoFailure() {
-        system.events().subscribe(probe.ref(), "dead-letters");
-        ActorRef echo = spawn(ECHO);
-        echo.tell(new Message("test.Number", Map.of("value", "no number")), probe.ref());
-        assertEquals("test.Number", probe.expect(DeadLetter.class).type());
-        echo.tell(new Number(1), probe.ref());
-        probe.expect(new Number(1));
-    }
-
-    @Test
-    void theOrderOfASenderIsKeptAndOneMessageIsHandledAtATime() throws Exception {
-        AtomicBoolean busy = new AtomicBoolean();
-        AtomicInteger overlaps = new AtomicInteger();
-        int[] last = new int[4];
-        int each = 20_000;
-        ActorRef counter = spawn((context, message) -> {
-            if (!busy.compareAndSet(false, true)) {
-                overlaps.incrementAndGet();
-            }
-            int value = ((Number) message).value();
-            int sender = value % 4;
-            if (last[sender]++ != value / 4) {
-                overlaps.incrementAndGet();
-            }
-            busy.set(false);
-            if (last[0] + last[1] + last[2] + last[3] == 4 * each) {
-                probe.ref().tell(new Text("all"));
-            }
-        });
-        Thread[] threads = new Thread[4];
-        for (int sender = 0; sender < 4; sender++) {
-            int number = sender;
-            threads[sender] = new Thread(() -> {
-                for (int i = 0; i < each; i++) {
-                    counter.tell(new Number(i * 4 + number));
-                }
-            });
-            threads[sender].start();
-        }
-        for (Thread thread : threads) {
-            thread.join();
-        }
-        probe.expect(new Text("all"));
-        assertEquals(0, overlaps.get());
-    }
-
-    /** Ends an ask in the way that its message names. */
-    private static void replyAsAsked(Context context, Object message) {
-        switch (((Text) message).text()) {
-            case "reply" -> context.reply(message);
-            case "failure" -> context.reply(new Failure(Code.FAILED, "not today"));
-            case "throw" -> throw new IllegalStateException("not today");
-            case "unhandled" -> context.unhandled();
-            case "stop" -> context.stop();
-            default -> {}
-        }
-    }
-
-    private void expectEnds(ActorRef actor) {
-        Map<Object, List<Object>> ends = Map.of(
-                new Text("failure"), List.of(Code.FAILED, "not today"),
-                new Text("throw"), List.of(Code.FAILED, "IllegalStateException: not today"),
-                new Text("unhandled"), List.of(Code.UNHANDLED, "does not handle"),
-                new Message("test.Text", Map.of("text", List.of(1))), List.of(Code.TYPE_MISMATCH, "text"));
-        ends.forEach((question, end) -> {
-            MotetException told = failure(actor.ask(question, LONG));
-            assertEquals(end.get(0), told.code(), told::getMessage);
-            assertTrue(told.getMessage().contains((String) end.get(1)), told::getMessage);
-            assertEquals(new Text("reply"), actor.ask(new Text("reply"), LONG).join());
-        });
-        assertEquals(
-                Code.TIMEOUT,
-                failure(actor.ask(new Text("nothing"), Duration.ofMillis(20))).code());
-        assertEquals(Code.STOPPED, failure(actor.ask(new Text("stop"), LONG)).code());
-    }
-
-    @Test
-    void anAskOfTheSameSystemEndsWithItsReason() {
-        expectEnds(spawn(ActorTest::replyAsAsked));
-    }
-
-    @Test
-    void anAskOfAnotherSystemEndsWithItsReason() {
-        Config remote = new Config().set("log.level", "off");
-        try (ActorSystem here = ActorSystem.start(remote).register(Text.class);
-                ActorSystem there = ActorSystem.start(remote).register(Text.class)) {
-            expectEnds(here.ref(
-                    there.spawn(Props.of(() -> ActorTest::replyAsAsked)).path()));
-        }
-    }
-
-    @Test
-    void anActorThatWaitsForItselfIsRefused() {
-        ActorRef actor = spawn((context, message) ->
-                context.reply(context.self().ask(message, LONG).join()));
-        MotetException told = failure(actor.ask(new Text("self"), LONG));
-        assertTrue(
-                told.code() == Code.INVALID_STATE && told.getMessage().contains("waits for its own answer"),
-                told::getMessage);
-    }
-
-    @Test
-    void anAnswerAfterItsAskWasCancelledIsADeadLetter() {
-        system.events().subscribe(probe.ref(), "dead-letters");
-        CountDownLatch cancelled = new CountDownLatch(1);
-        ActorRef slow = spawn((context, message) -> {
-            probe.ref().tell(message);
-            assertTrue(cancelled.await(60, TimeUnit.SECONDS));
-            context.reply(message);
-        });
-        CompletableFuture<Object> reply = slow.ask(new Text("late"), LONG);
-        probe.expect(new Text("late"));
-        reply.cancel(false);
-        cancelled.countDown();
-        DeadLetter letter = probe.expect(DeadLetter.class);
-        assertEquals(List.of("test.Text", Code.STOPPED), List.of(letter.type(), letter.cause()));
-    }
-
-    @Test
-    void aForwardedMessageKeepsItsSender() {
-        ActorRef echo = spawn(ECHO);
-        ActorRef forwarder = spawn((context, message) -> context.forward(echo));
-        forwarder.tell(new Text("on"), probe.ref());
-        Probe.Received received = probe.next();
-        assertEquals(new Text("on"), received.message());
-        assertEquals(echo, received.sender());
-    }
-
-    @Test
-    void insideAHandlerTheActorIsTheSender() {
-        ActorRef teller = spawn((context, message) -> probe.ref().tell(message));
-        teller.tell(new Text("x"));
-        assertEquals(teller, probe.next().sender());
-        probe.ref().tell(new Text("from outside"));
-        assertNull(probe.next().sender());
     }
 
     @Test
@@ -606,8 +382,8 @@ class ActorTest {
     @Test
     void referencesByPathAndPattern() {
         ActorRef named = system.spawn(Props.of(() -> ECHO), "by-name");
-        system.ref("/user/by-name").tell(new Text("path"), probe.ref());
-        probe.expect(new Text("path"));
+        system.ref("/user/by-name").tell(new Text("Straße 🎵"), probe.ref());
+        probe.expect(new Text("Straße 🎵"));
         system.ref("/user/by-n*").tell(new Text("pattern"), probe.ref());
         probe.expect(new Text("pattern"));
         assertEquals(named, system.ref(named.path()));
