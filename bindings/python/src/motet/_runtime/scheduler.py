@@ -22,17 +22,15 @@ from motet._runtime.simulated import SimulatedLoop
 if TYPE_CHECKING:
     from motet._runtime.node import Node
 
-#: For how many nanoseconds actors that keep each other busy run in one turn of the event loop: beside other tasks,
-#: alone, and in a loop that does not show its ready callbacks.
-_SHARED_RUN = 20_000
-_LONE_RUN = 640_000
-_BLIND_RUN = 100_000
+#: For how many nanoseconds actors that keep each other busy run in one turn of the event loop. That is several times
+#: what a turn costs, and other tasks hardly notice it.
+_RUN_TIME = 100_000
 
 
 class Scheduler(_native.SchedulerBase):
     """One call of the event loop runs the ready actors, for at most some milliseconds."""
 
-    __slots__ = ("waiting", "meter", "_no_variables", "_run_time")
+    __slots__ = ("waiting", "meter", "_no_variables")
 
     def __init__(self, node: Node) -> None:
         self.node = node
@@ -53,7 +51,6 @@ class Scheduler(_native.SchedulerBase):
         self.waiting: dict[object, tuple[asyncio.Task[None], HandlerScope, Context]] = {}
         self.meter = self.open_meter()
         self._no_variables = contextvars.Context()
-        self._run_time = _SHARED_RUN
 
     def fields_of(self, cls: type) -> list[Any] | None:
         fields = self.node.codec.field_shapes(cls)
@@ -78,7 +75,7 @@ class Scheduler(_native.SchedulerBase):
         if isinstance(loop, SimulatedLoop) and ready:
             ready.insert(0, ready.pop(loop.random.randrange(len(ready))))
         try:
-            self.run_ready(self._next_run_time())
+            self.run_ready(_RUN_TIME)
         finally:
             self._schedule_rest()
 
@@ -91,7 +88,7 @@ class Scheduler(_native.SchedulerBase):
             poll()
             return
         was_scheduled, self.scheduled = self.scheduled, True
-        end = monotonic_ns() + self._next_run_time()
+        end = monotonic_ns() + _RUN_TIME
         try:
             while poll() and (left := end - monotonic_ns()) > 0:
                 if self.ready:
@@ -99,12 +96,6 @@ class Scheduler(_native.SchedulerBase):
         finally:
             if not was_scheduled:
                 self._schedule_rest()
-
-    def _next_run_time(self) -> int:
-        others = getattr(self.node.loop, "_ready", None)
-        # A task that waits for a socket is not ready in each turn, so the time grows step by step.
-        self._run_time = _BLIND_RUN if others is None else _SHARED_RUN if others else min(2 * self._run_time, _LONE_RUN)
-        return self._run_time
 
     def _schedule_rest(self) -> None:
         self.scheduled = False  # before the last check, because another thread can add an actor in between
