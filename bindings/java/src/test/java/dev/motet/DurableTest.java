@@ -261,7 +261,7 @@ class DurableTest {
             assertTrue(failureOf(begin(context -> context.save(new Message("test.Holder", counter))))
                     .contains("reference"));
             run(context -> context.remind(
-                    "a", new Note(""), Schedule.cron("0 0 1 1 *", ZoneOffset.UTC))); // An offset is no error.
+                    "a", new Note(""), Schedule.cron("0 0 1 1 *", ZoneOffset.UTC))); // An offset is accepted.
             assertTells(() -> kit.storeFaults(2), Code.INVALID);
             counter = system.spawn(counter().with("durable", "off"));
             run(context -> assertTells(() -> context.state(Total.class), Code.INVALID_STATE, "durable"));
