@@ -87,11 +87,13 @@ Envelope *receive_builtin(Cell &cell, Envelope *message) {
     return nullptr;
 }
 
+// Terminated waits too, because an earlier direct message can end the watch, and only the engine can then drop it for
+// good.
 bool wait_for_direct_messages(Cell &cell, Envelope *message) {
     const TypeId type = message->type();
     Checkout *checkout = cell.polled() && cell.polled()->has_direct() ? cell.polled()->checkout() : nullptr;
     const bool is_for_engine = controls_actor(type) || type == types::timer_tick || type == types::identify ||
-                               type == types::flush || type == types::catch_up_mark;
+                               type == types::flush || type == types::catch_up_mark || type == types::terminated;
     if (!checkout || !is_for_engine || message->arrival() == 0) {
         return false;
     }
