@@ -109,8 +109,11 @@ func Partitions(props Props, count int, options PartitionOptions) Props {
 // DurableOptions are the options of Durable. A field with the zero value leaves its property unchanged.
 type DurableOptions struct {
 	// Version: the version of its state. It refuses a state that was saved with a higher one. Raise it with each new
-	// field that an older program must not erase. Accepted: 0 to 1000000. Default: 0.
+	// field, so that a rolling update moves no state back to an older program. Accepted: 0 to 1000000. Default: 0.
 	Version int
+	// RetiredFields: fields of stored states that a save may erase, such as bonus or address.fax. A save that would
+	// erase any other field is refused.
+	RetiredFields []string
 	// Attempts: how often the handler of a post or reminder may fail, before that message is parked. Accepted: 1 to
 	// 1000000. Default: 20.
 	Attempts int
@@ -123,6 +126,7 @@ type DurableOptions struct {
 func Durable(props Props, options DurableOptions) Props {
 	return props.with(property.Set{"durable": "on"}.
 		Put("durable.version", options.Version).
+		Put("durable.retired-fields", options.RetiredFields).
 		Put("durable.attempts", options.Attempts).
 		Put("durable.remember-ids", options.RememberIds))
 }

@@ -132,6 +132,33 @@ static void unreadable(const world_t *world) {
     run_in_new(world, "3", read_and_delete, NULL);
 }
 
+static void save_with_a(const world_t *world, const motet_ref_t *self) {
+    CHECK_OK(motet_step_save(self, NOW, world->word,
+                             TEXT("\x81\xa1"
+                                  "a\x01")));
+}
+
+static void save_with_b(const world_t *world, const motet_ref_t *self) {
+    CHECK_ERROR(MOTET_E_TYPE_MISMATCH, "erase \"a\"",
+                motet_step_save(self, NOW, world->word,
+                                TEXT("\x81\xa1"
+                                     "b\x01")));
+}
+
+static void delete_and_save(const world_t *world, const motet_ref_t *self) {
+    CHECK_OK(motet_step_delete_state(self, NOW));
+    CHECK_OK(motet_step_save(self, NOW, world->word, TEXT("\x80")));
+}
+
+static void renamed(const world_t *world) {
+    run_in_new(world, "1", save_with_a, NULL);
+    run_in_new(world, "2", save_with_b, "retired-fields");
+    run_in_new(world, "1", save_with_a, NULL);
+    run_in_new(world, "1", delete_and_save, NULL);
+}
+
+static void field_without_a_schema_is_not_erased(void) { in_kit(renamed, NULL); }
+
 static void unreadable_state_is_not_overwritten(void) { in_kit(unreadable, NULL); }
 
 static void post_and_remind(const world_t *world, const motet_ref_t *self) {
@@ -419,6 +446,7 @@ int main(int argc, char **argv) {
     static const test_t tests[] = {
         TEST(state_outlives_its_actor),
         TEST(unreadable_state_is_not_overwritten),
+        TEST(field_without_a_schema_is_not_erased),
         TEST(stored_messages_count_once_in_order),
         TEST(aborted_step_has_no_effect),
         TEST(bad_input_changes_nothing),

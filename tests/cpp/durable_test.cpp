@@ -39,21 +39,23 @@ class CppDurable : public testing::Test {
     // For a Ping it runs the script. For a Text it saves, asks the probe, and then runs the script.
     motet::Props props() {
         return motet::durable(motet::actor(
-            [](Context &context, const Add &add) {
-                const Number total{context.state<Number>().value_or(Number{}).number + add.amount};
-                context.save(total);
-                context.reply(total);
-            },
-            [this](Context &context, const Ping &) {
-                script(context);
-                context.reply(Ping{});
-            },
-            [this](Context &context, const Text &text) -> motet::Task<> {
-                context.save(Number{100});
-                co_await context.ask<Ping>(probe->ref(), text, patience);
-                script(context);
-                context.reply(Ping{});
-            }));
+                                  [](Context &context, const Add &add) {
+                                      const Number total{context.state<Number>().value_or(Number{}).number +
+                                                         add.amount};
+                                      context.save(total);
+                                      context.reply(total);
+                                  },
+                                  [this](Context &context, const Ping &) {
+                                      script(context);
+                                      context.reply(Ping{});
+                                  },
+                                  [this](Context &context, const Text &text) -> motet::Task<> {
+                                      context.save(Number{100});
+                                      co_await context.ask<Ping>(probe->ref(), text, patience);
+                                      script(context);
+                                      context.reply(Ping{});
+                                  }),
+                              {.retired_fields = {"x"}});
     }
 
     void start() {
@@ -215,6 +217,11 @@ TEST_F(CppDurable, StateFollowsTheRulesOfMessages) {
                   context.save(Sum{6, 1});
               }));
     EXPECT_PRED2(contains, error_of([&] { add(1); }), "it is not a test.Number");
+}
+
+TEST_F(CppDurable, SaveDoesNotEraseAnUnknownField) {
+    leave_state("test.Number", "82a66e756d62657205a179c3");  // {"number": 5, "y": true}
+    EXPECT_PRED2(contains, error_of([&] { add(1); }), "erase \"y\"");
 }
 
 TEST_F(CppDurable, FailedPostComesAgainWithItsId) {

@@ -39,7 +39,7 @@ func init() {
 }
 
 // counter ignores errors, because they must fail its step anyway.
-func counter(run handler) motet.Props {
+func counter(run handler, retired ...string) motet.Props {
 	return motet.Durable(motet.Func(func(ctx *motet.Context, message any) error {
 		added, ok := message.(add)
 		if !ok {
@@ -54,7 +54,7 @@ func counter(run handler) motet.Props {
 			_ = ctx.Post(all, add{Amount: added.Amount, Key: added.Then})
 		}
 		return ctx.Reply(state)
-	}), motet.DurableOptions{})
+	}), motet.DurableOptions{RetiredFields: retired})
 }
 
 func entities() motet.Props {
@@ -266,12 +266,16 @@ func TestOldStateIsReadAndDeleted(t *testing.T) {
 	durably(t, "former names", 1, func(f *fixture) {
 		f.start(saves(motet.Message{Type: "durable.Sum", Value: map[string]any{"cents": 5, "gone": 1}}))
 		f.must(f.ask(custom{}))
+		f.start(counter(nil))
+		if err := f.ask(add{Amount: 1}); err == nil || !strings.Contains(err.Error(), `erase "gone"`) {
+			f.Error(err)
+		}
 		f.start(counter(func(ctx *motet.Context) error {
 			before, _ := motet.State[*total](ctx)
 			_ = ctx.DeleteState()
 			after, _ := motet.State[*total](ctx)
 			return ctx.Reply(remark{fmt.Sprint(before.Amount, after)})
-		}))
+		}, "gone"))
 		f.expect(add{Amount: 1}, 6)
 		f.probe.Tell(f.ref, custom{})
 		f.probe.ExpectMessage(remark{"6 <nil>"})

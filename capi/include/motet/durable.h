@@ -59,7 +59,10 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_reject_state(cons
 
 /* Replaces the state. It copies the payload, and returns at once.
  *
- * Errors: TYPE_MISMATCH if the stored state cannot be read, or has another type and was never read. Since 0.1.
+ * Errors: TYPE_MISMATCH if the stored state cannot be read, has another type and was never read, or has a field that
+ * the save would erase and that is not in the property durable.retired-fields. Such a field is one that the declared
+ * schema lacks (motet/contract.h). Without a schema, it is a key of the outermost map that the new payload lacks. Since
+ * 0.1.
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_save(const motet_ref_t *actor, int64_t step,
                                                                     motet_type_t type,

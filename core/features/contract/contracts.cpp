@@ -1,5 +1,7 @@
 #include "core/features/contract/contracts.h"
 
+#include <algorithm>
+
 #include "core/features/contract/payload_check.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/context.h"
@@ -129,6 +131,19 @@ Status Contracts::check(std::string_view type, Bytes payload) const {
     const std::lock_guard lock(mutex_);
     const contract::Schema *schema = type.find('+') == std::string_view::npos ? exchange_.own().find(type) : nullptr;
     return schema ? contract::check_payload(*schema, payload) : Status();
+}
+
+const contract::Schema *Contracts::reader_of(std::string_view type) const {
+    const std::lock_guard lock(mutex_);
+    if (const contract::Schema *schema = exchange_.own().find(type)) {
+        return schema;
+    }
+    for (const std::shared_ptr<const contract::Schema> &schema : exchange_.own().schemas()) {
+        if (std::binary_search(schema->was.begin(), schema->was.end(), type)) {
+            return schema.get();
+        }
+    }
+    return nullptr;
 }
 
 Status Contracts::declare(std::string_view schema) {

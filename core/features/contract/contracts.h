@@ -39,6 +39,10 @@ class Contracts final : public Extension {
     // Checks a payload, if its type is declared and is MessagePack. Errors: TYPE_MISMATCH.
     Status check(std::string_view type, Bytes payload) const;
 
+    // Returns the schema that reads a type by its present or a former name; nullptr if none is declared. It stays valid
+    // as long as this object.
+    const contract::Schema *reader_of(std::string_view type) const;
+
     // See ClusterHooks::vet.
     void vet(const Member &joiner, std::function<void(Status)> answer);
 

@@ -6,6 +6,7 @@
 #include <set>
 #include <span>
 #include <string_view>
+#include <utility>
 
 #include <msgpack.hpp>
 
@@ -409,7 +410,115 @@ class PayloadChecker {
     const Schema &schema_;
 };
 
+class SkippedFieldFinder {
+  public:
+    SkippedFieldFinder(const Schema *schema, bool with_nil) : schema_(schema), with_nil_(with_nil) {}
+
+    SkippedFields find(const Value &root) && {
+        if (schema_) {
+            visit(schema_->type, root);
+        } else {
+            visit_fields({}, root);
+        }
+        return std::move(found_);
+    }
+
+  private:
+    void visit(const Type &type, const Value &value) {
+        if (type.kind == Kind::optional) {
+            visit(type.parts[0], value);
+        } else if (type.kind == Kind::either) {
+            if (const Type *alternative = alternative_for(type, encoding_in(value))) {
+                visit(*alternative, value);
+            }
+        } else if (type.kind == Kind::record) {
+            visit_record(type.record, value);
+        } else if (type.kind == Kind::tagged_union) {
+            const Value *tag = find_entry(value, "$type");
+            if (const std::optional<size_t> member = tag ? visit_member(type, text_in(*tag)) : std::nullopt) {
+                visit_record(type.parts[*member].record, value);
+            }
+        } else if (type.fallback && !value.is_nil()) {
+            visit_member(type, value.type == form::STR ? std::string(text_in(value)) : shown(value));
+        } else if (type.kind == Kind::map) {
+            for (const msgpack::object_kv &entry : entries_in(value)) {
+                visit(type.parts[0], entry.key);
+                visit(type.parts[1], entry.val);
+            }
+        } else if (value.type == form::ARRAY && !type.parts.empty()) {
+            const std::span<const Value> items = items_in(value);
+            for (size_t index = 0; index < items.size(); ++index) {
+                visit(type.parts[std::min(index, type.parts.size() - 1)], items[index]);  // only a tuple has several
+            }
+        }
+    }
+
+    std::optional<size_t> visit_member(const Type &type, std::string_view name) {
+        const std::optional<size_t> member = find_member(type, name);
+        if (!member && type.fallback) {
+            add(name);
+        }
+        return member;
+    }
+
+    void visit_record(size_t record, const Value &map) {
+        const auto [outermost, is_first] = places_.try_emplace(record, place_);
+        std::string own = is_first ? "" : std::exchange(place_, outermost->second);
+        visit_fields(schema_->records[record].fields, map);
+        if (is_first) {
+            places_.erase(outermost);
+        } else {
+            place_ = std::move(own);
+        }
+    }
+
+    void visit_fields(std::span<const Field> fields, const Value &map) {
+        for (const msgpack::object_kv &entry : entries_in(map)) {
+            const std::string key = folded(text_in(entry.key));
+            const auto field = std::find_if(fields.begin(), fields.end(), [&key](const Field &each) {
+                return each.key == key || std::binary_search(each.was.begin(), each.was.end(), key);
+            });
+            const auto has_present_name = [&field](const msgpack::object_kv &other) {
+                return equal_folded(text_in(other.key), field->key);
+            };
+            if (field != fields.end() &&
+                (field->key == key || std::ranges::none_of(entries_in(map), has_present_name))) {
+                const size_t size = place_.size();
+                place_.append(field->name) += '.';
+                visit(field->type, entry.val);
+                place_.resize(size);
+            } else if (!key.empty() && key != "$type" && (with_nil_ || !entry.val.is_nil())) {
+                add(text_in(entry.key));
+            }
+        }
+    }
+
+    void add(std::string_view name) {
+        const std::string whole = place_ + std::string(name);
+        found_.try_emplace(folded(whole), whole);
+    }
+
+    const Schema *const schema_;
+    const bool with_nil_;
+    std::string place_;                     // the fields around the present value, each with a dot after it
+    std::map<size_t, std::string> places_;  // of the records around it
+    SkippedFields found_;
+};
+
+// REQUIRES: check_value() accepts the payload. Then its depth is limited, and each length that it claims is true.
+msgpack::object_handle unpack_checked(Bytes payload) {
+    return msgpack::unpack(reinterpret_cast<const char *>(payload.data()), payload.size(),
+                           [](form::object_type, size_t, void *) { return true; });  // copies no text
+}
+
 }  // namespace
+
+SkippedFields skipped_fields(const Schema *schema, Bytes payload, bool with_nil) {
+    if (payload.empty() || !check_value(payload).ok()) {
+        return {};
+    }
+    return SkippedFieldFinder(schema, with_nil).find(unpack_checked(payload).get());
+}
 
 Status check_payload(const Schema &schema, Bytes payload) {
     if (schema.type.kind == Kind::opaque) {
@@ -417,12 +526,10 @@ Status check_payload(const Schema &schema, Bytes payload) {
     }
     msgpack::object_handle root;
     if (!payload.empty()) {
-        // After this check, the depth is limited, and each length that the payload claims is true.
         if (const Status valid = check_value(payload); !valid.ok()) {
             return Status(Code::TYPE_MISMATCH, schema.name + ": " + printable(valid.message()));
         }
-        root = msgpack::unpack(reinterpret_cast<const char *>(payload.data()), payload.size(),
-                               [](form::object_type, size_t, void *) { return true; });  // copies no text
+        root = unpack_checked(payload);
     }
     try {
         if (const PayloadChecker checker(schema); root->is_nil() && schema.type.kind == Kind::record) {

@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "core/base/clock.h"
 #include "core/base/status.h"
@@ -21,6 +22,7 @@ class WriterQueue;
 struct Durability {
     bool is_on = false;
     int32_t version = 0;
+    std::vector<std::string> retired_fields;
     int32_t attempts = 20;
     Nanos remember_ids = 168 * 3600 * kSecond;
 

@@ -5,6 +5,7 @@
 #include "core/base/patience.h"
 #include "core/base/text.h"
 #include "core/features/contract/contracts.h"
+#include "core/features/durable/erased_fields.h"
 #include "core/features/durable/schedule.h"
 #include "core/features/durable/stored_message.h"
 #include "core/local/actor/ask/call.h"
@@ -13,10 +14,14 @@
 
 namespace motet::durable {
 
+static std::string describe_state(const store::ActorId &id, const store::State &state) {
+    return "the stored " + printable(state.type) + " of " + id.path +
+           (id.key.empty() ? "" : " with the key " + excerpt(id.key));
+}
+
 static Status unreadable_state(const store::ActorId &id, const store::State &state, std::string_view reason) {
-    return {Code::TYPE_MISMATCH, "the stored " + printable(state.type) + " of " + id.path +
-                                     (id.key.empty() ? "" : " with the key " + excerpt(id.key)) +
-                                     " cannot be read, and stays as it is: " + std::string(reason)};
+    return {Code::TYPE_MISMATCH,
+            describe_state(id, state) + " cannot be read, and stays as it is: " + std::string(reason)};
 }
 
 static Status step_has_ended(const store::ActorId &id) {
@@ -84,7 +89,26 @@ Status StepRef::reject_state(std::string_view reason) const {
 
 // A program must not overwrite a state that it cannot understand, such as one that a newer version has written. A
 // handler that reads the state finds that out and rejects it. If no handler has read it, the engine checks it here
-// against the contract of its type.
+// against the contract of its type. But readers skip unknown fields without an error, so the engine always looks for
+// those. A deletion needs no such check, because it is meant to erase all fields.
+Status StepRef::check_replacement(const store::State &loaded, bool was_read, const store::State *next) const {
+    const Contracts &contracts = Contracts::of(system());
+    if (!was_read) {
+        const Status fits = next && next->type != loaded.type
+                                ? Status(Code::TYPE_MISMATCH, "read it before a " + next->type + " replaces it")
+                                : contracts.check(loaded.type, view_of(loaded.data));
+        if (!fits.ok()) {
+            return unreadable_state(actor_.id, loaded, fits.message());
+        }
+    }
+    const std::string loss = next ? describe_erased_fields(contracts.reader_of(loaded.type), loaded, *next,
+                                                           actor_.partition->layout->settings.retired_fields)
+                                  : "";
+    return loss.empty() ? Status()
+                        : Status(Code::TYPE_MISMATCH, describe_state(actor_.id, loaded) + " stays as it is: " + loss);
+}
+
+// Only the state from the store is checked. This program has written all later ones, so they cost nothing.
 Status StepRef::save(std::optional<TypeId> type, Bytes payload) const {
     std::shared_ptr<const store::State> next;
     if (type) {
@@ -98,20 +122,20 @@ Status StepRef::save(std::optional<TypeId> type, Bytes payload) const {
                                                                std::move(row.value().data)});
     }
     std::unique_lock lock(actor_.mutex_);
-    const std::shared_ptr<const store::State> unread =
-        actor_.is_checked_ || actor_.was_read_ || !actor_.history_.is_current(number_) ? nullptr : actor_.state_;
-    if (unread) {  // no reader has had the chance to reject it
-        lock.unlock();
-        const Status fits = next && next->type != unread->type
-                                ? Status(Code::TYPE_MISMATCH, "read it before a " + next->type + " replaces it")
-                                : Contracts::of(system()).check(unread->type, view_of(unread->data));
-        if (!fits.ok()) {
-            return unreadable_state(actor_.id, *unread, fits.message());
-        }
-        lock.lock();
-    }
     if (Status readable = check_readable(); !readable.ok()) {
         return readable;
+    }
+    if (actor_.state_ && !actor_.is_checked_ && (actor_.open_.empty() || !actor_.open_.front().step->save)) {
+        const std::shared_ptr<const store::State> loaded = actor_.state_;
+        const bool was_read = actor_.was_read_;
+        lock.unlock();
+        if (Status replaces = check_replacement(*loaded, was_read, next.get()); !replaces.ok()) {
+            return replaces;
+        }
+        lock.lock();
+        if (Status readable = check_readable(); !readable.ok()) {  // another thread can have rejected it meanwhile
+            return readable;
+        }
     }
     const auto earlier = actor_.open_.empty() ? nullptr : actor_.open_.front().step->save.value_or(nullptr);
     Result<Step *> step = writable(payload.size() - std::min(payload.size(), earlier ? earlier->data.size() : 0));

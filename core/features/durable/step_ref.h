@@ -45,6 +45,7 @@ class StepRef {
   private:
     Result<Step *> writable(size_t more) const MOTET_REQUIRES(actor_.mutex_);
     Status check_readable() const MOTET_REQUIRES(actor_.mutex_);
+    Status check_replacement(const store::State &loaded, bool was_read, const store::State *next) const;
     Status change_reminder(std::string_view name, store::Reminder change) const;
 
     DurableActor &actor_;

@@ -247,8 +247,8 @@ class Context {
         return detail::is_state_type<T>(motet_context_system(context_), type);
     }
 
-    // Replaces the state. Does not wait. Throws Code::type_mismatch if the stored state cannot be read, or has another
-    // type and was never read.
+    // Replaces the state. Does not wait. Throws Code::type_mismatch if the stored state cannot be read, has another
+    // type and was never read, or has a field that its struct lacks and that is not in DurableOptions::retired_fields.
     template <Sendable T> void save(const T &value) {
         add_to_step(value, [&](motet_type_t type, Bytes bytes) {
             return motet_step_save(motet_context_self(context_), MOTET_STEP_CURRENT, type, bytes.data(), bytes.size());

@@ -88,9 +88,12 @@ template <std::derived_from<Props> P>
 
 // The options of durable(). An empty one leaves its property unchanged.
 struct DurableOptions {
-    // The version of its state. It refuses a state that was saved with a higher one. Raise it with each new field that
-    // an older program must not erase. Accepted: 0 to 1000000. Default: 0.
+    // The version of its state. It refuses a state that was saved with a higher one. Raise it with each new field, so
+    // that a rolling update moves no state back to an older program. Accepted: 0 to 1000000. Default: 0.
     std::optional<int> version = {};
+    // Fields of stored states that a save may erase, such as bonus or address.fax. A save that would erase any other
+    // field is refused.
+    std::vector<std::string> retired_fields = {};
     // How often the handler of a post or reminder may fail, before that message is parked. Accepted: 1 to 1000000.
     // Default: 20.
     std::optional<int> attempts = {};
@@ -104,6 +107,7 @@ template <std::derived_from<Props> P>
 [[nodiscard]] P durable(P props, const DurableOptions &options = {}) {
     props.set("durable", "on");
     detail::set_if_given(props, "durable.version", options.version);
+    detail::set_if_given(props, "durable.retired-fields", options.retired_fields);
     detail::set_if_given(props, "durable.attempts", options.attempts);
     detail::set_if_given(props, "durable.remember-ids", options.remember_ids);
     return props;

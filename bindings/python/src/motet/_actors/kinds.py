@@ -65,6 +65,7 @@ def durable(
     actor: type[Actor[P]] | Handler[P] | Props[P] | None,
     *,
     version: int | None = None,
+    retired_fields: Iterable[str] | None = None,
     attempts: int | None = None,
     remember_ids: float | timedelta | None = None,
 ) -> Props[P]:
@@ -73,8 +74,10 @@ def durable(
     It can be an entity, a singleton, or a plain actor with a name (docs/durable-actors.md).
 
     actor: its class, function or props. None: this node only sends messages.
-    version: the version of its state. It refuses a state that was saved with a higher one. Raise it with each new field
-        that an older program must not erase. Accepted: 0 to 1000000. Default: 0.
+    version: the version of its state. It refuses a state that was saved with a higher one. Raise it with each new
+        field, so that a rolling update moves no state back to an older program. Accepted: 0 to 1000000. Default: 0.
+    retired_fields: fields of stored states that a save may erase, such as bonus or address.fax. A save that would erase
+        any other field is refused.
     attempts: how often the handler of a post or reminder may fail, before that message is parked. Accepted: 1 to
         1000000. Default: 20.
     remember_ids: the least time for which the idempotency key of a post is remembered. Default: 168h. A number means
@@ -83,6 +86,7 @@ def durable(
     properties = {
         "durable": True,
         "durable.version": version,
+        "durable.retired-fields": _properties.items(retired_fields),
         "durable.attempts": attempts,
         "durable.remember-ids": _properties.duration(remember_ids),
     }

@@ -23,10 +23,19 @@ public final class Durable {
 
     /**
      * Sets durable.version: the version of its state. It refuses a state that was saved with a higher one. Raise it
-     * with each new field that an older program must not erase. Accepted: 0 to 1000000. Default: 0.
+     * with each new field, so that a rolling update moves no state back to an older program. Accepted: 0 to 1000000.
+     * Default: 0.
      */
     public Durable version(int version) {
         return new Durable(PropertyText.added(settings, "durable.version", version));
+    }
+
+    /**
+     * Sets durable.retired-fields: fields of stored states that a save may erase, such as bonus or address.fax. A save
+     * that would erase any other field is refused.
+     */
+    public Durable retiredFields(String... retiredFields) {
+        return new Durable(PropertyText.added(settings, "durable.retired-fields", retiredFields));
     }
 
     /**

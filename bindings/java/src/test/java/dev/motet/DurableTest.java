@@ -70,7 +70,7 @@ class DurableTest {
                         script.run(context);
                     }
                 }),
-                Durable.of());
+                Durable.of().retiredFields("retired"));
     }
 
     private static Config config() {
@@ -238,12 +238,15 @@ class DurableTest {
     @Test
     void aStateFollowsTheRulesOfMessages() throws Exception {
         inKit(() -> {
-            run(context -> context.save(new Message("test.OldSum", Map.of("cents", 5, "unknown", true))));
+            run(context -> context.save(new Message("test.OldSum", Map.of("cents", 5, "retired", true))));
             crashAndStart();
             run(context -> {
                 assertEquals(Optional.of(new Sum(5, 3)), context.state(Sum.class));
                 context.save(new Sum(6, 1));
             });
+            run(context -> context.save(new Message("test.Sum", Map.of("amount", 5, "unknown", true))));
+            crashAndStart();
+            assertTrue(failureOf(begin(context -> context.save(new Sum(6, 1)))).contains("erase \"unknown\""));
         });
     }
 
