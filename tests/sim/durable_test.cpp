@@ -372,6 +372,22 @@ TEST(Durable, NewerStateIsNeverOverwritten) {
     EXPECT_EQ(notes.get("a"), "1");
 }
 
+// In the middle of the update, a node that had the new program starts with the old one again.
+TEST(Durable, RollingUpdateThatRaisesTheVersionFailsNoAsk) {
+    Notes notes(
+        1, 4, [](Turn &turn) { return turn.step().state().ok() ? std::nullopt : std::optional(Code::TYPE_MISMATCH); });
+    std::string expected;
+    for (const auto &[node, version] : {std::pair(2, "1"), {3, "1"}, {2, "0"}, {4, "1"}, {2, "1"}}) {
+        notes.properties["durable.version"] = version;
+        notes.restart(static_cast<uint8_t>(node));
+        notes.run_for(40 * kSecond);
+        expected += "x";
+        for (int key = 0; key < 20; ++key) {
+            ASSERT_EQ(notes.add(std::to_string(key), "x"), expected);
+        }
+    }
+}
+
 TEST(Durable, MissedRemindersComeOnce) {
     Notes notes(1, 1, [](Turn &turn) {
         if (turn.text == "start") {  // this must not postpone it

@@ -1,6 +1,7 @@
 #include "core/features/partition/allocation.h"
 
 #include <algorithm>
+#include <map>
 
 #include "core/base/hash.h"
 
@@ -30,19 +31,17 @@ void Allocation::follow(const State &state) {
             others_.push_back(member->node);
         }
         if (!of_singleton_ && fits && is_candidate(*member)) {
-            candidates.push_back(
-                {member->node, Share::of(*member, family_.empty() ? participation_.path : family_[0])});
+            candidates.push_back({member->node, Share::of(*member, family_.empty() ? participation_.path : family_[0]),
+                                  release_of(*member)});
         }
     }
-    const auto has_store = [this](const Member &member) { return is_candidate(member); };
-    if (const Member *one =
-            of_singleton_ && fits ? participation_.oldest_candidate(state, role_, has_store) : nullptr) {
-        candidates.push_back({one->node, Share()});
+    if (const Member *one = of_singleton_ && fits ? choose_for_singleton(state) : nullptr) {
+        candidates.push_back({one->node, Share(), VersionRecord()});
     }
     if (candidates != candidates_) {
         const Owners before = owners();
         candidates_ = std::move(candidates);
-        distribute();
+        distribute(state.self());
         std::string moves = of_singleton_ ? "" : describe_moves(before, owners(), state.self());
         if (!moves.empty() && moves_.size() < kMaxMoves) {
             moves_.push_back(std::move(moves));
@@ -66,27 +65,89 @@ bool Allocation::is_candidate(const Member &member) const {
     return meets(own_) && std::all_of(family_layouts_.begin(), family_layouts_.end(), meets);
 }
 
-// A partition that candidates prefer goes to the one with the highest score. If all weights are 0, they count as equal,
-// because every partition needs an owner.
-void Allocation::distribute() {
-    owners_.clear();
-    if (candidates_.empty()) {
-        return;
+// The paths of a family must keep the same owners, so a higher version of any of them counts for all.
+VersionRecord Allocation::release_of(const Member &member) const {
+    VersionRecord all = family_.empty() ? VersionRecord::of(member, participation_.path) : VersionRecord();
+    for (const uint32_t path : family_) {
+        const VersionRecord one = VersionRecord::of(member, path);
+        all = {all.version + one.version, std::max(all.reach, one.reach)};
     }
+    return all;
+}
+
+// Returns the oldest candidate, but none with a lower version than the singleton has already had.
+const Member *Allocation::choose_for_singleton(const State &state) {
+    uint32_t least = 0;
+    for (const MemberRef &member : state.members()) {
+        if (const VersionRecord release = release_of(*member); release.reach > 0 && is_candidate(*member)) {
+            least = std::max(least, release.version);
+        }
+    }
+    const Member *one = participation_.oldest_candidate(state, role_, [&](const Member &member) {
+        return is_candidate(member) && release_of(member).version >= least;
+    });
+    const Member *own = state.own();
+    const bool is_reached = one && own && is_candidate(*own) && release_of(*one).version >= release_of(*own).version;
+    reach_ = is_reached ? VersionRecord::kAll : 0;
+    return one;
+}
+
+// The highest version has the partitions with the lowest numbers, in proportion to the weight of its members, and so
+// on downward. In a rolling update that range only grows, so no partition returns to an older program, and no member
+// has more than its part. The range would shrink if a new member crashed or an old one joined. So it is at least as
+// large as any member with that version has seen it.
+void Allocation::distribute(uint64_t self) {
     const bool has_weights =
         std::any_of(candidates_.begin(), candidates_.end(), [](const Candidate &one) { return one.share.weight > 0; });
+    const auto weight_of = [&](size_t node) {
+        return has_weights ? static_cast<uint64_t>(candidates_[node].share.weight) : 1;
+    };
+    std::map<uint32_t, std::vector<size_t>, std::greater<>> groups;  // of candidates, by their version
+    uint64_t total = 0;
+    for (size_t node = 0; node < candidates_.size(); ++node) {
+        groups[candidates_[node].release.version].push_back(node);
+        total += weight_of(node);
+    }
+    owners_.assign(candidates_.empty() ? 0 : partitions_, 0);
+    reach_ = of_singleton_ ? reach_ : 0;
+    uint64_t weight = 0;
+    uint32_t reach = 0;
+    size_t begin = 0;
+    for (const auto &[version, group] : groups) {
+        bool is_own = false;
+        for (const size_t node : group) {
+            weight += weight_of(node);
+            reach = std::max(reach, candidates_[node].release.reach);
+            is_own = is_own || candidates_[node].node.uid == self;
+        }
+        reach = std::max(reach, static_cast<uint32_t>(VersionRecord::kAll * weight / total));
+        reach_ = is_own ? reach : reach_;
+        const size_t end = (partitions_ * reach + VersionRecord::kAll - 1) / VersionRecord::kAll;
+        distribute_range(group, std::exchange(begin, end), end);
+    }
+}
+
+// A partition that candidates prefer goes to the one with the highest score. If all weights are 0, they count as equal,
+// because every partition needs an owner.
+void Allocation::distribute_range(const std::vector<size_t> &group, size_t begin, size_t end) {
+    const bool has_weights =
+        std::any_of(group.begin(), group.end(), [this](size_t node) { return candidates_[node].share.weight > 0; });
     std::vector<AllocationStrategy::Candidate> weighted;
-    for (const Candidate &candidate : candidates_) {
-        weighted.push_back({stable_hash(candidate.node.address.text()),
-                            has_weights ? static_cast<uint64_t>(candidate.share.weight) : 1});
+    for (const size_t node : group) {
+        weighted.push_back({stable_hash(candidates_[node].node.address.text()),
+                            has_weights ? static_cast<uint64_t>(candidates_[node].share.weight) : 1});
     }
-    for (size_t partition = 0; partition < partitions_; ++partition) {
-        owners_.push_back(AllocationStrategy::highest(weighted.size(), [&](size_t node) {
-            return candidates_[node].share.prefers(partition) ? std::optional(weighted[node].score(partition))
-                                                              : std::nullopt;
-        }));
+    std::vector<size_t> chosen(end);  // in the group; the strategy leaves those before the range alone
+    for (size_t partition = begin; partition < end; ++partition) {
+        chosen[partition] = AllocationStrategy::highest(group.size(), [&](size_t at) {
+            return candidates_[group[at]].share.prefers(partition) ? std::optional(weighted[at].score(partition))
+                                                                   : std::nullopt;
+        });
     }
-    strategy_.assign(weighted, owners_);
+    strategy_.assign(weighted, chosen);
+    for (size_t partition = begin; partition < end; ++partition) {
+        owners_[partition] = group[chosen[partition]];
+    }
 }
 
 static bool is_seen_by_all_reachable(const View &view) {

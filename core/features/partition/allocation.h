@@ -5,7 +5,7 @@
 //
 // A member gets the partitions that it prefers. A strategy distributes the others by the weights. A singleton is one
 // partition, which the oldest member has. The paths of a family have the same candidates and shares, and so the same
-// owners.
+// owners. While the members differ in durable.version, each version has its own range of the partitions.
 // See docs/internals/handover.md.
 #pragma once
 
@@ -20,6 +20,7 @@
 #include "core/features/partition/participation.h"
 #include "core/features/partition/share.h"
 #include "core/features/partition/store_agreement.h"
+#include "core/features/partition/version_record.h"
 
 namespace motet {
 
@@ -70,6 +71,9 @@ class Allocation {
 
     const std::optional<ChosenStore> &chosen_store() const { return own_.store; }
 
+    // Returns VersionRecord::reach for the version of this node, as the state has it; 0 unless it is a candidate.
+    uint32_t reach() const { return reach_; }
+
     // Returns all other members that may run a partition, even if it is no longer theirs.
     const std::vector<UniqueAddress> &others() const { return others_; }
 
@@ -77,6 +81,7 @@ class Allocation {
     struct Candidate {
         UniqueAddress node;
         Share share;
+        VersionRecord release;
 
         bool operator==(const Candidate &) const = default;
     };
@@ -88,7 +93,10 @@ class Allocation {
     };
 
     bool is_candidate(const Member &member) const;
-    void distribute();
+    VersionRecord release_of(const Member &member) const;
+    const Member *choose_for_singleton(const State &state);
+    void distribute(uint64_t self);
+    void distribute_range(const std::vector<size_t> &group, size_t begin, size_t end);
     Owners owners() const;
     std::optional<UniqueAddress> any_other_candidate(const View &view) const;
 
@@ -103,6 +111,7 @@ class Allocation {
     StateVersion version_;
     std::vector<Candidate> candidates_;  // by address
     std::vector<size_t> owners_;         // of each partition, in candidates_
+    uint32_t reach_ = 0;
     std::vector<UniqueAddress> others_;
     std::optional<Member> overruled_by_;
     std::vector<std::string> moves_;

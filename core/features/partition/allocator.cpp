@@ -37,11 +37,11 @@ Allocator::Allocator(std::string path, Ptr<Cluster> cluster, Ptr<Handover> hando
       role_(of.role), family_(of.family), text_(describe_layout(of)),
       participation_(Participation::in(path_, layout_for(of.count, text_))),
       allocation_(participation_, of.role, static_cast<size_t>(of.count), *of.strategy, hashes_of_paths(of.family)),
-      agreement_(static_cast<bool>(durables_)) {}
+      agreement_(static_cast<bool>(durables_)), release_{of.version} {}
 
 // Returns whether they have changed. A node that only sends or is refused has no layout, so it is never a candidate.
 bool Allocator::update_records() {
-    const Records now{sends_only_ || agreement_.refused_by() ? std::nullopt : layout_, agreement_.record()};
+    const Records now{sends_only_ || agreement_.refused_by() ? std::nullopt : layout_, agreement_.record(), release_};
     return layout_ && exchange_records(now) != now;
 }
 
@@ -56,6 +56,9 @@ Status Allocator::publish() {
         const std::lock_guard lock(records_mutex_);
         std::string changed = value;
         Status status = records_.store.write_to(changed, participation_.path);
+        if (status.ok()) {
+            status = records_.release.write_to(changed, participation_.path);
+        }
         if (!records_.layout) {
             participation_.erase_from(changed);
         } else if (status.ok()) {
@@ -149,6 +152,9 @@ Assignment Allocator::assignment_of(size_t number) {
     if (mismatch != mismatch_) {
         mismatch_ = std::move(mismatch);
         handover_->set_mismatch(path_, mismatch_);
+    }
+    if (layout_ && release_.version > 0) {
+        release_.reach = std::max(release_.reach, allocation_.reach());
     }
     const bool has_changed = update_records();
     lock.unlock();

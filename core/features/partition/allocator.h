@@ -62,6 +62,7 @@ class Allocator final : public RefCounted {
     struct Records {
         std::optional<uint32_t> layout;
         StoreRecord store;
+        VersionRecord release;
 
         bool operator==(const Records &) const = default;
     };
@@ -92,6 +93,7 @@ class Allocator final : public RefCounted {
     bool has_warned_ MOTET_GUARDED_BY(mutex_) = false;
     std::optional<uint32_t> layout_ MOTET_GUARDED_BY(mutex_);  // from begin() on
     StoreAgreement agreement_ MOTET_GUARDED_BY(mutex_);
+    VersionRecord release_ MOTET_GUARDED_BY(mutex_);
     std::optional<ChosenStore> last_store_ MOTET_GUARDED_BY(mutex_);  // that was not pending
     std::atomic<bool> takes_posts_{false};
 

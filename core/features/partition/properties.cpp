@@ -70,7 +70,8 @@ Result<Ptr<Cell>> SingletonStrategy::spawn(Cell &parent, const Props &props, Act
     PartitionSettings settings = singleton ? PartitionSettings{.role = singleton_role} : partitions;
     settings.sends_only = !has_behavior(props);
     settings.can_run = !settings.sends_only && has_role(parent.system());
-    if (durable::find_durability(props)) {
+    if (const durable::Durability *durability = durable::find_durability(props)) {
+        settings.version = settings.can_run ? static_cast<uint32_t>(durability->version) : 0;
         if (Status prepared = durable::prepare_spawn(parent, props, name, settings.can_run); !prepared.ok()) {
             return prepared;
         }

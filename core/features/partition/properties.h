@@ -24,6 +24,7 @@ struct PartitionSettings {
     std::vector<std::string> family = {};  // the paths that are placed together, with this one; empty: none
     bool sends_only = false;               // this node has no behavior for the actors
     bool can_run = true;                   // it has one, and the role
+    uint32_t version = 0;                  // durable.version, if it can run them
 
     // Returns what decides where partitions run, as the end of a sentence. It is empty for the defaults.
     std::string describe_placement() const;

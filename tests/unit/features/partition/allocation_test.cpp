@@ -97,6 +97,101 @@ size_t count_of(const std::vector<Address> &owners, const Member &member) {
     return static_cast<size_t>(std::count(owners.begin(), owners.end(), member.node.address));
 }
 
+// Members with versions, each of which publishes its reach after a change.
+class VersionedMembers {
+  public:
+    VersionedMembers(size_t partitions, const AllocationStrategy &strategy)
+        : partitions_(partitions), strategy_(strategy) {}
+
+    void add(uint32_t version) {
+        all.push_back(participating(make_member(++last_uid_), kLedger));
+        publish(all.back(), {version});
+    }
+
+    // Returns the owner of each partition.
+    std::vector<Member> settle() {
+        for (Member &member : all) {
+            const VersionRecord own = VersionRecord::of(member, kLedger.path);
+            publish(member, {own.version, std::max(own.reach, seen_by(member).reach())});
+        }
+        const Allocation allocation = seen_by(all[0]);
+        std::vector<Member> result;
+        for (size_t partition = 0; partition < std::max<size_t>(partitions_, 1); ++partition) {
+            result.push_back(*std::ranges::find(all, *allocation.owner(partition), &Member::node));
+        }
+        return result;
+    }
+
+    static uint32_t version_of(const Member &member) { return VersionRecord::of(member, kLedger.path).version; }
+
+    std::vector<Member> all;
+
+  private:
+    static void publish(Member &member, VersionRecord record) {
+        ASSERT_TRUE(record.write_to(member.data[kPathsKey], kLedger.path).ok());
+    }
+
+    Allocation seen_by(const Member &own) const {
+        State state(own.uid());
+        for (const Member &member : all) {
+            state.apply(member, 0);
+        }
+        Allocation allocation(kLedger, "", partitions_, strategy_);
+        allocation.follow(state);
+        return allocation;
+    }
+
+    const size_t partitions_;
+    const AllocationStrategy &strategy_;
+    uint64_t last_uid_ = 0;
+};
+
+TEST(Allocation, MovesNothingToALowerVersionWhileAMemberWithItsVersionRemains) {
+    Random random(1);
+    for (size_t round = 0; round < 60; ++round) {
+        VersionedMembers cluster(round % 3 == 0 ? 0 : 1 + random.below(40), AllocationStrategy::all()[round % 2]);
+        cluster.add(0);
+        std::vector<Member> before = cluster.settle();
+        for (int change = 0; change < 20; ++change) {
+            if (cluster.all.size() > 1 && random.below(2) == 0) {
+                cluster.all.erase(cluster.all.begin() + static_cast<ptrdiff_t>(random.below(cluster.all.size())));
+            } else {
+                cluster.add(static_cast<uint32_t>(random.below(3)));
+            }
+            const std::vector<Member> after = cluster.settle();
+            for (size_t partition = 0; partition < after.size(); ++partition) {
+                const uint32_t had = VersionedMembers::version_of(before[partition]);
+                ASSERT_TRUE(VersionedMembers::version_of(after[partition]) >= had ||
+                            std::ranges::count(cluster.all, had, VersionedMembers::version_of) == 0)
+                    << "round " << round << ", change " << change;
+            }
+            before = after;
+        }
+    }
+}
+
+TEST(Allocation, StaysBalancedInARollingUpdateThatRaisesTheVersion) {
+    VersionedMembers cluster(kPartitions, AllocationStrategy::all()[0]);
+    for (int count = 0; count < 4; ++count) {
+        cluster.add(1);
+    }
+    for (int change = 0; change < 8; ++change) {
+        change % 2 == 0 ? cluster.add(2) : (void)cluster.all.erase(cluster.all.begin());
+        const std::vector<Member> result = cluster.settle();
+        for (const Member &member : cluster.all) {
+            EXPECT_NEAR(static_cast<double>(std::ranges::count(result, member.node, &Member::node)),
+                        static_cast<double>(kPartitions / cluster.all.size()), 1);
+        }
+    }
+}
+
+TEST(Allocation, LeavesASingletonOnTheOldestMemberWhenAHigherVersionJoins) {
+    VersionedMembers cluster(0, AllocationStrategy::all()[0]);
+    cluster.add(1);
+    cluster.add(2);
+    EXPECT_EQ(cluster.settle()[0].uid(), 1u);
+}
+
 TEST(Allocation, FollowsTheWeightsUpToRounding) {
     Random random(1);
     for (int round = 0; round < 200; ++round) {
