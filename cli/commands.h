@@ -43,6 +43,7 @@ ExitCode control_node(const std::string &command, const ControlOptions &options)
 struct Reply {
     bool done = false;  // else the node has refused the command
     std::string text;
+    int code = 0;  // of a refusal
 };
 // The two steps of control_node(). The second frees the error of the first.
 motet_error_t *call_node(const std::string &command, const ControlOptions &options, Reply &out);
@@ -50,12 +51,14 @@ ExitCode print_reply(motet_error_t *error, const Reply &reply, bool json);
 
 struct StateOptions {
     std::string path;
+    std::string target;  // the path to which it moves
     std::string key;
     std::string id;
     std::string file;
     std::string system;
     bool hex = false;     // the key is in hexadecimal digits
     bool values = false;  // of stored messages
+    bool skips_existing = false;
 };
 // Runs `motet state VERB`, and prints all pages of its result.
 ExitCode control_state(const std::string &verb, const StateOptions &state, ControlOptions options);

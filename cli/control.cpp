@@ -25,7 +25,8 @@ motet_error_t *call_node(const std::string &command, const ControlOptions &optio
                                : motet_control_call_remote(options.node.c_str(), options.key.c_str(),
                                                            options.node_key.c_str(), line.c_str(), timeout_ms, &reply);
     if (error == nullptr) {
-        out = {motet_control_reply_code(reply) == MOTET_OK, motet_control_reply_text(reply)};
+        out = {motet_control_reply_code(reply) == MOTET_OK, motet_control_reply_text(reply),
+               motet_control_reply_code(reply)};
         motet_control_reply_free(reply);
     }
     return error;

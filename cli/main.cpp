@@ -117,9 +117,15 @@ void add_state(CLI::App &program, StateOptions &state, ControlOptions &options) 
          {add("retry", "deliver parked messages again"), add("discard", "delete parked messages")}) {
         add_option(command, "ID", "", state.id, "the id of one, or the word all")->required();
     }
+    add("paths", "the paths with states or messages, and a node that hosts each");
+    CLI::App *move = with_path(add("move", "move the states and messages of a path that no node hosts"), true);
+    add_option(move, "TARGET", "", state.target, "the new path, or one below /archive")->required();
+    move->add_flag("--skip-existing", state.skips_existing, "leave the keys that have a state under both paths");
     CLI::App *backup = add("backup", "copy a store of SQLite");
-    backup->preparse_callback([&options](size_t) { options.timeout = 3600; });
-    backup->get_option("--timeout")->description("how long to wait for the answer; default: 3600");
+    for (CLI::App *command : {move, backup}) {
+        command->preparse_callback([&options](size_t) { options.timeout = 3600; });
+        command->get_option("--timeout")->description("how long to wait for the answer; default: 3600");
+    }
     add_option(backup, "FILE", "", state.file, "a new file")->required();
     add_option(add("create", "create the schema, with --store"), "SYSTEM", "", state.system,
                "the system.name of its nodes")

@@ -150,7 +150,7 @@ std::string host(const std::string &address) { return address.substr(address.fin
 Tone tone_of(const Item &problem) {
     const std::string kind = problem.raw("kind");
     const bool minor = kind == "parked" || kind == "hot" || kind == "backlog" || kind == "lost" || kind == "paused" ||
-                       kind == "unready";
+                       kind == "unready" || kind == "unhosted";
     return minor ? Tone::warning : Tone::danger;
 }
 

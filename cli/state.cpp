@@ -1,7 +1,10 @@
 // The command `motet state`: reads and changes the store of durable actors.
+#include <algorithm>
+#include <chrono>
 #include <cstdio>
 #include <filesystem>
 #include <iostream>
+#include <thread>
 
 #include "commands.h"
 
@@ -30,6 +33,23 @@ std::string key_of_digits(const std::string &digits) {
     return key;
 }
 
+// The store takes a node for running until 12 s after its last heartbeat. An operator who has just stopped the nodes
+// should not have to know that, so a refusal counts only when it has lasted longer.
+ExitCode move_when_unhosted(const std::string &command, const ControlOptions &options) {
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(std::min(options.timeout, 13));
+    for (bool is_first = true;; is_first = false) {
+        Reply reply;
+        motet_error_t *error = call_node(command, options, reply);
+        if (reply.code != MOTET_E_ADDRESS_IN_USE || std::chrono::steady_clock::now() >= deadline) {
+            return print_reply(error, reply, options.json);
+        }
+        if (is_first && !options.json) {
+            std::cerr << "motet: waiting to see whether a node still hosts this path\n";
+        }
+        std::this_thread::sleep_for(std::chrono::milliseconds(500));
+    }
+}
+
 }  // namespace
 
 ExitCode control_state(const std::string &verb, const StateOptions &state, ControlOptions options) {
@@ -41,8 +61,13 @@ ExitCode control_state(const std::string &verb, const StateOptions &state, Contr
     const std::string command = "state " + verb + state_argument("path", state.path) +
                                 state_argument("key", state.hex ? key_of_digits(state.key) : state.key) +
                                 state_argument("id", state.id) + state_argument("file", file) +
-                                state_argument("system", state.system) + (state.values ? " values=on" : "");
-    const bool has_pages = verb == "list" || verb == "export" || verb == "messages" || verb == "parked";
+                                state_argument("system", state.system) + (state.values ? " values=on" : "") +
+                                state_argument("to", state.target) + (state.skips_existing ? " skip-existing=on" : "");
+    if (verb == "move") {
+        return move_when_unhosted(command, options);
+    }
+    const bool has_pages =
+        verb == "list" || verb == "export" || verb == "messages" || verb == "parked" || verb == "paths";
     while (std::cout) {
         Reply reply;
         motet_error_t *error = call_node(command, options, reply);

@@ -172,6 +172,28 @@ class OfEachStore:
         await self.expect("amount=101", lambda: counter.ask(Add("", 0), PATIENCE))
         await self.expect("\nmotet_store_messages_parked 0\n", system.metrics)
 
+    async def test_states_move_to_the_path_of_the_next_release(self):
+        system = await self.start()
+        counters = system.spawn(entities(self.durable), "counters")
+        for key in "a", "b":
+            await counters.ask(Add(key, 5), PATIENCE)
+        move = ("state", "move", "/user/counters", "/user/totals")
+        self.assertIn(f"hosted by {system.address}", await self.output(*move, "--timeout", "2", code=1))
+        await system.close()
+        system = await self.start()
+        totals = system.spawn(entities(self.durable), "totals")
+        await totals.ask(Add("b"), PATIENCE)
+        self.assertIn('1 of the keys, such as "b"', await self.output(*move, code=1))
+        self.assertRegex(await self.output("state", "paths"), "^/user/counters\tunhosted\n/user/totals\tmotet.tcp:")
+        self.assertEqual(
+            await self.rows(*move[1:], "--skip-existing", "--json"), [{"states": 1, "messages": 0, "skipped": 1}]
+        )
+        await self.expect("amount=5", lambda: totals.ask(Add("a", 0), PATIENCE))
+        for target in "totals", "/user/totals/", "/user/counters":
+            self.assertIn("another path below", await self.output(*move[:3], target, code=1))
+        self.assertEqual(await self.output(*move[:3], "/archive/counters"), "1\t0\t0\n")
+        self.assertIn("has nothing under", await self.output(*move, code=1))
+
     async def test_only_create_makes_a_schema(self):
         at = ("--store", self.url)
         await self.output("state", "list", at=at, code=1)
@@ -233,6 +255,7 @@ class Sqlite(OfEachStore, WithNodes):
             "parked --values",
             "delete /user/counter",
             "discard all",
+            "move /user/counter /user/other --timeout 10",
             "backup copy.db",
         ):
             self.assertIn("use --socket or --store", await self.output("state", *command.split(), at=admin, code=1))

@@ -388,6 +388,39 @@ TEST(Durable, RollingUpdateThatRaisesTheVersionFailsNoAsk) {
     }
 }
 
+TEST(Durable, PathThatNoNodeHostsIsReportedUntilItMoves) {
+    Notes notes(1, 2);
+    const auto problem = [&notes] { return durable::Durables::of(notes.system()).report().unhosted; };
+    notes.more_actors = [&notes](uint8_t number, System &system) {
+        if (number == 2) {
+            spawn(system, "old", {{"durable", "on"}}, std::bind_front(&Notes::receive, &notes));
+        }
+    };
+    notes.restart(2);
+    EXPECT_EQ(Notes::reply(notes.ask({"", "1"}, "/user/old", 2)), "1");
+    notes.restart_all(3600 * kSecond);
+    notes.simulation.crash(2);
+    notes.run_for(20 * kSecond);
+    notes.restart(2);
+    for (int second = 0; second < 100; ++second, notes.run_for(kSecond)) {
+        ASSERT_EQ(problem(), "") << second;
+    }
+    notes.more_actors = [&notes](uint8_t number, System &system) {
+        if (number == 2) {
+            spawn(system, "new", {{"durable", "on"}}, std::bind_front(&Notes::receive, &notes));
+        }
+    };
+    notes.restart_all();
+    notes.run_for(100 * kSecond);
+    EXPECT_NE(problem().find("under /user/old, which no node hosts"), std::string::npos) << problem();
+    const auto store = store::connect(notes.simulation.database);
+    ASSERT_TRUE(store->open("").ok());
+    EXPECT_EQ(store->move_path({durable::wall_time(notes.system()), "/user/old", "/user/new"}).value().states, 1);
+    notes.run_for(15 * kSecond);
+    EXPECT_EQ(problem(), "");
+    EXPECT_EQ(Notes::reply(notes.ask({"", "2"}, "/user/new", 2)), "12");
+}
+
 TEST(Durable, MissedRemindersComeOnce) {
     Notes notes(1, 1, [](Turn &turn) {
         if (turn.text == "start") {  // this must not postpone it

@@ -39,6 +39,7 @@ struct Layout {
     Durability settings;
     int32_t count = 1;
     std::string key_field = {};  // of entities
+    bool can_run = true;         // this node has their handler, and their role
 
     // For a cluster. Return the node that runs a partition, and whether this node may claim it now.
     std::function<std::optional<Address>(int32_t number)> owner_of = {};

@@ -22,6 +22,9 @@ void StoreReport::add_problems(Nanos now, std::vector<Problem> &problems) const 
     if (const std::string text = trouble(now); !text.empty()) {
         problems.push_back({"store", "durable actors wait, because " + text, {}, wait(now)});
     }
+    if (!unhosted.empty()) {
+        problems.push_back({"unhosted", unhosted});
+    }
     if (parked > 0) {
         problems.push_back({"parked", "the store " + name + " has " + std::to_string(parked) +
                                           (parked == 1 ? " parked message" : " parked messages") +

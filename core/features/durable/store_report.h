@@ -13,9 +13,10 @@
 namespace motet::durable {
 
 struct StoreReport {
-    std::string name;   // empty: this node uses no store
-    std::string id;     // empty until it was open once
-    std::string error;  // of the last request; empty: it has succeeded
+    std::string name;      // empty: this node uses no store
+    std::string id;        // empty until it was open once
+    std::string error;     // of the last request; empty: it has succeeded
+    std::string unhosted;  // a sentence about the paths that no node hosts; empty: there are none
     Nanos failing_since = 0;
     std::optional<Nanos> busy_since;  // of the requests that run now
     int64_t unconfirmed_bytes = 0;
@@ -36,7 +37,7 @@ struct StoreReport {
     // Returns a sentence if the store fails or has not answered for some seconds; otherwise an empty text.
     std::string trouble(Nanos now) const;
 
-    // Adds the problems "store" and "parked".
+    // Adds the problems "store", "unhosted" and "parked".
     void add_problems(Nanos now, std::vector<Problem> &problems) const;
 };
 

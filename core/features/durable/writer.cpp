@@ -119,8 +119,8 @@ Nanos Writer::next_time() const {
 Status Writer::make_requests() {
     report_.busy_since = now_;
     queue_.set_report(report_);
-    for (const auto request :
-         {&Writer::open, &Writer::commit, &Writer::claim, &Writer::load, &Writer::read, &Writer::count_parked}) {
+    for (const auto request : {&Writer::open, &Writer::commit, &Writer::watch_paths, &Writer::claim, &Writer::load,
+                               &Writer::read, &Writer::count_parked}) {
         if (Status status = (this->*request)(); !status.ok()) {
             return status;
         }
@@ -170,6 +170,11 @@ Status Writer::open() {
     queue_.set_report(report_);  // before any actor runs
     is_open_ = true;
     return {};
+}
+
+Status Writer::watch_paths() {
+    Status status = hosted_.empty() ? Status() : paths_.heartbeat(node_);
+    return status.ok() ? paths_.survey(report_.unhosted) : std::move(status);
 }
 
 // Each attempt has a new owner, because an earlier one without an answer can still arrive.

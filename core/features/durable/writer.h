@@ -4,6 +4,7 @@
 #pragma once
 
 #include "core/features/durable/hosted_partition.h"
+#include "core/features/durable/path_watch.h"
 
 namespace motet::durable {
 
@@ -34,6 +35,7 @@ class Writer {
     Status make_requests();
     void note_result(const Status &status);
     Status open();
+    Status watch_paths();
     Status claim();
     Status load();
     Status read();
@@ -50,6 +52,7 @@ class Writer {
     WriterQueue &queue_;
     store::Store &store_;
     const std::string node_;
+    PathWatch paths_{system_, queue_, store_};
     StoreReport report_;
     Nanos now_ = 0;
     Nanos tick_at_ = 0;

@@ -33,8 +33,8 @@ std::shared_ptr<const Starter> make_starter(const PartitionSettings &settings, P
                                             const Ptr<Cluster> &cluster, const Ptr<Allocator> &allocator) {
     std::shared_ptr<durable::Layout> layout;
     if (const durable::Durability *durability = durable::find_durability(*actor)) {
-        layout = std::make_shared<durable::Layout>(
-            durable::Layout{allocator->path(), *durability, std::max(settings.count, 1), settings.key});
+        layout = std::make_shared<durable::Layout>(durable::Layout{
+            allocator->path(), *durability, std::max(settings.count, 1), settings.key, settings.can_run});
         layout->owner_of = [allocator](int32_t number) {
             const Assignment now = allocator->assignment_of(static_cast<size_t>(number));
             return now.owner && now.reachable ? std::optional(now.owner->address) : std::nullopt;

@@ -72,9 +72,9 @@ std::string fit(const Json &part, size_t largest) {
 
 // Orders problems, the most serious kind first, and keeps so many.
 void keep_most_serious(std::vector<Json> &problems, size_t most) {
-    constexpr std::array<std::string_view, 14> kKinds = {"unreachable", "silent", "store",    "cycle",  "stuck",
-                                                         "partition",   "full",   "failures", "parked", "hot",
-                                                         "backlog",     "lost",   "paused",   "unready"};
+    constexpr std::array<std::string_view, 15> kKinds = {"unreachable", "silent",  "store",    "cycle",    "stuck",
+                                                         "partition",   "full",    "failures", "unhosted", "parked",
+                                                         "hot",         "backlog", "lost",     "paused",   "unready"};
     const auto rank = [&kKinds](const Json &problem) {
         return std::find(kKinds.begin(), kKinds.end(), problem["kind"].get_ref<const std::string &>());
     };
@@ -221,8 +221,9 @@ std::string encode_snapshot(const std::string &system, const std::string &own_ad
         for (Json &problem : problems_of(member, node)) {
             problem["node"] = member.address;
             const auto is_same = [&problem](const Json &other) { return other["text"] == problem["text"]; };
-            if (problem["kind"] != "parked" || std::none_of(problems.begin(), problems.end(), is_same)) {
-                problems.push_back(std::move(problem));  // all members count the same parked messages
+            const bool is_of_store = problem["kind"] == "parked" || problem["kind"] == "unhosted";
+            if (!is_of_store || std::none_of(problems.begin(), problems.end(), is_same)) {
+                problems.push_back(std::move(problem));  // all members find the same in their store
             }
         }
         keep_most_serious(problems, kMaxProblems);

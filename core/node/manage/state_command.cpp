@@ -10,6 +10,7 @@
 #include "core/base/config/value.h"
 #include "core/base/json.h"
 #include "core/base/text.h"
+#include "core/local/actor/path.h"
 #include "core/local/message/codec.h"
 #include "core/local/message/timestamp.h"
 
@@ -17,7 +18,8 @@ namespace motet {
 
 namespace {
 
-constexpr std::string_view kStateVerbs = "list|export|show|delete|messages|parked|retry|discard|backup|create";
+constexpr std::string_view kStateVerbs =
+    "list|export|show|delete|messages|parked|retry|discard|backup|create|paths|move";
 
 // For each verb: the argument that it needs, and all that it accepts.
 constexpr std::pair<std::string_view, std::string_view> kStateArguments[] = {
@@ -30,7 +32,9 @@ constexpr std::pair<std::string_view, std::string_view> kStateArguments[] = {
     {"id", "id"},
     {"id", "id"},
     {"file", "file"},
-    {"system", "system"}};
+    {"system", "system"},
+    {"", "after-path"},
+    {"path", "path|to|skip-existing"}};
 
 std::string hex_of_key(std::string_view bytes) {
     std::string text(2 * bytes.size(), '\0');
@@ -159,6 +163,45 @@ std::string page_of(const StateCommand &command, const std::vector<store::Stored
     return page;
 }
 
+std::string page_of(const StateCommand &command, const std::vector<store::StoredPath> &rows) {
+    std::string page = rows.empty() ? "" : "after-path=" + escape_argument(rows.back().path) + "\n";
+    for (const auto &[path, host] : rows) {
+        page += command.json ? "{" + text_member("path", path) + "," + text_member("host", host) + "}\n"
+                             : line_with_tabs({path, host.empty() ? std::string_view("unhosted") : host});
+    }
+    return page;
+}
+
+// A target that no program can spawn would hide the states, so it must be a path as the engine writes it.
+bool is_target_of_move(const StateCommand &command) {
+    const Result<ActorPath> parsed = ActorPath::parse(command.target);
+    return (command.target.starts_with("/user/") || command.target.starts_with("/archive/")) && parsed.ok() &&
+           parsed.value().exact() && parsed.value().incarnation == 0 && parsed.value().local_text() == command.target &&
+           command.target != command.path;
+}
+
+Result<std::string> outcome_of_move(const StateCommand &command, const store::Moved &moved) {
+    const std::string states = std::to_string(moved.states), messages = std::to_string(moved.messages);
+    const std::string existing = std::to_string(moved.existing);
+    if (!moved.host.empty()) {
+        return Status(Code::ADDRESS_IN_USE, excerpt(command.path) + " is hosted by " + printable(moved.host) +
+                                                ", where its actors would go on without their states; stop the nodes "
+                                                "that host it, and then move it");
+    }
+    if (moved.existing > 0 && !command.skips_existing) {
+        return Status(Code::ALREADY_EXISTS,
+                      "nothing was moved, because " + existing + " of the keys, such as " + excerpt(moved.example) +
+                          ", already have a state under " + excerpt(command.target) +
+                          "; delete one of the two states of each, or leave these keys behind with --skip-existing");
+    }
+    if (moved.states + moved.messages + moved.existing == 0) {
+        return Status(Code::NOT_FOUND,
+                      "the store has nothing under " + excerpt(command.path) + "; `motet state paths` shows the paths");
+    }
+    return command.json ? "{\"states\":" + states + ",\"messages\":" + messages + ",\"skipped\":" + existing + "}"
+                        : line_with_tabs({states, messages, existing});
+}
+
 Status no_such_state(const store::ActorId &actor) {
     return {Code::NOT_FOUND, "the store has no state of " + excerpt(actor.path) +
                                  (actor.key.empty() ? " without a key" : " with the key " + excerpt(actor.key)) +
@@ -203,6 +246,8 @@ Result<StateCommand> StateCommand::parse(std::string_view words, bool as_json) {
     command.json = as_json;
     command.with_values = command.verb == Verb::export_ || command.verb == Verb::show || values["values"] == "on";
     command.path = values["path"];
+    command.target = values["to"];
+    command.skips_existing = values["skip-existing"] == "on";
     command.key = values.contains("key") ? std::optional(values["key"]) : std::nullopt;
     command.id = parse_integer(values["id"]);
     command.name = values["file"] + values["system"];
@@ -213,6 +258,9 @@ Result<StateCommand> StateCommand::parse(std::string_view words, bool as_json) {
     if (needed == "id" && !command.id && values["id"] != "all") {
         return invalid("the id of a parked message or \"all\", and not " + excerpt(values["id"]));
     }
+    if (command.verb == Verb::move && !is_target_of_move(command)) {
+        return invalid("another path below /user or /archive as its target, and not " + excerpt(command.target));
+    }
     if (Status valid = needed == "system" ? Config().set("system.name", command.name) : Status(); !valid.ok()) {
         return Status(Code::INVALID, valid.message());
     }
@@ -220,7 +268,8 @@ Result<StateCommand> StateCommand::parse(std::string_view words, bool as_json) {
 }
 
 bool StateCommand::needs_local_user() const {
-    return with_values || (verb != Verb::list && verb != Verb::messages && verb != Verb::parked && verb != Verb::retry);
+    return with_values || (verb != Verb::list && verb != Verb::messages && verb != Verb::parked &&
+                           verb != Verb::retry && verb != Verb::paths);
 }
 
 Status StateCommand::run(store::Store &store, Result<std::string> &outcome) const {
@@ -233,7 +282,13 @@ Status StateCommand::run(store::Store &store, Result<std::string> &outcome) cons
         return std::move(result.status());
     };
     const auto page = [this](const auto &rows) { return page_of(*this, rows); };
+    const store::Millis now = SystemClock().now().wall / kMillisecond;
     switch (verb) {
+    case Verb::paths:
+        return answer(store.list_paths({now, after.path}), page);
+    case Verb::move:
+        return answer(store.move_path({now, path, target, skips_existing}),
+                      [this](const store::Moved &moved) { return outcome_of_move(*this, moved); });
     case Verb::list:
     case Verb::export_:
         return answer(store.list_states({path, {after.path, after_key}}), page);

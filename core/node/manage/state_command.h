@@ -13,7 +13,7 @@
 namespace motet {
 
 struct StateCommand {
-    enum class Verb { list, export_, show, delete_, messages, parked, retry, discard, backup, create };
+    enum class Verb { list, export_, show, delete_, messages, parked, retry, discard, backup, create, paths, move };
 
     // words: what follows "state". Errors: INVALID.
     static Result<StateCommand> parse(std::string_view words, bool as_json);
@@ -30,7 +30,9 @@ struct StateCommand {
     Verb verb = Verb::list;
     bool json = false;
     bool with_values = false;
+    bool skips_existing = false;
     std::string path;
+    std::string target;  // the path to which a move goes
     std::optional<std::string> key;
     std::optional<int64_t> id;  // none: all
     std::string name;           // of the file, or of the system

@@ -5,7 +5,7 @@ import { sum } from "./model.js";
 import { ActorName, Bar, Dot, html, Limited, NodeName, Section, Sparkline, Table, Unusual } from "./parts.js";
 
 const MOST_CELLS = 500; // more partitions are shown only as shares
-const MINOR = new Set(["parked", "hot", "backlog", "lost", "paused", "unready"]);
+const MINOR = new Set(["unhosted", "parked", "hot", "backlog", "lost", "paused", "unready"]);
 export const toneOf = (problem) => (MINOR.has(problem.kind) ? "warning" : "danger");
 
 const Problem = ({ problem, cluster }) => html`

@@ -171,6 +171,18 @@ class MemoryStore final : public Store {
         return {Code::INVALID, "only a SQLite store can write a backup, and this one is in memory"};
     }
 
+    Status heartbeat(const Heartbeat &heartbeat) override {
+        return request([&](Store &sql) { return sql.heartbeat(heartbeat); });
+    }
+
+    Result<std::vector<StoredPath>> list_paths(const PathQuery &query) override {
+        return request([&](Store &sql) { return sql.list_paths(query); });
+    }
+
+    Result<Moved> move_path(const Move &move) override {
+        return request([&](Store &sql) { return sql.move_path(move); });
+    }
+
     void interrupt() override { is_interrupted_ = true; }
 
     Nanos delay() override {

@@ -43,6 +43,9 @@ CREATE FUNCTION motet.short(key bytea) RETURNS bytea LANGUAGE sql IMMUTABLE AS
 CREATE FUNCTION motet.part_of(hash bigint, count int) RETURNS int LANGUAGE sql IMMUTABLE AS
     'SELECT ((((hash >> 32) & 4294967295) % count * 4294967296 + (hash & 4294967295)) % count)::int';
 
+CREATE FUNCTION motet.label_of(path text, key bytea, name bytea) RETURNS bytea LANGUAGE sql STABLE AS
+    $$SELECT sha256(sha256(key) || sha256(name) || convert_to(path, 'UTF8'))$$;
+
 CREATE FUNCTION motet.count_of(wanted text) RETURNS int LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN (SELECT count FROM motet.claims WHERE path = wanted LIMIT 1);
@@ -122,7 +125,7 @@ DECLARE
     wanted bytea;
 BEGIN
     FOREACH r IN ARRAY reminders LOOP
-        wanted := sha256(sha256(r.key) || sha256(r.name) || convert_to(r.path, 'UTF8'));
+        wanted := motet.label_of(r.path, r.key, r.name);
         IF r.change = 'renew' THEN
             UPDATE motet.messages SET type = r.type, data = r.data, trace = r.trace
                 WHERE label = wanted AND schedule = r.schedule AND due <> {parked};
@@ -262,6 +265,78 @@ DECLARE
 END $$;
 )";
 
+// In a move, the states go first, so that those which are left name the keys whose messages stay. The target gets a
+// claim without an owner if it has none, because the paths are found by their claims.
+constexpr const char *kPgPaths = R"(
+CREATE TABLE motet.nodes (node text PRIMARY KEY, expires timestamptz) WITH (fillfactor = 20);
+
+CREATE PROCEDURE motet.heartbeat(its_node text, lasts bigint) LANGUAGE plpgsql AS $$
+DECLARE
+{begin}
+    ignored := set_config('synchronous_commit', 'off', true);
+    INSERT INTO motet.nodes VALUES (its_node, now() + lasts * interval '1 ms')
+        ON CONFLICT (node) DO UPDATE SET expires = excluded.expires;
+    DELETE FROM motet.nodes WHERE node = ANY (ARRAY(
+        SELECT node FROM motet.nodes WHERE expires <= now() FOR UPDATE SKIP LOCKED));
+    COMMIT;
+END $$;
+
+CREATE FUNCTION motet.host_of(wanted text) RETURNS text {read settings} AS $$
+BEGIN
+    RETURN (SELECT c.node FROM motet.claims c WHERE c.path = wanted
+        AND (SELECT expires > now() FROM motet.nodes WHERE node = c.node) LIMIT 1);
+END $$;
+
+CREATE FUNCTION motet.paths(after text, only_unhosted bool, most bigint) RETURNS TABLE (its_path text, its_host text)
+{read settings} AS $$
+BEGIN
+    its_path := after;
+    WHILE most > 0 LOOP
+        its_path := (SELECT min(path) FROM motet.claims WHERE path > its_path COLLATE "C");
+        EXIT WHEN its_path IS NULL;
+        its_host := motet.host_of(its_path);
+        CONTINUE WHEN only_unhosted AND its_host IS NOT NULL;
+        CONTINUE WHEN NOT EXISTS (SELECT FROM motet.states WHERE path = its_path)
+            AND NOT EXISTS (SELECT FROM motet.messages WHERE path = its_path);
+        most := most - 1;
+        RETURN NEXT;
+    END LOOP;
+END $$;
+
+CREATE PROCEDURE motet.move_path(source text, target text, skips bool, OUT its_host text, OUT existing bigint,
+    OUT example bytea, OUT moved_states bigint, OUT moved_messages bigint) LANGUAGE plpgsql AS $$
+DECLARE
+    parts int;
+{begin}
+    {lock alone}
+    its_host := motet.host_of(source);
+    IF its_host IS NULL THEN
+        SELECT count(*) OVER (), coalesce(long_key, key) INTO existing, example FROM motet.states s WHERE path = source
+            AND (SELECT true FROM motet.states WHERE (path, key) = (target, s.key)) ORDER BY key LIMIT 1;
+    END IF;
+    IF its_host IS NULL AND (existing IS NULL OR skips) THEN
+        parts := coalesce(motet.count_of(target), motet.count_of(source), 1);
+        UPDATE motet.states s SET path = target WHERE path = source
+            AND (SELECT true FROM motet.states WHERE (path, key) = (target, s.key)) IS NULL;
+        GET DIAGNOSTICS moved_states = ROW_COUNT;
+        DELETE FROM motet.messages m WHERE path = source AND label IS NOT NULL
+            AND (SELECT true FROM motet.states WHERE (path, key) = (source, motet.short(m.key))) IS NULL
+            AND (SELECT true FROM motet.messages WHERE label = motet.label_of(target, m.key, m.name));
+        UPDATE motet.messages m SET path = target, count = parts, part = motet.part_of(hash, parts),
+                label = CASE WHEN label IS NOT NULL THEN motet.label_of(target, key, name) END
+            WHERE path = source
+            AND (SELECT true FROM motet.states WHERE (path, key) = (source, motet.short(m.key))) IS NULL;
+        GET DIAGNOSTICS moved_messages = ROW_COUNT;
+    END IF;
+    IF moved_states + moved_messages > 0 THEN
+        INSERT INTO motet.once SELECT target, value, expires FROM motet.once WHERE path = source ON CONFLICT DO NOTHING;
+        INSERT INTO motet.claims VALUES (target, 0, parts, 0, 0, '') ON CONFLICT DO NOTHING;
+        UPDATE motet.claims SET owner = 0 WHERE path IN (source, target);
+    END IF;
+    COMMIT;
+END $$;
+)";
+
 // An administrator can have created the schema, for a user that may not.
 constexpr const char *kPgCreation = R"(
 BEGIN ISOLATION LEVEL READ COMMITTED;
@@ -295,7 +370,7 @@ std::string pg_literal(std::string_view text) {
 
 std::string postgres_schema(const std::string &id, const std::string &system) {
     const std::pair<std::string_view, std::string> parts[] = {
-        {"{contents}", std::string(kPgTables) + kPgClaims + kPgCommit + kPgReads + kPgOperators},
+        {"{contents}", std::string(kPgTables) + kPgClaims + kPgCommit + kPgReads + kPgOperators + kPgPaths},
         {"{begin}", kPgBegin},
         {"{read settings}", kPgReadSettings},
         {"{lock alone}", "ignored := pg_advisory_xact_lock({lock});"},

@@ -186,6 +186,30 @@ class PostgresStore final : public Store {
         return {Code::INVALID, "only a SQLite store can write a backup; for PostgreSQL, use pg_dump --schema=motet"};
     }
 
+    Status heartbeat(const Heartbeat &heartbeat) override {
+        return connection_.run("CALL motet.heartbeat($1, $2)", {heartbeat.node, pg_bigint(heartbeat.lasts)});
+    }
+
+    Result<std::vector<StoredPath>> list_paths(const PathQuery &query) override {
+        std::vector<StoredPath> page;
+        Status status = connection_.run("SELECT * FROM motet.paths($1, $2::bigint <> 0, $3)",
+                                        {query.after, pg_bigint(query.only_unhosted), pg_bigint(query.most)},
+                                        [&](const PgRow &row) {
+                                            page.push_back({row.bytes(0), row.bytes(1)});
+                                        });
+        return result_of(std::move(status), page);
+    }
+
+    Result<Moved> move_path(const Move &move) override {
+        Moved moved;
+        const auto on_row = [&](const PgRow &row) {
+            moved = {row.bytes(0), row.number(1), row.bytes(2), row.number(3), row.number(4)};
+        };
+        Status status = connection_.run("CALL motet.move_path($1, $2, $3::bigint <> 0, NULL, NULL, NULL, NULL, NULL)",
+                                        {move.from, move.to, pg_bigint(move.skips_existing)}, on_row);
+        return result_of(std::move(status), moved);
+    }
+
     void interrupt() override { connection_.interrupt(); }
 
   private:

@@ -22,6 +22,7 @@ constexpr const char *kSqliteSchema = R"(
     CREATE TABLE store (id TEXT, format INTEGER, system TEXT, last_message INTEGER);
     CREATE TABLE claims (path TEXT, part INTEGER, count INTEGER, owner INTEGER, version INTEGER, node TEXT,
         PRIMARY KEY (path, part)) WITHOUT ROWID;
+    CREATE TABLE nodes (node TEXT PRIMARY KEY, expires INTEGER) WITHOUT ROWID;
     CREATE TABLE states (path TEXT, key BLOB, type TEXT, version INTEGER, data BLOB, PRIMARY KEY (path, key));
     CREATE TABLE messages (path TEXT, key BLOB, count INTEGER, id INTEGER PRIMARY KEY, due INTEGER, part INTEGER,
         name TEXT, schedule TEXT, attempts INTEGER, error TEXT, type TEXT, trace BLOB, data BLOB);
@@ -220,6 +221,44 @@ class SqliteStore final : public Store {
 
     Status backup(const std::string &file) override { return file_.copy_to(file); }
 
+    Status heartbeat(const Heartbeat &heartbeat) override {
+        file_.run("BEGIN");
+        file_.run("DELETE FROM nodes WHERE expires <= ?", heartbeat.now);
+        file_.run("REPLACE INTO nodes VALUES (?, ?)", heartbeat.node, heartbeat.now + heartbeat.lasts);
+        return file_.finish();
+    }
+
+    Result<std::vector<StoredPath>> list_paths(const PathQuery &query) override {
+        std::vector<StoredPath> page;
+        for (std::string path = query.after; std::ssize(page) < query.most && !(path = path_after(path)).empty();) {
+            std::string host = host_of(path, query.now);
+            if ((host.empty() || !query.only_unhosted) &&
+                file_.number("SELECT EXISTS (SELECT 1 FROM states WHERE path = ?1) "
+                             "OR EXISTS (SELECT 1 FROM messages WHERE path = ?1)",
+                             path) != 0) {
+                page.push_back({path, std::move(host)});
+            }
+        }
+        return finish(std::move(page));
+    }
+
+    Result<Moved> move_path(const Move &move) override {
+        file_.run("BEGIN");
+        Moved moved;
+        moved.host = host_of(move.from, move.now);
+        if (Rows row = file_.query("SELECT count(*), min(key) FROM states AS own WHERE path = ? AND EXISTS "
+                                   "(SELECT 1 FROM states WHERE path = ? AND key = own.key)",
+                                   move.from, move.to);
+            moved.host.empty() && row.next()) {
+            moved.existing = row.number(0);
+            moved.example = row.bytes(1);
+        }
+        if (moved.host.empty() && (moved.existing == 0 || move.skips_existing)) {
+            move_rows(move, moved);
+        }
+        return finish(std::move(moved));
+    }
+
     void interrupt() override { file_.interrupt(); }
 
   private:
@@ -263,6 +302,38 @@ class SqliteStore final : public Store {
         file_.run_script(kSqliteSchema);
         file_.run("INSERT INTO store VALUES (?, ?, ?, 0)", store_id_of(random_number()), kStoreFormat, system);
         file_.run("COMMIT");
+    }
+
+    // Returns an empty text after the last path.
+    std::string path_after(const std::string &path) {
+        Rows row = file_.query("SELECT path FROM claims WHERE path > ? ORDER BY path LIMIT 1", path);
+        return row.next() ? row.bytes(0) : "";
+    }
+
+    std::string host_of(const std::string &path, Millis now) {
+        Rows row = file_.query(
+            "SELECT node FROM claims CROSS JOIN nodes USING (node) WHERE path = ? AND expires > ? LIMIT 1", path, now);
+        return row.next() ? row.bytes(0) : "";
+    }
+
+    // The states move first, so that those which are left name the keys whose messages stay. The target gets a claim
+    // without an owner if it has none, because list_paths() finds the paths by their claims.
+    void move_rows(const Move &move, Moved &moved) {
+        const int32_t count = count_of(move.to) > 0 ? count_of(move.to) : std::max(count_of(move.from), 1);
+        moved.states = file_.run("UPDATE OR IGNORE states SET path = ? WHERE path = ?", move.to, move.from);
+        moved.messages = file_.run(
+            "UPDATE OR IGNORE messages SET path = ?2, count = ?3, part = partition_of(key, ?3) WHERE path = ?1 "
+            "AND NOT EXISTS (SELECT 1 FROM states WHERE path = ?1 AND key = messages.key)",
+            move.from, move.to, count);
+        file_.run("DELETE FROM messages WHERE path = ?1 AND name <> '' "
+                  "AND NOT EXISTS (SELECT 1 FROM states WHERE path = ?1 AND key = messages.key)",
+                  move.from);
+        if (moved.states + moved.messages > 0) {
+            file_.run("INSERT OR IGNORE INTO once SELECT ?, value, expires FROM once WHERE path = ?", move.to,
+                      move.from);
+            file_.run("INSERT OR IGNORE INTO claims VALUES (?, 0, ?, 0, 0, '')", move.to, count);
+            file_.run("UPDATE claims SET owner = 0 WHERE path IN (?, ?)", move.from, move.to);
+        }
     }
 
     // Returns 0 if the path has no claims.

@@ -151,6 +151,42 @@ struct StoredMessage {
     Message message;
 };
 
+// A path is hosted while a node that has claimed one of its partitions still sends heartbeats. The nodes of PostgreSQL
+// are on several machines, so that store ignores each `now` below, and uses the clock of its server.
+struct Heartbeat {
+    std::string node;  // as in its claims
+    Millis now = 0;
+    Millis lasts = 0;
+};
+
+struct PathQuery {
+    Millis now = 0;
+    std::string after;  // the last one of the previous page
+    bool only_unhosted = false;
+    int32_t most = 1000;
+};
+
+struct StoredPath {
+    std::string path;
+    std::string host;  // one of its nodes; empty: it is not hosted
+};
+
+struct Move {
+    Millis now = 0;
+    std::string from;
+    std::string to;               // another path
+    bool skips_existing = false;  // a key with a state under both paths stays, with its messages
+};
+
+// Nothing has changed if there is a host, or if keys exist that the move may not skip.
+struct Moved {
+    std::string host;      // of Move::from
+    int64_t existing = 0;  // keys with a state under both paths
+    std::string example;   // one of them
+    int64_t states = 0;
+    int64_t messages = 0;
+};
+
 // Each call is one request, and blocks. One thread makes all calls, except interrupt(). After an error, the next call
 // is open(). An error leaves open whether a write has happened, or still will. Its text says why, and has no password.
 class Store {
@@ -204,6 +240,18 @@ class Store {
 
     // Writes a durable copy of a SQLite store to a new file. Errors: ALREADY_EXISTS, IO; INVALID for other stores.
     virtual Status backup(const std::string &file) = 0;
+
+    // Notes that a node runs, and forgets the nodes whose heartbeats have expired. It need not be durable.
+    virtual Status heartbeat(const Heartbeat &heartbeat) = 0;
+
+    // Returns the paths that have states or messages and were ever claimed, in their order. The number of their states
+    // and messages does not add to its cost.
+    virtual Result<std::vector<StoredPath>> list_paths(const PathQuery &query) = 0;
+
+    // Moves the states, messages and values of `once` of a path that is not hosted, and revokes the claims of both
+    // paths in the same transaction. It never replaces a state. Of two reminders with one name, that of Move::to
+    // remains.
+    virtual Result<Moved> move_path(const Move &move) = 0;
 
     // Makes the running call and all later ones fail soon. Any thread can call it.
     virtual void interrupt() {}
