@@ -29,6 +29,15 @@ Status not_durable(const motet_ref_t *actor) {
                : Status(Code::INVALID_STATE, to_ref(actor)->path() + " is not durable; spawn it with durable");
 }
 
+void drop_step(const motet_ref_t *actor, int64_t number, const char *reason, bool has_unfit_state) {
+    motet_error_free(guard([&] {
+        if (const std::optional<StepRef> own = to_step(actor, number)) {
+            own->drop(reason == nullptr ? "" : reason, has_unfit_state);
+        }
+        return Status();
+    }));
+}
+
 // Runs a function that uses the state, the posts or the reminders. Its error drops the step, so that no step is stored
 // without one of its parts, even if the handler ignores or catches the error.
 // missing: the name of an argument that must not be NULL, but is; otherwise nullptr.
@@ -39,7 +48,7 @@ motet_error_t *in_step(const motet_ref_t *actor, int64_t number, const char *mis
         return !step ? not_durable(actor) : missing != nullptr ? null_argument(missing) : body(*step);
     });
     if (error != nullptr) {
-        motet_step_abort(actor, number, motet_error_message(error));
+        drop_step(actor, number, motet_error_message(error), motet_error_code(error) == MOTET_E_TYPE_MISMATCH);
     }
     return error;
 }
@@ -136,12 +145,7 @@ int64_t motet_step_message_id(const motet_ref_t *actor, int64_t step) { return s
 int32_t motet_step_attempt(const motet_ref_t *actor, int64_t step) { return stored_message_of(actor, step).attempt; }
 
 void motet_step_abort(const motet_ref_t *actor, int64_t step, const char *reason) {
-    motet_error_free(guard([&] {
-        if (const std::optional<StepRef> own = to_step(actor, step)) {
-            own->drop(reason == nullptr ? "" : reason);
-        }
-        return Status();
-    }));
+    drop_step(actor, step, reason, false);
 }
 
 int32_t motet_step_tell(const motet_ref_t *actor, int64_t step, const motet_ref_t *target, const motet_ref_t *sender,

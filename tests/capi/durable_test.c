@@ -71,13 +71,14 @@ static void run_dropped(const world_t *world, const motet_ref_t *actor, script_f
     check_ask_fails(ask_for(actor, world->word, NULL), MOTET_E_FAILED, reason);
 }
 
-/* Runs one step in a new actor, which loads the state. reason: why the step is dropped; NULL if it is stored. */
+/* Runs one step in a new actor, which loads the state. reason: why that does not fit; NULL if the step is stored. */
 static void run_in_new(const world_t *world, const char *version, script_fn handler, const char *reason) {
     motet_ref_t *actor = spawn_scripted(world, version);
     if (reason == NULL) {
         run(world, actor, handler);
     } else {
-        run_dropped(world, actor, handler, reason);
+        script = handler;
+        check_ask_fails(ask_for(actor, world->word, NULL), MOTET_E_TYPE_MISMATCH, reason);
     }
     CHECK_CODE(MOTET_OK, motet_ref_stop(actor, NULL, 0));
     CHECK_CODE(MOTET_OK, motet_testkit_advance(world->kit, 30 * SECOND_NS));

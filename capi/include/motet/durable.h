@@ -18,7 +18,8 @@
  * Each function takes the actor and the number of a step. Errors of all that use the state, the posts or the reminders:
  * INVALID, NO_MEMORY, and INVALID_STATE if the actor is not durable or the step has ended. Errors of all that store a
  * payload: INVALID if it has an actor reference or a type of the engine, and TOO_LARGE if the step would store more
- * than 16 MiB. Each of these errors drops the step as motet_step_abort() does, and so does a reply that fails.
+ * than 16 MiB. Each of these errors drops the step as motet_step_abort() does, and so does a reply that fails. After
+ * TYPE_MISMATCH, the ask of the step fails with that code too.
  *
  * Threads: every function may be called from any thread.
  */

@@ -20,15 +20,17 @@ void HeldStep::add(const ActorRef *target, OwnedEnvelope message) {
     }
 }
 
-// An ask that an earlier step has handled may have had an effect there.
+// An ask that an earlier step has handled may have had an effect there. A handler cannot fail with TYPE_MISMATCH, which
+// would decline its message. So if the state was the reason, the asker gets that code from here.
 void HeldStep::fail(const Cell &actor, Code code, std::string_view text) {
+    const Code told = code == Code::FAILED && has_unfit_state ? Code::TYPE_MISMATCH : code;
     const ActorRef *asker = cause ? cause->sender() : nullptr;
     sends = patiently([&] {
         decltype(sends) failures;
         const auto notify = [&](const ActorRef *ask, const Envelope &about) {
             if (ask && ask->is_ask()) {
                 OwnedEnvelope failure(
-                    Envelope::certain(types::failure, encode_failure(ask == asker ? code : Code::OUTCOME_UNKNOWN, text),
+                    Envelope::certain(types::failure, encode_failure(ask == asker ? told : Code::OUTCOME_UNKNOWN, text),
                                       &actor, about.trace()));
                 failures.push_back({hold(ask), std::move(failure)});
             }

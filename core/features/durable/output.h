@@ -25,7 +25,8 @@ struct HeldStep {
     std::shared_ptr<Step> step;  // until it is stored
     OwnedEnvelope cause;         // its message, unless that is a stored one or a signal
     std::vector<Send, PoolAllocator<Send>> sends;
-    size_t bytes = 0;  // of all these
+    size_t bytes = 0;              // of all these
+    bool has_unfit_state = false;  // the program cannot read the stored state, or would erase a field of it
 
     void add(const ActorRef *target, OwnedEnvelope message);
 

@@ -241,12 +241,15 @@ Code StepRef::reply(const ActorRef *asker, TypeId type, Bytes payload, const Tra
     return stored_message().id != 0 ? Code::OK : Context::answer(actor_.cell_, nullptr, type, payload, trace);
 }
 
-void StepRef::drop(std::string_view reason) const {
+void StepRef::drop(std::string_view reason, bool has_unfit_state) const {
     Status dropped =
         patiently([&] { return Status(Code::FAILED, std::string(reason.empty() ? code_text(Code::FAILED) : reason)); });
     const std::lock_guard lock(actor_.mutex_);
     if (actor_.history_.is_current(number_) && actor_.drop_reason_.ok()) {
         actor_.drop_reason_ = std::move(dropped);
+        if (!actor_.open_.empty()) {
+            actor_.open_.front().has_unfit_state = has_unfit_state;
+        }
     }
 }
 

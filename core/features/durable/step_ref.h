@@ -40,7 +40,8 @@ class StepRef {
     Code reply(const ActorRef *asker, TypeId type, Bytes payload, const TraceContext &trace) const MOTET_OUTWARD;
 
     // Makes the step fail at its end, without a failure of the actor. Has no effect after that end.
-    void drop(std::string_view reason) const;
+    // has_unfit_state: its ask fails with TYPE_MISMATCH, and not with FAILED.
+    void drop(std::string_view reason, bool has_unfit_state = false) const;
 
   private:
     Result<Step *> writable(size_t more) const MOTET_REQUIRES(actor_.mutex_);
