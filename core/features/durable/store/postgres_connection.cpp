@@ -36,6 +36,7 @@ struct Libpq {
     MOTET_LIBPQ(clear);
     MOTET_LIBPQ(connectPoll);
     MOTET_LIBPQ(connectStartParams);
+    MOTET_LIBPQ(conninfo);
     MOTET_LIBPQ(conninfoFree);
     MOTET_LIBPQ(conninfoParse);
     MOTET_LIBPQ(consumeInput);
@@ -90,6 +91,48 @@ void pg_visit_rows(const PGresult *result, const PostgresConnection::OnRow &on_r
     }
 }
 
+constexpr std::string_view kPgReadOnly = "the server does not accept writes";
+
+// A pooler that balances load, such as Pgpool-II, sends a query to a standby, which can lag. It sends one with a
+// locking clause to the primary, and this clause locks nothing, because it does not apply to the query in WITH.
+// Other poolers keep a connection open while the server behind them becomes a standby. There the cast fails, since
+// plain SQL has no other way to raise an error. The server evaluates it once, also if there are no rows.
+std::string pg_on_primary(std::string_view sql) {
+    if (!sql.substr(std::min(sql.find_first_not_of(" \n"), sql.size())).starts_with("SELECT")) {
+        return std::string(sql);
+    }
+    return "WITH answer AS (" + std::string(sql) +
+           ") SELECT * FROM answer WHERE CAST(CASE current_setting('transaction_read_only') WHEN 'off' THEN 'true' "
+           "ELSE '" +
+           std::string(kPgReadOnly) + "' END AS bool) FOR SHARE";
+}
+
+// Returns the options of a connection for each of its hosts. They include those of the environment and of a service.
+std::vector<std::map<std::string, std::string>> pg_options_by_host(PGconn *connection) {
+    const Libpq &pq = libpq();
+    const std::unique_ptr<PQconninfoOption, decltype(pq.conninfoFree)> options(pq.conninfo(connection),
+                                                                               pq.conninfoFree);
+    std::map<std::string, std::string> all;
+    for (const PQconninfoOption *option = options.get(); option != nullptr && option->keyword != nullptr; ++option) {
+        if (option->val != nullptr) {
+            all[option->keyword] = option->val;
+        }
+    }
+    const auto commas = [&](const char *name) { return static_cast<size_t>(std::ranges::count(all[name], ',')); };
+    std::vector hosts(std::max(commas("host"), commas("hostaddr")) + 1, all);
+    for (const char *name : {"host", "hostaddr", "port"}) {
+        if (commas(name) + 1 == hosts.size()) {  // otherwise it applies to all, or libpq rejects it
+            std::string_view rest = all[name];
+            for (auto &host : hosts) {
+                const std::string_view item = rest.substr(0, rest.find(','));
+                host[name] = item.empty() && name == std::string_view("port") ? "5432" : item;  // not PGPORT
+                rest.remove_prefix(std::min(item.size() + 1, rest.size()));
+            }
+        }
+    }
+    return hosts;
+}
+
 }  // namespace
 
 Result<std::string> postgres_name_of(const std::string &url) {
@@ -141,9 +184,6 @@ void PostgresConnection::on_notice(void *connection, const PGresult *notice) {
 }
 
 Status PostgresConnection::open() {
-    close();
-    lacks_standby_ = false;
-    deadline_ = SystemClock().mono() + timeout_;
     Status status = is_interrupted_ ? store_is_interrupted() : connect();
     if (!status.ok()) {
         close();
@@ -151,15 +191,62 @@ Status PostgresConnection::open() {
     return status;
 }
 
-Status PostgresConnection::connect() {
-    const Libpq &pq = libpq();
-    // The URL overrides what comes before it. The timeout of TCP leaves time for the next host, if one is cut off.
+// Without options, it takes those of the URL.
+void PostgresConnection::start_connecting(const Options &options) {
+    close();
+    lacks_standby_ = false;
+    // Later values override earlier ones. The timeout of TCP ends the wait for a server that is cut off.
     const std::string tcp_timeout = std::to_string(std::max(timeout_ / 3, kSecond) / kMillisecond);
-    const char *names[] = {
-        "fallback_application_name", "target_session_attrs", "tcp_user_timeout", "dbname", "client_encoding", nullptr};
-    const char *values[] = {"motet", "read-write", tcp_timeout.c_str(), url_.c_str(), "UTF8", nullptr};
-    connection_ = pq.connectStartParams(names, values, 1);
-    pq.setNoticeReceiver(connection_, on_notice, this);
+    std::vector<const char *> names{"fallback_application_name", "tcp_user_timeout"};
+    std::vector<const char *> values{"motet", tcp_timeout.c_str()};
+    const auto add = [&](const char *name, const char *value) {
+        names.push_back(name);
+        values.push_back(value);
+    };
+    for (const auto &[name, value] : options) {
+        add(name.c_str(), value.c_str());
+    }
+    if (options.empty()) {
+        add("dbname", url_.c_str());
+    }
+    add("client_encoding", "UTF8");
+    add("target_session_attrs", "any");
+    add(nullptr, nullptr);
+    connection_ = libpq().connectStartParams(names.data(), values.data(), options.empty() ? 1 : 0);
+    libpq().setNoticeReceiver(connection_, on_notice, this);
+}
+
+// libpq can look for a host that accepts writes, but it believes the greeting, and PgBouncer repeats the first greeting
+// of its server for ever. So this tries the hosts itself. Each gets a share of the time, because a pooler accepts
+// connections and does not answer while its server is down.
+Status PostgresConnection::connect() {
+    const Nanos end = SystemClock().mono() + timeout_;
+    start_connecting({});
+    const std::vector<Options> hosts = pg_options_by_host(connection_);
+    Status status;
+    std::string reasons;
+    for (size_t tried = 0; tried < hosts.size() && !is_interrupted_; ++tried) {
+        const size_t host = (host_ + tried) % hosts.size();
+        const Nanos now = SystemClock().mono();
+        deadline_ = now + (end - now) / static_cast<Nanos>(hosts.size() - tried);
+        if (hosts.size() > 1) {
+            start_connecting(hosts[host]);
+        }
+        status = finish_connecting();
+        if (status.ok()) {
+            status = end_request(libpq().sendQuery(connection_, pg_on_primary("SELECT 1").c_str()) == 1, nullptr);
+        }
+        if (status.ok() || hosts.size() == 1) {
+            host_ = host;
+            return status;
+        }
+        reasons += (tried > 0 ? "; host " : "host ") + std::to_string(host + 1) + ": " + status.message();
+    }
+    return is_interrupted_ ? store_is_interrupted() : Status(status.code(), reasons);
+}
+
+Status PostgresConnection::finish_connecting() {
+    const Libpq &pq = libpq();
     for (auto state = PGRES_POLLING_WRITING; state != PGRES_POLLING_OK; state = pq.connectPoll(connection_)) {
         if (state == PGRES_POLLING_FAILED || pq.status(connection_) == CONNECTION_BAD) {
             return last_error();
@@ -227,7 +314,8 @@ Status PostgresConnection::receive(const OnRow &on_row) {
             code = Code::REFUSED;
         } else {
             const std::string_view reason = pg_error_field(result.get(), PG_DIAG_MESSAGE_PRIMARY);
-            return reason.empty() ? last_error() : pg_error(reason);
+            const bool is_read_only = reason.find(kPgReadOnly) != reason.npos;
+            return reason.empty() ? last_error() : pg_error(is_read_only ? kPgReadOnly : reason);
         }
     }
 }
@@ -258,8 +346,8 @@ Status PostgresConnection::run(const char *sql, std::initializer_list<std::strin
         sizes.push_back(static_cast<int>(std::min<size_t>(parameter.size(), INT32_MAX)));  // libpq rejects that size
     }
     const std::vector<int> binary(values.size(), 1);
-    const int sent = libpq().sendQueryParams(connection_, sql, static_cast<int>(values.size()), nullptr, values.data(),
-                                             sizes.data(), binary.data(), 1);
+    const int sent = libpq().sendQueryParams(connection_, pg_on_primary(sql).c_str(), static_cast<int>(values.size()),
+                                             nullptr, values.data(), sizes.data(), binary.data(), 1);
     return end_request(sent == 1, on_row);
 }
 

@@ -5,6 +5,7 @@
 #include <atomic>
 #include <functional>
 #include <initializer_list>
+#include <map>
 #include <string>
 #include <string_view>
 
@@ -31,10 +32,12 @@ class PostgresConnection {
     PostgresConnection(std::string url, Nanos timeout);
     ~PostgresConnection() { close(); }
 
+    // Connects to a host of the URL that accepts writes. It begins with the one that did so last.
     Status open();
     void close();
 
     // A parameter whose data() is a null pointer is NULL. The SQLSTATE MT001 gives REFUSED, and keeps the connection.
+    // A query must begin with SELECT. Then it runs on a server that accepts writes or fails, also behind a pooler.
     Status run(const char *sql, std::initializer_list<std::string_view> parameters, const OnRow &on_row = nullptr);
 
     // Sends several statements in one message.
@@ -43,7 +46,11 @@ class PostgresConnection {
     void interrupt();
 
   private:
+    using Options = std::map<std::string, std::string>;
+
+    void start_connecting(const Options &options);
     Status connect();
+    Status finish_connecting();
     Status begin_request();
     Status end_request(bool is_sent, const OnRow &on_row);
     Status receive(const OnRow &on_row);
@@ -57,6 +64,7 @@ class PostgresConnection {
     const Descriptor wake_;
     std::atomic<bool> is_interrupted_ = false;
     pg_conn *connection_ = nullptr;
+    size_t host_ = 0;  // its place in the list of the URL
     Nanos deadline_ = 0;
     bool lacks_standby_ = false;
 };

@@ -82,6 +82,24 @@ TEST_F(PostgresFaults, UserNeedsOnlyItsPasswordAndSchema) {
     commit({.saves = {save("a", "1")}, .posts = {post("a", "1", "once")}});
 }
 
+TEST_F(PostgresFaults, TriesEachHostAndNamesItsFault) {
+    url.insert(url.find('@') + 1, "127.0.0.1:1,");
+    reopen();
+    url += "?options=-cdefault_transaction_read_only%3Don";
+    const auto refused = another()->open("shop");
+    EXPECT_TRUE(fails(refused, "host 1: connection to server at \"127.0.0.1\", port 1 failed"));
+    EXPECT_TRUE(fails(refused, "host 2: the server does not accept writes"));
+}
+
+// A pooler can keep a connection while its server becomes a standby.
+TEST_F(PostgresFaults, QueriesFailWhenTheServerStopsAcceptingWrites) {
+    start();
+    psql("ALTER SYSTEM SET default_transaction_read_only = on; SELECT pg_reload_conf()");
+    EXPECT_TRUE(soon([&] { return bool(fails(store->load({}), "does not accept writes")); }));
+    psql("ALTER SYSTEM RESET default_transaction_read_only");
+    server("restart");
+}
+
 TEST_F(PostgresFaults, RefusesANewerFormat) {
     start();
     psql("UPDATE motet.store SET format = 2");
