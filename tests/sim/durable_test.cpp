@@ -278,6 +278,53 @@ TEST(Durable, RestoredStoreIsLoadedAgain) {
     EXPECT_EQ(notes.get("a"), "1");
 }
 
+// Returns the state of an entity that has stopped and started again while the queries of its node saw older rows.
+std::string state_after_a_lag(bool checks_claims) {
+    Notes notes(1, 1, {}, {{"partitions.passivate-after", "200ms"}});
+    notes.store().set_checks_claims(checks_claims);
+    EXPECT_EQ(notes.add("a", "1"), "1");
+    notes.store().set_lagging(true);
+    EXPECT_EQ(notes.add("a", "2"), "12");
+    notes.run_for(3 * kSecond);
+    const Ptr<Future> write = notes.ask({"a", "3"});
+    notes.run_for(5 * kSecond);
+    const durable::StoreReport report = durable::Durables::of(notes.system()).report();
+    EXPECT_EQ(report.error.find("outdated copy") != std::string::npos, checks_claims);
+    EXPECT_EQ(report.lost_claims, 0u);
+    notes.store().set_lagging(false);
+    return Notes::reply(write);
+}
+
+TEST(Durable, OutdatedLoadIsRepeated) { EXPECT_EQ(state_after_a_lag(true), "123"); }
+
+TEST(Durable, OutdatedLoadLosesAStepIfClaimsAreIgnored) { EXPECT_EQ(state_after_a_lag(false), "13"); }
+
+TEST(Durable, LoadsShrinkAfterATimeoutAndPassAStateThatIsTooLarge) {
+    Notes notes(1, 1, {}, {{"partitions", "1"}});
+    const std::string text(5000, 'x');
+    (void)notes.add("huge", text + text + text);
+    for (int key = 0; key < 20; ++key) {
+        (void)notes.add(std::to_string(key), text);
+    }
+    notes.store().set_largest_load(12'000);
+    notes.restart_all();
+    const Ptr<Future> huge = notes.ask({"huge", ""});
+    std::vector<Ptr<Future>> others;
+    for (int key = 0; key < 20; ++key) {
+        others.push_back(notes.ask({std::to_string(key), ""}));
+    }
+    for (const Ptr<Future> &other : others) {
+        EXPECT_TRUE(Notes::reply(other) == text);
+    }
+    notes.run_for(5 * kSecond);
+    EXPECT_TRUE(notes.post({"0", "posted"}, "").value()->wait().ok());
+    notes.run_for(5 * kSecond);
+    EXPECT_TRUE(notes.get("0") == text + "posted");
+    EXPECT_FALSE(huge->done());
+    notes.store().set_largest_load(INT64_MAX);
+    EXPECT_EQ(Notes::reply(huge).size(), 3 * text.size());
+}
+
 TEST(Durable, SecondPlainActorEndsTheFirst) {
     Notes notes(1, 2);
     const Receive receive = std::bind_front(&Notes::receive, &notes);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/patience.h"
+#include "core/base/text.h"
 #include "core/features/durable/store/rules.h"
 #include "core/features/durable/stored_message.h"
 
@@ -110,7 +111,10 @@ void Writer::tick() {
 Nanos Writer::next_time() const {
     Nanos next = steps_.empty() && is_open_ ? tick_at_ : now_;
     for (const auto &[id, hosted] : hosted_) {
-        next = std::min(next, !hosted.claim ? hosted.claim_at : hosted.unloaded.empty() ? hosted.next_read() : now_);
+        next = std::min(next, !hosted.claim ? hosted.claim_at : hosted.next_read());
+        if (hosted.claim && !hosted.unloaded.empty()) {
+            next = std::min(next, std::max(now_, load_limit_.next_time()));
+        }
     }
     return std::max(next, std::min(retry_at_, tick_at_));
 }
@@ -204,27 +208,71 @@ Status Writer::claim() {
     return claimed;
 }
 
+// The store can return only the first states. So the partitions take turns in the request, and any can be the first.
 Status Writer::load() {
-    constexpr size_t kMaxStates = 1000;
-    const auto waits = [](const auto &entry) { return entry.second.claim && !entry.second.unloaded.empty(); };
-    const auto partitions = static_cast<size_t>(std::ranges::count_if(hosted_, waits));
-    if (partitions == 0) {
-        return {};
-    }
-    std::vector<store::ActorId> ids;
-    std::vector<HostedPartition *> owners;
+    std::vector<HostedPartition *> waiting;
     for (auto &[id, hosted] : hosted_) {
-        for (size_t i = 0; hosted.claim && i < std::min(hosted.unloaded.size(), kMaxStates / partitions + 1); ++i) {
-            ids.push_back(DurableActor::of(hosted.unloaded[i].get())->id);
-            owners.push_back(&hosted);
+        if (hosted.is_over()) {  // another node may have its claim by now
+            hosted.unloaded.clear();
+        } else if (hosted.claim && !hosted.unloaded.empty()) {
+            waiting.push_back(&hosted);
         }
     }
-    auto states = store_.load(ids);
-    for (size_t i = 0; states.ok() && i < owners.size(); ++i) {
+    if (waiting.empty() || now_ < load_limit_.next_time()) {
+        return {};
+    }
+    const auto first = static_cast<ptrdiff_t>(system_.secret_number() % waiting.size());
+    std::rotate(waiting.begin(), waiting.begin() + first, waiting.end());
+    store::Load request{{}, {}, load_limit_.bytes()};
+    std::vector<HostedPartition *> owners;
+    for (size_t turn = 0; !waiting.empty(); ++turn) {
+        waiting.resize(std::min(waiting.size(), load_limit_.states() - owners.size()));
+        for (HostedPartition *hosted : waiting) {
+            if (turn == 0) {
+                request.claims.push_back(*hosted->claim);
+            }
+            request.actors.push_back(DurableActor::of(hosted->unloaded[turn].get())->id);
+            owners.push_back(hosted);
+        }
+        std::erase_if(waiting, [&](const HostedPartition *hosted) { return hosted->unloaded.size() == turn + 1; });
+    }
+    const Nanos begin = system_.clock().mono();
+    auto states = store_.load(request);
+    if (!states.ok()) {
+        const store::ActorId &actor = request.actors[0];
+        const std::string which =
+            load_limit_.states() > 1 ? "" : ", for the state of " + actor.path + " " + printable(actor.key);
+        load_limit_.failed(begin, system_.clock().mono());
+        std::deque<Ptr<Cell>> &unloaded = owners[0]->unloaded;  // a state that cannot be loaded must not block the rest
+        std::rotate(unloaded.begin(), unloaded.begin() + 1, unloaded.end());
+        return {states.status().code(), states.status().message() + which};
+    }
+    load_limit_.succeeded(begin);
+    for (size_t i = 0; i < std::min(states.value().size(), owners.size()); ++i) {
         DurableActor::of(owners[i]->unloaded.front().get())->loaded(std::move(states.value()[i]));
         owners[i]->unloaded.pop_front();
     }
-    return std::move(states.status());
+    return states.value().empty() ? recheck(request.claims) : Status();
+}
+
+// A load or read has found another owner or version for one of these claims. Either that claim is lost, or the answer
+// came from an outdated copy of the store. A check can tell, because it writes.
+Status Writer::recheck(std::span<const store::Claim> claims) {
+    Result<std::vector<store::Claim>> found = store_.check(claims);
+    if (!found.ok()) {
+        return std::move(found.status());
+    }
+    bool is_outdated = true;
+    for (size_t i = 0; i < claims.size(); ++i) {
+        if (found.value()[i].owner != claims[i].owner || found.value()[i].version != claims[i].version) {
+            lose(claims[i], found.value()[i], Code::NOT_STORED);
+            is_outdated = false;
+        }
+    }
+    if (is_outdated) {
+        return {Code::IO, "a query was answered from an outdated copy; send all statements of Motet to the primary"};
+    }
+    return {};
 }
 
 Status Writer::read() {
@@ -268,11 +316,9 @@ Status Writer::read() {
             due[i]->read_at(0);
         }
         if (!result.is_claimed && !due[i]->is_over()) {
-            Result<std::vector<store::Claim>> found = store_.check({&asked.claim, 1});
-            if (!found.ok()) {
-                return std::move(found.status());
+            if (Status status = recheck({&asked.claim, 1}); !status.ok()) {
+                return status;
             }
-            lose(asked.claim, found.value()[0], Code::NOT_STORED);
         }
     }
     return {};

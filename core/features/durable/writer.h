@@ -5,6 +5,7 @@
 
 #include "core/features/durable/hosted_partition.h"
 #include "core/features/durable/path_watch.h"
+#include "core/features/durable/load_limit.h"
 
 namespace motet::durable {
 
@@ -38,6 +39,7 @@ class Writer {
     Status watch_paths();
     Status claim();
     Status load();
+    Status recheck(std::span<const store::Claim> claims);
     Status read();
     void note_lag(const store::Message &message, store::Millis now);
     Status count_parked();
@@ -62,6 +64,7 @@ class Writer {
     bool is_open_ = false;
     int failures_ = 0;  // in a row
     Nanos retry_at_ = 0;
+    LoadLimit load_limit_;
 
     std::deque<Request> requests_;
     std::map<PartitionId, HostedPartition> hosted_;

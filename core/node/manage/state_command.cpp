@@ -296,8 +296,9 @@ Status StateCommand::run(store::Store &store, Result<std::string> &outcome) cons
     case Verb::parked:
         return answer(store.list_messages({path, key, verb == Verb::parked, after}), page);
     case Verb::show:
-        return answer(store.load({&actor, 1}), [&](const auto &states) {
-            return states[0] ? Result<std::string>(state_line(*this, actor, *states[0])) : no_such_state(actor);
+        return answer(store.load({{}, {actor}}), [&](const auto &states) {
+            return !states.empty() && states[0] ? Result<std::string>(state_line(*this, actor, *states[0]))
+                                                : no_such_state(actor);
         });
     case Verb::delete_:
         return answer(store.delete_state(actor),

@@ -31,6 +31,21 @@ void MemoryDatabase::set_checks_claims(bool checks_claims) {
     checks_claims_ = checks_claims;
 }
 
+void MemoryDatabase::set_lagging(bool is_lagging) {
+    std::unique_ptr<Store> standby;
+    if (is_lagging) {
+        standby = make_sqlite_store(std::const_pointer_cast<SqliteFile>(snapshot()));
+        (void)standby->open("simulation");
+    }
+    const std::lock_guard lock(mutex_);
+    standby_ = std::move(standby);
+}
+
+void MemoryDatabase::set_largest_load(int64_t bytes) {
+    const std::lock_guard lock(mutex_);
+    largest_load_ = bytes;
+}
+
 MemoryDatabase::Snapshot MemoryDatabase::snapshot() {
     const std::lock_guard lock(mutex_);
     reopen();
@@ -67,10 +82,25 @@ Store &MemoryDatabase::sql() {
     return *sql_;
 }
 
+Result<std::vector<std::shared_ptr<const State>>> MemoryDatabase::load(Load load) {
+    if (!checks_claims_) {
+        load.claims.clear();
+    }
+    auto states = (standby_ ? *standby_ : sql()).load(load);
+    int64_t bytes = 0;
+    for (size_t at = 0; states.ok() && at < states.value().size(); ++at) {
+        bytes += states.value()[at] ? std::ssize(states.value()[at]->data) : 0;
+    }
+    if (bytes > largest_load_) {
+        return Status(Code::TIMEOUT, "the simulated store has not answered in time");
+    }
+    return states;
+}
+
 // To ignore claims, each request presents the claims that are stored, even those of another node.
 Result<std::vector<Due>> MemoryDatabase::read(const Read &read) {
     if (checks_claims_) {
-        return sql().read(read);
+        return (standby_ ? *standby_ : sql()).read(read);
     }
     Read unchecked = read;
     for (Read::Partition &partition : unchecked.partitions) {
@@ -128,8 +158,8 @@ class MemoryStore final : public Store {
         return request([&](Store &sql) { return sql.check(claims); });
     }
 
-    Result<std::vector<std::shared_ptr<const State>>> load(std::span<const ActorId> actors) override {
-        return request([&](Store &sql) { return sql.load(actors); });
+    Result<std::vector<std::shared_ptr<const State>>> load(const Load &load) override {
+        return request([&](Store &) { return database_->load(load); });
     }
 
     Result<std::vector<Due>> read(const Read &read) override {

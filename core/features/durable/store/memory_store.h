@@ -32,8 +32,14 @@ class MemoryDatabase {
     // While the database is away, each request fails without an effect.
     void set_away(bool is_away);
 
-    // With false, commits and reads ignore the claims. That shows whether a test can find two writers.
+    // With false, commits, loads and reads ignore the claims. That shows whether a test can find two writers.
     void set_checks_claims(bool checks_claims);
+
+    // While the database lags, loads and reads see the rows as they were at this call, as on a standby.
+    void set_lagging(bool is_lagging);
+
+    // Makes each load time out whose states have more bytes than this.
+    void set_largest_load(int64_t bytes);
 
     // restore() takes all rows back to a snapshot, as a failover to an outdated standby does.
     Snapshot snapshot();
@@ -53,6 +59,7 @@ class MemoryDatabase {
     // These need the lock.
     Store &sql();
     void reopen();
+    Result<std::vector<std::shared_ptr<const State>>> load(Load load);
     Result<std::vector<Due>> read(const Read &read);
     Result<bool> commit(const Batch &batch);
 
@@ -62,6 +69,8 @@ class MemoryDatabase {
     std::string system_;
     const std::shared_ptr<SqliteFile> file_;
     const std::unique_ptr<Store> sql_;
+    std::unique_ptr<Store> standby_;
+    int64_t largest_load_ = INT64_MAX;
     bool is_open_ = false;
     std::vector<LateWrite> late_;
     double faults_ = 0;

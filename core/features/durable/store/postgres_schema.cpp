@@ -204,12 +204,24 @@ END $$;
 )";
 
 constexpr const char *kPgReads = R"(
--- Returns a row for each actor, with NULL if it has no state.
-CREATE FUNCTION motet.load(actors motet.actor[]) RETURNS SETOF motet.states {read settings} AS $$
+-- Returns a row for each of the first actors, with NULL if it has no state. All statements of a stable function see one
+-- snapshot.
+CREATE FUNCTION motet.load(held motet.claims[], actors motet.actor[], bytes bigint) RETURNS SETOF motet.states
+{read settings} AS $$
+DECLARE
+    s motet.states;
 BEGIN
-    RETURN QUERY SELECT s.* FROM unnest(actors) WITH ORDINALITY a LEFT JOIN LATERAL
-        (SELECT * FROM motet.states WHERE (path, key) = (a.path, motet.short(a.key)) LIMIT 1) s ON true
-        ORDER BY a.ordinality;
+    IF EXISTS (SELECT FROM unnest(held) h WHERE (SELECT owner = h.owner AND version = h.version FROM motet.claims
+            WHERE (path, part) = (h.path, h.part)) IS NOT TRUE) THEN
+        RETURN;
+    END IF;
+    FOR s IN SELECT stored.* FROM unnest(actors) WITH ORDINALITY a LEFT JOIN LATERAL
+            (SELECT * FROM motet.states WHERE (path, key) = (a.path, motet.short(a.key)) LIMIT 1) stored ON true
+            ORDER BY a.ordinality LOOP
+        RETURN NEXT s;
+        bytes := bytes - coalesce(length(s.data), 0);
+        EXIT WHEN bytes <= 0;
+    END LOOP;
 END $$;
 
 -- Returns a row without an id for each partition whose claim is lost, then the messages of the others.

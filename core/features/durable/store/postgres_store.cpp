@@ -64,16 +64,18 @@ class PostgresStore final : public Store {
         return call_with_claims("CALL motet.check($1, NULL)", claims);
     }
 
-    Result<std::vector<std::shared_ptr<const State>>> load(std::span<const ActorId> actors) override {
+    Result<std::vector<std::shared_ptr<const State>>> load(const Load &load) override {
         PgArray wanted;
-        for (const ActorId &actor : actors) {
+        for (const ActorId &actor : load.actors) {
             wanted.add_row(PgText{actor.path}, actor.key);
         }
         std::vector<std::shared_ptr<const State>> states;
-        Status status = connection_.run("SELECT * FROM motet.load($1)", {wanted}, [&](const PgRow &row) {
+        const auto on_row = [&](const PgRow &row) {
             states.push_back(row.view(0).empty() ? nullptr : std::make_shared<const State>(state_of(row)));
-        });
-        return result_of(std::move(status), states, actors.size());
+        };
+        return result_of(connection_.run("SELECT * FROM motet.load($1, $2, $3)",
+                                         {array_of(load.claims), wanted, pg_bigint(load.most_bytes)}, on_row),
+                         states);
     }
 
     Result<std::vector<Due>> read(const Read &read) override {

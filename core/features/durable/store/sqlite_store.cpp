@@ -87,12 +87,23 @@ class SqliteStore final : public Store {
         return finish(std::move(stored));
     }
 
-    Result<std::vector<std::shared_ptr<const State>>> load(std::span<const ActorId> actors) override {
+    Result<std::vector<std::shared_ptr<const State>>> load(const Load &load) override {
         file_.run("BEGIN");
         std::vector<std::shared_ptr<const State>> states;
-        for (const ActorId &actor : actors) {
+        for (const Claim &claim : load.claims) {
+            if (const Claim stored = stored_claim(claim);
+                stored.owner != claim.owner || stored.version != claim.version) {
+                return finish(std::move(states));
+            }
+        }
+        int64_t bytes = 0;
+        for (const ActorId &actor : load.actors) {
             Rows row = file_.query("SELECT * FROM states WHERE path = ? AND key = ?", actor.path, Blob{actor.key});
             states.push_back(row.next() ? std::make_shared<const State>(state_of(row)) : nullptr);
+            bytes += states.back() ? std::ssize(states.back()->data) : 0;
+            if (bytes >= load.most_bytes) {
+                break;
+            }
         }
         return finish(std::move(states));
     }

@@ -107,6 +107,12 @@ struct Batch {
     Millis now = 0;                   // the store may forget what has expired before
 };
 
+struct Load {
+    std::vector<Claim> claims;  // of the partitions of these actors, with their present versions
+    std::vector<ActorId> actors;
+    int64_t most_bytes = 1;  // no further state is added when the data of all has reached this size
+};
+
 struct Read {
     struct Partition {
         Claim claim;
@@ -208,8 +214,9 @@ class Store {
     // Returns these claims as they are stored, after each commit that had locked them has ended and is durable.
     virtual Result<std::vector<Claim>> check(std::span<const Claim> claims) = 0;
 
-    // Returns the state of each actor; nullptr if it has none.
-    virtual Result<std::vector<std::shared_ptr<const State>>> load(std::span<const ActorId> actors) = 0;
+    // Returns the states of the first actors, at least one; nullptr for an actor that has none. Returns nothing if a
+    // claim has another owner or version. It reads claims and states in one snapshot, so the states are current.
+    virtual Result<std::vector<std::shared_ptr<const State>>> load(const Load &load) = 0;
 
     // Returns the due messages of each partition. It fills them in their order.
     virtual Result<std::vector<Due>> read(const Read &read) = 0;

@@ -69,11 +69,32 @@ TEST_P(StoreContract, StatesOutliveTheConnection) {
     commit({.saves = {save("a", "1"), save("b", "2"), save("", "")}});
     commit({.saves = {{{kPath, "a"}, std::make_shared<State>(State{"New", 4, "3"})}, {{kPath, "b"}}, {{kPath, "c"}}}});
     reopen();
-    const auto states = must(store->load(std::vector<ActorId>{{kPath, "b"}, {kPath, "a"}, {"/x", "a"}, {kPath, ""}}));
+    const auto states = must(store->load({claims, {{kPath, "b"}, {kPath, "a"}, {"/x", "a"}, {kPath, ""}}, 100}));
     ASSERT_TRUE(states.size() == 4 && !states[0] && states[1] && !states[2] && states[3]);
     EXPECT_EQ(states[1]->type + states[1]->data, "New3");
     EXPECT_EQ(states[1]->version, 4);
     EXPECT_EQ(states[3]->data, "");
+}
+
+TEST_P(StoreContract, LoadEndsAtItsLimitInBytes) {
+    start();
+    commit({.saves = {save("a", "123"), save("c", "45"), save("d", "6")}});
+    const std::vector<ActorId> actors{{kPath, "a"}, {kPath, "b"}, {kPath, "c"}, {kPath, "d"}};
+    for (const auto &[bytes, count] : {std::pair{1, 1u}, {3, 1u}, {4, 3u}, {5, 3u}, {6, 4u}, {7, 4u}}) {
+        EXPECT_EQ(must(store->load({claims, actors, bytes})).size(), count) << bytes;
+    }
+}
+
+TEST_P(StoreContract, LoadReturnsNothingIfAClaimDiffers) {
+    start(2);
+    commit({.saves = {save("a", "1")}});
+    const auto loaded = [&](const Claim &second) { return must(store->load({{claims[0], second}, {{kPath, "a"}}})); };
+    const Claim &own = claims[1];
+    EXPECT_EQ(loaded(own).size(), 1u);
+    EXPECT_TRUE(loaded({kPath, 1, 2, own.owner, own.version + 1}).empty());
+    EXPECT_TRUE(loaded({kPath, 1, 2, own.owner, own.version - 1}).empty());
+    EXPECT_TRUE(loaded({kPath, 1, 2, 77, own.version}).empty());
+    EXPECT_TRUE(loaded({"/unclaimed", 1, 2, own.owner, own.version}).empty());
 }
 
 TEST_P(StoreContract, KeepsAnyBytesOfAnyLength) {

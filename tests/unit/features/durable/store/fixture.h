@@ -117,7 +117,7 @@ class StoreFixture : public testing::Test {
     }
 
     std::string load(const std::string &key) {
-        const auto state = must(store->load(std::vector<ActorId>{{kPath, key}})).at(0);
+        const auto state = must(store->load({{}, {{kPath, key}}})).at(0);
         return state ? state->data : "none";
     }
 

@@ -117,7 +117,7 @@ TEST_F(SqliteFaults, DamagedPageIsNeverAMissingState) {
         std::fstream(file).seekp(at) << std::string(4096, 'x');
         const auto damaged = another();
         (void)damaged->open("shop");
-        const auto states = damaged->load(std::vector<ActorId>{{kPath, "a"}});
+        const auto states = damaged->load({{}, {{kPath, "a"}}});
         EXPECT_TRUE(states.ok() ? states.value().at(0) != nullptr : bool(fails(states, "damaged"))) << at;
         errors += !states.ok();
     }
