@@ -82,6 +82,11 @@ add_test(NAME unit/features/durable/store COMMAND test_store --gtest_filter=-*Po
 add_test(NAME unit/features/durable/store/postgres
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/durable/postgres.py $<TARGET_FILE:test_store> --gtest_filter=*Postgres*)
 set_tests_properties(unit/features/durable/store/postgres PROPERTIES LABELS postgres)
+foreach(pooler pgbouncer pgpool)
+    add_test(NAME unit/features/durable/store/${pooler} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/durable/postgres.py --${pooler}
+        $<TARGET_FILE:test_store> --gtest_filter=StoreContract.*/Postgres)
+    set_tests_properties(unit/features/durable/store/${pooler} PROPERTIES LABELS postgres)
+endforeach()
 
 # These two read the whole engine with clang, which takes minutes. They run with the thread sanitizer.
 if(MOTET_SANITIZE STREQUAL "thread")

@@ -1,8 +1,9 @@
 #!/usr/bin/python3
-"""Runs a PostgreSQL server in a temporary folder: postgres.py COMMAND [ARGUMENT ...]
+"""Runs a PostgreSQL server in a temporary folder: postgres.py [--pgbouncer | --pgpool] COMMAND [ARGUMENT ...]
 
 The command finds the URL in POSTGRES_URL, and psql in its PATH. POSTGRES_CONTROL is the number of a socket. It takes
 lines with stop, start, restart, kill, pause or resume, and answers each with an empty line when that is done.
+POSTGRES_STORE_URL leads through the pooler, if there is one. Pgpool-II sends queries to a standby that replays nothing.
 
 As a module: `with Postgres() as server`. `scripts/lib/setup postgres` unpacks the programs.
 """
@@ -61,13 +62,14 @@ def wait_until(condition, what):
 
 class Postgres:
     """A server with full durability, on an address of this machine. Keywords are its settings, such as
-    max_connections=200."""
+    max_connections=200. With standby_of, it follows that server, and must end before it."""
 
-    def __init__(self, host="127.0.0.1", **settings):
-        self.host, self.port = host, free_port(host)
-        self.user, self.password, self.database = "motet", secrets.token_hex(12), "postgres"
+    def __init__(self, host="127.0.0.1", standby_of=None, **settings):
+        self.host, self.port, self._origin = host, free_port(host), standby_of
+        self.user, self.database = "motet", "postgres"
+        self.password = standby_of.password if standby_of else secrets.token_hex(12)
         self.url = f"postgresql://{self.user}:{self.password}@{host}:{self.port}/{self.database}"
-        self.programs = find_programs()
+        self.programs = standby_of.programs if standby_of else find_programs()
         self._settings = {
             "listen_addresses": host,
             "port": self.port,
@@ -105,11 +107,14 @@ class Postgres:
                     )
                 self.programs = self.folder / self.programs.relative_to(TOOLS)
             os.chown(self.folder, account.pw_uid, account.pw_gid)
+        if self._origin:
+            self.follow(self._origin)
+            return
         if self._run(
             "initdb", "--no-sync", "--no-locale", "--encoding=UTF8", f"--username={self.user}", "--pwfile=password"
         ).wait():
             raise RuntimeError("initdb has failed:\n" + self.log())
-        (self.folder / "data/pg_hba.conf").write_text("host all all all scram-sha-256\n")
+        (self.folder / "data/pg_hba.conf").write_text("host all,replication all all scram-sha-256\n")
 
     def _run(self, program, *arguments):
         with open(self.folder / "log", "a") as log:
@@ -181,20 +186,172 @@ class Postgres:
     def resume(self):
         self._signal_all(signal.SIGCONT)
 
-    def sql(self, statement):
-        """Returns the rows as lines, with | between their values."""
-        return subprocess.check_output([self.programs / "psql", "-XAtq", "-c", statement, self.url], text=True).strip()
+    def follow(self, primary):
+        """Replaces the data with a copy of that of the primary, and starts as its standby."""
+        self._end(signal.SIGQUIT)
+        shutil.rmtree(self.folder / "data", ignore_errors=True)
+        if self._run("pg_basebackup", "--no-sync", "--checkpoint=fast", "-R", "-d", primary.url).wait():
+            raise RuntimeError("pg_basebackup has failed:\n" + self.log())
+        self.start()
+        wait_until(lambda: primary.sql("SELECT state FROM pg_stat_replication") == "streaming", "begun to replicate")
+
+    def catch_up(self, primary):
+        """Makes a standby replay all that the primary has written so far."""
+        position = primary.sql("SELECT pg_current_wal_flush_lsn()")
+        self.sql("SELECT pg_wal_replay_resume()")
+        wait_until(lambda: self.sql(f"SELECT pg_last_wal_replay_lsn() >= '{position}'") == "t", "caught up")
+
+    def lag(self):
+        """A standby still stores what it receives, but its queries see no further change until catch_up()."""
+        self.sql("SELECT pg_wal_replay_pause()")
+        wait_until(lambda: self.sql("SELECT pg_get_wal_replay_pause_state()") == "paused", "paused its replay")
+
+    def promote(self):
+        self.sql("SELECT pg_wal_replay_resume()")
+        assert self.sql(f"SELECT pg_promote(true, {PATIENCE})") == "t"
+
+    def sql(self, statement, through=None):
+        """Returns the rows as lines, with | between their values. through: a pooler."""
+        url = (through or self).url
+        return subprocess.check_output([self.programs / "psql", "-XAtq", "-c", statement, url], text=True).strip()
 
     def log(self):
         return (self.folder / "log").read_text(errors="replace")
 
 
+def url_of(*hosts):
+    """Returns a URL that lists these servers or poolers."""
+    return hosts[0].url.replace(
+        f"@{hosts[0].host}:{hosts[0].port}", "@" + ",".join(f"{h.host}:{h.port}" for h in hosts)
+    )
+
+
+class Pooler:
+    """A connection pooler. It keeps its files in the folder of its first server, and must end before that."""
+
+    def __init__(self, program, server):
+        self.host, self.port, self._server = server.host, free_port(server.host), server
+        self.url = server.url.replace(f":{server.port}/", f":{self.port}/")
+        self.folder = server.folder / program
+        self.folder.mkdir()
+        self.folder.chmod(0o777)
+        found = shutil.which(program, path=f"{TOOLS}/usr/sbin:{os.environ['PATH']}:/usr/sbin")
+        if not found:
+            raise RuntimeError(f"{program} is missing; run scripts/lib/setup postgres")
+        self._command = [shutil.copy(found, self.folder)]  # its account may have no access to the repository
+        self._process = None
+
+    def __enter__(self):
+        try:
+            self.start()
+        except BaseException:
+            self.kill()
+            raise
+        return self
+
+    def __exit__(self, *_):
+        self.kill()
+
+    def _write(self, name, text):
+        (self.folder / name).write_text(text)
+        (self.folder / name).chmod(0o666)
+        return self.folder / name
+
+    def _is_ready(self):
+        if self._process.poll() is not None:
+            raise RuntimeError("the pooler has ended:\n" + (self.folder / "log").read_text(errors="replace")[-4000:])
+        command = [self._server.programs / "psql", "-Xc", "SELECT 1", self.url]
+        return subprocess.run(command, capture_output=True, check=False).returncode == 0
+
+    def start(self):
+        """Returns when a query has passed."""
+        with open(self.folder / "log", "a") as log:
+            self._process = subprocess.Popen(
+                self._command,
+                cwd=self.folder,
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+                **self._server._account,
+            )
+        wait_until(self._is_ready, "answered through its pooler")
+
+    def kill(self):
+        """Ends it at once, without waiting for its clients."""
+        if self._process is not None:
+            self._process.send_signal(signal.SIGQUIT)
+            self._process.wait(PATIENCE)
+
+
+class PgBouncer(Pooler):
+    """In transaction mode, where the statements of one client can run in different sessions."""
+
+    def __init__(self, server):
+        super().__init__("pgbouncer", server)
+        users = self._write("users", f'"{server.user}" "{server.password}"\n')
+        settings = f"""[databases]
+* = host={server.host} port={server.port}
+[pgbouncer]
+listen_addr = {self.host}
+listen_port = {self.port}
+unix_socket_dir =
+auth_type = scram-sha-256
+auth_file = {users}
+pool_mode = transaction
+server_round_robin = 1
+server_login_retry = 1
+"""
+        self._command.append(self._write("pgbouncer.ini", settings))
+
+
+class Pgpool(Pooler):
+    """Sends each query that it takes for read-only to the second server. It detaches a server that fails, and waits for
+    the promotion of the other. After kill() and start(), it uses both again."""
+
+    def __init__(self, first, second):
+        super().__init__("pgpool", first)
+        settings = {
+            "backend_clustering_mode": "streaming_replication",
+            "load_balance_mode": "on",
+            "allow_sql_comments": "on",  # so that it ignores the hint NO LOAD BALANCE
+            "num_init_children": 12,
+            "listen_addresses": self.host,
+            "port": self.port,
+            "pcp_listen_addresses": "",
+            "pool_passwd": self._write("passwords", f"{first.user}:TEXT{first.password}\n"),
+            "pid_file_name": self.folder / "pid",
+            "health_check_period": 1,
+            "health_check_timeout": PATIENCE,
+        }
+        for check in "sr_check", "health_check":
+            settings |= {f"{check}_user": first.user, f"{check}_password": first.password}
+        for name in "socket_dir", "unix_socket_directories", "pcp_socket_dir", "logdir":  # 4.4 has renamed the first
+            settings[name] = self.folder
+        for number, server in enumerate((first, second)):
+            settings |= {
+                f"backend_hostname{number}": server.host,
+                f"backend_port{number}": server.port,
+                f"backend_weight{number}": number,
+            }
+        file = self._write("pgpool.conf", "".join(f"{name} = '{value}'\n" for name, value in settings.items()))
+        self._command += ["--dont-detach", "--discard-status", "-f", file, "-F", self._write("pcp.conf", "")]
+
+
 def main(command):
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(128 + signal.SIGTERM))
     control, remote = socket.socketpair()
-    with Postgres() as server:
+    with Postgres() as server, contextlib.ExitStack() as stack:
+        entrance = server
+        if command[0] == "--pgbouncer":
+            entrance = stack.enter_context(PgBouncer(server))
+        elif command[0] == "--pgpool":
+            standby = stack.enter_context(Postgres(standby_of=server))
+            standby.lag()
+            entrance = stack.enter_context(Pgpool(server, standby))
+        command = command if entrance is server else command[1:]
         variables = {
             "POSTGRES_URL": server.url,
+            "POSTGRES_STORE_URL": entrance.url,
             "POSTGRES_CONTROL": str(remote.fileno()),
             "PATH": f"{server.programs}:{os.environ['PATH']}",
         }

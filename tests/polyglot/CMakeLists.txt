@@ -45,8 +45,9 @@ if(MOTET_BINDINGS)
     endforeach()
 endif()
 
-# Payments between durable actors of three languages, under faults.
+# Payments between durable actors of three languages, under faults; and failovers behind connection poolers.
 if(MOTET_BINDINGS)
     add_test(NAME durable/payments COMMAND /usr/bin/python3 ${PROJECT_SOURCE_DIR}/tests/durable/payments_test.py ${PROJECT_BINARY_DIR})
-    set_tests_properties(durable/payments PROPERTIES LABELS postgres TIMEOUT 1200)
+    add_test(NAME durable/poolers COMMAND /usr/bin/python3 ${PROJECT_SOURCE_DIR}/tests/durable/poolers_test.py ${PROJECT_BINARY_DIR})
+    set_tests_properties(durable/payments durable/poolers PROPERTIES LABELS postgres TIMEOUT 1200)
 endif()

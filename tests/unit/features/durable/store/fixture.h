@@ -68,7 +68,7 @@ class StoreFixture : public testing::Test {
         if (kind == "Sqlite") {
             url = "sqlite:" + file;
         } else if (kind == "Postgres") {
-            url = postgres_variable("POSTGRES_URL");
+            url = postgres_variable("POSTGRES_STORE_URL");
             psql("DROP SCHEMA IF EXISTS motet CASCADE");
         }
         store = another();
