@@ -4,6 +4,9 @@ Three nodes in Python, Go and Java run the accounts (tests/polyglot). An account
 posting a Credit. Its state has the balance, and an entry for each payment: its number, which is negative for a debit.
 It does not look for duplicates.
 
+The database has a synchronous standby, whose queries always lag. One node reaches the servers through Pgpool-II, one
+through a PgBouncer for each, and one directly.
+
 This driver is not a member. It posts each payment through any node, and repeats it with its id until it is confirmed.
 The seed chooses the payments, the order of the faults, and their nodes. At the end, the driver compares the rows of the
 database with what it has sent.
@@ -30,7 +33,7 @@ sys.path[1:1] = str(BUILD / "python"), str(PROGRAMS / "python")
 
 import msgpack  # noqa: E402
 from accounts import Account, Pay, Read  # noqa: E402
-from postgres import Postgres, state_and_parent  # noqa: E402
+from postgres import PgBouncer, Pgpool, Postgres, state_and_parent, url_of  # noqa: E402
 
 import motet  # noqa: E402
 from motet.testkit import ProcessKit  # noqa: E402
@@ -55,15 +58,55 @@ SETTINGS = {
 }
 
 
+class Database:
+    """Two servers, and the poolers in front of them. The methods block."""
+
+    def __init__(self, stack):
+        settings = {"wal_keep_size": "256MB", "wal_retrieve_retry_interval": "200ms"}
+        self.primary = stack.enter_context(Postgres(**settings))
+        self.standby = stack.enter_context(Postgres(standby_of=self.primary, **settings))
+        self.wait_for_standby(True)
+        servers = self.primary, self.standby
+        self.pgpool = stack.enter_context(Pgpool(*servers))
+        self.urls = [self.pgpool.url, url_of(*(stack.enter_context(PgBouncer(s)) for s in servers)), url_of(*servers)]
+
+    def sql(self, statement):
+        return self.primary.sql(statement)
+
+    def wait_for_standby(self, waits):
+        self.sql(f"ALTER SYSTEM SET synchronous_standby_names = '{'*' if waits else ''}'")
+        self.sql("SELECT pg_reload_conf()")
+
+    def lag_anew(self):
+        """Gives the standby states that are plausible, and soon outdated."""
+        self.standby.catch_up(self.primary)
+        self.standby.lag()
+
+    def attach_both(self):
+        """Pgpool-II never takes back a server that has failed."""
+        self.pgpool.kill()
+        self.pgpool.start()
+
+    def restart(self, how):
+        getattr(self.primary, how)()
+        self.primary.start()
+        self.attach_both()
+
+    def fail_over(self):
+        self.primary.kill()
+        self.standby.start()
+        self.standby.promote()
+        self.primary, self.standby = self.standby, self.primary
+        self.standby.follow(self.primary)
+        self.attach_both()
+
+
 class Nodes:
     """The processes. One that has ended starts again, as under a supervisor."""
 
-    def __init__(self, kit, folder, url):
+    def __init__(self, kit, folder, urls):
         self.kit, self.folder = kit, folder
-        self.variables = [
-            f"MOTET_{key.upper().replace('.', '__').replace('-', '_')}={value}"
-            for key, value in {**SETTINGS, "store.url": url}.items()
-        ]
+        self.settings = {node: {**SETTINGS, "store.url": url} for node, url in zip(COMMANDS, urls, strict=True)}
         self.processes = {}
 
     async def start(self, node):
@@ -74,7 +117,10 @@ class Nodes:
             node,
             [
                 "env",
-                *self.variables,
+                *(
+                    f"MOTET_{key.upper().replace('.', '__').replace('-', '_')}={value}"
+                    for key, value in self.settings[node].items()
+                ),
                 f"PYTHONPATH={BUILD}/python",
                 "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1",
                 "sh",
@@ -228,8 +274,10 @@ class Checker:
             await self.nodes.all_up()
 
     async def restart_database(self, how):
-        await asyncio.to_thread(getattr(self.database, how))
-        await asyncio.to_thread(self.database.start)
+        await asyncio.to_thread(self.database.restart, how)
+
+    async def failover(self):
+        await asyncio.to_thread(self.database.fail_over)
 
     async def stored_states(self):
         await self.nodes.until(
@@ -254,12 +302,14 @@ class Checker:
             (self.rolling_restart, *order),
             (self.restart_database, "stop"),
             (self.restart_database, "kill"),
+            (self.failover,),
         ]
         chance.shuffle(faults)
         await self.nodes.all_up()
         async with asyncio.TaskGroup() as tasks:
             senders = [tasks.create_task(payments.send(sender)) for sender in range(SENDERS)]
             for fault, *arguments in faults:
+                await asyncio.to_thread(self.database.lag_anew)
                 await self.progress(150)
                 print(
                     f"{time.monotonic() - begun:5.1f} s, {payments.confirmed} payments:",
@@ -330,10 +380,11 @@ async def main(seed):
     )
     with (
         tempfile.TemporaryDirectory(prefix="motet-payments-") as folder,
-        Postgres() as database,
+        contextlib.ExitStack() as servers,
         ProcessKit(len(COMMANDS)) as kit,
     ):
-        nodes = Nodes(kit, pathlib.Path(folder), database.url)
+        database = Database(servers)
+        nodes = Nodes(kit, pathlib.Path(folder), random.Random(f"{seed} urls").sample(database.urls, len(COMMANDS)))
         try:
             async with motet.System(
                 {"cluster.enabled": False, "remote.reconnect-backoff": "1s", "log.level": "error"}

@@ -305,7 +305,7 @@ server_login_retry = 1
 
 
 class Pgpool(Pooler):
-    """Sends each query that it takes for read-only to the second server. It detaches a server that fails, and waits for
+    """Sends each query that it takes for read-only to the standby. It detaches a server that fails, and waits for
     the promotion of the other. After kill() and start(), it uses both again."""
 
     def __init__(self, first, second):
@@ -313,6 +313,7 @@ class Pgpool(Pooler):
         settings = {
             "backend_clustering_mode": "streaming_replication",
             "load_balance_mode": "on",
+            "database_redirect_preference_list": f"{first.database}:standby",
             "allow_sql_comments": "on",  # so that it ignores the hint NO LOAD BALANCE
             "num_init_children": 12,
             "listen_addresses": self.host,
@@ -328,11 +329,8 @@ class Pgpool(Pooler):
         for name in "socket_dir", "unix_socket_directories", "pcp_socket_dir", "logdir":  # 4.4 has renamed the first
             settings[name] = self.folder
         for number, server in enumerate((first, second)):
-            settings |= {
-                f"backend_hostname{number}": server.host,
-                f"backend_port{number}": server.port,
-                f"backend_weight{number}": number,
-            }
+            settings |= {f"backend_hostname{number}": server.host, f"backend_port{number}": server.port}
+            settings[f"backend_weight{number}"] = 1
         file = self._write("pgpool.conf", "".join(f"{name} = '{value}'\n" for name, value in settings.items()))
         self._command += ["--dont-detach", "--discard-status", "-f", file, "-F", self._write("pcp.conf", "")]
 
