@@ -23,7 +23,7 @@ namespace {
 // program uses it.
 constexpr int kMark = SIGSTKFLT;
 
-std::array<std::atomic<std::mutex *>, 8> held_mutexes{};
+std::array<std::atomic<std::mutex *>, 16> held_mutexes{};
 
 void lock_all() {
     for (auto &slot : held_mutexes) {
