@@ -207,14 +207,25 @@ class Sqlite(OfEachStore, WithNodes):
         counter = (await self.start(**{"cluster.enabled": False})).spawn(self.durable, "counter")
         await counter.ask(Add(""), PATIENCE)
         self.assertIn("cannot be a member", await self.output("members", code=1))
-        self.assertIn("use --socket", await self.output("state", "list", at=("--store", self.url), code=1))
+        self.assertIn("/user/counter", await self.output("state", "list", at=("--store", self.url)))
+        await self.output("state", "backup", "beside.db", at=("--store", self.url))
         await self.output("state", "backup", "my copy.db")
         for file in "my copy.db", "a.db", "missing/copy.db":
             await self.output("state", "backup", file, code=1)
         self.assertEqual(await counter.ask(Add(""), PATIENCE), Total(2))
-        self.assertEqual(
-            (await self.rows("show", "/user/counter", at=("--store", "sqlite:my copy.db")))[0]["value"], {"amount": 1}
-        )
+        for url in "sqlite:my copy.db", "sqlite:beside.db":
+            self.assertEqual((await self.rows("show", "/user/counter", at=("--store", url)))[0]["value"], {"amount": 1})
+
+    async def test_members_share_one_file(self):
+        first = await self.start()
+        second = await self.start("b", first)
+        refs = [system.spawn(entities(self.durable), "counters") for system in (first, second)]
+        await self.expect('motet_partitions{group="/user/counters"} 2', second.metrics)
+        keys = "abcdefgh"
+        await asyncio.gather(*(ref.post(Add(key), PATIENCE) for ref in refs for key in keys))
+        await first.close()
+        for key in keys:
+            await self.expect("amount=2", functools.partial(refs[1].ask, Add(key, 0), PATIENCE))
 
     async def test_a_late_reminder_counts_as_lag(self):
         def remind(context, add):
@@ -330,7 +341,7 @@ class Sqlite(OfEachStore, WithNodes):
         await expect_answers(first, "Total")
         await expect_answers(second, "INCOMPATIBLE")
         for get in second.check_ready, lambda: self.log:
-            await self.expect("the same database of PostgreSQL in store.url", get)
+            await self.expect("the same database in store.url", get)
         await first.close()
         await self.expect("true", lambda: self.output("is-singleton", at=("--socket", "b")))
         third = spawn(await self.start("c", second, f"sqlite:{self.folder}/c.db"))

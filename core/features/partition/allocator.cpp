@@ -186,12 +186,11 @@ Status Allocator::check_post(const durable::WriterQueue &own) {
         takes_posts_ = true;
         return {};
     }
-    return {Code::INCOMPATIBLE,
-            "no member would read a post to " + path_ + " from the store " + store.name + ", as " +
-                last_store_->node.address.text() + " reports: " +
-                (last_store_->record.is_durable()
-                     ? "it has another store; members need the same database of PostgreSQL in store.url"
-                     : "it is not durable; set the property durable on the members that run it")};
+    return {Code::INCOMPATIBLE, "no member would read a post to " + path_ + " from the store " + store.name + ", as " +
+                                    last_store_->node.address.text() + " reports: " +
+                                    (last_store_->record.is_durable()
+                                         ? "it has another store; members need the same database in store.url"
+                                         : "it is not durable; set the property durable on the members that run it")};
 }
 
 std::string Allocator::mismatch() {
@@ -216,7 +215,7 @@ std::string Allocator::describe_refusal(const ChosenStore &chosen) const {
             : durables_      ? " is durable here, but not durable"
                              : " is not durable here, but durable") +
            " in the cluster, as " + chosen.node.address.text() + " reports: this node never runs it. " +
-           (are_both_durable ? "Members need the same database of PostgreSQL in store.url"
+           (are_both_durable ? "Members need the same database in store.url"
                              : "Members need the same value of the property durable") +
            "; restart this node with that of the cluster, or stop all members that run it before you change theirs";
 }

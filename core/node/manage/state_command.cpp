@@ -324,9 +324,7 @@ Result<std::string> StateCommand::run_at(const std::string &url, Nanos timeout) 
     Result<std::string> outcome = store.open(verb == Verb::create ? name : "");
     const Status status = outcome.ok() ? run(store, outcome) : std::move(outcome.status());
     if (!status.ok()) {
-        return Status(status.code(),
-                      "the store " + store.name() + ": " + status.message() +
-                          (status.code() == Code::ADDRESS_IN_USE ? "; to reach a running node, use --socket" : ""));
+        return Status(status.code(), "the store " + store.name() + ": " + status.message());
     }
     return outcome;
 }

@@ -1,4 +1,4 @@
-// SqliteFile is the only connection to a SQLite database, with the lock that keeps all others out.
+// SqliteFile is a connection to a SQLite database, which other processes of the machine can use at the same time.
 // Knows: files, statements, transactions. Must never know: the tables.
 #pragma once
 
@@ -7,10 +7,11 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
-#include <utility>
 
-#include "core/base/descriptor.h"
+#include "core/base/clock.h"
 #include "core/base/status.h"
+#include "core/features/durable/store/fair_lock.h"
+#include "core/features/durable/store/lockable_file.h"
 
 struct sqlite3;
 struct sqlite3_stmt;
@@ -53,17 +54,22 @@ class SqliteFile {
         int bound_ = 0;
     };
 
-    // With an empty path, the database is in memory, and lasts as long as this object.
-    explicit SqliteFile(std::string path);
+    // With an empty path, the database is in memory, and lasts as long as this object. patience: how long a call
+    // waits for one other user of the file. The error after that time is what names a frozen process in the log.
+    explicit SqliteFile(std::string path, Nanos patience = 5 * kSecond);
     ~SqliteFile();
 
     const std::string &path() const { return path_; }
 
-    // Connects again. The lock stays from the first success until the destructor.
+    // Connects again. After the first success, it accepts only the file that it has found then.
     void open(bool creates);
 
     // Switches to a write-ahead log. That changes the file, so the caller first checks that it is a store.
     void use_log();
+
+    // Begins a transaction that writes, after those of all writers that have waited longer. Statements that only read
+    // need none, or a plain BEGIN. They never wait for a writer.
+    void begin_write();
 
     // sql: a literal, because its address names the prepared statement. It can call partition_of(key, count).
     template <typename... Values> Rows query(const char *sql, const Values &...values) {
@@ -84,7 +90,8 @@ class SqliteFile {
 
     void run_script(const char *sql);
 
-    // Commits the open transaction, if there is one. Returns the first error since open().
+    // Commits the open transaction, if there is one, and lets the next writer begin. Returns the first error since
+    // open().
     Status finish();
 
     void fail(Status status);
@@ -96,11 +103,21 @@ class SqliteFile {
     void interrupt() { is_interrupted_ = true; }
 
   private:
-    using Inode = std::pair<uint64_t, uint64_t>;  // with its device; zeros if there is no file
+    // A file beside the database, as the connection has opened it.
+    struct Companion {
+        std::string path;
+        Inode inode;
 
-    static Inode inode_of(const std::string &path);
+        bool is_gone() const { return !path.empty() && inode_of(path) != inode; }
+    };
+
     bool is_in_memory() const { return path_.empty(); }
-    Status lock(bool creates);
+    Status open_file(bool creates);
+    void configure();
+    void take_turn();
+    bool waits_again(int attempts);
+    void limit_log();
+    void save_deleted_log();
     void check_inode();
     void disconnect();
     sqlite3_stmt *prepare(const char *sql);
@@ -108,13 +125,19 @@ class SqliteFile {
     int64_t changes() const;
 
     const std::string path_;
-    std::string log_path_;
-    Descriptor lock_;
-    Inode inode_;
-    Inode log_inode_;
+    const Nanos patience_;
+    LockableFile file_;
+    FairLock turn_{file_};
+    Companion log_;
+    Companion index_;
+    int log_pages_ = 0;     // after the last commit of this connection
+    int pinned_pages_ = 0;  // the size of the log when a reader last kept it from starting again
+    Nanos busy_limit_ = 0;  // of each wait for a lock of SQLite
+    Nanos busy_since_ = 0;
     sqlite3 *connection_ = nullptr;
     std::unordered_map<const char *, sqlite3_stmt *> statements_;
     Status error_;
+    bool is_writing_ = false;
     std::atomic<bool> is_interrupted_ = false;
 };
 

@@ -47,10 +47,9 @@ class SqliteStore final : public Store {
         }
         file_.fail(check_store_format(file_.number("SELECT format FROM store")));
         std::string id;
-        if (Rows row = file_.query("SELECT id, system, last_message FROM store"); row.next()) {
+        if (Rows row = file_.query("SELECT id, system FROM store"); row.next()) {
             id = row.bytes(0);
             file_.fail(check_store_system(row.bytes(1), system));
-            last_id_ = row.number(2);
             has_existed_ = true;
         } else {
             file_.fail(store_is_erased());
@@ -60,7 +59,7 @@ class SqliteStore final : public Store {
     }
 
     Status claim(std::span<Claim> claims) override {
-        file_.run("BEGIN");
+        file_.begin_write();
         for (Claim &claim : claims) {
             if (count_of(claim.path) != claim.count) {
                 file_.run("UPDATE claims SET owner = 0, count = ? WHERE path = ?", claim.count, claim.path);
@@ -78,8 +77,8 @@ class SqliteStore final : public Store {
     }
 
     Result<std::vector<Claim>> check(std::span<const Claim> claims) override {
-        file_.run("BEGIN");
-        file_.run("UPDATE store SET last_message = ?", ++last_id_);  // only a change syncs the log
+        file_.begin_write();
+        file_.run("UPDATE store SET last_message = last_message + 1");  // only a change syncs the log
         std::vector<Claim> stored;
         for (const Claim &claim : claims) {
             stored.push_back(stored_claim(claim));
@@ -138,7 +137,7 @@ class SqliteStore final : public Store {
     }
 
     Result<bool> commit(const Batch &batch) override {
-        file_.run("BEGIN");
+        file_.begin_write();
         for (const Claim &claim : batch.claims) {
             if (file_.run(
                     "UPDATE claims SET version = version + 1 WHERE path = ? AND part = ? AND owner = ? AND version = ?",
@@ -185,7 +184,7 @@ class SqliteStore final : public Store {
     }
 
     Result<bool> delete_state(const ActorId &actor) override {
-        file_.run("BEGIN");
+        file_.begin_write();
         const bool has_existed = erase_state(actor);
         if (has_existed) {
             file_.run("UPDATE claims SET owner = 0 WHERE path = ? AND part = partition_of(?, count)", actor.path,
@@ -214,6 +213,7 @@ class SqliteStore final : public Store {
     }
 
     Result<int64_t> retry_parked(std::optional<int64_t> id) override {
+        file_.begin_write();
         return finish(
             file_.run("UPDATE messages INDEXED BY parked SET due = iif(name = '', ?, ?), attempts = 0, error = '' "
                       "WHERE due = 9223372036854775807 AND (? OR id = ?)",
@@ -221,6 +221,7 @@ class SqliteStore final : public Store {
     }
 
     Result<int64_t> discard_parked(std::optional<int64_t> id) override {
+        file_.begin_write();
         return finish(
             file_.run("DELETE FROM messages INDEXED BY parked WHERE due = 9223372036854775807 AND (? OR id = ?)", !id,
                       id.value_or(0)));
@@ -303,13 +304,17 @@ class SqliteStore final : public Store {
     }
 
     void create(const std::string &system) {
+        file_.begin_write();
+        if (file_.number("PRAGMA application_id") == kSqliteApplication) {  // another process was faster
+            file_.run("COMMIT");
+            return;
+        }
         if (file_.number("SELECT count(*) FROM sqlite_master") > 0) {
             file_.fail({Code::INCOMPATIBLE,
                         printable(file_.path()) + " is the database of another program; give the store its own file"});
         } else if (has_existed_ || system.empty()) {
             file_.fail(has_existed_ ? store_is_erased() : store_is_empty());
         }
-        file_.run("BEGIN");
         file_.run_script(kSqliteSchema);
         file_.run("INSERT INTO store VALUES (?, ?, ?, 0)", store_id_of(random_number()), kStoreFormat, system);
         file_.run("COMMIT");
@@ -372,6 +377,7 @@ class SqliteStore final : public Store {
     }
 
     void write_messages(const Batch &batch) {
+        int64_t last_id = file_.number("SELECT last_message FROM store");
         std::map<std::string_view, int32_t> counts;
         const auto add = [&](const Message &message) {
             const ActorId &actor = message.actor;
@@ -381,7 +387,7 @@ class SqliteStore final : public Store {
             }
             const int32_t count = known->second > 0 ? known->second : message.count;
             file_.run("INSERT INTO messages VALUES (?, ?, ?, ?, ?, ?, ?, ?, 0, '', ?, ?, ?)", actor.path,
-                      Blob{actor.key}, count, ++last_id_, message.due, partition_of_key(actor.key, count), message.name,
+                      Blob{actor.key}, count, ++last_id, message.due, partition_of_key(actor.key, count), message.name,
                       message.schedule, message.type, Blob{message.trace}, Blob{message.data});
         };
         for (const auto &[change, message] : batch.reminders) {
@@ -400,7 +406,7 @@ class SqliteStore final : public Store {
                 add(message);
             }
         }
-        file_.run("UPDATE store SET last_message = ?", last_id_);
+        file_.run("UPDATE store SET last_message = ?", last_id);
         if (const int64_t most = purge_limit(batch); most > 0) {
             file_.run("DELETE FROM once WHERE (path, value) IN (SELECT path, value FROM once WHERE expires < ? ORDER "
                       "BY expires LIMIT ?)",
@@ -410,7 +416,6 @@ class SqliteStore final : public Store {
 
     const std::shared_ptr<SqliteFile> shared_file_;
     SqliteFile &file_;
-    int64_t last_id_ = 0;  // of a message
     bool has_existed_ = false;
 };
 

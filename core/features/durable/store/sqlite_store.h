@@ -1,4 +1,4 @@
-// The Store in a SQLite file, for one node.
+// The Store in a SQLite file, for the processes of one machine.
 // Knows: its tables and statements. Must never know: how the file is protected.
 #pragma once
 
@@ -12,8 +12,7 @@ namespace motet::store {
 
 class SqliteFile;
 
-// A relative name starts at the present working directory. Errors: BAD_VALUE. Store::open() fails with ADDRESS_IN_USE
-// while another node or program has the file.
+// A relative name starts at the present working directory. Errors: BAD_VALUE.
 Result<std::unique_ptr<Store>> make_sqlite_store(const std::string &file);
 
 // Returns the store in a database that the caller also uses, between the requests.

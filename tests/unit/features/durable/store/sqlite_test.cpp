@@ -62,12 +62,13 @@ TEST_F(SqliteFaults, FullDiskAtEachWriteStoresNothing) {
     EXPECT_EQ(load("a") + data_of(due()), "21");
 }
 
-TEST_F(SqliteFaults, SecondNodeWaitsForTheFirstToClose) {
+TEST_F(SqliteFaults, TwoNodesNeverGiveTheSameMessageId) {
     const auto second = another();
-    EXPECT_TRUE(fails(second->open("shop"), "locked by another node"));
-    commit({});
-    store.reset();
     must(second->open("shop"));
+    commit({.posts = {post("a", "1")}});
+    ASSERT_TRUE(must(second->commit({.posts = {post("a", "2")}})));
+    commit({.posts = {post("a", "3")}});
+    EXPECT_EQ(data_of(due()), "123");
 }
 
 TEST_F(SqliteFaults, ReadersAndKillLoseNoCommit) {
@@ -75,11 +76,11 @@ TEST_F(SqliteFaults, ReadersAndKillLoseNoCommit) {
     const auto node = [&] {
         reopen();
         std::filesystem::copy_file(file, folder + "/copy");
-        const bool is_locked = run_sql("SELECT * FROM states") == SQLITE_BUSY;
+        const bool has_read = run_sql("SELECT * FROM states") == SQLITE_OK;
         shell("/usr/bin/python3 -c \"import sqlite3; sqlite3.connect('" + file +
-              "', 0).execute('SELECT * FROM states')\" 2>&1 | grep 'is locked'");
+              "', 0).execute('SELECT * FROM states')\"");
         commit({.saves = {save("a", "2")}});
-        raise(is_locked ? SIGKILL : SIGABRT);
+        raise(has_read ? SIGKILL : SIGABRT);
     };
     EXPECT_EXIT(node(), testing::KilledBySignal(SIGKILL), "");
     reopen();
