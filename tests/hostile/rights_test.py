@@ -7,6 +7,7 @@ import pathlib
 import re
 import struct
 
+import msgpack
 import world
 from peer import ORDINARY, REJECT, WELCOME, Peer, Refused, envelope, record, section
 from samples import CLIENT, ECHO, MEMBER, NOBODY, RECORDS, SELF, SYSTEM
@@ -44,6 +45,9 @@ client.Question client.Answer
     map.Exchange map.Quorum cluster.Packet topic.Update load.Gossip ticket.Question ticket.Answer
     contract.Summary contract.Request contract.Page console.Question console.Answer durable.Wake""".split()
 }
+# The rules also apply to the message inside these. tests/unit/remote/peer/client_rules_test.cpp has that table.
+WRAPPERS = {"motet.Post", "motet.Broadcast", "motet.ConsistentHashableEnvelope", "motet.ChildEnvelope"}
+WRAPPED = msgpack.packb({"type": "hostile.Question", "payload": b"\xc0"})
 # The engine drops these without counting them. A lost notice about a dead letter must not cause another dead letter.
 UNCOUNTED = {"motet.DeadLetter", "motet.Check", "motet.durable.Start"}
 
@@ -65,6 +69,11 @@ class Rights(world.World):
         self.assertEqual(engine, NEEDED.keys() - {"hostile.Question"})
         self.assertEqual(enumerators("RecordKind"), RECORDS.keys() | {"system"})
         self.assertEqual(enumerators("SystemKind"), SYSTEM.keys())
+
+    def test_every_wrapper_has_a_row(self):
+        tables = "".join(table.read_text() for table in SOURCE.parents[1].rglob("*.def"))
+        rows = re.findall(r'^MOTET_TYPE\(\d+, \w+, "([\w.]+)".*\n((?:MOTET_FIELD.*\n)*)', tables, re.MULTILINE)
+        self.assertEqual({name for name, fields in rows if re.search(r"\(\w+, message,", fields)}, WRAPPERS)
 
     def start_world(self, first, second):
         self.node, self.other = self.start_cluster(first, second)
@@ -98,7 +107,8 @@ class Rights(world.World):
             self.assertEqual(peer.hello(), WELCOME)
             for name, needed in NEEDED.items():
                 allowed = rights >= needed
-                self.check(name, allowed, peer, envelope(NOBODY, name, sender="/user/a"))
+                payload = WRAPPED if name in WRAPPERS else b"\xc0"
+                self.check(name, allowed, peer, envelope(NOBODY, name, payload, sender="/user/a"))
                 if not allowed:
                     for path in (
                         "/",
@@ -109,14 +119,14 @@ class Rights(world.World):
                         "/system/receptionist",
                         ECHO,
                     ):
-                        self.check(f"{name} to {path}", False, peer, envelope(path, name, sender="/user/a"))
+                        self.check(f"{name} to {path}", False, peer, envelope(path, name, payload, sender="/user/a"))
                 # With another member as the sender.
                 allowed = allowed and rights == MEMBER and name not in PROTOCOLS
                 self.check(
                     f"{name} for another",
                     allowed,
                     peer,
-                    envelope(NOBODY, name, sender=self.other.address + "/system/cluster"),
+                    envelope(NOBODY, name, payload, sender=self.other.address + "/system/cluster"),
                 )
         self.assertEqual(self.wrong, [], f"by a peer with the rights of a {'member' if rights == MEMBER else 'client'}")
 

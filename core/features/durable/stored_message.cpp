@@ -5,8 +5,8 @@
 #include "core/features/durable/step.h"
 #include "core/features/router/hash_key.h"
 #include "core/local/actor/path.h"
-#include "core/local/message/decode.h"
 #include "core/local/message/fields.h"
+#include "core/local/message/wrapper.h"
 
 namespace motet::durable {
 
@@ -21,17 +21,9 @@ TypeId learn_type(std::string_view name) {
     return type.ok() ? type.value() : 0;
 }
 
-struct WrapperFields {
-    std::string_view type;
-    Bytes payload;
-
-    static constexpr std::string_view names[] = {"type", "payload"};
-    auto fields(auto use) { return use(type, payload); }
-};
-
 // Replaces a wrapper by the message inside. Returns false if it has none.
 bool open_wrapper(TypeId &type, Bytes &payload) {
-    const auto inner = decode<WrapperFields>(payload);
+    const auto inner = content_of_wrapper(payload);
     if (!inner) {
         return false;
     }

@@ -302,15 +302,9 @@ std::string_view FrameReader::why_untrusted(const Envelope &envelope, const Ref 
     if (rights_ != Rights::client) {
         return {};
     }
-    if (!node_.trust.admits(type, path)) {
-        return "a client sent it, and its type or its target is not open to clients";
-    }
-    if (sender && (sender == target.get() || sender->path() == text_ + "/")) {
-        return "a client sent it in the name of an actor that is not open to clients";
-    }
-    return node_.trust.may_name_all(address_, node_.system.types().name(type), envelope.payload())
-               ? std::string_view()
-               : "a client sent it with a reference to an actor that is not open to clients";
+    // find_sender() has replaced a sender that the client may not name by the root of the client.
+    const bool has_open_sender = !sender || (sender != target.get() && sender->path() != text_ + "/");
+    return node_.trust.why_refused(address_, type, envelope.payload(), path, has_open_sender);
 }
 
 // The frame that defined a number of this message was lost.

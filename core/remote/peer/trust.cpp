@@ -1,13 +1,16 @@
 #include "core/remote/peer/trust.h"
 
+#include <optional>
+
 #include "core/local/actor/path.h"
 #include "core/local/message/codec.h"
 #include "core/local/message/fields.h"
+#include "core/local/message/wrapper.h"
 
 namespace motet {
 
 Trust::Trust(const Config &config, TypeTable &types, IsKnown is_known)
-    : untrusted_(config.boolean("remote.untrusted-mode")), is_known_(std::move(is_known)) {
+    : types_(types), untrusted_(config.boolean("remote.untrusted-mode")), is_known_(std::move(is_known)) {
     for (const std::string &name : config.list("remote.possibly-harmful-types")) {
         if (const Result<TypeId> type = types.intern_any(name); type.ok()) {
             harmful_.insert(type.value());
@@ -23,6 +26,37 @@ bool Trust::is_open(std::string_view path) const {
     const Result<ActorPath> parsed = ActorPath::parse(path);
     return trusted_paths_.contains(std::string(path)) ||
            (parsed.ok() && parsed.value().exact() && parsed.value().incarnation != 0);
+}
+
+std::string_view Trust::why_refused(const Address &client, TypeId type, Bytes payload, std::string_view path,
+                                    bool has_open_sender) const {
+    if (!admits(type, path)) {
+        return "a client sent it, and its type or its target is not open to clients";
+    }
+    if (!has_open_sender) {
+        return "a client sent it in the name of an actor that is not open to clients";
+    }
+    if (!may_name_all(client, types_.name(type), payload)) {
+        return "a client sent it with a reference to an actor that is not open to clients";
+    }
+    return contains_message(type) ? why_content_refused(client, payload) : std::string_view();
+}
+
+// The content has the target and the sender of its wrapper, so only its type and its references remain to be checked.
+// It must be a message of the program. That excludes further wrappers, and so no nesting can hide anything.
+std::string_view Trust::why_content_refused(const Address &client, Bytes wrapper) const {
+    const std::optional<WrappedMessage> content = content_of_wrapper(wrapper);
+    if (!content) {
+        return "a client sent it, and the message inside cannot be read";
+    }
+    const std::optional<TypeId> type = types_.find(content->type);
+    if (is_engines(content->type) || (type && harmful_.contains(*type))) {
+        return "a client sent it, and the type of the message inside is not open to clients";
+    }
+    if (!may_name_all(client, content->type, content->payload)) {
+        return "a client sent it, and the message inside has a reference to an actor that is not open to clients";
+    }
+    return {};
 }
 
 bool Trust::admits(TypeId type, std::string_view path) const {

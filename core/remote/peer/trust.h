@@ -1,6 +1,7 @@
 // Trust decides what clients may do on this node. A client is a peer that is not a member. They may send messages of
 // open types to open actors. An actor is open if the client has its full reference, or if the settings list its path.
-// Knows: settings, types, paths. Must never know: senders, connections.
+// All rules for the messages of clients are in why_refused(), which every message passes, however it has arrived.
+// Knows: settings, types, paths. Must never know: connections.
 #pragma once
 
 #include <functional>
@@ -27,8 +28,14 @@ class Trust {
     // Returns whether clients may send to a path at all.
     bool is_open(std::string_view path) const;
 
-    // Returns whether a message from a client may be delivered. path: of its target, "/user/a#17". Without the
-    // incarnation, or with a pattern, it is only a name.
+    // Returns why a message of a client must not be delivered; empty if it may. The rules for types and references
+    // also apply to the message inside a wrapper. path: of its target, as for admits(). has_open_sender: see
+    // may_name().
+    std::string_view why_refused(const Address &client, TypeId type, Bytes payload, std::string_view path,
+                                 bool has_open_sender) const;
+
+    // The part of these rules that needs no payload, so that a large message can be refused before it takes memory.
+    // path: of the target, "/user/a#17". Without the incarnation, or with a pattern, it is only a name.
     bool admits(TypeId type, std::string_view path) const;
 
     // Returns whether a client may name an actor as the sender of a message, or in its payload: its own, or an open
@@ -40,6 +47,9 @@ class Trust {
     bool may_name_all(const Address &client, std::string_view type_name, Bytes payload) const;
 
   private:
+    std::string_view why_content_refused(const Address &client, Bytes wrapper) const;
+
+    const TypeTable &types_;
     const bool untrusted_;
     const IsKnown is_known_;
     std::unordered_set<TypeId> harmful_;

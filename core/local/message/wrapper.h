@@ -1,0 +1,30 @@
+// A wrapper is a message of the engine that contains another message, as the name of its type and its payload.
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+#include "core/local/message/decode.h"
+#include "core/local/message/types.h"
+
+namespace motet {
+
+constexpr bool contains_message(TypeId type) {
+    return type == types::post || type == types::broadcast || type == types::consistent_hashable_envelope ||
+           type == types::child_envelope;
+}
+
+// The message inside a wrapper. Both views point into the payload of the wrapper.
+struct WrappedMessage {
+    std::string_view type;
+    Bytes payload;
+
+    static constexpr std::string_view names[] = {"type", "payload"};
+    auto fields(auto use) { return use(type, payload); }
+};
+
+// Returns nothing if the wrapper is malformed. The check of a client's rights and the store both read a post with this
+// function, so that no post can show one message to the first and another to the second.
+inline std::optional<WrappedMessage> content_of_wrapper(Bytes wrapper) { return decode<WrappedMessage>(wrapper); }
+
+}  // namespace motet
