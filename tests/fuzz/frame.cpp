@@ -32,7 +32,8 @@ void envelope(Bytes body) {
                 (!read.has_sender || again.sender == read.sender) && again.selection == read.selection &&
                 again.hops == read.hops && same_bytes(again.trace, read.trace) && again.same_trace == read.same_trace &&
                 same_bytes(again.payload, read.payload) && again.call.time_left == read.call.time_left &&
-                again.call.items == read.call.items && again.call.bytes == read.call.bytes,
+                again.call.items == read.call.items && again.call.bytes == read.call.bytes &&
+                again.call.client == read.call.client,
             "an envelope comes back as it was");
 }
 

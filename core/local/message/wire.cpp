@@ -284,15 +284,15 @@ Name read_name(ByteReader &reader, bool literal) {
 }
 
 size_t terms_size(const CallTerms &call) {
-    return sizeof(uint64_t) * (call.time_left == 0 ? 0 : call.items == 0 ? 1 : 3);
+    return sizeof(uint64_t) * (call.time_left == 0 ? 0 : call.items == 0 ? 1 : call.client == 0 ? 3 : 4);
 }
 
 Problem read_terms(Bytes content, CallTerms &call) {
     ByteReader reader(content);
-    call = {reader.number<uint64_t>(), reader.number<uint64_t>(), reader.number<uint64_t>()};
+    call = {reader.number<uint64_t>(), reader.number<uint64_t>(), reader.number<uint64_t>(), reader.number<uint64_t>()};
     const bool is_valid =
         call.time_left > 0 && content.size() == terms_size(call) && (call.items == 0 || call.bytes > 0);
-    return is_valid ? nullptr : "envelope: a call without time or credit, or of another size than 8 or 24 bytes";
+    return is_valid ? nullptr : "envelope: a call without time or credit, or of another size than 8, 24 or 32 bytes";
 }
 
 size_t sections_size(const Envelope &envelope) {
@@ -377,7 +377,8 @@ static void put_envelope(uint8_t *at, const Envelope &envelope) {
         put_section(at, kBaggageSection, envelope.baggage.data(), envelope.baggage.size());
         put_section(at, kSelectionSection, envelope.selection.data(), envelope.selection.size());
         put_section(at, kHopsSection, envelope.hops.data(), envelope.hops.size());
-        const uint64_t terms[] = {envelope.call.time_left, envelope.call.items, envelope.call.bytes};
+        const uint64_t terms[] = {envelope.call.time_left, envelope.call.items, envelope.call.bytes,
+                                  envelope.call.client};
         put_section(at, kCallSection, terms, terms_size(envelope.call));
     }
     put_bytes(at, envelope.payload.data(), envelope.payload.size());

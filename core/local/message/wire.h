@@ -138,6 +138,7 @@ struct CallTerms {
     uint64_t time_left = 0;  // nanoseconds; 0: the message is not an ask
     uint64_t items = 0;      // the credit of a stream; 0: it is not one
     uint64_t bytes = 0;
+    uint64_t client = 0;  // of a stream that a member forwards: the client whose limit it counts against; 0: none
 };
 
 // A record about an open ask. The asking node sends all actions but the last.

@@ -87,6 +87,9 @@ std::string envelope_text(const Envelope &envelope) {
     if (envelope.call.items > 0) {
         text += ", " + credit_text(envelope.call.items, envelope.call.bytes);
     }
+    if (envelope.call.client != 0) {
+        text += ", for client " + std::to_string(envelope.call.client);
+    }
     if (envelope.same_trace) {
         text += ", same trace";
     }

@@ -134,13 +134,16 @@ const Ref &FrameReader::find_target(InboundLane::Target &target) const {
     return target.ref;
 }
 
-Ref FrameReader::find_sender(std::string_view path, const wire::CallTerms &terms) {
+Ref FrameReader::find_sender(std::string_view path, wire::CallTerms terms) {
     Result<ActorPath> parsed = ActorPath::parse(path);
     if (!parsed.ok()) {
         return {};
     }
     if (parsed.value().address && rights_ == Rights::client && !node_.trust.may_name(address_, path)) {
         parsed = ActorPath();  // the node itself, which why_untrusted() refuses
+    }
+    if (rights_ == Rights::client) {
+        terms.client = client_;  // only a member may say whose stream it forwards
     }
     if (Ref caller = terms.time_left > 0 && parsed.value().temporary() ? sink_.caller(parsed.value(), terms) : Ref()) {
         return caller;
@@ -244,6 +247,11 @@ void FrameReader::set_hops(Envelope &envelope, std::string_view hops) const {
     envelope.pass(hop_);
 }
 
+// Returns whether a limit for clients can apply to a message. Most messages need no further look.
+static bool is_limited(const Envelope &envelope) {
+    return envelope.type() == types::post || is_stream(envelope.sender());
+}
+
 // Delivers a message if the peer may send it. path: of the target. lane: has its baggage; none for a large message.
 void FrameReader::deliver(Envelope *envelope, const Ref &target, const std::string &path, InboundLane *lane) {
     // Only this thread writes the counter. An atomic addition would wait until the envelope has reached the cache.
@@ -258,6 +266,8 @@ void FrameReader::deliver(Envelope *envelope, const Ref &target, const std::stri
         if (for_members) {
             sink_.refuse_client();
         }
+    } else if (const Status charged = is_limited(*envelope) ? charge_client(*envelope) : Status(); !charged.ok()) {
+        node_.system.dead_letters().take(envelope, charged.code(), node_.text + path, 0, charged.message());
     } else {
         if (lane != nullptr && lane->has_waiting_baggage() && !envelope->trace().none()) [[unlikely]] {
             envelope->set_trace(lane->store_baggage(node_.system.recorder().baggage()));
@@ -307,6 +317,17 @@ std::string_view FrameReader::why_untrusted(const Envelope &envelope, const Ref 
     return node_.trust.why_refused(address_, type, envelope.payload(), path, has_open_sender);
 }
 
+// A post counts on the node that the client sends it to. A stream counts on each node that holds it, also if a member
+// has forwarded it, because the first node does not learn when it ends.
+Status FrameReader::charge_client(const Envelope &envelope) {
+    Call *call = Call::of(envelope.sender());
+    Status admitted = call ? node_.calls.admit(*call) : Status();
+    if (!admitted.ok() || rights_ != Rights::client || envelope.type() != types::post) {
+        return admitted;
+    }
+    return node_.post_quota.charge(client_, envelope.payload().size(), node_.system.clock().mono());
+}
+
 // The frame that defined a number of this message was lost.
 void FrameReader::drop_unknown(wire::Lane lane, const wire::Envelope &envelope) {
     if (Envelope *lost = Envelope::make(0, envelope.payload, nullptr, {})) {
@@ -323,8 +344,9 @@ void FrameReader::request_tables(wire::Lane lane) {
     }
 }
 
-void FrameReader::set_rights(Rights rights) {
+void FrameReader::set_rights(Rights rights, std::string_view key) {
     rights_ = rights;
+    client_ = client_with_key(key);
     for (InboundLane &lane : lanes_) {
         lane.set_client(rights == Rights::client);
     }

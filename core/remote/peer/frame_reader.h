@@ -17,6 +17,7 @@
 #include "core/remote/lane/inbound_lane.h"
 #include "core/remote/lane/large_receiver.h"
 #include "core/remote/peer/peer_settings.h"
+#include "core/remote/peer/trust.h"
 
 namespace motet {
 
@@ -132,7 +133,7 @@ class FrameReader {
     // Returns how many messages of a lane are lost. sent: how many the peer has sent on its earlier connections.
     uint64_t count_lost(wire::Lane lane, uint64_t sent) { return at(lane).lost_of(sent); }
 
-    void set_rights(Rights rights);
+    void set_rights(Rights rights, std::string_view key);  // key: that the peer has proved; empty: none
     Rights rights() const { return rights_; }
     void forget_types() { learned_types_.clear(); }
 
@@ -140,7 +141,7 @@ class FrameReader {
     Ref find_target(std::string_view path) const;
 
     // Returns the actor that the peer names as a sender. A path from "/" belongs to the peer; a full path, to any node.
-    Ref find_sender(std::string_view path, const wire::CallTerms &terms = {});
+    Ref find_sender(std::string_view path, wire::CallTerms terms = {});
 
   private:
     InboundLane &at(wire::Lane lane) { return lanes_[static_cast<size_t>(lane)]; }
@@ -159,6 +160,7 @@ class FrameReader {
     void deliver(Envelope *envelope, const Ref &target, const std::string &path, InboundLane *lane);
     bool deliver_to_stream(Envelope *envelope, const ActorRef &target);
     std::string_view why_untrusted(const Envelope &envelope, const Ref &target, const std::string &path) const;
+    Status charge_client(const Envelope &envelope);
     void drop_unknown(wire::Lane lane, const wire::Envelope &envelope);
     void request_tables(wire::Lane lane);
 
@@ -171,6 +173,7 @@ class FrameReader {
     LearnedTypes learned_types_;
     LargeReceiver large_;
     Rights rights_ = Rights::client;
+    ClientId client_ = client_with_key({});  // used only with the rights of a client
 };
 
 }  // namespace motet

@@ -309,7 +309,7 @@ std::optional<Code> Peer::on_reject(Now now, const wire::Reject &reject) {
 void Peer::grant(Rights rights) {
     is_client_ = rights == Rights::client;
     is_member = !is_client_;
-    receiver.reader().set_rights(rights);
+    receiver.reader().set_rights(rights, receiver.connections().identity());
     queue.set_client(is_client_);
 }
 

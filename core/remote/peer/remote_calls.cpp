@@ -1,7 +1,9 @@
 #include "core/remote/peer/remote_calls.h"
 
 #include <algorithm>
+#include <iterator>
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "core/local/actor/ask/ask.h"
@@ -20,7 +22,7 @@ class RemoteCalls::RemoteCall final : public RemoteRef, public Call {
           Call(*this, caller.system->clock(), now,
                now + static_cast<Nanos>(std::min<uint64_t>(terms.time_left, kMaxDelay)), {terms.items, terms.bytes},
                nullptr),
-          calls_(calls) {
+          calls_(calls), client_(terms.items > 0 ? terms.client : 0) {
         const std::lock_guard lock(calls.mutex_);
         entry_ = calls.calls_.emplace(Key{key_of_peer(caller), path.incarnation, ++calls.arrivals_}, this).first;
     }
@@ -28,6 +30,27 @@ class RemoteCalls::RemoteCall final : public RemoteRef, public Call {
     ~RemoteCall() override {
         const std::lock_guard lock(calls_.mutex_);
         calls_.calls_.erase(entry_);
+        if (const auto open = calls_.streams_.find(client_); open != calls_.streams_.end()) {
+            open->second.erase(this);
+            if (open->second.empty()) {
+                calls_.streams_.erase(open);
+            }
+        }
+    }
+
+    // Returns nullptr unless the call is the stream of a client.
+    static RemoteCall *of_client(Call &call) {
+        auto *remote = call.is_stream() ? dynamic_cast<RemoteCall *>(&call) : nullptr;
+        return remote && remote->client_ != 0 ? remote : nullptr;
+    }
+
+    ClientId client() const { return client_; }
+    void note_passed_on() { is_passed_on_.store(true); }
+
+    // Returns whether a stream with this status is open on this node. It also is while its last messages wait for space
+    // in the queue to its reader, because they take memory.
+    bool is_open_here(Code state) const {
+        return (state == Code::OK && !is_passed_on_.load()) || unsent_ends_.load() > 0;
     }
 
     Call *call() const override { return const_cast<RemoteCall *>(this); }
@@ -47,11 +70,12 @@ class RemoteCalls::RemoteCall final : public RemoteRef, public Call {
 
     // The caller takes each message for an item, so an ordinary reply needs an end behind it.
     Code deliver(Envelope *envelope) override {
-        const Due due = end(kReplied);
         if (!is_stream()) {
-            due.notify();
+            end(kReplied).notify();
             return RemoteRef::deliver(envelope);
         }
+        ++unsent_ends_;  // before the end, so that the stream counts as open without a gap
+        const Due due = end(kReplied);
         const auto last = patiently([] { return std::make_shared<ReturnedMessages>(); });
         patiently([&] { last->list.reserve(2); });
         last->list.push_back(envelope);
@@ -60,6 +84,7 @@ class RemoteCalls::RemoteCall final : public RemoteRef, public Call {
             last->list.push_back(end);
         }
         const auto send = [this, last](Code) {
+            --unsent_ends_;  // first, because the reader may open its next stream as soon as it has the end
             for (Envelope *message : std::exchange(last->list, {})) {
                 (void)deliver_item(message);
             }
@@ -98,7 +123,10 @@ class RemoteCalls::RemoteCall final : public RemoteRef, public Call {
     }
 
     RemoteCalls &calls_;
+    const ClientId client_;
     Table::iterator entry_;
+    std::atomic<int> unsent_ends_{0};
+    std::atomic<bool> is_passed_on_{false};
     std::atomic<bool> in_pieces_{false};
 };
 
@@ -111,6 +139,53 @@ Ref RemoteCalls::open(Peer &caller, const Peer &from, const ActorPath &path, con
         caller.update_call({wire::CallAction::held, path.incarnation});
     }
     return call;
+}
+
+ClientId RemoteCalls::pass_on(Call &call) {
+    RemoteCall *stream = RemoteCall::of_client(call);
+    if (!stream) {
+        return 0;
+    }
+    stream->note_passed_on();
+    return stream->client();
+}
+
+// A program can keep the sender of a stream long after its end, for example until a garbage collection, so the count
+// cannot rely on destructors. A stream whose deadline has passed is ended here: only its reader would do that
+// otherwise, and a hostile one could leave the producer waiting while it opens the next.
+Status RemoteCalls::admit(Call &call) {
+    RemoteCall *const fresh = RemoteCall::of_client(call);
+    if (!fresh) {
+        return {};
+    }
+    std::vector<Call::Due> due;
+    bool has_room = false;
+    {
+        const std::lock_guard lock(mutex_);
+        std::set<RemoteCall *> &open = streams_[fresh->client()];
+        if (open.size() >= max_streams_) {
+            for (auto each = open.begin(); each != open.end();) {
+                RemoteCall &stream = **each;
+                const Code status = stream.status();
+                if (status == Code::TIMEOUT) {
+                    patiently([&] { due.emplace_back(); });
+                    due.back() = stream.give_up(Code::TIMEOUT);
+                }
+                each = stream.is_open_here(status) ? std::next(each) : open.erase(each);
+            }
+        }
+        has_room = open.size() < max_streams_;
+        if (has_room) {
+            patiently([&] { open.insert(fresh); });
+        }
+    }
+    for (const Call::Due &each : due) {
+        each.notify();
+    }
+    return has_room ? Status()
+                    : Status(Code::QUEUE_FULL, "the client has " + std::to_string(max_streams_) +
+                                                   " open streams on this node, which is the limit "
+                                                   "(remote.clients.max-streams); end one of them first");
 }
 
 // Changes the calls of a peer with these incarnations. Returns false if there is none. One may be about to be

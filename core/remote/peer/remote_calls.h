@@ -7,26 +7,41 @@
 #include <array>
 #include <map>
 #include <mutex>
+#include <set>
 #include <tuple>
 
 #include "core/base/lock_check.h"
 #include "core/base/pool_allocator.h"
 #include "core/base/recent_set.h"
+#include "core/base/status.h"
 #include "core/local/actor/ask/call_place.h"
 #include "core/local/message/actor_ref.h"
 #include "core/local/message/wire.h"
+#include "core/remote/peer/trust.h"
 
 namespace motet {
 
+class Call;
 class Peer;
 struct ActorPath;
 
 class RemoteCalls {
   public:
+    // max_streams: of one client.
+    explicit RemoteCalls(size_t max_streams) : max_streams_(max_streams) {}
+
+    // Any thread. Notes that a call goes on to another node. The stream of a client counts there from now on, because
+    // this node will not see its end. Returns that client; 0 for other calls.
+    static ClientId pass_on(Call &call);
+
     // Thread of the transport.
 
     // Returns the sender of an ask that has arrived. caller: the node of the ask. from: the node that has sent it.
     Ref open(Peer &caller, const Peer &from, const ActorPath &path, const wire::CallTerms &terms) MOTET_OUTWARD;
+
+    // Counts a stream of a client as open, unless that client has too many. Other calls always pass. Errors:
+    // QUEUE_FULL.
+    Status admit(Call &call) MOTET_OUTWARD;
 
     void on_update(Peer &peer, const wire::CallUpdate &update) MOTET_OUTWARD;
 
@@ -56,9 +71,13 @@ class RemoteCalls {
     // Returns no actor if the peer has no such open ask here, or if the budget is used up.
     CallPlace::Seen find_place(const Peer &peer, uint64_t ask, Budget &budget);
 
+    const size_t max_streams_;
     std::mutex mutex_;
     Table calls_ MOTET_GUARDED_BY(mutex_);  // each removes itself at its end
     uint64_t arrivals_ = 0;
+
+    // The admitted streams of each client. A stream can stay here after its end, until admit() needs its place.
+    std::map<ClientId, std::set<RemoteCall *>> streams_ MOTET_GUARDED_BY(mutex_);
 
     // Cancels that may have overtaken their asks. Clients have their own set, so that they cannot crowd out members.
     std::array<RecentSet<std::pair<uintptr_t, uint64_t>>, 2> early_;

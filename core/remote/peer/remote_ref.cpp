@@ -42,11 +42,12 @@ OutboundMessage RemoteRef::describe(TypeId type, Bytes payload, const ActorRef *
     if (const Ask *ask = message.of_ask ? Ask::from(sender) : nullptr; ask && &ask->system() == &system()) {
         message.ask = with_incarnation(ask->local_path(), ask->incarnation());
     }
-    if (const Call *call = message.of_ask ? Call::of(sender) : nullptr) {
+    if (Call *call = message.of_ask ? Call::of(sender) : nullptr) {
         const Nanos left = call->time_left();
         if (left > 0 || call->status() != Call::kReplied) {
             const Credit credit = call->credit();
-            message.call = {static_cast<uint64_t>(std::max<Nanos>(left, 1)), credit.items, credit.bytes};
+            message.call = {static_cast<uint64_t>(std::max<Nanos>(left, 1)), credit.items, credit.bytes,
+                            RemoteCalls::pass_on(*call)};
         }
     }
     return message;

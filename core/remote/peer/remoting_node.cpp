@@ -46,8 +46,10 @@ RemotingNode::RemotingNode(System &its_system, std::unique_ptr<Transport> its_tr
     : system(its_system), transport(std::move(its_transport)),
       trust(system.config(), system.types(),
             [this](const Address &node) { return system.is_own(node) || watcher.is_member(node) || peers.find(node); }),
-      log(system, text), io_tasks(system, *transport), peers(*this), watcher(watcher_settings(system.config())),
-      deployment(*this), hosted(*this) {}
+      log(system, text), calls(static_cast<size_t>(system.config().integer("remote.clients.max-streams"))),
+      post_quota(static_cast<uint64_t>(system.config().size("remote.clients.post-bytes-per-hour"))),
+      io_tasks(system, *transport), peers(*this), watcher(watcher_settings(system.config())), deployment(*this),
+      hosted(*this) {}
 
 Status RemotingNode::listen() {
     const Result<ListenPlan> plan = ListenPlan::of(system.config(), system.uid());

@@ -12,6 +12,7 @@
 #include "core/remote/peer/hosted_actors.h"
 #include "core/remote/peer/io_task_queue.h"
 #include "core/remote/peer/peer_table.h"
+#include "core/remote/peer/post_quota.h"
 #include "core/remote/peer/remote_calls.h"
 #include "core/remote/peer/remote_deployment.h"
 #include "core/remote/peer/remote_watcher.h"
@@ -61,6 +62,7 @@ struct RemotingNode {
     const Trust trust;
     RemotingLog log;
     RemoteCalls calls;
+    PostQuota post_quota;  // thread of the transport
     IoTaskQueue io_tasks;
     PeerTable peers;
     RemoteWatcher watcher;  // thread of the transport

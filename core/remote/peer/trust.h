@@ -4,16 +4,25 @@
 // Knows: settings, types, paths. Must never know: connections.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <string>
 #include <string_view>
 #include <unordered_set>
 
 #include "core/base/config/config.h"
+#include "core/base/hash.h"
 #include "core/local/message/address.h"
 #include "core/local/message/type_table.h"
 
 namespace motet {
+
+// Identifies a client for its limits, with the same number on all nodes. It is never 0.
+using ClientId = uint64_t;
+
+// key: the one that the client has proved. A client chooses its address and its uid freely, so neither can identify it,
+// and all clients without a key count as one.
+inline ClientId client_with_key(std::string_view key) { return stable_hash(key) | 1; }
 
 class Trust {
   public:

@@ -36,6 +36,9 @@ Json describe_envelope(const Envelope &envelope) {
     if (envelope.call.time_left > 0) {
         json["call"] = {envelope.call.time_left, envelope.call.items, envelope.call.bytes};
     }
+    if (envelope.call.client != 0) {
+        json["client"] = envelope.call.client;
+    }
     json["payload"] = to_hex(envelope.payload);
     return json;
 }
@@ -188,6 +191,7 @@ template <typename Write> void with_envelope(const Json &json, Write write) {
     envelope.hops = hops;
     if (json.contains("call")) {
         envelope.call = {json.at("call").at(0), json.at("call").at(1), json.at("call").at(2)};
+        envelope.call.client = json.value("client", uint64_t{0});
     }
     envelope.payload = bytes_of(payload);
     write(envelope);
