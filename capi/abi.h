@@ -486,7 +486,7 @@ motet_error_t *motet_step_delete_state(const motet_ref_t *actor, int64_t step);
 motet_error_t *motet_step_post(const motet_ref_t *actor, int64_t step, const motet_ref_t *target, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
 motet_error_t *motet_step_remind(const motet_ref_t *actor, int64_t step, const char *name, const char *schedule, motet_type_t type, const uint8_t *data, size_t size);
 motet_error_t *motet_step_cancel_reminder(const motet_ref_t *actor, int64_t step, const char *name);
-int64_t motet_step_message_id(const motet_ref_t *actor, int64_t step);
+const char *motet_step_message_id(const motet_ref_t *actor, int64_t step);
 int32_t motet_step_attempt(const motet_ref_t *actor, int64_t step);
 void motet_step_abort(const motet_ref_t *actor, int64_t step, const char *reason);
 int32_t motet_step_tell(const motet_ref_t *actor, int64_t step, const motet_ref_t *target, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);

@@ -114,9 +114,10 @@ void add_state(CLI::App &program, StateOptions &state, ControlOptions &options) 
         with_key(with_path(command, false))->add_flag("--values", state.values, "JSON with their payloads");
     }
     for (CLI::App *command :
-         {add("retry", "deliver parked messages again"), add("discard", "delete parked messages")}) {
+         {add("retry", "deliver parked messages again"), add("discard", "delete one message, or all parked ones")}) {
         add_option(command, "ID", "", state.id, "the id of one, or the word all")->required();
     }
+    with_key(with_path(add("purge", "delete all posts and reminders of a path, or of one key"), true));
     add("paths", "the paths with states or messages, and a node that hosts each");
     CLI::App *move = with_path(add("move", "move the states and messages of a path that no node hosts"), true);
     add_option(move, "TARGET", "", state.target, "the new path, or one below /archive")->required();

@@ -196,14 +196,18 @@ Table nodes_of(const Item &snapshot) {
 }
 
 Table stores_of(const std::vector<Item> &nodes) {
-    Table table({"STORE", "NODE", "STATUS", ">STEPS", ">MEAN COMMIT", ">WAIT", ">LAG", ">PARKED"});
+    Table table(
+        {"STORE", "NODE", "STATUS", ">STEPS", ">MEAN COMMIT", ">WAIT", ">LAG", ">PARKED", ">BACKLOG", "OLDEST"});
     for (const Item &node : nodes) {
         for (const Item &store : node.list("stores")) {
-            table.add({store.number("wait"), 0, 0},
-                      {store.text("name"), host(node.text("address")), store.text("status"),
-                       whole(store.number("steps")), duration(store.number("commit_time")),
-                       duration(store.number("wait")), duration(store.number("lag")), whole(store.number("parked"))},
-                      store.raw("status") == "failing" ? Tone::danger : Tone::plain);
+            table.add(
+                {store.number("wait"), 0, 0},
+                {store.text("name"), host(node.text("address")), store.text("status"), whole(store.number("steps")),
+                 duration(store.number("commit_time")), duration(store.number("wait")), duration(store.number("lag")),
+                 whole(store.number("parked")), whole(store.number("waiting")),
+                 store.number("oldest_age") > 0 ? duration(store.number("oldest_age")) + " " + store.text("oldest")
+                                                : ""},
+                store.raw("status") == "failing" ? Tone::danger : Tone::plain);
         }
     }
     return table;

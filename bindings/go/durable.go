@@ -102,11 +102,11 @@ func (c *Context) CancelReminder(name string) error {
 	})
 }
 
-// MessageID returns the id of the post or reminder that is being handled; 0 for any other message. It is unique in the store,
-// and the same in each attempt. So it serves as the idempotency key of a call to another service.
-func (c *Context) MessageID() int64 {
+// MessageID returns the id of the post or reminder that is being handled; "" for any other message. It is the same in each
+// attempt, and no other message ever has it. So it serves as the idempotency key of a call to another service.
+func (c *Context) MessageID() string {
 	if c.step == nil {
-		return 0
+		return ""
 	}
 	return c.step.messageID
 }

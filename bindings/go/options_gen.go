@@ -114,11 +114,14 @@ type DurableOptions struct {
 	// RetiredFields: fields of stored states that a save may erase, such as bonus or address.fax. A save that would
 	// erase any other field is refused.
 	RetiredFields []string
-	// Attempts: how often the handler of a post or reminder may fail, before that message is parked. Accepted: 1 to
-	// 1000000. Default: 20.
+	// Attempts: how often the handler of a post or reminder may fail or end its process, before that message is parked.
+	// Accepted: 1 to 1000000. Default: 20.
 	Attempts int
 	// RememberIds: the least time for which the idempotency key of a post is remembered. Default: 168h.
 	RememberIds *time.Duration
+	// MaxBacklog: posts from outside are refused when the stored messages that wait for one actor or work queue have
+	// this size, such as 1GiB. Each counts with its payload and 256 bytes. Default: 256MiB.
+	MaxBacklog string
 }
 
 // Durable describes a durable actor: its state, posts and reminders are in the store, and outlive its process. It can
@@ -128,7 +131,8 @@ func Durable(props Props, options DurableOptions) Props {
 		Put("durable.version", options.Version).
 		Put("durable.retired-fields", options.RetiredFields).
 		Put("durable.attempts", options.Attempts).
-		Put("durable.remember-ids", options.RememberIds))
+		Put("durable.remember-ids", options.RememberIds).
+		Put("durable.max-backlog", options.MaxBacklog))
 }
 
 // WorkQueueOptions are the options of WorkQueue. A field with the zero value leaves its property unchanged.

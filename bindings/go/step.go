@@ -18,7 +18,7 @@ type durableStep struct {
 
 	actor     *Ref
 	number    int64
-	messageID int64
+	messageID string
 	attempt   int
 	// life is nil for the handlers that end an instance, which nothing cancels.
 	life *lifetime
@@ -28,8 +28,8 @@ type durableStep struct {
 func (c *Context) beginStep(life *lifetime) {
 	actor := c.cell.self.handle
 	s := &durableStep{Context: c.Context, actor: c.Self(), number: raw.Step_number(actor)}
-	if s.messageID = raw.Step_message_id(actor, s.number); s.messageID != 0 {
-		s.attempt = raw.Step_attempt(actor, s.number)
+	if s.attempt = raw.Step_attempt(actor, s.number); s.attempt != 0 {
+		s.messageID = raw.Step_message_id(actor, s.number)
 	}
 	if number := int(c.record.number); number != raw.TYPE_PRE_RESTART && number != raw.TYPE_POST_STOP {
 		s.life = life

@@ -55,13 +55,6 @@ motet_error_t *in_step(const motet_ref_t *actor, int64_t number, const char *mis
 
 const char *missing_data(const uint8_t *data, size_t size) { return data == nullptr && size > 0 ? "data" : nullptr; }
 
-StepRef::StoredMessage stored_message_of(const motet_ref_t *actor, int64_t number) {
-    return guard_or(StepRef::StoredMessage(), [&] {
-        const std::optional<StepRef> step = to_step(actor, number);
-        return step ? step->stored_message() : StepRef::StoredMessage();
-    });
-}
-
 }  // namespace
 
 void motet::capi::drop_for_reply(const std::optional<StepRef> &step, int32_t code) noexcept {
@@ -140,9 +133,19 @@ motet_error_t *motet_step_cancel_reminder(const motet_ref_t *actor, int64_t step
                    [&](const StepRef &own) { return own.cancel_reminder(name); });
 }
 
-int64_t motet_step_message_id(const motet_ref_t *actor, int64_t step) { return stored_message_of(actor, step).id; }
+const char *motet_step_message_id(const motet_ref_t *actor, int64_t step) {
+    return guard_or("", [&] {
+        const std::optional<StepRef> own = to_step(actor, step);
+        return own ? own->message_id() : "";
+    });
+}
 
-int32_t motet_step_attempt(const motet_ref_t *actor, int64_t step) { return stored_message_of(actor, step).attempt; }
+int32_t motet_step_attempt(const motet_ref_t *actor, int64_t step) {
+    return guard_or(0, [&] {
+        const std::optional<StepRef> own = to_step(actor, step);
+        return own ? own->stored_message().attempt : 0;
+    });
+}
 
 void motet_step_abort(const motet_ref_t *actor, int64_t step, const char *reason) {
     drop_step(actor, step, reason, false);

@@ -115,6 +115,13 @@ groups:
           summary: "Reminders on {{ $labels.instance }} are more than a minute late"
           description: More are due than their actors or the store can handle.
 
+      - alert: MotetStoreBacklog
+        expr: max by (job, instance) (motet_store_backlog_age_seconds) > 900
+        labels: {severity: warning}
+        annotations:
+          summary: "A stored message on {{ $labels.instance }} has waited for more than 15 minutes"
+          description: Its actor is stuck or too slow, or its queue lacks workers. The command motet top names it.
+
       - alert: MotetMessagesParked
         expr: max by (job) (motet_store_messages_parked) > 0
         labels: {severity: warning}

@@ -23,6 +23,7 @@ ENUMS = {
 #: The types of properties whose kind does not determine them.
 TYPES = {
     "supervision.on.<CODE>": "directives",
+    "durable.max-backlog": "text",
     "process.command": "command",
     "process.environment.<NAME>": "variables",
     "process.max-memory": "text",

@@ -37,7 +37,7 @@ static script_fn script;
 
 /* Runs the script for a Word. Passes a stored message to the probe, in its second attempt. */
 static int32_t scripted(motet_context_t *context, const motet_message_t *message, void *state) {
-    static int64_t failed_id;
+    static char failed_id[37];
     const world_t *world = state;
     const motet_ref_t *self = motet_context_self(context);
     if (motet_message_type(message) == world->word) {
@@ -46,11 +46,11 @@ static int32_t scripted(motet_context_t *context, const motet_message_t *message
     } else if (motet_message_type(message) == world->other) {
         motet_context_forward(context, motet_probe_ref(world->probe));
         if (motet_step_attempt(self, NOW) == 1) {
-            failed_id = motet_step_message_id(self, NOW);
+            strncpy(failed_id, motet_step_message_id(self, NOW), sizeof failed_id - 1);
             return MOTET_E_FAILED;
         }
         CHECK_CODE(2, motet_step_attempt(self, NOW));
-        CHECK(failed_id != 0 && motet_step_message_id(self, NOW) == failed_id);
+        CHECK(failed_id[0] != 0 && strcmp(motet_step_message_id(self, NOW), failed_id) == 0);
     }
     return MOTET_OK;
 }
@@ -89,7 +89,7 @@ static void save_first(const world_t *world, const motet_ref_t *self) {
     motet_bytes_t *state = NULL;
     CHECK_CODE(0, motet_step_state_type(self, NOW));
     CHECK_ERROR(MOTET_E_NOT_FOUND, "", motet_step_state(self, NOW, &state));
-    CHECK_CODE(0, motet_step_message_id(self, NOW));
+    CHECK(*motet_step_message_id(self, NOW) == 0);
     CHECK_CODE(0, motet_step_attempt(self, NOW));
     CHECK_OK(motet_step_save(self, NOW, world->word, TEXT("1")));
     check_state(self, "1");
@@ -251,7 +251,7 @@ static void check_has_no_step(const world_t *world, const motet_ref_t *actor, in
     CHECK_ERROR(code, "", motet_step_post(actor, NOW, actor, world->other, NULL, 0, NULL, 0));
     CHECK_ERROR(code, "", motet_step_remind(actor, NOW, "a", "after 1s", world->other, NULL, 0));
     CHECK_ERROR(code, "", motet_step_cancel_reminder(actor, NOW, "a"));
-    CHECK_CODE(0, motet_step_message_id(actor, NOW));
+    CHECK(*motet_step_message_id(actor, NOW) == 0);
     CHECK_CODE(0, motet_step_attempt(actor, NOW));
     motet_step_abort(actor, NOW, "no effect");
 }

@@ -159,18 +159,33 @@ class OfEachStore:
             await counter.post(Add("", amount), PATIENCE)
         await self.expect("\nmotet_store_messages_parked 3\n", system.metrics)
         await self.expect("has 3 parked messages", lambda: self.output("stuck", code=None))
-        self.assertRegex(await self.output("top"), r"STORE .* PARKED\n.* open .* 3\n")
+        self.assertRegex(await self.output("top"), r"STORE .* PARKED +BACKLOG +OLDEST\n.* open .* 3 +0 *\n")
         await self.output("ready")
         parked = await self.rows("parked", "--values")
         self.assertEqual([row["value"]["amount"] for row in parked], [1, 10, 100])
         self.assertIn("the counter is broken", parked[0]["error"])
         self.is_broken = False
-        self.assertIn("the id of a parked message", await self.output("state", "discard", "1x", code=1))
-        self.assertEqual(await self.output("state", "discard", str(parked[1]["id"])), "1\n")
-        self.assertIn("no parked message has the id", await self.output("state", "retry", str(parked[1]["id"]), code=1))
+        self.assertIn("the id of a message", await self.output("state", "discard", "1x", code=1))
+        self.assertEqual(await self.output("state", "discard", parked[1]["id"]), "1\n")
+        self.assertIn("no parked message has the id", await self.output("state", "retry", parked[1]["id"], code=1))
         self.assertEqual(await self.rows("retry", "all", "--json"), [{"messages": 2}])
         await self.expect("amount=101", lambda: counter.ask(Add("", 0), PATIENCE))
         await self.expect("\nmotet_store_messages_parked 0\n", system.metrics)
+
+    async def test_a_backlog_is_shown_limited_and_discarded(self):
+        system = await self.start()
+        counters = system.spawn(entities(motet.durable(self.count, max_backlog="4KiB")), "counters")
+        self.is_broken = True
+        await self.expect("have reached durable.max-backlog", lambda: counters.post(Add("a"), PATIENCE))
+        rows = await self.rows("messages", "--json")
+        await self.expect(f"\nmotet_store_messages_waiting {len(rows)}\n", system.metrics)
+        self.assertRegex(await self.output("top"), rf"OLDEST\n.* open .* {len(rows)} ")
+        self.assertEqual(await self.output("state", "discard", rows[0]["id"]), "1\n")
+        self.assertIn("no message has the id", await self.output("state", "discard", rows[0]["id"], code=1))
+        self.assertEqual(await self.output("state", "purge", "/user/counters", "a"), f"{len(rows) - 1}\n")
+        self.is_broken = False
+        await self.expect("None", lambda: counters.post(Add("a", 5), PATIENCE))
+        await self.expect("amount=5", lambda: counters.ask(Add("a", 0), PATIENCE))
 
     async def test_states_move_to_the_path_of_the_next_release(self):
         system = await self.start()
@@ -266,6 +281,7 @@ class Sqlite(OfEachStore, WithNodes):
             "parked --values",
             "delete /user/counter",
             "discard all",
+            "purge /user/counter",
             "move /user/counter /user/other --timeout 10",
             "backup copy.db",
         ):

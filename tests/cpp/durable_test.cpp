@@ -225,7 +225,7 @@ TEST_F(CppDurable, SaveDoesNotEraseAnUnknownField) {
 }
 
 TEST_F(CppDurable, FailedPostComesAgainWithItsId) {
-    std::vector<std::int64_t> ids;
+    std::vector<std::string> ids;
     script = [&](Context &context) {
         ids.push_back(context.message_id());
         if (context.attempt() < 3) {
@@ -234,7 +234,7 @@ TEST_F(CppDurable, FailedPostComesAgainWithItsId) {
     };
     counter.post(Ping{}, "").get();
     kit.advance(patience);
-    EXPECT_NE(ids.at(0), 0);
+    EXPECT_NE(ids.at(0), "");
     EXPECT_EQ(ids, std::vector(3, ids.at(0)));
 }
 

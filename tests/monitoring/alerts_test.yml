@@ -287,6 +287,19 @@ tests:
         eval_time: 6m
         exp_samples: [{labels: '{instance="a"}', value: 1}]
 
+  - name: a stored message has waited for more than 15 minutes
+    interval: 1m
+    input_series:
+      - {series: 'motet_store_backlog_age_seconds{instance="a", key="ada"}', values: 800+60x3}
+      - {series: 'motet_store_backlog_age_seconds{instance="b"}', values: 5x3}
+    promql_expr_test:
+      - expr: count without (alertname, alertstate, severity) (ALERTS{alertname="MotetStoreBacklog", alertstate="firing"})
+        eval_time: 1m
+        exp_samples: []
+      - expr: count without (alertname, alertstate, severity) (ALERTS{alertname="MotetStoreBacklog", alertstate="firing"})
+        eval_time: 3m
+        exp_samples: [{labels: '{instance="a"}', value: 1}]
+
   - name: the store has a parked message
     interval: 1m
     input_series:

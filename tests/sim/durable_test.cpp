@@ -8,6 +8,7 @@
 #include "core/features/durable/step_ref.h"
 #include "core/features/durable/store/memory_store.h"
 #include "core/features/durable/stored_message.h"
+#include "core/local/actor/ask/continuations.h"
 #include "core/local/actor/ask/future.h"
 #include "core/local/actor/context.h"
 #include "core/local/message/body.h"
@@ -57,6 +58,15 @@ struct Turn {
     void send(const ActorRef *to, const Note &note) {
         EXPECT_EQ(actor.send(to, Envelope::make(note_type(), note.bytes(), nullptr, {})), Code::OK);
     }
+    // Keeps the step open for this time, as a call to a slow service does.
+    void take(Nanos time) {
+        struct Done final : Continuation {
+            Code run(Context &, const Future &) override { return Code::OK; }
+        };
+        std::unique_ptr<Continuation> done = std::make_unique<Done>();
+        const Ptr<Future> call = Future::ask(*ref("/user/silent"), note_type(), {}, time, {}).value();
+        EXPECT_EQ(context.self().continuations().add(call, context, done), Code::OK);
+    }
     void remind(const char *name, const char *schedule) {
         EXPECT_TRUE(step().remind(name, schedule, note_type(), Note{"", name}.bytes()).ok());
     }
@@ -78,6 +88,16 @@ Ptr<Cell> spawn(System &system, const char *name, const Properties &properties, 
         EXPECT_TRUE(set_property(*props, key, value).ok()) << key;
     }
     return system.spawn(*system.user_guardian(), Ptr<const Props>(props), name).value();
+}
+
+// Adds an actor to the service of the work queues.
+void subscribe(Cell &worker) {
+    const std::string path = worker.full_path();
+    const ByteVector body = encode_value([&](BodyPacker &packer) {
+        packer.pack_map(1).pack("subscriber").pack_ext(path.size(), kRefExtension);
+        packer.pack_ext_body(path.data(), static_cast<uint32_t>(path.size()));
+    });
+    (void)worker.system().resolve("/services/workers").value()->tell(types::subscribe, body, nullptr, {});
 }
 
 // Entities that append each text to their state, unless `script` has handled it. They reply with the state.
@@ -110,6 +130,16 @@ class Notes final : public TroubledCluster {
     }
     std::string add(const std::string &key, const std::string &text) { return reply(ask({key, text})); }
     std::string get(const std::string &key) { return add(key, ""); }
+
+    Code stored(const Note &note, const char *path = "/user/notes") {
+        return post(note, "", path).value()->wait().code();
+    }
+    std::vector<store::StoredMessage> rows() {
+        const auto own = store::connect(simulation.database);
+        (void)own->open("");
+        return own->list_messages({.most = INT32_MAX, .most_bytes = INT64_MAX}).value();
+    }
+    durable::StoreReport report() { return durable::Durables::of(system()).report(); }
 
     void restart_all(Nanos pause = 0) {
         end_all();
@@ -144,6 +174,7 @@ class Notes final : public TroubledCluster {
 
     void furnish(uint8_t number, System &system) override {
         spawn(system, "notes", properties, std::bind_front(&Notes::receive, this));
+        spawn(system, "silent", {}, [](Context &, const Envelope &) { return Code::OK; });
         if (more_actors) {
             more_actors(number, system);
         }
@@ -601,6 +632,240 @@ TEST(Durable, DamagedPostsAndWakesDoNoHarm) {
     EXPECT_EQ(notes.add("a", "1"), "1");
 }
 
+TEST(Durable, MessagesAfterARestoreGetNewIds) {
+    std::set<std::string> ids;
+    Notes notes(1, 1, on("id", [&](Turn &turn) { ids.insert(turn.step().message_id()); }));
+    EXPECT_EQ(notes.get("a"), "");
+    const auto backup = notes.store().snapshot();
+    for (int restores = 0; restores < 3; ++restores) {
+        EXPECT_EQ(notes.stored({"a", "id"}), Code::OK);
+        notes.run_for(kSecond);
+        notes.store().restore(backup);
+        notes.run_for(2 * kSecond);
+    }
+    EXPECT_EQ(ids.size(), 3u);
+}
+
+// The handler of "fatal" ends its process. Those of the other keys are under way each time.
+TEST(Durable, PostThatEndsItsProcessIsParkedAlone) {
+    for (const int attempts : {3, 5}) {
+        bool is_dying = false;
+        Notes notes(attempts, 1,
+                    [&](Turn &turn) {
+                        if (turn.text == "fatal" || turn.text == "slow") {
+                            EXPECT_TRUE(turn.text == "fatal" || turn.step().stored_message().attempt == 1);
+                            is_dying = is_dying || turn.text == "fatal";
+                            turn.take(2 * kSecond);
+                        } else if (turn.text == "+") {
+                            for (const char *key : {"b", "c", "d", "e", "f", "g"}) {
+                                turn.post({key, "slow"});
+                            }
+                            for (int i = 0; i < 201; ++i) {
+                                turn.post({"a", i == 100 ? "fatal" : "x"});
+                            }
+                        }
+                        return std::nullopt;
+                    },
+                    {{"durable.attempts", std::to_string(attempts)}});
+        (void)notes.ask({"sender", "+"});
+        int deaths = 0;
+        for (int i = 0; i < 6000; ++i) {
+            notes.run_for(10 * kMillisecond);
+            if (std::exchange(is_dying, false)) {
+                ++deaths;
+                notes.restart(1);
+            }
+        }
+        EXPECT_EQ(deaths, attempts);
+        EXPECT_EQ(notes.get("a") + notes.get("g"), std::string(200, 'x') + "slow");
+        const std::vector<store::StoredMessage> left = notes.rows();
+        ASSERT_EQ(left.size(), 1u);
+        EXPECT_TRUE(left[0].message.due == store::kParked && left[0].message.attempts == attempts);
+    }
+}
+
+TEST(Durable, SuspectThatHangsDoesNotHoldUpTheOthers) {
+    std::set<std::string> begun;
+    Notes notes(1, 1, on("hang", [&](Turn &turn) { begun.insert(turn.actor.id.key), turn.take(3600 * kSecond); }),
+                {{"durable.attempts", "3"}});
+    EXPECT_TRUE(notes.stored({"a", "hang"}) == Code::OK && notes.stored({"b", "hang"}) == Code::OK);
+    for (int crashes = 0; crashes < 4; ++crashes) {
+        notes.run_for(120 * kSecond);
+        EXPECT_EQ(std::exchange(begun, {}).size(), 2u);
+        notes.restart(1);
+    }
+    for (const store::StoredMessage &row : notes.rows()) {
+        EXPECT_EQ(row.message.attempts, 0);
+    }
+}
+
+TEST(Durable, PostIsConfirmedWhileItsReceiverIsBusy) {
+    Notes notes(1, 1, on("slow", [](Turn &turn) { turn.take(600 * kSecond); }));
+    (void)notes.ask({"a", "slow"});
+    for (const char *text : {"1", "2", "3"}) {
+        EXPECT_EQ(notes.stored({"a", text}), Code::OK);
+    }
+    notes.run_for(610 * kSecond);
+    EXPECT_EQ(notes.get("a"), "123");
+}
+
+TEST(Durable, PostsOutliveALostClaimAndAClose) {
+    Notes notes(1, 1, {}, {{"partitions", "1"}});
+    EXPECT_EQ(notes.get("a"), "");
+    notes.store().revoke("/user/notes", 0);
+    const Ptr<Future> first = notes.post({"a", "1"}, "").value();
+    EXPECT_TRUE(notes.stored({"a", "2"}) == Code::OK && first->wait().ok());
+    notes.store().set_away(true);
+    const Ptr<Future> last = notes.post({"a", "3"}, "").value();
+    notes.simulation.scheduler.after(2 * kSecond, [&] { notes.store().set_away(false); });
+    EXPECT_TRUE(notes.nodes[1]->close(60 * kSecond).ok());
+    EXPECT_TRUE(last->done() && last->status().ok());
+    notes.restart_all();
+    EXPECT_EQ(notes.get("a"), "123");
+}
+
+TEST(Durable, BacklogOfOneKeyIsSetAsideAndKeepsItsOrder) {
+    std::string expected;
+    const auto script = [&](Turn &turn) {
+        for (int i = 0; turn.text == "+" && i < 3000; ++i) {
+            turn.post({"a", i == 0 ? "slow" : std::to_string(i % 10)});
+            expected += i == 0 ? "slow" : std::to_string(i % 10);
+        }
+        if (turn.text == "slow") {
+            turn.take(60 * kSecond);
+        }
+        return std::nullopt;
+    };
+    Notes notes(1, 1, script, {{"partitions", "1"}});
+    EXPECT_EQ(notes.add("sender", "+"), "+");
+    EXPECT_EQ(notes.stored({"b", "x"}), Code::OK);
+    notes.run_for(20 * kSecond);
+    EXPECT_EQ(notes.get("b"), "x");
+    EXPECT_EQ(std::ranges::count_if(notes.rows(), [](const auto &row) { return row.row.backlog != 0; }), 3000);
+    const durable::StoreReport::Waiting waiting = notes.report().waiting;
+    EXPECT_TRUE(waiting.count == 3000 && waiting.age >= 10 * kSecond && waiting.oldest.key == "a");
+    EXPECT_EQ(waiting.problems.size(), 1u);
+    notes.run_for(50 * kSecond);
+    EXPECT_EQ(notes.get("a"), expected);
+    EXPECT_TRUE(notes.report().waiting.count == 0 && notes.report().waiting.problems.empty());
+}
+
+TEST(Durable, FullBacklogRefusesOnlyItsOwnPosts) {
+    Notes notes(1, 1, on("slow", [](Turn &turn) { turn.take(60 * kSecond); }),
+                {{"partitions", "1"}, {"durable.max-backlog", "27KiB"}});  // about 100 posts
+    std::vector<Ptr<Future>> posts;
+    for (int i = 0; i < 1000; ++i) {
+        posts.push_back(notes.post({"a", i == 0 ? "slow" : "x"}, "").value());
+    }
+    const auto stored = std::ranges::count_if(posts, [](const auto &post) { return post->wait().ok(); });
+    EXPECT_TRUE(stored >= 100 && stored <= 150) << stored;
+    EXPECT_EQ(posts.back()->status().code(), Code::QUEUE_FULL);
+    EXPECT_NE(posts.back()->status().message().find("durable.max-backlog"), std::string::npos);
+    EXPECT_EQ(notes.stored({"b", "x"}), Code::OK);
+    notes.run_for(70 * kSecond);
+    EXPECT_EQ(notes.stored({"a", "x"}), Code::OK);
+}
+
+// More keys than a read can name, and more bytes than a path may read ahead.
+TEST(Durable, SlowKeysDoNotDelayAnotherKey) {
+    const std::string large(100'000, 'x');
+    const auto script = [&](Turn &turn) -> std::optional<Code> {
+        for (int i = 0; turn.text == "many" && i < 2500; ++i) {
+            turn.post({std::to_string(i), "slow"});
+        }
+        for (int i = 0; turn.text == "large" && i < 10; ++i) {
+            turn.post({turn.actor.id.key, large});
+        }
+        if (turn.text == "slow" || turn.text == large) {
+            turn.take(600 * kSecond);
+        }
+        return turn.text == "x" ? std::nullopt : std::optional(Code::OK);
+    };
+    Notes notes(1, 1, script, {{"partitions", "1"}});
+    for (int i = 0; i < 41; ++i) {
+        (void)notes.add("sender" + std::to_string(i), i == 0 ? "many" : "large");
+    }
+    EXPECT_EQ(notes.stored({"other", "x"}), Code::OK);
+    notes.run_for(2 * kSecond);
+    EXPECT_EQ(notes.get("other"), "x");
+}
+
+// The workers answer by a rule, which returns how long a job takes; nothing: it fails at once.
+class RuledQueue {
+  public:
+    using Rule = std::function<std::optional<Nanos>(int worker, const std::string &job)>;
+
+    RuledQueue(Rule rule, Properties properties) : rule_(std::move(rule)) {
+        properties.insert({"work-queue", "workers"});
+        spawn(notes.system(), "jobs", properties, {});
+        for (int number = 0; number < 4; ++number) {
+            subscribe(*spawn(notes.system(), ("worker" + std::to_string(number)).c_str(), {},
+                             std::bind_front(&RuledQueue::work, this, number)));
+        }
+    }
+
+    void submit(const std::string &job, int count) {
+        for (int i = 1; i < count; ++i) {
+            (void)notes.post({"", job}, "", "/user/jobs");
+        }
+        EXPECT_EQ(notes.stored({"", job}, "/user/jobs"), Code::OK);
+    }
+
+    std::map<std::string, int> runs, done;
+    Notes notes{1, 1};
+
+  private:
+    Code work(int worker, Context &, const Envelope &message) {
+        if (message.type() != note_type()) {
+            return Code::OK;
+        }
+        const std::string job = Note::read(message.payload()).text;
+        const std::optional<Nanos> time = rule_(worker, job);
+        ++runs[job];
+        if (time) {
+            notes.simulation.scheduler.after(*time, [this, job, asker = hold(message.sender())] {
+                ++done[job];
+                (void)asker->tell(note_type(), Note{}.bytes(), nullptr, {});
+            });
+        }
+        return time ? Code::OK : Code::UNHANDLED;
+    }
+
+    const Rule rule_;
+};
+
+TEST(WorkQueue, FailingJobsDoNotDelayAGoodOne) {
+    RuledQueue queue(
+        [](int, const std::string &job) { return job == "bad" ? std::nullopt : std::optional(kMillisecond); },
+        {{"durable.attempts", "2"}});
+    queue.submit("bad", 1200);
+    queue.submit("good", 1);
+    queue.notes.run_for(5 * kSecond);
+    EXPECT_EQ(queue.done["good"], 1);
+    queue.notes.run_for(20 * kSecond);
+    EXPECT_EQ(queue.notes.report().parked, 1200);
+}
+
+TEST(WorkQueue, BrokenWorkersParkNoGoodJob) {
+    for (const int broken : {1, 3}) {
+        RuledQueue queue(
+            [=](int worker, auto &) { return worker < broken ? std::nullopt : std::optional(30 * kSecond); },
+            {{"durable.attempts", "4"}});
+        queue.submit("good", 24);
+        queue.notes.run_for((24 / (4 - broken) * 30 + 10) * kSecond);
+        EXPECT_EQ(queue.done["good"], 24);
+        EXPECT_LT(queue.runs["good"], 24 * 4);
+    }
+}
+
+TEST(WorkQueue, FullQueueRefusesJobsUntilSomeAreDone) {
+    RuledQueue queue([](int, auto &) { return std::optional(10 * kSecond); }, {{"durable.max-backlog", "2KiB"}});
+    queue.submit("job", 8);
+    EXPECT_EQ(queue.notes.stored({"", "job"}, "/user/jobs"), Code::QUEUE_FULL);
+    queue.notes.run_for(11 * kSecond);
+    queue.submit("job", 1);
+}
+
 // Senders outside repeat each post until it is confirmed. Its receiver posts its next number to another entity.
 // Returns whether each entity has got all numbers once and in order.
 bool survives_troubles(uint64_t seed, bool checks_claims) {
@@ -670,20 +935,14 @@ class WorkQueueTest : public testing::Test {
     }
 
     void add_worker(uint8_t node) {
-        const std::string path =
-            spawn(notes.system(node), "worker", {}, [this, node](Context &, const Envelope &job) {
-                if (job.type() == note_type()) {
-                    EXPECT_TRUE(!jobs.contains(node) || jobs[node].first->call()->status() != Code::OK);
-                    jobs[node] = {hold(job.sender()), Note::read(job.payload())};
-                    begun += jobs[node].second.text;
-                }
-                return Code::OK;
-            })->full_path();
-        const ByteVector body = encode_value([&](BodyPacker &packer) {
-            packer.pack_map(1).pack("subscriber").pack_ext(path.size(), kRefExtension);
-            packer.pack_ext_body(path.data(), static_cast<uint32_t>(path.size()));
-        });
-        (void)notes.system(node).resolve("/services/workers").value()->tell(types::subscribe, body, nullptr, {});
+        subscribe(*spawn(notes.system(node), "worker", {}, [this, node](Context &, const Envelope &job) {
+            if (job.type() == note_type()) {
+                EXPECT_TRUE(!jobs.contains(node) || jobs[node].first->call()->status() != Code::OK);
+                jobs[node] = {hold(job.sender()), Note::read(job.payload())};
+                begun += jobs[node].second.text;
+            }
+            return Code::OK;
+        }));
         notes.run_for(5 * kSecond);
     }
 

@@ -119,7 +119,7 @@ func (s *stepScenario) act(ctx *motet.Context, word string) (err error) {
 	case "bad-reply":
 		err = ctx.Reply(struct{}{})
 	case "attempt":
-		s.log = append(s.log, fmt.Sprint("attempt ", ctx.Attempt(), " of message ", ctx.MessageID()))
+		s.log = append(s.log, fmt.Sprint("attempt ", ctx.Attempt(), " of message [", ctx.MessageID(), "]"))
 	case "keep":
 		s.kept = ctx
 	case "retry":

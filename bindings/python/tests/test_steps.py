@@ -118,7 +118,7 @@ class Scenario:
             "bad-post": lambda: context.post(self.recorder, add),
             "bad-save": lambda: context.save(Note(1, 2)),
             "bad-reply": lambda: context.reply(Note(1, 2)),
-            "attempt": lambda: self.log.append(f"attempt {context.attempt} of message {context.message_id or 0}"),
+            "attempt": lambda: self.log.append(f"attempt {context.attempt} of message [{context.message_id or ''}]"),
         }.get(word, lambda: context.remind("reminder", add, **SCHEDULES[word]))
         try:
             if isinstance(code := action(), Code) and code != Code.OK:

@@ -73,7 +73,7 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_control_call_remote(co
  * of each request to PostgreSQL. docs/command-line.md describes the effect and the output of the commands:
  *
  *   state list|export [path=PATH]
- *   state show|delete path=PATH [key=KEY]
+ *   state show|delete|purge path=PATH [key=KEY]
  *   state messages|parked [path=PATH] [key=KEY] [values=on]
  *   state retry|discard id=ID|all
  *   state paths

@@ -107,9 +107,11 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_remind(const mote
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_cancel_reminder(const motet_ref_t *actor, int64_t step,
                                                                                const char *name);
 
-/* Returns the id of the post or reminder that the step handles; 0 for any other message. It is unique in the store, and
- * the same in each attempt. So it serves as the idempotency key of a call to another service. Since 0.1. */
-MOTET_API int64_t motet_step_message_id(const motet_ref_t *actor, int64_t step);
+/* Returns the id of the post or reminder that the step handles; an empty text for any other message. The id has at most
+ * 36 digits, letters and hyphens, and is the same in each attempt. No other message ever has it, not even after a
+ * failover or restore, or in another store. So it serves as the idempotency key of a call to another service. Valid
+ * until the handler ends. Since 0.1. */
+MOTET_API MOTET_BORROWED const char *motet_step_message_id(const motet_ref_t *actor, int64_t step);
 
 /* Returns 1 plus the number of failures of the post or reminder that the step handles; 0 for any other message. Since
  * 0.1. */

@@ -15,16 +15,6 @@ namespace motet::durable {
 
 namespace {
 
-// The writer reads due reminders ahead of time, so a step can cancel or replace one that is already in memory. The old
-// reminder must not arrive after that step, so it is removed here. One that is only renewed keeps its place.
-void apply_reminders(const Step &step, std::list<store::Message> &messages) {
-    for (const store::Reminder &change : step.reminders) {
-        messages.remove_if([&](store::Message &each) {
-            return each.name == change.message.name && !patiently([&] { return renew(each, change); });
-        });
-    }
-}
-
 // A step deletes the stored message that it handles. If that is a repeating reminder, the same step must store its next
 // time, or a crash in between would end the series. This change comes first, so that the handler can still cancel or
 // replace the reminder.
@@ -69,7 +59,7 @@ void restart(Cell &actor, Code code, const std::string &why) {
 
 DurableActor::DurableActor(Cell &cell, WriterQueue &queue, std::shared_ptr<Partition> of, std::string key)
     : partition(std::move(of)), id{partition->id.first, std::move(key)}, cell_(cell),
-      outer_gate_(cell.props().input_gate), queue_(queue), output_(cell, queue) {}
+      outer_gate_(cell.props().input_gate), queue_(queue), output_(cell, queue), posts_(cell, queue) {}
 
 DurableActor::~DurableActor() {
     while (Envelope *tick = ticks_.pop_front()) {
@@ -87,9 +77,9 @@ bool DurableActor::is_ready() {
     const ActorLifecycle &lifecycle = cell_.state().lifecycle();
     const Signal signal = lifecycle.signal();
     if (lifecycle.is_ending()) {
-        return output_.await_empty();
+        return may_end();
     }
-    if (!std::exchange(has_asked_for_load_, true)) {
+    if (!std::exchange(turns_.has_asked_for_load, true)) {
         queue_.push({Request::Kind::open, Ptr<Cell>(&cell_)});
     }
     {
@@ -112,7 +102,15 @@ bool DurableActor::is_ready() {
         }
         return false;
     }
-    return has_stream_ ? output_.await_empty() : output_.await_capacity();
+    return turns_.has_stream ? output_.await_empty() : output_.await_capacity();
+}
+
+// Without its state, the actor may have no claim, and never get one. Its posts then go where its messages go.
+bool DurableActor::may_end() {
+    std::unique_lock lock(mutex_);
+    const bool has_claim = phase_ != Phase::loading;
+    lock.unlock();
+    return posts_.finish(has_claim) && output_.await_empty();
 }
 
 bool DurableActor::has_message() const {
@@ -131,8 +129,9 @@ Envelope *DurableActor::take_own(bool mailbox_has_one) {
         if (!ticks_.empty()) {
             return ticks_.pop_front();
         }
-        was_stored_last_ = !stored_.empty() && !next_ && !(mailbox_has_one && (was_stored_last_ || has_stream_));
-        if (!was_stored_last_) {
+        turns_.was_stored_last =
+            !stored_.empty() && !next_ && !(mailbox_has_one && (turns_.was_stored_last || turns_.has_stream));
+        if (!turns_.was_stored_last) {
             return nullptr;
         }
         store::Message &first = stored_.front();
@@ -149,8 +148,6 @@ Envelope *DurableActor::take_own(bool mailbox_has_one) {
     return nullptr;
 }
 
-// A Post never reaches the handlers: it is stored in a step of its own, and the actor gets its content from the store
-// later. That step can close the gate, so the result then makes the caller begin again, as after a wake-up.
 Inbox::Popped DurableActor::take(Cell &) {
     constexpr Inbox::Popped kAgain{.again = true};
     Inbox &inbox = cell_.inbox();
@@ -165,27 +162,14 @@ Inbox::Popped DurableActor::take(Cell &) {
         inbox.put_back(message);
         return kAgain;
     }
-    const bool is_finishing = cell_.state().lifecycle().state() == ActorLifecycle::State::finishing;
-    if (message && message->type() == types::post && !is_finishing) {
-        receive_post(message);
-        return kAgain;
-    }
     return {message};
-}
-
-void DurableActor::receive_post(Envelope *post) {
-    if (const Status refusal = accept_post(*post); refusal.ok()) {
-        release_handled(cell_, post);
-    } else {
-        cell_.system().dead_letters().take(post, refusal.code(), cell_, 0, refusal.message());
-    }
 }
 
 // The items of a stream leave at once, so they must not show the effect of a step that can still be lost. Its handler
 // therefore begins only when all earlier steps are stored.
 bool DurableActor::admits(const Envelope &message) {
-    has_stream_ = is_stream(message.sender()) && !is_settled();
-    return !has_stream_;
+    turns_.has_stream = is_stream(message.sender()) && !is_settled();
+    return !turns_.has_stream;
 }
 
 bool DurableActor::is_settled() const {
@@ -260,7 +244,7 @@ void DurableActor::conclude(HeldStep &held) {
         }
         if (step.handled) {
             step.error = patiently([&] { return printable(text.substr(0, kMaxError)); });
-            step.parks = step.handled->attempts + 1 >= partition->layout->settings.attempts;
+            step.parks = !step.is_excused && step.handled->attempts + 1 >= partition->layout->settings.attempts;
             if (step.parks && !step.handled->schedule.empty()) {  // only this time is given up
                 (void)patiently([&] { return repeat_reminder(step, wall_time(cell_.system())); });
             }
@@ -363,17 +347,21 @@ void DurableActor::cut_off() {
 // has run out of time. Their commit may still succeed, so their askers are told that the outcome is unknown.
 void DurableActor::close() {
     cut_off();
+    posts_.close();
     HeldSteps lost;
     {
         const std::lock_guard lock(mutex_);
         lost = output_.take_unconfirmed();
         note_dropped(lost);
+        if (!lost.empty()) {  // the first of these may not be the first in the store
+            stored_.clear();
+        }
     }
     for (HeldStep &held : lost) {
         held.lose(cell_, Code::OUTCOME_UNKNOWN,
                   patiently([&] { return cell_.path() + " has ended before the store had confirmed its step"; }));
     }
-    if (has_asked_for_load_) {
+    if (turns_.has_asked_for_load) {
         queue_.push({Request::Kind::close, Ptr<Cell>(&cell_)});
     }
 }
@@ -389,13 +377,13 @@ void DurableActor::abort(Code code, std::string_view text) {
 }
 
 // An open step admits no other message, so the tick that continues its handler must overtake the mailbox.
-bool DurableActor::intercept(Envelope *notice) {
-    if (notice->type() != types::continuation) {
-        return false;
+bool DurableActor::intercept(Envelope *message) {
+    if (message->type() != types::continuation) {
+        return message->type() == types::post && posts_.add(message);
     }
     {
         const std::lock_guard lock(mutex_);
-        ticks_.push_back(notice);
+        ticks_.push_back(message);
     }
     cell_.wake();
     return true;
@@ -413,8 +401,9 @@ bool DurableActor::opens_soon() const {
 
 std::string DurableActor::describe_wait() const {
     const StoreReport report = queue_.report();
+    const bool is_held_up = queue_.is_full() || (!posts_.is_empty() && !report.error.empty());
     const std::lock_guard lock(mutex_);
-    if (phase_ != Phase::loading && output_.is_empty() && !queue_.is_full()) {
+    if (phase_ != Phase::loading && output_.is_empty() && !is_held_up) {
         return {};
     }
     return "waits for the store " + report.name +
@@ -451,7 +440,8 @@ void DurableActor::lose(Code code, const std::string &why) {
     for (HeldStep &held : lost) {
         held.lose(cell_, code, text);
     }
-    output_.flush();  // an actor that stops has waited for these steps
+    output_.flush();  // an actor that stops has waited for these steps, or for its posts
+    cell_.wake();
     if (has_started) {
         restart(cell_, code, why);
     }
@@ -473,6 +463,16 @@ bool DurableActor::has_stored() const {
     const std::lock_guard lock(mutex_);
     return !stored_.empty() || next_ || (!open_.empty() && open_.front().step->handled) ||
            std::ranges::any_of(output_.unconfirmed(), [](const auto &step) { return step->handled != nullptr; });
+}
+
+std::optional<store::Message> DurableActor::first_stored() const {
+    const std::lock_guard lock(mutex_);
+    return next_ ? std::optional(*next_) : stored_.empty() ? std::nullopt : std::optional(stored_.front());
+}
+
+DurableActor::Wait DurableActor::wait() const {
+    const std::lock_guard lock(mutex_);
+    return stored_.empty() || !open_.empty() ? Wait::nothing : phase_ == Phase::started ? Wait::turn : Wait::start;
 }
 
 // ---- The messages that a handler sends
@@ -543,28 +543,6 @@ Code DurableActor::send_in(StepNumber step, const ActorRef *target, Envelope *en
         return Code::OK;
     }
     return send_outside(target, message);
-}
-
-// A post from outside is stored by a step without a handler. Its confirmation is an ordinary message of that step, so
-// it leaves only after the commit. The handler gets the post later, from the store.
-Status DurableActor::accept_post(const Envelope &post) {
-    constexpr uint8_t kNoFields[] = {0x80};
-    Result<store::Post> opened = patiently([&] { return open_post(cell_.system(), *partition->layout, id.key, post); });
-    if (!opened.ok()) {
-        return std::move(opened.status());
-    }
-    begin(&post);
-    patiently([&] {
-        const std::lock_guard lock(mutex_);
-        Step &step = *open_.front().step;
-        step.bytes = size_of(opened.value().message);
-        step.posts.push_back(std::move(opened.value()));
-    });
-    if (post.sender()) {
-        patiently([&] { send(post.sender(), Envelope::certain(types::posted, kNoFields, &cell_, post.trace())); });
-    }
-    end(Code::OK, {});
-    return {};
 }
 
 }  // namespace motet::durable

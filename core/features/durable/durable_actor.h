@@ -8,7 +8,7 @@
 // Knows: steps. Must never know: the store, claims, other actors.
 #pragma once
 
-#include "core/features/durable/output.h"
+#include "core/features/durable/incoming_posts.h"
 
 namespace motet::durable {
 
@@ -29,7 +29,7 @@ class DurableActor final : public InputGate, public OutputGate {
     bool allows_handlers() const override { return !outer_gate_ || outer_gate_->allows_handlers(); }
     bool opens_soon() const override;
     std::string describe_wait() const override;
-    bool intercept(Envelope *notice) override;
+    bool intercept(Envelope *message) override;
     Passage passage() override { return is_ready() ? InputGate::passage() : Passage::nothing; }
     Inbox::Popped take(Cell &cell) override;
     bool has_message() const override;
@@ -57,6 +57,7 @@ class DurableActor final : public InputGate, public OutputGate {
 
     void loaded(std::shared_ptr<const store::State> state) MOTET_OUTWARD;
     Output &output() { return output_; }
+    IncomingPosts &posts() { return posts_; }
 
     // Drops the state and the unconfirmed steps, and restarts the actor. Their asks fail with the code.
     void lose(Code code, const std::string &why) MOTET_OUTWARD;
@@ -68,6 +69,13 @@ class DurableActor final : public InputGate, public OutputGate {
     // Returns whether the store still has a message that was offered and not given up.
     bool has_stored() const;
 
+    // Returns the first offered message that no step has handled.
+    std::optional<store::Message> first_stored() const;
+
+    // What its next stored message waits for. `nothing` also stands for a handler that runs.
+    enum class Wait : uint8_t { nothing, turn, start };
+    Wait wait() const;
+
   private:
     friend class StepRef;
     class AskTarget;
@@ -75,8 +83,7 @@ class DurableActor final : public InputGate, public OutputGate {
     bool is_ready();
     Envelope *take_own(bool mailbox_has_one);
     bool admits(const Envelope &message);
-    void receive_post(Envelope *post);
-    Status accept_post(const Envelope &post);
+    bool may_end();
 
     Code send_in(StepNumber step, const ActorRef *target, Envelope *message) MOTET_OUTWARD;
 
@@ -96,13 +103,15 @@ class DurableActor final : public InputGate, public OutputGate {
     const std::shared_ptr<InputGate> outer_gate_;  // of its props, such as the quorum lease; optional
     WriterQueue &queue_;
     Output output_;
+    IncomingPosts posts_;
     std::atomic<uint32_t> load_{0};  // changed under the lock
     std::atomic<int64_t> taken_{0};
 
-    // Only turns use these.
-    bool has_asked_for_load_ = false;
-    bool was_stored_last_ = false;  // stored messages and others take turns
-    bool has_stream_ = false;       // which waits until all steps are stored
+    struct OfTurns {  // only these use it
+        bool has_asked_for_load = false;
+        bool was_stored_last = false;  // stored messages and others take turns
+        bool has_stream = false;       // which waits until all steps are stored
+    } turns_;
 
     mutable std::mutex mutex_;
     enum class Phase : uint8_t { loading, loaded, started };

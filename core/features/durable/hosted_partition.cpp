@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "core/base/patience.h"
+#include "core/base/text.h"
+#include "core/features/durable/store/rules.h"
 #include "core/features/durable/stored_message.h"
 #include "core/local/actor/lifecycle/handover.h"
 
@@ -9,64 +12,57 @@ namespace motet::durable {
 
 namespace {
 
-// Rounds a time up, so that many messages share a read.
-Nanos coarse(Nanos time) {
-    constexpr Nanos kGrain = 10 * kMillisecond;
-    return (time / kGrain + 1) * kGrain;
-}
-
-Nanos pause_after(int32_t earlier_attempts) {
-    return std::min(100 * kMillisecond << std::clamp(earlier_attempts, 0, 10), 60 * kSecond);
-}
-
 void report_parked(Cell &actor, const Step &step) {
     const store::Message &message = *step.handled;
     const char *outcome = step.reminders.empty() ? "is parked until `motet state retry`" : "waits for its next time";
-    const std::string why = "the stored message " + std::to_string(message.id) + " has failed " +
+    const std::string why = "the stored message " + store::public_id(message) + " has failed " +
                             std::to_string(message.attempts + 1) + " times, and " + outcome + ": " + *step.error;
     actor.system().dead_letters().take(make_envelope(message), Code::UNHANDLED, actor, 0, why);
 }
 
 }  // namespace
 
-DurableActor *HostedPartition::find(const std::string &key) const {
-    const auto found = actors_.find(key);
-    return found == actors_.end() ? nullptr : DurableActor::of(found->second.get());
-}
-
 void HostedPartition::open(const Ptr<Cell> &cell) {
     DurableActor &actor = *DurableActor::of(cell.get());
     actors_[actor.id.key] = cell;
-    if (const auto busy = busy_.find(actor.id.key); busy != busy_.end() && !busy->second.waiting.empty()) {
-        busy->second.until = 0;
-        actor.offer(std::exchange(busy->second.waiting, {}));
+    if (deliveries) {
+        deliveries->opened(actor);
     }
     unloaded.push_back(cell);
 }
 
-void HostedPartition::close(const Cell &cell, Nanos now) {
+void HostedPartition::close(const Cell &cell) {
     const DurableActor &actor = *DurableActor::of(&cell);
-    if (find(actor.id.key) != &actor) {
+    const auto found = actors_.find(actor.id.key);
+    if (found == actors_.end() || found->second.get() != &cell) {
         return;
     }
-    if (actor.has_stored()) {  // its successor may fail to start too
-        pause(actor.id.key, now + kSecond / 2);
+    if (deliveries) {
+        deliveries->closed(actor);
     }
-    actors_.erase(actor.id.key);
+    actors_.erase(found);
 }
 
-void HostedPartition::pause(const std::string &key, Nanos until) {
-    Busy &busy = busy_[key];
-    busy.until = until;
-    bytes_ -= std::exchange(busy.bytes, 0);
-    read_at(coarse(until));
+bool HostedPartition::is_over() const {
+    return actors_.empty() && (!parent || parent->stopped()) &&
+           std::ranges::all_of(posting, [](const Ptr<Cell> &cell) { return cell->stopped(); }) && posts_.empty();
+}
+
+void HostedPartition::claimed(System &system, store::Claim stored) {
+    deliveries.emplace(system, *partition, actors_, parent, wall_time(system));
+    claim = std::move(stored);
 }
 
 void HostedPartition::lose(Code code, const std::string &why, bool ends) {
     claim.reset();
-    busy_.clear();
-    bytes_ = 0;
+    deliveries.reset();
     unloaded.clear();
+    if (code == Code::OUTCOME_UNKNOWN) {
+        for (auto &[cell, post] : std::exchange(posts_, {})) {
+            DurableActor::of(cell.get())->posts().refuse(std::move(post), code, why);
+        }
+    }
+    undo_changes();
     for (const auto &[key, cell] : actors_) {
         if (ends) {
             cell->deliver_system(new SystemMessage{.kind = SystemKind::stop, .subject = {}, .code = code, .text = why});
@@ -78,6 +74,7 @@ void HostedPartition::lose(Code code, const std::string &why, bool ends) {
 
 void HostedPartition::release_unloaded() {
     std::erase_if(unloaded, [](const Ptr<Cell> &cell) { return cell->stopped(); });
+    std::erase_if(posting, [](const Ptr<Cell> &cell) { return cell->stopped(); });
     for (const Ptr<Cell> &cell : unloaded) {
         if (cell->inbox().returns_messages()) {
             hand_over(*cell, true);
@@ -85,73 +82,79 @@ void HostedPartition::release_unloaded() {
     }
 }
 
-void HostedPartition::confirmed(Cell &cell, const Step &step, Now now) {
-    constexpr store::Millis kSoon = 10'000;
-    for (const store::Reminder &reminder : step.reminders) {
-        const store::Millis left = reminder.message.due - now.wall / kMillisecond;
-        if (reminder.change != store::Reminder::Change::cancel && left < kSoon) {
-            read_at(coarse(now.mono + std::max<store::Millis>(left, 0) * kMillisecond));
+void HostedPartition::wake() {
+    if (deliveries) {
+        deliveries->read_at(0);
+    }
+}
+
+// The actors take turns. The size of a backlog is known only some commits later, so one batch adds no more than a small
+// part of the limit to it.
+bool HostedPartition::add_changes(System &system, store::Batch &batch, int64_t bytes) {
+    const int64_t share =
+        std::min(bytes / std::max<int64_t>(std::ssize(posting), 1), partition->layout->settings.max_backlog / 16);
+    for (size_t turns = posting.size(); turns > 0 && bytes > 0; --turns, posting.pop_front()) {
+        const Ptr<Cell> cell = posting.front();
+        DurableActor &actor = *DurableActor::of(cell.get());
+        for (const int64_t until = bytes - share; OwnedEnvelope post = actor.posts().take();) {
+            patiently([&] {
+                Result<store::Post> accepted = accept(system, actor, *post);
+                bytes -= accepted.ok() ? store::row_size(accepted.value().message) : store::kRowSize;
+                if (!accepted.ok()) {
+                    return actor.posts().refuse(std::move(post), accepted.status().code(), accepted.status().message());
+                }
+                if (posts_.size() == posts_.capacity()) {
+                    posts_.reserve(2 * posts_.size() + 1);
+                }
+                batch.posts.push_back(std::move(accepted.value()));
+                posts_.emplace_back(cell, std::move(post));
+            });
+            if (bytes <= until) {
+                patiently([&] { posting.push_back(cell); });
+                break;
+            }
         }
     }
-    const DurableActor &actor = *DurableActor::of(&cell);
+    deliveries->add_changes(batch);
+    return !posts_.empty() || deliveries->has_changes();
+}
+
+Result<store::Post> HostedPartition::accept(System &system, const DurableActor &actor, const Envelope &post) {
+    const Layout &layout = *partition->layout;
+    if (partition->workers ? queue_size >= layout.settings.max_backlog : deliveries->is_full(actor.id.key)) {
+        return Status(Code::QUEUE_FULL,
+                      "the stored messages that wait for " + layout.path +
+                          (actor.id.key.empty() ? "" : " with the key " + excerpt(actor.id.key)) +
+                          " have reached durable.max-backlog, " + std::to_string(layout.settings.max_backlog) +
+                          " bytes; repeat the post when some are handled. `motet state messages` shows them");
+    }
+    Result<store::Post> opened = open_post(system, layout, actor.id.key, post);
+    queue_size += opened.ok() && partition->workers ? store::row_size(opened.value().message) : 0;
+    return opened;
+}
+
+void HostedPartition::confirm_changes() {
+    for (auto &[cell, post] : std::exchange(posts_, {})) {
+        DurableActor::of(cell.get())->posts().confirm(std::move(post));
+    }
+    deliveries->confirm_changes();
+}
+
+void HostedPartition::undo_changes() {
+    for (; !posts_.empty(); posts_.pop_back()) {
+        DurableActor::of(posts_.back().first.get())->posts().put_back(std::move(posts_.back().second));
+    }
+}
+
+void HostedPartition::confirmed(Cell &cell, const Step &step, Now now) {
     if (step.parks) {
         report_parked(cell, step);
-    } else if (step.error) {
-        pause(actor.id.key, now.mono + pause_after(step.handled->attempts));
     }
-    if (step.handled && next_read() > 0 && !actor.has_stored()) {
-        read_at(0);
+    if (partition->workers && step.handled && (!step.error || step.parks)) {
+        queue_size -= store::row_size(*step.handled);
     }
-}
-
-store::Read::Partition HostedPartition::begin_read(int32_t most, Nanos now) {
-    store::Read::Partition read{*claim, {}, 0};
-    int32_t working = 0;
-    for (auto each = busy_.begin(); each != busy_.end();) {
-        const auto &[key, busy] = *each;
-        const DurableActor *actor = find(key);
-        if (now < busy.until || (actor && actor->has_stored())) {
-            read.busy.push_back(key);
-            working += busy.bytes > 0 ? 1 : 0;
-            ++each;
-        } else {
-            bytes_ -= busy.bytes;
-            each = busy_.erase(each);
-        }
-    }
-    const bool is_single_and_busy = !parent && !busy_.empty();
-    const int32_t free =
-        std::min(partition->most_busy.load() - working, Partition::kMaxBusy - static_cast<int32_t>(busy_.size()));
-    read.most = is_single_and_busy ? 0 : std::clamp(free, 0, most);
-    return read;
-}
-
-void HostedPartition::deliver(std::vector<store::Message> messages, Nanos now) {
-    constexpr size_t kMaxOfKey = size_t{1} << 20;
-    constexpr Nanos kStartWait = kSecond;
-    reads_.erase(reads_.begin(), reads_.upper_bound(now));
-    std::vector<std::map<std::string, Busy>::iterator> added;
-    for (store::Message &message : messages) {
-        const auto [entry, is_new] = busy_.try_emplace(message.actor.key);
-        if (is_new) {
-            added.push_back(entry);
-        }
-        if (Busy &busy = entry->second; busy.bytes < kMaxOfKey) {
-            busy.bytes += size_of(message);
-            bytes_ += size_of(message);
-            busy.waiting.push_back(std::move(message));
-        }
-    }
-    for (const auto &entry : added) {
-        auto &[key, busy] = *entry;
-        if (DurableActor *actor = find(key)) {
-            actor->offer(std::exchange(busy.waiting, {}));
-            continue;
-        }
-        busy.until = now + kStartWait;
-        if (parent && parent->allows_handlers()) {
-            (void)parent->tell(types::durable_start, view_of(key), nullptr, {});
-        }
+    if (deliveries) {
+        deliveries->confirmed(*DurableActor::of(&cell), step, now);
     }
 }
 

@@ -1,27 +1,33 @@
-// HostedPartition is one partition of this node, as the Writer sees it: its claim, its actors, and which of them have
-// stored messages in memory. The store is never asked for the messages of such a key, so none is handled twice or out
-// of order. Knows: when to read, and what. Must never know: the store, other partitions.
+// HostedPartition is one partition of this node, as the Writer sees it: its claim, its actors, the posts that they get
+// from outside, and the Deliveries of their stored messages.
+// Knows: what the partition adds to a batch beside the steps. Must never know: the store, other partitions.
 #pragma once
 
-#include "core/features/durable/durable_actor.h"
+#include "core/features/durable/deliveries.h"
 
 namespace motet::durable {
 
 class HostedPartition {
   public:
     explicit HostedPartition(std::shared_ptr<Partition> of) : partition(std::move(of)) {}
+    HostedPartition(const HostedPartition &) = delete;
 
     const std::shared_ptr<Partition> partition;
     std::optional<store::Claim> claim;
-    Nanos claim_at = 0;              // the earliest time for the next one
-    Ptr<Cell> parent;                // see Request::Kind::host
-    std::deque<Ptr<Cell>> unloaded;  // actors that wait for their states
+    std::optional<Deliveries> deliveries;  // while it has the claim
+    Nanos claim_at = 0;                    // the earliest time for the next one
+    Ptr<Cell> parent;                      // see Request::Kind::host
+    std::deque<Ptr<Cell>> unloaded;        // actors that wait for their states
+    std::deque<Ptr<Cell>> posting;         // actors with IncomingPosts
+    int64_t queue_size = 0;                // of a work queue: its last survey, and the changes that are known since
 
     void open(const Ptr<Cell> &actor);
-    void close(const Cell &actor, Nanos now);
+    void close(const Cell &actor);
 
     // Returns whether no actor of it runs, or will.
-    bool is_over() const { return actors_.empty() && (!parent || parent->stopped()); }
+    bool is_over() const;
+
+    void claimed(System &system, store::Claim stored);
 
     // Gives up the claim; see DurableActor::lose(). ends: the actors stop, and do not restart.
     void lose(Code code, const std::string &why, bool ends);
@@ -29,33 +35,27 @@ class HostedPartition {
     // Stops the actors that must move to another node, but would first wait for their states.
     void release_unloaded();
 
+    // Makes it read at once, if it has a claim.
+    void wake();
+
+    // ---- Its part of a batch
+
+    bool has_changes() const { return deliveries && (!posting.empty() || deliveries->has_changes()); }
+
+    // Adds its changes, with posts of about this size. Returns false if there were none after all. The batch then ends
+    // with confirm_changes(), with lose(), or with undo_changes() if it is not stored.
+    bool add_changes(System &system, store::Batch &batch, int64_t bytes);
+    void confirm_changes();
+    void undo_changes();
+
     // Notes a step that is stored.
     void confirmed(Cell &actor, const Step &step, Now now);
 
-    // Makes it read at this time, in addition to each second.
-    void read_at(Nanos time) { reads_.insert(time); }
-    Nanos next_read() const { return reads_.empty() || !claim ? INT64_MAX : *reads_.begin(); }
-
-    // begin_read() returns the request, and deliver() takes its result. REQUIRES: it has a claim.
-    store::Read::Partition begin_read(int32_t most, Nanos now);
-    void deliver(std::vector<store::Message> messages, Nanos now);
-
-    size_t bytes() const { return bytes_; }  // of the stored messages in memory
-
   private:
-    struct Busy {
-        std::list<store::Message> waiting;  // for the start of the actor
-        size_t bytes = 0;
-        Nanos until = 0;  // the end of that wait, or of the pause after a failure
-    };
+    Result<store::Post> accept(System &system, const DurableActor &actor, const Envelope &post);
 
-    DurableActor *find(const std::string &key) const;
-    void pause(const std::string &key, Nanos until);
-
-    std::unordered_map<std::string, Ptr<Cell>> actors_;
-    std::map<std::string, Busy> busy_;
-    size_t bytes_ = 0;
-    std::set<Nanos> reads_;
+    Deliveries::Actors actors_;
+    std::vector<std::pair<Ptr<Cell>, OwnedEnvelope>> posts_;  // of the open batch
 };
 
 }  // namespace motet::durable

@@ -3,7 +3,6 @@
 // nodes agree where a partition runs.
 #pragma once
 
-#include <atomic>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -16,6 +15,7 @@
 
 namespace motet::durable {
 
+class QueueWorkers;
 class WriterQueue;
 
 // See properties.def.
@@ -25,6 +25,7 @@ struct Durability {
     std::vector<std::string> retired_fields;
     int32_t attempts = 20;
     Nanos remember_ids = 168 * 3600 * kSecond;
+    int64_t max_backlog = int64_t{256} << 20;
 
     std::string workers;  // empty unless it is a work queue
     std::string results;
@@ -54,14 +55,11 @@ struct Layout {
 using PartitionId = std::pair<std::string, int32_t>;  // path and number
 
 struct Partition {
-    static constexpr int32_t kMaxBusy = 1000;
-
-    Partition(std::shared_ptr<const Layout> of, int32_t number)
-        : layout(std::move(of)), id(layout->path, number), most_busy(layout->settings.is_work_queue() ? 0 : kMaxBusy) {}
+    Partition(std::shared_ptr<const Layout> of, int32_t number);
 
     const std::shared_ptr<const Layout> layout;
     const PartitionId id;
-    std::atomic<int32_t> most_busy;  // actors that have stored messages in memory
+    const std::shared_ptr<QueueWorkers> workers;  // nullptr unless it is a work queue
 };
 
 }  // namespace motet::durable

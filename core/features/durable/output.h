@@ -45,6 +45,7 @@ using HeldSteps = std::list<HeldStep, PoolAllocator<HeldStep>>;
 class Output {
   public:
     static constexpr size_t kMaxBytes = size_t{64} << 20;
+    static constexpr size_t kMaxSteps = 64;
 
     Output(Cell &actor, WriterQueue &queue) : actor_(actor), queue_(queue) {}
 
@@ -69,7 +70,6 @@ class Output {
     std::vector<std::shared_ptr<const Step>> unconfirmed() const;
 
   private:
-    static constexpr size_t kMaxSteps = 64;
     static constexpr size_t kPauseAt = size_t{1} << 20;
 
     HeldSteps::iterator first_unconfirmed() MOTET_REQUIRES(mutex_);

@@ -1,5 +1,10 @@
 #include "core/features/durable/step.h"
 
+#include <algorithm>
+
+#include "core/base/patience.h"
+#include "core/features/durable/store/rules.h"
+
 namespace motet::durable {
 
 bool renew(store::Message &reminder, const store::Reminder &change) {
@@ -11,6 +16,16 @@ bool renew(store::Message &reminder, const store::Reminder &change) {
     return true;
 }
 
+void apply_reminders(const Step &step, std::list<store::Message> &messages) {
+    for (const store::Reminder &change : step.reminders) {
+        messages.remove_if([&](store::Message &each) {
+            return each.name == change.message.name && !patiently([&] { return renew(each, change); });
+        });
+    }
+}
+
+Nanos pause_after(int32_t earlier) { return std::min(100 * kMillisecond << std::clamp(earlier, 0, 10), 60 * kSecond); }
+
 void BatchBuilder::add(const store::ActorId &actor, int32_t partition, const Step &step) {
     if (step.save) {
         const auto [found, is_first] = saves_.emplace(reinterpret_cast<uintptr_t>(&actor), batch_.saves.size());
@@ -19,12 +34,15 @@ void BatchBuilder::add(const store::ActorId &actor, int32_t partition, const Ste
         }
         batch_.saves[found->second].state = *step.save;
     }
-    if (step.handled) {
-        store::MessageId id{actor.path, partition, step.handled->due, step.handled->id};
-        if (step.error) {
-            batch_.failures.push_back({std::move(id), *step.error, step.parks});
-        } else {
-            batch_.handled.push_back(std::move(id));
+    if (step.handled && !step.error) {
+        batch_.handled.push_back(store::row_of(*step.handled));
+    } else if (step.handled) {
+        using Then = store::Attempt::Then;
+        const int32_t earlier = step.handled->attempts;
+        batch_.attempts.push_back({store::row_of(*step.handled), step.parks ? Then::parks : Then::waits,
+                                   earlier + (step.is_excused ? 0 : 1), *step.error});
+        if (!step.parks) {
+            batch_.backlogs.push_back({actor, partition, batch_.now + pause_after(earlier) / kMillisecond});
         }
     }
     for (const store::Reminder &change : step.reminders) {

@@ -2,6 +2,7 @@
 // Knows: which change replaces which. Must never know: actors, the store.
 #pragma once
 
+#include <list>
 #include <map>
 
 #include "core/base/pool_allocator.h"
@@ -21,6 +22,8 @@ struct Step {
     std::vector<store::Reminder> reminders;   // in their order
     std::unique_ptr<store::Message> handled;  // the stored message that caused it
     std::optional<std::string> error;         // with which that message has failed
+    std::string message_id;                   // of that message, once its handler has asked for it
+    bool is_excused = false;                  // the failure does not count as an attempt
     bool parks = false;
     bool starts_instance = false;
     size_t bytes = 0;
@@ -31,13 +34,21 @@ struct Step {
 // Gives a reminder the content of a change that keeps its time. Returns false if the change ends it instead.
 bool renew(store::Message &reminder, const store::Reminder &change);
 
+// The writer reads due reminders ahead of time, so a step can cancel or replace one that is already in memory. The old
+// reminder must not arrive after that step, so this removes it. One that is only renewed keeps its place.
+void apply_reminders(const Step &step, std::list<store::Message> &messages);
+
+// Returns how long a key waits after its message has failed. earlier: the attempts before that one.
+Nanos pause_after(int32_t earlier);
+
 class BatchBuilder {
   public:
+    explicit BatchBuilder(store::Millis now) { batch_.now = now; }
+
+    store::Batch &batch() { return batch_; }
+
     // REQUIRES: each actor has one ActorId, which outlives the builder.
     void add(const store::ActorId &actor, int32_t partition, const Step &step);
-
-    // Returns the batch without its claims and its time.
-    store::Batch finish() { return std::move(batch_); }
 
   private:
     void add_reminder(const store::ActorId &actor, const store::Reminder &change);

@@ -7,6 +7,7 @@
 #include "core/features/contract/contracts.h"
 #include "core/features/durable/erased_fields.h"
 #include "core/features/durable/schedule.h"
+#include "core/features/durable/store/rules.h"
 #include "core/features/durable/stored_message.h"
 #include "core/local/actor/ask/call.h"
 #include "core/local/actor/context.h"
@@ -214,11 +215,31 @@ Status StepRef::cancel_reminder(std::string_view name) const {
     return change_reminder(name, {store::Reminder::Change::cancel, {}});
 }
 
+Step *StepRef::open_step() const {
+    return actor_.history_.is_current(number_) && !actor_.open_.empty() ? actor_.open_.front().step.get() : nullptr;
+}
+
 StepRef::StoredMessage StepRef::stored_message() const {
     const std::lock_guard lock(actor_.mutex_);
-    const bool is_open = actor_.history_.is_current(number_) && !actor_.open_.empty();
-    const store::Message *handled = is_open ? actor_.open_.front().step->handled.get() : nullptr;
-    return handled ? StoredMessage{handled->id, handled->attempts + 1} : StoredMessage();
+    const Step *step = open_step();
+    return step && step->handled ? StoredMessage{step->handled->attempts + 1, !step->handled->error.empty()}
+                                 : StoredMessage();
+}
+
+const char *StepRef::message_id() const {
+    const std::lock_guard lock(actor_.mutex_);
+    Step *step = open_step();
+    if (step && step->handled && step->message_id.empty()) {
+        step->message_id = patiently([&] { return store::public_id(*step->handled); });
+    }
+    return step ? step->message_id.c_str() : "";
+}
+
+void StepRef::excuse_failure() const {
+    const std::lock_guard lock(actor_.mutex_);
+    if (Step *step = open_step()) {
+        step->is_excused = true;
+    }
 }
 
 // A task that lives as long as its actor sends nothing but late messages. While no step is unconfirmed they go straight
@@ -238,7 +259,7 @@ Code StepRef::reply(const ActorRef *asker, TypeId type, Bytes payload, const Tra
     if (asker) {
         return actor_.send_in(number_, asker, Envelope::make(type, payload, &actor_.cell_, trace));
     }
-    return stored_message().id != 0 ? Code::OK : Context::answer(actor_.cell_, nullptr, type, payload, trace);
+    return stored_message().attempt != 0 ? Code::OK : Context::answer(actor_.cell_, nullptr, type, payload, trace);
 }
 
 void StepRef::drop(std::string_view reason, bool has_unfit_state) const {

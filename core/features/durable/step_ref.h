@@ -29,10 +29,14 @@ class StepRef {
     Status cancel_reminder(std::string_view name) const;
 
     struct StoredMessage {
-        int64_t id = 0;
-        int32_t attempt = 0;
+        int32_t attempt = 0;  // 0: the step handles none
+        bool has_failed = false;
     };
     StoredMessage stored_message() const;
+    const char *message_id() const;  // valid until the handler ends
+
+    // Keeps a failure of this step from counting as an attempt of its stored message.
+    void excuse_failure() const;
 
     // These take a message as DurableActor::send() does. They also fail with NOT_STORED after a dropped step.
     Code tell(ActorRef &target, Envelope *message) const MOTET_OUTWARD;
@@ -45,6 +49,7 @@ class StepRef {
 
   private:
     Result<Step *> writable(size_t more) const MOTET_REQUIRES(actor_.mutex_);
+    Step *open_step() const MOTET_REQUIRES(actor_.mutex_);  // nullptr: it has ended
     Status check_readable() const MOTET_REQUIRES(actor_.mutex_);
     Status check_replacement(const store::State &loaded, bool was_read, const store::State *next) const;
     Status change_reminder(std::string_view name, store::Reminder change) const;

@@ -25,6 +25,7 @@ void StoreReport::add_problems(Nanos now, std::vector<Problem> &problems) const 
     if (!unhosted.empty()) {
         problems.push_back({"unhosted", unhosted});
     }
+    problems.insert(problems.end(), waiting.problems.begin(), waiting.problems.end());
     if (parked > 0) {
         problems.push_back({"parked", "the store " + name + " has " + std::to_string(parked) +
                                           (parked == 1 ? " parked message" : " parked messages") +

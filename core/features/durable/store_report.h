@@ -23,6 +23,15 @@ struct StoreReport {
     int64_t parked = 0;  // messages in the whole store
     Nanos lag = 0;       // how late it has read reminders recently, at most
 
+    // The due posts and reminders of this node's partitions, at the last survey.
+    struct Waiting {
+        int64_t count = 0;
+        int64_t size = 0;
+        Nanos age = 0;  // of the oldest
+        ActorId oldest = {};
+        std::vector<Problem> problems = {};
+    } waiting;
+
     // Since the start of the node.
     uint64_t commits = 0;
     uint64_t steps = 0;
@@ -37,7 +46,7 @@ struct StoreReport {
     // Returns a sentence if the store fails or has not answered for some seconds; otherwise an empty text.
     std::string trouble(Nanos now) const;
 
-    // Adds the problems "store", "unhosted" and "parked".
+    // Adds the problems "store", "unhosted", "backlog" and "parked".
     void add_problems(Nanos now, std::vector<Problem> &problems) const;
 };
 

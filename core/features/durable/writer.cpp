@@ -6,6 +6,7 @@
 #include "core/base/text.h"
 #include "core/features/durable/store/rules.h"
 #include "core/features/durable/stored_message.h"
+#include "core/features/durable/waiting_messages.h"
 
 namespace motet::durable {
 
@@ -42,7 +43,7 @@ void Writer::with_store(const std::function<Status(store::Store *)> &work) {
     if (!work(is_open_ ? &store_ : nullptr).ok()) {
         is_open_ = false;
     }
-    count_at_ = std::min(count_at_, tick_at_);
+    survey_at_ = std::min(survey_at_, tick_at_);
     report_.busy_since.reset();
     queue_.set_report(report_);
 }
@@ -57,7 +58,7 @@ void Writer::take_requests() {
     }
     for (const PartitionId &id : woken) {
         if (const auto found = hosted_.find(id); found != hosted_.end()) {
-            found->second.read_at(0);
+            found->second.wake();
         }
     }
 }
@@ -73,9 +74,14 @@ void Writer::take(Request &request) {
     case Request::Kind::step:
         steps_.push_back(std::move(request));
         break;
+    case Request::Kind::posts:
+        if (!request.cell->stopped()) {  // otherwise its partition may have come back since
+            host(DurableActor::of(request.cell.get())->partition).posting.push_back(request.cell);
+        }
+        break;
     case Request::Kind::close:
         if (HostedPartition *hosted = find(*request.cell)) {
-            hosted->close(*request.cell, now_);
+            hosted->close(*request.cell);
         }
         break;
     }
@@ -99,7 +105,7 @@ HostedPartition *Writer::find(const Cell &actor) {
 void Writer::tick() {
     std::erase_if(hosted_, [](const auto &entry) { return entry.second.is_over(); });
     for (auto &[id, hosted] : hosted_) {
-        hosted.read_at(0);
+        hosted.wake();
         if (failures_ > 0) {
             hosted.release_unloaded();
         }
@@ -111,7 +117,9 @@ void Writer::tick() {
 Nanos Writer::next_time() const {
     Nanos next = steps_.empty() && is_open_ ? tick_at_ : now_;
     for (const auto &[id, hosted] : hosted_) {
-        next = std::min(next, !hosted.claim ? hosted.claim_at : hosted.next_read());
+        next = std::min(next, !hosted.claim          ? hosted.claim_at
+                              : hosted.has_changes() ? now_
+                                                     : hosted.deliveries->next_read());
         if (hosted.claim && !hosted.unloaded.empty()) {
             next = std::min(next, std::max(now_, load_limit_.next_time()));
         }
@@ -124,7 +132,7 @@ Status Writer::make_requests() {
     report_.busy_since = now_;
     queue_.set_report(report_);
     for (const auto request : {&Writer::open, &Writer::commit, &Writer::watch_paths, &Writer::claim, &Writer::load,
-                               &Writer::read, &Writer::count_parked}) {
+                               &Writer::read, &Writer::survey}) {
         if (Status status = (this->*request)(); !status.ok()) {
             return status;
         }
@@ -201,9 +209,9 @@ Status Writer::claim() {
     Status claimed = claims.empty() ? Status() : store_.claim(claims);
     for (size_t i = 0; claimed.ok() && i < claims.size(); ++i) {
         HostedPartition &hosted = hosted_.at({claims[i].path, claims[i].partition});
-        hosted.claim = std::move(claims[i]);
+        hosted.claimed(system_, std::move(claims[i]));
         hosted.claim_at = now_ + kAgain;
-        hosted.read_at(0);
+        survey_at_ = hosted.partition->workers ? 0 : survey_at_;  // the limit of a work queue needs its size
     }
     return claimed;
 }
@@ -276,52 +284,49 @@ Status Writer::recheck(std::span<const store::Claim> claims) {
 }
 
 Status Writer::read() {
-    constexpr int64_t kMaxInMemory = int64_t{64} << 20;
     constexpr int64_t kMaxBytes = int64_t{4} << 20;
-    constexpr size_t kMaxMessages = 4096;
-    std::vector<HostedPartition *> due;
-    int64_t in_memory = 0;
+    std::map<std::string_view, PathLoad> loads;
     for (auto &[id, hosted] : hosted_) {
-        in_memory += static_cast<int64_t>(hosted.bytes());
-        if (hosted.next_read() <= now_) {
-            due.push_back(&hosted);
+        if (hosted.deliveries && hosted.deliveries->next_read() <= now_) {
+            loads.try_emplace(id.first);
         }
     }
+    std::vector<std::pair<HostedPartition *, PathLoad *>> due;
+    for (auto &[id, hosted] : hosted_) {
+        if (const auto load = loads.find(id.first); load != loads.end() && hosted.deliveries) {
+            hosted.deliveries->add_load(load->second);
+            due.emplace_back(&hosted, &load->second);
+        }
+    }
+    std::erase_if(due, [&](const auto &each) { return !each.first->deliveries->is_due(*each.second, now_); });
     if (due.empty()) {
         return {};
     }
     // The store fills the first ones first.
     std::rotate(due.begin(), due.begin() + static_cast<ptrdiff_t>(system_.secret_number() % due.size()), due.end());
-    const bool only_checks = in_memory >= kMaxInMemory || system_.guardians().closing();
-    const auto most = static_cast<int32_t>(only_checks ? 0 : kMaxMessages / due.size() + 1);
     store::Read request{{}, wall_time(system_), kMaxBytes};
-    for (HostedPartition *hosted : due) {
-        request.partitions.push_back(hosted->begin_read(most, now_));
+    for (const auto &[hosted, load] : due) {
+        ++load->readers;
+    }
+    for (const auto &[hosted, load] : due) {
+        request.partitions.push_back(hosted->deliveries->begin_read(*hosted->claim, *load, now_));
     }
     Result<std::vector<store::Due>> results = store_.read(request);
-    if (!results.ok()) {
-        return std::move(results.status());
-    }
-    int64_t bytes = 0;
+    std::vector<store::Claim> doubted;
     for (size_t i = 0; i < due.size(); ++i) {
-        store::Due &result = results.value()[i];
-        const store::Read::Partition &asked = request.partitions[i];
-        for (const store::Message &message : result.messages) {
-            bytes += std::ssize(message.data);
-            note_lag(message, request.now);
-        }
-        const bool has_more = bytes >= kMaxBytes || (asked.most > 0 && std::ssize(result.messages) >= asked.most);
-        due[i]->deliver(std::move(result.messages), now_);
-        if (has_more) {
-            due[i]->read_at(0);
-        }
-        if (!result.is_claimed && !due[i]->is_over()) {
-            if (Status status = recheck({&asked.claim, 1}); !status.ok()) {
-                return status;
+        const auto &[hosted, load] = due[i];
+        if (!results.ok()) {
+            hosted->wake();
+        } else if (store::Due &result = results.value()[i]; result.is_claimed) {
+            for (const store::Message &message : result.messages) {
+                note_lag(message, request.now);
             }
+            hosted->deliveries->deliver(std::move(result), *load, now_);
+        } else if (!hosted->is_over()) {
+            doubted.push_back(*hosted->claim);
         }
     }
-    return {};
+    return doubted.empty() ? std::move(results.status()) : recheck(doubted);
 }
 
 // The highest value stays for the interval of a scrape. A message that has failed is late on purpose.
@@ -332,17 +337,35 @@ void Writer::note_lag(const store::Message &message, store::Millis now) {
     }
 }
 
-// By this request, a node without partitions also detects that its store is away.
-Status Writer::count_parked() {
-    if (now_ < count_at_) {
+// By this request, a node without partitions also detects that its store is away. Counting the jobs of a long work
+// queue takes long, so the pause after a survey grows with its cost.
+Status Writer::survey() {
+    constexpr Nanos kPauseForEachRow = 100'000;
+    if (now_ < std::max(survey_at_, no_survey_until_)) {
         return {};
     }
-    Result<int64_t> count = store_.count_parked();
-    if (count.ok()) {
-        report_.parked = count.value();
-        count_at_ = now_ + 10 * kSecond;
+    std::vector<store::Claim> claims;
+    for (const auto &[id, hosted] : hosted_) {
+        if (hosted.claim && !hosted.is_over()) {
+            claims.push_back(*hosted.claim);
+        }
     }
-    return std::move(count.status());
+    const store::Millis now = wall_time(system_);
+    Result<store::Survey> survey = store_.survey(claims, now);
+    if (!survey.ok()) {
+        return std::move(survey.status());
+    }
+    WaitingMessages waiting;
+    for (size_t i = 0; i < std::min(claims.size(), survey.value().partitions.size()); ++i) {
+        HostedPartition &hosted = hosted_.at({claims[i].path, claims[i].partition});
+        hosted.queue_size = survey.value().partitions[i].size;
+        waiting.add(*hosted.partition->layout, survey.value().partitions[i], now);
+    }
+    waiting.write_to(report_);
+    report_.parked = survey.value().parked;
+    survey_at_ = now_ + 5 * kSecond;
+    no_survey_until_ = now_ + survey.value().cost * kPauseForEachRow;
+    return {};
 }
 
 // ---- Committing a batch, and settling one whose answer was lost
@@ -354,6 +377,7 @@ Status Writer::commit() {
     if (!batch_) {
         return {};
     }
+    batch_->nonce = static_cast<int64_t>(system_.secret_number());  // an earlier request may have used the same ids
     Result<bool> stored = store_.commit(*batch_);
     if (!stored.ok()) {
         is_in_doubt_ = true;
@@ -366,18 +390,27 @@ Status Writer::commit() {
     return {};
 }
 
-// A batch is what has gathered while the last one ran.
+// A batch is what has gathered while the last one ran. The changes of the partitions come first, because a step that
+// fails must replace what they say about its key.
 void Writer::build_batch() {
     constexpr size_t kMaxSteps = 4096;
     constexpr size_t kMaxBytes = size_t{4} << 20;
     std::erase_if(steps_, [](const Request &each) {
         return DurableActor::of(each.cell.get())->is_void(*each.step) || each.cell->stopped();
     });
-    if (steps_.empty()) {
+    suspects_.advance(hosted_, system_, now_);
+    BatchBuilder builder(wall_time(system_));
+    std::set<const Partition *> touched;
+    const int64_t changed = std::ranges::count_if(hosted_, [](const auto &each) { return each.second.has_changes(); });
+    for (auto each = hosted_.begin(); changed > 0 && each != hosted_.end(); ++each) {
+        HostedPartition &hosted = each->second;
+        if (hosted.has_changes() && hosted.add_changes(system_, builder.batch(), int64_t{kMaxBytes} / changed + 1)) {
+            touched.insert(hosted.partition.get());
+        }
+    }
+    if (steps_.empty() && touched.empty()) {
         return;
     }
-    BatchBuilder builder;
-    std::set<const Partition *> touched;
     size_t bytes = 0;
     for (batch_size_ = 0; batch_size_ < std::min(steps_.size(), kMaxSteps) && bytes < kMaxBytes; ++batch_size_) {
         const Request &next = steps_[batch_size_];
@@ -386,8 +419,7 @@ void Writer::build_batch() {
         touched.insert(actor.partition.get());
         bytes += next.step->bytes;
     }
-    batch_ = builder.finish();
-    batch_->now = wall_time(system_);
+    batch_ = std::move(builder.batch());
     for (const auto &[id, hosted] : hosted_) {
         if (touched.contains(hosted.partition.get())) {
             batch_->claims.push_back(*hosted.claim);  // without one, its steps would be void
@@ -420,6 +452,8 @@ Status Writer::settle() {
     for (size_t i = 0; i < own.size(); ++i) {
         if (!has(i, is_stored ? 1 : 0)) {
             lose(own[i], checked.value()[i], is_known ? Code::NOT_STORED : Code::OUTCOME_UNKNOWN);
+        } else if (const auto hosted = hosted_.find({own[i].path, own[i].partition}); hosted != hosted_.end()) {
+            hosted->second.undo_changes();
         }
     }
     return {};
@@ -430,18 +464,21 @@ void Writer::confirm() {
     ++report_.commits;
     report_.steps += batch_size_;
     report_.commit_time += now.mono - now_;
-    report_.failed_messages += batch_->failures.size();
-    count_at_ = batch_->failures.empty() ? count_at_ : std::min(count_at_, tick_at_);
+    if (std::ranges::any_of(batch_->attempts, [](auto &each) { return each.then == store::Attempt::Then::parks; })) {
+        survey_at_ = std::min(survey_at_, tick_at_);
+    }
     for (const store::Claim &claim : batch_->claims) {
         if (const auto found = hosted_.find({claim.path, claim.partition});
             found != hosted_.end() && found->second.claim) {
             ++found->second.claim->version;
+            found->second.confirm_changes();
         }
     }
     for (; batch_size_ > 0; --batch_size_, steps_.pop_front()) {
         Cell &cell = *steps_.front().cell;
         const Step &step = *steps_.front().step;
         Output &output = DurableActor::of(&cell)->output();
+        report_.failed_messages += step.error ? 1 : 0;
         output.confirm();
         output.flush();
         if (HostedPartition *hosted = step.handled || !step.reminders.empty() ? find(cell) : nullptr) {
@@ -451,7 +488,7 @@ void Writer::confirm() {
     for (const store::Post &post : batch_->posts) {
         PartitionId id{post.message.actor.path, store::partition_of_key(post.message.actor.key, post.message.count)};
         if (const auto found = hosted_.find(id); found != hosted_.end() && !found->second.is_over()) {
-            found->second.read_at(0);
+            found->second.wake();
         } else {
             posted_.insert(std::move(id));
         }
@@ -464,6 +501,9 @@ void Writer::lose(const store::Claim &own, const store::Claim &found, Code code)
     const auto hosted = hosted_.find({own.path, own.partition});
     if (hosted == hosted_.end()) {
         return;
+    }
+    if (hosted->second.is_over()) {  // it has moved on, and its last changes came too late
+        return hosted->second.lose(code, {}, false);
     }
     const bool went_back = found.owner != 0 && found.version < own.version;
     const bool has_rival = !went_back && found.owner != 0 && found.node != node_;

@@ -3,9 +3,9 @@
 // Knows: claims, and which batch is in doubt. Must never know: the kind of store, handlers.
 #pragma once
 
-#include "core/features/durable/hosted_partition.h"
-#include "core/features/durable/path_watch.h"
 #include "core/features/durable/load_limit.h"
+#include "core/features/durable/path_watch.h"
+#include "core/features/durable/suspects.h"
 
 namespace motet::durable {
 
@@ -42,7 +42,7 @@ class Writer {
     Status recheck(std::span<const store::Claim> claims);
     Status read();
     void note_lag(const store::Message &message, store::Millis now);
-    Status count_parked();
+    Status survey();
 
     Status commit();
     void build_batch();
@@ -58,7 +58,8 @@ class Writer {
     StoreReport report_;
     Nanos now_ = 0;
     Nanos tick_at_ = 0;
-    Nanos count_at_ = 0;
+    Nanos survey_at_ = 0;
+    Nanos no_survey_until_ = 0;
     Nanos lag_until_ = 0;
 
     bool is_open_ = false;
@@ -69,6 +70,7 @@ class Writer {
     std::deque<Request> requests_;
     std::map<PartitionId, HostedPartition> hosted_;
     std::set<PartitionId> posted_;
+    Suspects suspects_;
 
     std::deque<Request> steps_;          // that are not confirmed
     std::optional<store::Batch> batch_;  // of the first ones

@@ -59,7 +59,7 @@ std::shared_ptr<const Layout> WriterQueue::find_layout(std::string_view path) co
 StoreReport WriterQueue::report() const {
     const std::lock_guard lock(mutex_);
     StoreReport report = report_;
-    report.unconfirmed_bytes = unconfirmed_.load(std::memory_order_relaxed);
+    report.unconfirmed_bytes = unconfirmed_.load(std::memory_order_relaxed) + incoming_.load(std::memory_order_relaxed);
     return report;
 }
 

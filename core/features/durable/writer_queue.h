@@ -17,6 +17,7 @@ struct Request {
         host,  // the cell creates the actors of the partition, when it gets a DurableStart
         open,
         step,
+        posts,  // the actor has IncomingPosts
         close,
     };
     Kind kind;
@@ -50,12 +51,16 @@ class WriterQueue {
     void add_unconfirmed(int64_t bytes) { unconfirmed_.fetch_add(bytes, std::memory_order_relaxed); }
     bool is_full() const { return unconfirmed_.load(std::memory_order_relaxed) >= kMaxUnconfirmed; }
 
+    // Counts the bytes of all IncomingPosts, and returns their sum.
+    int64_t add_incoming(int64_t bytes) { return incoming_.fetch_add(bytes, std::memory_order_relaxed) + bytes; }
+
     StoreReport report() const;
     void set_report(const StoreReport &report);
 
   private:
     const std::function<void()> notify_;
     std::atomic<int64_t> unconfirmed_{0};
+    std::atomic<int64_t> incoming_{0};
 
     mutable std::mutex mutex_;
     bool is_closed_ MOTET_GUARDED_BY(mutex_) = false;

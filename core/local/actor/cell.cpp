@@ -55,6 +55,9 @@ void announce_message(Cell &cell) {
 }
 
 [[gnu::noinline]] Code push_to_locked(Cell &cell, LockedMailbox &locked, Envelope *envelope) {
+    if (envelope->type() < types::first_user && cell.input_gate() && cell.input_gate()->intercept(envelope)) {
+        return Code::OK;
+    }
     PolledActor *polled = cell.polled();
     const bool is_full = MailboxLoad(cell).is_crowded(*envelope) || (polled && polled->is_full(cell.inbox()));
     if (polled && !is_full) {

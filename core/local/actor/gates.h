@@ -40,9 +40,8 @@ class InputGate {
     // Continues "the actor ..." with what it waits for, for the text of a timeout. Empty: there is nothing to add.
     virtual std::string describe_wait() const { return {}; }
 
-    // Is offered each notice of the engine on its way to the mailbox. Returns true if it has taken the notice, which
-    // take() then returns.
-    virtual bool intercept(Envelope * /*notice*/) { return false; }
+    // Is offered each message of a built-in type on its way to the mailbox. Returns true if it has taken the message.
+    virtual bool intercept(Envelope * /*message*/) { return false; }
 
     // ---- In a turn of the actor
 

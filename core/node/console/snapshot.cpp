@@ -28,7 +28,8 @@ const Json &part_shape() {
         "handlers": [{"actor": "", "group": "", "key": "", "type": "", "trace": "", "age": 0, "waiting": 0,
                       "waits": false}],
         "partitions": [{"group": "", "count": 0, "here": [0]}],
-        "stores": [{"name": "", "status": "", "steps": 0, "commit_time": 0, "wait": 0, "lag": 0, "parked": 0}],
+        "stores": [{"name": "", "status": "", "steps": 0, "commit_time": 0, "wait": 0, "lag": 0, "parked": 0,
+                    "waiting": 0, "oldest_age": 0, "oldest": ""}],
         "lost": [{"cause": "", "target": "", "type": "", "count": 0, "first_ms": 0, "last_ms": 0}],
         "events": [{"time_ms": 0, "level": "", "text": ""}]})"));  // never freed: threads can outlive main()
     return *kShape;
@@ -194,7 +195,10 @@ std::string encode_part(const NodeReport &report, size_t largest) {
              {"commit_time", in_seconds(store.commit_time / std::max<Nanos>(static_cast<Nanos>(store.commits), 1))},
              {"wait", report.store_wait / kSecond},
              {"lag", store.lag / kSecond},
-             {"parked", store.parked}});
+             {"parked", store.parked},
+             {"waiting", store.waiting.count},
+             {"oldest_age", store.waiting.age / kSecond},
+             {"oldest", store.waiting.oldest.text()}});
     }
     for (auto line = report.events.rbegin(); line != report.events.rend(); ++line) {
         part["events"].push_back({{"time_ms", line->time / kMillisecond},

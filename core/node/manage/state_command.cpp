@@ -10,6 +10,7 @@
 #include "core/base/config/value.h"
 #include "core/base/json.h"
 #include "core/base/text.h"
+#include "core/features/durable/store/rules.h"
 #include "core/local/actor/path.h"
 #include "core/local/message/codec.h"
 #include "core/local/message/timestamp.h"
@@ -19,7 +20,7 @@ namespace motet {
 namespace {
 
 constexpr std::string_view kStateVerbs =
-    "list|export|show|delete|messages|parked|retry|discard|backup|create|paths|move";
+    "list|export|show|delete|messages|parked|retry|discard|backup|create|paths|move|purge";
 
 // For each verb: the argument that it needs, and all that it accepts.
 constexpr std::pair<std::string_view, std::string_view> kStateArguments[] = {
@@ -27,14 +28,15 @@ constexpr std::pair<std::string_view, std::string_view> kStateArguments[] = {
     {"", "path|after-path|after-key"},
     {"path", "path|key"},
     {"path", "path|key"},
-    {"", "path|key|values|after-path|after-partition|after-due|after-id"},
-    {"", "path|key|values|after-path|after-partition|after-due|after-id"},
+    {"", "path|key|values|after-path|after-partition|after-backlog|after-due|after-id"},
+    {"", "path|key|values|after-path|after-partition|after-backlog|after-due|after-id"},
     {"id", "id"},
     {"id", "id"},
     {"file", "file"},
     {"system", "system"},
     {"", "after-path"},
-    {"path", "path|to|skip-existing"}};
+    {"path", "path|to|skip-existing"},
+    {"path", "path|key"}};
 
 std::string hex_of_key(std::string_view bytes) {
     std::string text(2 * bytes.size(), '\0');
@@ -125,13 +127,13 @@ std::string due_text(store::Millis due) {
 }
 
 std::string stored_message_line(const StateCommand &command, const store::Message &message) {
-    const std::string id = std::to_string(message.id), attempts = std::to_string(message.attempts);
+    const std::string id = store::public_id(message), attempts = std::to_string(message.attempts);
     if (!command.json && !command.with_values) {
         return line_with_tabs({id, message.actor.path, message.actor.key, message.type, due_text(message.due),
                                message.name, attempts, message.error});
     }
-    return "{\"id\":" + id + "," + actor_members(message.actor) + "," + text_member("type", message.type) + "," +
-           text_member("due", due_text(message.due)) + "," + text_member("reminder", message.name) + "," +
+    return "{" + text_member("id", id) + "," + actor_members(message.actor) + "," + text_member("type", message.type) +
+           "," + text_member("due", due_text(message.due)) + "," + text_member("reminder", message.name) + "," +
            text_member("schedule", message.schedule) + ",\"attempts\":" + attempts + "," +
            text_member("error", message.error) +
            (command.with_values ? "," + payload_member(message.type, message.data) : "") + "}\n";
@@ -155,7 +157,8 @@ std::string page_of(const StateCommand &command, const std::vector<store::Stored
     }
     const store::MessageId &last = rows.back().row;
     std::string page = "after-path=" + escape_argument(last.path) +
-                       " after-partition=" + std::to_string(last.partition) + " after-due=" + std::to_string(last.due) +
+                       " after-partition=" + std::to_string(last.partition) +
+                       " after-backlog=" + std::to_string(last.backlog) + " after-due=" + std::to_string(last.due) +
                        " after-id=" + std::to_string(last.id) + "\n";
     for (const store::StoredMessage &row : rows) {
         page += stored_message_line(command, row.message);
@@ -208,10 +211,13 @@ Status no_such_state(const store::ActorId &actor) {
                                  "; `motet state list` shows the paths and keys"};
 }
 
-Result<std::string> count_of_parked(const StateCommand &command, int64_t count) {
+Result<std::string> count_of_messages(const StateCommand &command, int64_t count) {
     if (count == 0 && command.id) {
-        return Status(Code::NOT_FOUND, "no parked message has the id " + std::to_string(*command.id) +
-                                           "; `motet state parked` shows the ids");
+        const std::string id = store::public_id({.id = command.id->first, .nonce = command.id->second});
+        return Status(Code::NOT_FOUND,
+                      command.verb == StateCommand::Verb::retry
+                          ? "no parked message has the id " + id + "; `motet state parked` shows the ids"
+                          : "no message has the id " + id + "; `motet state messages` shows the ids");
     }
     return command.json ? "{\"messages\":" + std::to_string(count) + "}" : std::to_string(count) + "\n";
 }
@@ -249,14 +255,14 @@ Result<StateCommand> StateCommand::parse(std::string_view words, bool as_json) {
     command.target = values["to"];
     command.skips_existing = values["skip-existing"] == "on";
     command.key = values.contains("key") ? std::optional(values["key"]) : std::nullopt;
-    command.id = parse_integer(values["id"]);
+    command.id = store::parse_public_id(values["id"]);
     command.name = values["file"] + values["system"];
     const auto number = [&values](std::string_view argument) { return parse_integer(values[argument]).value_or(0); };
-    command.after = {values["after-path"], static_cast<int32_t>(number("after-partition")), number("after-due"),
-                     number("after-id")};
+    command.after = {values["after-path"], static_cast<int32_t>(number("after-partition")), number("after-backlog"),
+                     number("after-due"), number("after-id")};
     command.after_key = values["after-key"];
     if (needed == "id" && !command.id && values["id"] != "all") {
-        return invalid("the id of a parked message or \"all\", and not " + excerpt(values["id"]));
+        return invalid("the id of a message or \"all\", and not " + excerpt(values["id"]));
     }
     if (command.verb == Verb::move && !is_target_of_move(command)) {
         return invalid("another path below /user or /archive as its target, and not " + excerpt(command.target));
@@ -282,6 +288,7 @@ Status StateCommand::run(store::Store &store, Result<std::string> &outcome) cons
         return std::move(result.status());
     };
     const auto page = [this](const auto &rows) { return page_of(*this, rows); };
+    const auto count = [this](int64_t messages) { return count_of_messages(*this, messages); };
     const store::Millis now = SystemClock().now().wall / kMillisecond;
     switch (verb) {
     case Verb::paths:
@@ -304,9 +311,11 @@ Status StateCommand::run(store::Store &store, Result<std::string> &outcome) cons
         return answer(store.delete_state(actor),
                       [&](bool found) { return found ? Result<std::string>(done) : no_such_state(actor); });
     case Verb::retry:
+        return answer(store.retry({true, id}), count);
     case Verb::discard:
-        return answer(verb == Verb::retry ? store.retry_parked(id) : store.discard_parked(id),
-                      [this](int64_t count) { return count_of_parked(*this, count); });
+        return answer(store.discard({!id, id}), count);
+    case Verb::purge:
+        return answer(store.discard({.path = path, .key = key}), count);
     case Verb::backup:
     case Verb::create:
         break;

@@ -13,7 +13,21 @@
 namespace motet {
 
 struct StateCommand {
-    enum class Verb { list, export_, show, delete_, messages, parked, retry, discard, backup, create, paths, move };
+    enum class Verb {
+        list,
+        export_,
+        show,
+        delete_,
+        messages,
+        parked,
+        retry,
+        discard,
+        backup,
+        create,
+        paths,
+        move,
+        purge
+    };
 
     // words: what follows "state". Errors: INVALID.
     static Result<StateCommand> parse(std::string_view words, bool as_json);
@@ -34,9 +48,9 @@ struct StateCommand {
     std::string path;
     std::string target;  // the path to which a move goes
     std::optional<std::string> key;
-    std::optional<int64_t> id;  // none: all
-    std::string name;           // of the file, or of the system
-    store::MessageId after;     // the end of the previous page; of states: its path, and after_key
+    std::optional<std::pair<int64_t, int64_t>> id;  // see store::Selection; none: all parked messages
+    std::string name;                               // of the file, or of the system
+    store::MessageId after;                         // the end of the previous page; of states: its path, and after_key
     std::string after_key;
 };
 

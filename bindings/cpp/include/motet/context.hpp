@@ -286,9 +286,9 @@ class Context {
             motet_step_cancel_reminder(motet_context_self(context_), MOTET_STEP_CURRENT, detail::to_text(name)));
     }
 
-    // The id of the current post or reminder; 0 for any other message. It is unique in the store, and the same in each
-    // attempt. So it serves as the idempotency key of a call to another service.
-    [[nodiscard]] std::int64_t message_id() const {
+    // The id of the current post or reminder; empty for any other message. It is the same in each attempt, and no other
+    // message ever has it. So it serves as the idempotency key of a call to another service.
+    [[nodiscard]] std::string message_id() const {
         return motet_step_message_id(motet_context_self(context_), MOTET_STEP_CURRENT);
     }
 

@@ -94,11 +94,14 @@ struct DurableOptions {
     // Fields of stored states that a save may erase, such as bonus or address.fax. A save that would erase any other
     // field is refused.
     std::vector<std::string> retired_fields = {};
-    // How often the handler of a post or reminder may fail, before that message is parked. Accepted: 1 to 1000000.
-    // Default: 20.
+    // How often the handler of a post or reminder may fail or end its process, before that message is parked. Accepted:
+    // 1 to 1000000. Default: 20.
     std::optional<int> attempts = {};
     // The least time for which the idempotency key of a post is remembered. Default: 168h.
     std::optional<Duration> remember_ids = {};
+    // Posts from outside are refused when the stored messages that wait for one actor or work queue have this size,
+    // such as 1GiB. Each counts with its payload and 256 bytes. Default: 256MiB.
+    std::string max_backlog = {};
 };
 
 // Describes a durable actor: its state, posts and reminders are in the store, and outlive its process. It can be an
@@ -110,6 +113,7 @@ template <std::derived_from<Props> P>
     detail::set_if_given(props, "durable.retired-fields", options.retired_fields);
     detail::set_if_given(props, "durable.attempts", options.attempts);
     detail::set_if_given(props, "durable.remember-ids", options.remember_ids);
+    detail::set_if_given(props, "durable.max-backlog", options.max_backlog);
     return props;
 }
 

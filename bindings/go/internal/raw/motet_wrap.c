@@ -1909,17 +1909,17 @@ motet_error_t *_wrap_step_cancel_reminder_raw(motet_ref_t *_swig_go_0, long long
 }
 
 
-long long _wrap_step_message_id_raw(motet_ref_t *_swig_go_0, long long _swig_go_1) {
+_gostring_ _wrap_step_message_id_raw(motet_ref_t *_swig_go_0, long long _swig_go_1) {
   motet_ref_t *arg1 = (motet_ref_t *) 0 ;
   int64_t arg2 ;
-  int64_t result;
-  long long _swig_go_result;
+  char *result = 0 ;
+  _gostring_ _swig_go_result;
   
   arg1 = *(motet_ref_t **)&_swig_go_0; 
   arg2 = (int64_t)_swig_go_1; 
   
-  result = (int64_t)motet_step_message_id((struct motet_ref const *)arg1,arg2);
-  _swig_go_result = result; 
+  result = (char *)motet_step_message_id((struct motet_ref const *)arg1,arg2);
+  _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
   return _swig_go_result;
 }
 

@@ -120,7 +120,7 @@ typedef _gostring_ swig_type_90;
 typedef _goslice_ swig_type_91;
 typedef long long swig_type_92;
 typedef _gostring_ swig_type_93;
-typedef long long swig_type_94;
+typedef _gostring_ swig_type_94;
 typedef long long swig_type_95;
 typedef long long swig_type_96;
 typedef long long swig_type_97;
@@ -1615,12 +1615,15 @@ func Step_cancel_reminder(arg1 uintptr, arg2 int64, arg3 string) (_swig_ret uint
 	return swig_r
 }
 
-func Step_message_id(arg1 uintptr, arg2 int64) (_swig_ret int64) {
-	var swig_r int64
+func Step_message_id(arg1 uintptr, arg2 int64) (_swig_ret string) {
+	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_step_message_id_raw(C.uintptr_t(_swig_i_0), C.swig_type_95(_swig_i_1)))
-	return swig_r
+	swig_r_p := C._wrap_step_message_id_raw(C.uintptr_t(_swig_i_0), C.swig_type_95(_swig_i_1))
+	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
+	var swig_r_1 string
+ swig_r_1 = swigCopyString(swig_r) 
+	return swig_r_1
 }
 
 func Step_attempt(arg1 uintptr, arg2 int64) (_swig_ret int) {

@@ -16,7 +16,7 @@ const SNAPSHOT = {
     actors: [{ ...ACTOR, rate: 0, busy: 0 }],
     handlers: [{ ...ACTOR, type: "", age: 0, waits: false }],
     partitions: [{ group: "", count: 0, here: [0] }],
-    stores: [{ name: "", status: "", steps: 0, commit_time: 0, wait: 0, lag: 0, parked: 0 }],
+    stores: [{ name: "", status: "", steps: 0, commit_time: 0, wait: 0, lag: 0, parked: 0, waiting: 0, oldest_age: 0, oldest: "" }],
     lost: [{ cause: "", target: "", type: "", count: 0, first_ms: 0, last_ms: 0 }],
     events: [{ time_ms: 0, level: "", text: "" }],
   }],

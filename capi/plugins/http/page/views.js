@@ -83,6 +83,8 @@ export function Stores({ cluster }) {
     { title: "Mean commit", extra: true, field: "commit_time", cell: (store) => duration(store.commit_time) },
     { title: "Wait", field: "wait", cell: (store) => html`<${Unusual} value=${store.wait} format=${duration} />` },
     { title: "Lag", extra: true, field: "lag", cell: (store) => html`<${Unusual} value=${store.lag} format=${duration} />` },
+    { title: "Backlog", field: "waiting" },
+    { title: "Oldest", extra: true, cell: (store) => store.oldest_age > 0 && html`${duration(store.oldest_age)} <code>${store.oldest}</code>` },
     { title: "Parked", field: "parked", cell: (store) => html`<${Unusual} value=${store.parked} />` },
   ];
   return cluster.stores.length > 0 && html`

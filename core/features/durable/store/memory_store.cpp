@@ -185,16 +185,16 @@ class MemoryStore final : public Store {
         return request([&](Store &sql) { return sql.list_messages(query); });
     }
 
-    Result<int64_t> retry_parked(std::optional<int64_t> id) override {
-        return request([&](Store &sql) { return sql.retry_parked(id); });
+    Result<int64_t> retry(const Selection &selection) override {
+        return request([&](Store &sql) { return sql.retry(selection); });
     }
 
-    Result<int64_t> discard_parked(std::optional<int64_t> id) override {
-        return request([&](Store &sql) { return sql.discard_parked(id); });
+    Result<int64_t> discard(const Selection &selection) override {
+        return request([&](Store &sql) { return sql.discard(selection); });
     }
 
-    Result<int64_t> count_parked() override {
-        return request([](Store &sql) { return sql.count_parked(); });
+    Result<Survey> survey(std::span<const Claim> claims, Millis now) override {
+        return request([&](Store &sql) { return sql.survey(claims, now); });
     }
 
     Status backup(const std::string &) override {

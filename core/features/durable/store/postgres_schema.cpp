@@ -19,21 +19,33 @@ CREATE TABLE motet.states (path text COLLATE "C", key bytea, type bytea, version
     PRIMARY KEY (path, key)) WITH (fillfactor = 50, toast_tuple_target = 8160);
 CREATE TABLE motet.messages (path text COLLATE "C", part int, due bigint, id bigserial, key bytea, count int,
     name bytea, schedule bytea, attempts int DEFAULT 0, error bytea, type bytea, data bytea, trace bytea, hash bigint,
-    label bytea, PRIMARY KEY (path, part, due, id)) WITH (toast_tuple_target = 8160, vacuum_truncate = off);
+    nonce bigint, stored bigint, backlog bigint DEFAULT 0, size int, starts int DEFAULT 0, is_alone bool DEFAULT false,
+    label bytea, PRIMARY KEY (path, part, backlog, due, id)) WITH (toast_tuple_target = 8160, vacuum_truncate = off);
 CREATE UNIQUE INDEX named ON motet.messages (label) WHERE label IS NOT NULL;
-CREATE INDEX parked ON motet.messages (path, part, due, id) WHERE due = {parked};
+CREATE INDEX parked ON motet.messages (path, part, backlog, due, id) WHERE due = {parked};
+-- The conditions keep the planner from taking these two indexes to find one backlog.
+CREATE TABLE motet.backlogs (id bigint, path text COLLATE "C", part int, due bigint, count bigint, size bigint,
+    key bytea, PRIMARY KEY (id, path)) WITH (vacuum_truncate = off);
+CREATE INDEX due_backlogs ON motet.backlogs (path, part, due) WHERE due > 0;
+CREATE INDEX large_backlogs ON motet.backlogs (path, part, size) WHERE size > 0;
+CREATE TABLE motet.floors (path text COLLATE "C", part int, id bigint, next_id bigint, next_xid xid8,
+    PRIMARY KEY (path, part)) WITH (fillfactor = 20);
 CREATE TABLE motet.once (path text COLLATE "C", value bytea, expires bigint, PRIMARY KEY (path, value));
 CREATE INDEX expiring ON motet.once (expires);
 
 CREATE TYPE motet.actor AS (path text, key bytea);
 CREATE TYPE motet.save AS (path text, key bytea, type bytea, version int, data bytea);
-CREATE TYPE motet.handled AS (path text, part int, due bigint, id bigint);
-CREATE TYPE motet.failure AS (path text, part int, due bigint, id bigint, error bytea, next_due bigint);
+CREATE TYPE motet.handled AS (path text, part int, backlog bigint, due bigint, id bigint);
+CREATE TYPE motet.attempt AS (path text, part int, backlog bigint, due bigint, id bigint, next text, attempts int,
+    error bytea, starts int, is_alone int);
+CREATE TYPE motet.backlog AS (id bigint, path text, part int, due bigint, key bytea);
+CREATE TYPE motet.gather AS (path text, part int, most int);
 CREATE TYPE motet.reminder AS (path text, key bytea, hash bigint, count int, due bigint, type bytea, data bytea,
     trace bytea, name bytea, schedule bytea, change text);
 CREATE TYPE motet.post AS (path text, key bytea, hash bigint, count int, due bigint, type bytea, data bytea,
     trace bytea, once bytea, expires bigint, path_number int);
-CREATE TYPE motet.reader AS (path text, part int, owner bigint, version bigint, most int, busy bytea[]);
+CREATE TYPE motet.reader AS (path text, part int, owner bigint, version bigint, most int, most_backlogs int,
+    most_ahead bigint, full_at bigint, busy bytea[]);
 
 -- An entry of an index has at most 2,704 bytes.
 CREATE FUNCTION motet.short(key bytea) RETURNS bytea LANGUAGE sql IMMUTABLE AS
@@ -42,6 +54,9 @@ CREATE FUNCTION motet.short(key bytea) RETURNS bytea LANGUAGE sql IMMUTABLE AS
 -- The remainder of a hash without a sign.
 CREATE FUNCTION motet.part_of(hash bigint, count int) RETURNS int LANGUAGE sql IMMUTABLE AS
     'SELECT ((((hash >> 32) & 4294967295) % count * 4294967296 + (hash & 4294967295)) % count)::int';
+
+CREATE FUNCTION motet.backlog_of(hash bigint) RETURNS bigint LANGUAGE sql IMMUTABLE AS
+    'SELECT hash & 9223372036854775807 | 1';
 
 CREATE FUNCTION motet.label_of(path text, key bytea, name bytea) RETURNS bytea LANGUAGE sql STABLE AS
     $$SELECT sha256(sha256(key) || sha256(name) || convert_to(path, 'UTF8'))$$;
@@ -89,12 +104,16 @@ DECLARE
         IF motet.count_of(c.path) IS DISTINCT FROM c.count THEN
             {lock alone}
             UPDATE motet.claims SET owner = 0, count = c.count WHERE path = c.path;
+            PERFORM motet.end_backlogs(c.path);
             UPDATE motet.messages SET count = c.count, part = motet.part_of(hash, c.count)
                 WHERE path = c.path AND count <> c.count;
         END IF;
         INSERT INTO motet.claims VALUES (c.path, c.part, c.count, c.owner, 0, c.node)
             ON CONFLICT (path, part) DO UPDATE SET owner = c.owner, node = c.node RETURNING * INTO c;
-        UPDATE motet.messages SET due = {overdue} WHERE (path, part, due) = (c.path, c.part, {at claim});
+        UPDATE motet.messages SET due = {overdue} WHERE (path, part, backlog, due) = (c.path, c.part, 0, {at claim});
+        DELETE FROM motet.floors WHERE (path, part) = (c.path, c.part);
+        DELETE FROM motet.backlogs WHERE (path, part, due) = (c.path, c.part, {at claim}) AND due > 0 AND count = 0;
+        UPDATE motet.backlogs SET due = {overdue} WHERE (path, part, due) = (c.path, c.part, {at claim}) AND due > 0;
         stored := array_append(stored, c);
     END LOOP;
     COMMIT;
@@ -118,9 +137,117 @@ DECLARE
 END $$;
 )";
 
-constexpr const char *kPgCommit = R"(
-CREATE FUNCTION motet.remind(reminders motet.reminder[]) RETURNS void LANGUAGE plpgsql AS $$
+// Each statement that moves messages into a backlog or out of it calls resize(), once for all of them. A trigger would
+// write one version of the backlog's row for each message, and pass over all earlier ones each time.
+constexpr const char *kPgBacklogs = R"(
+CREATE FUNCTION motet.resize(its_path text, its_id bigint, more bigint, larger bigint) RETURNS void
+LANGUAGE plpgsql AS $$
 DECLARE
+    is_over bool;
+BEGIN
+    UPDATE motet.backlogs SET count = count + more, size = size + larger WHERE (id, path) = (its_id, its_path)
+        RETURNING count = 0 AND due <> {at claim} INTO is_over;
+    IF is_over THEN
+        DELETE FROM motet.backlogs WHERE (id, path) = (its_id, its_path);
+    END IF;
+END $$;
+
+CREATE FUNCTION motet.end_backlogs(its_path text) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+    DELETE FROM motet.backlogs WHERE path = its_path AND due > 0;
+    IF FOUND THEN
+        UPDATE motet.messages SET backlog = 0 WHERE path = its_path AND backlog <> 0;
+    END IF;
+END $$;
+
+CREATE FUNCTION motet.remove(handled motet.handled[]) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+    b record;
+BEGIN
+    FOR b IN WITH gone AS (DELETE FROM motet.messages WHERE ctid = ANY (ARRAY(SELECT coalesce(
+                (SELECT ctid FROM motet.messages WHERE (path, part, backlog, due, id) = (h.path, h.part, 0, h.due, h.id)),
+                (SELECT ctid FROM motet.messages
+                    WHERE (path, part, backlog, due, id) = (h.path, h.part, h.backlog, h.due, h.id)))
+            FROM unnest(handled) h)) RETURNING path, backlog, size)
+        SELECT path, backlog, count(*), sum(size) FROM gone WHERE backlog <> 0 GROUP BY 1, 2 LOOP
+        PERFORM motet.resize(b.path, b.backlog, -b.count, -b.sum);
+    END LOOP;
+END $$;
+
+CREATE FUNCTION motet.record(all_attempts motet.attempt[], backlogs motet.backlog[]) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+    a motet.attempt;
+    b motet.backlog;
+    m record;
+    next_backlog bigint;
+BEGIN
+    FOREACH a IN ARRAY all_attempts LOOP
+        SELECT * INTO m FROM (
+            SELECT ctid AS place, backlog, size, key FROM motet.messages
+                WHERE (path, part, backlog, due, id) = (a.path, a.part, 0, a.due, a.id)
+            UNION ALL SELECT ctid, backlog, size, key FROM motet.messages
+                WHERE (path, part, backlog, due, id) = (a.path, a.part, a.backlog, a.due, a.id)) either;
+        CONTINUE WHEN NOT FOUND;
+        next_backlog := CASE a.next WHEN 'stays' THEN m.backlog WHEN 'waits' THEN a.backlog ELSE 0 END;
+        UPDATE motet.messages SET attempts = a.attempts, error = a.error, starts = a.starts, is_alone = a.is_alone <> 0,
+            backlog = next_backlog, due = CASE a.next WHEN 'parks' THEN {parked} ELSE due END WHERE ctid = m.place;
+        IF next_backlog > m.backlog THEN
+            INSERT INTO motet.backlogs AS own VALUES (a.backlog, a.path, a.part, {overdue}, 1, m.size, m.key)
+                ON CONFLICT (id, path) DO UPDATE SET count = own.count + 1, size = own.size + excluded.size;
+        ELSIF next_backlog < m.backlog THEN
+            PERFORM motet.resize(a.path, a.backlog, -1, -m.size);
+        END IF;
+    END LOOP;
+    FOREACH b IN ARRAY backlogs LOOP
+        IF b.due = {at claim} THEN
+            INSERT INTO motet.backlogs VALUES (b.id, b.path, b.part, b.due, 0, 0, b.key)
+                ON CONFLICT (id, path) DO UPDATE SET due = excluded.due;
+        ELSE
+            DELETE FROM motet.backlogs WHERE (id, path) = (b.id, b.path) AND count = 0;
+            UPDATE motet.backlogs SET due = b.due WHERE (id, path) = (b.id, b.path);
+        END IF;
+    END LOOP;
+END $$;
+
+-- A moved row leaves a dead entry in the index until the next vacuum, and each read would pass over all of these. So a
+-- partition has a floor: no post outside of its backlogs has an id up to that, or ever will. Ids do not commit in their
+-- order. But last_id was read before this transaction got its xid, so when all transactions up to this one have ended,
+-- each post up to last_id is visible.
+CREATE FUNCTION motet.move_strays(g motet.gather, last_due bigint, last_id bigint) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+    b record;
+    f motet.floors;
+BEGIN
+    SELECT * INTO f FROM motet.floors WHERE (path, part) = (g.path, g.part);
+    f.id := coalesce(f.id, 0);
+    FOR b IN WITH moved AS (UPDATE motet.messages SET backlog = motet.backlog_of(hash) WHERE ctid = ANY (ARRAY(
+            SELECT place FROM (
+                (SELECT ctid AS place, hash FROM motet.messages WHERE (path, part, backlog) = (g.path, g.part, 0)
+                    AND due BETWEEN {overdue} AND last_due ORDER BY due, id LIMIT g.most)
+                UNION ALL
+                (SELECT ctid, hash FROM motet.messages WHERE (path, part, backlog, due) = (g.path, g.part, 0, {post})
+                    AND id > f.id ORDER BY id LIMIT g.most)) d
+            WHERE (SELECT true FROM motet.backlogs WHERE (id, path) = (motet.backlog_of(d.hash), g.path))))
+            RETURNING backlog, size)
+        SELECT backlog, count(*), sum(size) FROM moved GROUP BY 1 LOOP
+        PERFORM motet.resize(g.path, b.backlog, b.count, b.sum);
+    END LOOP;
+    IF f.next_xid IS NULL THEN
+        INSERT INTO motet.floors VALUES (g.path, g.part, 0, last_id, pg_current_xact_id());
+    ELSIF f.next_xid < pg_snapshot_xmin(pg_current_snapshot()) THEN
+        f.id := least(f.next_id, (SELECT id - 1 FROM motet.messages
+            WHERE (path, part, backlog, due) = (g.path, g.part, 0, {post}) AND id > f.id ORDER BY id LIMIT 1));
+        UPDATE motet.floors SET id = f.id, next_id = last_id, next_xid = pg_current_xact_id()
+            WHERE (path, part) = (g.path, g.part);
+    END IF;
+END $$;
+)";
+
+constexpr const char *kPgCommit = R"(
+CREATE FUNCTION motet.remind(reminders motet.reminder[], now bigint, its_nonce bigint) RETURNS void
+LANGUAGE plpgsql AS $$
+DECLARE
+    gone record;
     r motet.reminder;
     wanted bytea;
 BEGIN
@@ -131,17 +258,21 @@ BEGIN
                 WHERE label = wanted AND schedule = r.schedule AND due <> {parked};
             CONTINUE WHEN FOUND;
         END IF;
-        DELETE FROM motet.messages WHERE label = wanted;
+        DELETE FROM motet.messages WHERE label = wanted RETURNING backlog, size INTO gone;
+        IF gone.backlog <> 0 THEN
+            PERFORM motet.resize(r.path, gone.backlog, -1, -gone.size);
+        END IF;
         CONTINUE WHEN r.change = 'cancel';
         r.count := coalesce(motet.count_of(r.path), r.count);
-        INSERT INTO motet.messages (path, part, due, key, count, name, schedule, type, data, trace, hash, label)
+        INSERT INTO motet.messages (path, part, due, key, count, name, schedule, type, data, trace, hash, label,
+                nonce, stored, size)
             VALUES (r.path, motet.part_of(r.hash, r.count), r.due, r.key, r.count, r.name, r.schedule, r.type, r.data,
-                r.trace, r.hash, wanted);
+                r.trace, r.hash, wanted, its_nonce, now, {row size} + length(r.data));
     END LOOP;
 END $$;
 
-CREATE FUNCTION motet.send(posts motet.post[], paths text[], now bigint, purge_limit bigint) RETURNS void
-LANGUAGE plpgsql AS $$
+CREATE FUNCTION motet.send(posts motet.post[], paths text[], now bigint, its_nonce bigint, purge_limit bigint)
+RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
     counts int[] := ARRAY(SELECT motet.count_of(path) FROM unnest(paths) path);
     is_new bool[] := array_fill(true, ARRAY[cardinality(posts)]);
@@ -156,21 +287,25 @@ BEGIN
         DELETE FROM motet.once WHERE ctid = ANY (ARRAY(
             SELECT ctid FROM motet.once WHERE expires < now ORDER BY expires LIMIT purge_limit FOR UPDATE SKIP LOCKED));
     END IF;
-    INSERT INTO motet.messages (path, part, due, key, count, type, data, trace, hash)
+    INSERT INTO motet.messages (path, part, due, key, count, type, data, trace, hash, nonce, stored, size)
         SELECT path, motet.part_of(hash, coalesce(counts[path_number], count)), due, key,
-            coalesce(counts[path_number], count), type, data, trace, hash
+            coalesce(counts[path_number], count), type, data, trace, hash, its_nonce, now, {row size} + length(data)
         FROM unnest(posts) WITH ORDINALITY WHERE is_new[ordinality] ORDER BY ordinality;
 END $$;
 
 CREATE PROCEDURE motet.commit(held motet.claims[], saves motet.save[], deletions motet.actor[], handled motet.handled[],
-    failures motet.failure[], reminders motet.reminder[], posts motet.post[], paths text[], now bigint,
-    purge_limit bigint) LANGUAGE plpgsql AS $$
+    attempts motet.attempt[], backlogs motet.backlog[], reminders motet.reminder[], posts motet.post[], paths text[],
+    gathers motet.gather[], now bigint, nonce bigint, purge_limit bigint) LANGUAGE plpgsql AS $$
 DECLARE
     c motet.claims;
     a motet.actor;
-    f motet.failure;
+    g motet.gather;
+    last_id bigint;
 {begin}
     {lock shared}
+    IF cardinality(gathers) > 0 THEN
+        last_id := (SELECT last_value - 1 FROM motet.messages_id_seq);
+    END IF;
     FOREACH c IN ARRAY held LOOP
         UPDATE motet.claims SET version = version + 1
             WHERE (path, part, owner, version) = (c.path, c.part, c.owner, c.version);
@@ -185,20 +320,20 @@ DECLARE
         DELETE FROM motet.states WHERE (path, key) = (a.path, motet.short(a.key));
     END LOOP;
     IF cardinality(handled) > 0 THEN
-        DELETE FROM motet.messages WHERE ctid = ANY (ARRAY(
-            SELECT (SELECT ctid FROM motet.messages WHERE (path, part, due, id) = (h.path, h.part, h.due, h.id))
-            FROM unnest(handled) h));
+        PERFORM motet.remove(handled);
     END IF;
-    FOREACH f IN ARRAY failures LOOP
-        UPDATE motet.messages SET attempts = attempts + 1, error = f.error, due = f.next_due
-            WHERE (path, part, due, id) = (f.path, f.part, f.due, f.id);
-    END LOOP;
+    IF cardinality(attempts) + cardinality(backlogs) > 0 THEN
+        PERFORM motet.record(attempts, backlogs);
+    END IF;
     IF cardinality(reminders) > 0 THEN
-        PERFORM motet.remind(reminders);
+        PERFORM motet.remind(reminders, now, nonce);
     END IF;
     IF cardinality(posts) > 0 THEN
-        PERFORM motet.send(posts, paths, now, purge_limit);
+        PERFORM motet.send(posts, paths, now, nonce, purge_limit);
     END IF;
+    FOREACH g IN ARRAY gathers LOOP
+        PERFORM motet.move_strays(g, greatest(now, {overdue}), last_id);
+    END LOOP;
     COMMIT;
 END $$;
 )";
@@ -224,31 +359,105 @@ BEGIN
     END LOOP;
 END $$;
 
--- Returns a row without an id for each partition whose claim is lost, then the messages of the others.
-CREATE FUNCTION motet.read(readers motet.reader[], last_due bigint, bytes bigint) RETURNS SETOF motet.messages
+-- Returns the messages, and rows with an id of PgFinding for all else. Each has the number of its reader as `part`. A
+-- message of a backlog has the due time of that as `backlog`.
+CREATE FUNCTION motet.read(readers motet.reader[], last_due bigint, most_bytes bigint) RETURNS SETOF motet.messages
 {read settings} AS $$
 DECLARE
-    is_held bool[] := ARRAY(SELECT (SELECT owner = r.owner AND version = r.version FROM motet.claims
-        WHERE (path, part) = (r.path, r.part)) IS TRUE FROM unnest(readers) r);
+    has_backlogs bool[] := ARRAY(SELECT (SELECT (SELECT true FROM motet.backlogs  -- NULL: the claim is lost
+            WHERE (path, part) = (r.path, r.part) AND due > 0 LIMIT 1) IS TRUE
+        FROM motet.claims WHERE (path, part, owner, version) = (r.path, r.part, r.owner, r.version))
+        FROM unnest(readers) r);
     m motet.messages;
+    b record;
+    bytes bigint := most_bytes;
+    ahead bigint;
 BEGIN
-    IF false = ANY (is_held) THEN
-        FOR m.path, m.part IN SELECT path, part FROM unnest(readers) WITH ORDINALITY WHERE NOT is_held[ordinality] LOOP
-            RETURN NEXT m;
-        END LOOP;
-    END IF;
-    FOR m IN SELECT d.* FROM unnest(readers) WITH ORDINALITY r, LATERAL (
-            (SELECT * FROM motet.messages WHERE (path, part) = (r.path, r.part) AND due BETWEEN {overdue} AND last_due
-                AND key <> ALL (r.busy) ORDER BY due, id LIMIT r.most)
+    m.id := {lost claim};
+    FOREACH m.part IN ARRAY array_positions(has_backlogs, NULL) LOOP
+        RETURN NEXT m;
+    END LOOP;
+    FOR m IN SELECT NULL::text, r.ordinality::int, d.due, CASE
+                WHEN has_backlogs[r.ordinality] AND
+                    (SELECT true FROM motet.backlogs WHERE (id, path) = (motet.backlog_of(d.hash), r.path)) THEN {stray}
+                WHEN d.key = ANY (r.busy) THEN {skipped} ELSE d.id END,
+            d.key, d.count, d.name, d.schedule, d.attempts, d.error, d.type, d.data, d.trace, NULL::bigint, d.nonce,
+            d.stored, d.backlog, d.size, d.starts, d.is_alone, NULL::bytea
+        FROM unnest(readers) WITH ORDINALITY r, LATERAL (
+            (SELECT * FROM motet.messages WHERE (path, part, backlog) = (r.path, r.part, 0)
+                AND due BETWEEN {overdue} AND last_due ORDER BY due, id LIMIT r.most)
             UNION ALL
-            (SELECT * FROM motet.messages WHERE (path, part, due) = (r.path, r.part, {post})
-                AND key <> ALL (r.busy) ORDER BY id LIMIT r.most)) d WHERE is_held[r.ordinality] LOOP
+            (SELECT * FROM motet.messages WHERE (path, part, backlog, due) = (r.path, r.part, 0, {post})
+                AND id > coalesce((SELECT id FROM motet.floors
+                    WHERE has_backlogs[r.ordinality] AND (path, part) = (r.path, r.part)), 0)
+                ORDER BY id LIMIT r.most)) d WHERE has_backlogs[r.ordinality] IS NOT NULL LOOP
+        IF m.id > 0 THEN
+            bytes := bytes - m.size;
+        ELSE
+            m.data := NULL;
+        END IF;
+        RETURN NEXT m;
         EXIT WHEN bytes <= 0;
-        bytes := bytes - length(m.data);
+    END LOOP;
+    IF (true = ANY (has_backlogs)) IS NOT TRUE THEN
+        RETURN;
+    END IF;
+    bytes := most_bytes;
+    FOR b IN SELECT r.ordinality, r.path, r.part, r.most_ahead, d.* FROM unnest(readers) WITH ORDINALITY r, LATERAL (
+            SELECT id, due FROM motet.backlogs WHERE (path, part) = (r.path, r.part) AND due > 0 AND due <= last_due
+                AND key <> ALL (r.busy) ORDER BY due LIMIT r.most_backlogs) d WHERE has_backlogs[r.ordinality] LOOP
+        ahead := b.most_ahead;
+        FOR m IN (SELECT * FROM motet.messages WHERE (path, part, backlog) = (b.path, b.part, b.id) AND due > {post}
+                    ORDER BY due, id LIMIT {most of backlog})
+                UNION ALL
+                (SELECT * FROM motet.messages WHERE (path, part, backlog, due) = (b.path, b.part, b.id, {post})
+                    ORDER BY id LIMIT {most of backlog}) LOOP
+            m.part := b.ordinality;
+            m.backlog := b.due;
+            RETURN NEXT m;
+            bytes := bytes - m.size;
+            ahead := ahead - m.size;
+            EXIT WHEN ahead <= 0 OR m.attempts > 0 OR m.starts > 0;
+        END LOOP;
+        EXIT WHEN bytes <= 0;
+    END LOOP;
+    m := NULL;
+    m.id := {full};
+    FOR m.part, m.key IN SELECT r.ordinality, d.key FROM unnest(readers) WITH ORDINALITY r, LATERAL (
+            SELECT key FROM motet.backlogs WHERE (path, part) = (r.path, r.part) AND size > 0 AND size >= r.full_at
+            OFFSET 0) d WHERE has_backlogs[r.ordinality] LOOP
         RETURN NEXT m;
     END LOOP;
 END $$;
+
+-- Returns one row for each partition, and then one with the number of parked messages.
+CREATE FUNCTION motet.survey(wanted motet.claims[], last_due bigint)
+RETURNS TABLE (number bigint, bytes bigint, since bigint, its_key bytea, its_error bytea, cost bigint)
+{read settings} AS $$
+BEGIN
+    RETURN QUERY SELECT outside.count + coalesce(inside.sum, 0), coalesce(outside.sum, 0) + coalesce(inside.size, 0),
+            oldest.time, oldest.key, oldest.error, outside.count + inside.count * {cost of backlog}
+        FROM unnest(wanted) WITH ORDINALITY w,
+        LATERAL (SELECT count(*), sum(size) FROM motet.messages
+            WHERE (path, part, backlog) = (w.path, w.part, 0) AND due <= last_due) outside,
+        LATERAL (SELECT count(*), sum(b.count)::bigint, sum(size)::bigint AS size, array_agg(id) AS ids
+            FROM motet.backlogs b WHERE (path, part) = (w.path, w.part) AND due > 0) inside
+        LEFT JOIN LATERAL (SELECT d.* FROM unnest(array_append(inside.ids, 0::bigint)) b(number), LATERAL (
+            (SELECT due AS time, key, error FROM motet.messages WHERE (path, part, backlog) = (w.path, w.part, b.number)
+                AND due > {overdue} AND due <= last_due ORDER BY due, id LIMIT 1)
+            UNION ALL
+            (SELECT stored, key, error FROM motet.messages
+                WHERE (path, part, backlog, due) = (w.path, w.part, b.number, {post}) ORDER BY id LIMIT 1)) d
+            ORDER BY d.time LIMIT 1) oldest ON true
+        ORDER BY w.ordinality;
+    number := (SELECT count(*) FROM motet.messages WHERE due = {parked});
+    RETURN NEXT;
+END $$;
 )";
+
+constexpr const char *kPgSelected = R"((only_parked = 0 OR due = {parked})
+    AND (its_id IS NULL OR (id, nonce) = (its_id, its_nonce)) AND (its_path = '' OR path = its_path)
+    AND (its_part IS NULL OR part = its_part) AND (its_key IS NULL OR key = its_key))";
 
 constexpr const char *kPgOperators = R"(
 CREATE PROCEDURE motet.delete_state(its_path text, its_key bytea, hash bigint, OUT changed bigint)
@@ -262,17 +471,34 @@ DECLARE
     COMMIT;
 END $$;
 
-CREATE PROCEDURE motet.unpark(wanted bigint, retries bool, OUT changed bigint) LANGUAGE plpgsql AS $$
+-- No index has the ids, so the search can take long. It comes before the lock, for which all commits wait.
+CREATE PROCEDURE motet.retry_or_discard(retries bool, only_parked bigint, its_id bigint, its_nonce bigint,
+    its_path text, its_key bytea, OUT changed bigint) LANGUAGE plpgsql AS $$
 DECLARE
+    its_part int;
+    b record;
 {begin}
+    ignored := set_config('plan_cache_mode', 'force_custom_plan', true) || set_config('enable_seqscan', 'on', true);
+    IF its_id IS NOT NULL THEN
+        SELECT path, part INTO its_path, its_part FROM motet.messages WHERE {selected};
+        its_path := coalesce(its_path, '/');
+    END IF;
     {lock alone}
     IF retries THEN
         UPDATE motet.messages SET due = CASE WHEN label IS NULL THEN {post} ELSE {overdue} END, attempts = 0, error = NULL
-            WHERE due = {parked} AND (wanted IS NULL OR id = wanted);
+            WHERE {selected};
+        GET DIAGNOSTICS changed = ROW_COUNT;
+        DELETE FROM motet.floors;
     ELSE
-        DELETE FROM motet.messages WHERE due = {parked} AND (wanted IS NULL OR id = wanted);
+        changed := 0;
+        FOR b IN WITH gone AS (DELETE FROM motet.messages WHERE {selected} RETURNING path, part, backlog, due, size)
+            SELECT path, part, backlog, count(*), sum(size), bool_or(due <> {parked}) AS is_live FROM gone
+            GROUP BY 1, 2, 3 LOOP
+            changed := changed + b.count;
+            PERFORM motet.resize(b.path, b.backlog, -b.count, -b.sum);
+            UPDATE motet.claims SET owner = 0 WHERE b.is_live AND (path, part) = (b.path, b.part) AND owner <> 0;
+        END LOOP;
     END IF;
-    GET DIAGNOSTICS changed = ROW_COUNT;
     COMMIT;
 END $$;
 )";
@@ -327,6 +553,7 @@ DECLARE
             AND (SELECT true FROM motet.states WHERE (path, key) = (target, s.key)) ORDER BY key LIMIT 1;
     END IF;
     IF its_host IS NULL AND (existing IS NULL OR skips) THEN
+        PERFORM motet.end_backlogs(source);
         parts := coalesce(motet.count_of(target), motet.count_of(source), 1);
         UPDATE motet.states s SET path = target WHERE path = source
             AND (SELECT true FROM motet.states WHERE (path, key) = (target, s.key)) IS NULL;
@@ -382,8 +609,17 @@ std::string pg_literal(std::string_view text) {
 
 std::string postgres_schema(const std::string &id, const std::string &system) {
     const std::pair<std::string_view, std::string> parts[] = {
-        {"{contents}", std::string(kPgTables) + kPgClaims + kPgCommit + kPgReads + kPgOperators + kPgPaths},
+        {"{contents}",
+         std::string(kPgTables) + kPgClaims + kPgBacklogs + kPgCommit + kPgReads + kPgOperators + kPgPaths},
         {"{begin}", kPgBegin},
+        {"{selected}", kPgSelected},
+        {"{row size}", std::to_string(kRowSize)},
+        {"{most of backlog}", std::to_string(kMaxOfBacklog)},
+        {"{cost of backlog}", std::to_string(kSurveyCostOfBacklog)},
+        {"{lost claim}", std::to_string(kPgLostClaim)},
+        {"{stray}", std::to_string(kPgStray)},
+        {"{skipped}", std::to_string(kPgSkipped)},
+        {"{full}", std::to_string(kPgFull)},
         {"{read settings}", kPgReadSettings},
         {"{lock alone}", "ignored := pg_advisory_xact_lock({lock});"},
         {"{lock shared}", "ignored := pg_advisory_xact_lock_shared({lock});"},

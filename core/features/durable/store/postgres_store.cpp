@@ -25,11 +25,91 @@ constexpr const char *kPgListStates = R"(
     WHERE bytes < $5 ORDER BY path, key)";
 constexpr const char *kPgListMessages = R"(
     SELECT * FROM (
-        SELECT *, sum(length(data)) OVER (ORDER BY path, part, due, id ROWS UNBOUNDED PRECEDING) - length(data) AS bytes
+        SELECT *, sum(length(data)) OVER (ORDER BY path, part, backlog, due, id ROWS UNBOUNDED PRECEDING) - length(data)
+            AS bytes
         FROM motet.messages WHERE ($1 = '' OR path = $1) AND ($2::bytea IS NULL OR key = $2)
-            AND ($3::bigint = 0 OR due = 9223372036854775807) AND (path, part, due, id) > ($4, $5::bigint, $6, $7)
-        ORDER BY path, part, due, id LIMIT $8) page
-    WHERE bytes < $9 ORDER BY path, part, due, id)";
+            AND ($3::bigint = 0 OR due = 9223372036854775807)
+            AND (path, part, backlog, due, id) > ($4, $5::bigint, $6, $7, $8)
+        ORDER BY path, part, backlog, due, id LIMIT $9) page
+    WHERE bytes < $10 ORDER BY path, part, backlog, due, id)";
+
+Message pg_message(const PgRow &row, std::string path) {
+    return {.actor = {std::move(path), row.bytes(4)},
+            .count = row.small(5),
+            .id = row.number(3),
+            .due = row.number(2),
+            .name = row.bytes(6),
+            .schedule = row.bytes(7),
+            .attempts = row.small(8),
+            .error = row.bytes(9),
+            .type = row.bytes(10),
+            .data = row.bytes(11),
+            .trace = row.bytes(12),
+            .nonce = row.number(14),
+            .stored = row.number(15),
+            .starts = row.small(18),
+            .is_alone = row.number(19) != 0};
+}
+
+// Turns the rows of motet.read() into the results of its partitions.
+class PgReadResult {
+  public:
+    explicit PgReadResult(const Read &read)
+        : read_(read), all_(read.partitions.size(), Due{true}), seen_(all_.size()) {}
+
+    void add(const PgRow &row) {
+        const auto at = static_cast<size_t>(row.number(1) - 1);
+        if (at >= all_.size()) {
+            return;
+        }
+        Due &due = all_[at];
+        const int64_t id = row.number(3), backlog_due = row.number(16), size = row.number(17);
+        if (id == kPgLostClaim) {
+            due.is_claimed = false;
+        } else if (id == kPgFull) {
+            due.full.push_back(row.bytes(4));
+        } else if (backlog_due != 0) {
+            const bool is_first = due.messages.empty() || due.messages.back().actor.key != row.view(4);
+            seen_[at].backlogs += is_first ? 1 : 0;
+        } else {
+            ++(row.number(2) == kPost ? seen_[at].posts : seen_[at].reminders);
+        }
+        if (id == kPgStray) {
+            ++due.strays;
+        } else if (id == kPgSkipped) {
+            due.skipped.push_back({row.bytes(4), size});
+        } else if (id > 0) {
+            due.messages.emplace_back(pg_message(row, read_.partitions[at].claim.path)).backlog_due = backlog_due;
+            if ((bytes_[backlog_due != 0] += size) >= read_.most_bytes) {
+                first_cut_ = std::min(first_cut_, at);
+            }
+        }
+    }
+
+    std::vector<Due> &finish() {
+        for (size_t at = 0; at < all_.size(); ++at) {
+            const Read::Partition &asked = read_.partitions[at];
+            const auto &[posts, reminders, backlogs] = seen_[at];
+            all_[at].has_more =
+                all_[at].is_claimed && (at >= first_cut_ || std::max(posts, reminders) >= std::max(asked.most, 1) ||
+                                        backlogs >= std::max(asked.most_backlogs, 1));
+        }
+        return all_;
+    }
+
+  private:
+    struct Seen {
+        int32_t posts = 0;
+        int32_t reminders = 0;
+        int32_t backlogs = 0;
+    };
+
+    const Read &read_;
+    std::vector<Due> all_;
+    std::vector<Seen> seen_;
+    int64_t bytes_[2] = {};  // outside of backlogs, and in them
+    size_t first_cut_ = SIZE_MAX;
+};
 
 class PostgresStore final : public Store {
   public:
@@ -79,33 +159,24 @@ class PostgresStore final : public Store {
     }
 
     Result<std::vector<Due>> read(const Read &read) override {
-        std::vector<Due> all(read.partitions.size(), Due{true, {}});
-        std::map<std::pair<int32_t, std::string_view>, Due *> results;
         PgArray readers;
-        for (size_t at = 0; at < all.size(); ++at) {
-            const auto &[claim, keys, most] = read.partitions[at];
+        for (const auto &[claim, keys, most, most_backlogs, most_ahead, full_at] : read.partitions) {
             PgArray busy(PgType::bytea);
             for (const std::string &key : keys) {
                 busy.add(key);
             }
-            readers.add_row(PgText{claim.path}, claim.partition, claim.owner, claim.version, std::max(most, 0), busy);
-            results[{claim.partition, claim.path}] = &all[at];
+            readers.add_row(PgText{claim.path}, claim.partition, claim.owner, claim.version, most, most_backlogs,
+                            most_ahead, full_at, busy);
         }
-        const auto on_row = [&](const PgRow &row) {
-            Due *due = results[{row.small(1), row.view(0)}];
-            if (due != nullptr && row.number(3) == 0) {
-                due->is_claimed = false;
-            } else if (due != nullptr) {
-                due->messages.push_back(message_of(row));
-            }
-        };
-        return result_of(connection_.run("SELECT * FROM motet.read($1, $2, $3)",
-                                         {readers, pg_bigint(last_due(read)), pg_bigint(read.most_bytes)}, on_row),
-                         all);
+        PgReadResult result(read);
+        Status status = connection_.run("SELECT * FROM motet.read($1, $2, $3)",
+                                        {readers, pg_bigint(last_due(read.now)), pg_bigint(read.most_bytes)},
+                                        [&](const PgRow &row) { result.add(row); });
+        return result_of(std::move(status), result.finish());
     }
 
     Result<bool> commit(const Batch &batch) override {
-        PgArray saves, deletions, handled, failures, reminders, posts, paths(PgType::text);
+        PgArray saves, deletions, handled, attempts, backlogs, reminders, posts, paths(PgType::text), gathers;
         for (const auto &[actor, state] : batch.saves) {
             if (state) {
                 saves.add_row(PgText{actor.path}, actor.key, state->type, state->version, state->data);
@@ -114,10 +185,18 @@ class PostgresStore final : public Store {
             }
         }
         for (const MessageId &row : batch.handled) {
-            handled.add_row(PgText{row.path}, row.partition, row.due, row.id);
+            handled.add_row(PgText{row.path}, row.partition, row.backlog, row.due, row.id);
         }
-        for (const auto &[row, error, parks] : batch.failures) {
-            failures.add_row(PgText{row.path}, row.partition, row.due, row.id, error, parks ? kParked : row.due);
+        for (const auto &[row, then, number, error, starts, is_alone] : batch.attempts) {
+            constexpr std::string_view kThen[] = {"stays", "waits", "parks"};
+            attempts.add_row(PgText{row.path}, row.partition, row.backlog, row.due, row.id,
+                             PgText{kThen[static_cast<size_t>(then)]}, number, error, starts, int32_t{is_alone});
+        }
+        for (const auto &[actor, partition, due] : batch.backlogs) {
+            backlogs.add_row(backlog_of(actor.key), PgText{actor.path}, partition, due, actor.key);
+        }
+        for (const auto &[path, partition, most] : batch.gathers) {
+            gathers.add_row(PgText{path}, partition, most);
         }
         for (const auto &[change, message] : batch.reminders) {
             using Change = Reminder::Change;
@@ -133,9 +212,10 @@ class PostgresStore final : public Store {
             }
             add_message(posts, message, once, expires, path->second);
         }
-        Status status = connection_.run("CALL motet.commit($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)",
-                                        {array_of(batch.claims), saves, deletions, handled, failures, reminders, posts,
-                                         paths, pg_bigint(batch.now), pg_bigint(purge_limit(batch))});
+        Status status = connection_.run("CALL motet.commit($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13)",
+                                        {array_of(batch.claims), saves, deletions, handled, attempts, backlogs,
+                                         reminders, posts, paths, gathers, pg_bigint(batch.now), pg_bigint(batch.nonce),
+                                         pg_bigint(purge_limit(batch))});
         if (status.ok() || status.code() == Code::REFUSED) {
             return status.ok();
         }
@@ -161,27 +241,42 @@ class PostgresStore final : public Store {
     Result<std::vector<StoredMessage>> list_messages(const MessageQuery &query) override {
         std::vector<StoredMessage> page;
         const auto on_row = [&](const PgRow &row) {
-            page.push_back({{row.bytes(0), row.small(1), row.number(2), row.number(3)}, message_of(row)});
+            page.push_back({{row.bytes(0), row.small(1), row.number(16), row.number(2), row.number(3)},
+                            pg_message(row, row.bytes(0))});
         };
         const MessageId &after = query.after;
-        Status status = connection_.run(kPgListMessages,
-                                        {query.path, query.key ? *query.key : kNull, pg_bigint(query.only_parked),
-                                         after.path, pg_bigint(after.partition), pg_bigint(after.due),
-                                         pg_bigint(after.id), pg_bigint(query.most), pg_bigint(query.most_bytes)},
-                                        on_row);
+        Status status =
+            connection_.run(kPgListMessages,
+                            {query.path, query.key ? *query.key : kNull, pg_bigint(query.only_parked), after.path,
+                             pg_bigint(after.partition), pg_bigint(after.backlog), pg_bigint(after.due),
+                             pg_bigint(after.id), pg_bigint(query.most), pg_bigint(query.most_bytes)},
+                            on_row);
         return result_of(std::move(status), page);
     }
 
-    Result<int64_t> retry_parked(std::optional<int64_t> id) override {
-        return number("CALL motet.unpark($1, true, NULL)", {id ? pg_bigint(*id) : kNull});
+    Result<int64_t> retry(const Selection &selection) override {
+        return change("CALL motet.retry_or_discard(true, $1, $2, $3, $4, $5, NULL)",
+                      {true, selection.id, selection.path, selection.key});
     }
 
-    Result<int64_t> discard_parked(std::optional<int64_t> id) override {
-        return number("CALL motet.unpark($1, false, NULL)", {id ? pg_bigint(*id) : kNull});
+    Result<int64_t> discard(const Selection &selection) override {
+        return change("CALL motet.retry_or_discard(false, $1, $2, $3, $4, $5, NULL)", selection);
     }
 
-    Result<int64_t> count_parked() override {
-        return number("SELECT count(*) FROM motet.messages WHERE due = $1", {pg_bigint(kParked)});
+    Result<Survey> survey(std::span<const Claim> claims, Millis now) override {
+        Survey survey;
+        const auto on_row = [&](const PgRow &row) {
+            if (survey.partitions.size() < claims.size()) {
+                survey.partitions.push_back({row.number(0), row.number(1), row.number(2), row.bytes(3), row.bytes(4)});
+                survey.cost += row.number(5);
+            } else {
+                survey.parked = row.number(0);
+                survey.cost += survey.parked;
+            }
+        };
+        return result_of(
+            connection_.run("SELECT * FROM motet.survey($1, $2)", {array_of(claims), pg_bigint(last_due(now))}, on_row),
+            survey);
     }
 
     Status backup(const std::string &) override {
@@ -221,20 +316,6 @@ class PostgresStore final : public Store {
 
     static State state_of(const PgRow &row) { return {row.bytes(2), row.small(3), row.bytes(4)}; }
 
-    static Message message_of(const PgRow &row) {
-        return {.actor = {row.bytes(0), row.bytes(4)},
-                .count = row.small(5),
-                .id = row.number(3),
-                .due = row.number(2),
-                .name = row.bytes(6),
-                .schedule = row.bytes(7),
-                .attempts = row.small(8),
-                .error = row.bytes(9),
-                .type = row.bytes(10),
-                .data = row.bytes(11),
-                .trace = row.bytes(12)};
-    }
-
     template <typename... More> static void add_message(PgArray &array, const Message &message, const More &...more) {
         array.add_row(PgText{message.actor.path}, message.actor.key, hash_of(message.actor), message.count, message.due,
                       message.type, message.data, message.trace, more...);
@@ -264,6 +345,12 @@ class PostgresStore final : public Store {
     Result<int64_t> number(const char *sql, std::initializer_list<std::string_view> parameters = {}) {
         int64_t value = 0;
         return result_of(connection_.run(sql, parameters, [&](const PgRow &row) { value = row.number(0); }), value);
+    }
+
+    Result<int64_t> change(const char *sql, const Selection &selection) {
+        const auto &[only_parked, id, path, key] = selection;
+        return number(sql, {pg_bigint(only_parked), id ? pg_bigint(id->first) : kNull,
+                            id ? pg_bigint(id->second) : kNull, path, key ? *key : kNull});
     }
 
     Result<std::vector<Claim>> call_with_claims(const char *sql, std::span<const Claim> claims) {

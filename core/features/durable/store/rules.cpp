@@ -1,6 +1,7 @@
 #include "core/features/durable/store/rules.h"
 
 #include <algorithm>
+#include <charconv>
 #include <cinttypes>
 #include <cstdio>
 
@@ -19,12 +20,29 @@ std::string store_id_of(uint64_t random) {
     return digits;
 }
 
+std::string public_id(const Message &message) {
+    return std::to_string(message.id) + "-" + store_id_of(static_cast<uint64_t>(message.nonce));
+}
+
+std::optional<std::pair<int64_t, int64_t>> parse_public_id(std::string_view text) {
+    const char *const end = text.data() + text.size();
+    Message message;
+    uint64_t nonce = 0;
+    if (const char *dash = std::from_chars(text.data(), end, message.id).ptr; dash != end) {
+        std::from_chars(dash + 1, end, nonce, 16);
+    }
+    message.nonce = static_cast<int64_t>(nonce);
+    return public_id(message) == text ? std::optional(std::pair(message.id, message.nonce)) : std::nullopt;
+}
+
 Status check_store_format(int64_t format) {
-    if (format <= kStoreFormat) {
+    if (format == kStoreFormat) {
         return {};
     }
     return {Code::INCOMPATIBLE, "the store has format " + std::to_string(format) + ", and this version reads format " +
-                                    std::to_string(kStoreFormat) + "; use a newer version of Motet"};
+                                    std::to_string(kStoreFormat) +
+                                    (format > kStoreFormat ? "; use a newer version of Motet"
+                                                           : "; use the version of Motet that has created it")};
 }
 
 Status check_store_system(const std::string &stored, const std::string &own) {

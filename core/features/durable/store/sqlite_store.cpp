@@ -2,21 +2,19 @@
 
 #include <filesystem>
 #include <iterator>
-#include <map>
 #include <string_view>
-#include <unordered_set>
 #include <utility>
 
 #include "core/base/random.h"
 #include "core/base/text.h"
 #include "core/features/durable/store/rules.h"
 #include "core/features/durable/store/sqlite_file.h"
+#include "core/features/durable/store/sqlite_messages.h"
 
 namespace motet::store {
 
 namespace {
 
-// The largest integer is kParked. A statement uses a partial index only if it repeats its condition.
 constexpr const char *kSqliteSchema = R"(
     PRAGMA application_id = 0x4d6f7465;
     CREATE TABLE store (id TEXT, format INTEGER, system TEXT, last_message INTEGER);
@@ -24,13 +22,6 @@ constexpr const char *kSqliteSchema = R"(
         PRIMARY KEY (path, part)) WITHOUT ROWID;
     CREATE TABLE nodes (node TEXT PRIMARY KEY, expires INTEGER) WITHOUT ROWID;
     CREATE TABLE states (path TEXT, key BLOB, type TEXT, version INTEGER, data BLOB, PRIMARY KEY (path, key));
-    CREATE TABLE messages (path TEXT, key BLOB, count INTEGER, id INTEGER PRIMARY KEY, due INTEGER, part INTEGER,
-        name TEXT, schedule TEXT, attempts INTEGER, error TEXT, type TEXT, trace BLOB, data BLOB);
-    CREATE INDEX due ON messages (path, part, due);
-    CREATE INDEX parked ON messages (path, part, due) WHERE due = 9223372036854775807;
-    CREATE UNIQUE INDEX named ON messages (path, key, name) WHERE name <> '';
-    CREATE TABLE once (path TEXT, value BLOB, expires INTEGER, PRIMARY KEY (path, value)) WITHOUT ROWID;
-    CREATE INDEX expiring ON once (expires);
 )";
 constexpr int64_t kSqliteApplication = 0x4d6f7465;
 
@@ -61,7 +52,8 @@ class SqliteStore final : public Store {
     Status claim(std::span<Claim> claims) override {
         file_.begin_write();
         for (Claim &claim : claims) {
-            if (count_of(claim.path) != claim.count) {
+            if (messages_.count_of(claim.path) != claim.count) {
+                messages_.end_backlogs(claim.path);
                 file_.run("UPDATE claims SET owner = 0, count = ? WHERE path = ?", claim.count, claim.path);
                 file_.run(
                     "UPDATE messages SET count = ?1, part = partition_of(key, ?1) WHERE path = ?2 AND count <> ?1",
@@ -70,8 +62,7 @@ class SqliteStore final : public Store {
             claim.version = stored_claim(claim).version;
             file_.run("REPLACE INTO claims VALUES (?, ?, ?, ?, ?, ?)", claim.path, claim.partition, claim.count,
                       claim.owner, claim.version, claim.node);
-            file_.run("UPDATE messages SET due = ? WHERE path = ? AND part = ? AND due = ?", kOverdue, claim.path,
-                      claim.partition, kAtClaim);
+            messages_.note_claim(claim);
         }
         return file_.finish();
     }
@@ -110,28 +101,11 @@ class SqliteStore final : public Store {
     Result<std::vector<Due>> read(const Read &read) override {
         file_.run("BEGIN");
         std::vector<Due> all;
-        int64_t bytes = 0;
+        SqliteMessages::Budget budget{read.most_bytes, read.most_bytes};
         for (const Read::Partition &partition : read.partitions) {
-            const Claim &claim = partition.claim;
-            const Claim stored = stored_claim(claim);
-            const std::unordered_set<std::string_view> busy(partition.busy.begin(), partition.busy.end());
-            Due &due = all.emplace_back();
-            const auto fill = [&](Millis first, Millis last) {
-                Rows rows = file_.query(
-                    "SELECT * FROM messages WHERE path = ? AND part = ? AND due BETWEEN ? AND ? ORDER BY due, id",
-                    claim.path, claim.partition, first, last);
-                for (int32_t left = partition.most; left > 0 && bytes < read.most_bytes && rows.next();) {
-                    if (busy.empty() || !busy.contains(rows.bytes(1))) {
-                        bytes += std::ssize(due.messages.emplace_back(message_of(rows)).data);
-                        --left;
-                    }
-                }
-            };
-            due.is_claimed = stored.owner == claim.owner && stored.version == claim.version;
-            if (due.is_claimed) {
-                fill(kOverdue, last_due(read));
-                fill(kPost, kPost);
-            }
+            const Claim stored = stored_claim(partition.claim);
+            const bool is_claimed = stored.owner == partition.claim.owner && stored.version == partition.claim.version;
+            all.push_back(is_claimed ? messages_.read(partition, read.now, budget) : Due());
         }
         return finish(std::move(all));
     }
@@ -155,16 +129,7 @@ class SqliteStore final : public Store {
                 erase_state(actor);
             }
         }
-        for (const MessageId &row : batch.handled) {
-            file_.run("DELETE FROM messages WHERE id = ? AND due = ?", row.id, row.due);
-        }
-        for (const auto &[row, error, parks] : batch.failures) {
-            file_.run("UPDATE messages SET attempts = attempts + 1, error = ?, due = ? WHERE id = ? AND due = ?", error,
-                      parks ? kParked : row.due, row.id, row.due);
-        }
-        if (!batch.reminders.empty() || !batch.posts.empty()) {
-            write_messages(batch);
-        }
+        messages_.write(batch);
         return finish(true);
     }
 
@@ -194,47 +159,28 @@ class SqliteStore final : public Store {
     }
 
     Result<std::vector<StoredMessage>> list_messages(const MessageQuery &query) override {
-        std::vector<StoredMessage> page;
-        const MessageId after = query.after.path < query.path ? MessageId{query.path} : query.after;
-        const char *sql =
-            query.only_parked
-                ? "SELECT * FROM messages INDEXED BY parked WHERE (path, part, due, id) > (?, ?, ?, ?) AND due = "
-                  "9223372036854775807 ORDER BY path, part, due, id"
-                : "SELECT * FROM messages WHERE (path, part, due, id) > (?, ?, ?, ?) ORDER BY path, part, due, id";
-        int64_t bytes = 0;
-        for (Rows rows = file_.query(sql, after.path, after.partition, after.due, after.id);
-             std::ssize(page) < query.most && bytes < query.most_bytes && next_of_path(rows, query.path);) {
-            if (!query.key || rows.bytes(1) == *query.key) {
-                page.push_back({{rows.bytes(0), rows.small(5), rows.number(4), rows.number(3)}, message_of(rows)});
-                bytes += std::ssize(page.back().message.data);
-            }
-        }
-        return finish(std::move(page));
+        return finish(messages_.list(query));
     }
 
-    Result<int64_t> retry_parked(std::optional<int64_t> id) override {
+    Result<int64_t> retry(const Selection &selection) override {
         file_.begin_write();
-        return finish(
-            file_.run("UPDATE messages INDEXED BY parked SET due = iif(name = '', ?, ?), attempts = 0, error = '' "
-                      "WHERE due = 9223372036854775807 AND (? OR id = ?)",
-                      kPost, kOverdue, !id, id.value_or(0)));
+        return finish(messages_.retry(selection));
     }
 
-    Result<int64_t> discard_parked(std::optional<int64_t> id) override {
+    Result<int64_t> discard(const Selection &selection) override {
         file_.begin_write();
-        return finish(
-            file_.run("DELETE FROM messages INDEXED BY parked WHERE due = 9223372036854775807 AND (? OR id = ?)", !id,
-                      id.value_or(0)));
+        return finish(messages_.discard(selection));
     }
 
-    Result<int64_t> count_parked() override {
-        return finish(file_.number("SELECT count(*) FROM messages INDEXED BY parked WHERE due = 9223372036854775807"));
+    Result<Survey> survey(std::span<const Claim> claims, Millis now) override {
+        file_.run("BEGIN");
+        return finish(messages_.survey(claims, now));
     }
 
     Status backup(const std::string &file) override { return file_.copy_to(file); }
 
     Status heartbeat(const Heartbeat &heartbeat) override {
-        file_.run("BEGIN");
+        file_.begin_write();
         file_.run("DELETE FROM nodes WHERE expires <= ?", heartbeat.now);
         file_.run("REPLACE INTO nodes VALUES (?, ?)", heartbeat.node, heartbeat.now + heartbeat.lasts);
         return file_.finish();
@@ -255,7 +201,7 @@ class SqliteStore final : public Store {
     }
 
     Result<Moved> move_path(const Move &move) override {
-        file_.run("BEGIN");
+        file_.begin_write();
         Moved moved;
         moved.host = host_of(move.from, move.now);
         if (Rows row = file_.query("SELECT count(*), min(key) FROM states AS own WHERE path = ? AND EXISTS "
@@ -278,20 +224,6 @@ class SqliteStore final : public Store {
     using Rows = SqliteFile::Rows;
 
     static State state_of(const Rows &row) { return {row.bytes(2), row.small(3), row.bytes(4)}; }
-
-    static Message message_of(const Rows &row) {
-        return {.actor = {row.bytes(0), row.bytes(1)},
-                .count = row.small(2),
-                .id = row.number(3),
-                .due = row.number(4),
-                .name = row.bytes(6),
-                .schedule = row.bytes(7),
-                .attempts = row.small(8),
-                .error = row.bytes(9),
-                .type = row.bytes(10),
-                .data = row.bytes(12),
-                .trace = row.bytes(11)};
-    }
 
     static bool next_of_path(Rows &rows, const std::string &path) {
         return rows.next() && (path.empty() || rows.bytes(0) == path);
@@ -316,6 +248,7 @@ class SqliteStore final : public Store {
             file_.fail(has_existed_ ? store_is_erased() : store_is_empty());
         }
         file_.run_script(kSqliteSchema);
+        messages_.create_tables();
         file_.run("INSERT INTO store VALUES (?, ?, ?, 0)", store_id_of(random_number()), kStoreFormat, system);
         file_.run("COMMIT");
     }
@@ -335,7 +268,9 @@ class SqliteStore final : public Store {
     // The states move first, so that those which are left name the keys whose messages stay. The target gets a claim
     // without an owner if it has none, because list_paths() finds the paths by their claims.
     void move_rows(const Move &move, Moved &moved) {
-        const int32_t count = count_of(move.to) > 0 ? count_of(move.to) : std::max(count_of(move.from), 1);
+        const int32_t count =
+            messages_.count_of(move.to) > 0 ? messages_.count_of(move.to) : std::max(messages_.count_of(move.from), 1);
+        messages_.end_backlogs(move.from);
         moved.states = file_.run("UPDATE OR IGNORE states SET path = ? WHERE path = ?", move.to, move.from);
         moved.messages = file_.run(
             "UPDATE OR IGNORE messages SET path = ?2, count = ?3, part = partition_of(key, ?3) WHERE path = ?1 "
@@ -352,11 +287,6 @@ class SqliteStore final : public Store {
         }
     }
 
-    // Returns 0 if the path has no claims.
-    int32_t count_of(const std::string &path) {
-        return static_cast<int32_t>(file_.number("SELECT count FROM claims WHERE path = ? LIMIT 1", path));
-    }
-
     Claim stored_claim(const Claim &claim) {
         Rows row = file_.query("SELECT * FROM claims WHERE path = ? AND part = ?", claim.path, claim.partition);
         if (!row.next()) {
@@ -369,53 +299,9 @@ class SqliteStore final : public Store {
         return file_.run("DELETE FROM states WHERE path = ? AND key = ?", actor.path, Blob{actor.key}) > 0;
     }
 
-    bool renew(const Message &message) {
-        return file_.run("UPDATE messages SET type = ?, data = ?, trace = ? "
-                         "WHERE path = ? AND key = ? AND name = ? AND name <> '' AND schedule = ? AND due <> ?",
-                         message.type, Blob{message.data}, Blob{message.trace}, message.actor.path,
-                         Blob{message.actor.key}, message.name, message.schedule, kParked) > 0;
-    }
-
-    void write_messages(const Batch &batch) {
-        int64_t last_id = file_.number("SELECT last_message FROM store");
-        std::map<std::string_view, int32_t> counts;
-        const auto add = [&](const Message &message) {
-            const ActorId &actor = message.actor;
-            const auto [known, is_new] = counts.try_emplace(actor.path);
-            if (is_new) {
-                known->second = count_of(actor.path);
-            }
-            const int32_t count = known->second > 0 ? known->second : message.count;
-            file_.run("INSERT INTO messages VALUES (?, ?, ?, ?, ?, ?, ?, ?, 0, '', ?, ?, ?)", actor.path,
-                      Blob{actor.key}, count, ++last_id, message.due, partition_of_key(actor.key, count), message.name,
-                      message.schedule, message.type, Blob{message.trace}, Blob{message.data});
-        };
-        for (const auto &[change, message] : batch.reminders) {
-            if (change == Reminder::Change::renew && renew(message)) {
-                continue;
-            }
-            file_.run("DELETE FROM messages WHERE path = ? AND key = ? AND name = ? AND name <> ''", message.actor.path,
-                      Blob{message.actor.key}, message.name);
-            if (change != Reminder::Change::cancel) {
-                add(message);
-            }
-        }
-        for (const auto &[message, once, expires] : batch.posts) {
-            if (once.empty() ||
-                file_.run("INSERT OR IGNORE INTO once VALUES (?, ?, ?)", message.actor.path, Blob{once}, expires) > 0) {
-                add(message);
-            }
-        }
-        file_.run("UPDATE store SET last_message = ?", last_id);
-        if (const int64_t most = purge_limit(batch); most > 0) {
-            file_.run("DELETE FROM once WHERE (path, value) IN (SELECT path, value FROM once WHERE expires < ? ORDER "
-                      "BY expires LIMIT ?)",
-                      batch.now, most);
-        }
-    }
-
     const std::shared_ptr<SqliteFile> shared_file_;
     SqliteFile &file_;
+    SqliteMessages messages_{file_};
     bool has_existed_ = false;
 };
 

@@ -8,6 +8,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/base/clock.h"
@@ -50,7 +51,7 @@ struct State {
 struct Message {
     ActorId actor;
     int32_t count = 1;  // as its sender knows it. If the path has claims, their count applies instead
-    int64_t id = 0;     // from the store. Later commits get higher ones, and none is used again
+    int64_t id = 0;     // from the store. Later commits get higher ones, but a failover or restore takes them back
     Millis due = kPost;
     std::string name;      // of a reminder, unique for its actor; empty for a post
     std::string schedule;  // of a reminder that repeats
@@ -59,12 +60,19 @@ struct Message {
     std::string type;
     std::string data;
     std::string trace;  // any bytes
+
+    int64_t nonce = 0;       // Batch::nonce of its commit. With the id, it is unique for ever
+    Millis stored = 0;       // Batch::now of its commit
+    int32_t starts = 0;      // that were recorded and have had no outcome, because the process has ended
+    bool is_alone = false;   // no other suspect ran beside the last of these; see Suspects
+    Millis backlog_due = 0;  // of the backlog from which it was read; 0: it is in none
 };
 
-// Names a row that read() has returned.
+// Names a row.
 struct MessageId {
     std::string path;
     int32_t partition = 0;
+    int64_t backlog = 0;  // backlog_of() its key. In a batch, it also names the row while that is in no backlog
     Millis due = 0;
     int64_t id = 0;
 };
@@ -74,10 +82,38 @@ struct Save {
     std::shared_ptr<const State> state;  // nullptr deletes it
 };
 
-struct Failure {
+// Replaces these fields of a message.
+struct Attempt {
+    enum class Then : uint8_t {
+        stays,
+        waits,  // it moves into the backlog of its key
+        parks,
+    };
     MessageId message;
-    std::string error;
-    bool parks = false;
+    Then then = Then::stays;
+    int32_t attempts = 0;
+    std::string error = {};
+    int32_t starts = 0;
+    bool is_alone = false;
+};
+
+// A backlog holds the messages of one key that cannot be handled now, because an earlier one is slow or has failed.
+// Reads of the other keys do not pass over these. It has one due time for all of them, and knows their number and size.
+//
+// This sets that time, and creates the backlog if there is none. With kAtClaim, the owner holds it until it sets
+// another time. A backlog that is not held ends as soon as it is empty.
+struct Backlog {
+    ActorId actor;
+    int32_t partition = 0;
+    Millis due = 0;
+};
+
+// Takes the first due reminders and the first posts of a partition that are in no backlog, and moves those whose keys
+// have one there. Senders never do that, so only the owner of a partition writes its backlogs.
+struct Gather {
+    std::string path;
+    int32_t partition = 0;
+    int32_t most = 0;  // posts, and as many reminders
 };
 
 struct Post {
@@ -101,10 +137,13 @@ struct Batch {
     std::vector<Claim> claims;  // sorted by path and partition, with their present versions
     std::vector<Save> saves;    // each actor at most once
     std::vector<MessageId> handled;
-    std::vector<Failure> failures;    // each adds an attempt
+    std::vector<Attempt> attempts;
+    std::vector<Backlog> backlogs;
     std::vector<Reminder> reminders;  // each name of an actor at most once
     std::vector<Post> posts;          // ids rise in this order. Several can have the same `once`
-    Millis now = 0;                   // the store may forget what has expired before
+    std::vector<Gather> gathers;
+    Millis now = 0;     // the store may forget what has expired before
+    int64_t nonce = 0;  // random, and new for each request
 };
 
 struct Load {
@@ -117,17 +156,54 @@ struct Read {
     struct Partition {
         Claim claim;
         std::vector<std::string> busy;  // keys whose messages are left out
-        int32_t most = 0;               // posts, and as many reminders
+        int32_t most = 0;               // it looks at this many posts outside of backlogs, and as many reminders
+        int32_t most_backlogs = 0;
+        int64_t most_ahead = 0;       // no further message of a backlog is added when their size has reached this
+        int64_t full_at = INT64_MAX;  // the size of a full backlog
     };
     std::vector<Partition> partitions;
     Millis now = 0;
-    int64_t most_bytes = 0;  // no further message is added when the data of all has reached this size
+    int64_t most_bytes = 0;  // it stops when the size of all messages has reached this. Those of backlogs count apart
 };
 
 // The result for one partition of a Read.
 struct Due {
-    bool is_claimed = false;        // the claim still has this owner and version. Otherwise there are no messages
-    std::vector<Message> messages;  // the first due reminders by due and id, then the first posts by id
+    struct Skipped {
+        std::string key;
+        int64_t size = 0;
+    };
+    bool is_claimed = false;  // the claim still has this owner and version. Otherwise all else is empty
+
+    // The first due reminders by due and id, then the first posts by id; first those outside of backlogs, and then
+    // those of each backlog that is due. Of a backlog, none follows a message that has failed or has starts.
+    std::vector<Message> messages = {};
+    std::vector<Skipped> skipped = {};   // the messages of busy keys without a backlog at which it has looked
+    int32_t strays = 0;                  // those whose keys have a backlog; see Gather
+    std::vector<std::string> full = {};  // keys
+    bool has_more = false;               // it has reached a limit
+};
+
+// The due messages of one partition, with those in its backlogs.
+struct Waiting {
+    int64_t count = 0;
+    int64_t size = 0;
+    Millis since = 0;  // of the oldest: when a post was stored, or a reminder was due. 0: none has such a time
+    std::string key = {};
+    std::string error = {};
+};
+
+struct Survey {
+    int64_t parked = 0;  // in the whole store
+    std::vector<Waiting> partitions = {};
+    int64_t cost = 0;  // about how many rows it has read
+};
+
+// The messages that an operator means: those that meet all conditions.
+struct Selection {
+    bool only_parked = false;
+    std::optional<std::pair<int64_t, int64_t>> id = {};  // and its nonce
+    std::string path = {};                               // empty: all
+    std::optional<std::string> key = {};
 };
 
 // Selects one page of a list for operators. The list has ended when a page is empty.
@@ -207,8 +283,9 @@ class Store {
     // creates nothing.
     virtual Result<std::string> open(const std::string &system) = 0;
 
-    // Writes owner and node of each claim, which are sorted, and sets its version to the stored one. Messages that are
-    // due kAtClaim become kOverdue. Another count ends all earlier claims of the path, and moves its messages.
+    // Writes owner and node of each claim, which are sorted, and sets its version to the stored one. Messages and
+    // backlogs that are due kAtClaim become kOverdue. Another count ends all earlier claims and backlogs of the path,
+    // and moves its messages.
     virtual Status claim(std::span<Claim> claims) = 0;
 
     // Returns these claims as they are stored, after each commit that had locked them has ended and is durable.
@@ -232,18 +309,19 @@ class Store {
     // Returns false, and changes nothing, if there is no such state. The messages of the actor stay.
     virtual Result<bool> delete_state(const ActorId &actor) = 0;
 
-    // Returns messages by path, partition, due and id.
+    // Returns messages by path, partition, backlog, due and id.
     virtual Result<std::vector<StoredMessage>> list_messages(const MessageQuery &query) = 0;
 
-    // Makes the parked message with this id due, or all of them. Each keeps its id, and loses its attempts and its
-    // error. A reminder becomes kOverdue. Returns their number.
-    virtual Result<int64_t> retry_parked(std::optional<int64_t> id) = 0;
+    // Makes the selected messages due if they are parked. Each keeps its id, and loses its attempts and its error. A
+    // reminder becomes kOverdue. Returns their number.
+    virtual Result<int64_t> retry(const Selection &selection) = 0;
 
-    // Deletes the parked message with this id, or all of them. Returns their number.
-    virtual Result<int64_t> discard_parked(std::optional<int64_t> id) = 0;
+    // Deletes the selected messages, and returns their number. One that is not parked can be in the memory of its
+    // owner, so the same transaction revokes the claim of its partition.
+    virtual Result<int64_t> discard(const Selection &selection) = 0;
 
-    // Returns the number of parked messages. Other messages do not add to its cost.
-    virtual Result<int64_t> count_parked() = 0;
+    // Counts what waits in these partitions. A backlog costs as little as one message.
+    virtual Result<Survey> survey(std::span<const Claim> claims, Millis now) = 0;
 
     // Writes a durable copy of a SQLite store to a new file. Errors: ALREADY_EXISTS, IO; INVALID for other stores.
     virtual Status backup(const std::string &file) = 0;

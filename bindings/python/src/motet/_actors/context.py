@@ -316,11 +316,11 @@ class Context(_native.ContextBase, Generic[P_co]):
             step.call(_native.step_cancel_reminder, name)
 
     @property
-    def message_id(self) -> int | None:
+    def message_id(self) -> str | None:
         """The id of the post or reminder that is handled; None for any other message.
 
-        It is unique in the store, and the same in each attempt. So it serves as the idempotency key of a call to
-        another service.
+        It is the same in each attempt, and no other message ever has it. So it serves as the idempotency key of a call
+        to another service.
         """
         return None if self._step is None else self._step.message_id or None
 

@@ -68,6 +68,7 @@ def durable(
     retired_fields: Iterable[str] | None = None,
     attempts: int | None = None,
     remember_ids: float | timedelta | None = None,
+    max_backlog: str | None = None,
 ) -> Props[P]:
     """Describes a durable actor: its state, posts and reminders are in the store, and outlive its process.
 
@@ -78,10 +79,12 @@ def durable(
         field, so that a rolling update moves no state back to an older program. Accepted: 0 to 1000000. Default: 0.
     retired_fields: fields of stored states that a save may erase, such as bonus or address.fax. A save that would erase
         any other field is refused.
-    attempts: how often the handler of a post or reminder may fail, before that message is parked. Accepted: 1 to
-        1000000. Default: 20.
+    attempts: how often the handler of a post or reminder may fail or end its process, before that message is parked.
+        Accepted: 1 to 1000000. Default: 20.
     remember_ids: the least time for which the idempotency key of a post is remembered. Default: 168h. A number means
         seconds.
+    max_backlog: posts from outside are refused when the stored messages that wait for one actor or work queue have this
+        size, such as 1GiB. Each counts with its payload and 256 bytes. Default: 256MiB.
     """
     properties = {
         "durable": True,
@@ -89,6 +92,7 @@ def durable(
         "durable.retired-fields": _properties.items(retired_fields),
         "durable.attempts": attempts,
         "durable.remember-ids": _properties.duration(remember_ids),
+        "durable.max-backlog": max_backlog,
     }
     return props_of(actor)._with(properties)
 

@@ -35,8 +35,8 @@ class Step:
     def __init__(self, cell: Cell) -> None:
         self._cell = cell
         self._number = _native.step_number(cell)
-        self.message_id = self.call(_native.step_message_id)
-        self.attempt = self.call(_native.step_attempt) if self.message_id else 0
+        self.attempt = self.call(_native.step_attempt)
+        self.message_id = self.call(_native.step_message_id) if self.attempt else ""
         #: The state or its error, for the generator of a stream, which runs after the step.
         self._kept: tuple[Any] | Error | None = None
 

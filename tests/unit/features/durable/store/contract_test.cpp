@@ -18,6 +18,8 @@ class StoreContract : public StoreFixture, public testing::WithParamInterface<co
         return batch;
     }
 
+    static Selection one(const Message &message) { return {.id = std::pair(message.id, message.nonce)}; }
+
     // Return the data of all pages, with a bar after each.
     std::string state_pages(StateQuery query) {
         std::string all;
@@ -110,13 +112,15 @@ TEST_P(StoreContract, KeepsAnyBytesOfAnyLength) {
             .posts = {post(bytes, "1", bytes + "1"), post(bytes, "2", bytes + "2")}});
     EXPECT_TRUE(load(bytes + "1") == large && load(bytes + "2") == bytes);
     EXPECT_EQ(state_pages({.most = 1}).size(), large.size() + bytes.size() + 2);
-    commit({.failures = {{row_of(due().at(0)), bytes}}});
+    commit({.attempts = {failure(due().at(0), bytes)}});
     const std::vector<Message> all = due();
     ASSERT_EQ(all.size(), 3u);
     EXPECT_TRUE(all[0].actor == sent.actor && all[0].name == sent.name && all[0].schedule == sent.schedule);
     EXPECT_TRUE(all[0].type == sent.type && all[0].data == large && all[0].trace == sent.trace &&
                 all[0].error == bytes);
     EXPECT_TRUE(due({.busy = {bytes}}).empty());
+    commit({.backlogs = {{{kPath, bytes}, 0, kAtClaim}}, .gathers = {{kPath, 0, 9}}, .now = 100});
+    EXPECT_EQ(results({.full_at = 1}).at(0).full, std::vector{bytes});
     EXPECT_TRUE(must(store->delete_state({kPath, bytes + "2"})));
 }
 
@@ -172,11 +176,16 @@ TEST_P(StoreContract, ReadKeepsItsOrderAndLimits) {
     EXPECT_EQ(data_of(due()), "AB123");
     EXPECT_EQ(data_of(due({.now = 101, .most = 2})), "AB12");
     EXPECT_EQ(data_of(due({.most = 0})), "");
-    EXPECT_EQ(data_of(due({.bytes = 3})), "AB1");
-    EXPECT_EQ(data_of(due({.most = 1, .busy = {"a", ""}})), "3");
+    EXPECT_EQ(data_of(due({.bytes = 3 * kRowSize})), "AB1");
+    EXPECT_EQ(data_of(due({.most = 3, .busy = {"a", ""}})), "3");
+    const Due crowded = results({.most = 2, .busy = {"a", ""}}).at(0);
+    EXPECT_TRUE(crowded.messages.empty() && crowded.has_more && crowded.skipped.size() == 4);
+    EXPECT_TRUE(crowded.skipped.at(3).key.empty() && crowded.skipped[3].size == kRowSize + 1);
+    EXPECT_TRUE(results({.bytes = 1}).at(0).has_more);
+    EXPECT_FALSE(results({.most = 4}).at(0).has_more);
     start(4);
     commit(numbered(100));
-    const std::vector<Message> first = due({.bytes = 5});
+    const std::vector<Message> first = due({.bytes = 5 * kRowSize});
     ASSERT_EQ(first.size(), 5u);
     EXPECT_EQ(row_of(first.back()).partition, 0);
 }
@@ -185,17 +194,17 @@ TEST_P(StoreContract, RemindersAreRenewedReplacedAndCanceled) {
     start();
     commit({.reminders = {reminder("r", 10, "1", Change::renew, "daily")}});
     const Message first = due().at(0);
-    commit({.failures = {{row_of(first), "no"}}, .reminders = {reminder("r", 20, "2", Change::renew, "daily")}});
+    commit({.attempts = {failure(first, "no")}, .reminders = {reminder("r", 20, "2", Change::renew, "daily")}});
     Message now = due().at(0);
     EXPECT_TRUE(now.id == first.id && now.due == 10 && now.data == "2" && now.attempts == 1);
     commit({.reminders = {reminder("r", 30, "3", Change::renew, "hourly")}});
     now = due().at(0);
     EXPECT_TRUE(now.id > first.id && now.due == 30 && now.attempts == 0 && now.error.empty());
-    commit({.failures = {{row_of(now), "no", true}}, .reminders = {reminder("r", 40, "4", Change::renew, "hourly")}});
+    commit({.attempts = {parking(now, "no")}, .reminders = {reminder("r", 40, "4", Change::renew, "hourly")}});
     now = due().at(0);
     EXPECT_EQ(now.due, 40);
     commit({.reminders = {reminder("r", 40, "5", Change::replace, "hourly"), reminder("s", 50, "6")}});
-    commit({.handled = {row_of(now)}, .failures = {{row_of(now), "no", true}}});
+    commit({.handled = {row_of(now)}, .attempts = {parking(now, "no")}});
     EXPECT_EQ(data_of(due()), "56");
     commit({.reminders = {reminder("r", 0, "", Change::cancel), reminder("t", 0, "", Change::cancel)}});
     EXPECT_EQ(message_pages({}), "6|");
@@ -256,26 +265,143 @@ TEST_P(StoreContract, ParkedMessagesAreRetriedOrDiscarded) {
     start();
     commit({.reminders = {reminder("r", 9, "R")}, .posts = {post("a", "1"), post("a", "2"), post("a", "3")}});
     const std::vector<Message> all = due();
-    commit({.failures = {{row_of(all.at(0)), "x", true},
-                         {row_of(all.at(1)), "y"},
-                         {row_of(all.at(1)), "z", true},
-                         {row_of(all.at(2)), "x", true}}});
+    commit({.attempts = {parking(all.at(0), "x"), failure(all.at(1), "y", Attempt::Then::waits), parking(all[1], "z"),
+                         parking(all.at(2), "x")}});
     EXPECT_EQ(data_of(due()), "3");
-    EXPECT_EQ(must(store->count_parked()), 3);
+    EXPECT_EQ(must(store->survey({}, 0)).parked, 3);
     EXPECT_EQ(message_pages({.only_parked = true, .most = 2}), "R1|2|");
     const Message parked = must(store->list_messages({.only_parked = true})).at(1).message;
-    EXPECT_TRUE(parked.attempts == 2 && parked.error == "z" && parked.due == kParked);
+    EXPECT_TRUE(parked.attempts == 1 && parked.error == "z" && parked.due == kParked);
 
-    EXPECT_EQ(must(store->discard_parked(all[3].id)) + must(store->retry_parked(0)), 0);
-    EXPECT_EQ(must(store->retry_parked(all[1].id)), 1);
+    EXPECT_EQ(must(store->retry(one(all[3]))) + must(store->retry({.id = std::pair(all[1].id, 1)})), 0);
+    EXPECT_EQ(must(store->retry(one(all[1]))), 1);
     const Message again = due().at(0);
     EXPECT_TRUE(again.id == all[1].id && again.due == kPost && again.attempts == 0 && again.error.empty());
-    EXPECT_EQ(must(store->discard_parked(all[2].id)), 1);
-    EXPECT_EQ(must(store->retry_parked(std::nullopt)), 1);
+    EXPECT_EQ(must(store->discard(one(all[2]))), 1);
+    EXPECT_EQ(must(store->retry({})), 1);
     EXPECT_EQ(due().at(0).due, kOverdue);
-    commit({.failures = {{row_of(all[1]), "x", true}, {row_of(all[3]), "x", true}}});
-    EXPECT_EQ(must(store->discard_parked(std::nullopt)), 2);
+    commit({.attempts = {parking(all[1], "x"), parking(all[3], "x")}});
+    EXPECT_EQ(must(store->discard({.only_parked = true})), 2);
     EXPECT_EQ(message_pages({}), "R|");
+    commit({});
+}
+
+TEST_P(StoreContract, DiscardingAWaitingMessageRevokesItsClaim) {
+    start(7);
+    commit({.reminders = {reminder("r", 5000, "R")}, .posts = {post("a", "1"), post("a", "2"), post("b", "3")}});
+    const Message first = must(store->list_messages({.key = "a"})).at(0).message;
+    commit({.attempts = {failure(first, "no", Attempt::Then::waits)}});
+    EXPECT_EQ(must(store->discard({.id = std::pair(first.id, first.nonce + 1)})), 0);
+    EXPECT_EQ(must(store->discard(one(first))), 1);
+    for (const Claim &claim : must(store->check(claims))) {
+        EXPECT_EQ(claim.owner == 0, claim.partition == partition_of_key("a", 7));
+    }
+    start(7);
+    EXPECT_EQ(results({}).at(partition_of_key("a", 7)).strays, 0);
+    EXPECT_EQ(must(store->discard({.path = "/user/a"})), 0);
+    EXPECT_EQ(must(store->discard({.path = kPath, .key = "a"})), 2);
+    EXPECT_EQ(message_pages({}), "3|");
+    EXPECT_EQ(must(store->discard({.path = kPath})), 1);
+}
+
+TEST_P(StoreContract, RowKeepsItsNonceAndItsRecordedStarts) {
+    start();
+    commit({.reminders = {reminder("r", 5, "R")}, .posts = {post("a", "1")}, .now = 77, .nonce = -2});
+    commit({.attempts = {{row_of(due().at(1)), Attempt::Then::stays, 0, "", 2, true}}});
+    const std::vector<Message> all = due();
+    EXPECT_EQ(public_id(all.at(0)) + " " + public_id(all.at(1)), "1-fffffffffffffffe 2-fffffffffffffffe");
+    EXPECT_TRUE(all[1].stored == 77 && all[1].starts == 2 && all[1].is_alone && !all[0].is_alone);
+    EXPECT_EQ(parse_public_id(public_id(all[1])), one(all[1]).id);
+    for (const char *text : {"", "2", "2-", "2-fe", "-fffffffffffffffe", "2-fffffffffffffffe0", "2xfffffffffffffffe"}) {
+        EXPECT_FALSE(parse_public_id(text)) << text;
+    }
+}
+
+TEST_P(StoreContract, BacklogHidesItsKeyUntilItIsDue) {
+    start();
+    commit({.posts = {post("a", "1"), post("b", "x"), post("a", "2"), post("a", "3")}});
+    const std::vector<Message> all = due();
+    commit({.attempts = {failure(all.at(0), "no", Attempt::Then::waits)}, .backlogs = {{{kPath, "a"}, 0, 200}}});
+    EXPECT_EQ(results({}).at(0).strays, 2);
+    commit({.gathers = {{kPath, 0, 2}}});
+    EXPECT_EQ(results({}).at(0).strays, 1);
+    commit({.reminders = {reminder("r", 50, "R")}, .gathers = {{kPath, 0, 2}}, .now = 100});
+    EXPECT_EQ(results({}).at(0).strays, 0);
+    EXPECT_EQ(data_of(due()), "x");
+    EXPECT_EQ(data_of(due({.now = 200})), "xR1");
+    EXPECT_EQ(data_of(due({.now = 200, .busy = {"a"}})) + data_of(due({.now = 200, .backlogs = 0})), "xx");
+    EXPECT_EQ(due({.now = 200}).back().backlog_due, 200);
+    EXPECT_TRUE(results({.now = 200, .backlogs = 1}).at(0).has_more);
+    EXPECT_EQ(results({.full_at = 4 * kRowSize + 4}).at(0).full, std::vector<std::string>{"a"});
+    EXPECT_TRUE(results({.full_at = 4 * kRowSize + 5}).at(0).full.empty());
+
+    commit({.handled = {row_of(all[0])}, .reminders = {reminder("r", 0, "", Change::cancel)}});
+    EXPECT_EQ(data_of(due({.now = 200})), "x23");
+    EXPECT_EQ(data_of(due({.now = 200, .ahead = 0})), "x2");
+    commit({.handled = {row_of(all.at(2)), row_of(all.at(3))}, .posts = {post("a", "4")}});
+    EXPECT_EQ(data_of(due()), "x4");
+}
+
+TEST_P(StoreContract, HeldBacklogLastsUntilItsOwnerOrTheNextClaimEndsIt) {
+    start();
+    const Backlog held_a{{kPath, "a"}, 0, kAtClaim}, held_b{{kPath, "b"}, 0, kAtClaim};
+    commit({.backlogs = {held_a, held_b}, .posts = {post("a", "1")}, .gathers = {{kPath, 0, 9}}});
+    EXPECT_EQ(data_of(due({.now = INT64_MAX})), "");
+    start();
+    commit({.posts = {post("b", "2")}});
+    EXPECT_EQ(data_of(due()), "21");
+    commit({.backlogs = {held_a, held_b, {{kPath, "b"}, 0, 5000}}});
+    EXPECT_EQ(data_of(due()), "2");
+    start(2);
+    EXPECT_EQ(due().size(), 2u);
+}
+
+TEST_P(StoreContract, SurveyNamesTheOldestDueMessage) {
+    start();
+    commit({.reminders = {reminder("later", 500, "L"), reminder("start", kAtClaim, "S")}, .now = 10});
+    EXPECT_EQ(must(store->survey(claims, 100)).partitions.at(0).count, 0);
+    commit({.posts = {post("b", "1")}, .now = 20});
+    commit({.attempts = {failure(due().at(0), "no", Attempt::Then::waits)}, .posts = {post("c", "22")}, .now = 30});
+    Waiting waiting = must(store->survey(claims, 100)).partitions.at(0);
+    EXPECT_TRUE(waiting.count == 2 && waiting.size == 2 * kRowSize + 3 && waiting.since == 20);
+    EXPECT_EQ(waiting.key + waiting.error, "bno");
+    commit({.reminders = {reminder("early", 15, "E")}});
+    waiting = must(store->survey(claims, 100)).partitions.at(0);
+    EXPECT_TRUE(waiting.count == 3 && waiting.since == 15 && waiting.key == "a");
+}
+
+// A backlog whose count is too low would end with messages in it, which no read could find again.
+TEST_P(StoreContract, BacklogsCountTheirMessagesThroughAllChanges) {
+    start();
+    Random random(1);
+    for (int round = 0; round < 150; ++round) {
+        const auto key = [&] { return std::string(1, static_cast<char>('a' + random.below(3))); };
+        Batch batch{.backlogs = {{{kPath, key()}, 0, random.below(2) == 0 ? kAtClaim : 50}},
+                    .posts = {post(key(), std::string(random.below(9), 'x')), post(key(), "")},
+                    .gathers = {{kPath, 0, static_cast<int32_t>(random.below(4))}},
+                    .now = 100};
+        if (random.below(4) == 0) {
+            batch.reminders = {reminder("r", 50, "R", static_cast<Change>(random.below(3)))};
+        }
+        for (const StoredMessage &row : must(store->list_messages({}))) {
+            if (const uint64_t fate = random.below(12); row.message.due != kParked && fate < 5) {
+                fate < 3 ? batch.attempts.push_back(failure(row.message, "no", static_cast<Attempt::Then>(fate)))
+                         : batch.handled.push_back(row_of(row.message));
+            }
+        }
+        commit(batch);
+        if (round % 10 == 0) {
+            must(round % 20 == 0 ? store->retry({}) : store->discard({.path = kPath, .key = key()}));
+            start();
+        }
+        std::pair<int64_t, int64_t> listed;
+        for (const StoredMessage &row : must(store->list_messages({}))) {
+            listed.first += row.message.due != kParked ? 1 : 0;
+            listed.second += row.message.due != kParked ? row_size(row.message) : 0;
+        }
+        const Waiting waiting = must(store->survey(claims, 100)).partitions.at(0);
+        ASSERT_EQ(std::pair(waiting.count, waiting.size), listed) << round;
+    }
 }
 
 TEST_P(StoreContract, ListsComeInPages) {

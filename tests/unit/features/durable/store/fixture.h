@@ -112,8 +112,13 @@ class StoreFixture : public testing::Test {
         return {change, {.actor = {kPath, "a"}, .due = due, .name = name, .schedule = schedule, .data = data}};
     }
 
-    static MessageId row_of(const Message &message) {
-        return {message.actor.path, partition_of_key(message.actor.key, message.count), message.due, message.id};
+    static Attempt failure(const Message &message, const std::string &error,
+                           Attempt::Then then = Attempt::Then::stays) {
+        return {row_of(message), then, message.attempts + 1, error};
+    }
+
+    static Attempt parking(const Message &message, const std::string &error) {
+        return failure(message, error, Attempt::Then::parks);
     }
 
     std::string load(const std::string &key) {
@@ -126,19 +131,27 @@ class StoreFixture : public testing::Test {
         int32_t most = 100'000;
         int64_t bytes = 1 << 30;
         std::vector<std::string> busy;
+        int32_t backlogs = 100'000;
+        int64_t ahead = 1 << 30;
+        int64_t full_at = INT64_MAX;
     };
+
+    std::vector<Due> results(const Limits &limits) {
+        Read request{{}, limits.now, limits.bytes};
+        for (const Claim &claim : claims) {
+            request.partitions.push_back(
+                {claim, limits.busy, limits.most, limits.backlogs, limits.ahead, limits.full_at});
+        }
+        return must(store->read(request));
+    }
 
     std::vector<Message> due() { return due(Limits()); }
     std::vector<Message> due(const Limits &limits) {
-        Read read{{}, limits.now, limits.bytes};
-        for (const Claim &claim : claims) {
-            read.partitions.push_back({claim, limits.busy, limits.most});
-        }
-        const std::vector<Due> results = must(store->read(read));
+        const std::vector<Due> found = results(limits);
         std::vector<Message> all;
         for (const Claim &claim : claims) {
-            EXPECT_TRUE(results.at(claim.partition).is_claimed);
-            for (const Message &message : results.at(claim.partition).messages) {
+            EXPECT_TRUE(found.at(claim.partition).is_claimed);
+            for (const Message &message : found.at(claim.partition).messages) {
                 EXPECT_EQ(message.count, claim.count);
                 EXPECT_EQ(row_of(message).partition, claim.partition);
                 all.push_back(message);

@@ -102,8 +102,8 @@ TEST_F(PostgresFaults, QueriesFailWhenTheServerStopsAcceptingWrites) {
 
 TEST_F(PostgresFaults, RefusesANewerFormat) {
     start();
-    psql("UPDATE motet.store SET format = 2");
-    EXPECT_TRUE(fails(store->open("shop"), "has format 2"));
+    psql("UPDATE motet.store SET format = 99");
+    EXPECT_TRUE(fails(store->open("shop"), "has format 99"));
 }
 
 TEST_F(PostgresFaults, DroppedSchemaWaitsForItsBackup) {
@@ -168,7 +168,8 @@ TEST_F(PostgresFaults, StoppedClientHoldsNoLock) {
     ASSERT_EQ(PQenterPipelineMode(stopped.get()), 1);
     const std::string held = psql("SELECT array_agg(claims) FROM motet.claims");
     const char *value = held.c_str();
-    PQsendQueryParams(stopped.get(), "CALL motet.commit($1, '{}', '{}', '{}', '{}', '{}', '{}', '{}', 0, 0)", 1,
+    PQsendQueryParams(stopped.get(),
+                      "CALL motet.commit($1, '{}', '{}', '{}', '{}', '{}', '{}', '{}', '{}', '{}', 0, 0, 0)", 1,
                       nullptr, &value, nullptr, nullptr, 0);
     PQsendFlushRequest(stopped.get());
     PQclear(PQgetResult(stopped.get()));
@@ -192,6 +193,28 @@ TEST_F(PostgresFaults, PostDuringAChangeOfTheCountIsFound) {
     must(claiming.get());
     start(7);
     EXPECT_EQ(data_of(due()), "11");
+}
+
+TEST_F(PostgresFaults, FloorHidesNeitherALateCommitNorARetriedPost) {
+    start();
+    commit({.backlogs = {{{kPath, "a"}, 0, kAtClaim}}, .posts = {post("b", "parked")}});
+    commit({.attempts = {parking(due().at(0), "no")}});
+    const Session late = session("BEGIN; SELECT pg_current_xact_id(); "
+                                 "INSERT INTO motet.messages (path, part, due, key, count, data, hash, size) "
+                                 "VALUES ('/user/accounts', 0, 0, 'b', 1, 'late', 2, 1)");
+    const auto gather = [&] {
+        for (int i = 0; i < 3; ++i) {
+            commit({.posts = {post("a", "")}, .gathers = {{kPath, 0, 9}}});
+        }
+    };
+    gather();
+    PQclear(PQexec(late.get(), "COMMIT"));
+    gather();
+    EXPECT_EQ(data_of(due()), "late");
+    commit({.handled = {row_of(due().at(0))}});
+    EXPECT_TRUE(soon([&] { return gather(), psql("SELECT id > 8 FROM motet.floors") == "t"; }));
+    EXPECT_EQ(must(store->retry({})), 1);
+    EXPECT_EQ(data_of(due()), "parked");
 }
 
 TEST_F(PostgresFaults, CommitWithoutItsStandbyIsNotConfirmed) {

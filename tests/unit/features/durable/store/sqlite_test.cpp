@@ -127,8 +127,8 @@ TEST_F(SqliteFaults, DamagedPageIsNeverAMissingState) {
 
 TEST_F(SqliteFaults, RefusesNewerFormatsAndOtherDatabases) {
     store.reset();
-    ASSERT_EQ(run_sql("UPDATE store SET format = 2"), SQLITE_OK);
-    EXPECT_TRUE(fails(another()->open("shop"), "has format 2"));
+    ASSERT_EQ(run_sql("UPDATE store SET format = 99"), SQLITE_OK);
+    EXPECT_TRUE(fails(another()->open("shop"), "has format 99"));
     std::filesystem::remove(file);
     ASSERT_EQ(run_sql("CREATE TABLE orders (id)"), SQLITE_OK);
     const std::string before = shell("cksum " + file);

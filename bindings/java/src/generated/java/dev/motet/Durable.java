@@ -39,8 +39,8 @@ public final class Durable {
     }
 
     /**
-     * Sets durable.attempts: how often the handler of a post or reminder may fail, before that message is parked.
-     * Accepted: 1 to 1000000. Default: 20.
+     * Sets durable.attempts: how often the handler of a post or reminder may fail or end its process, before that
+     * message is parked. Accepted: 1 to 1000000. Default: 20.
      */
     public Durable attempts(int attempts) {
         return new Durable(PropertyText.added(settings, "durable.attempts", attempts));
@@ -51,5 +51,13 @@ public final class Durable {
      */
     public Durable rememberIds(Duration rememberIds) {
         return new Durable(PropertyText.added(settings, "durable.remember-ids", rememberIds));
+    }
+
+    /**
+     * Sets durable.max-backlog: posts from outside are refused when the stored messages that wait for one actor or work
+     * queue have this size, such as 1GiB. Each counts with its payload and 256 bytes. Default: 256MiB.
+     */
+    public Durable maxBacklog(String maxBacklog) {
+        return new Durable(PropertyText.added(settings, "durable.max-backlog", maxBacklog));
     }
 }

@@ -405,10 +405,10 @@ public final class Context {
     }
 
     /**
-     * Returns the id of the current post or reminder; 0 for any other message. It is unique in the store, and the same in each
-     * attempt. So it serves as the idempotency key of a call to another service.
+     * Returns the id of the current post or reminder; an empty string for any other message. It is the same in each attempt, and
+     * no other message ever has it. So it serves as the idempotency key of a call to another service.
      */
-    public long messageId() {
+    public String messageId() {
         current();
         return Motet.step_message_id(self.handle(), Motet.STEP_CURRENT);
     }

@@ -120,7 +120,7 @@ class StepScenariosTest {
             case "bad-post" -> context.post(recorder, add);
             case "bad-save" -> context.save(new Note(null, null));
             case "bad-reply" -> context.reply(new Note(null, null));
-            case "attempt" -> log.add("attempt " + context.attempt() + " of message " + context.messageId());
+            case "attempt" -> log.add("attempt " + context.attempt() + " of message [" + context.messageId() + "]");
             case "unhandled" -> context.unhandled();
             case "keep" -> {
                 keptContext = context;

@@ -1,0 +1,410 @@
+#include "core/features/durable/deliveries.h"
+
+#include <algorithm>
+#include <array>
+
+#include "core/base/text.h"
+#include "core/features/durable/queue_workers.h"
+#include "core/features/durable/store/rules.h"
+#include "core/features/durable/stored_message.h"
+
+namespace motet::durable {
+
+namespace {
+
+// Stored messages enter the queues of the dispatchers, where ordinary messages then wait behind them. So only this many
+// keys of a path are delivered ahead of the threads.
+constexpr int64_t kMaxQueued = 2048;
+constexpr int64_t kStartWeight = 8;
+
+constexpr int64_t kMaxAheadOfKey = int64_t{1} << 20;
+constexpr int64_t kMaxAheadOfPath = int64_t{32} << 20;  // above it, a key gets only its first message
+constexpr int64_t kMaxBytesOfPath = int64_t{256} << 20;
+constexpr int64_t kBytesOfBusyKey = 1024;
+
+constexpr Nanos kReadGrain = 10 * kMillisecond;
+
+// Rounds a time up, so that many messages share a read.
+Nanos coarse(Nanos time) { return (time / kReadGrain + 1) * kReadGrain; }
+
+// Returns since when a message could have been handled.
+store::Millis due_since(const store::Message &message) {
+    return message.due == store::kPost ? message.stored : message.due;
+}
+
+}  // namespace
+
+Deliveries::Deliveries(System &system, const Partition &partition, const Actors &actors, const Ptr<Cell> &parent,
+                       store::Millis claimed)
+    : system_(system), partition_(partition), actors_(actors), parent_(parent), claimed_(claimed), reads_{0} {}
+
+DurableActor *Deliveries::find_actor(const std::string &key) const {
+    const auto found = actors_.find(key);
+    return found == actors_.end() ? nullptr : DurableActor::of(found->second.get());
+}
+
+Deliveries::Busy *Deliveries::find_busy(const std::string &key) {
+    for (BusyKeys *keys : {&recent_, &held_}) {
+        if (const auto found = keys->find(key); found != keys->end()) {
+            return &found->second;
+        }
+    }
+    return nullptr;
+}
+
+void Deliveries::opened(DurableActor &actor) {
+    if (Busy *busy = find_busy(actor.id.key); busy && busy->stage == Busy::Stage::starting) {
+        offer(actor.id.key, *busy);
+    }
+}
+
+void Deliveries::closed(const DurableActor &actor) {
+    if (const Busy *busy = find_busy(actor.id.key); !busy || busy->stage != Busy::Stage::offered) {
+        return;
+    }
+    if (const std::optional<store::Message> first = actor.first_stored()) {
+        give_back(*first);
+    } else {
+        release(actor.id.key);
+    }
+}
+
+void Deliveries::confirmed(const DurableActor &actor, const Step &step, Now now) {
+    constexpr store::Millis kSoon = 10'000;
+    for (const store::Reminder &reminder : step.reminders) {
+        const store::Millis left = reminder.message.due - now.wall / kMillisecond;
+        if (reminder.change != store::Reminder::Change::cancel && left < kSoon) {
+            read_at(coarse(now.mono + std::max<store::Millis>(left, 0) * kMillisecond));
+        }
+    }
+    Busy *busy = find_busy(actor.id.key);
+    if (!busy) {
+        return;
+    }
+    if (step.error && !step.parks) {  // its batch has set the time of the backlog
+        if (const Nanos pause = pause_after(step.handled->attempts); pause < kSoon * kMillisecond) {
+            read_at(coarse(now.mono + pause));
+        }
+        return forget(actor.id.key);
+    }
+    if (step.handled) {
+        const int64_t size = std::min(store::row_size(*step.handled), busy->bytes);
+        busy->bytes -= size;
+        bytes_ -= size;
+        busy->rows -= busy->rows > 0 ? 1 : 0;
+    }
+    apply_reminders(step, busy->waiting);
+    if (busy->stage == Busy::Stage::offered ? !actor.has_stored() : busy->waiting.empty()) {
+        release(actor.id.key);
+    }
+}
+
+// ---- Reading
+
+int64_t Deliveries::weight_in_queue(const std::string &key, const Busy &busy) const {
+    using Wait = DurableActor::Wait;
+    const DurableActor *actor = find_actor(key);
+    const Wait wait = !actor ? Wait::start : busy.stage == Busy::Stage::offered ? actor->wait() : Wait::turn;
+    return wait == Wait::start ? kStartWeight : wait == Wait::turn ? 1 : 0;
+}
+
+void Deliveries::add_load(PathLoad &load) const {
+    load.bytes += bytes_ + kBytesOfBusyKey * (std::ssize(recent_) + std::ssize(held_));
+    for (const auto &[key, busy] : recent_) {
+        load.queued += weight_in_queue(key, busy);
+    }
+}
+
+// While more messages wait than the threads can take, it reads again only when there is room for many.
+bool Deliveries::is_due(const PathLoad &load, Nanos now) {
+    if (next_read() > now || has_changes()) {
+        return false;
+    }
+    reads_.erase(reads_.begin(), reads_.upper_bound(now));
+    const bool waits = last_.has_more && load.queued > kMaxQueued / 2 && now < last_.time + kSecond;
+    if (waits) {
+        read_at(coarse(now));
+    }
+    return !waits;
+}
+
+// The store counts each row at which it looks, so the request adds those that are in memory. It looks at one more even
+// if no message can be delivered, so that the backlogs still grow and reach their limit.
+store::Read::Partition Deliveries::begin_read(const store::Claim &claim, const PathLoad &load, Nanos now) {
+    store::Read::Partition read{claim, {}};
+    read.most_ahead = load.bytes < kMaxAheadOfPath ? kMaxAheadOfKey : 0;
+    read.full_at = partition_.layout->settings.max_backlog;
+    last_.time = now;
+    last_.quota = last_.most = 0;
+    if (system_.guardians().closing()) {
+        return read;
+    }
+    const int64_t room = load.bytes < kMaxBytesOfPath ? kMaxQueued - load.queued : 0;
+    int64_t quota = room > 0 ? room / (last_.has_started_actors ? kStartWeight : 1) / load.readers + 1 : 0;
+    int64_t backlogs = quota;
+    if (partition_.workers) {
+        const QueueWorkers::Room free = partition_.workers->room(std::ssize(recent_) + std::ssize(held_), now);
+        last_.lacks_workers = free.jobs <= quota;
+        quota = std::min(quota, free.jobs);
+        backlogs = std::min(quota, free.repeats);
+    }
+    last_.quota = static_cast<int32_t>(quota);
+    read.most_backlogs = static_cast<int32_t>(backlogs);
+    read.most = last_.quota + (partition_.workers ? 0 : 1);
+    for (const auto &[key, busy] : recent_) {
+        read.busy.push_back(key);
+        read.most += busy.rows;
+    }
+    last_.most = read.most;
+    return read;
+}
+
+void Deliveries::deliver(store::Due due, PathLoad &load, Nanos now) {
+    constexpr int64_t kMaxGathered = 16'384;  // by all partitions of a read
+    full_ = {due.full.begin(), due.full.end()};
+    hold_crowding(due);
+    if (due.strays > 0) {  // where there are mostly strays, many more will follow
+        const int64_t more = 2 * due.strays >= last_.most ? 8 * int64_t{std::max(last_.most, last_.gathered)} : 0;
+        gather_ = last_.most + static_cast<int32_t>(std::min(more, kMaxGathered / load.readers));
+    }
+    last_.gathered = gather_;
+    const size_t before = recent_.size();
+    last_.has_more = !admit(due.messages, load, now) || due.has_more;
+    if (last_.has_more && !last_.lacks_workers && load.bytes < kMaxBytesOfPath && !system_.guardians().closing()) {
+        read_at(recent_.size() > before ? 0 : coarse(now));
+    }
+    review(now);
+}
+
+// Gives the messages to their keys, which become busy. Returns false if it has left some for a later read.
+bool Deliveries::admit(std::vector<store::Message> &messages, PathLoad &load, Nanos now) {
+    const bool is_queue = partition_.workers != nullptr;
+    if (is_queue) {  // so that neither new jobs nor repeated ones can starve the others
+        std::ranges::stable_sort(messages, {}, [](const auto &job) { return std::max(job.backlog_due, job.stored); });
+    }
+    const int32_t quota = load.queued < kMaxQueued ? last_.quota : 0;
+    int32_t left[] = {quota, quota, quota};
+    bool is_complete = true;
+    BusyKeys added;
+    for (store::Message &message : messages) {
+        auto entry = added.find(message.actor.key);
+        if (entry == added.end()) {
+            int32_t &own = left[is_queue || message.backlog_due != 0 ? 0 : message.due == store::kPost ? 1 : 2];
+            if (own == 0 || find_busy(message.actor.key)) {
+                is_complete = false;
+                continue;
+            }
+            --own;
+            entry = added.try_emplace(message.actor.key).first;
+        } else if (entry->second.bytes >= kMaxAheadOfKey || load.bytes >= kMaxAheadOfPath) {
+            continue;
+        }
+        Busy &busy = entry->second;
+        busy.bytes += store::row_size(message);
+        load.bytes += store::row_size(message);
+        busy.rows += message.backlog_due == 0 ? 1 : 0;
+        busy.waiting.push_back(std::move(message));
+    }
+    last_.has_started_actors = last_.has_started_actors && added.empty();
+    while (!added.empty()) {
+        auto &[key, busy] = *recent_.insert(added.extract(added.begin())).position;
+        const bool must_start = !find_actor(key);
+        last_.has_started_actors = last_.has_started_actors || must_start;
+        load.queued += must_start ? kStartWeight : 1;
+        bytes_ += busy.bytes;
+        busy.since = now;
+        begin(key, busy);
+    }
+    return is_complete;
+}
+
+// A message can end its process, and leave no failure behind. To find it, the store must know that its handler has
+// begun, which costs a commit. So that is recorded only for a message that the previous owner may have begun too. That
+// owner can have been some steps ahead of its commits, but no more than an actor may have unconfirmed.
+void Deliveries::begin(const std::string &key, Busy &busy) {
+    const DurableActor *actor = find_actor(key);
+    const bool is_early = !actor || actor->taken() <= int64_t{Output::kMaxSteps};
+    const auto may_have_begun = [&](const store::Message &message) {
+        return message.starts > 0 || (is_early && due_since(message) <= claimed_);
+    };
+    if (std::ranges::any_of(busy.waiting, may_have_begun)) {
+        busy.waiting.resize(1);
+        bytes_ +=
+            store::row_size(busy.waiting.front()) - std::exchange(busy.bytes, store::row_size(busy.waiting.front()));
+        busy.rows = std::min(busy.rows, 1);
+    }
+    const store::Message &first = busy.waiting.front();
+    if (first.is_alone) {
+        blame(first);
+    } else if (first.starts > 0) {
+        busy.stage = Busy::Stage::suspect;
+        suspects_.push_back(key);
+    } else if (may_have_begun(first)) {
+        record_start(busy, false);
+    } else {
+        offer(key, busy);
+    }
+}
+
+// The process has ended while this message was the only suspect that ran. All its starts now count as attempts, with
+// the first one, which was not recorded.
+void Deliveries::blame(const store::Message &message) {
+    using Then = store::Attempt::Then;
+    const std::string key = message.actor.key;
+    const int32_t attempts = std::max(message.attempts, message.starts) + 1;
+    const bool parks = attempts >= partition_.layout->settings.attempts;
+    attempts_.push_back({store::row_of(message), parks ? Then::parks : Then::waits, attempts,
+                         "its process ended while the handler ran", parks ? 0 : message.starts});
+    system_.log().error("the stored message " + store::public_id(message) + " (" + printable(message.type) + ") for " +
+                        message.actor.path + (key.empty() ? "" : " with the key " + excerpt(key)) +
+                        " seems to end its process, and has failed " + std::to_string(attempts) + " times; " +
+                        (parks ? "it is parked until `motet state retry`" : "`motet state discard` can delete it"));
+    if (!parks) {
+        set_backlog(key, pause_after(attempts - 1));
+    }
+    forget(key);
+}
+
+void Deliveries::record_start(Busy &busy, bool is_alone) {
+    const store::Message &message = busy.waiting.front();
+    busy.stage = Busy::Stage::recording;
+    attempts_.push_back({store::row_of(message), store::Attempt::Then::stays, message.attempts, message.error,
+                         message.starts + 1, is_alone});
+}
+
+void Deliveries::offer(const std::string &key, Busy &busy) {
+    DurableActor *actor = find_actor(key);
+    busy.stage = actor ? Busy::Stage::offered : Busy::Stage::starting;
+    if (actor) {
+        actor->offer(std::exchange(busy.waiting, {}));
+    } else if (parent_ && parent_->allows_handlers()) {
+        (void)parent_->tell(types::durable_start, view_of(key), nullptr, {});
+    }
+}
+
+// Holds each busy key whose further messages hide those of other keys, or count towards its limit.
+void Deliveries::hold_crowding(const store::Due &due) {
+    std::map<std::string_view, std::pair<int32_t, int64_t>> seen;  // rows and bytes
+    for (const store::Due::Skipped &row : due.skipped) {
+        auto &[rows, bytes] = seen[row.key];
+        bytes += row.size;
+        Busy *busy = ++rows > 1 ? find_busy(row.key) : nullptr;
+        if (busy && rows > busy->rows && (due.has_more || bytes > partition_.layout->settings.max_backlog / 16)) {
+            hold(row.key, *busy);
+        }
+    }
+}
+
+// A key that only waits for a thread stays longer, because it is what tells that the threads are behind.
+void Deliveries::review(Nanos now) {
+    constexpr Nanos kSlow = 250 * kMillisecond;
+    constexpr Nanos kStartWait = kSecond;
+    constexpr Nanos kTurnWait = 5 * kSecond;
+    for (auto next = recent_.begin(); next != recent_.end();) {
+        const auto each = next++;
+        auto &[key, busy] = *each;
+        const Nanos age = now - busy.since;
+        if (busy.stage == Busy::Stage::starting && age >= kStartWait) {
+            give_back(busy.waiting.front());
+        } else if (busy.stage == Busy::Stage::suspect || (busy.stage == Busy::Stage::offered && age >= kSlow &&
+                                                          (age >= kTurnWait || weight_in_queue(key, busy) == 0))) {
+            hold(key, busy);
+            held_.insert(recent_.extract(each));
+        }
+    }
+}
+
+void Deliveries::hold(const std::string &key, Busy &busy) {
+    if (!std::exchange(busy.is_held, true)) {
+        backlogs_.push_back({{partition_.id.first, key}, partition_.id.second, store::kAtClaim});
+    }
+}
+
+void Deliveries::set_backlog(const std::string &key, Nanos pause) {
+    const Now now = system_.clock().now();
+    backlogs_.push_back({{partition_.id.first, key}, partition_.id.second, (now.wall + pause) / kMillisecond});
+    read_at(pause == 0 ? 0 : coarse(now.mono + pause));
+}
+
+// No actor has handled the messages of a key. They wait for a moment, because the next actor may fail to start too. The
+// first one gets back the fields with which it was read, so that a recorded start does not count against it.
+void Deliveries::give_back(const store::Message &first) {
+    const std::string key = first.actor.key;
+    attempts_.push_back({store::row_of(first), store::Attempt::Then::waits, first.attempts, first.error, first.starts});
+    set_backlog(key, kSecond / 2);
+    forget(key);
+}
+
+void Deliveries::release(const std::string &key) {
+    if (find_busy(key)->is_held) {
+        set_backlog(key, 0);
+    }
+    forget(key);
+}
+
+// REQUIRES: the key is not the one that the maps own.
+void Deliveries::forget(const std::string &key) {
+    bytes_ -= find_busy(key)->bytes;
+    if (recent_.erase(key) == 0) {
+        held_.erase(key);
+    }
+    read_at(0);
+}
+
+// ---- Changes of rows
+
+void Deliveries::add_changes(store::Batch &batch) {
+    batch.attempts.insert(batch.attempts.end(), attempts_.begin(), attempts_.end());
+    batch.backlogs.insert(batch.backlogs.end(), backlogs_.begin(), backlogs_.end());
+    if (gather_ > 0) {
+        batch.gathers.push_back({partition_.id.first, partition_.id.second, gather_});
+    }
+    sent_ = {attempts_.size(), backlogs_.size()};
+}
+
+// A start is recorded only between two batches, so this one had them all.
+void Deliveries::confirm_changes() {
+    const auto [attempts, backlogs] = std::exchange(sent_, {});
+    if (std::exchange(gather_, 0) > 0 || backlogs > 0) {
+        read_at(0);
+    }
+    attempts_.erase(attempts_.begin(), attempts_.begin() + static_cast<ptrdiff_t>(attempts));
+    backlogs_.erase(backlogs_.begin(), backlogs_.begin() + static_cast<ptrdiff_t>(backlogs));
+    for (auto each = recent_.begin(); attempts > 0 && each != recent_.end(); ++each) {
+        if (auto &[key, busy] = *each; busy.stage == Busy::Stage::recording) {
+            busy.since = system_.clock().mono();
+            offer(key, busy);
+        }
+    }
+}
+
+// ---- Suspects
+
+std::optional<Deliveries::Trial> Deliveries::try_suspect(uint64_t random, bool is_alone) {
+    std::swap(suspects_[random % suspects_.size()], suspects_.back());
+    const std::string key = std::move(suspects_.back());
+    suspects_.pop_back();
+    const auto found = held_.find(key);
+    if (found == held_.end() || found->second.stage != Busy::Stage::suspect) {
+        return std::nullopt;
+    }
+    Busy &busy = recent_.insert(held_.extract(found)).position->second;
+    busy.trial_id = busy.waiting.front().id;
+    record_start(busy, is_alone);
+    return Trial{key, attempts_.back()};
+}
+
+bool Deliveries::is_running(const Trial &trial) const {
+    return std::ranges::any_of(std::array{&recent_, &held_}, [&](const BusyKeys *keys) {
+        const auto found = keys->find(trial.key);
+        return found != keys->end() && found->second.trial_id == trial.record.message.id;
+    });
+}
+
+void Deliveries::note_company(Trial &trial) {
+    if (std::exchange(trial.record.is_alone, false)) {
+        attempts_.push_back(trial.record);
+    }
+}
+
+}  // namespace motet::durable

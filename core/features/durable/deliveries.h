@@ -1,0 +1,132 @@
+// Deliveries brings the stored messages of one partition to its actors. docs/internals/store.md has the design.
+//
+// A key is busy from the read of its messages until the steps for these are stored, or one has failed. No further
+// message is delivered to a busy key, so none is handled twice or out of order. A key that stays busy for long is held:
+// its rows move into a backlog, so that reads no longer pass over them, and the key costs nothing until it is free.
+//
+// Knows: when to read and what, and which changes of rows the next commit must make. Must never know: the store.
+#pragma once
+
+#include "core/features/durable/durable_actor.h"
+
+namespace motet::durable {
+
+// What the partitions of one path have in memory. Each path has its own limits, so that none holds up another.
+struct PathLoad {
+    int64_t queued = 0;  // keys whose messages wait for a thread; one whose actor must start counts several times
+    int64_t bytes = 0;
+    int64_t readers = 0;  // partitions that take part in the next read
+};
+
+class Deliveries {
+  public:
+    using Actors = std::unordered_map<std::string, Ptr<Cell>>;
+
+    // It lasts as long as the claim, which was made at this time. parent: see Request::Kind::host.
+    Deliveries(System &system, const Partition &partition, const Actors &actors, const Ptr<Cell> &parent,
+               store::Millis claimed);
+
+    void opened(DurableActor &actor);
+    void closed(const DurableActor &actor);
+
+    // Notes a step that is stored.
+    void confirmed(const DurableActor &actor, const Step &step, Now now);
+
+    // ---- Reading
+
+    // Makes it read at this time, in addition to each second.
+    void read_at(Nanos time) { reads_.insert(time); }
+    Nanos next_read() const { return reads_.empty() ? INT64_MAX : *reads_.begin(); }
+
+    // These are called in this order. is_due() can put the read off, and deliver() takes the result of the request.
+    void add_load(PathLoad &load) const;
+    bool is_due(const PathLoad &load, Nanos now);
+    store::Read::Partition begin_read(const store::Claim &claim, const PathLoad &load, Nanos now);
+    void deliver(store::Due due, PathLoad &load, Nanos now);
+
+    // Returns whether the backlog of this key has reached durable.max-backlog.
+    bool is_full(const std::string &key) const { return full_.contains(key); }
+
+    // ---- Changes of rows. There is no read until they are confirmed
+
+    bool has_changes() const { return !attempts_.empty() || !backlogs_.empty() || gather_ > 0; }
+    void add_changes(store::Batch &batch);
+    void confirm_changes();
+
+    // ---- For Suspects
+
+    bool has_suspect() const { return !suspects_.empty(); }
+
+    // Delivers the message of a suspect, and returns its key and what it has recorded; nothing if it is gone.
+    struct Trial {
+        std::string key;
+        store::Attempt record;
+    };
+    std::optional<Trial> try_suspect(uint64_t random, bool is_alone);
+    bool is_running(const Trial &trial) const;
+    void note_company(Trial &trial);
+
+  private:
+    struct Busy {
+        enum class Stage : uint8_t {
+            suspect,    // waits for try_suspect()
+            recording,  // waits until the store has recorded the start of its message
+            starting,   // waits for its actor
+            offered,
+        };
+        Stage stage = Stage::starting;
+        bool is_held = false;
+        std::list<store::Message> waiting;  // until they are offered
+        Nanos since = 0;                    // of the stage
+        int64_t bytes = 0;
+        int32_t rows = 0;      // those among its messages that were read from no backlog
+        int64_t trial_id = 0;  // of its message, if that was a suspect
+    };
+    using BusyKeys = std::map<std::string, Busy>;
+
+    DurableActor *find_actor(const std::string &key) const;
+    Busy *find_busy(const std::string &key);
+    int64_t weight_in_queue(const std::string &key, const Busy &busy) const;
+    bool admit(std::vector<store::Message> &messages, PathLoad &load, Nanos now);
+    void begin(const std::string &key, Busy &busy);
+    void blame(const store::Message &message);
+    void record_start(Busy &busy, bool is_alone);
+    void offer(const std::string &key, Busy &busy);
+    void hold_crowding(const store::Due &due);
+    void review(Nanos now);
+    void hold(const std::string &key, Busy &busy);
+    void set_backlog(const std::string &key, Nanos pause);
+    void give_back(const store::Message &first);
+    void release(const std::string &key);
+    void forget(const std::string &key);
+
+    System &system_;
+    const Partition &partition_;
+    const Actors &actors_;
+    const Ptr<Cell> &parent_;
+    const store::Millis claimed_;
+
+    BusyKeys recent_;  // which each read names
+    BusyKeys held_;    // which reads leave out because of their backlogs
+    std::vector<std::string> suspects_;
+    std::set<std::string> full_;
+    int64_t bytes_ = 0;
+
+    std::set<Nanos> reads_;
+    struct LastRead {
+        Nanos time = 0;
+        int32_t quota = 0;  // of new keys, for each of the three kinds of messages
+        int32_t most = 0;
+        int32_t gathered = 0;
+        bool lacks_workers = false;
+        bool has_more = false;
+        bool has_started_actors = true;
+    } last_;
+
+    std::vector<store::Attempt> attempts_;
+    std::vector<store::Backlog> backlogs_;
+    int32_t gather_ = 0;
+    std::pair<size_t, size_t> sent_;  // how many of the two lists the last batch has
+};
+
+}  // namespace motet::durable

@@ -1,0 +1,12 @@
+#include "core/features/durable/layout.h"
+
+#include "core/features/durable/queue_workers.h"
+
+namespace motet::durable {
+
+Partition::Partition(std::shared_ptr<const Layout> of, int32_t number)
+    : layout(std::move(of)), id(layout->path, number),
+      workers(layout->settings.is_work_queue() ? std::make_shared<QueueWorkers>(layout->settings.jobs_per_worker)
+                                               : nullptr) {}
+
+}  // namespace motet::durable

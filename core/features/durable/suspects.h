@@ -1,0 +1,27 @@
+// Suspects finds the stored message that ends its process, without blaming the others that were under way.
+//
+// A suspect is a message whose start was recorded, and which has no outcome: its process has ended twice while it was
+// due. A node runs its suspects one at a time, and records that each is alone. So the next end convicts one of them.
+// All other messages go on meanwhile.
+//
+// A suspect that takes long gets company, because it must not hold up the others for ever. None of them is alone then,
+// and each further end doubles the time that they get.
+//
+// Knows: which suspects run. Must never know: what a conviction causes.
+#pragma once
+
+#include "core/features/durable/hosted_partition.h"
+
+namespace motet::durable {
+
+class Suspects {
+  public:
+    // Starts the next suspect, if it is time. REQUIRES: no batch is open.
+    void advance(std::map<PartitionId, HostedPartition> &hosted, System &system, Nanos now);
+
+  private:
+    std::vector<std::pair<PartitionId, Deliveries::Trial>> running_;
+    Nanos company_at_ = 0;
+};
+
+}  // namespace motet::durable
