@@ -67,6 +67,13 @@ def figure(name, contest, stores, *arguments):
     yield f"figure {name} {(max if contest.scenario == 'single' else min)(results)[1]}"
 
 
+def beside_neighbor(scenario, store, build, *_):
+    """Yields the lines of a scenario of python/neighbors.py. Without a store, it is simulated."""
+    with store() if store else contextlib.nullcontext([]) as urls:
+        command = programs.motet_python(build, "python/neighbors.py")
+        yield from programs.execute(*command, scenario, *urls[:1]).splitlines()
+
+
 def beside_commits(scenario):
     return contests.Contest(scenario, "motet", motet_cpp, "commit-each", programs.commits)
 
@@ -87,5 +94,14 @@ FIGURES = {
         ("durable.latency", beside_commits("single"), sqlite, postgres),
         ("durable.sqlite.scattered", beside_commits("scattered"), sqlite),
         ("durable.postgres.scattered", beside_commits("scattered"), postgres),
+    ]
+} | {
+    f"durable.beside.{scenario}": (functools.partial(beside_neighbor, scenario, store), {"motet_python"})
+    for scenario, store in [
+        ("backlog", postgres),
+        ("slow", None),
+        ("failing", None),
+        ("broken", None),
+        ("remembered", postgres),
     ]
 }

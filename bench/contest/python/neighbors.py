@@ -1,0 +1,188 @@
+"""What a bad neighbor costs a healthy durable actor: neighbors.py SCENARIO [URL]. It prints the lines of its figures.
+
+The scenarios without a URL run in a test kit, so their times are simulated and the same on each machine.
+"""
+
+import asyncio
+import pathlib
+import runpy
+import statistics
+import subprocess
+import sys
+import time
+
+import motet
+from motet.testkit import TestKit
+
+QUIET = {"log.level": "off"}
+PATIENCE = 600  # seconds
+
+
+@motet.message("bench.Fill")
+class Fill:
+    key: str
+
+
+@motet.message("bench.Note")
+class Note:
+    key: str
+    data: bytes = b""
+
+
+def entities(system, handler, name, count=1):
+    return system.spawn(motet.partitions(motet.durable(handler), count, key="key", entities=True), name)
+
+
+async def started(settings):
+    system = motet.System(QUIET | settings)
+    system.cluster.join(system.address)
+    return system
+
+
+async def backlog(url):
+    """One key is stuck with 100,000 posts, while another key of its partition gets 20."""
+    handled, released = asyncio.Queue(), asyncio.Event()
+    psql = runpy.run_path(pathlib.Path(__file__).parents[3] / "tests/durable/postgres.py")["find_programs"]() / "psql"
+
+    async def entity(context, message):
+        if isinstance(message, Fill):
+            for _ in range(10_000):
+                context.post(notes, Note("stuck"))
+            context.reply(message)
+        elif message.key == "stuck":
+            await released.wait()
+        else:
+            handled.put_nowait(message)
+
+    async def rows_read():
+        await asyncio.sleep(2.5)  # the server reports its counts each second
+        sql = "SELECT sum(coalesce(idx_tup_fetch, 0) + seq_tup_read) FROM pg_stat_user_tables"
+        return int(await asyncio.to_thread(subprocess.check_output, [psql, "-XAtc", sql, url]))
+
+    async def posts():
+        before, times = await rows_read(), []
+        for _ in range(20):
+            begun = time.monotonic()
+            await notes.post(Note("other"), PATIENCE)
+            await handled.get()
+            times.append(time.monotonic() - begun)
+        return await rows_read() - before, statistics.median(times)
+
+    async with await started({"store.url": url}) as system:
+        notes = entities(system, entity, "notes")
+        _, alone = await posts()
+        for _ in range(10):
+            await notes.ask(Fill("sender"), PATIENCE)
+        rows, beside = await posts()
+        released.set()
+    print(f"figure durable.beside.backlog.rows {rows} rows")
+    print(f"figure durable.beside.backlog {beside * 1e6:.0f} us ratio {beside / alone:.2f} of no-backlog")
+
+
+async def remembered(url):
+    """100,000 remembered entities start after a restart, while other keys are asked."""
+    count, begun = 100_000, set()
+
+    def entity(context, message):
+        if isinstance(message, Fill):
+            context.remind("start", Note(message.key), on_start=True)
+        elif not context.sender:
+            begun.add(message.key)
+        context.reply(message)
+
+    async with await started({"store.url": url}) as system:
+        all_keys = entities(system, entity, "remembered", 100)
+        for first in range(0, count, 1000):
+            await asyncio.gather(*(all_keys.ask(Fill(str(key)), PATIENCE) for key in range(first, first + 1000)))
+    async with await started({"store.url": url}) as system:
+        all_keys = entities(system, entity, "remembered", 100)
+        await system.cluster.wait_up(PATIENCE)
+        start, waits = time.monotonic(), []
+        while len(begun) < count:
+            asked = time.monotonic()
+            await all_keys.ask(Note(f"other-{len(waits)}"), PATIENCE)
+            waits.append(time.monotonic() - asked)
+            await asyncio.sleep(0.05)
+        whole = time.monotonic() - start
+    print(f"figure durable.beside.remembered {max(waits):.2f} s ratio {max(waits) / whole:.2f} of the-whole-start")
+
+
+async def slow(kit):
+    """80 entities each have 20 posts of 60 KB, and need 30 s for one. Another actor has a reminder."""
+    reminded = asyncio.Event()
+
+    async def reader(context, message):
+        if isinstance(message, Fill):
+            for _ in range(20):
+                context.post(context.self, Note(message.key, bytes(60_000)))
+            context.reply(message)
+        else:
+            await asyncio.sleep(30)
+
+    def seat(context, message):
+        if isinstance(message, Fill):
+            context.remind("hold", Note(""), after=10)
+            context.reply(message)
+        else:
+            reminded.set()
+
+    async with await started({}) as system:
+        readers = entities(system, reader, "readers", 10)
+        await asyncio.gather(*(readers.ask(Fill(str(key)), PATIENCE) for key in range(80)))
+        await system.spawn(motet.durable(seat), "seat").ask(Fill(""), PATIENCE)
+        due = kit.now + 10
+        await reminded.wait()
+        print(f"figure durable.beside.slow {max(kit.now - due, 0):.2f} s")
+        kit.crash(1)
+
+
+async def queue_of(system, workers):
+    for worker in workers:
+        await system.service("workers").add(system.spawn(worker))
+    return system.spawn(motet.work_queue("workers"), "jobs")
+
+
+async def failing(kit):
+    """A good job comes behind 1,200 that fail on each of four workers."""
+    done = asyncio.Event()
+
+    def worker(context, job):
+        context.reply(job if job.key == "good" else motet.Failure(motet.Code.IO, "connection refused"))
+        if job.key == "good":
+            done.set()
+
+    async with await started({}) as system:
+        jobs = await queue_of(system, [worker] * 4)
+        await asyncio.gather(*(jobs.post(Note("bad"), PATIENCE) for _ in range(1200)))
+        await jobs.post(Note("good"), PATIENCE)
+        posted = kit.now
+        await done.wait()
+        print(f"figure durable.beside.failing {kit.now - posted:.2f} s")
+
+
+async def broken(kit):
+    """One of four workers fails each job at once. The others need 30 s for one of the 120."""
+    done = set()
+
+    async def healthy(context, job):
+        await asyncio.sleep(30)
+        done.add(job.key)
+        context.reply(job)
+
+    def full_disk(context, job):
+        context.reply(motet.Failure(motet.Code.IO, "no space left on device"))
+
+    async with await started({}) as system:
+        jobs = await queue_of(system, [healthy] * 3 + [full_disk])
+        await asyncio.gather(*(jobs.post(Note(str(key)), PATIENCE) for key in range(120)))
+        await asyncio.sleep(120 * 30 / 3 + 200)
+        print(f"figure durable.beside.broken {120 - len(done)} parked")
+
+
+if __name__ == "__main__":
+    scenario = globals()[sys.argv[1]]
+    if sys.argv[2:]:
+        asyncio.run(scenario(sys.argv[2]))
+    else:
+        kit = TestKit(1)
+        kit.run(scenario(kit), within=7200)
