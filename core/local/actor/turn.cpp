@@ -198,6 +198,12 @@ int64_t collect_batch(Cell &cell, TypeId type, const std::function<Code(Context 
     return accepted;
 }
 
+// An actor without an instance stops without a signal, so its gate has not been asked yet.
+static bool may_terminate(Cell &cell) {
+    return cell.state().lifecycle().state() == ActorLifecycle::State::stopped &&
+           (!cell.input_gate() || cell.input_gate()->passage() != Passage::nothing);
+}
+
 bool run_turn(Cell &cell, int throughput) {
     for (; throughput > 0; --throughput) {
         if (Envelope *message = usual_message(cell)) [[likely]] {
@@ -206,7 +212,7 @@ bool run_turn(Cell &cell, int throughput) {
             }
         } else if (Envelope *next = take_next_message(cell)) {
             handle_message(cell, next);
-        } else if (cell.state().lifecycle().state() == ActorLifecycle::State::stopped) {
+        } else if (may_terminate(cell)) {
             terminate_actor(cell);
             return false;
         } else if (cell.inbox().mailbox().idle()) {
@@ -239,9 +245,8 @@ void apply_outcome(Cell &cell, Envelope *message, Code code, std::string_view te
 }
 
 void end_turn(Cell &cell) {
-    const ActorLifecycle &lifecycle = cell.state().lifecycle();
     Mailbox &mailbox = cell.inbox().mailbox();
-    if (lifecycle.state() == ActorLifecycle::State::stopped) {
+    if (may_terminate(cell)) {
         terminate_actor(cell);
     } else if (has_ready_message(cell) || mailbox.front() || !mailbox.idle()) {
         cell.dispatcher().schedule(&cell);
