@@ -690,13 +690,29 @@ TEST(Durable, SuspectThatHangsDoesNotHoldUpTheOthers) {
                 {{"durable.attempts", "3"}});
     EXPECT_TRUE(notes.stored({"a", "hang"}) == Code::OK && notes.stored({"b", "hang"}) == Code::OK);
     for (int crashes = 0; crashes < 4; ++crashes) {
-        notes.run_for(120 * kSecond);
+        notes.run_for(crashes < 3 ? 70 * kSecond : 250 * kSecond);
         EXPECT_EQ(std::exchange(begun, {}).size(), 2u);
         notes.restart(1);
     }
     for (const store::StoredMessage &row : notes.rows()) {
         EXPECT_EQ(row.message.attempts, 0);
     }
+}
+
+TEST(Durable, LostClaimsCountAgainstNoMessage) {
+    int begun = 0;
+    Notes notes(1, 1, on("slow", [&](Turn &turn) { ++begun, turn.take(20 * kSecond); }),
+                {{"partitions", "1"}, {"durable.attempts", "3"}});
+    EXPECT_EQ(notes.stored({"a", "slow"}), Code::OK);
+    for (int losses = 1; losses <= 5; ++losses) {
+        notes.run_for(3 * kSecond);
+        EXPECT_EQ(begun, losses);
+        notes.store().revoke("/user/notes", 0);
+        for (int i = 0; i < 30 && begun == losses; ++i) {
+            notes.run_for(kSecond);
+        }
+    }
+    EXPECT_EQ(notes.rows().at(0).message.attempts, 0);
 }
 
 TEST(Durable, PostIsConfirmedWhileItsReceiverIsBusy) {
@@ -755,12 +771,13 @@ TEST(Durable, FullBacklogRefusesOnlyItsOwnPosts) {
                 {{"partitions", "1"}, {"durable.max-backlog", "27KiB"}});  // about 100 posts
     std::vector<Ptr<Future>> posts;
     for (int i = 0; i < 1000; ++i) {
-        posts.push_back(notes.post({"a", i == 0 ? "slow" : "x"}, "").value());
+        posts.push_back(notes.post({"a", i == 0 ? "slow" : "x"}, std::to_string(i)).value());
     }
     const auto stored = std::ranges::count_if(posts, [](const auto &post) { return post->wait().ok(); });
     EXPECT_TRUE(stored >= 100 && stored <= 150) << stored;
     EXPECT_EQ(posts.back()->status().code(), Code::QUEUE_FULL);
     EXPECT_NE(posts.back()->status().message().find("durable.max-backlog"), std::string::npos);
+    EXPECT_TRUE(notes.post({"a", "x"}, "7").value()->wait().ok());
     EXPECT_EQ(notes.stored({"b", "x"}), Code::OK);
     notes.run_for(70 * kSecond);
     EXPECT_EQ(notes.stored({"a", "x"}), Code::OK);
@@ -788,6 +805,34 @@ TEST(Durable, SlowKeysDoNotDelayAnotherKey) {
     EXPECT_EQ(notes.stored({"other", "x"}), Code::OK);
     notes.run_for(2 * kSecond);
     EXPECT_EQ(notes.get("other"), "x");
+}
+
+TEST(Durable, SlowKeysWithLargePostsDoNotDelayASmallOne) {
+    int begun = 0;
+    Notes notes(1, 1, [&](Turn &turn) -> std::optional<Code> {
+        return turn.text.size() > 100 ? ++begun, turn.take(30 * kSecond), std::optional(Code::OK) : std::nullopt;
+    });
+    for (int i = 0; i < 20; ++i) {
+        EXPECT_EQ(notes.stored({std::to_string(i), std::string(15'000'000, 'x')}), Code::OK);
+    }
+    EXPECT_EQ(notes.stored({"other", "x"}), Code::OK);
+    notes.run_for(2 * kSecond);
+    EXPECT_EQ(notes.get("other"), "x");
+    EXPECT_LT(begun, 20);
+    notes.run_for(32 * kSecond);
+    EXPECT_EQ(begun, 20);
+}
+
+TEST(Durable, BacklogOfAnActorThatHasEndedIsReported) {
+    for (const char *singleton : {"off", "on"}) {
+        Notes notes(1, 1, on("slow", [](Turn &turn) { turn.take(600 * kSecond); }));
+        const Ptr<Cell> one = spawn(notes.system(), "one", {{"singleton", singleton}, {"durable", "on"}},
+                                    std::bind_front(&Notes::receive, &notes));
+        EXPECT_EQ(notes.stored({"", "slow"}, "/user/one"), Code::OK);
+        one->deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
+        notes.run_for(20 * kSecond);
+        EXPECT_EQ(notes.report().waiting.problems.size(), 1u) << singleton;
+    }
 }
 
 // The workers answer by a rule, which returns how long a job takes; nothing: it fails at once.
@@ -856,6 +901,25 @@ TEST(WorkQueue, BrokenWorkersParkNoGoodJob) {
         EXPECT_EQ(queue.done["good"], 24);
         EXPECT_LT(queue.runs["good"], 24 * 4);
     }
+}
+
+TEST(WorkQueue, BrokenWorkerParksNoGoodJobBesideBadOnes) {
+    RuledQueue queue(
+        [](int worker, auto &job) { return worker == 0 || job == "bad" ? std::nullopt : std::optional(30 * kSecond); },
+        {{"durable.attempts", "3"}});
+    queue.submit("bad", 30);
+    queue.submit("good", 15);
+    queue.notes.run_for(200 * kSecond);
+    EXPECT_EQ(queue.done["good"], 15);
+    EXPECT_EQ(queue.notes.report().parked, 30);
+}
+
+TEST(WorkQueue, JobsBeginAsSoonAsSlowOnesEnd) {
+    RuledQueue queue([](int, auto &) { return std::optional(300 * kMillisecond); },
+                     {{"work-queue.jobs-per-worker", "25"}});
+    queue.submit("job", 500);
+    queue.notes.run_for(1700 * kMillisecond);
+    EXPECT_EQ(queue.done["job"], 500);
 }
 
 TEST(WorkQueue, FullQueueRefusesJobsUntilSomeAreDone) {

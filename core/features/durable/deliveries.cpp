@@ -18,8 +18,10 @@ constexpr int64_t kMaxQueued = 2048;
 constexpr int64_t kStartWeight = 8;
 
 constexpr int64_t kMaxAheadOfKey = int64_t{1} << 20;
-constexpr int64_t kMaxAheadOfPath = int64_t{32} << 20;  // above it, a key gets only its first message
+constexpr int64_t kMaxAheadOfPath = int64_t{32} << 20;   // above it, a key gets only its first message
+constexpr int64_t kMaxLargeOfPath = int64_t{192} << 20;  // above it, only a small one
 constexpr int64_t kMaxBytesOfPath = int64_t{256} << 20;
+constexpr int64_t kMaxSmall = int64_t{16} << 10;
 constexpr int64_t kBytesOfBusyKey = 1024;
 
 constexpr Nanos kReadGrain = 10 * kMillisecond;
@@ -35,8 +37,21 @@ store::Millis due_since(const store::Message &message) {
 }  // namespace
 
 Deliveries::Deliveries(System &system, const Partition &partition, const Actors &actors, const Ptr<Cell> &parent,
-                       store::Millis claimed)
-    : system_(system), partition_(partition), actors_(actors), parent_(parent), claimed_(claimed), reads_{0} {}
+                       store::Millis claimed, std::vector<store::Attempt> first_changes)
+    : system_(system), partition_(partition), actors_(actors), parent_(parent), claimed_(claimed), reads_{0},
+      attempts_(std::move(first_changes)) {}
+
+std::vector<store::Attempt> Deliveries::unrecord_starts() const {
+    std::vector<store::Attempt> changes;
+    for (const BusyKeys *keys : {&recent_, &held_}) {
+        for (const auto &[key, busy] : *keys) {
+            if (busy.unrecorded) {
+                changes.push_back(*busy.unrecorded);
+            }
+        }
+    }
+    return changes;
+}
 
 DurableActor *Deliveries::find_actor(const std::string &key) const {
     const auto found = actors_.find(key);
@@ -115,9 +130,16 @@ void Deliveries::add_load(PathLoad &load) const {
     }
 }
 
+// A read must see the changes that keep a key from being delivered. The release of a key can wait, since the store
+// goes on hiding that key meanwhile.
+bool Deliveries::blocks_reads() const {
+    const auto holds = [](const store::Backlog &change) { return change.due == store::kAtClaim; };
+    return !attempts_.empty() || gather_ > 0 || std::ranges::any_of(backlogs_, holds);
+}
+
 // While more messages wait than the threads can take, it reads again only when there is room for many.
 bool Deliveries::is_due(const PathLoad &load, Nanos now) {
-    if (next_read() > now || has_changes()) {
+    if (next_read() > now || blocks_reads()) {
         return false;
     }
     reads_.erase(reads_.begin(), reads_.upper_bound(now));
@@ -143,7 +165,8 @@ store::Read::Partition Deliveries::begin_read(const store::Claim &claim, const P
     int64_t quota = room > 0 ? room / (last_.has_started_actors ? kStartWeight : 1) / load.readers + 1 : 0;
     int64_t backlogs = quota;
     if (partition_.workers) {
-        const QueueWorkers::Room free = partition_.workers->room(std::ssize(recent_) + std::ssize(held_), now);
+        const int64_t idle = std::max<int64_t>(std::ssize(suspects_) - 1, 0);  // suspects need one worker in turn
+        const QueueWorkers::Room free = partition_.workers->room(std::ssize(recent_) + std::ssize(held_) - idle, now);
         last_.lacks_workers = free.jobs <= quota;
         quota = std::min(quota, free.jobs);
         backlogs = std::min(quota, free.repeats);
@@ -163,6 +186,7 @@ void Deliveries::deliver(store::Due due, PathLoad &load, Nanos now) {
     constexpr int64_t kMaxGathered = 16'384;  // by all partitions of a read
     full_ = {due.full.begin(), due.full.end()};
     hold_crowding(due);
+    release_large(load);
     if (due.strays > 0) {  // where there are mostly strays, many more will follow
         const int64_t more = 2 * due.strays >= last_.most ? 8 * int64_t{std::max(last_.most, last_.gathered)} : 0;
         gather_ = last_.most + static_cast<int32_t>(std::min(more, kMaxGathered / load.readers));
@@ -174,6 +198,16 @@ void Deliveries::deliver(store::Due due, PathLoad &load, Nanos now) {
         read_at(recent_.size() > before ? 0 : coarse(now));
     }
     review(now);
+}
+
+void Deliveries::release_large(PathLoad &load) {
+    for (; !too_large_.empty() && load.bytes < kMaxLargeOfPath; too_large_.pop_front()) {
+        const auto &[key, size] = too_large_.front();
+        if (const Busy *busy = find_busy(key); busy && busy->stage == Busy::Stage::too_large) {
+            load.bytes += size;
+            release(key);
+        }
+    }
 }
 
 // Gives the messages to their keys, which become busy. Returns false if it has left some for a later read.
@@ -196,6 +230,11 @@ bool Deliveries::admit(std::vector<store::Message> &messages, PathLoad &load, Na
             }
             --own;
             entry = added.try_emplace(message.actor.key).first;
+            if (load.bytes >= kMaxLargeOfPath && store::row_size(message) > kMaxSmall) {
+                entry->second.stage = Busy::Stage::too_large;
+                too_large_.emplace_back(message.actor.key, store::row_size(message));
+                continue;
+            }
         } else if (entry->second.bytes >= kMaxAheadOfKey || load.bytes >= kMaxAheadOfPath) {
             continue;
         }
@@ -213,7 +252,9 @@ bool Deliveries::admit(std::vector<store::Message> &messages, PathLoad &load, Na
         load.queued += must_start ? kStartWeight : 1;
         bytes_ += busy.bytes;
         busy.since = now;
-        begin(key, busy);
+        if (busy.stage != Busy::Stage::too_large) {
+            begin(key, busy);
+        }
     }
     return is_complete;
 }
@@ -268,8 +309,11 @@ void Deliveries::blame(const store::Message &message) {
 void Deliveries::record_start(Busy &busy, bool is_alone) {
     const store::Message &message = busy.waiting.front();
     busy.stage = Busy::Stage::recording;
-    attempts_.push_back({store::row_of(message), store::Attempt::Then::stays, message.attempts, message.error,
-                         message.starts + 1, is_alone});
+    busy.unrecorded = std::make_unique<store::Attempt>(store::Attempt{
+        store::row_of(message), store::Attempt::Then::stays, message.attempts, message.error, message.starts});
+    store::Attempt &record = attempts_.emplace_back(*busy.unrecorded);
+    ++record.starts;
+    record.is_alone = is_alone;
 }
 
 void Deliveries::offer(const std::string &key, Busy &busy) {
@@ -306,7 +350,7 @@ void Deliveries::review(Nanos now) {
         const Nanos age = now - busy.since;
         if (busy.stage == Busy::Stage::starting && age >= kStartWait) {
             give_back(busy.waiting.front());
-        } else if (busy.stage == Busy::Stage::suspect || (busy.stage == Busy::Stage::offered && age >= kSlow &&
+        } else if (busy.stage <= Busy::Stage::suspect || (busy.stage == Busy::Stage::offered && age >= kSlow &&
                                                           (age >= kTurnWait || weight_in_queue(key, busy) == 0))) {
             hold(key, busy);
             held_.insert(recent_.extract(each));
@@ -389,7 +433,6 @@ std::optional<Deliveries::Trial> Deliveries::try_suspect(uint64_t random, bool i
         return std::nullopt;
     }
     Busy &busy = recent_.insert(held_.extract(found)).position->second;
-    busy.trial_id = busy.waiting.front().id;
     record_start(busy, is_alone);
     return Trial{key, attempts_.back()};
 }
@@ -397,7 +440,8 @@ std::optional<Deliveries::Trial> Deliveries::try_suspect(uint64_t random, bool i
 bool Deliveries::is_running(const Trial &trial) const {
     return std::ranges::any_of(std::array{&recent_, &held_}, [&](const BusyKeys *keys) {
         const auto found = keys->find(trial.key);
-        return found != keys->end() && found->second.trial_id == trial.record.message.id;
+        return found != keys->end() && found->second.unrecorded &&
+               found->second.unrecorded->message.id == trial.record.message.id;
     });
 }
 

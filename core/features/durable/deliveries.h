@@ -24,7 +24,11 @@ class Deliveries {
 
     // It lasts as long as the claim, which was made at this time. parent: see Request::Kind::host.
     Deliveries(System &system, const Partition &partition, const Actors &actors, const Ptr<Cell> &parent,
-               store::Millis claimed);
+               store::Millis claimed, std::vector<store::Attempt> first_changes);
+
+    // Returns the changes that take back the recorded starts. A lost claim interrupts messages too, but it must not
+    // make suspects of them, so the next claim begins with these.
+    std::vector<store::Attempt> unrecord_starts() const;
 
     void opened(DurableActor &actor);
     void closed(const DurableActor &actor);
@@ -47,7 +51,7 @@ class Deliveries {
     // Returns whether the backlog of this key has reached durable.max-backlog.
     bool is_full(const std::string &key) const { return full_.contains(key); }
 
-    // ---- Changes of rows. There is no read until they are confirmed
+    // ---- Changes of rows
 
     bool has_changes() const { return !attempts_.empty() || !backlogs_.empty() || gather_ > 0; }
     void add_changes(store::Batch &batch);
@@ -69,6 +73,7 @@ class Deliveries {
   private:
     struct Busy {
         enum class Stage : uint8_t {
+            too_large,  // waits without its messages, until its path has room in memory
             suspect,    // waits for try_suspect()
             recording,  // waits until the store has recorded the start of its message
             starting,   // waits for its actor
@@ -79,14 +84,16 @@ class Deliveries {
         std::list<store::Message> waiting;  // until they are offered
         Nanos since = 0;                    // of the stage
         int64_t bytes = 0;
-        int32_t rows = 0;      // those among its messages that were read from no backlog
-        int64_t trial_id = 0;  // of its message, if that was a suspect
+        int32_t rows = 0;                            // those among its messages that were read from no backlog
+        std::unique_ptr<store::Attempt> unrecorded;  // its message as it was read, if its start has been recorded
     };
     using BusyKeys = std::map<std::string, Busy>;
 
     DurableActor *find_actor(const std::string &key) const;
     Busy *find_busy(const std::string &key);
     int64_t weight_in_queue(const std::string &key, const Busy &busy) const;
+    bool blocks_reads() const;
+    void release_large(PathLoad &load);
     bool admit(std::vector<store::Message> &messages, PathLoad &load, Nanos now);
     void begin(const std::string &key, Busy &busy);
     void blame(const store::Message &message);
@@ -109,6 +116,7 @@ class Deliveries {
     BusyKeys recent_;  // which each read names
     BusyKeys held_;    // which reads leave out because of their backlogs
     std::vector<std::string> suspects_;
+    std::deque<std::pair<std::string, int64_t>> too_large_;  // with the size of the first message
     std::set<std::string> full_;
     int64_t bytes_ = 0;
 

@@ -367,10 +367,14 @@ void DurableActor::close() {
 }
 
 // The first reason counts, because later failures are usually its consequences. A decline is the exception: it does not
-// notify the asker, so a real failure replaces it.
+// notify the asker, so a real failure replaces it. A handler that its node has canceled says nothing about its message.
 void DurableActor::abort(Code code, std::string_view text) {
     Status failure = patiently([&] { return Status(code, std::string(text.empty() ? code_text(code) : text)); });
+    const bool is_interrupted = !allows_handlers() || cell_.system().guardians().closing();
     const std::lock_guard lock(mutex_);
+    if (is_interrupted && !open_.empty()) {
+        open_.front().step->is_excused = true;
+    }
     if (failure_.ok() || is_declined(failure_.code())) {
         failure_ = std::move(failure);
     }

@@ -2,6 +2,8 @@
 
 #include <msgpack.hpp>
 
+#include <algorithm>
+
 #include "core/base/patience.h"
 #include "core/base/thread.h"
 #include "core/features/durable/writer.h"
@@ -162,6 +164,11 @@ void Durables::work() {
             changed_.wait_for(lock, std::chrono::nanoseconds(pause));
         }
     }
+    lock.unlock();
+    writer_->finish();
+    lock.lock();
+    has_finished_ = true;
+    changed_.notify_all();
 }
 
 void Durables::set_timer(Nanos time) {
@@ -230,8 +237,9 @@ void Durables::send_wakes(const std::set<PartitionId> &posted) {
     }
 }
 
-// The actors have stopped, so their steps are stored, or the time for that has run out.
-void Durables::close(Nanos) {
+// The actors have stopped, so their steps are stored, or the time for that has run out. The writer's last commit is
+// not worth a long wait.
+void Durables::close(Nanos patience) {
     std::thread thread;
     Ptr<Cell> endpoint;  // these are destroyed after the lock is released
     decltype(on_open_) on_open;
@@ -246,7 +254,11 @@ void Durables::close(Nanos) {
         queued_work.swap(queued_work_);
     }
     if (thread.joinable()) {
-        changed_.notify_one();
+        std::unique_lock lock(mutex_);
+        changed_.notify_all();
+        changed_.wait_for(lock, std::chrono::nanoseconds(std::clamp<Nanos>(patience, 0, kSecond)),
+                          [this]() MOTET_REQUIRES(mutex_) { return has_finished_; });
+        lock.unlock();
         store_->interrupt();
         thread.join();
     }

@@ -66,6 +66,7 @@ class Durables final : public Extension {
     std::condition_variable changed_;
     enum class State { unused, open, closed };
     State state_ MOTET_GUARDED_BY(mutex_) = State::unused;
+    bool has_finished_ MOTET_GUARDED_BY(mutex_) = false;  // the thread
     bool has_work_ MOTET_GUARDED_BY(mutex_) = false;
     std::thread thread_ MOTET_GUARDED_BY(mutex_);
     Timer timer_ MOTET_GUARDED_BY(mutex_);

@@ -45,22 +45,27 @@ void HostedPartition::close(const Cell &cell) {
 
 bool HostedPartition::is_over() const {
     return actors_.empty() && (!parent || parent->stopped()) &&
-           std::ranges::all_of(posting, [](const Ptr<Cell> &cell) { return cell->stopped(); }) && posts_.empty();
+           std::ranges::all_of(posting, [](const Ptr<Cell> &cell) { return cell->stopped(); }) && posts_.empty() &&
+           refused_.empty();
 }
 
 void HostedPartition::claimed(System &system, store::Claim stored) {
-    deliveries.emplace(system, *partition, actors_, parent, wall_time(system));
+    deliveries.emplace(system, *partition, actors_, parent, wall_time(system), std::exchange(unrecorded_, {}));
     claim = std::move(stored);
 }
 
 void HostedPartition::lose(Code code, const std::string &why, bool ends) {
+    if (deliveries) {
+        unrecorded_ = deliveries->unrecord_starts();
+    }
     claim.reset();
     deliveries.reset();
     unloaded.clear();
     if (code == Code::OUTCOME_UNKNOWN) {
-        for (auto &[cell, post] : std::exchange(posts_, {})) {
-            DurableActor::of(cell.get())->posts().refuse(std::move(post), code, why);
-        }
+        refused_.splice(refused_.end(), posts_);
+    }
+    for (Taken &each : std::exchange(refused_, {})) {
+        DurableActor::of(each.actor.get())->posts().refuse(std::move(each.post), Code::OUTCOME_UNKNOWN, why);
     }
     undo_changes();
     for (const auto &[key, cell] : actors_) {
@@ -97,18 +102,7 @@ bool HostedPartition::add_changes(System &system, store::Batch &batch, int64_t b
         const Ptr<Cell> cell = posting.front();
         DurableActor &actor = *DurableActor::of(cell.get());
         for (const int64_t until = bytes - share; OwnedEnvelope post = actor.posts().take();) {
-            patiently([&] {
-                Result<store::Post> accepted = accept(system, actor, *post);
-                bytes -= accepted.ok() ? store::row_size(accepted.value().message) : store::kRowSize;
-                if (!accepted.ok()) {
-                    return actor.posts().refuse(std::move(post), accepted.status().code(), accepted.status().message());
-                }
-                if (posts_.size() == posts_.capacity()) {
-                    posts_.reserve(2 * posts_.size() + 1);
-                }
-                batch.posts.push_back(std::move(accepted.value()));
-                posts_.emplace_back(cell, std::move(post));
-            });
+            bytes -= patiently([&] { return add_post(system, cell, post, batch); });
             if (bytes <= until) {
                 patiently([&] { posting.push_back(cell); });
                 break;
@@ -119,30 +113,62 @@ bool HostedPartition::add_changes(System &system, store::Batch &batch, int64_t b
     return !posts_.empty() || deliveries->has_changes();
 }
 
-Result<store::Post> HostedPartition::accept(System &system, const DurableActor &actor, const Envelope &post) {
+// Returns its size. Takes the post only if it does not throw.
+int64_t HostedPartition::add_post(System &system, const Ptr<Cell> &cell, OwnedEnvelope &post, store::Batch &batch) {
     const Layout &layout = *partition->layout;
-    if (partition->workers ? queue_size >= layout.settings.max_backlog : deliveries->is_full(actor.id.key)) {
-        return Status(Code::QUEUE_FULL,
-                      "the stored messages that wait for " + layout.path +
-                          (actor.id.key.empty() ? "" : " with the key " + excerpt(actor.id.key)) +
-                          " have reached durable.max-backlog, " + std::to_string(layout.settings.max_backlog) +
-                          " bytes; repeat the post when some are handled. `motet state messages` shows them");
+    DurableActor &actor = *DurableActor::of(cell.get());
+    Result<store::Post> opened = open_post(system, layout, actor.id.key, *post);
+    if (!opened.ok()) {
+        actor.posts().refuse(std::move(post), opened.status().code(), opened.status().message());
+        return store::kRowSize;
     }
-    Result<store::Post> opened = open_post(system, layout, actor.id.key, post);
-    queue_size += opened.ok() && partition->workers ? store::row_size(opened.value().message) : 0;
-    return opened;
+    const int64_t size = store::row_size(opened.value().message);
+    const bool is_full =
+        partition->workers ? queue_size >= layout.settings.max_backlog : deliveries->is_full(actor.id.key);
+    std::list<Taken> taken(1);
+    if (!is_full) {
+        batch.posts.push_back(std::move(opened.value()));
+        queue_size += partition->workers ? size : 0;
+    }
+    taken.front() = {cell, std::move(post), is_full ? std::move(opened.value().once) : std::string()};
+    std::list<Taken> &own = is_full ? refused_ : posts_;
+    own.splice(own.end(), taken);
+    return size;
+}
+
+Status HostedPartition::answer_refused(
+    const std::function<Result<std::vector<bool>>(std::span<const std::string>)> &remembers) {
+    std::vector<std::string> values;
+    for (const Taken &each : refused_) {
+        values.push_back(each.once);
+    }
+    Result<std::vector<bool>> known = values.empty() ? std::vector<bool>() : remembers(values);
+    for (size_t i = 0; known.ok() && !refused_.empty(); ++i, refused_.pop_front()) {
+        DurableActor &actor = *DurableActor::of(refused_.front().actor.get());
+        const std::string why = "the stored messages that wait for " + actor.id.path +
+                                (actor.id.key.empty() ? "" : " with the key " + excerpt(actor.id.key)) +
+                                " have reached durable.max-backlog, " +
+                                std::to_string(partition->layout->settings.max_backlog) +
+                                " bytes; repeat the post when some are handled. `motet state messages` shows them";
+        if (known.value()[i]) {
+            actor.posts().confirm(std::move(refused_.front().post));
+        } else {
+            actor.posts().refuse(std::move(refused_.front().post), Code::QUEUE_FULL, why);
+        }
+    }
+    return std::move(known.status());
 }
 
 void HostedPartition::confirm_changes() {
-    for (auto &[cell, post] : std::exchange(posts_, {})) {
-        DurableActor::of(cell.get())->posts().confirm(std::move(post));
+    for (Taken &each : std::exchange(posts_, {})) {
+        DurableActor::of(each.actor.get())->posts().confirm(std::move(each.post));
     }
     deliveries->confirm_changes();
 }
 
 void HostedPartition::undo_changes() {
     for (; !posts_.empty(); posts_.pop_back()) {
-        DurableActor::of(posts_.back().first.get())->posts().put_back(std::move(posts_.back().second));
+        DurableActor::of(posts_.back().actor.get())->posts().put_back(std::move(posts_.back().post));
     }
 }
 

@@ -48,14 +48,26 @@ class HostedPartition {
     void confirm_changes();
     void undo_changes();
 
+    // Answers the posts that have found their receiver full. One that repeats a stored post must still succeed, or its
+    // caller would take that for refused. remembers: as Store::remembers() for its path.
+    Status answer_refused(const std::function<Result<std::vector<bool>>(std::span<const std::string>)> &remembers);
+
     // Notes a step that is stored.
     void confirmed(Cell &actor, const Step &step, Now now);
 
   private:
-    Result<store::Post> accept(System &system, const DurableActor &actor, const Envelope &post);
+    int64_t add_post(System &system, const Ptr<Cell> &cell, OwnedEnvelope &post, store::Batch &batch);
 
     Deliveries::Actors actors_;
-    std::vector<std::pair<Ptr<Cell>, OwnedEnvelope>> posts_;  // of the open batch
+    std::vector<store::Attempt> unrecorded_;  // from the loss of a claim until the next one
+
+    struct Taken {
+        Ptr<Cell> actor;
+        OwnedEnvelope post;
+        std::string once;  // of one that is refused
+    };
+    std::list<Taken> posts_;  // of the open batch
+    std::list<Taken> refused_;
 };
 
 }  // namespace motet::durable

@@ -30,8 +30,9 @@ bool IncomingPosts::add(Envelope *post) {
 
 bool IncomingPosts::finish(bool can_be_stored) {
     const std::lock_guard lock(mutex_);
-    state_ = std::max(state_, State::finishing);
-    return taken_ == 0 && (waiting_.empty() || !can_be_stored);
+    const bool may_end = taken_ == 0 && (waiting_.empty() || !can_be_stored);
+    state_ = std::max(state_, may_end ? State::finished : State::finishing);
+    return state_ >= State::finished;
 }
 
 void IncomingPosts::close() {
@@ -56,7 +57,7 @@ bool IncomingPosts::is_empty() const {
 
 OwnedEnvelope IncomingPosts::take() {
     const std::lock_guard lock(mutex_);
-    OwnedEnvelope post(waiting_.pop_front());
+    OwnedEnvelope post(state_ < State::finished ? waiting_.pop_front() : nullptr);
     is_announced_ = post != nullptr;
     taken_ += post ? 1 : 0;
     return post;

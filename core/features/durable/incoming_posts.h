@@ -48,7 +48,7 @@ class IncomingPosts {
     EnvelopeList waiting_ MOTET_GUARDED_BY(mutex_);
     int32_t taken_ MOTET_GUARDED_BY(mutex_) = 0;
     bool is_announced_ MOTET_GUARDED_BY(mutex_) = false;
-    enum class State : uint8_t { open, finishing, closed };
+    enum class State : uint8_t { open, finishing, finished, closed };
     State state_ MOTET_GUARDED_BY(mutex_) = State::open;
 };
 

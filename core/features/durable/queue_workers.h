@@ -1,9 +1,9 @@
 // QueueWorkers chooses the worker for each job of a work queue, and tells the writer how many jobs to read.
 //
 // A broken worker fails at once, so it is always the free one, and would use up the attempts of good jobs. But a worker
-// that has failed may just as well have had a bad job. So a worker is doubted while its last job has failed and that of
-// another worker has not. Its further failures then count against no job, and it gets a job that has failed before only
-// once in a while. It still takes new jobs, so that a flood of bad jobs cannot hold up a good one.
+// that has failed may just as well have had a bad job. So it is doubted only while another worker does better. Its
+// further failures then count against no job, and it gets a job that has failed before only once in a while. It still
+// takes new jobs, so that a flood of bad jobs cannot hold up a good one.
 //
 // Any thread can use it. Knows: workers, and how their jobs have ended. Must never know: the store.
 #pragma once
@@ -37,9 +37,15 @@ class QueueWorkers {
     struct Worker {
         Ref ref;
         std::atomic<int32_t> jobs{0};
-        uint64_t last_job = 0;  // this and the following need the lock
-        int32_t failures = 0;   // in a row
+
+        // The following need the lock. An event is the number of an assignment or of an outcome.
+        int32_t failures = 0;  // in a row
         Nanos paused_until = 0;
+        uint64_t last_job = 0;
+        uint64_t busy_since = 0;  // without an outcome
+        uint64_t last_success = 0;
+        uint64_t first_failure = 0;
+        uint64_t last_failures[2] = {};
     };
     struct Assignment {
         std::shared_ptr<Worker> worker;  // has one more job until this is released; nullptr: there is none
@@ -49,12 +55,20 @@ class QueueWorkers {
     void note_outcome(Worker &worker, bool has_succeeded, Nanos now);
 
   private:
-    bool has_good_worker() const MOTET_REQUIRES(mutex_);
+    // The best that any worker does.
+    struct Best {
+        bool has_not_failed = false;
+        uint64_t last_success = 0;
+        uint64_t busy_since = UINT64_MAX;
+
+        bool casts_doubt_on(const Worker &worker) const;
+    };
+    Best best() const MOTET_REQUIRES(mutex_);
 
     const int32_t jobs_per_worker_;
     mutable std::mutex mutex_;
     std::map<std::string, std::shared_ptr<Worker>> all_ MOTET_GUARDED_BY(mutex_);
-    uint64_t last_job_ MOTET_GUARDED_BY(mutex_) = 0;
+    uint64_t last_event_ MOTET_GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace motet::durable

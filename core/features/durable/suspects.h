@@ -4,8 +4,8 @@
 // due. A node runs its suspects one at a time, and records that each is alone. So the next end convicts one of them.
 // All other messages go on meanwhile.
 //
-// A suspect that takes long gets company, because it must not hold up the others for ever. None of them is alone then,
-// and each further end doubles the time that they get.
+// The suspects must not wait for ever, because the ends may have had another cause. So after a minute, all that are
+// left run at once. None of them is alone then, and each further end gives them four times as long.
 //
 // Knows: which suspects run. Must never know: what a conviction causes.
 #pragma once
@@ -21,7 +21,7 @@ class Suspects {
 
   private:
     std::vector<std::pair<PartitionId, Deliveries::Trial>> running_;
-    Nanos company_at_ = 0;
+    std::optional<Nanos> all_at_;  // while there are suspects
 };
 
 }  // namespace motet::durable

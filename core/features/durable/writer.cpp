@@ -37,6 +37,15 @@ Nanos Writer::run() {
     return next_time();
 }
 
+void Writer::finish() {
+    if (is_open_ && !batch_) {
+        (void)if_memory_allows([&] {
+            take_requests();
+            (void)commit();
+        });
+    }
+}
+
 void Writer::with_store(const std::function<Status(store::Store *)> &work) {
     report_.busy_since = system_.clock().mono();
     queue_.set_report(report_);
@@ -131,8 +140,8 @@ Nanos Writer::next_time() const {
 Status Writer::make_requests() {
     report_.busy_since = now_;
     queue_.set_report(report_);
-    for (const auto request : {&Writer::open, &Writer::commit, &Writer::watch_paths, &Writer::claim, &Writer::load,
-                               &Writer::read, &Writer::survey}) {
+    for (const auto request : {&Writer::open, &Writer::commit, &Writer::answer_refused, &Writer::watch_paths,
+                               &Writer::claim, &Writer::load, &Writer::read, &Writer::survey}) {
         if (Status status = (this->*request)(); !status.ok()) {
             return status;
         }
@@ -181,6 +190,16 @@ Status Writer::open() {
     report_.id = std::move(id.value());
     queue_.set_report(report_);  // before any actor runs
     is_open_ = true;
+    return {};
+}
+
+Status Writer::answer_refused() {
+    for (auto &entry : hosted_) {
+        const auto remembers = [&](auto values) { return store_.remembers(entry.first.first, values); };
+        if (Status status = entry.second.answer_refused(remembers); !status.ok()) {
+            return status;
+        }
+    }
     return {};
 }
 
@@ -345,9 +364,13 @@ Status Writer::survey() {
         return {};
     }
     std::vector<store::Claim> claims;
-    for (const auto &[id, hosted] : hosted_) {
-        if (hosted.claim && !hosted.is_over()) {
-            claims.push_back(*hosted.claim);
+    std::vector<std::shared_ptr<const Layout>> layouts;
+    for (const std::shared_ptr<const Layout> &layout : queue_.layouts()) {
+        for (int32_t number = 0; layout->can_run && number < layout->count; ++number) {
+            if (layout->is_plain() || layout->owner_of(number) == system_.address()) {  // also if its actor has ended
+                claims.push_back({layout->path, number});
+                layouts.push_back(layout);
+            }
         }
     }
     const store::Millis now = wall_time(system_);
@@ -357,14 +380,15 @@ Status Writer::survey() {
     }
     WaitingMessages waiting;
     for (size_t i = 0; i < std::min(claims.size(), survey.value().partitions.size()); ++i) {
-        HostedPartition &hosted = hosted_.at({claims[i].path, claims[i].partition});
-        hosted.queue_size = survey.value().partitions[i].size;
-        waiting.add(*hosted.partition->layout, survey.value().partitions[i], now);
+        waiting.add(*layouts[i], survey.value().partitions[i], now);
+        if (const auto hosted = hosted_.find({claims[i].path, claims[i].partition}); hosted != hosted_.end()) {
+            hosted->second.queue_size = survey.value().partitions[i].size;
+        }
     }
     waiting.write_to(report_);
     report_.parked = survey.value().parked;
     survey_at_ = now_ + 5 * kSecond;
-    no_survey_until_ = now_ + survey.value().cost * kPauseForEachRow;
+    no_survey_until_ = now_ + (survey.value().cost + std::ssize(claims)) * kPauseForEachRow;
     return {};
 }
 

@@ -17,6 +17,10 @@ class Writer {
     // gets work before.
     Nanos run();
 
+    // Stores what the actors have left behind at their stop, unless the store fails. That keeps an orderly close from
+    // counting against the stored messages that it has interrupted.
+    void finish();
+
     // Runs work with the store, or with nullptr if that is not open. It returns the error of the store, if any.
     void with_store(const std::function<Status(store::Store *)> &work);
 
@@ -36,6 +40,7 @@ class Writer {
     Status make_requests();
     void note_result(const Status &status);
     Status open();
+    Status answer_refused();
     Status watch_paths();
     Status claim();
     Status load();

@@ -56,6 +56,15 @@ std::shared_ptr<const Layout> WriterQueue::find_layout(std::string_view path) co
     return found == layouts_.end() ? nullptr : found->second;
 }
 
+std::vector<std::shared_ptr<const Layout>> WriterQueue::layouts() const {
+    std::vector<std::shared_ptr<const Layout>> all;
+    const std::lock_guard lock(mutex_);
+    for (const auto &[path, layout] : layouts_) {
+        all.push_back(layout);
+    }
+    return all;
+}
+
 StoreReport WriterQueue::report() const {
     const std::lock_guard lock(mutex_);
     StoreReport report = report_;

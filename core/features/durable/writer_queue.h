@@ -47,6 +47,7 @@ class WriterQueue {
 
     void add_layout(std::shared_ptr<const Layout> layout);
     std::shared_ptr<const Layout> find_layout(std::string_view path) const;  // nullptr: there is none
+    std::vector<std::shared_ptr<const Layout>> layouts() const;
 
     void add_unconfirmed(int64_t bytes) { unconfirmed_.fetch_add(bytes, std::memory_order_relaxed); }
     bool is_full() const { return unconfirmed_.load(std::memory_order_relaxed) >= kMaxUnconfirmed; }

@@ -185,6 +185,10 @@ class MemoryStore final : public Store {
         return request([&](Store &sql) { return sql.list_messages(query); });
     }
 
+    Result<std::vector<bool>> remembers(const std::string &path, std::span<const std::string> values) override {
+        return request([&](Store &sql) { return sql.remembers(path, values); });
+    }
+
     Result<int64_t> retry(const Selection &selection) override {
         return request([&](Store &sql) { return sql.retry(selection); });
     }

@@ -156,6 +156,7 @@ CREATE FUNCTION motet.end_backlogs(its_path text) RETURNS void LANGUAGE plpgsql 
 BEGIN
     DELETE FROM motet.backlogs WHERE path = its_path AND due > 0;
     IF FOUND THEN
+        DELETE FROM motet.floors WHERE path = its_path;
         UPDATE motet.messages SET backlog = 0 WHERE path = its_path AND backlog <> 0;
     END IF;
 END $$;

@@ -254,6 +254,19 @@ class PostgresStore final : public Store {
         return result_of(std::move(status), page);
     }
 
+    Result<std::vector<bool>> remembers(const std::string &path, std::span<const std::string> values) override {
+        PgArray wanted(PgType::bytea);
+        for (const std::string &value : values) {
+            wanted.add(value);
+        }
+        std::vector<bool> known;
+        Status status =
+            connection_.run("SELECT (SELECT true FROM motet.once WHERE (path, value) = ($1, motet.short(v))) "
+                            "FROM unnest($2::bytea[]) v",
+                            {path, wanted}, [&](const PgRow &row) { known.push_back(row.number(0) != 0); });
+        return result_of(std::move(status), known, values.size());
+    }
+
     Result<int64_t> retry(const Selection &selection) override {
         return change("CALL motet.retry_or_discard(true, $1, $2, $3, $4, $5, NULL)",
                       {true, selection.id, selection.path, selection.key});

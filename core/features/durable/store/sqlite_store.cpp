@@ -162,6 +162,15 @@ class SqliteStore final : public Store {
         return finish(messages_.list(query));
     }
 
+    Result<std::vector<bool>> remembers(const std::string &path, std::span<const std::string> values) override {
+        file_.run("BEGIN");
+        std::vector<bool> known;
+        for (const std::string &value : values) {
+            known.push_back(file_.number("SELECT 1 FROM once WHERE path = ? AND value = ?", path, Blob{value}) != 0);
+        }
+        return finish(std::move(known));
+    }
+
     Result<int64_t> retry(const Selection &selection) override {
         file_.begin_write();
         return finish(messages_.retry(selection));

@@ -302,6 +302,9 @@ class Store {
     // version.
     virtual Result<bool> commit(const Batch &batch) = 0;
 
+    // Returns for each value of Post::once whether this path has had it.
+    virtual Result<std::vector<bool>> remembers(const std::string &path, std::span<const std::string> values) = 0;
+
     // Returns states by path and key.
     virtual Result<std::vector<StoredState>> list_states(const StateQuery &query) = 0;
 

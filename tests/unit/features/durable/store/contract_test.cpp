@@ -245,6 +245,8 @@ TEST_P(StoreContract, PostCountsOnceForItsPathUntilItExpires) {
     reopen();
     commit({.posts = {post("a", "6", "x")}, .now = 1000});
     EXPECT_EQ(message_pages({}), "1245|");
+    EXPECT_EQ(must(store->remembers("/user/b", std::vector<std::string>{"y", "x", ""})),
+              (std::vector{false, true, false}));
 }
 
 TEST_P(StoreContract, ExpiredValuesArePurgedInPieces) {
