@@ -12,6 +12,8 @@ namespace motet::durable {
 
 namespace {
 
+using Wait = DurableActor::Wait;
+
 // Stored messages enter the queues of the dispatchers, where ordinary messages then wait behind them. So only this many
 // keys of a path are delivered ahead of the threads.
 constexpr int64_t kMaxQueued = 2048;
@@ -116,17 +118,16 @@ void Deliveries::confirmed(const DurableActor &actor, const Step &step, Now now)
 
 // ---- Reading
 
-int64_t Deliveries::weight_in_queue(const std::string &key, const Busy &busy) const {
-    using Wait = DurableActor::Wait;
+Wait Deliveries::wait_of(const std::string &key, const Busy &busy) const {
     const DurableActor *actor = find_actor(key);
-    const Wait wait = !actor ? Wait::start : busy.stage == Busy::Stage::offered ? actor->wait() : Wait::turn;
-    return wait == Wait::start ? kStartWeight : wait == Wait::turn ? 1 : 0;
+    return !actor ? Wait::start : busy.stage == Busy::Stage::offered ? actor->wait() : Wait::turn;
 }
 
 void Deliveries::add_load(PathLoad &load) const {
     load.bytes += bytes_ + kBytesOfBusyKey * (std::ssize(recent_) + std::ssize(held_));
     for (const auto &[key, busy] : recent_) {
-        load.queued += weight_in_queue(key, busy);
+        const Wait wait = wait_of(key, busy);
+        load.queued += wait == Wait::start ? kStartWeight : wait == Wait::turn ? 1 : 0;
     }
 }
 
@@ -150,14 +151,14 @@ bool Deliveries::is_due(const PathLoad &load, Nanos now) {
     return !waits;
 }
 
-// The store counts each row at which it looks, so the request adds those that are in memory. It looks at one more even
-// if no message can be delivered, so that the backlogs still grow and reach their limit.
+// It looks at one row even if no message can be delivered, so that the backlogs still grow and reach their limit.
 store::Read::Partition Deliveries::begin_read(const store::Claim &claim, const PathLoad &load, Nanos now) {
     store::Read::Partition read{claim, {}};
     read.most_ahead = load.bytes < kMaxAheadOfPath ? kMaxAheadOfKey : 0;
     read.full_at = partition_.layout->settings.max_backlog;
     last_.time = now;
-    last_.quota = last_.most = 0;
+    last_.quota = last_.most = last_.rows_in_memory = 0;
+    read.seen = seen_;
     if (system_.guardians().closing()) {
         return read;
     }
@@ -176,7 +177,7 @@ store::Read::Partition Deliveries::begin_read(const store::Claim &claim, const P
     read.most = last_.quota + (partition_.workers ? 0 : 1);
     for (const auto &[key, busy] : recent_) {
         read.busy.push_back(key);
-        read.most += busy.rows;
+        last_.rows_in_memory += busy.rows;
     }
     last_.most = read.most;
     return read;
@@ -189,13 +190,13 @@ void Deliveries::deliver(store::Due due, PathLoad &load, Nanos now) {
     release_large(load);
     if (due.strays > 0) {  // where there are mostly strays, many more will follow
         const int64_t more = 2 * due.strays >= last_.most ? 8 * int64_t{std::max(last_.most, last_.gathered)} : 0;
-        gather_ = last_.most + static_cast<int32_t>(std::min(more, kMaxGathered / load.readers));
+        gather_ = last_.rows_in_memory + last_.most + static_cast<int32_t>(std::min(more, kMaxGathered / load.readers));
     }
     last_.gathered = gather_;
     const size_t before = recent_.size();
     last_.has_more = !admit(due.messages, load, now) || due.has_more;
     if (last_.has_more && !last_.lacks_workers && load.bytes < kMaxBytesOfPath && !system_.guardians().closing()) {
-        read_at(recent_.size() > before ? 0 : coarse(now));
+        read_at(recent_.size() > before || !due.skipped.empty() ? 0 : coarse(now));
     }
     review(now);
 }
@@ -326,20 +327,22 @@ void Deliveries::offer(const std::string &key, Busy &busy) {
     }
 }
 
-// Holds each busy key whose further messages hide those of other keys, or count towards its limit.
+// Holds each busy key that has many more posts, because each read passes over them, and they count towards its limit.
 void Deliveries::hold_crowding(const store::Due &due) {
-    std::map<std::string_view, std::pair<int32_t, int64_t>> seen;  // rows and bytes
-    for (const store::Due::Skipped &row : due.skipped) {
-        auto &[rows, bytes] = seen[row.key];
-        bytes += row.size;
-        Busy *busy = ++rows > 1 ? find_busy(row.key) : nullptr;
-        if (busy && rows > busy->rows && (due.has_more || bytes > partition_.layout->settings.max_backlog / 16)) {
-            hold(row.key, *busy);
+    const int64_t most = std::min(64 * store::kRowSize, partition_.layout->settings.max_backlog / 16);
+    for (const store::Due::Skipped &post : due.skipped) {
+        seen_ = std::max(seen_, post.id);
+        if (Busy *busy = find_busy(post.key); busy && (busy->skipped += post.size) > most) {
+            hold(post.key, *busy);
         }
+    }
+    for (const store::Message &message : due.messages) {
+        seen_ = message.due == store::kPost && message.backlog_due == 0 ? std::max(seen_, message.id) : seen_;
     }
 }
 
-// A key that only waits for a thread stays longer, because it is what tells that the threads are behind.
+// A key that waits for a thread stays longer, because it is what tells that the threads are behind. One that waits for
+// a commit is about to be free, and holding it would only add work for a store that is slow already.
 void Deliveries::review(Nanos now) {
     constexpr Nanos kSlow = 250 * kMillisecond;
     constexpr Nanos kStartWait = kSecond;
@@ -348,10 +351,13 @@ void Deliveries::review(Nanos now) {
         const auto each = next++;
         auto &[key, busy] = *each;
         const Nanos age = now - busy.since;
+        const auto is_slow = [&](Wait wait) {
+            return wait == Wait::handler || (wait != Wait::commit && age >= kTurnWait);
+        };
         if (busy.stage == Busy::Stage::starting && age >= kStartWait) {
             give_back(busy.waiting.front());
-        } else if (busy.stage <= Busy::Stage::suspect || (busy.stage == Busy::Stage::offered && age >= kSlow &&
-                                                          (age >= kTurnWait || weight_in_queue(key, busy) == 0))) {
+        } else if (busy.stage <= Busy::Stage::suspect ||
+                   (busy.stage == Busy::Stage::offered && age >= kSlow && is_slow(wait_of(key, busy)))) {
             hold(key, busy);
             held_.insert(recent_.extract(each));
         }

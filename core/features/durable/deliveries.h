@@ -85,13 +85,14 @@ class Deliveries {
         Nanos since = 0;                    // of the stage
         int64_t bytes = 0;
         int32_t rows = 0;                            // those among its messages that were read from no backlog
+        int64_t skipped = 0;                         // the size of its further posts that reads have met
         std::unique_ptr<store::Attempt> unrecorded;  // its message as it was read, if its start has been recorded
     };
     using BusyKeys = std::map<std::string, Busy>;
 
     DurableActor *find_actor(const std::string &key) const;
     Busy *find_busy(const std::string &key);
-    int64_t weight_in_queue(const std::string &key, const Busy &busy) const;
+    DurableActor::Wait wait_of(const std::string &key, const Busy &busy) const;
     bool blocks_reads() const;
     void release_large(PathLoad &load);
     bool admit(std::vector<store::Message> &messages, PathLoad &load, Nanos now);
@@ -119,12 +120,14 @@ class Deliveries {
     std::deque<std::pair<std::string, int64_t>> too_large_;  // with the size of the first message
     std::set<std::string> full_;
     int64_t bytes_ = 0;
+    int64_t seen_ = 0;  // see store::Read
 
     std::set<Nanos> reads_;
     struct LastRead {
         Nanos time = 0;
         int32_t quota = 0;  // of new keys, for each of the three kinds of messages
         int32_t most = 0;
+        int32_t rows_in_memory = 0;
         int32_t gathered = 0;
         bool lacks_workers = false;
         bool has_more = false;

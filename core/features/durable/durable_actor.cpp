@@ -476,7 +476,10 @@ std::optional<store::Message> DurableActor::first_stored() const {
 
 DurableActor::Wait DurableActor::wait() const {
     const std::lock_guard lock(mutex_);
-    return stored_.empty() || !open_.empty() ? Wait::nothing : phase_ == Phase::started ? Wait::turn : Wait::start;
+    if (!open_.empty() || stored_.empty()) {
+        return open_.empty() ? Wait::commit : Wait::handler;
+    }
+    return phase_ == Phase::started ? Wait::turn : Wait::start;
 }
 
 // ---- The messages that a handler sends

@@ -72,8 +72,8 @@ class DurableActor final : public InputGate, public OutputGate {
     // Returns the first offered message that no step has handled.
     std::optional<store::Message> first_stored() const;
 
-    // What its next stored message waits for. `nothing` also stands for a handler that runs.
-    enum class Wait : uint8_t { nothing, turn, start };
+    // What the offered messages wait for.
+    enum class Wait : uint8_t { start, turn, handler, commit };
     Wait wait() const;
 
   private:

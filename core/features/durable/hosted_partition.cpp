@@ -142,7 +142,7 @@ Status HostedPartition::answer_refused(
     for (const Taken &each : refused_) {
         values.push_back(each.once);
     }
-    Result<std::vector<bool>> known = values.empty() ? std::vector<bool>() : remembers(values);
+    Result<std::vector<bool>> known = remembers(values);
     for (size_t i = 0; known.ok() && !refused_.empty(); ++i, refused_.pop_front()) {
         DurableActor &actor = *DurableActor::of(refused_.front().actor.get());
         const std::string why = "the stored messages that wait for " + actor.id.path +

@@ -50,6 +50,7 @@ class HostedPartition {
 
     // Answers the posts that have found their receiver full. One that repeats a stored post must still succeed, or its
     // caller would take that for refused. remembers: as Store::remembers() for its path.
+    bool has_refused() const { return !refused_.empty(); }
     Status answer_refused(const std::function<Result<std::vector<bool>>(std::span<const std::string>)> &remembers);
 
     // Notes a step that is stored.

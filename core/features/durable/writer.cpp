@@ -196,7 +196,8 @@ Status Writer::open() {
 Status Writer::answer_refused() {
     for (auto &entry : hosted_) {
         const auto remembers = [&](auto values) { return store_.remembers(entry.first.first, values); };
-        if (Status status = entry.second.answer_refused(remembers); !status.ok()) {
+        if (Status status = entry.second.has_refused() ? entry.second.answer_refused(remembers) : Status();
+            !status.ok()) {
             return status;
         }
     }
@@ -310,6 +311,9 @@ Status Writer::read() {
             loads.try_emplace(id.first);
         }
     }
+    if (loads.empty()) {
+        return {};
+    }
     std::vector<std::pair<HostedPartition *, PathLoad *>> due;
     for (auto &[id, hosted] : hosted_) {
         if (const auto load = loads.find(id.first); load != loads.end() && hosted.deliveries) {
@@ -414,6 +418,35 @@ Status Writer::commit() {
     return {};
 }
 
+// Returns the partitions that have added something. bytes: for the posts from outside.
+std::set<const HostedPartition *> Writer::add_changes(store::Batch &batch, int64_t bytes) {
+    std::vector<HostedPartition *> changed, with_suspects;
+    for (auto &[id, hosted] : hosted_) {
+        if (hosted.deliveries && hosted.deliveries->has_suspect() && !hosted.is_over()) {
+            with_suspects.push_back(&hosted);
+        }
+        if (hosted.has_changes()) {
+            changed.push_back(&hosted);
+        }
+    }
+    suspects_.advance(hosted_, with_suspects, system_, now_);
+    if (!with_suspects.empty()) {  // that can have changed any partition
+        changed.clear();
+        for (auto &[id, hosted] : hosted_) {
+            if (hosted.has_changes()) {
+                changed.push_back(&hosted);
+            }
+        }
+    }
+    std::set<const HostedPartition *> touched;
+    for (HostedPartition *hosted : changed) {
+        if (hosted->add_changes(system_, batch, bytes / std::ssize(changed) + 1)) {
+            touched.insert(hosted);
+        }
+    }
+    return touched;
+}
+
 // A batch is what has gathered while the last one ran. The changes of the partitions come first, because a step that
 // fails must replace what they say about its key.
 void Writer::build_batch() {
@@ -422,33 +455,29 @@ void Writer::build_batch() {
     std::erase_if(steps_, [](const Request &each) {
         return DurableActor::of(each.cell.get())->is_void(*each.step) || each.cell->stopped();
     });
-    suspects_.advance(hosted_, system_, now_);
     BatchBuilder builder(wall_time(system_));
-    std::set<const Partition *> touched;
-    const int64_t changed = std::ranges::count_if(hosted_, [](const auto &each) { return each.second.has_changes(); });
-    for (auto each = hosted_.begin(); changed > 0 && each != hosted_.end(); ++each) {
-        HostedPartition &hosted = each->second;
-        if (hosted.has_changes() && hosted.add_changes(system_, builder.batch(), int64_t{kMaxBytes} / changed + 1)) {
-            touched.insert(hosted.partition.get());
-        }
-    }
+    std::set<const HostedPartition *> touched = add_changes(builder.batch(), kMaxBytes);
     if (steps_.empty() && touched.empty()) {
         return;
     }
+    std::set<const Partition *> partitions;
     size_t bytes = 0;
     for (batch_size_ = 0; batch_size_ < std::min(steps_.size(), kMaxSteps) && bytes < kMaxBytes; ++batch_size_) {
         const Request &next = steps_[batch_size_];
         const DurableActor &actor = *DurableActor::of(next.cell.get());
         builder.add(actor.id, actor.partition->id.second, *next.step);
-        touched.insert(actor.partition.get());
+        if (partitions.insert(actor.partition.get()).second) {
+            touched.insert(find(*next.cell));
+        }
         bytes += next.step->bytes;
     }
     batch_ = std::move(builder.batch());
-    for (const auto &[id, hosted] : hosted_) {
-        if (touched.contains(hosted.partition.get())) {
-            batch_->claims.push_back(*hosted.claim);  // without one, its steps would be void
-        }
+    touched.erase(nullptr);
+    for (const HostedPartition *hosted : touched) {
+        batch_->claims.push_back(*hosted->claim);  // without one, its steps would be void
     }
+    std::ranges::sort(batch_->claims, {},
+                      [](const store::Claim &claim) { return std::tie(claim.path, claim.partition); });
     is_in_doubt_ = false;
 }
 

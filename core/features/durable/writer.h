@@ -50,6 +50,7 @@ class Writer {
     Status survey();
 
     Status commit();
+    std::set<const HostedPartition *> add_changes(store::Batch &batch, int64_t bytes);
     void build_batch();
     Status settle();
     void confirm();

@@ -45,7 +45,7 @@ CREATE TYPE motet.reminder AS (path text, key bytea, hash bigint, count int, due
 CREATE TYPE motet.post AS (path text, key bytea, hash bigint, count int, due bigint, type bytea, data bytea,
     trace bytea, once bytea, expires bigint, path_number int);
 CREATE TYPE motet.reader AS (path text, part int, owner bigint, version bigint, most int, most_backlogs int,
-    most_ahead bigint, full_at bigint, busy bytea[]);
+    most_ahead bigint, full_at bigint, seen bigint, busy bytea[]);
 
 -- An entry of an index has at most 2,704 bytes.
 CREATE FUNCTION motet.short(key bytea) RETURNS bytea LANGUAGE sql IMMUTABLE AS
@@ -360,8 +360,7 @@ BEGIN
     END LOOP;
 END $$;
 
--- Returns the messages, and rows with an id of PgFinding for all else. Each has the number of its reader as `part`. A
--- message of a backlog has the due time of that as `backlog`.
+-- Each row has the number of its reader as `part`. As `backlog`, it has the due time of its backlog, or a PgFinding.
 CREATE FUNCTION motet.read(readers motet.reader[], last_due bigint, most_bytes bigint) RETURNS SETOF motet.messages
 {read settings} AS $$
 DECLARE
@@ -374,31 +373,32 @@ DECLARE
     bytes bigint := most_bytes;
     ahead bigint;
 BEGIN
-    m.id := {lost claim};
+    m.backlog := {lost claim};
     FOREACH m.part IN ARRAY array_positions(has_backlogs, NULL) LOOP
         RETURN NEXT m;
     END LOOP;
-    FOR m IN SELECT NULL::text, r.ordinality::int, d.due, CASE
+    FOR m IN SELECT NULL::text, r.ordinality::int, d.due, d.id, d.key, d.count, d.name, d.schedule, d.attempts, d.error,
+            d.type, d.data, d.trace, NULL::bigint, d.nonce, d.stored, CASE
                 WHEN has_backlogs[r.ordinality] AND
                     (SELECT true FROM motet.backlogs WHERE (id, path) = (motet.backlog_of(d.hash), r.path)) THEN {stray}
-                WHEN d.key = ANY (r.busy) THEN {skipped} ELSE d.id END,
-            d.key, d.count, d.name, d.schedule, d.attempts, d.error, d.type, d.data, d.trace, NULL::bigint, d.nonce,
-            d.stored, d.backlog, d.size, d.starts, d.is_alone, NULL::bytea
+                WHEN d.key = ANY (r.busy) THEN {skipped} ELSE d.backlog END, d.size, d.starts, d.is_alone, NULL::bytea
         FROM unnest(readers) WITH ORDINALITY r, LATERAL (
             (SELECT * FROM motet.messages WHERE (path, part, backlog) = (r.path, r.part, 0)
-                AND due BETWEEN {overdue} AND last_due ORDER BY due, id LIMIT r.most)
+                AND due BETWEEN {overdue} AND last_due AND key <> ALL (r.busy) ORDER BY due, id LIMIT r.most)
             UNION ALL
             (SELECT * FROM motet.messages WHERE (path, part, backlog, due) = (r.path, r.part, 0, {post})
-                AND id > coalesce((SELECT id FROM motet.floors
-                    WHERE has_backlogs[r.ordinality] AND (path, part) = (r.path, r.part)), 0)
-                ORDER BY id LIMIT r.most)) d WHERE has_backlogs[r.ordinality] IS NOT NULL LOOP
-        IF m.id > 0 THEN
+                AND id > CASE WHEN has_backlogs[r.ordinality] THEN
+                    coalesce((SELECT id FROM motet.floors WHERE (path, part) = (r.path, r.part)), 0) ELSE 0 END
+                AND (id > r.seen OR key <> ALL (r.busy)) ORDER BY id LIMIT r.most)) d
+        WHERE has_backlogs[r.ordinality] IS NOT NULL LOOP
+        IF m.backlog = 0 THEN
+            RETURN NEXT m;
             bytes := bytes - m.size;
+            EXIT WHEN bytes <= 0;
         ELSE
             m.data := NULL;
+            RETURN NEXT m;
         END IF;
-        RETURN NEXT m;
-        EXIT WHEN bytes <= 0;
     END LOOP;
     IF (true = ANY (has_backlogs)) IS NOT TRUE THEN
         RETURN;
@@ -423,7 +423,7 @@ BEGIN
         EXIT WHEN bytes <= 0;
     END LOOP;
     m := NULL;
-    m.id := {full};
+    m.backlog := {full};
     FOR m.part, m.key IN SELECT r.ordinality, d.key FROM unnest(readers) WITH ORDINALITY r, LATERAL (
             SELECT key FROM motet.backlogs WHERE (path, part) = (r.path, r.part) AND size > 0 AND size >= r.full_at
             OFFSET 0) d WHERE has_backlogs[r.ordinality] LOOP

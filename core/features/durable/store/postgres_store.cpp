@@ -63,10 +63,10 @@ class PgReadResult {
             return;
         }
         Due &due = all_[at];
-        const int64_t id = row.number(3), backlog_due = row.number(16), size = row.number(17);
-        if (id == kPgLostClaim) {
+        const int64_t finding = row.number(16), backlog_due = std::max<int64_t>(finding, 0), size = row.number(17);
+        if (finding == kPgLostClaim) {
             due.is_claimed = false;
-        } else if (id == kPgFull) {
+        } else if (finding == kPgFull) {
             due.full.push_back(row.bytes(4));
         } else if (backlog_due != 0) {
             const bool is_first = due.messages.empty() || due.messages.back().actor.key != row.view(4);
@@ -74,11 +74,11 @@ class PgReadResult {
         } else {
             ++(row.number(2) == kPost ? seen_[at].posts : seen_[at].reminders);
         }
-        if (id == kPgStray) {
+        if (finding == kPgStray) {
             ++due.strays;
-        } else if (id == kPgSkipped) {
-            due.skipped.push_back({row.bytes(4), size});
-        } else if (id > 0) {
+        } else if (finding == kPgSkipped) {
+            due.skipped.push_back({row.bytes(4), row.number(3), size});
+        } else if (finding >= 0) {
             due.messages.emplace_back(pg_message(row, read_.partitions[at].claim.path)).backlog_due = backlog_due;
             if ((bytes_[backlog_due != 0] += size) >= read_.most_bytes) {
                 first_cut_ = std::min(first_cut_, at);
@@ -160,13 +160,13 @@ class PostgresStore final : public Store {
 
     Result<std::vector<Due>> read(const Read &read) override {
         PgArray readers;
-        for (const auto &[claim, keys, most, most_backlogs, most_ahead, full_at] : read.partitions) {
+        for (const auto &[claim, keys, most, most_backlogs, most_ahead, full_at, seen] : read.partitions) {
             PgArray busy(PgType::bytea);
             for (const std::string &key : keys) {
                 busy.add(key);
             }
             readers.add_row(PgText{claim.path}, claim.partition, claim.owner, claim.version, most, most_backlogs,
-                            most_ahead, full_at, busy);
+                            most_ahead, full_at, seen, busy);
         }
         PgReadResult result(read);
         Status status = connection_.run("SELECT * FROM motet.read($1, $2, $3)",

@@ -113,11 +113,17 @@ Due SqliteMessages::read(const Read::Partition &partition, Millis now, Budget &b
     for (const auto &[first, last] : due_ranges(now)) {
         int32_t left = partition.most;
         for (auto rows = rows_of(claim.path, claim.partition, 0, first, last);
-             left > 0 && budget.outside > 0 && rows.next(); --left) {
-            if (std::string key = rows.bytes(kKeyColumn); has_any && has_backlog(claim.path, backlog_of(key))) {
+             left > 0 && budget.outside > 0 && rows.next();) {
+            std::string key = rows.bytes(kKeyColumn);
+            const bool is_busy = busy.contains(key);
+            if (is_busy && (first != kPost || rows.number(kIdColumn) <= partition.seen)) {
+                continue;
+            }
+            --left;
+            if (has_any && has_backlog(claim.path, backlog_of(key))) {
                 ++due.strays;
-            } else if (busy.contains(key)) {
-                due.skipped.push_back({std::move(key), rows.number(kSizeColumn)});
+            } else if (is_busy) {
+                due.skipped.push_back({std::move(key), rows.number(kIdColumn), rows.number(kSizeColumn)});
             } else {
                 due.messages.push_back(sqlite_message(rows));
                 budget.outside -= rows.number(kSizeColumn);

@@ -160,6 +160,7 @@ struct Read {
         int32_t most_backlogs = 0;
         int64_t most_ahead = 0;       // no further message of a backlog is added when their size has reached this
         int64_t full_at = INT64_MAX;  // the size of a full backlog
+        int64_t seen = 0;  // it does not look at the posts of busy keys up to this id, nor at their reminders
     };
     std::vector<Partition> partitions;
     Millis now = 0;
@@ -170,6 +171,7 @@ struct Read {
 struct Due {
     struct Skipped {
         std::string key;
+        int64_t id = 0;
         int64_t size = 0;
     };
     bool is_claimed = false;  // the claim still has this owner and version. Otherwise all else is empty
@@ -177,7 +179,7 @@ struct Due {
     // The first due reminders by due and id, then the first posts by id; first those outside of backlogs, and then
     // those of each backlog that is due. Of a backlog, none follows a message that has failed or has starts.
     std::vector<Message> messages = {};
-    std::vector<Skipped> skipped = {};   // the messages of busy keys without a backlog at which it has looked
+    std::vector<Skipped> skipped = {};   // the posts of busy keys without a backlog at which it has looked
     int32_t strays = 0;                  // those whose keys have a backlog; see Gather
     std::vector<std::string> full = {};  // keys
     bool has_more = false;               // it has reached a limit

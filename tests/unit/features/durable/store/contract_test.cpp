@@ -179,8 +179,9 @@ TEST_P(StoreContract, ReadKeepsItsOrderAndLimits) {
     EXPECT_EQ(data_of(due({.bytes = 3 * kRowSize})), "AB1");
     EXPECT_EQ(data_of(due({.most = 3, .busy = {"a", ""}})), "3");
     const Due crowded = results({.most = 2, .busy = {"a", ""}}).at(0);
-    EXPECT_TRUE(crowded.messages.empty() && crowded.has_more && crowded.skipped.size() == 4);
-    EXPECT_TRUE(crowded.skipped.at(3).key.empty() && crowded.skipped[3].size == kRowSize + 1);
+    EXPECT_TRUE(crowded.messages.empty() && crowded.has_more && crowded.skipped.size() == 2);
+    EXPECT_TRUE(crowded.skipped.at(1).key.empty() && crowded.skipped[1].size == kRowSize + 1);
+    EXPECT_EQ(data_of(due({.most = 1, .busy = {"a", ""}, .seen = crowded.skipped[1].id})), "3");
     EXPECT_TRUE(results({.bytes = 1}).at(0).has_more);
     EXPECT_FALSE(results({.most = 4}).at(0).has_more);
     start(4);

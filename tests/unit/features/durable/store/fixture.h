@@ -134,13 +134,14 @@ class StoreFixture : public testing::Test {
         int32_t backlogs = 100'000;
         int64_t ahead = 1 << 30;
         int64_t full_at = INT64_MAX;
+        int64_t seen = 0;
     };
 
     std::vector<Due> results(const Limits &limits) {
         Read request{{}, limits.now, limits.bytes};
         for (const Claim &claim : claims) {
             request.partitions.push_back(
-                {claim, limits.busy, limits.most, limits.backlogs, limits.ahead, limits.full_at});
+                {claim, limits.busy, limits.most, limits.backlogs, limits.ahead, limits.full_at, limits.seen});
         }
         return must(store->read(request));
     }
