@@ -2,14 +2,16 @@
 
 Three nodes in Python, Go and Java run the accounts (tests/polyglot). An account handles a Pay by saving the debit and
 posting a Credit. Its state has the balance, and an entry for each payment: its number, which is negative for a debit.
-It does not look for duplicates.
+It does not look for duplicates. The handler also writes the id of each Pay to the file `charges`, as if it gave that to
+a payment provider as the idempotency key. A Chore changes no state: it kills its process, or it takes 200 ms while the
+file `slow` exists. The same handler runs under a second path, `imports`, which parks a message after three attempts.
 
 The database has a synchronous standby, whose queries always lag. One node reaches the servers through Pgpool-II, one
 through a PgBouncer for each, and one directly.
 
-This driver is not a member. It posts each payment through any node, and repeats it with its id until it is confirmed.
-The seed chooses the payments, the order of the faults, and their nodes. At the end, the driver compares the rows of the
-database with what it has sent.
+This driver has the key of a client. It posts each payment through any node, and repeats it with its id until it is
+confirmed. The seed chooses the payments, the order of the faults, and their nodes. At the end, the driver compares the
+rows of the database with what it has sent.
 """
 
 import asyncio
@@ -32,7 +34,7 @@ sys.dont_write_bytecode = True
 sys.path[1:1] = str(BUILD / "python"), str(PROGRAMS / "python")
 
 import msgpack  # noqa: E402
-from accounts import Account, Pay, Read  # noqa: E402
+from accounts import Account, Chore, Credit, Pay, Read  # noqa: E402
 from postgres import PgBouncer, Pgpool, Postgres, state_and_parent, url_of  # noqa: E402
 
 import motet  # noqa: E402
@@ -40,6 +42,7 @@ from motet.testkit import ProcessKit  # noqa: E402
 
 ACCOUNTS = 1000
 SENDERS = 20
+BUSY = 0  # the account that gets a backlog
 PATIENCE = 240  # seconds for each wait
 COMMANDS = {
     1: [BUILD / "tests/polyglot/accounts_go"],
@@ -55,7 +58,23 @@ SETTINGS = {
     "cluster.seed-contact-timeout": "2s",
     "cluster.join-retry": "1s",
     "cluster.downing.merge": "on",
+    "remote.trusted-selection-paths": "/user/accounts,/user/imports",
+    "remote.possibly-harmful-types": "payments.Credit",
 }
+
+
+def create_keys(folder):
+    """Returns the settings of the nodes, and those of the driver."""
+    lines, settings = [], []
+    for name, rights in ("node", "*"), ("driver", "client"):
+        motet.create_keys(f"{folder}/{name}.key")
+        lines.append(f"{(folder / f'{name}.key.pub').read_text().strip()} {rights}\n")
+        settings.append(
+            {"remote.curve.key-file": f"{folder}/{name}.key", "remote.curve.authorized-keys-file": f"{folder}/keys"}
+        )
+    (folder / "keys").write_text("".join(lines))
+    (folder / "keys").chmod(0o600)
+    return settings
 
 
 class Database:
@@ -90,13 +109,20 @@ class Database:
     def restart(self, how):
         getattr(self.primary, how)()
         self.primary.start()
+        self.lag_anew()  # a standby does not connect again while its replay is paused
         self.attach_both()
+
+    def lose_standby(self):
+        """From now on, commits are only on the primary."""
+        self.standby.stop()
+        self.wait_for_standby(False)
 
     def fail_over(self):
         self.primary.kill()
         self.standby.start()
         self.standby.promote()
         self.primary, self.standby = self.standby, self.primary
+        self.wait_for_standby(True)
         self.standby.follow(self.primary)
         self.attach_both()
 
@@ -104,14 +130,16 @@ class Database:
 class Nodes:
     """The processes. One that has ended starts again, as under a supervisor."""
 
-    def __init__(self, kit, folder, urls):
+    def __init__(self, kit, folder, urls, keys):
         self.kit, self.folder = kit, folder
-        self.settings = {node: {**SETTINGS, "store.url": url} for node, url in zip(COMMANDS, urls, strict=True)}
-        self.processes = {}
+        self.settings = {node: {**SETTINGS, **keys, "store.url": url} for node, url in zip(COMMANDS, urls, strict=True)}
+        self.versions = dict.fromkeys(COMMANDS, 0)  # durable.version at the next start
+        self.processes, self.starts = {}, 0
 
     async def start(self, node):
         file = self.folder / f"{node}.pid"
         file.write_text("")
+        self.starts += 1
         self.kit.kill(node)
         self.kit.start(
             node,
@@ -121,6 +149,8 @@ class Nodes:
                     f"MOTET_{key.upper().replace('.', '__').replace('-', '_')}={value}"
                     for key, value in self.settings[node].items()
                 ),
+                f"ACCOUNTS_FOLDER={self.folder}",
+                f"ACCOUNTS_VERSION={self.versions[node]}",
                 f"PYTHONPATH={BUILD}/python",
                 "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1",
                 "sh",
@@ -152,6 +182,12 @@ class Nodes:
                     await self.start(node)
             await asyncio.sleep(0.1)
 
+    async def during(self, what, work):
+        """Runs a coroutine, which may need nodes that end meanwhile."""
+        task = asyncio.create_task(work)
+        await self.until(what, task.done)
+        await task
+
     async def all_up(self):
         await self.until("all are up", lambda: all(self.kit.status(a, b) == "up" for a in COMMANDS for b in COMMANDS))
 
@@ -165,29 +201,63 @@ class Nodes:
 class Payments:
     """What the driver has sent and seen."""
 
-    def __init__(self, system, kit, seed):
-        self.gateways = [system.ref(kit.address(node) + "/user/accounts") for node in COMMANDS]
-        self.seed, self.sent, self.seen = seed, [], []
-        self.confirmed = self.repeats = 0
+    def __init__(self, system, kit, folder, seed):
+        self.system, self.addresses = system, [kit.address(node) for node in COMMANDS]
+        self.charges_file = folder / "charges"
+        self.charges_file.touch()
+        self.seed, self.sent, self.confirmed, self.seen = seed, [], [], []
+        self.repeated = set()  # the numbers of payments that the store may have lost, and that were sent again
+        self.errors = collections.Counter()  # of the requests that were repeated
+        self.turns = [asyncio.Lock() for _ in range(SENDERS)]
         self.is_ending = False
 
-    async def through_any_node(self, first, request):
+    async def through_any_node(self, first, request, path="/user/accounts"):
         async with asyncio.timeout(2 * PATIENCE):
             for attempt in itertools.count():
-                with contextlib.suppress(motet.Error):
-                    return await request(
-                        self.gateways[(first + attempt) % len(self.gateways)], min(0.5 + attempt / 4, 10)
-                    )
-                self.repeats += 1
+                gateway = self.system.ref(self.addresses[(first + attempt) % len(self.addresses)] + path)
+                try:
+                    return await request(gateway, min(0.5 + attempt / 4, 10))
+                except motet.Error as error:
+                    self.errors[error.code.name] += 1
                 await asyncio.sleep(0.05)
+
+    async def post(self, first, message, key, path="/user/accounts"):
+        await self.through_any_node(first, lambda gateway, timeout: gateway.post(message, timeout, id=key), path)
 
     async def pay(self, account, to, amount):
         self.sent.append(pay := Pay(account, to, len(self.sent) + 1, amount))
         for copy in range(2 if pay.number % 10 == 0 else 1):  # as if the confirmation was lost
-            await self.through_any_node(
-                pay.number + copy, lambda accounts, timeout: accounts.post(pay, timeout, id=str(pay.number))
-            )
-        self.confirmed += 1
+            await self.post(pay.number + copy, pay, str(pay.number))
+        self.confirmed.append(pay)
+
+    async def post_chores(self, path, count):
+        async def post_some(first):
+            for number in range(first, count, 50):
+                await self.post(number, Chore(BUSY, False), f"chore {number}", path)
+
+        await asyncio.gather(*map(post_some, range(50)))
+
+    async def forge_credits(self):
+        """Credit is a harmful type, so the nodes must drop these. Each that counted would be money from nowhere."""
+        for number in itertools.count():
+            gateway = self.system.ref(self.addresses[number % len(self.addresses)] + "/user/accounts")
+            with contextlib.suppress(motet.Error):
+                await gateway.post(Credit(number % ACCOUNTS, 1, 1_000_000), 0.5)
+                raise AssertionError("a client has posted a harmful type")
+            await asyncio.sleep(0.5)
+            if self.is_ending:
+                return
+
+    @contextlib.asynccontextmanager
+    async def senders_paused(self):
+        async with contextlib.AsyncExitStack() as stack:
+            await asyncio.gather(*map(stack.enter_async_context, self.turns))
+            yield
+
+    def charges(self):
+        """Returns pairs of the id of a post and the number of its payment."""
+        lines = self.charges_file.read_text().split("\n")[:-1]
+        return {(key, int(number)) for key, number in map(str.split, lines)}
 
     async def read(self, account):
         state = await self.through_any_node(account, lambda accounts, timeout: accounts.ask(Read(account), timeout))
@@ -201,9 +271,10 @@ class Payments:
             if self.is_ending and count >= len(own):
                 return
             to = chance.randrange(ACCOUNTS)
-            for _ in range(chance.randint(1, 4)):
-                await self.pay(account, to, chance.randint(1, 1000))
-            await self.read(chance.choice((account, to)))
+            async with self.turns[sender]:
+                for _ in range(chance.randint(1, 4)):
+                    await self.pay(account, to, chance.randint(1, 1000))
+                await self.read(chance.choice((account, to)))
             await asyncio.sleep(0 if self.is_ending else chance.random() / 2)  # limits the load
 
     def violations(self, states):
@@ -219,7 +290,14 @@ class Payments:
         for account, entry in found:
             channels[account, self.sent[entry - 1].account if entry > 0 else "outside"].append(abs(entry))
         total = sum(state.balance for state in states.values())
+        charges = self.charges()
+        uses_of_ids = collections.Counter(key for key, _ in charges)
+        ids_of_payments = collections.Counter(number for _, number in charges)
         broken = {
+            "id of another payment": [key for key, uses in uses_of_ids.items() if uses > 1],
+            "not exactly one id": [
+                pay.number for pay in self.sent if ids_of_payments[pay.number] != 1 and pay.number not in self.repeated
+            ],
             "sum": [total] if total else [],
             "balance": [account for account, state in states.items() if state.balance != balances[account]],
             "lost": list(expected - found),
@@ -239,8 +317,8 @@ class Checker:
         self.database, self.nodes, self.payments = database, nodes, payments
 
     async def progress(self, count, unless=lambda: False):
-        goal = self.payments.confirmed + count
-        await self.nodes.until("payments are confirmed", lambda: self.payments.confirmed >= goal or unless())
+        goal = len(self.payments.confirmed) + count
+        await self.nodes.until("payments are confirmed", lambda: len(self.payments.confirmed) >= goal or unless())
 
     async def takeover(self, node):
         """If the other two lose each other as well, they may need this node to form a cluster again."""
@@ -264,20 +342,72 @@ class Checker:
         await self.takeover(node)
         self.nodes.kit.heal()
 
-    async def rolling_restart(self, *nodes):
+    async def rolling_update(self, *nodes):
+        """It raises durable.version. An old node may refuse a state only if the cluster has lost a new node."""
+        starts, refusals = self.nodes.starts, self.payments.errors["TYPE_MISMATCH"]
         for node in nodes:
+            self.nodes.versions[node] += 1
             old = self.nodes.processes[node]
             self.nodes.signal(node, signal.SIGTERM)
             await self.nodes.until(
                 f"node {node} has left", lambda node=node, old=old: self.nodes.processes[node] != old
             )
             await self.nodes.all_up()
+            await self.progress(100)
+        refusals = self.payments.errors["TYPE_MISMATCH"] - refusals
+        assert refusals == 0 or self.nodes.starts > starts + len(nodes), f"the update has failed {refusals} requests"
 
     async def restart_database(self, how):
         await asyncio.to_thread(self.database.restart, how)
 
     async def failover(self):
         await asyncio.to_thread(self.database.fail_over)
+
+    async def failover_that_loses_commits(self):
+        """The new primary counts its messages from an earlier number. The driver sends what may be lost once more, in
+        another order, so those numbers go to other payments. Replies from the lost time promise nothing."""
+        payments = self.payments
+        safe_payments, safe_replies = len(payments.confirmed), len(payments.seen)
+        await asyncio.to_thread(self.database.lose_standby)
+        await self.progress(150)
+
+        async def fail_over_and_repeat():
+            async with payments.senders_paused():
+                await self.failover()
+                del payments.seen[safe_replies:]
+                for pay in sorted(payments.confirmed[safe_payments:], key=lambda pay: (-pay.account, pay.number)):
+                    payments.repeated.add(pay.number)
+                    await payments.post(pay.number, pay, str(pay.number))
+
+        await self.nodes.during("the lost payments are sent again", fail_over_and_repeat())
+
+    def state_command(self, *arguments):
+        command = [BUILD / "cli/motet", "state", *arguments, "--store", self.database.primary.url]
+        return subprocess.check_output(command, text=True).splitlines()
+
+    async def backlog(self):
+        """It stays through all other faults. The payments of its account wait behind it, and no others."""
+        (self.nodes.folder / "slow").touch()
+        await self.nodes.during("the chores are stored", self.payments.post_chores("/user/accounts", 3000))
+        await self.progress(150)
+        others = {pay.number for pay in self.payments.confirmed if pay.account != BUSY}
+        await self.nodes.until(
+            "others are handled", lambda: others <= {number for _, number in self.payments.charges()}
+        )
+        assert any("payments.Chore" in line for line in self.state_command("messages", "/user/accounts", str(BUSY)))
+
+    async def deadly_post(self):
+        """The chores of another key are under way at each death. Only the deadly one may be parked."""
+        await self.nodes.during("the chores are stored", self.payments.post_chores("/user/imports", 500))
+        deadly = self.payments.post(0, Chore(BUSY + 1, True), "deadly", "/user/imports")
+        await self.nodes.during("the deadly post is stored", deadly)
+        await self.nodes.until("the deadly post is parked", lambda: self.state_command("parked"))
+
+    def discard_deadly_post(self):
+        parked = self.state_command("parked")
+        assert [line.split()[1:3] for line in parked] == [["/user/imports", str(BUSY + 1)]], parked
+        assert "its process ended" in parked[0], parked
+        self.state_command("discard", parked[0].split()[0])
 
     async def stored_states(self):
         await self.nodes.until(
@@ -299,20 +429,23 @@ class Checker:
         faults = [
             *zip((self.kill, self.pause, self.partition), order, strict=True),
             (self.kill, *order),
-            (self.rolling_restart, *order),
+            (self.rolling_update, *order),
             (self.restart_database, "stop"),
             (self.restart_database, "kill"),
             (self.failover,),
+            (self.failover_that_loses_commits,),
+            (self.deadly_post,),
         ]
         chance.shuffle(faults)
         await self.nodes.all_up()
         async with asyncio.TaskGroup() as tasks:
             senders = [tasks.create_task(payments.send(sender)) for sender in range(SENDERS)]
-            for fault, *arguments in faults:
+            tasks.create_task(payments.forge_credits())
+            for fault, *arguments in (self.backlog,), *faults:
                 await asyncio.to_thread(self.database.lag_anew)
                 await self.progress(150)
                 print(
-                    f"{time.monotonic() - begun:5.1f} s, {payments.confirmed} payments:",
+                    f"{time.monotonic() - begun:5.1f} s, {len(payments.confirmed)} payments:",
                     fault.__name__,
                     *arguments,
                     flush=True,
@@ -321,12 +454,16 @@ class Checker:
                 await self.nodes.all_up()
             payments.is_ending = True
             await self.nodes.until("all payments are confirmed", lambda: all(sender.done() for sender in senders))
+        (self.nodes.folder / "slow").unlink()
+        await asyncio.to_thread(self.discard_deadly_post)
         broken = payments.violations(await self.stored_states())
         assert not broken, broken
+        counters = collections.Counter(key.partition("-")[0] for key, _ in payments.charges())
+        assert max(counters.values()) > 1, "no failover has made the store use a number twice, so the ids prove nothing"
         assert {state.writer for _, state in payments.seen} >= {"python", "go", "java"}
         print(
-            f"{time.monotonic() - begun:5.1f} s, {payments.confirmed} payments and {payments.repeats} repeated "
-            "requests: all promises hold"
+            f"{time.monotonic() - begun:5.1f} s, {len(payments.confirmed)} payments: all promises hold.",
+            f"Requests were repeated after {dict(payments.errors)}",
         )
 
     def change_commit(self, pattern, replacement):
@@ -348,9 +485,7 @@ class Checker:
             "WHERE cardinality(saves) > 0 AND cardinality(posts) > 0; ",
         )
         for amount in 5, 7:
-            paid = asyncio.create_task(self.payments.pay(0, 1, amount))
-            await self.nodes.until("the payment is confirmed", paid.done)
-            await paid
+            await self.nodes.during("the payment is confirmed", self.payments.pay(0, 1, amount))
             await self.stored_states()
         late = f"CALL motet.commit({database.sql('SELECT arguments FROM public.commits ORDER BY id LIMIT 1')})"
 
@@ -384,12 +519,14 @@ async def main(seed):
         ProcessKit(len(COMMANDS)) as kit,
     ):
         database = Database(servers)
-        nodes = Nodes(kit, pathlib.Path(folder), random.Random(f"{seed} urls").sample(database.urls, len(COMMANDS)))
+        urls = random.Random(f"{seed} urls").sample(database.urls, len(COMMANDS))
+        node_keys, own_keys = create_keys(pathlib.Path(folder))
+        nodes = Nodes(kit, pathlib.Path(folder), urls, node_keys)
         try:
             async with motet.System(
-                {"cluster.enabled": False, "remote.reconnect-backoff": "1s", "log.level": "error"}
+                {"cluster.enabled": False, "remote.reconnect-backoff": "1s", "log.level": "error", **own_keys}
             ) as system:
-                checker = Checker(database, nodes, Payments(system, kit, seed))
+                checker = Checker(database, nodes, Payments(system, kit, nodes.folder, seed))
                 await checker.run_faults(seed)
                 await checker.ignore_claims()
         except BaseException:

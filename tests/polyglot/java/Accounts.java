@@ -5,11 +5,17 @@ import dev.motet.Durable;
 import dev.motet.MessageType;
 import dev.motet.Partitions;
 import dev.motet.Props;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** The Java node of tests/durable/payments_test.py, which describes it. */
 public class Accounts {
+    private static final Path FOLDER = Path.of(System.getenv("ACCOUNTS_FOLDER"));
+
     @MessageType("payments.Pay")
     record Pay(long account, long to, long number, long amount) {}
 
@@ -18,6 +24,9 @@ public class Accounts {
 
     @MessageType("payments.Read")
     record Read(long account) {}
+
+    @MessageType("payments.Chore")
+    record Chore(long account, boolean kills) {}
 
     @MessageType("payments.Account")
     record Account(long balance, List<Long> entries, String writer) {
@@ -29,25 +38,39 @@ public class Accounts {
         }
     }
 
-    private static void receive(Context context, Object message) {
+    private static void receive(Context context, Object message) throws IOException, InterruptedException {
         Account state = context.state(Account.class).orElse(new Account(0, List.of(), ""));
         if (message instanceof Pay pay) {
+            Files.writeString(
+                    FOLDER.resolve("charges"),
+                    context.messageId() + " " + pay.number() + "\n",
+                    StandardOpenOption.APPEND);
             context.save(state.with(-pay.number(), -pay.amount()));
             context.post(context.system().ref("/user/accounts"), new Credit(pay.to(), pay.number(), pay.amount()));
         } else if (message instanceof Credit credit) {
             context.save(state.with(credit.number(), credit.amount()));
         } else if (message instanceof Read) {
             context.reply(state);
+        } else if (message instanceof Chore chore && chore.kills()) {
+            Runtime.getRuntime().halt(1);
+        } else if (message instanceof Chore && Files.exists(FOLDER.resolve("slow"))) {
+            Thread.sleep(200);
         }
     }
 
+    private static void spawn(ActorSystem system, String name, int count, Durable options) {
+        Props account = Props.durable(Props.of(() -> Accounts::receive), options);
+        system.spawn(
+                Props.partitions(account, Partitions.of(count).key("account").entities()), name);
+    }
+
     public static void main(String[] arguments) {
-        try (Config config =
-                        new Config().loadEnvironment().register(Pay.class, Credit.class, Read.class, Account.class);
+        try (Config config = new Config()
+                        .loadEnvironment()
+                        .register(Pay.class, Credit.class, Read.class, Chore.class, Account.class);
                 ActorSystem system = ActorSystem.start(config)) {
-            Props account = Props.durable(Props.of(() -> Accounts::receive), Durable.of());
-            system.spawn(
-                    Props.partitions(account, Partitions.of(12).key("account").entities()), "accounts");
+            spawn(system, "accounts", 12, Durable.of().version(Integer.parseInt(System.getenv("ACCOUNTS_VERSION"))));
+            spawn(system, "imports", 1, Durable.of().attempts(3));
             system.awaitClosed();
         }
     }

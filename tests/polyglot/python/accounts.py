@@ -1,8 +1,13 @@
 """The Python node of tests/durable/payments_test.py, which describes it."""
 
 import asyncio
+import os
+import pathlib
+import signal
 
 import motet
+
+FOLDER = pathlib.Path(os.environ.get("ACCOUNTS_FOLDER", ""))
 
 
 @motet.message("payments.Pay")
@@ -25,6 +30,12 @@ class Read:
     account: int
 
 
+@motet.message("payments.Chore")
+class Chore:
+    account: int
+    kills: bool
+
+
 @motet.message("payments.Account")
 class Account:
     balance: int
@@ -32,21 +43,29 @@ class Account:
     writer: str
 
 
-def account(context, message):
+async def account(context, message):
     state = context.state_as(Account) or Account(0, [], "")
     match message:
         case Pay(_, to, number, amount):
+            with open(FOLDER / "charges", "a") as charges:
+                charges.write(f"{context.message_id} {number}\n")
             context.save(Account(state.balance - amount, [*state.entries, -number], "python"))
             context.post(context.system.ref("/user/accounts"), Credit(to, number, amount))
         case Credit(_, number, amount):
             context.save(Account(state.balance + amount, [*state.entries, number], "python"))
         case Read():
             context.reply(state)
+        case Chore(kills=True):
+            os.kill(os.getpid(), signal.SIGKILL)
+        case Chore() if (FOLDER / "slow").exists():
+            await asyncio.sleep(0.2)
 
 
 async def main():
     async with motet.System(environment=True) as system:
-        system.spawn(motet.partitions(motet.durable(account), 12, key="account", entities=True), "accounts")
+        accounts = motet.durable(account, version=int(os.environ["ACCOUNTS_VERSION"]))
+        system.spawn(motet.partitions(accounts, 12, key="account", entities=True), "accounts")
+        system.spawn(motet.partitions(motet.durable(account, attempts=3), 1, key="account", entities=True), "imports")
         await system.run_until_terminated()
 
 

@@ -3,9 +3,13 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"log"
+	"os"
 	"os/signal"
+	"strconv"
 	"syscall"
+	"time"
 
 	"motet.dev/motet"
 )
@@ -22,12 +26,28 @@ type (
 	read struct {
 		Account int64 `json:"account"`
 	}
+	chore struct {
+		Account int64 `json:"account"`
+		Kills   bool
+	}
 	account struct {
 		Balance int64
 		Entries []int64
 		Writer  string
 	}
 )
+
+var folder = os.Getenv("ACCOUNTS_FOLDER")
+
+func charge(ctx *motet.Context, number int64) error {
+	charges, err := os.OpenFile(folder+"/charges", os.O_WRONLY|os.O_APPEND, 0)
+	if err != nil {
+		return err
+	}
+	defer charges.Close()
+	_, err = fmt.Fprintln(charges, ctx.MessageID(), number)
+	return err
+}
 
 func receive(ctx *motet.Context, message any) error {
 	state, err := motet.State[account](ctx)
@@ -36,6 +56,9 @@ func receive(ctx *motet.Context, message any) error {
 	}
 	switch m := message.(type) {
 	case pay:
+		if err := charge(ctx, m.Number); err != nil {
+			return err
+		}
 		accounts, err := ctx.System().Ref("/user/accounts")
 		if err != nil {
 			return err
@@ -48,6 +71,14 @@ func receive(ctx *motet.Context, message any) error {
 		return ctx.Save(account{state.Balance + m.Amount, append(state.Entries, m.Number), "go"})
 	case read:
 		return ctx.Reply(state)
+	case chore:
+		if m.Kills {
+			return syscall.Kill(os.Getpid(), syscall.SIGKILL)
+		}
+		if _, err := os.Stat(folder + "/slow"); err == nil {
+			time.Sleep(200 * time.Millisecond)
+		}
+		return nil
 	}
 	return motet.ErrUnhandled
 }
@@ -56,6 +87,7 @@ func main() {
 	motet.Register[pay]("payments.Pay")
 	motet.Register[credit]("payments.Credit")
 	motet.Register[read]("payments.Read")
+	motet.Register[chore]("payments.Chore")
 	motet.Register[account]("payments.Account")
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
@@ -63,9 +95,17 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	props := motet.Durable(motet.Func(receive), motet.DurableOptions{})
-	if _, err := system.Spawn(motet.Partitions(props, 12, motet.PartitionOptions{Key: "account", Entities: true}), "accounts"); err != nil {
+	version, err := strconv.Atoi(os.Getenv("ACCOUNTS_VERSION"))
+	if err != nil {
 		log.Fatal(err)
 	}
+	spawn := func(name string, count int, options motet.DurableOptions) {
+		props := motet.Partitions(motet.Durable(motet.Func(receive), options), count, motet.PartitionOptions{Key: "account", Entities: true})
+		if _, err := system.Spawn(props, name); err != nil {
+			log.Fatal(err)
+		}
+	}
+	spawn("accounts", 12, motet.DurableOptions{Version: version})
+	spawn("imports", 1, motet.DurableOptions{Attempts: 3})
 	<-system.Done()
 }
