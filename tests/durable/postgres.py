@@ -75,6 +75,8 @@ class Postgres:
             "port": self.port,
             "unix_socket_directories": "",
             "jit": "off",
+            "max_standby_streaming_delay": -1,  # a standby that catches up after a pause would cancel queries at once
+            "max_standby_archive_delay": -1,
             **settings,
         }
         self._process = None
