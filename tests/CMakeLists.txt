@@ -84,7 +84,7 @@ add_test(NAME unit/features/durable/store/postgres
 set_tests_properties(unit/features/durable/store/postgres PROPERTIES LABELS postgres)
 foreach(pooler pgbouncer pgpool)
     add_test(NAME unit/features/durable/store/${pooler} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/durable/postgres.py --${pooler}
-        $<TARGET_FILE:test_store> --gtest_filter=StoreContract.*/Postgres)
+        $<TARGET_FILE:test_store> --gtest_filter=Store*/Postgres)
     set_tests_properties(unit/features/durable/store/${pooler} PROPERTIES LABELS postgres)
 endforeach()
 

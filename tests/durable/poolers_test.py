@@ -33,14 +33,26 @@ def account(context, deposit):
         context.stop()  # so that the next message needs a load
 
 
+async def repeated(request, message, **options):
+    """A request can reach the account while that stops."""
+    while True:
+        try:
+            return await request(message, PATIENCE, **options)
+        except motet.Error as error:
+            if error.code != motet.Code.STOPPED:
+                raise
+
+
 class PoolersTest(unittest.IsolatedAsyncioTestCase):
     def setUp(self):
         self.primary = self.enterContext(Postgres())
         self.standby = self.enterContext(Postgres(standby_of=self.primary))
         self.numbers = []
 
-    async def start(self, url):
+    async def asyncSetUp(self):
         asyncio.get_running_loop().set_debug(False)  # it would warn of each wait for a server
+
+    async def start(self, url):
         settings = {"log.level": "off", "store.url": url, "store.timeout": "6s"}
         self.system = await self.enterAsyncContext(motet.System(settings))
         self.system.cluster.join(self.system.address)
@@ -55,8 +67,8 @@ class PoolersTest(unittest.IsolatedAsyncioTestCase):
         async with asyncio.timeout(PATIENCE):
             for _ in range(count):
                 self.numbers.append(number := len(self.numbers) + 1)
-                await self.accounts.post(Deposit("ada", number), PATIENCE)
-                while number not in (found := (await self.accounts.ask(Deposit("ada", 0), PATIENCE)).numbers):
+                await repeated(self.accounts.post, Deposit("ada", number), id=str(number))
+                while number not in (found := (await repeated(self.accounts.ask, Deposit("ada", 0))).numbers):
                     await asyncio.sleep(0.05)
                 self.assertEqual(found, self.numbers)
 
