@@ -1,4 +1,4 @@
-# The flat C interface: one source per header, and the one shared library. plugins/ connects a node to etcd, HTTP and OTLP.
+# The flat C interface: one source per header, and the one shared library. plugins/ connects a node to HTTP and OTLP.
 file(GLOB capi_sources CONFIGURE_DEPENDS src/*.cpp plugins/*/*.cpp)
 file(GLOB_RECURSE capi_headers CONFIGURE_DEPENDS include/motet/*.h)
 set(export_map ${CMAKE_CURRENT_BINARY_DIR}/motet.map)

@@ -43,10 +43,8 @@
 %ignore motet_future_pipe;
 %ignore motet_shutdown_add;
 %ignore motet_shutdown_complete;
-%ignore motet_lease_set;
 %ignore motet_discovery_set;
 %ignore motet_discovery_request_complete;
-%rename("$ignore", regextarget=1, %$isfunction) "^motet_lease_request_";
 %rename("$ignore", regextarget=1, %$isfunction) "^motet_cluster_state";
 %ignore motet_utf8_valid;
 %ignore motet_schemas_compare;
@@ -97,7 +95,6 @@
 %include <motet/shutdown.h>
 %include <motet/cluster.h>
 %include <motet/quorum_lease.h>
-%include <motet/lease.h>
 %include <motet/discovery.h>
 %include <motet/remoting.h>
 %include <motet/keys.h>

@@ -400,10 +400,9 @@ bool append(PyObject *list, PyObject *item) {
     return done;
 }
 
-/* (kind, type, number, payload); also for CANCEL and REVOKE */
-PyObject *request_tuple(const motet_delivery_t &delivery, const uint8_t *arena) {
-    return Py_BuildValue("(iiKN)", delivery.kind, delivery.type, static_cast<unsigned long long>(delivery.correlation),
-                         payload_of(delivery, arena));
+/* (kind, number); also for CANCEL and REVOKE */
+PyObject *request_tuple(const motet_delivery_t &delivery) {
+    return Py_BuildValue("(iK)", delivery.kind, static_cast<unsigned long long>(delivery.correlation));
 }
 
 /* Sorts the records of a batch into checkouts, [(actor, [delivery])], answers, [answer], and requests, [request]. */
@@ -422,10 +421,9 @@ bool read_batch(const motet_batch_t *batch, PyObject *checkouts, PyObject *answe
             if (!append(answers, answer_tuple(delivery, arena))) return false;
             continue;
         }
-        if (delivery.kind == MOTET_DELIVERY_TASK || delivery.kind == MOTET_DELIVERY_LEASE ||
-            delivery.kind == MOTET_DELIVERY_DISCOVERY || delivery.kind == MOTET_DELIVERY_CANCEL ||
-            delivery.kind == MOTET_DELIVERY_REVOKE) {
-            if (!append(requests, request_tuple(delivery, arena))) return false;
+        if (delivery.kind == MOTET_DELIVERY_TASK || delivery.kind == MOTET_DELIVERY_DISCOVERY ||
+            delivery.kind == MOTET_DELIVERY_CANCEL || delivery.kind == MOTET_DELIVERY_REVOKE) {
+            if (!append(requests, request_tuple(delivery))) return false;
             continue;
         }
         if (delivery.kind != MOTET_DELIVERY_MESSAGE && delivery.kind != MOTET_DELIVERY_TURN) continue;

@@ -53,17 +53,6 @@ func (c Cluster) Down(address string) error {
 	return takeError(raw.Cluster_down(c.system.handle, address))
 }
 
-// SetLease sets the lease for cluster.downing.strategy = "lease-majority". It replaces a previous one.
-func (c Cluster) SetLease(lease Lease) error {
-	if lease == nil {
-		return &Error{Code: CodeInvalid, Message: "the lease is nil"}
-	}
-	c.system.requests.Lock()
-	c.system.requests.lease = lease
-	c.system.requests.Unlock()
-	return takeError(raw.Lease_set_polled(c.system.dispatcher))
-}
-
 // SetDiscovery sets the lookup of nodes for cluster.discovery.method = "custom". It replaces a previous one.
 func (c Cluster) SetDiscovery(discovery Discovery) error {
 	if discovery == nil {

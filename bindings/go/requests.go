@@ -3,28 +3,12 @@ package motet
 import (
 	"context"
 	"fmt"
-	"reflect"
 	"strings"
 	"sync"
 	"sync/atomic"
 
 	"motet.dev/motet/internal/raw"
 )
-
-// Lease is a lock in an external store that at most one node holds. It decides which side of a network partition
-// continues. Set it with Cluster.SetLease.
-//
-// name is the name of the lease (cluster.downing.lease-name). owner is the address and uid of a node. Each call has
-// its own goroutine, and a context that ends with the system. It returns false if another node holds the lease, and
-// an error if the answer is unknown. Both are logged.
-type Lease interface {
-	// Acquire gets the lease for the owner. It returns true also if the owner holds it already.
-	Acquire(ctx context.Context, name, owner string) (bool, error)
-	// Check returns whether the owner holds the lease.
-	Check(ctx context.Context, name, owner string) (bool, error)
-	// Release returns the lease to the store.
-	Release(ctx context.Context, name, owner string) (bool, error)
-}
 
 // Discovery finds the first nodes of a cluster when there are no fixed seed nodes. Set it with
 // Cluster.SetDiscovery.
@@ -37,12 +21,11 @@ type Discovery interface {
 // requestKey marks the context of a request, which cannot wait for the end of its own system.
 type requestKey struct{}
 
-// requests answers the requests of the engine to the program: shutdown tasks, leases, and addresses.
+// requests answers the requests of the engine to the program: shutdown tasks and addresses.
 type requests struct {
 	sync.Mutex
 	// tasks are the shutdown tasks that have not begun.
 	tasks     map[uint64]func(ctx context.Context) error
-	lease     Lease
 	discovery Discovery
 	// ctx is the context of all requests. It is canceled when the system has closed.
 	ctx    context.Context
@@ -65,16 +48,11 @@ func (r *requests) takeTask(number uint64) func(ctx context.Context) error {
 }
 
 // begin answers a request.
-func (r *requests) begin(s *System, d *delivery, arena []byte) {
+func (r *requests) begin(s *System, d *delivery) {
 	answer, category := r.lookUp, "cluster"
-	switch d.kind {
-	case int32(raw.DELIVERY_TASK):
+	if d.kind == int32(raw.DELIVERY_TASK) {
 		task := r.takeTask(d.correlation)
 		answer, category = func() (string, error) { return "", task(r.ctx) }, "system"
-	case int32(raw.DELIVERY_LEASE):
-		asked := append([]byte(nil), d.payload(arena)...)
-		operation := int(d.number)
-		answer = func() (string, error) { return "", r.askLease(operation, asked) }
 	}
 	number := d.correlation
 	s.world.Go(func() {
@@ -95,31 +73,6 @@ func (s *System) answerOf(category string, answer func() (string, error)) (code 
 		return failureOf(err)
 	}
 	return CodeOk, text
-}
-
-func (r *requests) askLease(operation int, asked []byte) error {
-	var lease struct {
-		Name  string `msgpack:"name"`
-		Owner string `msgpack:"owner"`
-	}
-	if err := (*System)(nil).decodePayload(asked, reflect.ValueOf(&lease)); err != nil {
-		return err
-	}
-	r.Lock()
-	keeper := r.lease
-	r.Unlock()
-	call := keeper.Acquire
-	switch operation {
-	case raw.LEASE_CHECK:
-		call = keeper.Check
-	case raw.LEASE_RELEASE:
-		call = keeper.Release
-	}
-	held, err := call(r.ctx, lease.Name, lease.Owner)
-	if err == nil && !held {
-		err = &Error{Code: CodeRefused, Message: "another one holds it"}
-	}
-	return err
 }
 
 func (r *requests) lookUp() (string, error) {

@@ -69,13 +69,11 @@ func TestNodesFindEachOther(t *testing.T) {
 	}
 }
 
-func TestNoLeaseAndNoDiscoveryAreRefused(t *testing.T) {
+func TestSetDiscoveryRefusesNilAndAClosedSystem(t *testing.T) {
 	system := start(t, map[string]string{})
-	wantCode(t, system.Cluster().SetLease(nil), ErrInvalid)
 	wantCode(t, system.Cluster().SetDiscovery(nil), ErrInvalid)
 	if err := system.Close(within(t)); err != nil {
 		t.Fatal(err)
 	}
-	wantCode(t, system.Cluster().SetLease(struct{ Lease }{}), ErrClosed)
 	wantCode(t, system.Cluster().SetDiscovery(&register{}), ErrClosed)
 }

@@ -201,8 +201,8 @@ func (p *actorRunner) dispatch(filled *batch, count int) (alone *cell) {
 			if c := p.system.cell(first.correlation); c != nil {
 				c.revoke()
 			}
-		case int32(raw.DELIVERY_TASK), int32(raw.DELIVERY_LEASE), int32(raw.DELIVERY_DISCOVERY):
-			p.system.requests.begin(p.system, first, arena)
+		case int32(raw.DELIVERY_TASK), int32(raw.DELIVERY_DISCOVERY):
+			p.system.requests.begin(p.system, first)
 		}
 		start = end
 	}

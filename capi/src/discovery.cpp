@@ -75,7 +75,7 @@ class PolledDiscovery final : public Discovery {
 
     void look_up(Found found) override {
         dispatcher_->replies().request(
-            motet::DeliveryKind::discovery, 0, {}, dispatcher_->next_number(),
+            motet::DeliveryKind::discovery, dispatcher_->next_number(),
             [found = std::move(found)](const Result<std::string> &answer) { tell(found, answer); });
     }
 

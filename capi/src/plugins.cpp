@@ -1,6 +1,5 @@
 #include "capi/src/plugins.h"
 
-#include "capi/plugins/etcd/plugin.h"
 #include "capi/plugins/http/plugin.h"
 #include "capi/plugins/otlp/plugin.h"
 #include "capi/src/objects.h"
@@ -22,9 +21,6 @@ Status start_plugins(motet_system_t *system) {
     }
     if (started.ok() && config.text("metrics.export") == "otlp") {
         started = otlp::export_metrics(node);
-    }
-    if (started.ok() && config.text("cluster.downing.lease") == "etcd") {
-        started = etcd::keep_leases(system, config);
     }
     if (started.ok() && config.boolean("http.enabled")) {
         started = http::serve(system, node);

@@ -1,4 +1,4 @@
-// Connects a node to what its settings name: a collector of spans, etcd, and clients of HTTP.
+// Connects a node to what its settings name: a collector of spans and metrics, and clients of HTTP.
 // Knows: the settings that turn them on. Must never know: their work.
 #pragma once
 

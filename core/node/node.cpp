@@ -441,8 +441,6 @@ void Node::add_cluster_tasks() {
         cluster->confirm_exit();
         cluster->when(Milestone::ended, done);
     });
-    add_task(phases::before_actor_system_terminate, "return the lease",
-             [cluster](const Done &done) { cluster->give_lease_back(done); });
 }
 
 // A node that still joins must be up before it leaves, if messages wait for that. A client needs an actor below /user

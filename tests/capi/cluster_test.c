@@ -488,12 +488,6 @@ static void bad_settings_are_refused_at_start(void) {
          "localhost:4719 is this node itself",
          "motet.tcp://motet@127.0.0.1:4719"},
         {{"cluster.downing.stable-after", "1s"}, MOTET_E_BAD_VALUE, "stable-after of 1000 ms", "at least 3000 ms"},
-        {{"cluster.downing.strategy", "static-quorum"}, MOTET_E_BAD_VALUE, "static-quorum", "at least 1"},
-        {{"cluster.downing.quorum-size", "2"}, MOTET_E_BAD_VALUE, "quorum-size of 2", "expected 0"},
-        {{"cluster.downing.strategy", "static-quorum", "cluster.downing.quorum-size", "2", "cluster.min-members", "9"},
-         MOTET_E_BAD_VALUE,
-         "cluster.min-members of 9",
-         "at least 5"},
     };
     for (size_t i = 0; i < sizeof bad / sizeof *bad; i++) {
         motet_config_t *config = motet_config_new();

@@ -272,47 +272,7 @@ void ClusterSimulation::carry_out(Life &life, const Effect &effect) {
                 machine.confirm_exit(now);
             });
         });
-    } else if (std::holds_alternative<AcquireLease>(effect)) {
-        ask_for_lease(life);
-    } else if (std::holds_alternative<ReleaseLease>(effect)) {
-        lease_.release(life.machine->self().uid);
-    } else if (std::holds_alternative<EndMembership>(effect)) {
-        const Membership &machine = *life.machine;
-        const Members &members = machine.state().members();
-        if (std::all_of(members.begin(), members.end(), [&](const MemberRef &member) {
-                return member->gone() || member->uid() == machine.self().uid;
-            })) {
-            lease_.release(machine.self().uid);
-        }
     }
-}
-
-// Some answers arrive after the node has asked again, and some are lost.
-void ClusterSimulation::ask_for_lease(const Life &life) {
-    const uint64_t uid = life.machine->self().uid;
-    Random random = Random::keyed(seed_ ^ uid, static_cast<uint64_t>(scheduler.now().mono));
-    const Nanos way = static_cast<Nanos>(std::pow(random.unit(), 4) * 4 * kSecond);
-    const bool lost = random.unit() < 0.1;
-    scheduler.after(way, [this, slot = life.slot, uid, way, lost] {
-        const bool granted = lease_.acquire(uid, scheduler.now().mono);
-        if (granted) {
-            keep_lease(slot, uid);
-        }
-        if (!lost) {
-            scheduler.after(way, [this, slot, uid, granted] {
-                reach(slot, uid, [granted](Membership &machine, Now now) { machine.on_lease(now, granted); });
-            });
-        }
-    });
-}
-
-// Renews the lease while the process runs.
-void ClusterSimulation::keep_lease(uint32_t slot, uint64_t uid) {
-    scheduler.after(SimulatedLease::kTimeToLive / 3, [this, slot, uid] {
-        if (is(slot, uid) && active(slot) && (lives_[slot]->paused || lease_.renew(uid, scheduler.now().mono))) {
-            keep_lease(slot, uid);
-        }
-    });
 }
 
 void ClusterSimulation::note(Life &life, const ClusterEvent &event) {

@@ -13,7 +13,6 @@
 #include "core/features/partition/participation.h"
 #include "core/node/simulate/network.h"
 #include "core/node/simulate/scheduler.h"
-#include "tests/sim/lease.h"
 
 namespace motet {
 
@@ -142,8 +141,6 @@ class ClusterSimulation {
     void carry_out(Life &life, const Effect &effect);
     void note(Life &life, const ClusterEvent &event);
     void transmit(Life &life, const SendPacket &packet);
-    void ask_for_lease(const Life &life);
-    void keep_lease(uint32_t slot, uint64_t uid);
     void plan_wake(Life &life);
     void wake(uint32_t slot, uint64_t uid);
     bool is(uint32_t slot, uint64_t uid) const { return alive(slot) && lives_[slot]->machine->self().uid == uid; }
@@ -158,7 +155,6 @@ class ClusterSimulation {
     std::shared_ptr<MemberVersions> versions_ = std::make_shared<MemberVersions>();  // of all nodes
     std::vector<std::unique_ptr<Life>> lives_;
     std::vector<Nanos> wall_ahead_;  // the offset from the true time of day, by slot
-    SimulatedLease lease_;
     std::vector<Checker *> checkers_;
 };
 

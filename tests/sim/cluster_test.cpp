@@ -327,13 +327,11 @@ TEST(ClusterSim, TheSameSeedGivesTheSameHistory) {
     EXPECT_NE(history(1), history(2));
 }
 
-// The node hears no other node. It would get the lease if no other node asked for it.
-TEST(ClusterSim, ADeafNodeDoesNotEndTheOthersByALease) {
+TEST(ClusterSim, ADeafNodeDoesNotEndTheOthers) {
     for (const uint64_t seed : sim_seeds()) {
         for (const uint32_t nodes : {3u, 5u, 20u}) {
             ClusterSettings settings;
-            settings.downing.strategy = DowningStrategy::lease_majority;
-            settings.downing.lease_delay = 10 * kSecond;  // longer than the lease may take here
+            settings.downing.grace_period = 0;
             Trial run(seed, nodes, {}, settings);
             run.start_all();
             ASSERT_TRUE(run.agree_within(20 * kSecond));

@@ -61,21 +61,6 @@ TEST(DeadMembers, LastMemberTakesOverWithoutAVote) {
     }
 }
 
-TEST(DeadMembers, RestBelowAStaticQuorumRemovesThemButMayNotAct) {
-    ClusterSettings settings = ClusterSettings::from(Config()).value();
-    settings.downing.strategy = DowningStrategy::static_quorum;
-    settings.downing.quorum_size = 2;
-    ClusterWithDeaths cluster(1, 2, settings);
-    const uint64_t dead = cluster.uid(0);
-    cluster.simulation.kill(0);
-    cluster.run_for(100 * kSecond);
-    EXPECT_TRUE(cluster.simulation.active(1) && cluster.simulation.agreed()) << cluster.simulation.picture();
-    EXPECT_FALSE(cluster.may_take_over(1, dead));
-    cluster.simulation.start(0);
-    cluster.run_for(30 * kSecond);
-    EXPECT_TRUE(cluster.may_take_over(1, dead)) << cluster.simulation.picture();
-}
-
 TEST(DeadMembers, OneWitnessIsEnoughForAll) {
     for (uint64_t seed = 1; seed <= 5; ++seed) {
         ClusterWithDeaths cluster(seed, 7);
@@ -221,31 +206,6 @@ TEST(DeadMembers, LongerWindowGivesARestartMoreTimeIfAllMembersHaveIt) {
         cluster.run_for(10 * kSecond);
         EXPECT_EQ(cluster.may_take_over(1, previous), all) << simulation.picture();
     }
-}
-
-TEST(DeadMembers, DeadThatWereBelowAStaticQuorumAreRemovedAtAnyTime) {
-    ClusterSettings settings = ClusterSettings::from(Config()).value();
-    settings.downing.strategy = DowningStrategy::static_quorum;
-    settings.downing.quorum_size = 3;
-    ClusterWithDeaths cluster(1, 3, settings);
-    const uint64_t previous = cluster.uid(2);
-    cluster.simulation.crash(2);
-    cluster.run_for(20 * kSecond);
-    cluster.simulation.start(2);
-    cluster.run_for(20 * kSecond);
-    EXPECT_TRUE(cluster.may_take_over(1, previous) && cluster.simulation.agreed()) << cluster.simulation.picture();
-}
-
-TEST(DeadMembers, AfterALateRestartOfOneOfTwoTheLeaseLetsTheOtherContinue) {
-    ClusterSettings settings = ClusterSettings::from(Config()).value();
-    settings.downing.strategy = DowningStrategy::lease_majority;
-    settings.listens_at_address = false;  // no proof
-    ClusterWithDeaths cluster(1, 2, settings);
-    const uint64_t previous = cluster.uid(0);
-    cluster.simulation.crash(0);
-    cluster.simulation.start(0);
-    cluster.run_for(60 * kSecond);
-    EXPECT_TRUE(cluster.may_take_over(1, previous) && cluster.simulation.agreed()) << cluster.simulation.picture();
 }
 
 // The next instance has the lowest address, so it leads as soon as it is up.

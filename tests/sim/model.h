@@ -27,9 +27,8 @@ enum class Weakness {
 void weaken(Weakness weakness, State &state);
 
 struct ModelBounds {
-    DowningStrategy strategy = DowningStrategy::keep_majority;  // a static quorum is a majority of the addresses
-    uint32_t addresses = 3;                                     // at most 5
-    uint32_t events = 4;  // see ModelStep; the number of other steps is not limited
+    uint32_t addresses = 3;  // at most 5
+    uint32_t events = 4;     // see ModelStep; the number of other steps is not limited
     Weakness weakness = Weakness::none;
 };
 

@@ -55,8 +55,7 @@ size_t ModelViews::Hash::operator()(const ModelView &view) const {
     return Random::mix(hash);
 }
 
-ModelViews::ModelViews(const ModelBounds &bounds) : settings_{bounds.strategy}, weakness_(bounds.weakness) {
-    settings_.quorum_size = bounds.addresses / 2 + 1;
+ModelViews::ModelViews(const ModelBounds &bounds) : weakness_(bounds.weakness) {
     for (uint32_t age = 0; age <= UINT8_MAX; ++age) {
         tombstones_.push_back(shared_->write(model_member(kModelUids, MemberStatus::removed, age)));
     }

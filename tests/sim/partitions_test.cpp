@@ -272,8 +272,7 @@ TEST(Partitions, WaitBrieflyInAQuickRollingRestart) {
 // At no time do two actors run for one partition. At the end, all nodes can reach all partitions.
 void trouble(uint64_t seed, const Bank::Properties &properties, bool shares_change = false) {
     SCOPED_TRACE("seed " + std::to_string(seed));
-    const char *const strategies[] = {"keep-majority", "keep-oldest", "down-all"};
-    Bank bank(seed, {{"cluster.downing.strategy", strategies[seed % 3]}}, properties);
+    Bank bank(seed, {}, properties);
     bank.pay_in(200 * kMillisecond);
     if (shares_change) {
         bank.change_shares(6 * kSecond);

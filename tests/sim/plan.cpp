@@ -16,13 +16,6 @@ constexpr std::array<const char *, kVerbs> kVerbNames = {
     "start", "crash", "restart", "leave", "down",  "pause", "slow",      "drift", "split", "mute",    "deafen",
     "cut",   "block", "flap",    "loss",  "burst", "delay", "duplicate", "reset", "jump",  "prepare", "kill"};
 
-constexpr std::array<std::pair<const char *, DowningStrategy>, 5> kStrategies = {
-    {{"keep-majority", DowningStrategy::keep_majority},
-     {"static-quorum", DowningStrategy::static_quorum},
-     {"keep-oldest", DowningStrategy::keep_oldest},
-     {"down-all", DowningStrategy::down_all},
-     {"lease-majority", DowningStrategy::lease_majority}}};
-
 constexpr uint32_t kMaxNodes = 5000;
 
 std::string text_of(Nanos time) {
@@ -134,12 +127,6 @@ bool read_fault(Plan &plan, std::istringstream &words) {
 }
 
 bool read_setting(Plan &plan, const std::string &key, const std::string &value) {
-    if (key == "downing") {
-        const auto found = std::find_if(kStrategies.begin(), kStrategies.end(),
-                                        [&](const auto &strategy) { return strategy.first == value; });
-        plan.downing = found == kStrategies.end() ? plan.downing : found->second;
-        return found != kStrategies.end();
-    }
     return (key == "nodes" && set(plan.nodes, number<uint32_t>(value)) && plan.nodes >= 1 && plan.nodes <= kMaxNodes) ||
            (key == "seed" && set(plan.seed, number<uint64_t>(value))) ||
            (key == "stable-after" && set(plan.stable_after, time_of(value))) ||
@@ -157,10 +144,7 @@ bool read_setting(Plan &plan, const std::string &key, const std::string &value) 
 const char *verb_name(Verb verb) { return kVerbNames[static_cast<size_t>(verb)]; }
 
 std::string Plan::text() const {
-    std::string text = "nodes " + std::to_string(nodes) + "\nseed " + std::to_string(seed) + "\ndowning ";
-    for (const auto &[name, strategy] : kStrategies) {
-        text += strategy == downing ? name : "";
-    }
+    std::string text = "nodes " + std::to_string(nodes) + "\nseed " + std::to_string(seed);
     text += "\nstable-after " + text_of(stable_after) + (grace > 0 ? "\ngrace " + text_of(grace) : "") + "\nloss " +
             text_of(loss) + "\ndelay " + text_of(delay) + (in_order ? "\nin-order yes" : "") + "\nheal " +
             text_of(heal) + "\nrestart " + (restart ? "yes" : "no") + (merge ? "\nmerge yes" : "") + "\ndeadline " +

@@ -9,7 +9,6 @@
 
 #include "core/base/clock.h"
 #include "core/base/status.h"
-#include "core/cluster/downing/downing.h"
 
 namespace motet {
 
@@ -56,7 +55,6 @@ struct Fault {
 struct Plan {
     uint32_t nodes = 3;
     uint64_t seed = 1;  // for everything that the plan does not fix: uids, delays, which packets are lost
-    DowningStrategy downing = DowningStrategy::keep_majority;
     Nanos stable_after = 5 * kSecond;
     Nanos grace = 0;  // DowningSettings::grace_period
     double loss = 0;  // of all packets; this and the next ones apply to the whole plan

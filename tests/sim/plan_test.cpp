@@ -23,7 +23,7 @@ TEST(Plan, IsReadBackFromItsText) {
 
 TEST(Plan, SaysWhatIsWrongWithItsText) {
     for (const std::string line :
-         {"nodes 0", "nodes", "nodes 3 4", "seed x", "downing keep", "loss a", "at 1s", "at 1s hop", "at 1 crash",
+         {"nodes 0", "nodes", "nodes 3 4", "seed x", "grace long", "loss a", "at 1s", "at 1s hop", "at 1 crash",
           "at -1s crash", "at 1s crash nodes=7", "at 1s crash nodes=x", "at 1s crash node=1", "at 1s crash nodes",
           "restart maybe", "weather fine"}) {
         const Result<Plan> plan = Plan::parse("nodes 3\n# a comment\n" + line);
@@ -238,27 +238,36 @@ TEST(PlanMutant, ALostEventIsNoticed) {
 
 TEST(PlanMutant, SidesThatDecideDifferentlyAreNoticed) {
     Plan plan = with({{.at = 20 * kSecond, .verb = Verb::split, .nodes = {0}, .duration = 30 * kSecond}}, 50 * kSecond);
-    plan.downing = DowningStrategy::keep_oldest;
     plan.faults.front() = {.verb = Verb::start, .nodes = {0}};
     plan.faults.push_back({.at = 2 * kSecond, .verb = Verb::start, .nodes = {1, 2, 3}});
     EXPECT_TRUE(notices("at most one side survives", plan, {[](ClusterSimulation &simulation, Invariants &invariants) {
                             invariants.never_down({});
-                            DowningSettings &downing = simulation.settings().downing;
-                            downing.down_if_alone = false;
-                            simulation.scheduler.at(kSecond,
-                                                    [&downing] { downing.strategy = DowningStrategy::keep_majority; });
+                            ClusterSettings &settings = simulation.settings();
+                            settings.roles = {"core"};  // only the first node has it, and counts only itself
+                            settings.downing.role = "core";
+                            simulation.scheduler.at(kSecond, [&settings] {
+                                settings.roles.clear();
+                                settings.downing.role.clear();
+                            });
                         }}));
 }
 
-// With some seeds, two nodes declare each other down. One of them has no quorum lease, and ends soon after.
+// Node 2 is cut off and removed. It then declares node 0 down, but has no quorum for that, and ends soon after.
 bool notices_a_loser_that_waits(const Preparation &mutation) {
-    Plan plan = read_plan("tests/sim/corpus/loser-waits-for-its-end.plan").value();
-    for (plan.seed = 1; plan.seed <= 200; ++plan.seed) {
-        if (notices("at most one side survives", plan, mutation)) {
-            return true;
-        }
-    }
-    return false;
+    const Plan plan = Plan::parse("nodes 3\ngrace 30s\nheal 100s\nat 0s start nodes=0-2\n"
+                                  "at 15s split nodes=2 for=85s\nat 35s crash nodes=1")
+                          .value();
+    const auto run_with = [&plan](const Preparation &more) {
+        return run(plan, {[&more](ClusterSimulation &simulation, Invariants &invariants) {
+                       simulation.scheduler.at(37 * kSecond, [&simulation] { simulation.down(0, 2); });
+                       if (more.apply) {
+                           more.apply(simulation, invariants);
+                       }
+                   }});
+    };
+    EXPECT_TRUE(run_with({}).violations.empty()) << "without the mutation";
+    const std::vector<Violation> found = run_with(mutation).violations;
+    return !found.empty() && found.front().invariant == "at most one side survives";
 }
 
 TEST(PlanMutant, ALoserThatStaysTooLongIsNoticed) {
@@ -347,12 +356,11 @@ TEST(PlanMutant, AMalformedPacketIsNoticed) {
                         }}));
 }
 
-// One of four nodes has crashed, and three are not enough for them.
+// One of four nodes has crashed, and none of the other three has the role that counts.
 TEST(PlanMutant, TheLossOfAllIsNoticed) {
-    Plan plan = with({kCrash});
-    plan.downing = DowningStrategy::static_quorum;
+    const Plan plan = with({kCrash});
     EXPECT_TRUE(notices("healthy members are not declared down", plan,
-                        with_settings([](ClusterSettings &settings) { settings.downing.quorum_size = 4; })));
+                        with_settings([](ClusterSettings &settings) { settings.downing.role = "core"; })));
 }
 
 // The first seed node restarts without contact to the others, and founds its own cluster.

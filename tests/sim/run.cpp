@@ -9,14 +9,10 @@ namespace motet {
 
 namespace {
 
-size_t quorum_of(const Plan &plan) { return plan.nodes / 2 + 1; }
-
 ClusterSettings settings_of(const Plan &plan) {
     ClusterSettings settings;
-    settings.downing.strategy = plan.downing;
     settings.downing.stable_after = plan.stable_after;
     settings.downing.grace_period = plan.grace;
-    settings.downing.quorum_size = quorum_of(plan);
     settings.downing.merge = plan.merge;
     return settings;
 }
@@ -116,8 +112,6 @@ class Run {
     struct Votes {
         size_t well = 0;
         size_t troubled = 0;
-        const Member *oldest = nullptr;
-        bool oldest_is_well = false;
         bool any_own_is_well = false;  // inherited votes alone do not win
     };
 
@@ -134,29 +128,12 @@ class Run {
             const bool is_well = !is_troubled(successor ? *successor : *member, by);
             ++(is_well ? votes.well : votes.troubled);
             votes.any_own_is_well = votes.any_own_is_well || (is_well && !successor);
-            if (!votes.oldest || older(*member, *votes.oldest)) {
-                votes.oldest = member.get();
-                votes.oldest_is_well = is_well && !successor;
-            }
         }
         return votes;
     }
 
-    // Whether the nodes without trouble continue under the strategy, wherever the others are.
-    bool wins(const Votes &votes) const {
-        const size_t quorum = quorum_of(plan_);
-        switch (plan_.downing) {
-        case DowningStrategy::keep_majority:
-            return votes.well > votes.troubled;
-        case DowningStrategy::static_quorum:
-            return votes.well >= quorum && votes.well + votes.troubled < 2 * quorum;
-        case DowningStrategy::keep_oldest:
-            return votes.oldest_is_well ? votes.well >= 2 || votes.troubled < 2
-                                        : votes.troubled == 1 && votes.well >= 2;
-        default:  // down-all has no winner, and a lease may be refused
-            return false;
-        }
-    }
+    // Whether the nodes without trouble continue, wherever the others are.
+    static bool wins(const Votes &votes) { return votes.well > votes.troubled; }
 
     // Whether a split brain resolver has no reason to declare a member down: the member is in no trouble, and the nodes
     // without trouble continue. That must also hold without the latest members that became Up, until all nodes know of
@@ -298,7 +275,7 @@ class Run {
         constexpr Nanos kWindow = 5 * kSecond;
         // Six heartbeats and their replies, and gossip. A node that may not act also asks three members twice a second
         // for that lease. A node without a cluster asks other nodes for one.
-        bool all_hold_lease = plan_.downing != DowningStrategy::lease_majority;  // a lease can change this at any time
+        bool all_hold_lease = true;
         for (uint32_t slot = 0; slot < plan_.nodes; ++slot) {
             all_hold_lease = all_hold_lease && (!simulation_.active(slot) || (is_member(slot) && holds_lease(slot)));
         }

@@ -90,7 +90,6 @@ class Shrinker {
         try_plain(&Plan::delay);
         try_plain(&Plan::in_order);
         try_plain(&Plan::restart);
-        try_plain(&Plan::downing);
         try_plain(&Plan::stable_after);
         try_plain(&Plan::grace);
         return any;

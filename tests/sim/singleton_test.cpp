@@ -320,8 +320,7 @@ TEST(Singleton, MovesSoonWhenTheEndIsCertain) {
 TEST(Singleton, IsNeverTwiceAtWork) {
     for (const uint64_t seed : sim_seeds()) {
         SCOPED_TRACE("seed " + std::to_string(seed));
-        const char *const strategies[] = {"keep-majority", "keep-oldest", "down-all"};
-        Shop shop(seed, {{"cluster.downing.strategy", strategies[seed % 3]}});
+        Shop shop(seed);
         shop.sell(50 * kMillisecond);
         for (int i = 0; i < 8; ++i) {
             shop.trouble();

@@ -109,12 +109,6 @@ class Swarm {
     bool chance(double share) { return random_.unit() < share; }
 
     void choose_cluster() {
-        const uint64_t strategy = random_.below(10);
-        plan_.downing = strategy < 5   ? DowningStrategy::keep_majority
-                        : strategy < 7 ? DowningStrategy::static_quorum
-                        : strategy < 8 ? DowningStrategy::lease_majority
-                        : strategy < 9 ? DowningStrategy::keep_oldest
-                                       : DowningStrategy::down_all;
         plan_.stable_after = chance(0.5) ? 0 : chance(0.7) ? 5 * kSecond : between(3, 15) * kSecond;  // 0: derived
         plan_.grace = chance(0.5) ? 0 : chance(0.7) ? 60 * kSecond : between(5, 60) * kSecond;
         plan_.loss = chance(0.7) ? 0 : 0.01 * between(1, 10);

@@ -29,7 +29,7 @@
  *
  *   for                          read
  *   the basics                   system.h, actor.h, message.h, types.h, ref.h, ask.h, config.h, error.h, contract.h
- *   clusters                     cluster.h, quorum_lease.h, discovery.h, lease.h, map.h, topic.h, load.h
+ *   clusters                     cluster.h, quorum_lease.h, discovery.h, map.h, topic.h, load.h
  *   distribution of work         router.h, call.h
  *   state in a store             durable.h
  *   operation                    shutdown.h, log.h, trace.h, dead_letters.h, remoting.h, control.h, keys.h
@@ -56,7 +56,6 @@
 #include <motet/error.h>
 #include <motet/export.h>
 #include <motet/keys.h>
-#include <motet/lease.h>
 #include <motet/load.h>
 #include <motet/log.h>
 #include <motet/map.h>

@@ -30,7 +30,7 @@
  *   cluster-exiting                10 s  the node waits until the other members know this
  *   cluster-exiting-done           5 s   the other members can continue without this node
  *   cluster-shutdown               5 s   the membership ends
- *   before-actor-system-terminate  5 s   the node returns a lease, if no other node relies on it
+ *   before-actor-system-terminate  5 s
  *   actor-system-terminate         10 s  the actors stop; then sockets and threads end
  *
  * Settings can add phases (shutdown.phase.<name>.depends-on). The tasks of a phase run at the same time. The next phase

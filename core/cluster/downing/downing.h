@@ -14,20 +14,14 @@
 
 namespace motet {
 
-enum class DowningStrategy { keep_majority, static_quorum, keep_oldest, down_all, lease_majority, manual };
+enum class DowningStrategy { keep_majority, manual };
 
 struct DowningSettings {
     DowningStrategy strategy = DowningStrategy::keep_majority;
     Nanos stable_after = 5 * kSecond;   // 0: derived from how fast changes spread
     Nanos grace_period = 60 * kSecond;  // of the side that loses, beyond stable_after
-    Nanos down_all_when_unstable = 0;   // beyond stable_after; 0: never
     bool merge = false;                 // see ClusterMerge
     std::string role;                   // only members with it are counted; empty: all
-    size_t quorum_size = 0;             // of static_quorum
-    bool down_if_alone = true;          // of keep_oldest
-    Nanos lease_delay = 2 * kSecond;    // of lease_majority: the smaller side asks this much later
-    Nanos lease_timeout = 5 * kSecond;
-    Nanos lease_release_after = 40 * kSecond;  // after the removal of the downed members
 
     // silence: what the failure detector allows at least.
     static Nanos shortest_window(Nanos silence) { return std::max(3 * kSecond, silence); }  // of the derived ones
@@ -35,29 +29,16 @@ struct DowningSettings {
     Nanos soonest_decision(Nanos silence) const {
         return silence + (stable_after > 0 ? stable_after : shortest_window(silence));
     }
-
-    Status check() const;
 };
 
-struct DowningDecision {
-    std::vector<uint64_t> down;             // empty: nothing to do, or no decision is possible
-    bool by_lease = false;                  // only the node that gets the lease may declare them down
-    bool smaller_side = false;              // this is the smaller side, which asks later
-    std::vector<uint64_t> down_if_refused;  // the members to declare down without the lease: the own side
-    // No member of the own side has a vote. The others may have removed leaving members, or admitted members that
-    // this side does not know. Both need no lease, and they may continue.
-    bool outdated = false;
-};
-
-// Returns the members to declare down: all unreachable ones, all of the own side, all, or none. Of the members that
+// Returns the members to declare down: all unreachable ones, all of the own side, or none. Of the members that
 // only some can reach, it chooses as few as possible, so that all others reach each other. self: the node that decides.
 // settled: State::settled_up_number().
-DowningDecision decide_downing(const DowningSettings &settings, uint64_t self, const Members &members,
-                               const std::set<uint64_t> &unreachable, const std::set<uint64_t> &seen = {},
-                               uint32_t settled = UINT32_MAX);
+std::vector<uint64_t> decide_downing(const DowningSettings &settings, uint64_t self, const Members &members,
+                                     const std::set<uint64_t> &unreachable, const std::set<uint64_t> &seen = {},
+                                     uint32_t settled = UINT32_MAX);
 
-// Whether every side that could continue after a split has at least one of these members. With lease-majority, any side
-// may continue, so this needs all voters.
+// Whether every side that could continue after a split has at least one of these members.
 bool is_quorum(const DowningSettings &settings, const Members &members, const std::set<uint64_t> &side,
                uint32_t settled);
 

@@ -8,12 +8,6 @@
 
 namespace motet {
 
-static DowningDecision decide(const DowningSettings &settings, const View &view) {
-    const State &state = view.state;
-    return decide_downing(settings, view.self, state.members(), view.unreachable, state.seen(),
-                          state.settled_up_number());
-}
-
 void ChangeSpread::observe(Nanos now, const State &state) {
     if (!(known_ == state.fingerprint())) {
         known_ = state.fingerprint();
@@ -204,102 +198,31 @@ SplitBrainResolver::Step SplitBrainResolver::step(Now now, const View &found, bo
         lost_at_.reset();
         excluded_by_.reset();
     }
-    follow_the_voters(now.mono, view);
     Step step;
-    release_when_over(now, view, step);
-    if (follow_lease(now, view, due, step) || give_up(now.mono, view, due, patience, step)) {
+    // An operator can also let a side continue. That side can inform this node only by refusing it.
+    if (settings_.strategy == DowningStrategy::manual && due && excluded_by_ && !view.reachable(*excluded_by_)) {
+        conclude({view.self}, "the others have removed this node", step);
         return step;
     }
     // If the only evidence against the others is silence, they must have had time to confirm the present state.
     const bool gossiped = !found.unreachable.empty() || spread_.gossiped_for(now.mono) >= quiet();
-    if (due && gossiped && receives_from_all && decides(view) && lease_ != Lease::delayed && lease_ != Lease::asked) {
-        apply_strategy(now, view, patience, step);
+    if (due && gossiped && receives_from_all && decides(view)) {
+        apply_strategy(now.mono, view, patience, step);
     }
     return step;
 }
 
-// Notes the last removal, and since when a voter has been missing. After a pause, the view is not valid at once.
-void SplitBrainResolver::follow_the_voters(Nanos now, const View &view) {
+void SplitBrainResolver::apply_strategy(Nanos now, const View &view, Nanos patience, Step &step) {
     const State &state = view.state;
-    if (const uint64_t before = std::exchange(epoch_, state.epoch()); before != 0 && before != epoch_) {
-        removal_at_ = now;
-    }
-    const auto votes = [&state](uint64_t uid) { return state.find(uid) && state.find(uid)->votes(); };
-    const auto of_a_voter = [&votes](const SuspicionRecord &suspicion) { return votes(suspicion.subject); };
-    const Member *own = state.own();
-    const bool has_all = now >= window_.stable_since() && !state.any_down_voter() &&
-                         std::none_of(view.unreachable.begin(), view.unreachable.end(), votes) &&
-                         (!own || std::none_of(own->suspicions.begin(), own->suspicions.end(), of_a_voter));
-    if (!undisputed_at_ || has_all) {
-        undisputed_at_ = now;
-    }
-}
-
-// Whether another side may have got the lease, removed this one, and returned the lease. A short lease-release-after
-// still leaves the time for the longest window and one request.
-bool SplitBrainResolver::may_have_been_returned(Nanos now) const {
-    const Nanos least = kLongest + settings_.lease_delay + settings_.lease_timeout;
-    return undisputed_at_ &&
-           now - *undisputed_at_ >= settings_.stable_after + std::max(settings_.lease_release_after, least);
-}
-
-// Continues a request for the lease. Returns whether that completes the step.
-bool SplitBrainResolver::follow_lease(Now now, const View &view, bool due, Step &step) {
-    if (!due) {
-        unanswered_ = 0;
-    }
-    if (lease_ == Lease::delayed && !due) {
-        lease_ = Lease::none;
-    } else if (lease_ == Lease::delayed && now.mono - lease_since_ >= settings_.lease_delay) {
-        ask(now, view, step);
-        return true;
-    } else if (lease_ == Lease::asked && now.mono - lease_since_ >= settings_.lease_timeout) {
-        if (++unanswered_ == kRequests) {
-            step = refused(view, "the lease is not granted");
-            return true;
-        }
-        lease_ = Lease::unanswered;  // maybe held: then it is released later, unless this node asks again
-        lease_since_ = now.mono;
-    }
-    return false;
-}
-
-// Makes the decisions that need no strategy and no chosen member. Returns whether it has made one.
-bool SplitBrainResolver::give_up(Nanos now, const View &view, bool due, Nanos patience, Step &step) {
-    const std::optional<Nanos> unrest = window_.unrest_since();
-    if (settings_.down_all_when_unstable > 0 && unrest &&
-        now - *unrest >= patience + settings_.down_all_when_unstable) {
-        DowningSettings all = settings_;
-        all.strategy = DowningStrategy::down_all;
-        conclude(decide(all, view).down, "reachability has not become stable in time", step);
-        return true;
-    }
-    // An operator can also let a side continue. That side can inform this node only by refusing it.
-    if (settings_.strategy == DowningStrategy::manual && due && excluded_by_ && !view.reachable(*excluded_by_)) {
-        conclude({view.self}, "the others have removed this node", step);
-        return true;
-    }
-    return false;
-}
-
-void SplitBrainResolver::apply_strategy(Now now, const View &view, Nanos patience, Step &step) {
-    DowningDecision decision = decide(settings_, view);
-    if (!decision.by_lease) {
-        const bool loses = std::find(decision.down.begin(), decision.down.end(), view.self) != decision.down.end();
-        const bool had_lost = lost_at_.has_value();
-        if (!waits_for_the_others(now.mono, loses, patience) && !decision.down.empty()) {
-            conclude(std::move(decision.down), "the strategy says so", step);
-        } else if (loses && !had_lost) {
-            step.why = "this side is not a quorum, and ends if that lasts for cluster.downing.grace-period "
-                       "(docs/membership.md)";
-        }
-    } else if (decision.outdated && !may_hold_lease()) {
-        conclude(std::move(decision.down_if_refused), "no member of this side has a vote", step);
-    } else if (may_hold_lease() || !decision.smaller_side) {  // the holder asks too: the lease may have expired
-        ask(now, view, step);
-    } else {
-        lease_ = Lease::delayed;
-        lease_since_ = now.mono;
+    std::vector<uint64_t> down = decide_downing(settings_, view.self, state.members(), view.unreachable, state.seen(),
+                                                state.settled_up_number());
+    const bool loses = std::find(down.begin(), down.end(), view.self) != down.end();
+    const bool had_lost = lost_at_.has_value();
+    if (!waits_for_the_others(now, loses, patience) && !down.empty()) {
+        conclude(std::move(down), "the strategy says so", step);
+    } else if (loses && !had_lost) {
+        step.why = "this side is not a quorum, and ends if that lasts for cluster.downing.grace-period "
+                   "(docs/membership.md)";
     }
 }
 
@@ -314,84 +237,11 @@ void SplitBrainResolver::conclude(std::vector<uint64_t> down, const char *why, S
 // its wait. Until then it has no quorum lease, see QuorumLease. The first nodes that return must not remove the rest,
 // whose connections may need longer.
 bool SplitBrainResolver::waits_for_the_others(Nanos now, bool loses, Nanos window) {
-    if (settings_.strategy == DowningStrategy::down_all) {
-        return false;
-    }
     if (loses) {
         lost_at_ = now;
         return !excluded_by_ && now < window_.stable_since() + window + settings_.grace_period;
     }
     return lost_at_ && now < *lost_at_ + std::min(settings_.grace_period, kLongest);
-}
-
-void SplitBrainResolver::ask(Now now, const View &view, Step &step) {
-    asked_for_ = decide(settings_, view).down_if_refused;
-    lease_ = Lease::asked;
-    lease_since_ = now.mono;
-    step.acquire = true;
-}
-
-SplitBrainResolver::Step SplitBrainResolver::lease_answered(Now now, const View &found, bool granted) {
-    const std::set<uint64_t> missing = find_missing(now, found);
-    const View view{found.state, found.self, missing, found.departed};
-    const bool awaited = lease_ == Lease::asked;
-    if (granted) {
-        lease_ = Lease::held;
-        lease_since_ = now.mono;
-    } else if (lease_ == Lease::unanswered) {
-        lease_ = Lease::none;
-    }
-    if (!awaited) {  // too late: whether there is still something to decide shows later
-        return {};
-    }
-    if (!granted) {
-        const Nanos kept = settings_.lease_release_after + settings_.lease_timeout;
-        if (removal_at_ && now.mono - *removal_at_ <= kept) {
-            return {};  // another member of this side may hold it since an earlier split: it decides this one too
-        }
-        return refused(view, "the lease was refused");
-    }
-    if (may_have_been_returned(now.mono)) {
-        Step step = refused(view, "the lease was granted so late that another side may have used it before");
-        step.release = true;
-        return step;
-    }
-    undisputed_at_ = now.mono;
-    downed_by_lease_ = decide(settings_, view).down;
-    window_.decided();
-    return {downed_by_lease_, "it holds the lease", true};
-}
-
-SplitBrainResolver::Step SplitBrainResolver::refused(const View &view, std::string why) {
-    lease_ = Lease::none;
-    window_.decided();
-    std::vector<uint64_t> down = decide(settings_, view).down_if_refused;
-    std::erase_if(down, [this](uint64_t uid) {
-        return std::find(asked_for_.begin(), asked_for_.end(), uid) == asked_for_.end();
-    });
-    return {std::move(down), std::move(why)};
-}
-
-// The lease is kept until the downed members must know the decision. One that still sends packets does not know it.
-void SplitBrainResolver::on_packet_from(Nanos now, uint64_t uid) {
-    if (may_hold_lease() &&
-        std::find(downed_by_lease_.begin(), downed_by_lease_.end(), uid) != downed_by_lease_.end()) {
-        lease_since_ = now;
-    }
-}
-
-void SplitBrainResolver::release_when_over(Now now, const View &view, Step &step) {
-    if (!may_hold_lease()) {
-        return;
-    }
-    if (std::any_of(downed_by_lease_.begin(), downed_by_lease_.end(),
-                    [&](uint64_t uid) { return view.state.find(uid) != nullptr; })) {
-        lease_since_ = now.mono;
-    } else if (now.mono - lease_since_ >= settings_.lease_release_after) {
-        lease_ = Lease::none;
-        downed_by_lease_.clear();
-        step.release = true;
-    }
 }
 
 }  // namespace motet

@@ -1,7 +1,7 @@
 // SplitBrainResolver decides when to declare members down, and which member does it: the first one without open
-// suspicions. It waits until the view has been stable for so long that both sides see the same split. Some strategies
-// also need a lease. See docs/internals/split-brain-resolver.md.
-// Knows: time, views, settings. Must never know: how a decision is carried out, what a lease is.
+// suspicions. It waits until the view has been stable for so long that both sides see the same split.
+// See docs/internals/split-brain-resolver.md.
+// Knows: time, views, settings. Must never know: how a decision is carried out.
 #pragma once
 
 #include <algorithm>
@@ -66,10 +66,7 @@ class SplitBrainResolver {
 
     struct Step {
         std::vector<uint64_t> down;
-        std::string why;        // the reason for `down`; if that is empty, a warning for the log
-        bool by_lease = false;  // the votes of these members end, because this node holds the lease
-        bool acquire = false;   // ask for the lease; the answer goes to lease_answered()
-        bool release = false;   // release the lease
+        std::string why;  // the reason for `down`; if that is empty, a warning for the log
     };
     // Whether no member is unreachable, and this node suspects none. Then there is nothing to decide.
     static bool is_whole(const View &view);
@@ -82,15 +79,9 @@ class SplitBrainResolver {
     // only their confirmation may be late. Empty unless this node is the one to decide. Call it often.
     std::vector<uint64_t> doubted(Now now, const View &view);
 
-    // granted: this node holds the lease now; else another one does. Without an answer the node asks again.
-    Step lease_answered(Now now, const View &view, bool granted);
-
     // This node is no longer a member in the view of another one. So that side has continued, and this node need not
     // wait.
     void excluded(uint64_t by) { excluded_by_ = by; }
-
-    // A packet came from a node that may have been declared down by the lease.
-    void on_packet_from(Nanos now, uint64_t uid);
 
     void restart(Nanos since);
 
@@ -102,21 +93,10 @@ class SplitBrainResolver {
 
   private:
     static constexpr Nanos kLongest = 30 * kSecond;  // the longest wait
-    static constexpr int kRequests = 4;              // this many unanswered requests for the lease count as a refusal
 
-    enum class Lease { none, delayed, asked, unanswered, held };
-
-    bool follow_lease(Now now, const View &view, bool due, Step &step);
-    bool give_up(Nanos now, const View &view, bool due, Nanos patience, Step &step);
-    void apply_strategy(Now now, const View &view, Nanos patience, Step &step);
+    void apply_strategy(Nanos now, const View &view, Nanos patience, Step &step);
     void conclude(std::vector<uint64_t> down, const char *why, Step &step);
     bool waits_for_the_others(Nanos now, bool loses, Nanos window);
-    bool may_hold_lease() const { return lease_ == Lease::unanswered || lease_ == Lease::held; }
-    void ask(Now now, const View &view, Step &step);
-    Step refused(const View &view, std::string why);
-    void follow_the_voters(Nanos now, const View &view);
-    bool may_have_been_returned(Nanos now) const;
-    void release_when_over(Now now, const View &view, Step &step);
     static bool decides(const View &view);
     Nanos quiet() const;  // for how long nothing may have changed when the window ends
     std::set<uint64_t> find_missing(Now now, const View &view);
@@ -128,16 +108,8 @@ class SplitBrainResolver {
     Nanos silence_;
     ChangeSpread spread_;
     StabilityWindow window_;
-    std::optional<Nanos> lost_at_;         // when this side last lost; kept until all are back
-    std::optional<uint64_t> excluded_by_;  // the member that excluded this node; kept until all are back
-    Lease lease_ = Lease::none;
-    Nanos lease_since_ = 0;            // when the present wait about the lease began
-    int unanswered_ = 0;               // requests for the lease in a row
-    std::vector<uint64_t> asked_for_;  // its side at that time: a later member may have the lease
-    std::vector<uint64_t> downed_by_lease_;
-    uint64_t epoch_ = 0;
-    std::optional<Nanos> removal_at_;          // when that grew
-    std::optional<Nanos> undisputed_at_;       // when no other side could have had the lease, for the last time
+    std::optional<Nanos> lost_at_;             // when this side last lost; kept until all are back
+    std::optional<uint64_t> excluded_by_;      // the member that excluded this node; kept until all are back
     std::map<uint64_t, Nanos> unaware_since_;  // of any state that was new, until the cluster is whole
     std::set<uint64_t> silent_;
     Nanos next_question_ = 0;

@@ -80,14 +80,8 @@ class Cluster::Daemon final : public Behavior {
     Ptr<Cluster> cluster_;
 };
 
-static std::string lease_name(const System &system) {
-    const std::string name = system.config().text("cluster.downing.lease-name");
-    return name.empty() ? system.name() + "-split-brain-resolver" : name;
-}
-
 Cluster::Cluster(Ptr<System> system, ClusterSettings settings, ClusterHooks hooks)
     : system_(std::move(system)), hooks_(std::move(hooks)), self_{system_->address(), system_->uid()},
-      lease_(system_, lease_name(*system_), self_.address.text() + "#" + std::to_string(self_.uid)),
       lookup_(make_counted<Lookup>(system_)), packets_(system_),
       machine_(self_, std::move(settings), Random::keyed(system_->uid(), 1)), readiness_(machine_),
       timer_(system_, types::cluster_tick) {}
@@ -234,12 +228,6 @@ void Cluster::carry_out(Effect &effect) {
                        }
                    },
                    [this](const VetJoiner &request) { vet(request); },
-                   [this](const AcquireLease &) {
-                       lease_.acquire([self = Ptr<Cluster>(this)](bool granted) {
-                           self->feed([&](Membership &machine, Now now) { machine.on_lease(now, granted); });
-                       });
-                   },
-                   [this](const ReleaseLease &) { lease_.release(); },
                    [this](const BeginExit &) {
                        milestones_.pass(Milestone::leaving);
                        milestones_.pass(Milestone::exiting);
@@ -290,17 +278,6 @@ void Cluster::emit(const ClusterEvent &event) {
     system_->events().publish(type_of(event.kind), encode_event(event));
     if (event.kind == ClusterEvent::Kind::member_left && event.member.node == self_) {
         milestones_.pass(Milestone::leaving);
-    }
-}
-
-void Cluster::give_lease_back(std::function<void()> done) {
-    const std::vector<Member> members = snapshot().members;
-    const bool last = std::all_of(members.begin(), members.end(),
-                                  [this](const Member &member) { return member.node == self_ || member.gone(); });
-    if (last && lease_.holds()) {
-        lease_.release(std::move(done));
-    } else {
-        done();
     }
 }
 
@@ -429,7 +406,6 @@ void Cluster::confirm_exit() {
 
 void Cluster::stop() {
     system_->events().set_subscribe_hook(types::cluster_state, {});
-    lease_.close();
     lookup_->close();
     milestones_.pass(Milestone::removed);
     std::unique_lock lock(mutex_);

@@ -15,7 +15,6 @@
 #include <variant>
 
 #include "core/base/lock_check.h"
-#include "core/cluster/downing/lease.h"
 #include "core/cluster/downing/shared_quorum_lease.h"
 #include "core/cluster/driver/available_members.h"
 #include "core/cluster/driver/discovery.h"
@@ -95,13 +94,6 @@ class Cluster final : public RefCounted {
     }
     StateVersion version() const;
 
-    // Sets the lease that lease-majority asks from now on. Errors: CLOSED.
-    Status set_lease(Ptr<Lease> lease) { return lease_.set(std::move(lease)); }
-
-    // Releases the lease if this node holds it and is the last of its side. Until then, other members of the side rely
-    // on it. done is called once, when the release is over.
-    void give_lease_back(std::function<void()> done);
-
     // Sets the discovery that cluster.discovery.method = custom asks from now on. Errors: CLOSED.
     Status set_discovery(Ptr<Discovery> discovery) { return lookup_->set(std::move(discovery)); }
 
@@ -148,7 +140,6 @@ class Cluster final : public RefCounted {
     const Ptr<System> system_;
     const ClusterHooks hooks_;
     const UniqueAddress self_;
-    LeaseHolder lease_;
     const Ptr<Lookup> lookup_;
     Ptr<Cell> daemon_;
     SharedQuorumLease quorum_lease_;

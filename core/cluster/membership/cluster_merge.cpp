@@ -48,8 +48,7 @@ void ClusterMerge::on_foreign_hello(Now now, const Packet &packet, const Address
 // other side has an oldest member that this one does not know.
 void ClusterMerge::on_hello_of_stranger(Now now, const Packet &packet, const Address &from, const Hello &hello) {
     const bool both_act = !hello.cut_off && takeover_.quorum_lease().valid_until() > now.mono;
-    const bool both_too_small = hello.cut_off && takeover_.is_cut_off(now) && !takeover_.may_have_lost(now);
-    if ((both_act || both_too_small) && seeds_.are_shared_with(from, hello.seeds)) {
+    if (both_act && seeds_.are_shared_with(from, hello.seeds)) {
         send_request(packet, from);
     }
 }
@@ -110,7 +109,7 @@ void ClusterMerge::on_merge_request(Now now, const Packet &packet, const Address
         }
         return;
     }
-    if (theirs.cluster == node_.cluster() && !state.was_removed(theirs.oldest.uid()) && takeover_.may_have_lost(now)) {
+    if (theirs.cluster == node_.cluster() && !state.was_removed(theirs.oldest.uid()) && takeover_.is_cut_off(now)) {
         return;  // this side has lost, and the other one has replaced its members since
     }
     const bool is_from_oldest = packet.from == theirs.oldest.uid() && from == theirs.oldest.node.address;

@@ -21,7 +21,7 @@ std::vector<uint64_t> DowningActions::blocking_voters() const {
     return uids;
 }
 
-// Waits for a moment, in which another member or the lease may end these votes.
+// Waits for a moment, in which another member may end these votes.
 void DowningActions::warn_if_stranded(Now now) {
     constexpr Nanos kAfter = 10 * kSecond;
     constexpr Nanos kAgain = 60 * kSecond;
@@ -37,20 +37,9 @@ void DowningActions::warn_if_stranded(Now now) {
     }
 }
 
-void DowningActions::on_lease(Now now, const View &found, bool granted) {
-    carry_out(now, resolver_.lease_answered(now, found, granted));
-}
-
 void DowningActions::carry_out(Now now, const SplitBrainResolver::Step &step) {
-    if (step.acquire) {
-        node_.log(LogLevel::info, "split brain resolver: asks for the lease");
-        node_.want(AcquireLease{});
-    }
-    if (step.release) {
-        node_.want(ReleaseLease{});
-    }
     if (!step.down.empty()) {
-        declare_down(now, step.down, "split brain resolver, " + step.why, step.by_lease);
+        declare_down(now, step.down, "split brain resolver, " + step.why);
     } else if (!step.why.empty()) {  // why no member is declared down
         node_.log(LogLevel::warning, "split brain resolver: " + step.why);
     }

@@ -18,8 +18,6 @@ class DowningActions {
     // Resolves a split, if there is one. Call it often. found: the view with all unreachable members, also those that
     // are held back. misses_any: whether a member is silent that is not found yet.
     void run(Now now, const View &found, bool misses_any);
-    // Whether this node holds the lease now, after AcquireLease.
-    void on_lease(Now now, const View &found, bool granted);
 
     // Their votes stay until a quorum has removed them, unless ends_votes is set.
     void declare_down(Now now, const std::vector<uint64_t> &uids, const std::string &why, bool ends_votes = false);
@@ -28,7 +26,6 @@ class DowningActions {
     // NOT_FOUND.
     Status declare_down_by_hand(Now now, const Address &address);
 
-    void on_packet_from(uint64_t uid, Now now) { resolver_.on_packet_from(now.mono, uid); }
     // A node refuses this one. If it is a member here, its side has removed this node.
     void on_refused(const Address &by, Code code);
     // This node was paused, and has no valid view until the given time.

@@ -28,9 +28,6 @@ struct LookUp {};
 struct AskForSigns {
     UniqueAddress member;
 };
-// Ask for the lease, or return it. The answer to the first goes to Membership::on_lease().
-struct AcquireLease {};
-struct ReleaseLease {};
 // The node is Exiting. It stays a member until Membership::confirm_exit().
 struct BeginExit {};
 // The time allowed for joining has passed, or this node's configuration fits no cluster that it could join.
@@ -52,7 +49,7 @@ struct VetJoiner {
     Packet packet;  // with a Join
     Address from;
 };
-using Effect = std::variant<SendPacket, EmitEvent, WriteLog, LookUp, AskForSigns, AcquireLease, ReleaseLease, BeginExit,
-                            GiveUpJoining, EndMembership, NotifyModules, ReportDeath, VetJoiner>;
+using Effect = std::variant<SendPacket, EmitEvent, WriteLog, LookUp, AskForSigns, BeginExit, GiveUpJoining,
+                            EndMembership, NotifyModules, ReportDeath, VetJoiner>;
 
 }  // namespace motet

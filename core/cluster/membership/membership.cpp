@@ -82,7 +82,6 @@ bool Membership::check_sender(Now now, const Packet &packet, const Address &from
         node_.ignore(now, Reason::not_a_member, from, "it speaks for the member at " + sender->node.address.text());
         return false;
     }
-    downing_.on_packet_from(packet.from, now);
     if (packet.to != 0 && packet.to != self().uid) {
         joining_.on_packet_for_previous_instance(now, from);
         node_.ignore(now, Reason::not_for_us, from, "a packet for an earlier instance of this node");
@@ -215,15 +214,6 @@ void Membership::settle(Now now) {
     settled_ = state().fingerprint();
     if (events_.report(now)) {
         next_tick_ = now.mono;  // this node is Up: it requests the quorum lease
-    }
-}
-
-void Membership::on_lease(Now now, bool granted) {
-    if (node_.own() && !ended()) {
-        downing_.on_lease(now, reachability_.view(), granted);
-        settle(now);
-    } else if (granted) {
-        node_.want(ReleaseLease{});
     }
 }
 

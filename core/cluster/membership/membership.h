@@ -33,8 +33,6 @@ class Membership {
 
     // Records that something other than a packet of the cluster arrived from a member at that time.
     void on_traffic(uint64_t uid, Nanos at) { suspicions_.on_traffic(uid, at); }
-    // Whether this node holds the lease now, after AcquireLease. Not called if that is unknown.
-    void on_lease(Now now, bool granted);
     // Whether a node may join, after VetJoiner.
     void on_vetted(Now now, const VetJoiner &request, const Status &decision);
     // A node has permanently refused the transport's connection: it has another system name or protocol version, or

@@ -10,28 +10,14 @@ namespace {
 Status bad(const std::string &what) { return Status(Code::BAD_VALUE, what); }
 
 DowningSettings downing_settings(const Config &config) {
-    static constexpr std::pair<std::string_view, DowningStrategy> kStrategies[] = {
-        {"keep-majority", DowningStrategy::keep_majority},   {"static-quorum", DowningStrategy::static_quorum},
-        {"keep-oldest", DowningStrategy::keep_oldest},       {"down-all", DowningStrategy::down_all},
-        {"lease-majority", DowningStrategy::lease_majority}, {"manual", DowningStrategy::manual},
-    };
     DowningSettings settings;
-    const std::string wanted = config.text("cluster.downing.strategy");
-    for (const auto &[name, strategy] : kStrategies) {
-        if (wanted == name) {
-            settings.strategy = strategy;
-        }
+    if (config.text("cluster.downing.strategy") == "manual") {
+        settings.strategy = DowningStrategy::manual;
     }
-    settings.quorum_size = static_cast<size_t>(config.integer("cluster.downing.quorum-size"));
     settings.stable_after = config.duration("cluster.downing.stable-after");
     settings.grace_period = config.duration("cluster.downing.grace-period");
-    settings.down_all_when_unstable = config.duration("cluster.downing.down-all-when-unstable");
     settings.merge = config.boolean("cluster.downing.merge");
     settings.role = config.text("cluster.downing.role");
-    settings.down_if_alone = config.boolean("cluster.downing.down-if-alone");
-    settings.lease_delay = config.duration("cluster.downing.lease-delay");
-    settings.lease_timeout = config.duration("cluster.downing.lease-timeout");
-    settings.lease_release_after = config.duration("cluster.downing.lease-release-after");
     return settings;
 }
 
@@ -120,11 +106,6 @@ Result<ClusterSettings> ClusterSettings::from(const Config &config) {
             return discovery;
         }
     }
-    if (config.text("cluster.downing.lease") != "custom" &&
-        config.text("cluster.downing.strategy") != "lease-majority") {
-        return bad("cluster.downing.lease of " + config.text("cluster.downing.lease") + ": the strategy " +
-                   config.text("cluster.downing.strategy") + " asks for no lease; expected lease-majority");
-    }
     settings.gossip_interval = config.duration("cluster.gossip-interval");
     settings.idle_interval = std::max(settings.idle_interval, settings.gossip_interval);
     settings.leader_interval = config.duration("cluster.leader-interval");
@@ -170,9 +151,6 @@ Status ClusterSettings::check(const Address &self) const {
     if (Status status = monitor.phi.check(); !status.ok()) {
         return status;
     }
-    if (Status status = downing.check(); !status.ok()) {
-        return status;
-    }
     return check_fit();
 }
 
@@ -191,12 +169,6 @@ Status ClusterSettings::check_fit() const {
         return bad("cluster.quorum-lease.duration of " + milliseconds(quorum_lease.duration) +
                    " is too short to be renewed in time with a cluster.gossip-interval or cluster.leader-interval of " +
                    milliseconds(tick) + "; expected at least " + milliseconds(12 * tick));
-    }
-    if (downing.strategy == DowningStrategy::static_quorum && up.min_members > 2 * downing.quorum_size - 1) {
-        return bad("cluster.min-members of " + std::to_string(up.min_members) +
-                   " is more than a cluster.downing.quorum-size of " + std::to_string(downing.quorum_size) +
-                   " can decide for: two sides could both have so many; expected a quorum of at least " +
-                   std::to_string(up.min_members / 2 + 1));
     }
     return {};
 }

@@ -23,16 +23,6 @@ bool Takeover::is_cut_off(Now now) const {
     return own && own->full() && quorum_lease_.valid_until() <= now.mono;
 }
 
-bool Takeover::may_have_lost(Now now) const {
-    const DowningSettings &downing = node_.settings().downing;
-    const Members &members = node_.state().members();
-    const auto votes = [&downing](const MemberRef &member) {
-        return member->votes() && (downing.role.empty() || member->has_role(downing.role));
-    };
-    return is_cut_off(now) &&
-           static_cast<size_t>(std::count_if(members.begin(), members.end(), votes)) >= downing.quorum_size;
-}
-
 bool Takeover::is_up_to_date(Now now) const {
     const Nanos quorum_at = quorum_lease_.valid_until() - node_.settings().quorum_lease.duration;
     const auto may_have_decided = [&](const MemberRef &member) {

@@ -22,8 +22,6 @@ class Takeover {
 
     // Whether this node reaches too few members for any of them to act. A node that joins does not know that.
     bool is_cut_off(Now now) const;
-    // The same, but not in a cluster that has too few voters for any quorum. Such a side does not end by itself.
-    bool may_have_lost(Now now) const;
 
     // Whether a quorum was with this node so recently that no other side of a split can have decided anything.
     bool is_up_to_date(Now now) const;

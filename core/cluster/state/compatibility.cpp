@@ -80,9 +80,7 @@ bool is_accepted_value(std::string_view rules, std::string_view value) {
 }
 
 // The settings that must be equal on all members.
-constexpr const char *kOwnKeys[] = {"cluster.downing.strategy",      "cluster.downing.role",
-                                    "cluster.downing.quorum-size",   "cluster.downing.down-if-alone",
-                                    "cluster.downing.lease-name",    "cluster.downing.merge",
+constexpr const char *kOwnKeys[] = {"cluster.downing.strategy", "cluster.downing.role", "cluster.downing.merge",
                                     "cluster.quorum-lease.duration", "cluster.quorum-lease.margin"};
 
 // The rules of the second prefix travel like values, but are not compared.
@@ -125,7 +123,7 @@ Status add_values_of_program(const Config &config, Requirements &requirements) {
 bool is_secret(std::string key) {
     std::erase(key, '"');  // each part of a key can be in quotes
     return key == "remote.cookie" || key == "store.url" || key == "otlp.endpoint" || key == "otlp.headers" ||
-           key == "cluster.etcd.endpoints" || key.rfind("remote.curve.", 0) == 0;
+           key.rfind("remote.curve.", 0) == 0;
 }
 
 std::string told(const Requirements &side, const std::string &key) {

@@ -7,15 +7,12 @@
 
 namespace motet {
 
-// The three forms of a request to a polled dispatcher.
+// The two forms of pre-start for a polled dispatcher.
 struct TypedPreStart {
     static constexpr std::string_view names[] = {"type", "arguments"};
 };
 struct RouteePreStart {
     static constexpr std::string_view names[] = {"props"};
-};
-struct LeaseRequest {
-    static constexpr std::string_view names[] = {"name", "owner"};
 };
 
 ByteVector encode_pre_start(std::string_view type, Bytes arguments) {
@@ -23,10 +20,6 @@ ByteVector encode_pre_start(std::string_view type, Bytes arguments) {
 }
 
 ByteVector encode_pre_start(uint64_t props) { return encode_body<RouteePreStart>(props); }
-
-ByteVector encode_lease_request(std::string_view name, std::string_view owner) {
-    return encode_body<LeaseRequest>(name, owner);
-}
 
 ByteVector encode_failure(Code code, std::string_view text) { return encode_body<keys::Failure>(code, text); }
 

@@ -18,9 +18,6 @@ using ByteVector = std::vector<uint8_t>;
 ByteVector encode_pre_start(std::string_view type, Bytes arguments);
 ByteVector encode_pre_start(uint64_t props);
 
-// Encodes a request for a lease for a polled dispatcher: {name, owner}.
-ByteVector encode_lease_request(std::string_view name, std::string_view owner);
-
 // Encodes post-restart and failure: {code, error}.
 ByteVector encode_failure(Code code, std::string_view text);
 

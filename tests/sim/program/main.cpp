@@ -33,7 +33,7 @@ constexpr const char *kUsage = R"(Runs simulated clusters under faults and check
                                  and the status of who suffers it
   scripts/sim --plan FILE... [--log]
                                  runs plans that were kept; --log: prints what their nodes log, on one thread
-  scripts/sim --model ADDRESSES --events N [--strategy keep-majority | static-quorum | keep-oldest]
+  scripts/sim --model ADDRESSES --events N
                                  tries every history of up to 5 addresses with up to N events, and prints one in which two
                                  sides continue, if there is one
   scripts/sim --show S           prints the plan that is made from a seed
@@ -90,13 +90,6 @@ uint32_t small_number_of(const std::string &option, const std::string &text, uin
     return static_cast<uint32_t>(value);
 }
 
-DowningStrategy strategy_of(const std::string &name) {
-    if (name != "keep-majority" && name != "static-quorum" && name != "keep-oldest") {
-        refuse("--strategy takes keep-majority, static-quorum or keep-oldest, not \"" + name + "\"");
-    }
-    return Plan::parse("downing " + name).value().downing;
-}
-
 Options options_of(const std::vector<std::string> &words) {
     Options options;
     for (size_t i = 0; i < words.size(); ++i) {
@@ -134,8 +127,6 @@ Options options_of(const std::vector<std::string> &words) {
             options.model.addresses = small_number_of(option, value(), 1, 5);
         } else if (option == "--events") {
             options.model.events = small_number_of(option, value(), 0, 10);
-        } else if (option == "--strategy") {
-            options.model.strategy = strategy_of(value());
         } else if (option == "--coverage") {
             options.coverage = true;
         } else if (option == "--log") {

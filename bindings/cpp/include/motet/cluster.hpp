@@ -14,7 +14,6 @@
 
 #include <motet/cluster.h>
 #include <motet/discovery.hpp>
-#include <motet/lease.hpp>
 #include <motet/quorum_lease.hpp>
 #include <motet/signals.hpp>
 
@@ -87,11 +86,8 @@ class Cluster {
     void on_up(std::function<void()> call) const { call_back(motet_cluster_on_up, std::move(call)); }
     void on_removed(std::function<void()> call) const { call_back(motet_cluster_on_removed, std::move(call)); }
 
-    // Sets the lease for cluster.downing.strategy = "lease-majority". Replaces a previous one. It is kept until another
-    // one is set, or the system has ended.
-    void set_lease(std::shared_ptr<Lease> lease) const;
-
-    // Sets the lookup of nodes for cluster.discovery.method = "custom". It is kept like a lease.
+    // Sets the lookup of nodes for cluster.discovery.method = "custom". Replaces a previous one. It is kept until
+    // another one is set, or the system has ended.
     void set_discovery(std::shared_ptr<Discovery> discovery) const;
 
     // The quorum lease. Check it before each act that two nodes must never do at the same time.
@@ -156,27 +152,6 @@ inline void Cluster::join_seeds(const std::vector<std::string> &seeds) const {
         joined += (joined.empty() ? "" : ",") + seed;
     }
     detail::check(motet_cluster_join_seeds(system_, detail::to_text(joined)));
-}
-
-inline void Cluster::set_lease(std::shared_ptr<Lease> lease) const {
-    using Kept = std::shared_ptr<Lease>;
-    auto kept = lease == nullptr ? nullptr : std::make_unique<Kept>(std::move(lease));
-    const auto ask = [](motet_lease_request_t *raw, void *argument) noexcept {
-        LeaseRequest::Request::pass_on<LeaseRequest>(raw, [&](const LeaseRequest &request) {
-            Lease &asked = **static_cast<Kept *>(argument);
-            switch (motet_lease_request_operation(raw)) {
-            case MOTET_LEASE_ACQUIRE:
-                return asked.acquire(request);
-            case MOTET_LEASE_CHECK:
-                return asked.check(request);
-            default:
-                return asked.release(request);
-            }
-        });
-    };
-    const motet_lease_fn function = kept ? +ask : nullptr;
-    detail::check(motet_lease_set(system_, function, kept.release(),
-                                  [](void *argument) { delete static_cast<Kept *>(argument); }));
 }
 
 inline void Cluster::set_discovery(std::shared_ptr<Discovery> discovery) const {

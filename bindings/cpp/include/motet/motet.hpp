@@ -25,7 +25,7 @@
 //   calls                 call.hpp, stream.hpp, generator.hpp, batch.hpp
 //   values in messages    fields.hpp, array.hpp
 //   settings              config.hpp, props.hpp, log.hpp, keys.hpp
-//   clusters              cluster.hpp, quorum_lease.hpp, discovery.hpp, lease.hpp, replicated_map.hpp
+//   clusters              cluster.hpp, quorum_lease.hpp, discovery.hpp, replicated_map.hpp
 //   distribution of work  router.hpp, topic.hpp
 //   state in a store      durable.hpp
 //   operation             shutdown.hpp, trace.hpp, dead_letters.hpp, remoting.hpp
@@ -52,7 +52,6 @@
 #include <motet/future.hpp>
 #include <motet/generator.hpp>
 #include <motet/keys.hpp>
-#include <motet/lease.hpp>
 #include <motet/log.hpp>
 #include <motet/map.hpp>
 #include <motet/message.hpp>

@@ -1,4 +1,4 @@
-// Request: a request of the engine that the program answers later. Internal: programs use motet::LeaseRequest and
+// Request: a request of the engine that the program answers later. Internal: programs use
 // motet::DiscoveryRequest.
 #pragma once
 

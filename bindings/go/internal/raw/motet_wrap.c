@@ -2521,19 +2521,6 @@ motet_error_t *_wrap_shutdown_add_polled_raw(motet_dispatcher_t *_swig_go_0, _go
 }
 
 
-motet_error_t *_wrap_lease_set_polled_raw(motet_dispatcher_t *_swig_go_0) {
-  motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
-  motet_error_t *result = 0 ;
-  motet_error_t *_swig_go_result;
-  
-  arg1 = *(motet_dispatcher_t **)&_swig_go_0; 
-  
-  result = (motet_error_t *)motet_lease_set_polled(arg1);
-  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  return _swig_go_result;
-}
-
-
 motet_error_t *_wrap_discovery_set_polled_raw(motet_dispatcher_t *_swig_go_0) {
   motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
   motet_error_t *result = 0 ;

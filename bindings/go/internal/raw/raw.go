@@ -409,7 +409,6 @@ extern uintptr_t _wrap_dispatcher_timer_raw(uintptr_t arg1, swig_type_129 arg2, 
 extern uintptr_t _wrap_dispatcher_timer_cancel_raw(uintptr_t arg1, swig_type_135 arg2, swig_type_136 arg3);
 extern uintptr_t _wrap_dispatcher_receive_timeout_raw(uintptr_t arg1, swig_type_137 arg2, swig_type_138 arg3);
 extern uintptr_t _wrap_shutdown_add_polled_raw(uintptr_t arg1, swig_type_139 arg2, swig_type_140 arg3, swig_voidp arg4);
-extern uintptr_t _wrap_lease_set_polled_raw(uintptr_t arg1);
 extern uintptr_t _wrap_discovery_set_polled_raw(uintptr_t arg1);
 extern swig_intgo _wrap_dispatcher_answer_raw(uintptr_t arg1, swig_type_141 arg2, swig_intgo arg3, swig_type_142 arg4);
 extern swig_intgo _wrap_dispatcher_stream_raw(uintptr_t arg1, uintptr_t arg2, swig_type_143 arg3, swig_intgo arg4, swig_type_144 arg5, swig_type_145 arg6, swig_type_146 arg7, swig_type_147 arg8, uintptr_t arg9, swig_type_148 arg10);
@@ -1831,12 +1830,11 @@ func Batch_complete(arg1 uintptr) (_swig_ret int64) {
 }
 
 const DELIVERY_TASK int = 4
-const DELIVERY_LEASE int = 5
-const DELIVERY_DISCOVERY int = 6
-const DELIVERY_CANCEL int = 7
-const DELIVERY_TURN int = 8
-const DELIVERY_REVOKE int = 9
-const DELIVERY_ITEM int = 10
+const DELIVERY_DISCOVERY int = 5
+const DELIVERY_CANCEL int = 6
+const DELIVERY_TURN int = 7
+const DELIVERY_REVOKE int = 8
+const DELIVERY_ITEM int = 9
 func Dispatcher_wakeup(arg1 uintptr) {
 	_swig_i_0 := arg1
 	C._wrap_dispatcher_wakeup_raw(C.uintptr_t(_swig_i_0))
@@ -1962,13 +1960,6 @@ func Shutdown_add_polled(arg1 uintptr, arg2 string, arg3 string, arg4 *uint64) (
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
-	return swig_r
-}
-
-func Lease_set_polled(arg1 uintptr) (_swig_ret uintptr) {
-	var swig_r uintptr
-	_swig_i_0 := arg1
-	swig_r = (uintptr)(C._wrap_lease_set_polled_raw(C.uintptr_t(_swig_i_0)))
 	return swig_r
 }
 
@@ -2591,9 +2582,6 @@ func Quorum_lease_free(arg1 uintptr) {
 	C._wrap_quorum_lease_free_raw(C.uintptr_t(_swig_i_0))
 }
 
-const LEASE_ACQUIRE int = 1
-const LEASE_CHECK int = 2
-const LEASE_RELEASE int = 3
 func System_peers(arg1 uintptr, arg2 *uintptr) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1

@@ -29,7 +29,6 @@ from motet._base.protocols import Command, Request
 from motet._features.discovery import Discovery
 from motet._features.events import Events
 from motet._features.keys import create_keys
-from motet._features.lease import Lease
 from motet._features.shutdown import Shutdown, ShutdownReason, ShutdownTask
 from motet._features.trace import Span, TraceBridge, current_traceparent
 from motet._messages.arrays import Array
@@ -84,7 +83,6 @@ __all__ = [
     "Int64",
     "Int8",
     "InvalidError",
-    "Lease",
     "LocalDateTime",
     "Message",
     "Overflow",

@@ -26,7 +26,7 @@ Checkout: TypeAlias = tuple[int, list[Delivery]]
 # correlation, kind, type or code, sender, payload or error text
 Answer: TypeAlias = tuple[int, int, int, RefHandle | None, bytes]
 # kind, type, number, payload
-Request: TypeAlias = tuple[int, int, int, bytes]
+Request: TypeAlias = tuple[int, int]
 # The result of one poll.
 Polled: TypeAlias = tuple[list[Checkout], list[Answer], list[Request]]
 # Of a handler that has not returned None: its context, context variables, result and exception.

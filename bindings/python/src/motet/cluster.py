@@ -13,7 +13,6 @@ from motet._actors.actor import Actor, Props
 from motet._base.codes import Code
 from motet._base.errors import ClosedError, TimeoutError, make_error
 from motet._features.discovery import Discovery
-from motet._features.lease import Lease
 from motet._messages.messages import read
 from motet._refs.refs import LOOK
 from motet._signals import cluster_messages
@@ -154,12 +153,6 @@ class Cluster:
             self._node.runner.spawn(Props(_Listener, MemberRemoved, once), None)
         except ClosedError:
             once()
-
-    def set_lease(self, lease: Lease) -> None:
-        """Sets the lease for cluster.downing.strategy = "lease-majority". Replaces a previous one."""
-        if not isinstance(lease, Lease):
-            raise TypeError(f"a motet.Lease was expected, not {lease!r}")
-        self._node.requests.set_lease(lease)
 
     def set_discovery(self, discovery: Discovery) -> None:
         """Sets the lookup of nodes for cluster.discovery.method = "custom". Replaces a previous one."""

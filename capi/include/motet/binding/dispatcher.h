@@ -9,7 +9,6 @@
 
 #include <motet/discovery.h>
 #include <motet/dispatcher.h>
-#include <motet/lease.h>
 #include <motet/shutdown.h>
 
 #ifdef __cplusplus
@@ -20,7 +19,6 @@ extern "C" {
  *
  *   ITEM       an item of motet_dispatcher_stream(), with its correlation. Ignore one that comes after the end
  *   TASK       a task of the shutdown must run: see motet_shutdown_add_polled()
- *   LEASE      a request for a lease: see motet_lease_set_polled()
  *   DISCOVERY  a request for addresses: see motet_discovery_set_polled()
  *   CANCEL     a singleton or partition may not act any longer (motet/quorum_lease.h), but its handler still runs.
  *              Cancel the handler if the language can do this, and complete the actor as usual. correlation is the
@@ -32,16 +30,15 @@ extern "C" {
  *
  * TURN and REVOKE come only for actors with direct messages (motet/binding/direct.h).
  *
- * Only MESSAGE and TURN belong to an actor. Answer each TASK, LEASE and DISCOVERY once, with
+ * Only MESSAGE and TURN belong to an actor. Answer each TASK and DISCOVERY once, with
  * motet_dispatcher_answer(). correlation is the number of the request.
  */
 #define MOTET_DELIVERY_TASK 4
-#define MOTET_DELIVERY_LEASE 5
-#define MOTET_DELIVERY_DISCOVERY 6
-#define MOTET_DELIVERY_CANCEL 7
-#define MOTET_DELIVERY_TURN 8
-#define MOTET_DELIVERY_REVOKE 9
-#define MOTET_DELIVERY_ITEM 10
+#define MOTET_DELIVERY_DISCOVERY 5
+#define MOTET_DELIVERY_CANCEL 6
+#define MOTET_DELIVERY_TURN 7
+#define MOTET_DELIVERY_REVOKE 8
+#define MOTET_DELIVERY_ITEM 9
 
 /* Makes one waiting poll return 0. If no thread waits, the next poll that would wait returns 0. Since 0.1. */
 MOTET_API void motet_dispatcher_wakeup(motet_dispatcher_t *dispatcher);
@@ -120,12 +117,6 @@ motet_dispatcher_receive_timeout(motet_dispatcher_t *dispatcher, uint64_t actor,
  * task with motet_dispatcher_answer(). Errors: those of motet_shutdown_add(). Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
 motet_shutdown_add_polled(motet_dispatcher_t *dispatcher, const char *phase, const char *name, uint64_t *task);
-
-/* Does the same as motet_lease_set(). Each request is a delivery of the dispatcher:
- * MOTET_DELIVERY_LEASE, with MOTET_LEASE_* as its type, and {name, owner} in MessagePack as its payload. Answer it with
- * motet_dispatcher_answer(), with the codes of motet_lease_request_complete(). Errors: those of motet_lease_set().
- * Since 0.1. */
-MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_lease_set_polled(motet_dispatcher_t *dispatcher);
 
 /* Does the same as motet_discovery_set(). Each request is a delivery of the dispatcher,
  * MOTET_DELIVERY_DISCOVERY. Answer it with motet_dispatcher_answer(), with the arguments of

@@ -16,12 +16,11 @@ enum class DeliveryKind : int32_t {
     reply = 2,
     failure = 3,
     task = 4,
-    lease = 5,
-    discovery = 6,
-    cancel = 7,
-    turn = 8,
-    revoke = 9,
-    item = 10,
+    discovery = 5,
+    cancel = 6,
+    turn = 7,
+    revoke = 8,
+    item = 9,
 };
 
 // One delivery, with the layout of motet_delivery_t.

@@ -85,12 +85,12 @@ Status PolledReplies::graceful_stop(ActorRef &target, uint64_t correlation, Type
     return note_sent(correlation, sent) == Code::OK ? Status() : std::move(sent.status());
 }
 
-void PolledReplies::request(DeliveryKind kind, TypeId type, Bytes payload, uint64_t number, Answered answered) {
+void PolledReplies::request(DeliveryKind kind, uint64_t number, Answered answered) {
     {
         std::lock_guard lock(mutex_);
         requests_.emplace(number, std::move(answered));
     }
-    Envelope *envelope = patiently([&] { return Envelope::certain(type, payload, nullptr, {}); });
+    Envelope *envelope = patiently([&] { return Envelope::certain(0, {}, nullptr, {}); });
     if (!patiently([&] { return add({kind, number, {}, envelope}); })) {
         answer(number, Code::CLOSED, kDispatcherClosed);
     }

@@ -52,7 +52,7 @@ class PolledReplies final : public Runnable {
     // Sends the program a request, which belongs to no actor. answered is called once, on any thread, with a text or an
     // error. The error is CLOSED if the dispatcher is closed before the answer.
     using Answered = std::function<void(const Result<std::string> &answer)>;
-    void request(DeliveryKind kind, TypeId type, Bytes payload, uint64_t number, Answered answered);
+    void request(DeliveryKind kind, uint64_t number, Answered answered);
     Code answer(uint64_t number, Code code, std::string text);  // NOT_FOUND: no such request is open
 
     // Returns false after close().

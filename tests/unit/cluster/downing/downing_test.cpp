@@ -29,7 +29,7 @@ Uids downed_by(const DowningSettings &settings, const Members &members, const st
     };
     const auto first = std::find_if(members.begin(), members.end(), decides);
     const uint64_t self = first == members.end() ? 0 : (*first)->uid();
-    Uids down = decide_downing(settings, self, members, unreachable, seen, settled).down;
+    Uids down = decide_downing(settings, self, members, unreachable, seen, settled);
     std::sort(down.begin(), down.end());
     return down;
 }
@@ -45,10 +45,7 @@ void leave(Member &member) {
     member.vote_ended = true;
 }
 
-TEST(Downing, NothingToDoWhenAllAreReachable) {
-    EXPECT_TRUE(downed_by({}, make_members(3), {}).empty());
-    EXPECT_TRUE(downed_by({DowningStrategy::down_all}, make_members(3), {}).empty());
-}
+TEST(Downing, NothingToDoWhenAllAreReachable) { EXPECT_TRUE(downed_by({}, make_members(3), {}).empty()); }
 
 TEST(KeepMajority, DownsTheSmallerSide) {
     EXPECT_EQ(downed_by({}, make_members(5), {4, 5}), (Uids{4, 5}));
@@ -107,15 +104,10 @@ template <typename Check> void for_all_splits(uint64_t most, Check check) {
 }
 
 TEST(Downing, NeverTwoSurvivingSides) {
-    for (const DowningStrategy strategy :
-         {DowningStrategy::keep_majority, DowningStrategy::keep_oldest, DowningStrategy::static_quorum}) {
-        DowningSettings settings;
-        settings.strategy = strategy;
-        settings.quorum_size = 3;
-        for_all_splits(6, [&](const Members &members, const std::set<uint64_t> &side, const std::set<uint64_t> &other) {
-            ASSERT_FALSE(survives(settings, members, side) && survives(settings, members, other));
-        });
-    }
+    const DowningSettings settings;
+    for_all_splits(6, [&](const Members &members, const std::set<uint64_t> &side, const std::set<uint64_t> &other) {
+        ASSERT_FALSE(survives(settings, members, side) && survives(settings, members, other));
+    });
 }
 
 // Returns the view of a side that knows of status changes by a leader: joining members that became Up, and leaving
@@ -153,29 +145,23 @@ template <typename Check> void for_all_subsets(const Uids &all, Check check) {
 // of any subset of the changes.
 TEST(Downing, NeverTwoSurvivingSidesWhenOneKnowsMore) {
     size_t survivals = 0;
-    for (const DowningStrategy strategy :
-         {DowningStrategy::keep_majority, DowningStrategy::keep_oldest, DowningStrategy::static_quorum}) {
-        DowningSettings settings;
-        settings.strategy = strategy;
-        settings.quorum_size = strategy == DowningStrategy::static_quorum ? 3 : 0;
-        for_all_splits(5, [&](const Members &members, const std::set<uint64_t> &side, const std::set<uint64_t> &other) {
-            Uids moved;
-            uint64_t leader = 0;
-            for (const MemberRef &member : members) {
-                leader = leader == 0 && member->full() ? member->uid() : leader;
-                if (member->status == MemberStatus::joining || member->status == MemberStatus::leaving) {
-                    moved.push_back(member->uid());
-                }
+    const DowningSettings settings;
+    for_all_splits(5, [&](const Members &members, const std::set<uint64_t> &side, const std::set<uint64_t> &other) {
+        Uids moved;
+        uint64_t leader = 0;
+        for (const MemberRef &member : members) {
+            leader = leader == 0 && member->full() ? member->uid() : leader;
+            if (member->status == MemberStatus::joining || member->status == MemberStatus::leaving) {
+                moved.push_back(member->uid());
             }
-            if (side.count(leader) == 0 || !survives(settings, ahead_of(members, moved), side, 0)) {
-                return;
-            }
-            ++survivals;
-            for_all_subsets(moved, [&](const Uids &heard) {
-                ASSERT_FALSE(survives(settings, ahead_of(members, heard), other, 0));
-            });
-        });
-    }
+        }
+        if (side.count(leader) == 0 || !survives(settings, ahead_of(members, moved), side, 0)) {
+            return;
+        }
+        ++survivals;
+        for_all_subsets(
+            moved, [&](const Uids &heard) { ASSERT_FALSE(survives(settings, ahead_of(members, heard), other, 0)); });
+    });
     EXPECT_GT(survivals, 1000u);
 }
 
@@ -189,37 +175,32 @@ TEST(Downing, NeverTwoSurvivingSidesWhileSomeLeave) {
         }
         return members;
     };
-    for (const DowningStrategy strategy :
-         {DowningStrategy::keep_majority, DowningStrategy::keep_oldest, DowningStrategy::static_quorum}) {
-        DowningSettings settings;
-        settings.strategy = strategy;
-        settings.quorum_size = strategy == DowningStrategy::static_quorum ? 3 : 0;
-        for_all_subsets({1, 2, 3, 4, 5}, [&](const Uids &leaving) {
-            for_all_subsets({1, 2, 3, 4, 5}, [&](const Uids &here) {
-                const std::set<uint64_t> side(here.begin(), here.end());
-                const std::set<uint64_t> other = without(make_members(5), side);
-                Uids certain;  // for the side that is checked
-                Uids elsewhere;
-                for (const uint64_t uid : leaving) {
-                    (side.count(uid) != 0 ? certain : elsewhere).push_back(uid);
-                }
-                bool wins_at_best = false;
-                for_all_subsets(elsewhere, [&](const Uids &heard) {
-                    Uids known = certain;
-                    known.insert(known.end(), heard.begin(), heard.end());
-                    wins_at_best = wins_at_best || survives(settings, with_leaving(known), side);
-                });
-                bool other_wins_at_best = false;
-                for_all_subsets(certain, [&](const Uids &heard) {
-                    Uids known = elsewhere;
-                    known.insert(known.end(), heard.begin(), heard.end());
-                    other_wins_at_best = other_wins_at_best || survives(settings, with_leaving(known), other);
-                });
-                ASSERT_FALSE(wins_at_best && other_wins_at_best);
-                survivals += wins_at_best ? 1 : 0;
+    const DowningSettings settings;
+    for_all_subsets({1, 2, 3, 4, 5}, [&](const Uids &leaving) {
+        for_all_subsets({1, 2, 3, 4, 5}, [&](const Uids &here) {
+            const std::set<uint64_t> side(here.begin(), here.end());
+            const std::set<uint64_t> other = without(make_members(5), side);
+            Uids certain;  // for the side that is checked
+            Uids elsewhere;
+            for (const uint64_t uid : leaving) {
+                (side.count(uid) != 0 ? certain : elsewhere).push_back(uid);
+            }
+            bool wins_at_best = false;
+            for_all_subsets(elsewhere, [&](const Uids &heard) {
+                Uids known = certain;
+                known.insert(known.end(), heard.begin(), heard.end());
+                wins_at_best = wins_at_best || survives(settings, with_leaving(known), side);
             });
+            bool other_wins_at_best = false;
+            for_all_subsets(certain, [&](const Uids &heard) {
+                Uids known = elsewhere;
+                known.insert(known.end(), heard.begin(), heard.end());
+                other_wins_at_best = other_wins_at_best || survives(settings, with_leaving(known), other);
+            });
+            ASSERT_FALSE(wins_at_best && other_wins_at_best);
+            survivals += wins_at_best ? 1 : 0;
         });
-    }
+    });
     EXPECT_GT(survivals, 1000u);
 }
 
@@ -267,47 +248,23 @@ TEST(Downing, InheritedVotesAloneDoNotWin) {
         change_status(members, uid, MemberStatus::down);
         change(members, uid, [uid](Member &member) { member.successor = 10 + uid; });
     }
-    for (const DowningStrategy strategy : {DowningStrategy::keep_majority, DowningStrategy::static_quorum,
-                                           DowningStrategy::keep_oldest, DowningStrategy::manual}) {
-        DowningSettings settings{strategy};
-        settings.quorum_size = strategy == DowningStrategy::static_quorum ? 2 : 0;
+    for (const DowningStrategy strategy : {DowningStrategy::keep_majority, DowningStrategy::manual}) {
+        const DowningSettings settings{strategy};
         EXPECT_FALSE(survives(settings, members, {11, 12}));
         EXPECT_FALSE(is_quorum(settings, members, {11, 12}, UINT32_MAX));
-        // The heir of the oldest does not inherit its age.
-        EXPECT_EQ(is_quorum(settings, members, {3, 11}, UINT32_MAX), strategy != DowningStrategy::keep_oldest);
+        EXPECT_TRUE(is_quorum(settings, members, {3, 11}, UINT32_MAX));
     }
 }
 
 // Member 1 has restarted as 11, and has declared its earlier instance down. That one may have removed member 2.
-// The oldest has died in a cluster of two. For a static quorum of one, that cluster is too large.
-TEST(Downing, ASideThatIsStrandedDespiteAnHeirLoses) {
-    Member next = make_member(11, MemberStatus::joining);
-    next.node.address = address_of(1);
-    Member previous = make_member(1);
-    previous.status = MemberStatus::down;
-    previous.dead = true;
-    previous.successor = 11;
-    const State state = state_of(2, {previous, make_member(2), next});
-    for (const DowningStrategy strategy : {DowningStrategy::keep_oldest, DowningStrategy::static_quorum}) {
-        DowningSettings settings{strategy};
-        settings.quorum_size = strategy == DowningStrategy::static_quorum ? 1 : 0;
-        EXPECT_TRUE(is_stranded(settings, state));
-        EXPECT_EQ(downed_by(settings, state.members(), {}), (Uids{2, 11}));
-    }
-    EXPECT_TRUE(downed_by({DowningStrategy::keep_majority}, state.members(), {}).empty());
-}
-
 TEST(Downing, ARestartWithoutAnHeirChangesNoVoters) {
     Member next = make_member(11, MemberStatus::joining);
     next.node.address = address_of(1);
     Member previous = make_member(1);
     previous.status = MemberStatus::down;
     const std::set<uint64_t> none;
-    for (const DowningStrategy strategy :
-         {DowningStrategy::keep_majority, DowningStrategy::static_quorum, DowningStrategy::keep_oldest,
-          DowningStrategy::lease_majority, DowningStrategy::down_all, DowningStrategy::manual}) {
-        DowningSettings settings{strategy};
-        settings.quorum_size = strategy == DowningStrategy::static_quorum ? 2 : 0;  // its end has no proof
+    for (const DowningStrategy strategy : {DowningStrategy::keep_majority, DowningStrategy::manual}) {
+        const DowningSettings settings{strategy};
         State state = state_of(2, {previous, make_member(2), next});
         state.mark_seen(11);
         const View view{state, 2, none, none};
@@ -354,29 +311,7 @@ TEST(Downing, ABulkJoinMakesNoSecondMajority) {
     EXPECT_TRUE(survives({}, after, new_majority, 1099)) << "all have seen it";
 }
 
-TEST(StaticQuorum, NeedsTheQuorumAndNotTooManyMembers) {
-    DowningSettings settings;
-    settings.strategy = DowningStrategy::static_quorum;
-    settings.quorum_size = 3;
-    EXPECT_EQ(downed_by(settings, make_members(5), {4, 5}), (Uids{4, 5}));
-    EXPECT_EQ(downed_by(settings, make_members(5), {1, 2, 3}), (Uids{4, 5}));
-    EXPECT_EQ(downed_by(settings, make_members(6), {6}), (Uids{1, 2, 3, 4, 5}));
-}
-
-TEST(KeepOldest, KeepsTheSideOfTheOldestUnlessItIsAlone) {
-    DowningSettings settings;
-    settings.strategy = DowningStrategy::keep_oldest;
-    EXPECT_EQ(downed_by(settings, make_members(5), {3, 4, 5}), (Uids{3, 4, 5}));
-    EXPECT_EQ(downed_by(settings, make_members(5), {1}), (Uids{1}));
-    EXPECT_EQ(downed_by(settings, make_members(2), {1}), (Uids{2}));
-    settings.down_if_alone = false;
-    EXPECT_EQ(downed_by(settings, make_members(5), {1}), (Uids{2, 3, 4, 5}));
-}
-
-TEST(Downing, AllOrNothingWhereSoConfigured) {
-    EXPECT_EQ(downed_by({DowningStrategy::down_all}, make_members(3), {3}), (Uids{1, 2, 3}));
-    EXPECT_TRUE(downed_by({DowningStrategy::manual}, make_members(3), {3}).empty());
-}
+TEST(Downing, ManualDownsNoMember) { EXPECT_TRUE(downed_by({DowningStrategy::manual}, make_members(3), {3}).empty()); }
 
 TEST(Downing, ADownedMemberIsLeftAlone) {
     Members members = make_members(3);
@@ -386,22 +321,12 @@ TEST(Downing, ADownedMemberIsLeftAlone) {
 
 // Member 2 was connected with 1, declared itself down later, and told 3 and 4. They must not continue, because 1 has.
 TEST(Downing, ADownedMemberCountsForTheOtherSideUntilRemoved) {
-    for (const DowningStrategy strategy : {DowningStrategy::keep_majority, DowningStrategy::keep_oldest}) {
-        Members members = make_members(4);
-        EXPECT_EQ(downed_by({strategy}, members, {3, 4}), (Uids{3, 4}));
-        change_status(members, 2, MemberStatus::down);
-        EXPECT_EQ(downed_by({strategy}, members, {1}), (Uids{3, 4}));
-        members.erase(2);
-        EXPECT_EQ(downed_by({strategy}, members, {1}), (Uids{1}));
-    }
-}
-
-TEST(Downing, AQuorumOfZeroIsRefused) {
-    DowningSettings settings;
-    settings.strategy = DowningStrategy::static_quorum;
-    EXPECT_EQ(settings.check().code(), Code::BAD_VALUE);
-    settings.quorum_size = 1;
-    EXPECT_TRUE(settings.check().ok());
+    Members members = make_members(4);
+    EXPECT_EQ(downed_by({}, members, {3, 4}), (Uids{3, 4}));
+    change_status(members, 2, MemberStatus::down);
+    EXPECT_EQ(downed_by({}, members, {1}), (Uids{3, 4}));
+    members.erase(2);
+    EXPECT_EQ(downed_by({}, members, {1}), (Uids{1}));
 }
 
 // Splits: each side, and the members that its first member declares down. Members are numbered by age.
@@ -413,64 +338,18 @@ struct Case {
     Uids down;
 };
 
-DowningSettings with(DowningStrategy strategy, size_t quorum = 0) {
-    DowningSettings settings;
-    settings.strategy = strategy;
-    settings.quorum_size = quorum;
-    return settings;
-}
-
 TEST(Downing, DecidesByTheTable) {
-    const DowningSettings majority = with(DowningStrategy::keep_majority);
-    const DowningSettings oldest = with(DowningStrategy::keep_oldest);
+    const DowningSettings majority;
     const Case cases[] = {
         {"majority: two of three", majority, 3, {3}, {3}},
         {"majority: one of three", majority, 3, {1, 2}, {3}},
         {"majority: five beside four", majority, 9, {1, 2, 3, 4}, {1, 2, 3, 4}},
         {"majority: four and the lowest address", majority, 8, {5, 6, 7, 8}, {5, 6, 7, 8}},
         {"majority: four without it", majority, 8, {1, 2, 3, 4}, {5, 6, 7, 8}},
-        {"quorum of five: one and two", with(DowningStrategy::static_quorum, 5), 3, {2, 3}, {1}},
-        {"quorum of five: four and four", with(DowningStrategy::static_quorum, 5), 8, {5, 6, 7, 8}, {1, 2, 3, 4}},
-        {"quorum of five: five and four", with(DowningStrategy::static_quorum, 5), 9, {6, 7, 8, 9}, {6, 7, 8, 9}},
-        {"quorum of five: one and five", with(DowningStrategy::static_quorum, 5), 6, {2, 3, 4, 5, 6}, {1}},
-        {"oldest: three and three", oldest, 6, {4, 5, 6}, {4, 5, 6}},
-        {"oldest: one and one", oldest, 2, {2}, {2}},
-        {"oldest: alone beside two", oldest, 3, {2, 3}, {1}},
-        {"oldest: the two beside it", oldest, 3, {1}, {1}},
-        {"all: one and two", with(DowningStrategy::down_all), 3, {2, 3}, {1, 2, 3}},
-        {"manual: no member", with(DowningStrategy::manual), 3, {2, 3}, {}},
+        {"manual: no member", {DowningStrategy::manual}, 3, {2, 3}, {}},
     };
     for (const Case &row : cases) {
         EXPECT_EQ(downed_by(row.settings, make_members(row.members), row.unreachable), row.down) << row.name;
-    }
-}
-
-TEST(LeaseMajority, BothSidesAskAndTheSmallerOneLater) {
-    const DowningSettings settings = with(DowningStrategy::lease_majority);
-    const DowningDecision larger = decide_downing(settings, 1, make_members(5), {4, 5});
-    EXPECT_TRUE(larger.by_lease && !larger.smaller_side);
-    EXPECT_EQ(larger.down, (Uids{4, 5}));
-    EXPECT_EQ(larger.down_if_refused, (Uids{1, 2, 3}));
-    const DowningDecision smaller = decide_downing(settings, 4, make_members(5), {1, 2, 3});
-    EXPECT_TRUE(smaller.by_lease && smaller.smaller_side);
-    EXPECT_EQ(smaller.down, (Uids{1, 2, 3}));
-    EXPECT_FALSE(decide_downing(settings, 1, make_members(5), {}).by_lease);
-}
-
-TEST(LeaseMajority, IsNotRequestedWithoutAStayingUpMember) {
-    const DowningSettings settings = with(DowningStrategy::lease_majority);
-    for (const MemberStatus status : {MemberStatus::joining, MemberStatus::weakly_up, MemberStatus::leaving}) {
-        Members members = make_members(5);
-        for (const uint64_t uid : {4, 5}) {
-            change(members, uid, [status](Member &member) {
-                member.status = status;
-                member.up_number = member.arriving() ? 0 : member.up_number;
-                member.vote_ended = !member.arriving();
-            });
-        }
-        EXPECT_TRUE(decide_downing(settings, 4, members, {1, 2, 3}).outdated);
-        EXPECT_FALSE(decide_downing(settings, 1, members, {4, 5}).outdated);
-        EXPECT_FALSE(decide_downing(settings, 3, members, {1, 2}).outdated);
     }
 }
 
@@ -510,8 +389,6 @@ TEST(IndirectConnections, MinimumCoverOfBadLinksIsDowned) {
 
 TEST(IndirectConnections, WithoutRemainingMajorityAllAreCutOff) {
     EXPECT_EQ(downed_by({}, with_bad_links(4, {{1, 3}, {2, 4}}), {3, 4}), (Uids{3, 4}));
-    EXPECT_EQ(downed_by(with(DowningStrategy::static_quorum, 5), with_bad_links(5, {{1, 5}, {2, 5}}), {5}),
-              (Uids{1, 2, 3, 4}));
     // Member 1 suspected 2 before it left. The suspicion came to 2 late, and does not show that they are connected.
     EXPECT_EQ(downed_by({}, with_bad_links(2, {{1, 2}}), {1}), (Uids{2}));
 }
@@ -521,18 +398,9 @@ TEST(IndirectConnections, BesideASplitTheyCountForTheOtherSide) {
     // them.
     const Members members = with_bad_links(5, {{1, 3}, {2, 3}});
     EXPECT_EQ(downed_by({}, members, {3, 4, 5}), (Uids{1, 2}));
-    EXPECT_EQ(decide_downing({}, 3, members, {1, 2, 4}).down, Uids{3});
+    EXPECT_EQ(decide_downing({}, 3, members, {1, 2, 4}), Uids{3});
     const Members more = with_bad_links(6, {{1, 5}, {2, 5}});
     EXPECT_EQ(downed_by({}, more, {5, 6}), (Uids{5, 6}));
-}
-
-TEST(IndirectConnections, AreCutByTheLeaseWithoutDelay) {
-    const Members members = with_bad_links(5, {{1, 5}, {2, 5}});
-    const DowningDecision decision = decide_downing(with(DowningStrategy::lease_majority), 1, members, {5});
-    EXPECT_TRUE(decision.by_lease && !decision.smaller_side);
-    EXPECT_EQ(decision.down, (Uids{5}));
-    EXPECT_EQ(decision.down_if_refused, (Uids{1, 2, 3, 4})) << "the fifth may be granted it";
-    EXPECT_EQ(decide_downing(with(DowningStrategy::lease_majority), 5, members, {1, 2}).down_if_refused, Uids{5});
 }
 
 // Returns the smallest size of a cover, by trying all sets.

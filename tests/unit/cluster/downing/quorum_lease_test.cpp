@@ -11,7 +11,7 @@ namespace {
 class QuorumLeases : public testing::Test {
   protected:
     struct Node {
-        Node(uint64_t uid, const DowningSettings &downing) : state(uid), quorum_lease({}, downing) {}
+        explicit Node(uint64_t uid) : state(uid), quorum_lease({}, {}) {}
         State state;
         std::set<uint64_t> unreachable;
         std::set<uint64_t> departed;
@@ -19,9 +19,9 @@ class QuorumLeases : public testing::Test {
         Nanos ahead = 0;  // of true time
     };
 
-    explicit QuorumLeases(const DowningSettings &downing = {}) {
+    QuorumLeases() {
         for (uint64_t number = 1; number <= 5; ++number) {
-            Node &node = nodes_.try_emplace(number, number, downing).first->second;
+            Node &node = nodes_.try_emplace(number, number).first->second;
             node.ahead = static_cast<Nanos>(number * 1000) * kSecond;
             for (uint64_t other = 1; other <= 5; ++other) {
                 node.state.apply(make_member(other), 0);
@@ -101,31 +101,6 @@ TEST_F(QuorumLeases, AnImpossibleAnswerIsIgnored) {
     quorum_lease.answered(1, {.asked = 1 * kSecond, .stamp = 1, .left = 60 * kSecond, .epoch = 9}, 5 * kSecond);
     EXPECT_EQ(quorum_lease.valid_until(), 0);
     EXPECT_EQ(quorum_lease.epoch(), 0u);
-}
-
-class QuorumLeasesWithLeaseMajority : public QuorumLeases {
-  protected:
-    QuorumLeasesWithLeaseMajority() : QuorumLeases({DowningStrategy::lease_majority}) {}
-};
-
-TEST_F(QuorumLeasesWithLeaseMajority, AllAreNeededIfAnySideMayContinue) {
-    run(10 * kSecond);
-    EXPECT_GT(left(1), 0);
-    cut_off_ = {5};
-    run(6 * kSecond);
-    EXPECT_EQ(left(1), 0);
-    for (uint64_t uid = 1; uid <= 4; ++uid) {
-        nodes_.at(uid).state.apply(make_member(5, MemberStatus::down), 0);
-    }
-    run(3 * kSecond);
-    EXPECT_EQ(left(1), 0) << "it may still get the lease";
-    Member ended = make_member(5, MemberStatus::down);
-    ended.vote_ended = true;
-    for (uint64_t uid = 1; uid <= 4; ++uid) {
-        nodes_.at(uid).state.apply(ended, 0);
-    }
-    run(3 * kSecond);
-    EXPECT_GT(left(1), 0) << "the lease has decided";
 }
 
 }  // namespace

@@ -291,12 +291,12 @@ TEST(Cluster, GivingUpToJoinIsReported) {
 
 TEST(Cluster, SettingsAreCheckedAtStart) {
     Config config;
-    ASSERT_TRUE(config.set("cluster.downing.strategy", "static-quorum").ok());
+    ASSERT_TRUE(config.set("cluster.downing.stable-after", "1s").ok());
     const Result<ClusterSettings> settings = ClusterSettings::from(config);
     ASSERT_TRUE(settings.ok());
     const Status status = settings.value().check(Address::tcp("motet", "h", 1));
     EXPECT_EQ(status.code(), Code::BAD_VALUE);
-    EXPECT_NE(status.message().find("cluster.downing.quorum-size"), std::string::npos);
+    EXPECT_NE(status.message().find("cluster.downing.stable-after"), std::string::npos);
 }
 
 }  // namespace

@@ -86,9 +86,10 @@ TEST(MembershipGossip, WeaklyUpCanBeSwitchedOff) {
 TEST(MembershipGossip, SilentDownedMemberIsNotified) {
     Wire wire;
     ClusterSettings settings = seeded({1});
-    settings.downing.strategy = DowningStrategy::keep_oldest;
-    settings.downing.down_if_alone = false;
-    Membership &deaf = wire.add(1, settings);
+    settings.downing.role = "core";  // so the deaf member wins alone
+    ClusterSettings core = settings;
+    core.roles = {"core"};
+    Membership &deaf = wire.add(1, core);
     const Membership &two = wire.add(2, settings);
     const Membership &three = wire.add(3, settings);
     wire.run(5 * kSecond);

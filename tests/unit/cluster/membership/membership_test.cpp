@@ -434,17 +434,5 @@ TEST(Membership, WaitingForAClusterIsNotAPause) {
     EXPECT_EQ(wire.count<WriteLog>(two), 0u);
 }
 
-TEST(Membership, LateLeaseIsReleased) {
-    Wire wire;
-    Membership &one = wire.add(1, seeded({1}));
-    one.on_lease(wire.now, true);
-    wire.run(kSecond);
-    EXPECT_EQ(wire.count<ReleaseLease>(one), 1u) << "by who is no member";
-    one.on_lease(wire.now, true);
-    wire.run(41 * kSecond);
-    EXPECT_EQ(wire.count<ReleaseLease>(one), 2u);
-    EXPECT_EQ(wire.count<AcquireLease>(one), 0u);
-}
-
 }  // namespace membership_test
 }  // namespace motet

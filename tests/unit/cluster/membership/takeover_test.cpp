@@ -80,18 +80,5 @@ TEST(Takeover, OnlyAMemberThatIsUpCanBeCutOff) {
     EXPECT_TRUE(takeover.is_cut_off(at(kSecond)));
 }
 
-TEST(Takeover, ClusterWithTooFewVotersForAQuorumHasNotLost) {
-    ClusterSettings settings;
-    settings.downing.strategy = DowningStrategy::static_quorum;
-    settings.downing.quorum_size = 3;
-    LocalNode node = make_node(1, settings);
-    const Takeover takeover(node);
-    enter(node, {make_member(1), make_member(2)});
-    EXPECT_TRUE(takeover.is_cut_off(at(kSecond)));
-    EXPECT_FALSE(takeover.may_have_lost(at(kSecond)));
-    enter(node, {make_member(3)});
-    EXPECT_TRUE(takeover.may_have_lost(at(kSecond)));
-}
-
 }  // namespace
 }  // namespace motet

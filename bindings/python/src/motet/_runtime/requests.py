@@ -1,4 +1,4 @@
-"""Requests of the engine to the program: to run a shutdown task, for a lease, or for addresses.
+"""Requests of the engine to the program: to run a shutdown task, or to look up addresses.
 
 Knows which function of the program answers what. Must never know why something is asked: that is the engine's business.
 """
@@ -19,23 +19,19 @@ from motet._refs.scope import Scope, current
 
 if TYPE_CHECKING:
     from motet._features.discovery import Discovery
-    from motet._features.lease import Lease
     from motet._runtime.node import Node
 
 #: A task: plain or async, without arguments.
 Function = Callable[[], Awaitable[object] | object]
 
-_OPERATIONS = {_native.LEASE_ACQUIRE: "acquire", _native.LEASE_CHECK: "check", _native.LEASE_RELEASE: "release"}
-
 
 class Requests:
-    """Answers the requests of one system with its waiting tasks, its lease and its discovery."""
+    """Answers the requests of one system with its waiting tasks and its discovery."""
 
     def __init__(self, node: Node) -> None:
         self._node = node
         self._lock = threading.Lock()
         self._tasks: dict[int, Function] = {}
-        self._lease: Lease
         self._discovery: Discovery
 
     def add_task(self, phase: str, name: str, function: Function) -> int:
@@ -51,22 +47,16 @@ class Requests:
             self._tasks.pop(number, None)
         return True
 
-    def set_lease(self, lease: Lease) -> None:
-        self._lease = lease
-        _native.lease_set_polled(self._node.dispatcher)
-
     def set_discovery(self, discovery: Discovery) -> None:
         self._discovery = discovery
         _native.discovery_set_polled(self._node.dispatcher)
 
-    def begin(self, kind: int, operation: int, number: int, data: bytes) -> None:
+    def begin(self, kind: int, number: int) -> None:
         """Handles a request, on the thread of the loop."""
         answer: Callable[[], Awaitable[str | None]] = self._look_up
         if kind == _native.DELIVERY_TASK:
             with self._lock:
                 answer = partial(_run, self._tasks.pop(number))
-        elif kind == _native.DELIVERY_LEASE:
-            answer = partial(self._ask_lease, _OPERATIONS[operation], **self._node.codec.unpack(data))
         self._node.start_task(self._answer(number, answer), contextvars.Context())
 
     async def _answer(self, number: int, answer: Callable[[], Awaitable[str | None]]) -> None:
@@ -85,13 +75,6 @@ class Requests:
                 self._node.log.error("a request of the engine failed: %s", text, exc_info=error)
         finally:
             _native.dispatcher_answer(self._node.dispatcher, number, int(code), text)
-
-    async def _ask_lease(self, operation: str, name: str, owner: str) -> None:
-        held = await _result(getattr(self._lease, operation)(name, owner))
-        if not isinstance(held, bool):
-            raise TypeError(f"{operation}() of the lease returned {held!r}; expected True or False")
-        if not held:
-            raise Error(Code.REFUSED, "another one holds it")
 
     async def _look_up(self) -> str:
         found = await _result(self._discovery.lookup())

@@ -111,13 +111,13 @@ class ActorRunner:
             node.asks.answer(*answer)
         if checkouts:
             self._run_checkouts(checkouts)
-        for request in requests:
-            kind, cell = request[0], self._cells.get(request[2])
+        for kind, number in requests:
+            cell = self._cells.get(number)
             if kind == _native.DELIVERY_REVOKE:
                 if cell is not None and cell.idle:  # otherwise it reads its state before its next message
                     cell.complete()
             elif kind != _native.DELIVERY_CANCEL:
-                node.requests.begin(*request)
+                node.requests.begin(kind, number)
             elif cell is not None:
                 cell.cancel()
         return bool(checkouts or answers or requests)

@@ -149,11 +149,6 @@ public final class Cluster {
         system.spawn(listener.with("supervision.directive", "stop"));
     }
 
-    /** Sets the lease for cluster.downing.strategy = "lease-majority". Replaces a previous one. */
-    public void setLease(Lease lease) {
-        system.runner().requests().setLease(Objects.requireNonNull(lease, "lease"));
-    }
-
     /** Sets the lookup of nodes for cluster.discovery.method = "custom". Replaces a previous one. */
     public void setDiscovery(Discovery discovery) {
         system.runner().requests().setDiscovery(Objects.requireNonNull(discovery, "discovery"));

@@ -9,15 +9,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Answers the requests of the engine to the program: shutdown tasks, leases, and addresses. Each request has its own
- * thread.
- */
+/** Answers the requests of the engine to the program: shutdown tasks and addresses. Each has its own thread. */
 final class Requests {
     private final ActorSystem system;
     private final long dispatcher;
     private final Map<Long, Shutdown.AsyncTask> tasks = new HashMap<>();
-    private volatile Lease lease;
     private volatile Discovery discovery;
 
     /** Returns the result for the engine; null for none. */
@@ -55,11 +51,6 @@ final class Requests {
         }
     }
 
-    void setLease(Lease given) {
-        lease = given;
-        Motet.lease_set_polled(dispatcher);
-    }
-
     void setDiscovery(Discovery given) {
         discovery = given;
         Motet.discovery_set_polled(dispatcher);
@@ -71,26 +62,12 @@ final class Requests {
         if (kind == Motet.DELIVERY_TASK) {
             Shutdown.AsyncTask task = takeTask(delivery.correlation());
             begin(delivery, () -> task.run().thenApply(ended -> null));
-        } else if (kind == Motet.DELIVERY_LEASE) {
-            begin(delivery, () -> askLease(delivery));
         } else if (kind == Motet.DELIVERY_DISCOVERY) {
             begin(
                     delivery,
                     () -> CompletableFuture.completedFuture(String.join(
                             ",", Objects.requireNonNull(discovery.lookup(), "lookup() of the discovery gave null"))));
         }
-    }
-
-    private CompletionStage<String> askLease(Delivery delivery) throws Exception {
-        Map<?, ?> asked = (Map<?, ?>) Decoder.decode(delivery.payload(), Object.class, system::ref);
-        String name = (String) asked.get("name");
-        String owner = (String) asked.get("owner");
-        boolean held = delivery.type() == Motet.LEASE_ACQUIRE
-                ? lease.acquire(name, owner)
-                : delivery.type() == Motet.LEASE_CHECK ? lease.check(name, owner) : lease.release(name, owner);
-        return held
-                ? CompletableFuture.completedFuture(null)
-                : CompletableFuture.failedFuture(MotetException.of(Code.REFUSED, "another one holds it"));
     }
 
     private void begin(Delivery delivery, Answer answer) {
