@@ -139,9 +139,6 @@ enum motet_constants {
     MOTET_DELIVERY_IS_ASK = 1,
     MOTET_DELIVERY_IS_STREAM = 2,
     MOTET_DELIVERY_IS_DURABLE = 4,
-    MOTET_LEASE_ACQUIRE = 1,
-    MOTET_LEASE_CHECK = 2,
-    MOTET_LEASE_RELEASE = 3,
     MOTET_SHUTDOWN_UNKNOWN = 1,
     MOTET_SHUTDOWN_ACTOR_SYSTEM_TERMINATE = 2,
     MOTET_SHUTDOWN_PROCESS_EXIT = 3,
@@ -150,12 +147,11 @@ enum motet_constants {
     MOTET_SHUTDOWN_CLUSTER_JOIN_UNSUCCESSFUL = 6,
     MOTET_SHUTDOWN_INCOMPATIBLE_CONFIGURATION_DETECTED = 7,
     MOTET_DELIVERY_TASK = 4,
-    MOTET_DELIVERY_LEASE = 5,
-    MOTET_DELIVERY_DISCOVERY = 6,
-    MOTET_DELIVERY_CANCEL = 7,
-    MOTET_DELIVERY_TURN = 8,
-    MOTET_DELIVERY_REVOKE = 9,
-    MOTET_DELIVERY_ITEM = 10,
+    MOTET_DELIVERY_DISCOVERY = 5,
+    MOTET_DELIVERY_CANCEL = 6,
+    MOTET_DELIVERY_TURN = 7,
+    MOTET_DELIVERY_REVOKE = 8,
+    MOTET_DELIVERY_ITEM = 9,
     MOTET_DIRECT_OPEN = 1,
     MOTET_DIRECT_MAIL = 2,
     MOTET_DIRECT_INTERRUPTED = 4,
@@ -350,13 +346,6 @@ int64_t motet_batch_stride(const motet_batch_t *batch);
 const uint8_t *motet_batch_records(const motet_batch_t *batch);
 const uint8_t *motet_batch_arena(const motet_batch_t *batch);
 int64_t motet_batch_complete(motet_batch_t *batch);
-typedef struct motet_lease_request motet_lease_request_t;
-typedef void (*motet_lease_fn)(motet_lease_request_t *request, void *argument);
-motet_error_t *motet_lease_set(motet_system_t *system, motet_lease_fn lease, void *argument, motet_release_fn release);
-int32_t motet_lease_request_operation(const motet_lease_request_t *request);
-const char *motet_lease_request_name(const motet_lease_request_t *request);
-const char *motet_lease_request_owner(const motet_lease_request_t *request);
-void motet_lease_request_complete(motet_lease_request_t *request, int32_t code, const char *message);
 typedef void (*motet_task_fn)(motet_system_t *system, uint64_t task, void *argument);
 motet_error_t *motet_shutdown_add(motet_system_t *system, const char *phase, const char *name, motet_task_fn run, void *argument, motet_release_fn release, uint64_t *task);
 int32_t motet_shutdown_complete(motet_system_t *system, uint64_t task, int32_t code, const char *message);
@@ -375,7 +364,6 @@ motet_error_t *motet_dispatcher_timer(motet_dispatcher_t *dispatcher, uint64_t a
 motet_error_t *motet_dispatcher_timer_cancel(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t key);
 motet_error_t *motet_dispatcher_receive_timeout(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t timeout_ns);
 motet_error_t *motet_shutdown_add_polled(motet_dispatcher_t *dispatcher, const char *phase, const char *name, uint64_t *task);
-motet_error_t *motet_lease_set_polled(motet_dispatcher_t *dispatcher);
 motet_error_t *motet_discovery_set_polled(motet_dispatcher_t *dispatcher);
 int32_t motet_dispatcher_answer(motet_dispatcher_t *dispatcher, uint64_t request, int32_t code, const char *text);
 int32_t motet_dispatcher_stream(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation, motet_type_t type, const uint8_t *data, size_t size, int64_t timeout_ms, int64_t window, int64_t silence_ms, const motet_ref_t *within, const uint8_t *trace, size_t trace_size);

@@ -227,7 +227,7 @@ ViewId ModelViews::led(ViewId id, Uids seen, bool had_quorum) {
 ViewId ModelViews::decided(ViewId id, Uids missing) {
     return remembered(1, id, missing, [&](const ModelView &view) {
         const std::vector<uint64_t> down =
-            decide_downing(settings_, view.self, state_of(view).members(), set_of_uids(missing), {}, view.settled).down;
+            decide_downing(settings_, view.self, state_of(view).members(), set_of_uids(missing), {}, view.settled);
         ViewId after = id;
         for (const uint64_t uid : down) {
             after = marked(after, uid, MemberStatus::down);

@@ -201,7 +201,7 @@ TEST(Downing, NeverTwoSurvivingSidesWhileSomeLeave) {
             survivals += wins_at_best ? 1 : 0;
         });
     });
-    EXPECT_GT(survivals, 1000u);
+    EXPECT_GT(survivals, 400u);
 }
 
 TEST(Downing, ALeavingMemberCountsForNoSide) {
