@@ -11,7 +11,7 @@ motet::Props without_work() {
 std::string spawn_error(const motet::Props &props) {
     motet::System system(motet::Config().set("log.level", "off"));
     try {
-        system.spawn(props);
+        system.spawn(props, "subject");
     } catch (const motet::Error &error) {
         return error.what();
     }

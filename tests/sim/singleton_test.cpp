@@ -218,6 +218,22 @@ TEST_F(SingletonAlone, IsOnTheOldestOfThoseThatHaveSpawnedIt) {
     EXPECT_TRUE(till->children().empty());
 }
 
+TEST_F(SingletonAlone, NeedsAPathWithoutAutomaticNames) {
+    Cell &user = *system().user_guardian();
+    const Ptr<Cell> unnamed = system().spawn(user, Ptr<const Props>(journal()), "", false).value();
+    const Ptr<Cell> named = system().spawn(user, Ptr<const Props>(journal()), "shop").value();
+    for (const auto &[key, value] : {std::pair("singleton", "on"), std::pair("partitions", "3")}) {
+        const Ptr<Props> till = journal();
+        ASSERT_TRUE(set_property(*till, key, value).ok());
+        for (const auto &[parent, name] : {std::pair(&user, ""), std::pair(unnamed.get(), "till")}) {
+            const Result<Ptr<Cell>> refused = system().spawn(*parent, Ptr<const Props>(till), name, *name != 0);
+            EXPECT_EQ(refused.status().code(), Code::BAD_VALUE);
+            EXPECT_NE(refused.status().message().find("needs a name"), std::string::npos) << key;
+        }
+        EXPECT_TRUE(system().spawn(*named, Ptr<const Props>(till), key).ok());
+    }
+}
+
 TEST_F(SingletonAlone, CannotBeMadeOfWhatMakesNoSense) {
     const std::string node = Simulation::address(2, "Sim").text();
     const Result<Ptr<Cell>> placed = spawn(journal(), {{"singleton", "on"}, {"remote", node}});

@@ -100,7 +100,7 @@ def test_a_message_without_a_key_is_a_dead_letter():
     async def story():
         log = Log()
         system, workers = await start(KINDS["entities"](log.work))
-        by_envelope = system.spawn(motet.partitions(log.work, 1))
+        by_envelope = system.spawn(motet.partitions(log.work, 1), "by-envelope")
         await by_envelope.ask(motet.router.ConsistentHashableEnvelope("a", Work()))
         for key in ("a", "1", "True", "None"):
             assert await log.is_direct(workers, Work(key))
@@ -134,7 +134,7 @@ def test_a_renamed_field_is_the_key():
             workers.tell(each)
             await asyncio.sleep(5)
         assert [name for name, _ in places] == ["a", "b", "b"] and places[-1][1] is message
-        by_other = system.spawn(motet.partitions(record, 1, key="other", entities=True))
+        by_other = system.spawn(motet.partitions(record, 1, key="other", entities=True), "by-other")
         for target, key in [(by_other, "b"), (by_other, "a"), (workers, "b")]:
             target.tell(type(message)(key, "b") if target is by_other else message)
             await asyncio.sleep(5)

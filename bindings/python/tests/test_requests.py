@@ -42,7 +42,7 @@ async def test_nodes_find_each_other():
         await node.close()
 
 
-async def test_what_is_no_discovery_is_refused():
+async def test_what_is_not_a_discovery_is_refused():
     async with motet.System(FAST) as system:
         with pytest.raises(TypeError, match="a motet.Discovery was expected, not 7"):
             system.cluster.set_discovery(7)

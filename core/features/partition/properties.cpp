@@ -20,6 +20,15 @@ bool has_behavior(const Props &props) {
            (durability && durability->is_work_queue());
 }
 
+bool has_generated_part(const Cell &parent, const ActorName &name) {
+    for (const Cell *above = &parent; above->parent(); above = above->parent()) {
+        if (above->tree().name().is_generated()) {
+            return true;
+        }
+    }
+    return name.is_generated();
+}
+
 class SingletonStrategy final : public SpawnStrategy {
   public:
     static SingletonStrategy &of(Props &props) {
@@ -66,6 +75,11 @@ Result<Ptr<Cell>> SingletonStrategy::spawn(Cell &parent, const Props &props, Act
     }
     if (Status wrong = check(parent.system(), props, actor); !wrong.ok()) {
         return wrong;
+    }
+    if (has_generated_part(parent, name)) {
+        return Status(Code::BAD_VALUE, actor + describe() +
+                                           ", so it needs a name, and so does each of its parents: the nodes recognize "
+                                           "it by its path, and an automatic name can differ between them");
     }
     PartitionSettings settings = singleton ? PartitionSettings{.role = singleton_role} : partitions;
     settings.sends_only = !has_behavior(props);

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -76,7 +77,7 @@ class DirectAskTest {
                     echo,
                     echo.blocking(),
                     Props.partitions(echo, Partitions.of(2).key("number").entities()))) {
-                ActorRef actor = member.spawn(props);
+                ActorRef actor = member.spawn(props, "echo-" + UUID.randomUUID());
                 Soon.await(() -> actor.ask(job, LONG).join() == job, "a direct reply");
             }
         }

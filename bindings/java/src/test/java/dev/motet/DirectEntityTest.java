@@ -105,7 +105,7 @@ class DirectEntityTest {
                 Props.partitions(recorder(), ENTITIES),
                 Props.singleton(recorder(), Singleton.of()),
                 Props.partitions(recorder(), Partitions.of(16).key("AccountID")))) {
-            ActorRef target = system.spawn(props);
+            ActorRef target = system.spawn(props, "orders-" + UUID.randomUUID());
             UUID id = UUID.randomUUID();
             Map<String, Object> keys =
                     Map.of("ä/😀", new Order("ä/😀", 0, ""), "-7", new Numbered(-7), id.toString(), new Identified(id));
@@ -119,9 +119,9 @@ class DirectEntityTest {
     @Test
     void aMessageWithoutAKeyIsADeadLetter() throws Exception {
         ActorSystem system = start(new Config());
-        ActorRef keyed = system.spawn(Props.partitions(recorder(), ENTITIES));
+        ActorRef keyed = system.spawn(Props.partitions(recorder(), ENTITIES), "keyed");
         awaitDirect(keyed, new Order("a", 0, ""));
-        ActorRef keyless = system.spawn(Props.partitions(recorder(), Partitions.of(1)));
+        ActorRef keyless = system.spawn(Props.partitions(recorder(), Partitions.of(1)), "keyless");
         keyless.tell(new ConsistentHashableEnvelope("a", new Order("a", 0, "")));
         next();
         for (int i = 0; i < 100; i++) {
@@ -209,7 +209,8 @@ class DirectEntityTest {
             system.cluster().join(system.address());
             Ledger ledger = new Ledger();
             ActorRef target = system.spawn(
-                    Props.partitions(Props.of(ledger.entity), ENTITIES.passivateAfter(Duration.ofSeconds(1))));
+                    Props.partitions(Props.of(ledger.entity), ENTITIES.passivateAfter(Duration.ofSeconds(1))),
+                    "accounts");
             Random random = new Random(seed);
             int number = 0;
             for (int round = 0; round < 10; round++) {
@@ -230,23 +231,26 @@ class DirectEntityTest {
     void aNodeThatMayNotActHandlesNoDirectMessage() throws Exception {
         ActorSystem system =
                 start(new Config().set("cluster.quorum-lease.duration", "500ms").set("shutdown.when-downed", "off"));
-        ActorRef target = system.spawn(Props.singleton(
-                Props.of(() -> new Actor() {
-                    @Override
-                    public void receive(Context context, Object message) {
-                        try {
-                            record(context, message);
-                        } catch (InterruptedException cancelled) {
-                            seen.add("interrupted");
-                        }
-                    }
+        ActorRef target = system.spawn(
+                Props.singleton(
+                        Props.of(() -> new Actor() {
+                            @Override
+                            public void receive(Context context, Object message) {
+                                try {
+                                    record(context, message);
+                                } catch (InterruptedException cancelled) {
+                                    seen.add("interrupted");
+                                }
+                            }
 
-                    @Override
-                    public void postStop(Context context) {
-                        seen.add(Thread.currentThread().isInterrupted() ? "the hook is interrupted" : "stopped");
-                    }
-                }),
-                Singleton.of()));
+                            @Override
+                            public void postStop(Context context) {
+                                seen.add(
+                                        Thread.currentThread().isInterrupted() ? "the hook is interrupted" : "stopped");
+                            }
+                        }),
+                        Singleton.of()),
+                "one");
         awaitDirect(target, new Order("a", 0, ""));
         target.tell(new Order("a", -1, ""));
         next();
