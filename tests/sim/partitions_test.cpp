@@ -49,6 +49,12 @@ class Bank final : public TroubledCluster {
         simulation.scheduler.after(every, [this, every] { pay_in(every); });
     }
 
+    // Crashes a node, of which the others get no proof.
+    void lose(uint8_t number) {
+        simulation.crash(number, {});
+        crashed(number);
+    }
+
     // Stops the partitions of a node.
     void end_part(uint8_t number) {
         banks[number]->deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
@@ -267,6 +273,29 @@ TEST(Partitions, WaitBrieflyInAQuickRollingRestart) {
         EXPECT_EQ(bank.unhandled.size(), 0u);
         EXPECT_LE(bank.longest_wait, 3 * kSecond);
     }
+}
+
+// Without node 2, the balanced allocation also moves partitions between the others.
+TEST(Partitions, ACrashDoesNotStallThePartitionsOfHealthyNodes) {
+    constexpr uint8_t kLost = 2;
+    Bank bank(1, {}, {{"partitions", "40"}});
+    const auto before = bank.at_work;
+    const auto of_healthy_nodes = [&before](const auto &entry) { return before.at(entry.first).node != kLost; };
+    const auto expected = std::count_if(before.begin(), before.end(), of_healthy_nodes);
+    ASSERT_EQ(expected, 30);
+    bank.lose(kLost);
+    Nanos incomplete = 0;
+    for (int step = 0; step < 250; ++step) {
+        bank.run_for(100 * kMillisecond);
+        incomplete += std::count_if(bank.at_work.begin(), bank.at_work.end(), of_healthy_nodes) < expected
+                          ? 100 * kMillisecond
+                          : 0;
+    }
+    EXPECT_LE(incomplete, 1500 * kMillisecond);
+    ASSERT_EQ(bank.at_work.size(), before.size());
+    EXPECT_TRUE(std::any_of(bank.at_work.begin(), bank.at_work.end(), [&](const auto &entry) {
+        return of_healthy_nodes(entry) && entry.second.node != before.at(entry.first).node;
+    }));
 }
 
 // At no time do two actors run for one partition. At the end, all nodes can reach all partitions.

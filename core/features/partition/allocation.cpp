@@ -7,11 +7,40 @@
 
 namespace motet {
 
-void Allocation::follow(const State &state) {
+void Allocation::follow(const State &state, bool postpones) {
     constexpr size_t kMaxMoves = 16;  // that were not taken
-    if (version_ == state.version()) {
+    if (version_ != state.version()) {
+        read(state);
+    }
+    if (!next_candidates_ || (postpones && may_postpone(state))) {
         return;
     }
+    const Owners before = owners();
+    candidates_ = *std::exchange(next_candidates_, std::nullopt);
+    distribute(state.self());
+    std::string moves = of_singleton_ ? "" : describe_moves(before, owners(), state.self());
+    if (!moves.empty() && moves_.size() < kMaxMoves) {
+        moves_.push_back(std::move(moves));
+    }
+}
+
+// A member that leaves must hand over its partitions, and cannot wait.
+bool Allocation::may_postpone(const State &state) const {
+    auto next = next_candidates_->begin();  // both are in the order of addresses
+    const auto stays_or_is_lost = [&](const Candidate &earlier) {
+        const Member *member = state.find(earlier.node.uid);
+        if (!member || member->gone()) {
+            return true;
+        }
+        next =
+            std::find_if(next, next_candidates_->end(), [&](const Candidate &one) { return one.node == earlier.node; });
+        return next != next_candidates_->end();
+    };
+    return !of_singleton_ && !candidates_.empty() &&
+           std::all_of(candidates_.begin(), candidates_.end(), stays_or_is_lost);
+}
+
+void Allocation::read(const State &state) {
     version_ = state.version();
     others_.clear();
     const Member *oldest = participation_.oldest_participant(state);
@@ -38,15 +67,7 @@ void Allocation::follow(const State &state) {
     if (const Member *one = of_singleton_ && fits ? choose_for_singleton(state) : nullptr) {
         candidates.push_back({one->node, Share(), VersionRecord()});
     }
-    if (candidates != candidates_) {
-        const Owners before = owners();
-        candidates_ = std::move(candidates);
-        distribute(state.self());
-        std::string moves = of_singleton_ ? "" : describe_moves(before, owners(), state.self());
-        if (!moves.empty() && moves_.size() < kMaxMoves) {
-            moves_.push_back(std::move(moves));
-        }
-    }
+    next_candidates_ = candidates != candidates_ ? std::optional(std::move(candidates)) : std::nullopt;
 }
 
 Owners Allocation::owners() const {
@@ -154,6 +175,24 @@ static bool is_seen_by_all_reachable(const View &view) {
     return view.state.each_unaware([&](uint64_t uid) { return !view.reachable(uid) || view.state.find(uid)->gone(); });
 }
 
+// Returns for how long a member that was lost keeps all partitions from starting. The removal of one that is Down has
+// no known time, but comes with an event.
+static Nanos wait_for_lost_members(const Membership &machine, Now now) {
+    const State &state = machine.state();
+    if (!state.own()->full()) {  // it has no quorum lease, by which it would know the end of the wait
+        return 0;
+    }
+    const auto is_down = [](const MemberRef &member) { return member->gone(); };
+    Nanos wait = std::any_of(state.members().begin(), state.members().end(), is_down) ? kSecond : 0;
+    state.tombstones().each([&](const MemberRef &member, const Removal &) {
+        if (!member->inactive) {
+            const Result<Nanos> left = machine.takeover_wait(now, member->uid());
+            wait = std::max(wait, left.ok() ? left.value() : 0);
+        }
+    });
+    return wait;
+}
+
 // The node that runs the actor continues until no member sends it messages.
 Assignment Allocation::assignment(const Membership &machine, Now now, size_t partition) {
     const View view = machine.view();
@@ -161,18 +200,22 @@ Assignment Allocation::assignment(const Membership &machine, Now now, size_t par
     if (!own || machine.ended()) {
         return {};
     }
-    follow(view.state);
+    const bool may_change = next_candidates_ || version_ != view.state.version();
+    const Nanos blocked = may_change ? wait_for_lost_members(machine, now) : 0;
+    follow(view.state, blocked > 0);
     const UniqueAddress *node = owner(partition);
     const bool is_own = node && *node == own->node;
     Assignment result;
     result.state = view.state.fingerprint().low;
+    result.postponed = next_candidates_ ? blocked : 0;
     result.fits = !overruled_by_;
     result.leaves = own->status >= MemberStatus::exiting;
     result.keeps = !result.leaves && (is_own || !is_seen_by_all_reachable(view));
     if (node) {
+        const Member *member = view.state.find(node->uid);  // while a change is postponed, it can be removed
         result.owner = *node;
-        result.reachable = view.reachable(node->uid);
-        result.over = participation_.layout_at(*view.state.find(node->uid)) == Participation::kEnded;
+        result.reachable = member && !member->gone() && view.reachable(node->uid);
+        result.over = member && participation_.layout_at(*member) == Participation::kEnded;
         result.awaits_start = own->status >= MemberStatus::leaving && !result.over && view.unreachable.empty() &&
                               !is_ending(view.state.members());
     }
@@ -182,7 +225,7 @@ Assignment Allocation::assignment(const Membership &machine, Now now, size_t par
         result.successor = any_other_candidate(view);
     }
     if (is_own) {
-        result.wait = machine.exclusive_wait(now);
+        result.wait = std::max(machine.exclusive_wait(now), result.postponed);
     }
     return result;
 }

@@ -6,6 +6,9 @@
 // A member gets the partitions that it prefers. A strategy distributes the others by the weights. A singleton is one
 // partition, which the oldest member has. The paths of a family have the same candidates and shares, and so the same
 // owners. While the members differ in durable.version, each version has its own range of the partitions.
+//
+// After a crash, no partition can start until the quorum lease of the lost member has ended. The earlier owners stay
+// in force for that time, so that no healthy member stops a partition which its next owner cannot start yet.
 // See docs/internals/handover.md.
 #pragma once
 
@@ -36,6 +39,7 @@ struct Assignment {
     std::optional<UniqueAddress> successor;  // gets the messages that this node has left; none: none is reachable
     uint64_t state = 0;                      // a part of the fingerprint of the state of the cluster
     Nanos wait = 0;                          // on the owner: until it may begin; 0: now. Ask again after a wait
+    Nanos postponed = 0;                     // the state has other owners, which apply after this time; ask again then
 
     bool is_owned_by(const UniqueAddress &node) const { return owner && *owner == node; }
 };
@@ -48,8 +52,9 @@ class Allocation {
         : participation_(participation), role_(std::move(role)), of_singleton_(partitions == 0),
           partitions_(of_singleton_ ? 1 : partitions), strategy_(strategy), family_(std::move(family)) {}
 
-    // Computes the owners again, if the state has changed.
-    void follow(const State &state);
+    // Computes the owners again, if the state has changed. postpones: the earlier owners stay, unless one of them still
+    // runs and is no longer a candidate.
+    void follow(const State &state, bool postpones = false);
 
     // Follows the state of a machine. The result is empty if its node is not a member. The owner may begin only when
     // all others() have confirmed that they do not run the partition.
@@ -93,6 +98,8 @@ class Allocation {
     };
 
     bool is_candidate(const Member &member) const;
+    void read(const State &state);
+    bool may_postpone(const State &state) const;
     VersionRecord release_of(const Member &member) const;
     const Member *choose_for_singleton(const State &state);
     void distribute(uint64_t self);
@@ -109,8 +116,9 @@ class Allocation {
     Terms own_;
     std::vector<Terms> family_layouts_;  // each path of the family, as its oldest participant has it
     StateVersion version_;
-    std::vector<Candidate> candidates_;  // by address
-    std::vector<size_t> owners_;         // of each partition, in candidates_
+    std::vector<Candidate> candidates_;                      // by address
+    std::optional<std::vector<Candidate>> next_candidates_;  // those of the state, while they are other ones
+    std::vector<size_t> owners_;                             // of each partition, in candidates_
     uint32_t reach_ = 0;
     std::vector<UniqueAddress> others_;
     std::optional<Member> overruled_by_;

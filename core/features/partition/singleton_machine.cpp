@@ -32,6 +32,9 @@ SingletonMachine::Effects SingletonMachine::on_change(const Facts &facts) {
         effects.list.push_back(Effect::ask_arrival);
         effects.check_in = effects.check_in > 0 ? std::min(effects.check_in, kAskAgain) : kAskAgain;
     }
+    if (assignment.postponed > 0 && (effects.check_in == 0 || assignment.postponed < effects.check_in)) {
+        effects.check_in = assignment.postponed;
+    }
     return effects;
 }
 

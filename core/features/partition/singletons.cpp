@@ -201,7 +201,7 @@ std::optional<Handover::Kept> Singletons::still_has(std::string_view path, std::
         if (!now.fits) {  // the asking node has another layout, so its numbers have another meaning
             return std::nullopt;
         }
-        if (now.is_owned_by(cluster->self())) {
+        if (now.is_owned_by(cluster->self()) && now.postponed == 0) {  // else the asking node may have the next owners
             continue;
         }
         if (std::optional<LocalPartition::Names> left = runs ? local->left() : std::nullopt) {
