@@ -105,13 +105,12 @@ def deaf(cluster):
 
 
 def one_link(cluster):
-    """A broken connection between two members must not remove a member."""
+    """One end of a connection that stays broken is removed, and no other member."""
     nodes = five(cluster)
     cluster.network.split([1], [3])
-    cluster.run_for(20)
-    cluster.network.heal()
-    cluster.wait("all see all", lambda: cluster.all_up(nodes))
-    assert not cluster.suspected and not cluster.ended, (cluster.suspected, cluster.ended)
+    cluster.wait("one end goes", lambda: cluster.ended)
+    assert cluster.ended in ({1: DOWNED}, {3: DOWNED}), cluster.ended
+    cluster.wait("the others go on", lambda: cluster.all_up([node for node in nodes if node not in cluster.ended]))
 
 
 def outage(cluster):

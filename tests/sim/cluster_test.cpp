@@ -327,6 +327,51 @@ TEST(ClusterSim, TheSameSeedGivesTheSameHistory) {
     EXPECT_NE(history(1), history(2));
 }
 
+using Links = std::vector<std::pair<uint32_t, uint32_t>>;
+
+// Drops the packets from the first node of each pair to the second one. Returns the nodes that have ended after the
+// time.
+std::vector<uint32_t> ended_by(uint32_t nodes, const Links &links, Nanos time, const ClusterSettings &settings = {}) {
+    Trial run(1, nodes, {}, settings);
+    run.start_all();
+    EXPECT_TRUE(run.agree_within(20 * kSecond));
+    for (const auto &[from, to] : links) {
+        run.simulation.network.cut(from, to);
+    }
+    run.simulation.scheduler.run_for(time);
+    run.simulation.network.mend_all();
+    EXPECT_TRUE(run.agree_within(30 * kSecond)) << run.simulation.picture();
+    run.simulation.scheduler.run_for(15 * kSecond);
+    expect_sound(run);
+    std::vector<uint32_t> ended = run.others({});
+    std::erase_if(ended, [&run](uint32_t slot) { return run.simulation.active(slot); });
+    return ended;
+}
+
+TEST(ClusterSim, OneEndOfABrokenLinkIsRemoved) {
+    EXPECT_EQ(ended_by(3, {{0, 2}, {2, 0}}, 30 * kSecond), std::vector<uint32_t>{2});
+    EXPECT_EQ(ended_by(5, {{3, 0}}, 30 * kSecond), std::vector<uint32_t>{3});
+}
+
+TEST(ClusterSim, ABrokenLinkIsFoundThoughNeitherEndMonitorsTheOther) {
+    ClusterSettings settings;
+    settings.monitors_per_member = 2;
+    for (uint32_t other = 1; other <= 5; ++other) {  // only four have a place near node 0 in the ring
+        EXPECT_EQ(ended_by(6, {{0, other}}, 35 * kSecond, settings), std::vector{other});
+    }
+}
+
+TEST(ClusterSim, TheMemberWithTheMostBrokenLinksIsRemovedEvenIfItLeads) {
+    EXPECT_EQ(ended_by(7, {{0, 3}, {3, 0}, {0, 5}, {5, 0}}, 30 * kSecond), std::vector<uint32_t>{0});
+}
+
+TEST(ClusterSim, ALinkThatRecoversOrManualDowningRemovesNoMember) {
+    EXPECT_TRUE(ended_by(4, {{1, 2}, {2, 1}}, 15 * kSecond).empty());
+    ClusterSettings manual;
+    manual.downing.strategy = DowningStrategy::manual;
+    EXPECT_TRUE(ended_by(4, {{1, 2}, {2, 1}}, 60 * kSecond, manual).empty());
+}
+
 TEST(ClusterSim, ADeafNodeDoesNotEndTheOthers) {
     for (const uint64_t seed : sim_seeds()) {
         for (const uint32_t nodes : {3u, 5u, 20u}) {

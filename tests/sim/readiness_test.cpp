@@ -103,7 +103,7 @@ TEST(Readiness, ReachingLessThanHalfOfTheOthersIsNotReady) {
         trio.simulation.network.cut(6, number);
         trio.simulation.network.cut(number, 6);
     }
-    trio.simulation.scheduler.run_for(30 * kSecond);
+    trio.simulation.scheduler.run_for(15 * kSecond);  // it would be removed a little later
     for (const uint8_t number : {1, 2, 3, 4, 5}) {
         EXPECT_TRUE(trio.ready(number).ok()) << trio.ready(number).message();
     }

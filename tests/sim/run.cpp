@@ -162,10 +162,22 @@ class Run {
         return out;
     }
 
+    // No node can tell which end of a broken link is at fault.
+    bool has_link_to_troubled(const Member &member, const Membership &by) const {
+        const auto names = [](const Member &one, const Member &other) {
+            return std::find(one.broken_links.begin(), one.broken_links.end(), other.uid()) != one.broken_links.end();
+        };
+        const Members &members = by.state().members();
+        return std::any_of(members.begin(), members.end(), [&](const MemberRef &other) {
+            return (names(member, *other) || names(*other, member)) &&
+                   player_.in_trouble(simulation_.slot_of(other->node.address));
+        });
+    }
+
     // An instance that has ended is also in trouble, except the node that decides: its decision may be what ends it.
     bool is_troubled(const Member &member, const Membership &by) const {
         const uint32_t slot = simulation_.slot_of(member.node.address);
-        return player_.in_trouble(slot) || !simulation_.alive(slot) ||
+        return player_.in_trouble(slot) || has_link_to_troubled(member, by) || !simulation_.alive(slot) ||
                simulation_.life(slot).machine->self().uid != member.uid() ||
                (!simulation_.active(slot) && member.uid() != by.self().uid);
     }
@@ -273,13 +285,13 @@ class Run {
     // Members that agree send only heartbeats and gossip.
     void check_quiet() {
         constexpr Nanos kWindow = 5 * kSecond;
-        // Six heartbeats and their replies, and gossip. A node that may not act also asks three members twice a second
-        // for that lease. A node without a cluster asks other nodes for one.
+        // Seven heartbeats and their replies, of which one tries a link, and gossip. A node that may not act also asks
+        // three members twice a second for that lease. A node without a cluster asks other nodes for one.
         bool all_hold_lease = true;
         for (uint32_t slot = 0; slot < plan_.nodes; ++slot) {
             all_hold_lease = all_hold_lease && (!simulation_.active(slot) || (is_member(slot) && holds_lease(slot)));
         }
-        const uint64_t most_each_second = all_hold_lease ? 20 : 32;
+        const uint64_t most_each_second = all_hold_lease ? 22 : 34;
         if (plan_.loss > 0 || !invariants_.violations().empty()) {
             return;
         }

@@ -37,9 +37,9 @@ def members_of(array, names):
     """Returns the members with named keys, each with its fingerprint."""
     for uid, packed in zip(array[::2], array[1::2], strict=True):
         fields = msgpack.unpackb(packed, strict_map_key=False)
-        assert {names[key] for key in fields} | {"dead", "successor", "inactive", "decision"} == set(names.values()), (
-            fields
-        )  # these are usually left out
+        assert {names[key] for key in fields} | {"dead", "successor", "inactive", "decision", "broken-links"} == set(
+            names.values()
+        ), fields  # these are usually left out
         named = {names[key]: value for key, value in fields.items()}
         named["data"] = [value.hex() if isinstance(value, bytes) else value for value in named["data"]]
         yield {"uid": uid} | named, digest(uid, packed)

@@ -8,6 +8,16 @@ void DowningActions::run(Now now, const View &found, bool misses_any) {
     carry_out(now, resolver_.step(now, found, !misses_any));
     gossip_.send_to(resolver_.doubted(now, found));
     warn_if_stranded(now);
+    links_.check(now, found);
+    if (const std::vector<uint64_t> ends = links_.decide(now, found, resolver_.stable_after()); !ends.empty()) {
+        declare_down(now, ends, "some members reach each other only through others");
+    }
+}
+
+void DowningActions::on_heartbeat_reply(const Packet &packet, const HeartbeatReply &reply) {
+    if (reply.subject == packet.from) {
+        links_.on_answer(packet.from);
+    }
 }
 
 // Returns the voters that are Down, if the others are too few to remove them.

@@ -1,10 +1,11 @@
-// DowningActions declare members down: those that the split brain resolver chooses, and those that a user or another
-// part names.
+// DowningActions declare members down: those that the split brain resolver chooses, the ends of broken links, and those
+// that a user or another part names.
 #pragma once
 
 #include <string>
 
 #include "core/cluster/downing/resolver.h"
+#include "core/cluster/membership/broken_links.h"
 #include "core/cluster/membership/gossip_scheduler.h"
 
 namespace motet {
@@ -13,7 +14,8 @@ class DowningActions {
   public:
     DowningActions(LocalNode &node, GossipScheduler &gossip)
         : node_(node), gossip_(gossip), resolver_(node.settings().downing, node.settings().monitor.interval,
-                                                  node.settings().monitor.phi.acceptable_pause) {}
+                                                  node.settings().monitor.phi.acceptable_pause),
+          links_(node) {}
 
     // Resolves a split, if there is one. Call it often. found: the view with all unreachable members, also those that
     // are held back. misses_any: whether a member is silent that is not found yet.
@@ -26,10 +28,14 @@ class DowningActions {
     // NOT_FOUND.
     Status declare_down_by_hand(Now now, const Address &address);
 
+    void on_heartbeat_reply(const Packet &packet, const HeartbeatReply &reply);
     // A node refuses this one. If it is a member here, its side has removed this node.
     void on_refused(const Address &by, Code code);
     // This node was paused, and has no valid view until the given time.
-    void restart(Nanos until) { resolver_.restart(until); }
+    void restart(Nanos until) {
+        resolver_.restart(until);
+        links_.restart();
+    }
 
     // The members that seem reachable, but have not confirmed the present state for long.
     const std::set<uint64_t> &silent() const { return resolver_.silent(); }
@@ -42,6 +48,7 @@ class DowningActions {
     LocalNode &node_;
     GossipScheduler &gossip_;
     SplitBrainResolver resolver_;
+    BrokenLinks links_;
     std::optional<Nanos> warn_at_;  // that this side is stranded; nothing: it is not
 };
 

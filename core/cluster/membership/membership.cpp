@@ -122,7 +122,10 @@ void Membership::pass_on(Now now, const Packet &packet, const Address &from) {
                        }
                    },
                    [&](const Heartbeat &heartbeat) { suspicions_.on_heartbeat(packet, from, heartbeat); },
-                   [&](const HeartbeatReply &reply) { suspicions_.on_heartbeat_reply(now, packet, reply); },
+                   [&](const HeartbeatReply &reply) {
+                       suspicions_.on_heartbeat_reply(now, packet, reply);
+                       downing_.on_heartbeat_reply(packet, reply);
+                   },
                    [&](const ProbeRequest &request) { suspicions_.on_probe_request(packet, request); },
                    [&](const LeaveNotice &notice) {
                        leaving_.on_leave_notice(now, packet, notice);

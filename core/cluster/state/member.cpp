@@ -65,6 +65,7 @@ Member merge(const Member &left, const Member &right) {
     joined.inactive = left.inactive || right.inactive;
     if (joined.gone()) {  // its suspicions no longer count: there is nothing to agree on
         joined.suspicions.clear();
+        joined.broken_links.clear();
         joined.data.clear();
     }
     return joined;

@@ -43,6 +43,7 @@ constexpr size_t kMaxRoles = 32;
 constexpr size_t kMaxRoleSize = 64;
 constexpr size_t kMaxVersionSize = 64;
 constexpr size_t kMaxSuspicions = 192;  // of one observer, so that its entry always fits into one packet
+constexpr size_t kMaxBrokenLinks = 32;  // the same
 
 constexpr uint32_t kMaxSilence = 65535;  // the longest silence that a suspicion reports, in milliseconds
 
@@ -78,7 +79,7 @@ struct Member {
     uint32_t elders = 0;       // the youngest age when it became Up: those up to it were the electorate before
     std::vector<std::string> roles;
     std::string version;
-    uint32_t observed = 0;  // counts the changes of suspicions and data; only the node itself raises it
+    uint32_t observed = 0;  // counts the changes of suspicions, broken links and data; only the node itself raises it
     std::vector<SuspicionRecord> suspicions;
     bool vote_ended = false;  // before its removal; see may_change_voters()
     MemberData data;
@@ -90,6 +91,7 @@ struct Member {
     bool inactive = false;  // of a removed member: its quorum lease has certainly ended
     // The shortest time from the start of a split to a decision of this member, by its settings.
     uint32_t decision_ms = kUsualDecisionMs;
+    std::vector<uint64_t> broken_links = {};  // the members that it reaches only through others, in ascending order
 
     uint64_t uid() const { return node.uid; }
     bool has_role(std::string_view role) const;

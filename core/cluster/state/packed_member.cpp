@@ -23,10 +23,11 @@ enum MemberKey : uint32_t {
     kSuspicions,
     kVoteEnded,
     kData,
-    kDead,       // only present if true
-    kSuccessor,  // only present if not 0
-    kInactive,   // only present if true
-    kDecision    // only present if not the usual one
+    kDead,        // only present if true
+    kSuccessor,   // only present if not 0
+    kInactive,    // only present if true
+    kDecision,    // only present if not the usual one
+    kBrokenLinks  // only present if there are any
 };
 
 std::vector<SuspicionRecord> read_suspicions(MapReader &map) {
@@ -48,6 +49,20 @@ std::vector<SuspicionRecord> read_suspicions(MapReader &map) {
         suspicions.push_back({*subject, static_cast<uint32_t>(*incarnation), static_cast<uint32_t>(*silence)});
     }
     return suspicions;
+}
+
+std::vector<uint64_t> read_broken_links(MapReader &map) {
+    const ArrayReader array = map.array(kBrokenLinks, kMaxBrokenLinks, "broken links");
+    std::vector<uint64_t> uids;
+    for (size_t at = 0; at < array.size(); ++at) {
+        const std::optional<uint64_t> uid = array.number(at);
+        if (!uid || (!uids.empty() && *uid <= uids.back())) {
+            map.fail("broken links are not uids in ascending order");
+            return {};
+        }
+        uids.push_back(*uid);
+    }
+    return uids;
 }
 
 std::vector<std::string> read_roles(MapReader &map) {
@@ -108,6 +123,9 @@ Member read_fields(MapReader &map) {
     member.successor = map.has(kSuccessor) ? map.number(kSuccessor, UINT64_MAX, "successor") : 0;
     member.inactive = map.has(kInactive) && map.boolean(kInactive, "inactive");
     member.decision_ms = map.has(kDecision) ? map.number32(kDecision, "decision") : kUsualDecisionMs;
+    if (map.has(kBrokenLinks)) {
+        member.broken_links = read_broken_links(map);
+    }
     return member;
 }
 
@@ -118,7 +136,7 @@ PackedMember pack(const Member &member) {
     msgpack::sbuffer buffer(kUsualSize);
     msgpack::packer<msgpack::sbuffer> packer(buffer);
     packer.pack_map(11u + (member.dead ? 1 : 0) + (member.successor != 0 ? 1 : 0) + (member.inactive ? 1 : 0) +
-                    (member.decision_ms != kUsualDecisionMs ? 1 : 0));
+                    (member.decision_ms != kUsualDecisionMs ? 1 : 0) + (member.broken_links.empty() ? 0 : 1));
     packer.pack(uint32_t{kAddress}).pack(member.node.address.text());
     packer.pack(uint32_t{kStatus}).pack(static_cast<uint32_t>(member.status));
     packer.pack(uint32_t{kIncarnation}).pack(member.incarnation);
@@ -148,6 +166,9 @@ PackedMember pack(const Member &member) {
     }
     if (member.decision_ms != kUsualDecisionMs) {
         packer.pack(uint32_t{kDecision}).pack(member.decision_ms);
+    }
+    if (!member.broken_links.empty()) {
+        packer.pack(uint32_t{kBrokenLinks}).pack(member.broken_links);
     }
     return {member.node.uid, {buffer.data(), buffer.size()}};
 }

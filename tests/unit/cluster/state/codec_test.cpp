@@ -149,6 +149,7 @@ TEST(Codec, TheLargestMemberFitsIntoAPacketOfAnyKind) {
     member.incarnation = member.up_number = member.observed = UINT32_MAX;
     member.roles.assign(kMaxRoles, std::string(kMaxRoleSize, 'r'));
     member.version = std::string(kMaxVersionSize, 'v');
+    member.broken_links.assign(kMaxBrokenLinks, UINT64_MAX);
     member.suspicions.assign(kMaxSuspicions, {UINT64_MAX, UINT32_MAX, kMaxSilence});
     for (size_t i = 0; i < kMaxReservedKeys; ++i) {
         const std::string key = std::string(kReservedPrefix) + std::string(32, static_cast<char>('A' + i));
