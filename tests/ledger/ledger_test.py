@@ -147,6 +147,8 @@ async def simulated(kit: TestKit, seed: int) -> tuple[dict[int, Notes], set[int]
     async def join() -> None:
         member = Member(len(members) + 1, settings, loop.time)
         members[member.number] = member
+        if member.number == 1:  # most of its seed nodes do not run yet
+            member.system.cluster.join(member.system.address)
         for _ in range(chance.randrange(20) if open_ else 0):
             member.send(open_, chance)
         try:

@@ -14,6 +14,7 @@ struct ClusterWithDeaths {
     ClusterWithDeaths(uint64_t seed, uint32_t nodes, ClusterSettings settings = ClusterSettings::from(Config()).value())
         : simulation(seed, nodes + 2, std::move(settings), {}), invariants(simulation) {
         simulation.add_checker(invariants);
+        simulation.settings().seeds.resize(std::min(nodes, 2u));
         for (uint32_t slot = 0; slot < nodes; ++slot) {
             simulation.start(slot);
         }

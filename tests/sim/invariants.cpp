@@ -75,6 +75,7 @@ void Invariants::after(const Life &life, const std::vector<Effect> &effects) {
     const Membership &machine = *life.machine;
     const State &state = machine.state();
     Observer &observer = observers_[machine.self().uid];
+    check_one_cluster(life);
     check_packets(life, effects);
     const bool changed = !(state.fingerprint() == fingerprint_before_) || !(state.fingerprint() == observer.checked);
     const bool judged = changed || machine.unreachable() != observer.checked_unreachable;
@@ -116,6 +117,30 @@ void Invariants::after(const Life &life, const std::vector<Effect> &effects) {
     observer.checked_changes = state.changes().count();
     observer.checked_seen = state.seen_bits().count();
     observer.checked_unreachable = machine.unreachable();
+}
+
+// A cluster starts when its first member becomes Up, because only such a member can get a quorum lease.
+void Invariants::check_one_cluster(const Life &life) {
+    const Nanos now = simulation_.scheduler.now().mono;
+    if (seeds_.empty() || life.machine->cluster().zero()) {
+        return;
+    }
+    Founding &own = clusters_.try_emplace(life.machine->cluster(), Founding{now}).first->second;
+    const bool starts = !own.has_started && life.machine->state().last_up_number() != 0;
+    for (auto &entry : clusters_) {
+        const auto is_member = [&](const Address &seed) {
+            const uint32_t slot = simulation_.slot_of(seed);
+            return simulation_.active(slot) && simulation_.life(slot).machine->cluster() == entry.first;
+        };
+        if (2 * static_cast<size_t>(std::count_if(seeds_.begin(), seeds_.end(), is_member)) < seeds_.size()) {
+            entry.second.short_at = now;
+        }
+        if (starts && entry.second.has_started && entry.second.short_at < own.at) {
+            fail("no cluster starts beside one with half of the seeds",
+                 life.machine->self().address.text() + " has started one");
+        }
+    }
+    own.has_started = own.has_started || starts;
 }
 
 // A machine may have had several states within one step. Each state that it acted upon is in a packet.

@@ -51,6 +51,8 @@ class Invariants final : public ClusterSimulation::Checker {
     void never_down_if(std::function<bool(const Member &, const Membership &by)> condition) {
         never_down_ = std::move(condition);
     }
+    // All nodes have these seeds, so no second cluster may start beside one that keeps at least half of them.
+    void expect_one_cluster(std::vector<Address> seeds) { seeds_ = std::move(seeds); }
     void allow_two_sides() { two_sides_allowed_ = true; }
     // Allows this because clocks run faster or slower than the quorum lease allows for.
     void allow_overlap() { overlap_allowed_ = true; }
@@ -80,6 +82,14 @@ class Invariants final : public ClusterSimulation::Checker {
         std::optional<Nanos> opposed_since;  // see are_opposed()
     };
 
+    // The checks' knowledge of one cluster.
+    struct Founding {
+        Nanos at = 0;
+        bool has_started = false;  // a member was Up
+        Nanos short_at = -1;       // when it last had less than half of the seeds
+    };
+
+    void check_one_cluster(const Life &life);
     void note_fingerprints(const Membership &machine, const std::vector<Effect> &effects);
     std::vector<MemberRef> take_changes(const Life &life);
     void check_member(const Life &life, const MemberRef &member);
@@ -113,6 +123,8 @@ class Invariants final : public ClusterSimulation::Checker {
     std::map<std::pair<uint64_t, uint64_t>, uint64_t> states_;  // fingerprint -> a hash of the state
     // Fingerprint -> bits of the nodes that have really had this state, among the nodes that others claim have seen it.
     std::map<std::pair<uint64_t, uint64_t>, std::vector<uint8_t>> seen_;
+    std::vector<Address> seeds_;
+    std::map<Id128, Founding> clusters_;
     std::function<bool(const Member &, const Membership &)> never_down_;
     bool two_sides_allowed_ = false;
     bool overlap_allowed_ = false;

@@ -128,6 +128,7 @@ bool read_fault(Plan &plan, std::istringstream &words) {
 
 bool read_setting(Plan &plan, const std::string &key, const std::string &value) {
     return (key == "nodes" && set(plan.nodes, number<uint32_t>(value)) && plan.nodes >= 1 && plan.nodes <= kMaxNodes) ||
+           (key == "seed-nodes" && set(plan.seed_nodes, number<uint32_t>(value)) && plan.seed_nodes >= 1) ||
            (key == "seed" && set(plan.seed, number<uint64_t>(value))) ||
            (key == "stable-after" && set(plan.stable_after, time_of(value))) ||
            (key == "grace" && set(plan.grace, time_of(value))) ||
@@ -144,7 +145,8 @@ bool read_setting(Plan &plan, const std::string &key, const std::string &value) 
 const char *verb_name(Verb verb) { return kVerbNames[static_cast<size_t>(verb)]; }
 
 std::string Plan::text() const {
-    std::string text = "nodes " + std::to_string(nodes) + "\nseed " + std::to_string(seed);
+    std::string text = "nodes " + std::to_string(nodes) + "\nseed-nodes " + std::to_string(seed_nodes) + "\nseed " +
+                       std::to_string(seed);
     text += "\nstable-after " + text_of(stable_after) + (grace > 0 ? "\ngrace " + text_of(grace) : "") + "\nloss " +
             text_of(loss) + "\ndelay " + text_of(delay) + (in_order ? "\nin-order yes" : "") + "\nheal " +
             text_of(heal) + "\nrestart " + (restart ? "yes" : "no") + (merge ? "\nmerge yes" : "") + "\ndeadline " +

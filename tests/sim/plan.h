@@ -54,7 +54,8 @@ struct Fault {
 
 struct Plan {
     uint32_t nodes = 3;
-    uint64_t seed = 1;  // for everything that the plan does not fix: uids, delays, which packets are lost
+    uint32_t seed_nodes = 2;  // so many of the first nodes, if there are as many
+    uint64_t seed = 1;        // for everything that the plan does not fix: uids, delays, which packets are lost
     Nanos stable_after = 5 * kSecond;
     Nanos grace = 0;  // DowningSettings::grace_period
     double loss = 0;  // of all packets; this and the next ones apply to the whole plan

@@ -363,11 +363,25 @@ TEST(PlanMutant, TheLossOfAllIsNoticed) {
                         with_settings([](ClusterSettings &settings) { settings.downing.role = "core"; })));
 }
 
-// The first seed node restarts without contact to the others, and founds its own cluster.
+Plan with_first_seed_restarted_alone() {
+    return with({{.at = 15 * kSecond, .verb = Verb::restart, .nodes = {0}, .by = kSecond},
+                 {.at = 15 * kSecond, .verb = Verb::split, .nodes = {0}, .duration = 20 * kSecond}},
+                40 * kSecond);
+}
+
+TEST(PlanMutant, ASecondClusterBesideHalfOfTheSeedsIsNoticed) {
+    const Plan plan = with_first_seed_restarted_alone();
+    EXPECT_EQ(run(plan).clusters, 1u);
+    EXPECT_TRUE(notices(
+        "no cluster starts beside one with half of the seeds", plan, {[](ClusterSimulation &simulation, Invariants &) {
+            simulation.scheduler.at(10 * kSecond, [&simulation] { simulation.settings().seeds.resize(1); });
+        }}));
+}
+
+// The only seed node restarts without contact to the others, and founds its own cluster.
 TEST(PlanMutant, ClustersThatStayApartAreNoticed) {
-    Plan plan = with({{.at = 15 * kSecond, .verb = Verb::restart, .nodes = {0}, .by = kSecond},
-                      {.at = 15 * kSecond, .verb = Verb::split, .nodes = {0}, .duration = 20 * kSecond}},
-                     40 * kSecond);
+    Plan plan = with_first_seed_restarted_alone();
+    plan.seed_nodes = 1;
     EXPECT_EQ(run(plan).clusters, 2u);
     plan.merge = true;
     EXPECT_TRUE(notices("at the end all members agree", plan,

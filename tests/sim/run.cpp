@@ -31,6 +31,12 @@ class Run {
         : plan_(plan), simulation_(plan.seed, plan.nodes, settings_of(plan), network_of(plan)),
           invariants_(simulation_), player_(simulation_, plan) {
         simulation_.add_checker(invariants_);
+        std::vector<Address> &seeds = simulation_.settings().seeds;
+        seeds.clear();
+        for (uint32_t slot = 0; slot < std::min(plan.seed_nodes, plan.nodes); ++slot) {
+            seeds.push_back(simulation_.address(slot));
+        }
+        invariants_.expect_one_cluster(seeds);
         invariants_.never_down_if([this](const Member &member, const Membership &by) { return healthy(member, by); });
         const auto has = [&plan](Verb verb) {
             return std::any_of(plan.faults.begin(), plan.faults.end(),
@@ -256,10 +262,9 @@ class Run {
             return false;
         }
         const std::vector<Address> &seeds = simulation_.life(slot).machine->settings().seeds;
-        return seeds.front() == simulation_.address(slot) ||
-               (!clusters().empty() && std::any_of(seeds.begin(), seeds.end(), [&](const Address &seed) {
-                   return simulation_.active(simulation_.slot_of(seed));
-               }));
+        const auto runs = [&](const Address &seed) { return simulation_.active(simulation_.slot_of(seed)); };
+        const auto running = static_cast<size_t>(std::count_if(seeds.begin(), seeds.end(), runs));
+        return (runs(seeds.front()) && 2 * running > seeds.size()) || (!clusters().empty() && running > 0);
     }
 
     bool settled() const {

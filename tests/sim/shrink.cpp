@@ -92,6 +92,7 @@ class Shrinker {
         try_plain(&Plan::restart);
         try_plain(&Plan::stable_after);
         try_plain(&Plan::grace);
+        try_plain(&Plan::seed_nodes);
         return any;
     }
 

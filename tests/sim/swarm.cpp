@@ -109,6 +109,7 @@ class Swarm {
     bool chance(double share) { return random_.unit() < share; }
 
     void choose_cluster() {
+        plan_.seed_nodes = std::min(between(1, settings_.series ? 3 : 5), plan_.nodes);  // a series starts with two
         plan_.stable_after = chance(0.5) ? 0 : chance(0.7) ? 5 * kSecond : between(3, 15) * kSecond;  // 0: derived
         plan_.grace = chance(0.5) ? 0 : chance(0.7) ? 60 * kSecond : between(5, 60) * kSecond;
         plan_.loss = chance(0.7) ? 0 : 0.01 * between(1, 10);
@@ -132,7 +133,7 @@ class Swarm {
         early.duration = time(0, 10 * kSecond);
         uint32_t left_for_later = settings_.most_late;
         for (uint32_t node = 0; node < plan_.nodes; ++node) {
-            if (node == 0 || !chance(0.2) || left_for_later == 0) {
+            if (node <= plan_.seed_nodes / 2 || !chance(0.2) || left_for_later == 0) {
                 early.nodes.push_back(node);
             } else {
                 --left_for_later;

@@ -10,8 +10,8 @@
  *     }
  *
  * The node makes no further request before the answer, for at most cluster.discovery.timeout. If none of the nodes has
- * a cluster, the one with the lowest address starts it. For this, at least cluster.discovery.required-contacts nodes
- * must have been found, including the node itself.
+ * a cluster, the one with the lowest address that answers starts it. For this, more than half of the nodes must run,
+ * and at least cluster.discovery.required-contacts of them, including the node itself.
  *
  * Threads: every function may be called from any thread. The engine calls the function of the program on its own
  * threads, so it must not block. Use a request in one thread at a time.

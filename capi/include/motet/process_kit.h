@@ -3,7 +3,7 @@
  *
  * The programs can be of any language. They must read their settings from the environment, as
  * motet_config_load_environment() does. The kit gives each one an address, the seed nodes and a control socket there,
- * and its number in MOTET_TEST_NODE. Node 1 starts the cluster.
+ * and its number in MOTET_TEST_NODE. Node 1 starts the cluster as soon as more than half of the nodes run.
  *
  * The connections between the nodes pass through the process of the test. So it can block them without special rights.
  * Systems of the test itself are never blocked.

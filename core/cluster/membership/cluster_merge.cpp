@@ -37,6 +37,23 @@ void ClusterMerge::send_request(const Packet &packet, const Address &from) {
     }
 }
 
+// Two nodes that do not reach each other can each found a cluster, and share the seeds so that neither has enough.
+void ClusterMerge::run(Now now) {
+    constexpr Nanos kPatience = 30 * kSecond;
+    lacks_seeds_since_ = seeds_.lack_majority() ? std::optional(lacks_seeds_since_.value_or(now.mono)) : std::nullopt;
+    if (lacks_seeds_since_ && now.mono - *lacks_seeds_since_ >= kPatience &&
+        leader_of(node_.view()) == node_.self().uid) {
+        end_all(now, "this new cluster cannot start, because more than half of its seed nodes must join it");
+    }
+}
+
+void ClusterMerge::end_all(Now now, const std::string &why) {
+    const State &state = node_.state();
+    std::vector<uint64_t> all = state.members().uids();
+    std::erase_if(all, [&state](uint64_t uid) { return state.find(uid)->gone(); });
+    downing_.declare_down(now, all, why);
+}
+
 void ClusterMerge::on_foreign_hello(Now now, const Packet &packet, const Address &from, const Hello &hello) {
     node_.ignore(now, IgnoredPackets::Reason::other_cluster, from, describe_other_cluster(hello.cluster));
     if (seeds_.are_shared_with(from, hello.seeds)) {
@@ -100,6 +117,10 @@ void ClusterMerge::on_merge_request(Now now, const Packet &packet, const Address
     constexpr Nanos kStands = 10 * kSecond;
     const std::optional<MergeRequest> own = own_request();
     const State &state = node_.state();
+    if (node_.own() && state.last_up_number() == 0 && theirs.cluster != node_.cluster()) {
+        return end_all(now,
+                       "this new cluster has not started, and has found that of " + theirs.oldest.node.address.text());
+    }
     if (!own || state.find(theirs.oldest.uid())) {
         return;
     }
@@ -125,9 +146,7 @@ void ClusterMerge::on_merge_request(Now now, const Packet &packet, const Address
     } else if (stays) {
         announced_at_ = now.mono;
     } else if (is_from_oldest && (!announced_at_ || now.mono - *announced_at_ >= kStands)) {
-        std::vector<uint64_t> all = state.members().uids();
-        std::erase_if(all, [&state](uint64_t uid) { return state.find(uid)->gone(); });
-        downing_.declare_down(now, all, "found an older one, " + met);
+        end_all(now, "found an older one, " + met);
     }
 }
 

@@ -9,6 +9,7 @@ namespace motet {
 namespace {
 
 constexpr Nanos kPatience = 10 * kSecond;
+constexpr int kAnswerLasts = 4;       // attempts to reach a seed
 constexpr size_t kMaxAskers = 1'000;  // nodes notified when a cluster is founded; others ask again
 constexpr Nanos kBetweenComplaints = 60 * kSecond;
 constexpr Nanos kFailureAge = 30 * kSecond;  // a failure that lasts is repeated within this time
@@ -16,6 +17,8 @@ constexpr Nanos kFailureAge = 30 * kSecond;  // a failure that lasts is repeated
 }  // namespace
 
 void JoinProcess::start(const Address &self, const std::vector<Address> &seeds, Now now) {
+    self_ = self;
+    seeds_ = seeds;
     contacts_.clear();
     for (const Address &seed : seeds) {
         if (!(seed == self) && !is_contact(seed)) {
@@ -34,6 +37,7 @@ void JoinProcess::start(const Address &self, const std::vector<Address> &seeds, 
 }
 
 void JoinProcess::start_discovery(Now now) {
+    seeds_.clear();
     contacts_.clear();
     without_cluster_.clear();
     asked_by_.clear();
@@ -52,16 +56,35 @@ void JoinProcess::discovered(const Address &self, std::vector<Address> found, No
     }
     std::sort(found.begin(), found.end());
     found.erase(std::unique(found.begin(), found.end()), found.end());
-    const bool first = !found.empty() && found.front() == self && found.size() >= settings_.required_contacts;
-    if (first && !may_found_) {
+    self_ = self;
+    seeds_ = found;
+    const bool is_listed = std::erase(found, self) > 0;
+    const bool may_found = is_listed && seeds_.size() >= settings_.required_contacts;
+    if (may_found && !may_found_) {
         found_from_ = now.mono;
     }
-    may_found_ = first;
-    std::erase(found, self);
-    std::erase_if(without_cluster_, [&](const Address &address) {
-        return std::find(found.begin(), found.end(), address) == found.end();
-    });
+    may_found_ = may_found;
+    std::erase_if(without_cluster_,
+                  [&](const auto &entry) { return std::find(found.begin(), found.end(), entry.first) == found.end(); });
     contacts_ = std::move(found);
+}
+
+// Silence proves nothing: the silent nodes may have a cluster that this node does not reach. But if more than half have
+// none, a running cluster has less than half of them.
+size_t JoinProcess::needed() const {
+    return std::max(seeds_.size() / 2 + 1, discovers_ ? settings_.required_contacts : 0);
+}
+
+size_t JoinProcess::without_cluster() const {
+    return static_cast<size_t>(std::count_if(seeds_.begin(), seeds_.end(), [this](const Address &seed) {
+        return seed == self_ || without_cluster_.contains(seed);
+    }));
+}
+
+// A name can keep the address of a dead machine for ever, so a discovered node that is silent has no precedence.
+bool JoinProcess::is_founder() const {
+    const auto answers = [this](const Address &seed) { return without_cluster_.contains(seed); };
+    return may_found_ && std::none_of(seeds_.begin(), std::find(seeds_.begin(), seeds_.end(), self_), answers);
 }
 
 JoinProcess::Effects JoinProcess::advance(Now now) {
@@ -74,13 +97,14 @@ JoinProcess::Effects JoinProcess::advance(Now now) {
         refused_by_.clear();
         found_from_ = now.mono;
     }
+    std::erase_if(without_cluster_, [&](const auto &entry) {  // it may have ended, or found a cluster
+        return now.mono - entry.second > kAnswerLasts * settings_.retry_interval;
+    });
     const Nanos waited = now.mono - found_from_;
     const bool all_answered = without_cluster_.size() == contacts_.size();
-    // A discovered address proves nothing: the network of this node may not reach the others yet, which have a cluster.
-    const bool enough_answered = !discovers_ || without_cluster_.size() + 1 >= settings_.required_contacts;
     // A node that was refused by a cluster must not found another one beside it.
-    if (phase_ == Phase::looking && may_found_ && refused_by_.empty() && waited >= settings_.listening &&
-        enough_answered && (all_answered || waited >= settings_.seed_timeout)) {
+    if (phase_ == Phase::looking && is_founder() && refused_by_.empty() && waited >= settings_.listening &&
+        without_cluster() >= needed() && (all_answered || waited >= settings_.seed_timeout)) {
         phase_ = Phase::idle;
         effects.found = true;
         effects.hello.assign(asked_by_.begin(), asked_by_.end());
@@ -124,6 +148,10 @@ std::string JoinProcess::situation() const {
                  : without_cluster_.count(contact) != 0 ? " has no cluster"
                                                         : " does not answer");
     }
+    if (phase_ == Phase::looking && may_found_ && refused_by_.empty() && without_cluster() < needed()) {
+        text += "; a new cluster starts when " + std::to_string(needed()) + " of the " + std::to_string(seeds_.size()) +
+                (discovers_ ? " discovered nodes run" : " seed nodes run");
+    }
     return text.empty() ? "no node is left to ask" : text;
 }
 
@@ -150,9 +178,9 @@ void JoinProcess::asked(const Address &by) {
     }
 }
 
-void JoinProcess::has_none(const Address &from) {
+void JoinProcess::has_none(const Address &from, Now now) {
     if (phase_ == Phase::looking && is_contact(from)) {
-        without_cluster_.insert(from);
+        without_cluster_[from] = now.mono;
         failures_.erase(from);
     }
 }

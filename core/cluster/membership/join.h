@@ -16,7 +16,7 @@ struct JoinSettings {
     Nanos retry_interval = 500 * kMillisecond;  // between two attempts to reach the same seed
     Nanos listening = 2 * kSecond;              // in which a running cluster contacts a restarted seed
     Nanos refusal_pause = 10 * kSecond;         // after which a node that has refused is asked again
-    Nanos seed_timeout = 5 * kSecond;           // after which the first seed founds a cluster of its own
+    Nanos seed_timeout = 5 * kSecond;           // after which a majority founds a cluster without the rest
     Nanos join_timeout = 5 * kSecond;           // after which a contact that does not admit this node is dropped
     Nanos give_up = 0;                          // after which the whole attempt fails; 0: never
     Nanos discovery_interval = 0;               // between two questions for contacts; 0: there is no discovery
@@ -27,13 +27,13 @@ class JoinProcess {
   public:
     explicit JoinProcess(const JoinSettings &settings) : settings_(settings) {}
 
-    // The first seed may found the cluster, if it has listened and no other seed has a cluster.
+    // The first seed may found the cluster, if it has listened, and more than half of the seeds run and have none.
     void start(const Address &self, const std::vector<Address> &seeds, Now now);
     // Begins without contacts, which discovered() brings.
     void start_discovery(Now now);
 
-    // The nodes that the discovery has found, perhaps including this one. The first in the order of addresses may found
-    // the cluster, if enough were found.
+    // The nodes that the discovery has found, perhaps including this one. Of those that answer, the first in the order
+    // of addresses may found the cluster, if they are enough and more than half.
     void discovered(const Address &self, std::vector<Address> found, Now now);
 
     void cancel() { phase_ = Phase::idle; }
@@ -60,7 +60,7 @@ class JoinProcess {
     // Another node looks for a cluster here.
     void asked(const Address &by);
     // A node that was asked has no cluster.
-    void has_none(const Address &from);
+    void has_none(const Address &from, Now now);
     // A node that was asked is a member of one. cut_off: another side of that cluster may have continued, which is
     // better to join. It gets time to reply.
     void offered(const Address &from, bool cut_off, Now now);
@@ -82,14 +82,19 @@ class JoinProcess {
         Nanos at;
     };
 
+    size_t needed() const;
+    size_t without_cluster() const;
+    bool is_founder() const;
     bool is_contact(const Address &address) const;
     bool awaits(const Address &from) const { return phase_ == Phase::asking && contact_ == from; }
 
     JoinSettings settings_;
     Phase phase_ = Phase::idle;
     std::vector<Address> contacts_;
-    std::set<Address> without_cluster_;
-    std::set<Address> asked_by_;  // as long as this node may found the cluster
+    Address self_;
+    std::vector<Address> seeds_;  // or the discovered nodes; contacts_ can have further ones, and lacks this node
+    std::map<Address, Nanos> without_cluster_;  // and when each has last said so
+    std::set<Address> asked_by_;                // as long as this node may found the cluster
     std::set<Address> refused_by_;
     std::map<Address, Failure> failures_;  // of connections
     bool lacks_reason_ = false;            // the last complaint knew no failure

@@ -37,6 +37,9 @@ Status Joining::join(Now now, const std::vector<Address> &seeds) {
 }
 
 void Joining::on_discovered(Now now, std::vector<Address> addresses) {
+    if (seeds_.lack_majority()) {  // a lookup that finds fewer nodes must not make a minority enough
+        return;
+    }
     seeds_.set(std::move(addresses));
     process_.discovered(node_.self().address, seeds_.addresses(), now);
 }
@@ -116,7 +119,7 @@ void Joining::on_offer(Now now, const Address &from, const Offer &offer) {
     if (offer.member) {
         process_.offered(from, offer.cut_off, now);
     } else {
-        process_.has_none(from);
+        process_.has_none(from, now);
     }
     run(now);
 }

@@ -5,12 +5,13 @@
 
 namespace motet {
 
-void LeaderActions::run(Now now, const std::set<uint64_t> &silent) {
+void LeaderActions::run(Now now, const std::set<uint64_t> &silent, bool lacks_seeds) {
     if (now.mono < next_run_) {
         return;
     }
     next_run_ = now.mono + node_.settings().leader_interval;
-    const std::vector<Member> actions = next_actions(now, silent);
+    std::vector<Member> actions = next_actions(now, silent);
+    std::erase_if(actions, [lacks_seeds](const Member &action) { return lacks_seeds && takes_work(action.status); });
     if (std::any_of(actions.begin(), actions.end(), [](const Member &action) { return action.removed(); })) {
         node_.state().raise_epoch(node_.state().epoch() + 1);
     }

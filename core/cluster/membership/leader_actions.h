@@ -10,7 +10,8 @@ class LeaderActions {
     LeaderActions(LocalNode &node, const Takeover &takeover) : node_(node), takeover_(takeover) {}
 
     // Does the actions that are due. Call it often. REQUIRES: this node is a member. silent: see DowningActions.
-    void run(Now now, const std::set<uint64_t> &silent);
+    // lacks_seeds: see Seeds::lack_majority(); then no member becomes Up or WeaklyUp.
+    void run(Now now, const std::set<uint64_t> &silent, bool lacks_seeds = false);
 
   private:
     std::vector<Member> next_actions(Now now, const std::set<uint64_t> &silent);

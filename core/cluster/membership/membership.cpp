@@ -173,7 +173,8 @@ void Membership::on_timer(Now now) {
 }
 
 void Membership::run_parts(Now now) {
-    leader_.run(now, downing_.silent());
+    leader_.run(now, downing_.silent(), seeds_.lack_majority());
+    merge_.run(now);
     own_entry_.run(now);
     leaving_.run(now);
     const View found = reachability_.view();

@@ -1,6 +1,7 @@
 #include "core/cluster/membership/seeds.h"
 
 #include <algorithm>
+#include <set>
 
 #include "core/base/hash.h"
 #include "core/cluster/membership/gossip.h"
@@ -44,6 +45,21 @@ bool Seeds::are_shared_with(const Address &other, const std::vector<uint64_t> &t
 
 bool Seeds::is_sought_by(const Address &other, const std::vector<uint64_t> &theirs) const {
     return is_in(theirs, node_.self().address) || are_shared_with(other, theirs);
+}
+
+// An instance is a member of one cluster at most. The leader acts only when all members have seen its state, so those
+// that it counts here are in no other cluster.
+bool Seeds::lack_majority() const {
+    const State &state = node_.state();
+    if (!node_.own() || state.last_up_number() != 0 || addresses_.empty()) {
+        return false;
+    }
+    const std::set<Address> seeds(addresses_.begin(), addresses_.end());
+    const auto is_member = [&state](const Address &seed) {
+        const Member *member = state.living_at(seed);
+        return member && member->arriving();
+    };
+    return 2 * static_cast<size_t>(std::count_if(seeds.begin(), seeds.end(), is_member)) <= seeds.size();
 }
 
 // This never ends: a removed node that is alive must be notified of its removal, and a seed without a cluster must be

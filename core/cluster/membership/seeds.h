@@ -24,6 +24,10 @@ class Seeds {
     // Whether this node is one of the seeds of another one, or they share them.
     bool is_sought_by(const Address &other, const std::vector<uint64_t> &theirs) const;
 
+    // Whether this node is a member of a cluster that has never had a member that was Up, and that does not have more
+    // than half of the seeds. Such a cluster must not start: the other seeds may be members of another one.
+    bool lack_majority() const;
+
     // Sends packets to nodes that members no longer contact. Call it often. REQUIRES: this node is a member.
     void find_lost_nodes(Now now);
 

@@ -291,7 +291,8 @@ int report(const Options &options, const Tally &tally, double seconds) {
     std::printf("plans %llu, node-hours %.1f, packets %llu, in %.1f s; coverage %zu of %zu pairs of fault and status\n",
                 static_cast<unsigned long long>(tally.plans), tally.node_hours,
                 static_cast<unsigned long long>(tally.packets), seconds, tally.coverage.pairs(), Coverage::kPairs);
-    std::printf("plans that ended with clusters founded apart: %llu\n", static_cast<unsigned long long>(tally.divided));
+    std::printf("plans that ended with two clusters, by an operator or the loss of most seed nodes: %llu\n",
+                static_cast<unsigned long long>(tally.divided));
     for (const auto &[kind, time] : tally.processor_time) {
         std::printf("processor time of plans %s: %.1f s\n", kind.c_str(), time);
     }

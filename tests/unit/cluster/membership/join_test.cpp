@@ -18,7 +18,7 @@ TEST(JoinProcess, NoNodeFoundsBeforeItHasListened) {
         JoinProcess join{{}};
         join.start(kSelf, seeds, at(0));
         join.advance(at(0));
-        join.has_none(kOne);
+        join.has_none(kOne, at(0));
         EXPECT_FALSE(join.advance(at(1)).found);
         EXPECT_TRUE(join.advance(at(2)).found);
         EXPECT_FALSE(join.active());
@@ -32,9 +32,9 @@ TEST(JoinProcess, TheFirstSeedFoundsWhenNoOtherHasACluster) {
     JoinProcess join{{}};
     join.start(kSelf, {kSelf, kOne, kTwo}, at(0));
     EXPECT_EQ(join.advance(at(0)).hello, (std::vector<Address>{kOne, kTwo}));
-    join.has_none(kOne);
+    join.has_none(kOne, at(0));
     EXPECT_FALSE(join.advance(at(2)).found);
-    join.has_none(kTwo);
+    join.has_none(kTwo, at(0));
     EXPECT_TRUE(join.advance(at(2)).found);
 }
 
@@ -43,7 +43,7 @@ TEST(JoinProcess, AskingNodesAreNotifiedOfTheNewCluster) {
     join.start(kSelf, {kSelf, kOne}, at(0));
     join.advance(at(0));
     join.asked(kTwo);
-    join.has_none(kOne);
+    join.has_none(kOne, at(0));
     JoinProcess::Effects effects = join.advance(at(2));
     EXPECT_TRUE(effects.found);
     EXPECT_EQ(effects.hello, std::vector<Address>{kTwo});
@@ -62,28 +62,45 @@ TEST(JoinProcess, PeerThatKnowsNodeIsAskedBeforeFounding) {
     EXPECT_EQ(join.advance(at(1)).hello, std::vector<Address>{kTwo});
     EXPECT_FALSE(join.advance(at(2)).found);
     JoinProcess alone = join;
-    alone.has_none(kTwo);
+    alone.has_none(kTwo, at(0));
     EXPECT_TRUE(alone.advance(at(2)).found);
     join.offered(kTwo, false, at(2));
     EXPECT_EQ(join.advance(at(2)).join, kTwo);
 }
 
-TEST(JoinProcess, TheFirstSeedFoundsWithoutAnAnswerInTime) {
+TEST(JoinProcess, TheFirstSeedFoundsWithAMajorityAfterItHasWaitedForTheRest) {
     JoinProcess join{{}};
-    join.start(kSelf, {kSelf, kOne}, at(0));
+    join.start(kSelf, {kSelf, kOne, kTwo}, at(0));
+    join.has_none(kOne, at(4));
     EXPECT_FALSE(join.advance(at(4)).found);
     EXPECT_TRUE(join.advance(at(5)).found);
+}
+
+TEST(JoinProcess, HalfOfTheSeedsAreNotEnough) {
+    JoinProcess join{{}};
+    join.start(kSelf, {kSelf, kOne}, at(0));
+    join.remembered(kTwo, at(0));
+    join.has_none(kTwo, at(100));  // it is not a seed
+    EXPECT_FALSE(join.advance(at(100)).found);
+    EXPECT_TRUE(join.situation().ends_with("a new cluster starts when 2 of the 2 seed nodes run")) << join.situation();
+}
+
+TEST(JoinProcess, AnOldAnswerDoesNotCount) {
+    JoinProcess join{{}};
+    join.start(kSelf, {kSelf, kOne, kTwo}, at(0));
+    join.has_none(kOne, at(0));
+    EXPECT_FALSE(join.advance(at(5)).found);
 }
 
 TEST(JoinProcess, LongWaitIsLoggedWithItsReason) {
     JoinProcess join{{}};
     join.start(kSelf, {kOne, kTwo}, at(0));
-    join.has_none(kTwo);
     int complaints = 0;
     for (int second = 0; second < 120; ++second) {
         complaints += join.advance(at(second)).takes_long ? 1 : 0;
         EXPECT_EQ(complaints, second < 10 ? 0 : second < 70 ? 1 : 2);
     }
+    join.has_none(kTwo, at(120));
     EXPECT_EQ(join.situation(), kOne.text() + " does not answer, " + kTwo.text() + " has no cluster");
     join.offered(kOne, false, at(120));
     EXPECT_NE(join.situation().find("has not admitted it"), std::string::npos);
@@ -109,7 +126,7 @@ TEST(JoinProcess, OthersNeverFoundAndAskAgain) {
     join.start(kSelf, {kOne, kSelf}, at(0));
     EXPECT_EQ(join.advance(at(0)).hello, std::vector<Address>{kOne});
     EXPECT_TRUE(join.advance(Now{1, 0}).hello.empty());
-    join.has_none(kOne);
+    join.has_none(kOne, at(0));
     for (Nanos second = 1; second < 100; ++second) {
         const JoinProcess::Effects effects = join.advance(at(second));
         EXPECT_FALSE(effects.found);
@@ -208,7 +225,7 @@ TEST(JoinProcess, OnlyTheFirstOfEnoughDiscoveredFounds) {
     EXPECT_FALSE(alone.advance(at(100)).found);
     alone.discovered(kSelf, {kSelf, kOne, kTwo}, at(100));
     EXPECT_FALSE(alone.advance(at(200)).found);  // no other node has answered
-    alone.has_none(kOne);
+    alone.has_none(kOne, at(200));
     EXPECT_TRUE(alone.advance(at(201)).found);
     JoinProcess second{discovering()};
     second.start_discovery(at(0));
@@ -217,8 +234,29 @@ TEST(JoinProcess, OnlyTheFirstOfEnoughDiscoveredFounds) {
     JoinProcess answered{discovering()};
     answered.start_discovery(at(0));
     answered.discovered(kSelf, {kSelf, kOne}, at(0));
-    answered.has_none(kOne);
+    answered.has_none(kOne, at(0));
     EXPECT_TRUE(answered.advance(at(2)).found);
+}
+
+TEST(JoinProcess, ALowerAddressHasPrecedenceOnlyWhileItAnswers) {
+    JoinProcess join{discovering()};
+    join.start_discovery(at(0));
+    join.discovered(kOne, {kSelf, kOne, kTwo}, at(0));
+    join.has_none(kSelf, at(10));
+    join.has_none(kTwo, at(10));
+    EXPECT_FALSE(join.advance(at(10)).found);
+    join.has_none(kTwo, at(13));
+    EXPECT_TRUE(join.advance(at(13)).found);
+}
+
+TEST(JoinProcess, RequiredContactsDoNotReplaceAMajority) {
+    JoinProcess join{discovering()};
+    join.start_discovery(at(0));
+    join.discovered(kSelf, {kSelf, kOne, kTwo, address_of(4)}, at(0));
+    join.has_none(kOne, at(10));
+    EXPECT_FALSE(join.advance(at(10)).found);
+    join.has_none(kTwo, at(10));
+    EXPECT_TRUE(join.advance(at(10)).found);
 }
 
 TEST(JoinProcess, AClusterThatAsksByItselfIsJoined) {

@@ -24,7 +24,8 @@ size_t sent_to(Membership &machine, Now &now, const Address &address, Nanos time
 
 TEST(MembershipGossip, SeedsAndRemovedNodesAreTriedForEverAtALowRate) {
     Wire wire;
-    Membership &one = wire.add(1, seeded({1, 9}));
+    Membership &one = wire.add(1, seeded({1, 8, 9}));
+    wire.add(8, seeded({1}));
     wire.run(7 * kSecond);
     ASSERT_EQ(status_at(one, 1), MemberStatus::up);
     const size_t to_seed = sent_to(one, wire.now, address_of(9), 600 * kSecond);
@@ -106,7 +107,8 @@ TEST(MembershipGossip, SilentDownedMemberIsNotified) {
 TEST(MembershipGossip, SeedsGivenByCodeAreTriedForEverToo) {
     Wire wire;
     Membership &one = wire.add(1);
-    ASSERT_TRUE(one.join(wire.now, {address_of(1), address_of(9)}).ok());
+    ASSERT_TRUE(one.join(wire.now, {address_of(1), address_of(8), address_of(9)}).ok());
+    wire.add(8, seeded({1}));
     wire.run(7 * kSecond);
     ASSERT_EQ(status_at(one, 1), MemberStatus::up);
     EXPECT_GT(sent_to(one, wire.now, address_of(9), 60 * kSecond), 30u);
@@ -191,7 +193,9 @@ TEST(MembershipGossip, UnreachableMembersGetGossipAtALowRate) {
 
 TEST(MembershipGossip, ASeedThatLooksForAClusterIsFoundByIt) {
     Wire wire;
-    Membership &one = wire.add(1, seeded({1, 2, 9}));
+    Membership &one = wire.add(1, seeded({1, 2, 3, 4, 9}));
+    wire.add(3, seeded({1}));
+    wire.add(4, seeded({1}));
     wire.run(7 * kSecond);
     Membership &two = wire.add(2, seeded({9}));  // its only seed node does not exist
     wire.run(60 * kSecond);

@@ -90,12 +90,13 @@ TEST(MembershipMerge, OfTwoClustersTheOneFoundedEarlierStays) {
     for (const bool merge : {true, false}) {
         Wire wire;
         wire.cut = [](const Address &from, const Address &to) {
-            return (from.port == address_of(3).port) != (to.port == address_of(3).port);
+            return (from.port >= address_of(3).port) != (to.port >= address_of(3).port);
         };
-        Membership &older_oldest = wire.add(1, merging({1, 3}, merge));
-        Membership &other = wire.add(2, merging({1, 3}, merge));
+        Membership &older_oldest = wire.add(1, merging({1, 2, 3}, merge));
+        Membership &other = wire.add(2, merging({1, 2, 3}, merge));
         wire.run(8 * kSecond);  // after 5 s the first seed node founds a new cluster
-        Membership &younger_oldest = wire.add(3, merging({3, 1}, merge));
+        Membership &younger_oldest = wire.add(3, merging({3, 4, 1}, merge));
+        wire.add(4, merging({3, 4, 1}, merge));
         wire.run(8 * kSecond);
         ASSERT_EQ(status_at(younger_oldest, 3), MemberStatus::up);
         ASSERT_EQ(status_at(older_oldest, 2), MemberStatus::up);
@@ -164,6 +165,48 @@ TEST(MembershipMerge, SidesThatHaveRemovedEachOtherStayApart) {
     wire.run(120 * kSecond);
     EXPECT_FALSE(one.ended() || two.ended());
     EXPECT_TRUE(one.state().was_removed(2) && two.state().was_removed(1));
+}
+
+// Nodes 1 and 2 do not reach each other. Node 3 tells both that it has no cluster, so both found one.
+struct TwoFounders {
+    TwoFounders() {
+        wire.cut = [](const Address &from, const Address &to) { return from != address_of(3) && to != address_of(3); };
+        ClusterSettings settings;
+        settings.join.discovery_interval = kSecond;
+        for (const uint64_t number : {1, 2, 3}) {
+            nodes.push_back(&wire.add(number, settings));
+            nodes.back()->discovered(wire.now, {address_of(1), address_of(2), address_of(3)});
+        }
+        for (int step = 0; step < 1000 && nodes[1]->cluster().zero(); ++step) {
+            wire.run(10 * kMillisecond);
+        }
+    }
+
+    Wire wire;
+    std::vector<Membership *> nodes;
+};
+
+TEST(MembershipMerge, OfTwoFoundersOnlyTheOneWithAMajorityStarts) {
+    TwoFounders two;
+    ASSERT_FALSE(two.nodes[0]->cluster().zero() || two.nodes[1]->cluster().zero());
+    ASSERT_NE(two.nodes[0]->cluster(), two.nodes[1]->cluster());
+    two.wire.run(20 * kSecond);
+    EXPECT_EQ(status_at(*two.nodes[0], 3), MemberStatus::up);
+    EXPECT_EQ(two.nodes[1]->state().last_up_number(), 0u);
+    EXPECT_TRUE(two.nodes[1]->ended()) << "node 3 has told it of the cluster that has started";
+    EXPECT_FALSE(two.nodes[0]->ended());
+}
+
+TEST(MembershipMerge, AClusterWithoutAMajorityOfItsSeedsNeverStartsAndEnds) {
+    TwoFounders two;
+    two.wire.cut = [](const Address &from, const Address &to) { return from == address_of(2) || to == address_of(2); };
+    Membership &alone = *two.nodes[1];
+    alone.discovered(two.wire.now, {address_of(2)});
+    two.wire.run(25 * kSecond);
+    EXPECT_EQ(status_at(alone, 2), MemberStatus::joining);
+    EXPECT_EQ(alone.quorum_lease().valid_until(), 0);
+    two.wire.run(10 * kSecond);
+    EXPECT_TRUE(alone.ended());
 }
 
 }  // namespace membership_merge_test

@@ -132,7 +132,7 @@ TEST(Membership, ANodeThatHasFoundedItsOwnClusterIsNotAMember) {
     Membership &one = wire.add(1, seeded({1}));
     wire.run(kSecond);
     wire.cut = [](const Address &, const Address &to) { return to == address_of(2); };
-    Membership &two = wire.add(2, seeded({2, 1}));
+    Membership &two = wire.add(2, seeded({2}));
     one.on_packet(wire.now, address_of(2),
                   encode({2, 1, Join{kClusterProtocol, make_member(2, MemberStatus::joining), {}}}));
     ASSERT_EQ(status_at(one, 2), MemberStatus::joining);
