@@ -367,6 +367,32 @@ TEST(Durable, SecondPlainActorEndsTheFirst) {
     EXPECT_EQ(Notes::reply(notes.ask({"", "2"}, "/user/plain", 2)), "12");
 }
 
+// Node 2 is a cluster of its own, with the same store.
+TEST(Durable, SecondClusterIsRefusedUntilTheFirstHasEnded) {
+    Notes notes(1, 1);
+    EXPECT_EQ(notes.add("a", "1"), "1");
+    Config config;
+    ASSERT_TRUE(config.set("system.name", "Sim").ok() && config.set("log.level", "off").ok());
+    const Ptr<Node> second = notes.nodes[2] = notes.simulation.start(2, config).value();
+    ASSERT_TRUE(second->cluster()->join(second->system().address()).ok());
+    spawn(second->system(), "notes", notes.properties, std::bind_front(&Notes::receive, &notes));
+    notes.run_for(10 * kSecond);
+    EXPECT_NE(second->health().ready().message().find("another cluster runs /user/notes"), std::string::npos);
+    notes.store().set_away(true);  // for longer than a heartbeat lasts
+    notes.run_for(15 * kSecond);
+    notes.store().set_away(false);
+    const Ptr<Future> refused = notes.ask({"a", "3"}, "/user/notes", 2);
+    notes.run_for(10 * kSecond);
+    EXPECT_FALSE(refused->done());
+    EXPECT_EQ(notes.add("a", "2"), "12");
+    EXPECT_EQ(durable::Durables::of(notes.system()).report().lost_claims, 0u);
+    notes.simulation.crash(1);
+    EXPECT_EQ(Notes::reply(refused), "123");
+    notes.run_for(2 * kSecond);
+    EXPECT_TRUE(second->health().ready().ok()) << second->health().ready().message();
+    notes.simulation.crash(2);
+}
+
 TEST(Durable, CloseStoresTheWaitingMessages) {
     Notes notes(1, 1);
     const Receive receive = std::bind_front(&Notes::receive, &notes);

@@ -13,6 +13,9 @@ std::string StoreReport::trouble(Nanos now) const {
     if (!error.empty()) {
         return "the store " + name + " fails: " + error;
     }
+    if (!rival.empty()) {
+        return rival;
+    }
     return wait(now) < kSlowAfter
                ? ""
                : "the store " + name + " has not answered for " + std::to_string(wait(now) / kSecond) + " s";

@@ -17,6 +17,7 @@ struct StoreReport {
     std::string id;        // empty until it was open once
     std::string error;     // of the last request; empty: it has succeeded
     std::string unhosted;  // a sentence about the paths that no node hosts; empty: there are none
+    std::string rival;     // a sentence about another cluster that runs a path of this node; empty: there is none
     Nanos failing_since = 0;
     std::optional<Nanos> busy_since;  // of the requests that run now
     int64_t unconfirmed_bytes = 0;
@@ -43,7 +44,8 @@ struct StoreReport {
     // Returns for how long the store has failed, or has not answered.
     Nanos wait(Nanos now) const;
 
-    // Returns a sentence if the store fails or has not answered for some seconds; otherwise an empty text.
+    // Returns a sentence if the store fails, has not answered for some seconds, or is used by another cluster;
+    // otherwise an empty text.
     std::string trouble(Nanos now) const;
 
     // Adds the problems "store", "unhosted", "backlog" and "parked".

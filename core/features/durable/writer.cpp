@@ -205,6 +205,7 @@ Status Writer::answer_refused() {
 }
 
 Status Writer::watch_paths() {
+    report_.rival = paths_.describe_rival();
     Status status = hosted_.empty() ? Status() : paths_.heartbeat(node_);
     return status.ok() ? paths_.survey(report_.unhosted) : std::move(status);
 }
@@ -218,8 +219,16 @@ Status Writer::claim() {
         if (hosted.claim || now_ < hosted.claim_at) {
             continue;
         }
-        if (!hosted.is_over() && (layout.is_plain() || layout.may_claim(id.second))) {
-            const auto owner = static_cast<int64_t>(system_.secret_number() >> 1 | 1);
+        Result<bool> may_claim = !hosted.is_over() && (layout.is_plain() || layout.may_claim(id.second));
+        const int32_t cluster = layout.is_plain() ? 0 : layout.cluster();
+        if (may_claim.value() && cluster != 0 && (claims.empty() || claims.back().path != id.first)) {
+            may_claim = paths_.admits(id.first, cluster);
+        }
+        if (!may_claim.ok()) {
+            return std::move(may_claim.status());
+        }
+        if (may_claim.value()) {
+            const int64_t owner = store::make_owner(cluster, system_.secret_number());
             claims.push_back({id.first, id.second, layout.count, owner, 0, node_});
         } else {
             hosted.claim_at = now_ + kAgain;

@@ -1,5 +1,6 @@
 #include "core/features/partition/starter.h"
 
+#include "core/base/random.h"
 #include "core/features/durable/durables.h"
 #include "core/features/durable/properties.h"
 #include "core/features/partition/entities.h"
@@ -38,6 +39,10 @@ std::shared_ptr<const Starter> make_starter(const PartitionSettings &settings, P
         layout->owner_of = [allocator](int32_t number) {
             const Assignment now = allocator->assignment_of(static_cast<size_t>(number));
             return now.owner && now.reachable ? std::optional(now.owner->address) : std::nullopt;
+        };
+        layout->cluster = [cluster] {
+            const Id128 id = cluster->inspect([](const Membership &machine, Now) { return machine.cluster(); });
+            return static_cast<int32_t>(Random::mix(id.high ^ Random::mix(id.low)) >> 33 | 1);
         };
         layout->check_post = [allocator](const durable::WriterQueue &own) { return allocator->check_post(own); };
         layout->may_claim = [allocator, cluster](int32_t number) {

@@ -213,6 +213,10 @@ class MemoryStore final : public Store {
         return request([&](Store &sql) { return sql.list_paths(query); });
     }
 
+    Result<Rival> find_rival(const RivalQuery &query) override {
+        return request([&](Store &sql) { return sql.find_rival(query); });
+    }
+
     Result<Moved> move_path(const Move &move) override {
         return request([&](Store &sql) { return sql.move_path(move); });
     }

@@ -526,6 +526,15 @@ BEGIN
         AND (SELECT expires > now() FROM motet.nodes WHERE node = c.node) LIMIT 1);
 END $$;
 
+CREATE FUNCTION motet.rival(wanted text, own bigint) RETURNS TABLE (its_node text, its_left bigint)
+{read settings} AS $$
+BEGIN
+    RETURN QUERY SELECT n.node, (extract(epoch FROM n.expires - now()) * 1000)::bigint FROM motet.nodes n
+        WHERE n.expires > now() AND n.node = ANY (ARRAY(
+            SELECT DISTINCT c.node FROM motet.claims c WHERE c.path = wanted AND (c.owner >> 32) NOT IN (0, own)))
+        ORDER BY n.expires DESC LIMIT 1;
+END $$;
+
 CREATE FUNCTION motet.paths(after text, only_unhosted bool, most bigint) RETURNS TABLE (its_path text, its_host text)
 {read settings} AS $$
 BEGIN

@@ -310,6 +310,14 @@ class PostgresStore final : public Store {
         return result_of(std::move(status), page);
     }
 
+    Result<Rival> find_rival(const RivalQuery &query) override {
+        Rival rival;
+        const auto on_row = [&](const PgRow &row) { rival = {row.bytes(0), row.number(1)}; };
+        Status status =
+            connection_.run("SELECT * FROM motet.rival($1, $2)", {query.path, pg_bigint(query.cluster)}, on_row);
+        return result_of(std::move(status), rival);
+    }
+
     Result<Moved> move_path(const Move &move) override {
         Moved moved;
         const auto on_row = [&](const PgRow &row) {

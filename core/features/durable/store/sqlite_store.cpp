@@ -209,6 +209,17 @@ class SqliteStore final : public Store {
         return finish(std::move(page));
     }
 
+    Result<Rival> find_rival(const RivalQuery &query) override {
+        Rival rival;
+        if (Rows row = file_.query("SELECT node, expires FROM claims CROSS JOIN nodes USING (node) WHERE path = ? "
+                                   "AND (owner >> 32) NOT IN (0, ?) AND expires > ? ORDER BY expires DESC LIMIT 1",
+                                   query.path, query.cluster, query.now);
+            row.next()) {
+            rival = {row.bytes(0), row.number(1) - query.now};
+        }
+        return finish(std::move(rival));
+    }
+
     Result<Moved> move_path(const Move &move) override {
         file_.begin_write();
         Moved moved;

@@ -29,10 +29,15 @@ struct Claim {
     std::string path;  // of the spawn, such as "/user/accounts"
     int32_t partition = 0;
     int32_t count = 1;    // of the partitions of the path
-    int64_t owner = 0;    // random, and above 0. 0: an operator has revoked the claim, or there is none
+    int64_t owner = 0;    // see make_owner(). 0: an operator has revoked the claim, or there is none
     int64_t version = 0;  // each commit adds 1
     std::string node;     // the instance that has claimed it
 };
+
+// The upper half of an owner names its cluster, and the rest is random. cluster: below 2^31; 0 for a plain actor.
+constexpr int64_t make_owner(int32_t cluster, uint64_t random) {
+    return int64_t{cluster} << 32 | static_cast<uint32_t>(random) | 1;
+}
 
 struct ActorId {
     std::string path;
@@ -255,6 +260,18 @@ struct StoredPath {
     std::string host;  // one of its nodes; empty: it is not hosted
 };
 
+struct RivalQuery {
+    Millis now = 0;
+    std::string path;
+    int32_t cluster = 0;  // of the asking node, as in make_owner()
+};
+
+// A node of another cluster that has a claim of the path.
+struct Rival {
+    std::string node;  // empty: there is none whose heartbeat still lasts
+    Millis left = 0;   // until its heartbeat expires
+};
+
 struct Move {
     Millis now = 0;
     std::string from;
@@ -337,6 +354,9 @@ class Store {
     // Returns the paths that have states or messages and were ever claimed, in their order. The number of their states
     // and messages does not add to its cost.
     virtual Result<std::vector<StoredPath>> list_paths(const PathQuery &query) = 0;
+
+    // Returns the rival whose heartbeat lasts longest.
+    virtual Result<Rival> find_rival(const RivalQuery &query) = 0;
 
     // Moves the states, messages and values of `once` of a path that is not hosted, and revokes the claims of both
     // paths in the same transaction. It never replaces a state. Of two reminders with one name, that of Move::to

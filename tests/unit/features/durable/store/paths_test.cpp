@@ -59,6 +59,24 @@ class StorePaths : public StoreFixture, public testing::WithParamInterface<const
 INSTANTIATE_TEST_SUITE_P(, StorePaths, testing::Values("Sqlite", "Postgres"),
                          [](const auto &each) { return std::string(each.param); });
 
+TEST_P(StorePaths, RivalIsARunningNodeOfAnotherCluster) {
+    must(store->open("shop"));
+    claims = {{"/user/a", 0, 2, make_owner(7, UINT64_MAX), 0, "member"},
+                                 {"/user/a", 1, 2, make_owner(0, UINT64_MAX), 0, "plain"}};
+    must(store->claim(claims));
+    const auto rival = [&](const char *path, int32_t cluster) { return store->find_rival({0, path, cluster}).value(); };
+    must(store->heartbeat({"plain", 0, 2'000'000}));
+    EXPECT_EQ(rival("/user/a", 9).node, "");
+    must(store->heartbeat({"member", 0, 1'000'000}));
+    EXPECT_EQ(rival("/user/a", 9).node, "member");
+    EXPECT_GT(rival("/user/a", 9).left, 1000);
+    EXPECT_LE(rival("/user/a", 9).left, 1'000'000);
+    EXPECT_EQ(rival("/user/a", 7).node, "");
+    EXPECT_EQ(rival("/user/b", 9).node, "");
+    must(store->heartbeat({"member", 0, -1}));
+    EXPECT_EQ(rival("/user/a", 9).node, "");
+}
+
 TEST_P(StorePaths, PathIsHostedWhileItsNodeSendsHeartbeats) {
     start(3);
     EXPECT_EQ(paths(), "");
