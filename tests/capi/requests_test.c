@@ -66,7 +66,7 @@ static void a_request_is_answered_once(void) {
 static void an_unanswered_request_is_repeated_a_few_times(void) {
     motet_testkit_t *kit = motet_testkit_new(1);
     motet_system_t *system = start_node(kit, 1, "cluster.discovery.method", "custom");
-    motet_system_t *other = start_node(kit, 2, "cluster.discovery.method", "custom"); /* finds nothing, but answers */
+    motet_system_t *other = start_node(kit, 2, "cluster.seed-nodes", "motet.tcp://motet@10.0.0.1:2551");
     taker_t taker = take_from(system);
     CHECK_OK(motet_discovery_set_polled(taker.dispatcher));
     CHECK_CODE(MOTET_OK, motet_testkit_advance(kit, 9 * SECOND));

@@ -28,8 +28,6 @@
  *
  * - The quorum lease relies on the rule that at most one side of a partition continues (docs/membership.md). This is
  *   not true if members are declared down by hand and still run.
- * - With cluster.downing.strategy = "lease-majority", any side can continue. So all members must confirm the right to
- *   act. If some are missing, no node may act until they are declared down.
  *
  * Threads: every function may be called from any thread. A quorum lease stays valid after its system has ended; the
  * node may not act then.

@@ -62,7 +62,7 @@ INSTANTIATE_TEST_SUITE_P(, StorePaths, testing::Values("Sqlite", "Postgres"),
 TEST_P(StorePaths, RivalIsARunningNodeOfAnotherCluster) {
     must(store->open("shop"));
     claims = {{"/user/a", 0, 2, make_owner(7, UINT64_MAX), 0, "member"},
-                                 {"/user/a", 1, 2, make_owner(0, UINT64_MAX), 0, "plain"}};
+              {"/user/a", 1, 2, make_owner(0, UINT64_MAX), 0, "plain"}};
     must(store->claim(claims));
     const auto rival = [&](const char *path, int32_t cluster) { return store->find_rival({0, path, cluster}).value(); };
     must(store->heartbeat({"plain", 0, 2'000'000}));
