@@ -1,0 +1,91 @@
+// MemberTable is the table in a database that says which nodes are members of a cluster (cluster.url). A node uses it
+// in rounds. Each round is one transaction, which writes the node's own row and then reads all rows.
+// Knows: rows and transactions. Must never know: leases, or when a row may be removed (see TableRule).
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "core/base/clock.h"
+#include "core/base/status.h"
+
+namespace motet {
+
+struct MemberRow {
+    uint64_t uid = 0;
+    std::string address;
+    uint64_t since = 0;    // the version that its join produced, so a lower number means an older member
+    uint64_t beat = 0;     // counts its renewals
+    Nanos wait = 0;        // the row may be removed when its beat has been the same for this long
+    bool evicted = false;  // its renewals fail
+    std::vector<uint64_t> unreachable;  // the nodes that it says it cannot reach
+    bool dead = false;  // not stored: the table has a proof that the process has ended, such as a free file lock
+
+    friend auto operator<=>(const MemberRow &, const MemberRow &) = default;
+};
+
+// The rows of one cluster, as a round has left them.
+struct TableContent {
+    // Identifies the run of the server. It changes whenever commits may have been lost, as in a failover.
+    std::string era;
+    // Whether all leases of earlier eras have expired. A table that never loses commits while a node runs has one
+    // era, which is always settled.
+    bool settled = false;
+    uint64_t founded = 0;         // the first version, which identifies the cluster
+    uint64_t version = 0;         // the epoch of fencing tokens
+    std::vector<MemberRow> rows;  // the oldest first
+
+    const MemberRow *find(uint64_t uid) const;
+
+    friend auto operator<=>(const TableContent &, const TableContent &) = default;
+};
+
+// What a node asks of the table. apply_round() defines the meaning.
+struct TableRound {
+    enum class Kind : uint8_t { join, renew, leave };
+    struct Removal {
+        uint64_t uid = 0;
+        uint64_t beat = 0;  // the row stays if it has another one
+
+        friend auto operator<=>(const Removal &, const Removal &) = default;
+    };
+
+    Kind kind = Kind::renew;
+    uint64_t uid = 0;
+    std::string address;
+    Nanos wait = 0;
+    std::vector<uint64_t> unreachable;
+
+    // The node has concluded the following from what it read in this era, so they have no effect in another.
+    std::string era;
+    bool settle = false;
+    std::vector<Removal> remove;
+    std::vector<uint64_t> evict;
+    uint64_t min_version = 0;
+
+    friend auto operator<=>(const TableRound &, const TableRound &) = default;
+};
+
+// Changes a table as a round does. Every implementation of MemberTable must have the same effect. era: that of the
+// server now. wall: its time of day.
+void apply_round(TableContent &table, const TableRound &round, const std::string &era, Nanos wall);
+
+// One thread calls run(), and any thread may call interrupt(). An object serves one node and one cluster, whose name
+// is that of the actor system. Clusters with other names can use the same database.
+class MemberTable {
+  public:
+    virtual ~MemberTable() = default;
+
+    // Returns the URL without its secrets, for the log.
+    virtual std::string name() const = 0;
+
+    // Runs a round, and returns the content after it has been committed. Connects and creates the tables if necessary,
+    // also after an error. Returns within about one lease. After an error, the round may or may not take effect.
+    virtual Result<TableContent> run(const TableRound &round) = 0;
+
+    // Makes the running call and all later ones fail soon.
+    virtual void interrupt() = 0;
+};
+
+}  // namespace motet
