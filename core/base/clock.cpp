@@ -10,8 +10,9 @@ static Nanos read_clock(clockid_t id) {
     return t.tv_sec * kSecond + t.tv_nsec;
 }
 
-Now SystemClock::now() const { return {read_clock(CLOCK_MONOTONIC), read_clock(CLOCK_REALTIME)}; }
+// CLOCK_MONOTONIC stands still while the machine sleeps, so a lease would outlast its end on other machines.
+Now SystemClock::now() const { return {read_clock(CLOCK_BOOTTIME), read_clock(CLOCK_REALTIME)}; }
 
-Nanos SystemClock::mono() const { return read_clock(CLOCK_MONOTONIC); }
+Nanos SystemClock::mono() const { return read_clock(CLOCK_BOOTTIME); }
 
 }  // namespace motet
