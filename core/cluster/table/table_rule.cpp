@@ -1,0 +1,150 @@
+#include "core/cluster/table/table_rule.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace motet {
+
+Nanos TableRule::next_round() const {
+    const Memory &m = memory_;
+    if (m.is_running || m.out) {
+        return INT64_MAX;
+    }
+    if (!m.began || !m.answered) {
+        return m.began ? *m.began + interval() : 0;
+    }
+    if (m.content.find(uid_)->beat == 0) {  // only a renewal gives a lease
+        return *m.answered;
+    }
+    Nanos next = *m.began + interval();
+    const auto advance_to = [&](Nanos due) { next = due > *m.began ? std::min(next, due) : next; };
+    if (!m.content.settled) {
+        advance_to(m.era_seen + era_wait());
+    }
+    for (const MemberRow &row : m.content.rows) {
+        advance_to(*m.answered + (row.dead ? times_.margin : row.wait) - m.silences.at(row.uid).duration);
+    }
+    return next;
+}
+
+// Returns how much of the time since the last answer counts as silence of the others. If this node or the database has
+// stood still, the others may not have been able to renew either. Counting less is always safe.
+Nanos TableRule::counted(Nanos now) const { return std::min(now - *memory_.answered, times_.lease / 2); }
+
+Nanos TableRule::era_wait() const {
+    Nanos longest = times_.wait;
+    for (const MemberRow &row : memory_.content.rows) {
+        longest = std::max(longest, row.wait);
+    }
+    return longest;
+}
+
+TableRound TableRule::begin(Nanos now, const Findings &findings) {
+    Memory &m = memory_;
+    m.began = now;
+    m.is_running = true;
+    for (const uint64_t uid : findings.joined) {
+        if (!is_gone(uid)) {
+            m.present.insert(uid);
+        }
+    }
+    TableRound round;
+    round.kind = m.since == 0 ? TableRound::Kind::join : TableRound::Kind::renew;
+    round.uid = uid_;
+    round.address = address_;
+    round.wait = times_.wait;
+    round.unreachable = findings.unreachable;
+    round.era = m.content.era;
+    round.settle = m.since != 0 && !m.content.settled && now - m.era_seen >= era_wait();
+    round.min_version = std::max(findings.min_version, m.epoch);
+    for (const MemberRow &row : m.content.rows) {
+        if (!row.evicted && (is_gone(row.uid) || findings.evict.contains(row.uid))) {
+            round.evict.push_back(row.uid);
+        }
+        // The wait is that of the row, because a node with another lease may be about to be refused.
+        const Nanos wait = row.dead || findings.dead.contains(row.uid) ? times_.margin : row.wait;
+        if (row.uid != uid_ && m.answered && m.silences.at(row.uid).duration + counted(now) >= wait) {
+            round.remove.push_back({row.uid, row.beat});
+        }
+    }
+    return round;
+}
+
+void TableRule::failed() {
+    memory_.is_running = false;
+    memory_.answered.reset();
+    memory_.silences.clear();
+}
+
+std::vector<uint64_t> TableRule::succeeded(Nanos now, TableContent content) {
+    Memory &m = memory_;
+    m.is_running = false;
+    if (content.era != m.content.era) {
+        m.era_seen = now;
+        m.silences.clear();  // a beat may have been lost, and come again
+    }
+    count_silences(now, content);
+    m.answered = now;
+    m.content = std::move(content);
+    const MemberRow *own = m.content.find(uid_);
+    // A delayed join can insert the row again after its removal. Then it has another `since`.
+    if (!own || own->evicted || (m.since != 0 && own->since != m.since)) {
+        m.out = true;
+        return {};
+    }
+    const bool has_renewed = std::exchange(m.since, own->since) != 0;
+    std::vector<uint64_t> gone = find_gone();
+    const bool is_any_back =
+        std::ranges::any_of(m.content.rows, [&](const MemberRow &row) { return is_gone(row.uid); });
+    if (has_renewed && m.content.settled && !is_any_back) {
+        m.valid_until = *m.began + times_.lease;
+        m.epoch = std::max(m.epoch, m.content.version);
+    }
+    return gone;
+}
+
+void TableRule::count_silences(Nanos now, const TableContent &content) {
+    std::map<uint64_t, Silence> silences;
+    for (const MemberRow &row : content.rows) {
+        const auto before = memory_.silences.find(row.uid);
+        const bool is_same = before != memory_.silences.end() && before->second.beat == row.beat;
+        silences[row.uid] = {row.beat, is_same ? before->second.duration + counted(now) : 0};
+    }
+    memory_.silences = std::move(silences);
+}
+
+// Until an era is settled, a missing row may be that of a node whose join was lost, and whose lease still runs.
+std::vector<uint64_t> TableRule::find_gone() {
+    constexpr size_t kMaxGone = 20'000;  // more than gossip has tombstones
+    Memory &m = memory_;
+    std::vector<uint64_t> gone;
+    for (const uint64_t uid : m.present) {
+        if (m.content.settled && !m.silences.contains(uid)) {
+            gone.push_back(uid);
+        }
+    }
+    for (const uint64_t uid : gone) {
+        m.present.erase(uid);
+        m.gone.insert(uid);
+        gone_order_.push_back(uid);
+    }
+    for (; gone_order_.size() > kMaxGone; gone_order_.pop_front()) {
+        m.gone.erase(gone_order_.front());
+    }
+    for (const MemberRow &row : m.content.rows) {
+        if (!is_gone(row.uid)) {
+            m.present.insert(row.uid);
+        }
+    }
+    return gone;
+}
+
+TableRound TableRule::leave() const {
+    TableRound round;
+    round.kind = TableRound::Kind::leave;
+    round.uid = uid_;
+    round.wait = times_.margin;
+    return round;
+}
+
+}  // namespace motet

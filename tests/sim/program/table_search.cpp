@@ -1,0 +1,15 @@
+// The larger searches of the rule of the table of members, which are too slow for the gate.
+#include "tests/sim/table_search.h"
+
+#include <iostream>
+
+int main() {
+    const motet::TableSearch searches[] = {{.slow_rounds = 1, .fails_over = true}, {.restarts = 1, .fails_over = true}};
+    for (const motet::TableSearch &search : searches) {
+        const motet::TableSearch::Outcome outcome = search.run();
+        std::cout << outcome.states << " states, " << outcome.takeovers << " takeovers " << outcome.violation << "\n";
+        if (!outcome.violation.empty()) {
+            return 1;
+        }
+    }
+}
