@@ -1,0 +1,16 @@
+#include "core/features/durable/store/members.h"
+
+#include "core/features/durable/store/postgres_members.h"
+
+namespace motet::store {
+
+Result<std::unique_ptr<MemberTable>> make_member_table(const std::string &url, const std::string &cluster,
+                                                       Nanos timeout) {
+    if (url.starts_with("postgresql://") || url.starts_with("postgres://")) {
+        return make_postgres_members(url, cluster, timeout);
+    }
+    // The value is not shown: in an unknown form, any part can be a password.
+    return Status(Code::BAD_VALUE, "cluster.url: unknown kind of database; use postgresql://USER@HOST/DATABASE");
+}
+
+}  // namespace motet::store
