@@ -13,6 +13,7 @@
 #include "core/features/client/receptionist.h"
 #include "core/features/contract/contracts.h"
 #include "core/features/durable/durables.h"
+#include "core/features/durable/store/members.h"
 #include "core/features/map/maps.h"
 #include "core/local/shutdown/coordinated_shutdown.h"
 #include "core/node/manage/metrics.h"
@@ -55,12 +56,30 @@ ClusterHooks make_cluster_hooks(const Ptr<Remoting> &remoting, const Ptr<Coordin
     return hooks;
 }
 
+// A round that takes longer than a lease would give none.
+Result<std::shared_ptr<TableLink>> link_member_table(const Config &config) {
+    Result<std::unique_ptr<MemberTable>> table = store::make_member_table(
+        config.text("cluster.url"), config.text("system.name"), config.duration("cluster.quorum-lease.duration"));
+    if (!table.ok()) {
+        return std::move(table.status());
+    }
+    return link_by_thread(std::move(table.value()));
+}
+
 }  // namespace
 
-Result<Ptr<Node>> Node::start(const Config &config, Seams seams, std::unique_ptr<Transport> transport) {
+Result<Ptr<Node>> Node::start(const Config &config, Seams seams, std::unique_ptr<Transport> transport,
+                              std::shared_ptr<TableLink> table) {
     Result<std::vector<Phase>> phases = phases_from(config);
     if (!phases.ok()) {
         return std::move(phases.status());
+    }
+    if (!table && has_member_table(config)) {
+        Result<std::shared_ptr<TableLink>> link = link_member_table(config);
+        if (!link.ok()) {
+            return std::move(link.status());
+        }
+        table = std::move(link.value());
     }
     seams.modules = all_modules();
     Config extended = config;
@@ -75,6 +94,7 @@ Result<Ptr<Node>> Node::start(const Config &config, Seams seams, std::unique_ptr
         }
     }
     auto node = Ptr<Node>::adopt(new Node);
+    node->table_ = std::move(table);
     Result<Ptr<System>> system = System::start(extended, std::move(seams));
     if (!system.ok()) {
         return std::move(system.status());
@@ -190,6 +210,7 @@ Status Node::begin_membership() {
     ClusterHooks hooks = make_cluster_hooks(remoting_, shutdown_, system_->config().boolean("shutdown.when-downed"));
     Contracts &contracts = Contracts::of(*system_);
     hooks.vet = std::bind_front(&Contracts::vet, &contracts);
+    hooks.table = table_;
     Result<Ptr<Cluster>> cluster = Cluster::create(system_, std::move(hooks));
     if (!cluster.ok()) {
         return std::move(cluster.status());
@@ -300,6 +321,9 @@ void Node::end_waiting() {
 
 // The other nodes must detect the end by themselves. So nothing is sent from here on: no terminated notice, no leave.
 void Node::kill() {
+    if (table_) {
+        table_->close(0);
+    }
     if (remoting_) {
         remoting_->stop(0);
     }
@@ -368,6 +392,7 @@ Status Node::wait_and_end() {
 // Each step can use half of the remaining time, so that the later ones have some too.
 Status Node::end(Nanos deadline) {
     constexpr Nanos kMaxFlushing = 5 * kSecond;   // for messages to other nodes
+    constexpr Nanos kMaxLeaving = 1 * kSecond;    // for the last round on the table of members
     constexpr Nanos kMaxExporting = 1 * kSecond;  // for the last spans
     constexpr Nanos kLeastExporting = 100 * kMillisecond;
     const auto left = [&] { return std::max<Nanos>(deadline - system_->clock().now().mono, 0); };
@@ -388,6 +413,9 @@ Status Node::end(Nanos deadline) {
     if (cluster_) {
         cluster_->confirm_exit();  // a shutdown with too little time can have skipped the leave
         cluster_->stop();
+    }
+    if (table_) {
+        table_->close(std::min(left() / 2, kMaxLeaving));
     }
     system_->extensions().close(system_->clock(), deadline - left() / 2);
     if (remoting_) {

@@ -25,10 +25,12 @@ namespace motet {
 
 class Node final : public RefCounted {
   public:
-    // transport: the third replaceable interface; nullptr: ZeroMQ. Errors: NO_THREAD, IO, those of phases_from(), of
-    // remoting (BAD_VALUE, BAD_ADDRESS, ADDRESS_IN_USE, TRANSPORT) and of membership (BAD_VALUE, BAD_ADDRESS).
+    // transport: the third replaceable interface; nullptr: ZeroMQ. table: replaces that of cluster.url. Errors:
+    // NO_THREAD, IO, those of phases_from(), of remoting (BAD_VALUE, BAD_ADDRESS, ADDRESS_IN_USE, TRANSPORT) and of
+    // membership (BAD_VALUE, BAD_ADDRESS).
     static Result<Ptr<Node>> start(const Config &config, Seams seams = {},
-                                   std::unique_ptr<Transport> transport = nullptr);
+                                   std::unique_ptr<Transport> transport = nullptr,
+                                   std::shared_ptr<TableLink> table = nullptr);
     ~Node() override;
 
     System &system() const { return *system_; }
@@ -102,6 +104,7 @@ class Node final : public RefCounted {
     Ptr<System> system_;
     Nanos started_ = 0;
     Ptr<Remoting> remoting_;
+    std::shared_ptr<TableLink> table_;  // if its cluster has a table of members
     Ptr<Cluster> cluster_;
     Ptr<Singletons> singletons_;  // if it has a cluster
     Ptr<CoordinatedShutdown> shutdown_;

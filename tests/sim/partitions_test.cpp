@@ -299,9 +299,10 @@ TEST(Partitions, ACrashDoesNotStallThePartitionsOfHealthyNodes) {
 }
 
 // At no time do two actors run for one partition. At the end, all nodes can reach all partitions.
-void trouble(uint64_t seed, const Bank::Properties &properties, bool shares_change = false) {
+void trouble(uint64_t seed, const Bank::Properties &properties, bool shares_change = false,
+             const Bank::Settings &settings = {}) {
     SCOPED_TRACE("seed " + std::to_string(seed));
-    Bank bank(seed, {}, properties);
+    Bank bank(seed, settings, properties);
     bank.pay_in(200 * kMillisecond);
     if (shares_change) {
         bank.change_shares(6 * kSecond);
@@ -323,6 +324,12 @@ void trouble(uint64_t seed, const Bank::Properties &properties, bool shares_chan
 TEST(Partitions, AreNeverTwiceAtWork) {
     for (const uint64_t seed : sim_seeds()) {
         trouble(seed, seed % 2 == 0 ? Bank::Properties() : kPerKey);
+    }
+}
+
+TEST(Partitions, AreNeverTwiceAtWorkWithATableOfMembers) {
+    for (const uint64_t seed : sim_seeds(0.5)) {
+        trouble(seed, seed % 2 == 0 ? Bank::Properties() : kPerKey, false, {{"cluster.url", "sqlite:members.db"}});
     }
 }
 

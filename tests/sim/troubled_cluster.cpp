@@ -11,7 +11,7 @@ TroubledCluster::TroubledCluster(uint64_t seed, uint8_t count, Settings settings
     for (uint8_t number = 1; number <= count; ++number) {
         all += (number > 1 ? ", " : "") + Simulation::address(number, "Sim").text();
     }
-    settings_.insert({"cluster.seed-nodes", all});
+    settings_.insert({"cluster.seed-nodes", settings_.contains("cluster.url") ? "" : all});
 }
 
 void TroubledCluster::start_all() {

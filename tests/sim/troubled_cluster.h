@@ -41,7 +41,7 @@ class TroubledCluster {
     std::map<uint8_t, Ptr<Node>> nodes;
 
   protected:
-    // All nodes are seed nodes unless the settings name others.
+    // All nodes are seed nodes unless the settings name others, or have cluster.url.
     TroubledCluster(uint64_t seed, uint8_t count, Settings settings = {});
 
     // Starts all nodes. The first one is the oldest. Call this in the constructor of a derived class.

@@ -13,4 +13,9 @@ inline bool allows_cluster(const Config &config) {
     return config.boolean("cluster.enabled") && config.boolean("remote.enabled");
 }
 
+// Whether the node is a member of a cluster that has a table of members.
+inline bool has_member_table(const Config &config) {
+    return allows_cluster(config) && !is_cluster_client(config) && !config.text("cluster.url").empty();
+}
+
 }  // namespace motet

@@ -80,7 +80,18 @@ Result<std::string> Config::get(std::string_view key) const {
         return value->second;
     }
     const Setting &setting = *found.value().setting;
-    return setting.key == "log.category.<name>" ? get("log.level") : std::string(setting.standard);
+    return setting.key == "log.category.<name>" ? get("log.level") : standard(setting);
+}
+
+// With a table of members, a renewal of the lease takes one request instead of an exchange with a quorum.
+std::string Config::standard(const Setting &setting) const {
+    const bool is_store = setting.key == "store.url";
+    if (is_store || setting.key == "cluster.quorum-lease.duration") {
+        if (const auto url = values_.find("cluster.url"); url != values_.end() && !url->second.empty()) {
+            return is_store ? url->second : "3s";
+        }
+    }
+    return std::string(setting.standard);
 }
 
 std::string Config::value(const Setting &setting, std::string_view name) const {
@@ -90,7 +101,7 @@ std::string Config::value(const Setting &setting, std::string_view name) const {
         key.replace(open, key.find('>') - open + 1, join_key({std::string(name)}));
     }
     auto value = values_.find(key);
-    return value == values_.end() ? std::string(setting.standard) : value->second;
+    return value == values_.end() ? standard(setting) : value->second;
 }
 
 // set() accepts only valid values, and a test checks all defaults. So the parsers cannot fail here.

@@ -54,6 +54,7 @@ class Config {
     const std::vector<std::string> &schemas() const { return schemas_; }
 
   private:
+    std::string standard(const Setting &setting) const;  // the value that applies if none is set
     std::string value(const Setting &setting, std::string_view name) const;
 
     std::map<std::string, std::string, std::less<>> values_;  // only what was set

@@ -52,6 +52,8 @@ class QuorumLease {
     // Returns the epoch that a quorum knows. It grows with every removal, and determines the fencing token.
     uint64_t epoch() const { return epoch_; }
 
+    // Takes a lease that the grantors or the table of members have given.
+    void extend(Nanos until, uint64_t epoch);
     void close() { valid_until_ = 0; }
 
   private:
@@ -62,7 +64,6 @@ class QuorumLease {
     };
 
     void confirm(Nanos now, const View &view);
-    void extend(Nanos until, uint64_t epoch);
 
     QuorumLeaseSettings settings_;
     DowningSettings downing_;

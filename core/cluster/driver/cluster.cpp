@@ -227,6 +227,7 @@ void Cluster::carry_out(Effect &effect) {
                                });
                        }
                    },
+                   [this](RunRound &run) { run_round(std::move(run.round)); },
                    [this](const VetJoiner &request) { vet(request); },
                    [this](const BeginExit &) {
                        milestones_.pass(Milestone::leaving);
@@ -289,6 +290,12 @@ void Cluster::look_up() {
             }
         }
         self->feed([&](Membership &machine, Now now) { machine.discovered(now, std::move(found)); });
+    });
+}
+
+void Cluster::run_round(TableRound round) {
+    hooks_.table->run(std::move(round), [self = Ptr<Cluster>(this)](Result<TableContent> result) {
+        self->feed([&](Membership &machine, Now now) { machine.on_round(now, std::move(result)); });
     });
 }
 

@@ -26,6 +26,7 @@
 #include "core/cluster/driver/tick_timer.h"
 #include "core/cluster/membership/membership.h"
 #include "core/cluster/state/event_body.h"
+#include "core/cluster/table/table_link.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/system.h"
 
@@ -42,6 +43,7 @@ struct ClusterHooks {
     std::function<void()> exiting;                   // this node is Exiting: confirm_exit() must follow
     std::function<void(bool downed)> ended;          // this node is no longer a member
     std::function<void(bool incompatible)> gave_up;  // joining failed: for its configuration, or after the timeout
+    std::shared_ptr<TableLink> table;                // REQUIRES: it is set if the node has a table of members
     // Checks the message types of a node that asks to join. The answer comes on any thread, or never.
     std::function<void(const Member &, std::function<void(Status)> answer)> vet;
 };
@@ -133,6 +135,7 @@ class Cluster final : public RefCounted {
     void emit(const ClusterEvent &event);
     void end(bool downed);
     void look_up();
+    void run_round(TableRound round);
     void vet(const VetJoiner &request);
     void send_initial_events(const Ref &subscriber, TypeRange events, bool as_events);
     void deliver(const InitialEvents &initial);

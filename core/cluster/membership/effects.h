@@ -7,6 +7,7 @@
 #include "core/base/log.h"
 #include "core/cluster/state/codec.h"
 #include "core/cluster/state/events.h"
+#include "core/cluster/table/member_table.h"
 
 namespace motet {
 
@@ -27,6 +28,10 @@ struct LookUp {};
 // goes to Membership::on_traffic().
 struct AskForSigns {
     UniqueAddress member;
+};
+// Run a round on the table of members. Unless it is a leave, the answer goes to Membership::on_round().
+struct RunRound {
+    TableRound round;
 };
 // The node is Exiting. It stays a member until Membership::confirm_exit().
 struct BeginExit {};
@@ -50,6 +55,6 @@ struct VetJoiner {
     Address from;
 };
 using Effect = std::variant<SendPacket, EmitEvent, WriteLog, LookUp, AskForSigns, BeginExit, GiveUpJoining,
-                            EndMembership, NotifyModules, ReportDeath, VetJoiner>;
+                            EndMembership, NotifyModules, ReportDeath, VetJoiner, RunRound>;
 
 }  // namespace motet

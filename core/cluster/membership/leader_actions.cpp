@@ -34,6 +34,9 @@ std::vector<Member> LeaderActions::next_actions(Now now, const std::set<uint64_t
             const Member *known = view.state.known(uid);
             return known && known->gone();
         });
+        if (node_.table()) {  // no change needs a quorum
+            return leader_actions(view, settings.up);
+        }
         return allowed_actions(settings.downing, view, leader_actions(node_.view_without(missing), settings.up),
                                takeover_.is_up_to_date(now));
     }

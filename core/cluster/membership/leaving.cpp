@@ -73,6 +73,9 @@ void Leaving::end(bool downed) {
     node_.end();
     if (!acts_) {  // else its quorum lease expires, and the others wait for that
         takeover_.close_quorum_lease();
+        if (const TableRule *table = node_.table()) {
+            node_.want(RunRound{table->leave()});
+        }
     }
     node_.set_unreachable({});
     ClusterEvent shutting_down{ClusterEvent::Kind::shutting_down};

@@ -11,6 +11,7 @@
 #include "core/cluster/membership/effects.h"
 #include "core/cluster/membership/ignored.h"
 #include "core/cluster/membership/settings.h"
+#include "core/cluster/table/table_rule.h"
 
 namespace motet {
 
@@ -19,13 +20,21 @@ class LocalNode {
     LocalNode(UniqueAddress self, ClusterSettings settings, Random random,
               std::shared_ptr<MemberVersions> versions = std::make_shared<MemberVersions>())
         : self_(std::move(self)), settings_(std::move(settings)), random_(random),
-          state_(self_.uid, std::move(versions)) {}
+          state_(self_.uid, std::move(versions)) {
+        if (const QuorumLeaseSettings &lease = settings_.quorum_lease; settings_.has_table) {
+            table_.emplace(self_.uid, self_.address.text(), TableTimes{lease.duration, lease.margin, lease.wait()});
+        }
+    }
     LocalNode(const LocalNode &) = delete;
     LocalNode &operator=(const LocalNode &) = delete;
 
     const UniqueAddress &self() const { return self_; }
     const ClusterSettings &settings() const { return settings_; }
     Random &random() { return random_; }
+
+    // This node's use of the table of members; nullptr: the cluster has none.
+    TableRule *table() { return table_ ? &*table_ : nullptr; }
+    const TableRule *table() const { return table_ ? &*table_ : nullptr; }
 
     // The view of the cluster.
     State &state() { return state_; }
@@ -72,6 +81,7 @@ class LocalNode {
     const ClusterSettings settings_;
     Random random_;
     State state_;
+    std::optional<TableRule> table_;
     Id128 cluster_;
     std::set<uint64_t> unreachable_;  // see ReachabilityWindow
     std::set<uint64_t> departed_;

@@ -15,7 +15,8 @@ Membership::Membership(UniqueAddress self, ClusterSettings settings, Random rand
       suspicions_(node_, gossip_), reachability_(node_, suspicions_), events_(node_), own_entry_(node_),
       takeover_(node_), downing_(node_, gossip_), dead_(node_, gossip_, takeover_), leader_(node_, takeover_),
       leaving_(node_, gossip_, takeover_), seeds_(node_, takeover_), admission_(node_, takeover_),
-      merge_(node_, takeover_, seeds_, downing_), joining_(node_, own_entry_, takeover_, seeds_, admission_, merge_) {}
+      merge_(node_, takeover_, seeds_, downing_), joining_(node_, own_entry_, takeover_, seeds_, admission_, merge_),
+      table_(node_, own_entry_, takeover_) {}
 
 void Membership::start(Now now) {
     started_ = true;
@@ -29,7 +30,8 @@ Nanos Membership::next_deadline() const {
     if (!started_ || ended()) {
         return INT64_MAX;
     }
-    return node_.own() ? std::min({next_tick_, next_heartbeat_, suspicions_.next_update()}) : next_tick_;
+    const Nanos next = node_.table() ? std::min(next_tick_, node_.table()->next_round()) : next_tick_;
+    return node_.own() ? std::min({next, next_heartbeat_, suspicions_.next_update()}) : next;
 }
 
 // A node that was paused has missed the packets of others, and must not suspect them for that. It logs the pause once,
@@ -42,6 +44,7 @@ void Membership::notice_stop(Now now) {
                                          std::to_string((now.mono - since) / kMillisecond) +
                                          " ms: it suspects no other node for now");
         downing_.restart(suspicions_.restart(now));
+        table_.restart();
     }
 }
 
@@ -60,7 +63,8 @@ void Membership::on_packet(Now now, const Address &from, std::span<const uint8_t
                      from, packet.status().message());
         return;
     }
-    if (check_sender(now, packet.value(), from)) {
+    const bool is_intercepted = node_.table() && table_.intercepts(now, packet.value(), from);
+    if (!is_intercepted && check_sender(now, packet.value(), from)) {
         pass_on(now, packet.value(), from);
     }
     settle(now);
@@ -116,8 +120,9 @@ void Membership::pass_on(Now now, const Packet &packet, const Address &from) {
                        }
                    },
                    [&](const Gossip &gossip) {
-                       if (node_.own() ? merge_.check_gossip(now, packet, from, gossip)
-                                       : joining_.check_welcome(now, packet, from, gossip)) {
+                       if (node_.table() ? table_.check_gossip(now, packet, from, gossip)
+                           : node_.own() ? merge_.check_gossip(now, packet, from, gossip)
+                                         : joining_.check_welcome(now, packet, from, gossip)) {
                            gossip_.receive(now, packet, from, gossip);
                        }
                    },
@@ -146,15 +151,29 @@ void Membership::on_vetted(Now now, const VetJoiner &request, const Status &deci
     }
 }
 
+void Membership::on_round(Now now, Result<TableContent> result) {
+    if (ended()) {
+        return;
+    }
+    notice_stop(now);
+    if (!table_.on_round(now, std::move(result))) {
+        leaving_.end(true);
+    }
+    settle(now);
+}
+
 void Membership::on_timer(Now now) {
     if (!started_ || ended()) {
         return;
     }
     notice_stop(now);
+    if (node_.table() && now.mono >= node_.table()->next_round()) {
+        table_.begin_round(now);
+    }
     const bool tick = now.mono >= next_tick_;
     if (tick) {
         next_tick_ = now.mono + std::min(settings().gossip_interval, settings().leader_interval);
-        joining_.run(now);
+        node_.table() ? table_.run(now) : joining_.run(now);
     }
     if (node_.own()) {
         suspicions_.update(now);
@@ -177,13 +196,17 @@ void Membership::run_parts(Now now) {
     merge_.run(now);
     own_entry_.run(now);
     leaving_.run(now);
-    const View found = reachability_.view();
-    downing_.run(now, found,
-                 !SplitBrainResolver::is_whole(found) && reachability_.misses_another(now, downing_.silent()));
+    if (!node_.table()) {
+        const View found = reachability_.view();
+        downing_.run(now, found,
+                     !SplitBrainResolver::is_whole(found) && reachability_.misses_another(now, downing_.silent()));
+    }
     gossip_.run(now);
     takeover_.renew_quorum_lease(now);
-    takeover_.mark_expired(now);
-    seeds_.find_lost_nodes(now);
+    if (!node_.table()) {
+        takeover_.mark_expired(now);
+        seeds_.find_lost_nodes(now);
+    }
     node_.state().retire_tombstones(now.mono);
     events_.report_convergence(now);
 }
@@ -227,11 +250,17 @@ void Membership::on_refused(Now now, const Address &by, Code code, const std::st
         joining_.on_link_lost(now, by, reason);
         return;
     }
+    if (node_.table() && !ended() && !table_.on_refused(now, by, code, reason)) {
+        leaving_.end(true);
+    }
     downing_.on_refused(by, code);
     joining_.on_refused(now, by, code, reason);
 }
 
 Status Membership::join(Now now, const std::vector<Address> &seeds) {
+    if (node_.table()) {
+        return Status(Code::INVALID_STATE, "this node joins by itself, through the table of members (cluster.url)");
+    }
     Status status = joining_.join(now, seeds);
     next_tick_ = status.ok() ? now.mono : next_tick_;
     return status;
@@ -294,7 +323,7 @@ ClusterSnapshot Membership::snapshot(Now now) const {
     ClusterSnapshot snapshot = events_.snapshot();
     snapshot.self = self();
     snapshot.cluster = cluster();
-    snapshot.joining = node_.own() ? "" : joining_.situation();
+    snapshot.joining = node_.own() ? "" : node_.table() ? table_.situation() : joining_.situation();
     snapshot.seen = state().seen();
     snapshot.blockers = convergence_blockers(view());
     snapshot.local_health = suspicions_.health_score(now);
@@ -303,6 +332,9 @@ ClusterSnapshot Membership::snapshot(Now now) const {
 }
 
 std::string Membership::hindrance(Now now) const {
+    if (takeover_.is_cut_off(now) && node_.table()) {
+        return "the node may not act: " + table_.situation();
+    }
     if (takeover_.is_cut_off(now)) {
         return "the node may not act: it has not reached enough members recently, so the others may continue without "
                "it";

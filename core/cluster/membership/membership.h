@@ -12,6 +12,7 @@
 #include "core/cluster/membership/leaving.h"
 #include "core/cluster/membership/reachability_window.h"
 #include "core/cluster/membership/suspicions.h"
+#include "core/cluster/membership/table_actions.h"
 
 namespace motet {
 
@@ -21,7 +22,7 @@ class Membership {
     Membership(UniqueAddress self, ClusterSettings settings, Random random,
                std::shared_ptr<MemberVersions> versions = std::make_shared<MemberVersions>());
 
-    // Begins to join the seeds, if there are any.
+    // Begins to join the table of members or the seeds, if there are any.
     void start(Now now);
 
     // from: the address from which the packet comes, according to the transport.
@@ -33,6 +34,8 @@ class Membership {
 
     // Records that something other than a packet of the cluster arrived from a member at that time.
     void on_traffic(uint64_t uid, Nanos at) { suspicions_.on_traffic(uid, at); }
+    // The result of RunRound.
+    void on_round(Now now, Result<TableContent> result);
     // Whether a node may join, after VetJoiner.
     void on_vetted(Now now, const VetJoiner &request, const Status &decision);
     // A node has permanently refused the transport's connection: it has another system name or protocol version, or
@@ -118,6 +121,7 @@ class Membership {
     Admission admission_;
     ClusterMerge merge_;
     Joining joining_;
+    TableActions table_;
 
     bool started_ = false;
     Id128 settled_;  // the fingerprint of the last state whose consequences settle() has worked out

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <set>
 
+#include "core/base/config/cluster_use.h"
+
 namespace motet {
 
 namespace {
@@ -82,6 +84,15 @@ Result<ClusterSettings> ClusterSettings::from(const Config &config) {
             return Status(Code::BAD_ADDRESS, "cluster.seed-nodes: " + seed.status().message());
         }
         settings.seeds.push_back(std::move(seed.value()));
+    }
+    settings.has_table = has_member_table(config);
+    if (settings.has_table && (!settings.seeds.empty() || config.text("cluster.discovery.method") != "none")) {
+        return bad("cluster.url: nodes find each other in its table; expected neither cluster.seed-nodes nor "
+                   "cluster.discovery.method with it");
+    }
+    if (settings.has_table && config.text("cluster.downing.strategy") == "manual") {
+        return bad("cluster.downing.strategy of manual: with cluster.url, the table removes a silent member; expected "
+                   "one of the two settings");
     }
     Result<Requirements> requirements = Requirements::from(config);
     if (!requirements.ok()) {

@@ -4,7 +4,28 @@
 
 namespace motet {
 
+// Of any two nodes, the younger one has seen the row of the older one. If it also has that node in its state, it asks
+// it before it begins any work.
+bool Takeover::knows_older_nodes() const {
+    for (const MemberRow &row : node_.table()->content().rows) {
+        const Member *member = node_.state().known(row.uid);
+        if (!member || member->arriving()) {
+            return false;
+        }
+        if (row.uid == node_.self().uid) {
+            return member->up_number != 0;
+        }
+    }
+    return false;
+}
+
 void Takeover::renew_quorum_lease(Now now) {
+    if (const TableRule *table = node_.table()) {
+        if (knows_older_nodes()) {
+            quorum_lease_.extend(table->valid_until(), table->epoch());
+        }
+        return;
+    }
     for (const QuorumLease::Sending &sending : quorum_lease_.renew(now.mono, node_.view())) {
         node_.send(sending.to, sending.body);
     }
@@ -58,6 +79,10 @@ Result<Nanos> Takeover::wait_for(Now now, uint64_t uid) const {
 // An inactive member had stopped acting before. All others may continue until their quorum lease has expired, and for
 // one more action.
 Nanos Takeover::wait_for(Now now, const Member &removed, const Removal &removal) const {
+    if (const TableRule *table = node_.table()) {  // the removal of the row has ended the wait, and raised the epoch
+        const bool is_over = table->is_gone(removed.uid()) && quorum_lease_.epoch() == table->epoch();
+        return is_over ? 0 : node_.settings().gossip_interval;
+    }
     const QuorumLeaseSettings &quorum_lease = node_.settings().quorum_lease;
     const Nanos wait = removed.inactive ? quorum_lease.margin : quorum_lease.wait();
     const Nanos left = std::max<Nanos>(removal.at + wait - now.mono, 0);

@@ -43,6 +43,7 @@ class Takeover {
     Nanos exclusive_wait(Now now) const;
 
   private:
+    bool knows_older_nodes() const;
     Nanos wait_for(Now now, const Member &removed, const Removal &removal) const;
 
     LocalNode &node_;

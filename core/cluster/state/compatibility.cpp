@@ -122,8 +122,8 @@ Status add_values_of_program(const Config &config, Requirements &requirements) {
 // The settings whose values must never be sent to other nodes.
 bool is_secret(std::string key) {
     std::erase(key, '"');  // each part of a key can be in quotes
-    return key == "remote.cookie" || key == "store.url" || key == "otlp.endpoint" || key == "otlp.headers" ||
-           key.rfind("remote.curve.", 0) == 0;
+    return key == "remote.cookie" || key == "store.url" || key == "cluster.url" || key == "otlp.endpoint" ||
+           key == "otlp.headers" || key.rfind("remote.curve.", 0) == 0;
 }
 
 std::string told(const Requirements &side, const std::string &key) {

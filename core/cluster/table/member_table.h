@@ -15,10 +15,10 @@ namespace motet {
 struct MemberRow {
     uint64_t uid = 0;
     std::string address;
-    uint64_t since = 0;    // the version that its join produced, so a lower number means an older member
-    uint64_t beat = 0;     // counts its renewals
-    Nanos wait = 0;        // the row may be removed when its beat has been the same for this long
-    bool evicted = false;  // its renewals fail
+    uint64_t since = 0;                 // the version that its join produced, so a lower number means an older member
+    uint64_t beat = 0;                  // counts its renewals
+    Nanos wait = 0;                     // the row may be removed when its beat has been the same for this long
+    bool evicted = false;               // its renewals fail
     std::vector<uint64_t> unreachable;  // the nodes that it says it cannot reach
     bool dead = false;  // not stored: the table has a proof that the process has ended, such as a free file lock
 

@@ -1,5 +1,6 @@
 #include "core/node/simulate/simulation.h"
 
+#include "core/base/config/cluster_use.h"
 #include "core/features/durable/durables.h"
 #include "core/features/durable/store/memory_store.h"
 
@@ -37,12 +38,13 @@ class OffsetClock final : public Clock {
 struct Simulation::World {
     World(uint64_t seed, NetworkSettings settings)
         : network(scheduler, settings, Random::keyed(seed, 1)), internet(scheduler, network),
-          ready(scheduler, Random::keyed(seed, 3)) {}
+          ready(scheduler, Random::keyed(seed, 3)), table(scheduler, Random::keyed(seed, 4)) {}
 
     Scheduler scheduler;
     SimulatedNetwork network;
     SimulatedInternet internet;
     ReadyPool ready;
+    SimulatedTable table;
 };
 
 // The simulated interfaces of a node. Its system owns it.
@@ -70,7 +72,12 @@ class Simulation::NodeInstance final : public Driver, public std::enable_shared_
         if (config.boolean("remote.enabled")) {
             transport_ = transport.get();
         }
-        Result<Ptr<Node>> node = Node::start(config, std::move(seams), std::move(transport));
+        std::shared_ptr<TableLink> link;
+        if (has_member_table(config)) {
+            link = world_->table.connect(number, config.text("system.name"),
+                                         config.duration("cluster.quorum-lease.duration"));
+        }
+        Result<Ptr<Node>> node = Node::start(config, std::move(seams), std::move(transport), std::move(link));
         if (!node.ok()) {
             return std::move(node.status());
         }
@@ -119,7 +126,7 @@ class Simulation::NodeInstance final : public Driver, public std::enable_shared_
 Simulation::Simulation(uint64_t seed, NetworkSettings network_settings)
     : world_(std::make_shared<World>(seed, in_order(network_settings))), scheduler(world_->scheduler),
       network(world_->network), internet(world_->internet), database(std::make_shared<store::MemoryDatabase>(seed)),
-      random_(Random::keyed(seed, 2)) {}
+      table(world_->table), random_(Random::keyed(seed, 2)) {}
 
 Simulation::~Simulation() {
     while (!instances_.empty()) {

@@ -10,6 +10,7 @@
 #include "core/node/simulate/dispatcher.h"
 #include "core/node/simulate/network.h"
 #include "core/node/simulate/scheduler.h"
+#include "core/node/simulate/table.h"
 #include "core/node/simulate/transport.h"
 
 namespace motet {
@@ -51,6 +52,7 @@ class Simulation {
     SimulatedNetwork &network;
     SimulatedInternet &internet;                            // for a test that plays a node with a transport of its own
     const std::shared_ptr<store::MemoryDatabase> database;  // the store of all nodes
+    SimulatedTable &table;                                  // of members, for each value of cluster.url
 
   private:
     bool is_running(int number) const;

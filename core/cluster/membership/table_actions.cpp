@@ -1,0 +1,262 @@
+#include "core/cluster/membership/table_actions.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/hash.h"
+#include "core/cluster/downing/shared_quorum_lease.h"
+#include "core/cluster/membership/cluster_merge.h"
+#include "core/cluster/membership/gossip.h"
+
+namespace motet {
+
+namespace {
+
+constexpr uint32_t kLinkPing = 0;  // the failure detector numbers its heartbeats from 1
+
+Id128 cluster_of_table(const TableContent &table, const std::string &system) {
+    return {table.founded << 16, stable_hash(system)};
+}
+
+}  // namespace
+
+TableActions::TableActions(LocalNode &node, const OwnEntry &own_entry, Takeover &takeover)
+    : node_(node), own_entry_(own_entry), takeover_(takeover),
+      links_(node.self().uid, node.settings().monitor.interval,
+             std::max(node.settings().monitor.phi.acceptable_pause, 2 * node.settings().monitor.interval)),
+      splits_(node) {}
+
+void TableActions::run(Now now) {
+    for (const uint64_t uid : links_.due(now.mono)) {
+        send(*rule().content().find(uid), Heartbeat{kLinkPing, node_.self().uid});
+    }
+    if (!node_.own()) {
+        join(now);
+    } else if (rule().next_round() != INT64_MAX && failure_.empty() && awaits_the_table()) {
+        begin_round(now);
+    }
+}
+
+// Gossip can be ahead of the last round. Work waits for the table then, so the next round comes early.
+bool TableActions::awaits_the_table() const {
+    bool awaits = node_.state().epoch() > rule().content().version;
+    node_.state().tombstones().each(
+        [&](const MemberRef &member, const Removal &) { awaits = awaits || !rule().is_gone(member->uid()); });
+    return awaits;
+}
+
+// A member that the gossip has ended, for example at the request of an operator, is evicted.
+void TableActions::begin_round(Now now) {
+    TableRule::Findings findings;
+    findings.evict = std::exchange(evict_, {});
+    findings.unreachable = links_.unreachable(now.mono);
+    findings.min_version =
+        std::min(node_.state().epoch(), SharedQuorumLease::kLastToken / SharedQuorumLease::kTokensPerEpoch);
+    const auto add = [&](const Member &member) {
+        if (!rule().is_gone(member.uid())) {
+            findings.joined.push_back(member.uid());
+            if (member.gone()) {
+                findings.evict.insert(member.uid());
+            }
+            if (member.dead || member.inactive) {
+                findings.dead.insert(member.uid());
+            }
+        }
+    };
+    for (const MemberRef &member : node_.state().members()) {
+        add(*member);
+    }
+    node_.state().tombstones().each([&](const MemberRef &member, const Removal &) { add(*member); });
+    node_.want(RunRound{rule().begin(now.mono, findings)});
+}
+
+bool TableActions::on_round(Now now, Result<TableContent> result) {
+    if (!result.ok()) {
+        rule().failed();
+        splits_.restart();
+        failure_ = "the table of members (cluster.url) does not answer: " + result.status().message();
+        if (const std::optional<std::string> more = failures_logged_.admit(now.mono)) {
+            has_logged_failure_ = true;
+            node_.log(LogLevel::warning, failure_ + "; singletons and partitions wait until it does" + *more);
+        }
+        return true;
+    }
+    failure_.clear();
+    if (std::exchange(has_logged_failure_, false)) {
+        node_.log(LogLevel::info, "the table of members answers again");
+    }
+    const bool is_any_gone = !rule().succeeded(now.mono, std::move(result.value())).empty();
+    const TableContent &table = rule().content();
+    if (rule().is_out()) {
+        node_.log(LogLevel::warning,
+                  table.find(node_.self().uid)
+                      ? "this node ends, because it was evicted from the table of members: it was declared down, or "
+                        "it and other nodes do not reach each other. They must be able to reach it at " +
+                            node_.self().address.text() + " (remote.host)"
+                      : "this node ends, because the table of members no longer has its row: it has not renewed it in "
+                        "time (cluster.quorum-lease.duration), or the database has lost it");
+        return false;
+    }
+    links_.follow(now.mono, table.rows);
+    evict_ = splits_.resolve(now, table);
+    if (!node_.own()) {
+        join(now);
+        return true;
+    }
+    remove_members(now);
+    takeover_.renew_quorum_lease(now);
+    if (is_any_gone) {
+        node_.want(NotifyModules{});
+    }
+    // The oldest node asks no other to admit it. So if all older ones have ended early, it knows no member.
+    if (const MemberRow &oldest = table.rows.front(); !node_.state().known(oldest.uid)) {
+        send(oldest, compose_gossip(node_.state(), node_.cluster()));
+    }
+    return true;
+}
+
+// The removal of an exiting member says that it has left in order, and that its connections may stay until it closes
+// them. So that is left to the leader, which gets the notice of the member, or else declares it down first.
+void TableActions::remove_members(Now now) {
+    const View view = node_.view();
+    const auto is_gone = [this](uint64_t uid) { return rule().is_gone(uid); };
+    std::vector<Member> changed;
+    for (const MemberRef &member : view.state.members()) {
+        if (is_gone(member->uid()) && member->status != MemberStatus::exiting) {
+            changed.push_back(*member);
+            changed.back().status = MemberStatus::removed;
+        } else if (is_gone(member->uid()) && !view.departed.contains(member->uid()) && leader_of(view) == view.self) {
+            changed.push_back(*member);
+            changed.back().status = MemberStatus::down;
+        }
+    }
+    for (const Member &member : changed) {
+        node_.log(LogLevel::info, member.node.address.text() + " no longer has a row in the table of members");
+        node_.state().apply(member, now.mono);
+    }
+}
+
+// The oldest node is a member by itself. Each other one asks an older one, every second time the oldest.
+void TableActions::join(Now now) {
+    const JoinSettings &settings = node_.settings().join;
+    const TableContent &table = rule().content();
+    const MemberRow *own = table.find(node_.self().uid);
+    started_ = started_.value_or(now.mono);
+    if (has_given_up_) {
+        return;
+    }
+    if (settings.give_up > 0 && now.mono - *started_ >= settings.give_up) {
+        give_up(node_.self().address, Code::TIMEOUT,
+                "no cluster has admitted this node within " + std::to_string(settings.give_up / kMillisecond) +
+                    " ms: " + situation());
+    } else if (own && own == table.rows.data()) {
+        node_.set_cluster(cluster_of_table(table, node_.self().address.system));
+        node_.state().apply(own_entry_.newcomer(), now.mono);
+        node_.log(LogLevel::info, "this node is the oldest one in the table of members");
+    } else if (own && now.mono >= next_attempt_) {
+        next_attempt_ = now.mono + settings.retry_interval;
+        const auto older = static_cast<uint64_t>(own - table.rows.data());
+        send(table.rows[attempts_++ % 2 == 0 ? 0 : node_.random().below(older)],
+             Join{kClusterProtocol, own_entry_.newcomer(), node_.settings().requirements});
+    }
+}
+
+// A node that is not admitted must not keep its row, because younger nodes wait for it.
+void TableActions::give_up(const Address &address, Code code, const std::string &text) {
+    has_given_up_ = true;
+    node_.log(LogLevel::error, text);
+    node_.report_refusal(address, code, text);
+    node_.want(GiveUpJoining{code == Code::INCOMPATIBLE});
+}
+
+// A node that reaches the members but not the table learns of its removal only in this way. If it still has a lease,
+// the cause is another one, and the table resolves it like any broken link.
+bool TableActions::on_refused(Now now, const Address &by, Code code, const std::string &reason) {
+    const bool is_removed =
+        code == Code::QUARANTINED && takeover_.is_cut_off(now) && node_.state().living_at(by, node_.self().uid);
+    if (const std::optional<std::string> more = is_removed ? "" : refusals_logged_.admit(now.mono)) {
+        node_.log(LogLevel::warning,
+                  (is_removed ? "this node ends, because " : "") + by.text() + " refuses this node: " + reason + *more);
+    }
+    return !is_removed;
+}
+
+std::string TableActions::situation() const {
+    const TableContent &table = rule().content();
+    if (!failure_.empty()) {
+        return failure_;
+    }
+    if (table.rows.empty() || rule().memory().is_running) {
+        return "it waits for an answer of the table of members (cluster.url)";
+    }
+    if (node_.own() && !table.settled) {
+        return "the database of cluster.url has started or failed over, and earlier leases must expire first";
+    }
+    return "it waits for an older node in the table of members, such as " + table.rows.front().address;
+}
+
+bool TableActions::has_row(uint64_t uid, const Address &at) const {
+    const MemberRow *row = rule().content().find(uid);
+    return row && row->address == at.text();
+}
+
+// Another row with the address of this node is that of an earlier instance, or of a node that cannot be reached.
+void TableActions::send(const MemberRow &to, const Body &body) {
+    const Result<Address> address = Address::parse(to.address);
+    if (address.ok() && !(address.value() == node_.self().address)) {
+        node_.send(address.value(), to.uid, body);
+    }
+}
+
+bool TableActions::intercepts(Now now, const Packet &packet, const Address &from) {
+    if (packet.to != node_.self().uid) {
+        if (std::holds_alternative<Hello>(packet.body)) {
+            node_.send(
+                from, packet.from,
+                Refusal{Code::INCOMPATIBLE, "this cluster has no seed nodes; set cluster.url as its members do"});
+        }
+        return true;
+    }
+    links_.heard(now.mono, packet.from);
+    if (const auto *ping = std::get_if<Heartbeat>(&packet.body); ping && ping->sequence == kLinkPing) {
+        node_.send(from, packet.from, HeartbeatReply{kLinkPing, packet.from, node_.self().uid});
+        return true;
+    }
+    if (const auto *reply = std::get_if<HeartbeatReply>(&packet.body)) {
+        return reply->sequence == kLinkPing;
+    }
+    if (const auto *refusal = std::get_if<Refusal>(&packet.body)) {
+        if (!node_.own() && !has_given_up_ && has_row(packet.from, from)) {
+            give_up(from, refusal->code, from.text() + " refused this node: " + refusal->reason);
+        }
+        return true;
+    }
+    const PacketKind kind = kind_of(packet.body);
+    return kind == PacketKind::hello || kind == PacketKind::merge_request || kind == QuorumLeaseRequest::kKind ||
+           kind == QuorumLeaseReply::kKind;
+}
+
+// Each node with a row belongs to the cluster, so its gossip counts even if no member has named it yet.
+bool TableActions::check_gossip(Now now, const Packet &packet, const Address &from, const Gossip &gossip) {
+    const State &state = node_.state();
+    if (rule().content().rows.empty() || has_given_up_) {
+        return false;
+    }
+    if (!(gossip.cluster == cluster_of_table(rule().content(), node_.self().address.system))) {
+        node_.ignore(now, IgnoredPackets::Reason::other_cluster, from, describe_other_cluster(gossip.cluster));
+        return false;
+    }
+    if (!node_.own()) {
+        const std::optional<Member> own = member_in(gossip, node_.self().uid);
+        const bool is_welcome = gossip.welcome && own && !own->gone() && has_row(packet.from, from);
+        node_.set_cluster(is_welcome ? gossip.cluster : Id128());
+        return is_welcome;
+    }
+    const Member *sender = state.known(packet.from);
+    if (sender && sender->gone() && gossip.answers == 0) {
+        node_.send(from, packet.from, compose_tombstone(state, node_.cluster(), packet.from));
+    }
+    return sender ? !sender->gone() : has_row(packet.from, from) && !rule().is_gone(packet.from);
+}
+
+}  // namespace motet

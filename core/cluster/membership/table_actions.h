@@ -1,0 +1,63 @@
+// TableActions join the table of members (cluster.url) to the gossip. The table decides which nodes exist and which may
+// act. Gossip still spreads statuses, member data and reachability, and a member still checks the settings and message
+// types of a new node before it admits it. This replaces the seed nodes, the resolver and the grantors of the lease.
+// See docs/internals/member-table.md.
+#pragma once
+
+#include "core/base/log_restraint.h"
+#include "core/cluster/membership/own_entry.h"
+#include "core/cluster/membership/table_splits.h"
+#include "core/cluster/membership/takeover.h"
+#include "core/cluster/table/link_check.h"
+
+namespace motet {
+
+// Each call except that of the constructor REQUIRES: the node has a table.
+class TableActions {
+  public:
+    TableActions(LocalNode &node, const OwnEntry &own_entry, Takeover &takeover);
+
+    // Does what is due, apart from rounds. Call it often.
+    void run(Now now);
+    void begin_round(Now now);
+    // Returns whether this node is still in the table.
+    bool on_round(Now now, Result<TableContent> result);
+    // This node was paused.
+    void restart() { links_.restart(); }
+
+    // Looks at each packet first. Returns whether the other parts must not get it.
+    bool intercepts(Now now, const Packet &packet, const Address &from);
+    // Returns whether gossip may be merged.
+    bool check_gossip(Now now, const Packet &packet, const Address &from, const Gossip &gossip);
+    // See Membership::on_refused(). Returns whether this node is still a member.
+    bool on_refused(Now now, const Address &by, Code code, const std::string &reason);
+
+    // Returns why this node is not a member yet, or has no lease.
+    std::string situation() const;
+
+  private:
+    TableRule &rule() const { return *node_.table(); }
+    bool has_row(uint64_t uid, const Address &at) const;
+    void send(const MemberRow &to, const Body &body);
+    void join(Now now);
+    void give_up(const Address &address, Code code, const std::string &text);
+    void remove_members(Now now);
+    bool awaits_the_table() const;
+
+    LocalNode &node_;
+    const OwnEntry &own_entry_;
+    Takeover &takeover_;
+    LinkCheck links_;
+    TableSplits splits_;
+    std::set<uint64_t> evict_;  // in the next round
+    std::optional<Nanos> started_;
+    Nanos next_attempt_ = 0;  // to join
+    uint64_t attempts_ = 0;
+    bool has_given_up_ = false;
+    std::string failure_;  // of the last round
+    bool has_logged_failure_ = false;
+    LogRestraint failures_logged_{1, 30 * kSecond};
+    LogRestraint refusals_logged_{5, 600 * kSecond};
+};
+
+}  // namespace motet

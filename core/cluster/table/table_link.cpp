@@ -1,0 +1,107 @@
+#include "core/cluster/table/table_link.h"
+
+#include <chrono>
+#include <condition_variable>
+#include <deque>
+#include <mutex>
+#include <thread>
+#include <utility>
+
+#include "core/base/lock_check.h"
+#include "core/base/patience.h"
+#include "core/base/thread.h"
+
+namespace motet {
+
+namespace {
+
+class TableThread final : public TableLink {
+  public:
+    explicit TableThread(std::unique_ptr<MemberTable> table) : table_(std::move(table)) {}
+    ~TableThread() override { close(0); }
+
+    Status start() {
+        Result<std::thread> thread = start_thread("motet-members", [this] { work(); });
+        if (thread.ok()) {
+            const std::lock_guard lock(mutex_);
+            thread_ = std::move(thread.value());
+        }
+        return std::move(thread.status());
+    }
+
+    void run(TableRound round, Answer answer) override {
+        const std::lock_guard lock(mutex_);
+        if (!is_closed_) {
+            requests_.push_back({std::move(round), std::move(answer)});
+            changed_.notify_all();
+        }
+    }
+
+    void close(Nanos within) override {
+        std::unique_lock lock(mutex_);
+        changed_.wait_for(lock, std::chrono::nanoseconds(within),
+                          [this]() MOTET_REQUIRES(mutex_) { return requests_.empty() && !is_busy_; });
+        is_closed_ = true;
+        std::deque<Request> dropped = std::exchange(requests_, {});
+        std::thread thread = std::move(thread_);
+        changed_.notify_all();
+        lock.unlock();
+        table_->interrupt();
+        if (thread.joinable()) {
+            thread.join();
+        }
+    }
+
+  private:
+    struct Request {
+        TableRound round;
+        Answer answer;
+    };
+
+    void work() {
+        for (Request request; take(request); request = {}) {
+            Result<TableContent> result = Status(Code::NO_MEMORY);
+            (void)if_memory_allows([&] {
+                result = table_->run(request.round);
+                if (!result.ok()) {
+                    result = Status(result.status().code(), table_->name() + ": " + result.status().message());
+                }
+            });
+            (void)if_memory_allows([&] { request.answer(std::move(result)); });
+        }
+    }
+
+    bool take(Request &request) {
+        std::unique_lock lock(mutex_);
+        is_busy_ = false;
+        changed_.notify_all();
+        changed_.wait(lock, [this]() MOTET_REQUIRES(mutex_) { return is_closed_ || !requests_.empty(); });
+        if (is_closed_) {
+            return false;
+        }
+        request = std::move(requests_.front());
+        requests_.pop_front();
+        is_busy_ = true;
+        return true;
+    }
+
+    const std::unique_ptr<MemberTable> table_;
+    std::mutex mutex_;
+    std::condition_variable changed_;
+    std::thread thread_ MOTET_GUARDED_BY(mutex_);
+    std::deque<Request> requests_ MOTET_GUARDED_BY(mutex_);  // at most one round, and the leave
+    bool is_busy_ MOTET_GUARDED_BY(mutex_) = false;
+    bool is_closed_ MOTET_GUARDED_BY(mutex_) = false;
+};
+
+}  // namespace
+
+Result<std::shared_ptr<TableLink>> link_by_thread(std::unique_ptr<MemberTable> table) {
+    auto link = std::make_shared<TableThread>(std::move(table));
+    if (Status started = link->start(); !started.ok()) {
+        return started;
+    }
+    return std::shared_ptr<TableLink>(std::move(link));
+}
+
+}  // namespace motet

@@ -1,0 +1,28 @@
+// TableLink carries the rounds of one node to the table of members, without blocking the caller. The simulator has its
+// own.
+#pragma once
+
+#include <functional>
+#include <memory>
+
+#include "core/cluster/table/member_table.h"
+
+namespace motet {
+
+class TableLink {
+  public:
+    using Answer = std::function<void(Result<TableContent>)>;
+
+    virtual ~TableLink() = default;
+
+    // Runs a round after the earlier ones. The answer comes later, on any thread, but not after close() has returned.
+    virtual void run(TableRound round, Answer answer) = 0;
+
+    // Gives the rounds that are left at most this time, and drops all later ones. Must not be called in an answer.
+    virtual void close(Nanos within) = 0;
+};
+
+// Gives a table a thread of its own, so that a renewal waits for no other work. Errors: NO_THREAD.
+Result<std::shared_ptr<TableLink>> link_by_thread(std::unique_ptr<MemberTable> table);
+
+}  // namespace motet

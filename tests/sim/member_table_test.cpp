@@ -1,0 +1,302 @@
+// Whole nodes with cluster.url: a singleton under faults of nodes, of the network and of the table.
+#include <gtest/gtest.h>
+
+#include "core/local/actor/context.h"
+#include "core/local/message/type_table.h"
+#include "core/node/modules.h"
+#include "tests/sim/fencing_tokens.h"
+#include "tests/sim/seeds.h"
+#include "tests/sim/troubled_cluster.h"
+
+namespace motet {
+namespace {
+
+// Each node asks the singleton "clock" for a tick ten times a second.
+class TableCluster final : public TroubledCluster {
+  public:
+    explicit TableCluster(uint64_t seed, uint8_t count = 3, Settings settings = {})
+        : TroubledCluster(seed, count, with_table(std::move(settings))) {
+        for (uint8_t number = 1; number <= count; ++number) {
+            restart(number);
+            run_for(kMillisecond);
+        }
+        send_ticks();
+        EXPECT_TRUE(within(10 * kSecond, [&] { return up() == count && owner == 1; }));
+    }
+    ~TableCluster() override { end_all(); }
+
+    bool within(Nanos time, const std::function<bool()> &condition) {
+        return simulation.scheduler.run_until(now() + time, condition);
+    }
+    // Whether a node handles a tick within this time.
+    bool ticks_on(uint8_t number, Nanos time) {
+        owner = 0;
+        return within(time, [&] { return owner == number; });
+    }
+    // Returns the number of running nodes, if each has a lease and knows just these as members. Otherwise 0.
+    size_t up() const {
+        const auto runs = [](const auto &entry) { return !entry.second->closed(); };
+        const auto running = static_cast<size_t>(std::ranges::count_if(nodes, runs));
+        const auto is_up = [&](const Cluster &cluster) {
+            return cluster.fencing_token() != 0 && cluster.inspect([&](const Membership &machine, Now) {
+                return machine.state().members().size() == running;
+            });
+        };
+        return std::ranges::all_of(nodes,
+                                   [&](const auto &entry) { return !runs(entry) || is_up(*entry.second->cluster()); })
+                   ? running
+                   : 0;
+    }
+    void cut(uint8_t one, uint8_t other) {
+        simulation.network.cut(one, other);
+        simulation.network.cut(other, one);
+    }
+
+    uint8_t owner = 0;  // of the last tick
+    int instances = 0;
+
+  private:
+    class Ticker final : public Behavior {
+      public:
+        Ticker(TableCluster &cluster, uint8_t node) : cluster_(cluster), node_(node) { ++cluster.instances; }
+
+        Code receive(Context &, const Envelope &envelope) override {
+            if (envelope.type() != cluster_.tick_) {
+                return Code::UNHANDLED;
+            }
+            for (const auto &[other, holder] : cluster_.holders_) {
+                EXPECT_TRUE(other == this || holder->cluster()->fencing_token() == 0 || holder->closed())
+                    << "node " << int{node_} << " acts while " << holder->system().address().text() << " may";
+            }
+            cluster_.holders_[this] = cluster_.nodes[node_];
+            cluster_.tokens_.check(*cluster_.nodes[node_]->cluster(), "clock");
+            cluster_.owner = node_;
+            return Code::OK;
+        }
+        ~Ticker() override { cluster_.holders_.erase(this); }
+
+      private:
+        TableCluster &cluster_;
+        const uint8_t node_;
+    };
+
+    static Settings with_table(Settings settings) {
+        settings.emplace("cluster.url", "sqlite:members.db");
+        return settings;
+    }
+    Nanos now() const { return simulation.scheduler.now().mono; }
+
+    void send_ticks() {
+        for (const auto &[number, clock] : clocks_) {
+            if (!nodes[number]->closed() && !clock->stopped()) {
+                (void)clock->deliver(Envelope::make(tick_, {}, nullptr, {}));
+            }
+        }
+        simulation.scheduler.after(100 * kMillisecond, [this] { send_ticks(); });
+    }
+
+    void furnish(uint8_t number, System &system) override {
+        tick_ = system.types().intern("test.Tick").value();
+        auto props = make_counted<Props>();
+        props->make_behavior = [this, number](Context &) -> Result<std::unique_ptr<Behavior>> {
+            return std::unique_ptr<Behavior>(std::make_unique<Ticker>(*this, number));
+        };
+        EXPECT_TRUE(set_property(*props, "singleton", "on").ok());
+        clocks_[number] = system.spawn(*system.user_guardian(), Ptr<const Props>(props), "clock").value();
+    }
+
+    TypeId tick_ = 0;
+    std::map<uint8_t, Ptr<Cell>> clocks_;
+    std::map<const Ticker *, Ptr<Node>> holders_;  // the instances that have acted and still exist
+    FencingTokens tokens_;
+};
+
+TEST(MemberTable, TheLastSurvivorGoesOn) {
+    TableCluster cluster(1);
+    cluster.simulation.crash(1);
+    cluster.simulation.crash(2);
+    EXPECT_TRUE(cluster.ticks_on(3, 5 * kSecond));
+    EXPECT_EQ(cluster.up(), 1u);
+}
+
+TEST(MemberTable, ANewNodeGoesOnAfterAllHaveCrashed) {
+    TableCluster cluster(2);
+    for (uint8_t number = 1; number <= 3; ++number) {
+        cluster.simulation.crash(number);
+    }
+    cluster.restart(3);
+    EXPECT_TRUE(cluster.ticks_on(3, 5 * kSecond));
+}
+
+TEST(MemberTable, ANodeThatLeavesIsNotWaitedFor) {
+    TableCluster cluster(3);
+    EXPECT_TRUE(cluster.nodes[1]->close(30 * kSecond).ok());
+    EXPECT_TRUE(cluster.within(2 * kSecond, [&] { return cluster.simulation.table.content("Sim").rows.size() == 2; }));
+    EXPECT_TRUE(cluster.ticks_on(2, kSecond));
+}
+
+TEST(MemberTable, ANodeWithoutTheDatabaseLosesItsWorkAndEnds) {
+    TableCluster cluster(4);
+    cluster.simulation.table.set_blocked(1, true);
+    EXPECT_TRUE(cluster.ticks_on(2, 5 * kSecond));
+    EXPECT_TRUE(cluster.within(30 * kSecond, [&] { return cluster.nodes[1]->closed(); }));
+}
+
+TEST(MemberTable, ACutOffNodeThatRestartsFoundsNothing) {
+    TableCluster cluster(5);
+    cluster.cut(1, 2);
+    cluster.cut(1, 3);
+    EXPECT_TRUE(cluster.ticks_on(2, 12 * kSecond));
+    for (int restarts = 0; restarts < 2; ++restarts) {
+        EXPECT_TRUE(cluster.within(30 * kSecond, [&] { return cluster.nodes[1]->closed(); }));
+        cluster.restart(1);
+    }
+    cluster.simulation.network.mend_all();
+    EXPECT_TRUE(cluster.within(10 * kSecond, [&] { return cluster.up() == 3; }));
+    EXPECT_EQ(cluster.instances, 2);
+}
+
+TEST(MemberTable, OneBrokenLinkEndsItsYoungerNode) {
+    TableCluster cluster(6, 4);
+    cluster.simulation.network.cut(2, 3);
+    cluster.simulation.crash(1);
+    EXPECT_TRUE(cluster.ticks_on(2, 12 * kSecond));
+    EXPECT_TRUE(cluster.within(30 * kSecond, [&] { return cluster.up() == 2; }));
+    EXPECT_TRUE(cluster.nodes[3]->closed());
+}
+
+TEST(MemberTable, NewNodesThatReachNoMemberCannotOutnumberIt) {
+    TableCluster cluster(7, 1);
+    for (uint8_t number = 2; number <= 3; ++number) {
+        cluster.cut(1, number);
+        cluster.restart(number);
+    }
+    EXPECT_TRUE(cluster.within(30 * kSecond, [&] { return cluster.nodes[2]->closed() && cluster.nodes[3]->closed(); }));
+    EXPECT_TRUE(cluster.ticks_on(1, kSecond));
+}
+
+TEST(MemberTable, AllWaitWhileTheDatabaseIsAway) {
+    TableCluster cluster(8);
+    cluster.simulation.table.set_away(true);
+    cluster.run_for(3 * kSecond);
+    EXPECT_FALSE(cluster.ticks_on(1, 60 * kSecond));
+    EXPECT_NE(cluster.nodes[1]->cluster()->hindrance().find("cluster.url"), std::string::npos);
+    cluster.simulation.table.fail_over(0);
+    cluster.simulation.table.set_away(false);
+    EXPECT_TRUE(cluster.ticks_on(1, 5 * kSecond));
+    EXPECT_TRUE(cluster.within(kSecond, [&] { return cluster.up() == 3; }));
+    EXPECT_EQ(cluster.instances, 1);
+}
+
+TEST(MemberTable, ANodeThatDiedDuringAnOutageIsNoPartyToASplit) {
+    TableCluster cluster(9, 2);
+    cluster.simulation.table.set_away(true);
+    cluster.simulation.crash(1);
+    cluster.run_for(20 * kSecond);
+    cluster.simulation.table.set_away(false);
+    EXPECT_TRUE(cluster.ticks_on(2, 5 * kSecond));
+}
+
+TEST(MemberTable, ARowThatAFailoverBringsBackIsRemovedAgain) {
+    TableCluster cluster(10);
+    cluster.simulation.table.set_blocked(1, true);
+    cluster.cut(1, 2);
+    cluster.cut(1, 3);
+    ASSERT_TRUE(cluster.ticks_on(2, 5 * kSecond));
+    cluster.simulation.table.fail_over(2 * kSecond);
+    ASSERT_EQ(cluster.simulation.table.content("Sim").rows.size(), 3u);
+    cluster.simulation.table.set_blocked(1, false);
+    cluster.run_for(4 * kSecond);
+    EXPECT_TRUE(cluster.ticks_on(2, kSecond));
+    EXPECT_TRUE(cluster.within(30 * kSecond, [&] { return cluster.up() == 2; }));
+}
+
+TEST(MemberTable, AMemberThatIsDeclaredDownLosesItsWork) {
+    TableCluster cluster(11);
+    EXPECT_TRUE(cluster.nodes[3]->cluster()->down(Simulation::address(1, "Sim")).ok());
+    EXPECT_TRUE(cluster.ticks_on(2, 5 * kSecond));
+}
+
+TEST(MemberTable, ANodeWithAShorterLeaseIsRefusedAndRemovesNoMember) {
+    TableCluster cluster(12, 2, {{"cluster.quorum-lease.duration", "60s"}});
+    Config config;
+    EXPECT_TRUE(config.set("system.name", "Sim").ok() && config.set("log.level", "off").ok() &&
+                config.set("cluster.url", "sqlite:members.db").ok());
+    cluster.cut(1, 3);
+    cluster.cut(2, 3);
+    const Ptr<Node> other = cluster.simulation.start(3, config).value();
+    cluster.run_for(5 * kSecond);
+    cluster.simulation.network.mend_all();
+    const Status refusal = other->cluster()->wait_up(20 * kSecond);
+    EXPECT_NE(refusal.message().find("cluster.quorum-lease.duration"), std::string::npos) << refusal.message();
+    EXPECT_TRUE(cluster.within(30 * kSecond, [&] { return cluster.simulation.table.content("Sim").rows.size() == 2; }));
+    EXPECT_EQ(cluster.up(), 2u);
+}
+
+TEST(MemberTable, SeedNodesAndJoinAreRefused) {
+    TableCluster cluster(13, 1);
+    EXPECT_EQ(cluster.nodes[1]->cluster()->join(Simulation::address(2, "Sim")).code(), Code::INVALID_STATE);
+    Config config;
+    EXPECT_TRUE(config.set("cluster.url", "sqlite:members.db").ok() && config.set("log.level", "off").ok());
+    EXPECT_EQ(config.text("store.url"), "sqlite:members.db");
+    EXPECT_TRUE(config.set("cluster.seed-nodes", "motet.tcp://motet@10.0.0.1:2551").ok());
+    EXPECT_EQ(cluster.simulation.start(2, config).status().code(), Code::BAD_VALUE);
+}
+
+void trouble_with_the_table(TableCluster &cluster) {
+    SimulatedTable &table = cluster.simulation.table;
+    switch (cluster.random.below(6)) {
+    case 0:
+        table.set_blocked(cluster.any(), true);
+        break;
+    case 1:
+        table.set_away(true);
+        break;
+    case 2:
+        table.set_faults(cluster.random.unit());
+        break;
+    case 3:
+        cluster.cut(cluster.any(), cluster.any());
+        break;
+    case 4:
+        for (int restarts = 0; restarts < 3; ++restarts) {
+            cluster.restart(cluster.any());
+            cluster.run_for(cluster.some(kSecond));
+        }
+        break;
+    default:
+        cluster.trouble();
+    }
+    cluster.run_for(cluster.some(8 * kSecond));
+    if (cluster.random.below(3) == 0) {
+        table.fail_over(cluster.some(6 * kSecond));
+    }
+}
+
+TEST(MemberTable, OneOwnerUnderRandomFaults) {
+    for (const uint64_t seed : sim_seeds()) {
+        SCOPED_TRACE("MOTET_SIM_SEED=" + std::to_string(seed));
+        TableCluster cluster(seed, 4);
+        for (int troubles = 0; troubles < 4; ++troubles) {
+            trouble_with_the_table(cluster);
+            trouble_with_the_table(cluster);
+            cluster.simulation.network.mend_all();
+            cluster.simulation.table.set_away(false);
+            cluster.simulation.table.set_faults(0);
+            for (uint8_t number = 1; number <= 4; ++number) {
+                cluster.simulation.table.set_blocked(number, false);
+            }
+            cluster.run_for(cluster.some(5 * kSecond));
+            cluster.restart_the_closed();
+        }
+        EXPECT_TRUE(cluster.within(60 * kSecond, [&] { return cluster.up() != 0; }));
+        do {
+            cluster.run_for(15 * kSecond);
+        } while (cluster.restart_the_closed());
+        cluster.owner = 0;
+        EXPECT_TRUE(cluster.within(5 * kSecond, [&] { return cluster.up() == 4 && cluster.owner != 0; }));
+    }
+}
+
+}  // namespace
+}  // namespace motet
