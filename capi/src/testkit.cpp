@@ -200,6 +200,7 @@ int32_t motet_testkit_store_faults(motet_testkit_t *kit, double share) {
         return MOTET_E_INVALID;
     }
     kit->simulation.database->set_faults(share);
+    kit->simulation.table.set_faults(share);
     return MOTET_OK;
 }
 
@@ -208,6 +209,25 @@ int32_t motet_testkit_store_away(motet_testkit_t *kit, int32_t away) {
         return MOTET_E_INVALID;
     }
     kit->simulation.database->set_away(away != 0);
+    kit->simulation.table.set_away(away != 0);
+    return MOTET_OK;
+}
+
+int32_t motet_testkit_table_block(motet_testkit_t *kit, int32_t node, int32_t blocked) {
+    if (kit == nullptr || !is_node(node)) {
+        return MOTET_E_INVALID;
+    }
+    return guard_number([&]() -> int32_t {
+        kit->simulation.table.set_blocked(static_cast<uint8_t>(node), blocked != 0);
+        return MOTET_OK;
+    });
+}
+
+int32_t motet_testkit_table_failover(motet_testkit_t *kit, int64_t lost_ns) {
+    if (kit == nullptr || lost_ns < 0 || lost_ns > motet::SimulatedTable::kLongestLoss) {
+        return MOTET_E_INVALID;
+    }
+    kit->simulation.table.fail_over(lost_ns);
     return MOTET_OK;
 }
 

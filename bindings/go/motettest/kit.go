@@ -129,6 +129,23 @@ func (k *Kit) StoreAway(away bool) {
 	raw.Testkit_store_away(k.world.Kit(), flag)
 }
 
+// TableBlock cuts one node off from the table of members, until it is called with false. Nodes with any value of
+// cluster.url share one table in memory. The faults of the store apply to it too, but those of the network do not.
+func (k *Kit) TableBlock(node int, blocked bool) {
+	k.t.Helper()
+	flag := 0
+	if blocked {
+		flag = 1
+	}
+	k.check(raw.Testkit_table_block(k.world.Kit(), node, flag), "there is no node %d; use 1 to 255", node)
+}
+
+// TableFailover replaces the table of members by a standby that lacks the changes of the last time.
+func (k *Kit) TableFailover(lost time.Duration) {
+	k.t.Helper()
+	k.check(raw.Testkit_table_failover(k.world.Kit(), int64(lost)), "a failover cannot lose %v; use 0 to a minute", lost)
+}
+
 func (k *Kit) check(code int, format string, args ...any) {
 	k.t.Helper()
 	if code != int(motet.CodeOk) {

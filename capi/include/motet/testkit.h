@@ -113,6 +113,17 @@ MOTET_API int32_t motet_testkit_store_faults(motet_testkit_t *kit, double share)
 /* Makes each request to the store fail, until it is called with away = 0. Returns MOTET_OK or INVALID. Since 0.1. */
 MOTET_API int32_t motet_testkit_store_away(motet_testkit_t *kit, int32_t away);
 
+/* Cuts one node off from the table of members, until it is called with blocked = 0.
+ *
+ * Nodes with any value of cluster.url share one table in memory. motet_testkit_store_faults() and _store_away() apply
+ * to it too, but the faults of the network do not. Returns MOTET_OK or INVALID. Since 0.1.
+ */
+MOTET_API int32_t motet_testkit_table_block(motet_testkit_t *kit, int32_t node, int32_t blocked);
+
+/* Replaces the table of members by a standby that lacks the changes of the last lost_ns nanoseconds, at most a minute.
+ * The states of durable actors stay. Returns MOTET_OK or INVALID. Since 0.1. */
+MOTET_API int32_t motet_testkit_table_failover(motet_testkit_t *kit, int64_t lost_ns);
+
 /* Blocks the network between two nodes, in both directions. Data that they send waits until motet_testkit_heal().
  * Returns MOTET_OK or INVALID. Since 0.1. */
 MOTET_API int32_t motet_testkit_block(motet_testkit_t *kit, int32_t node, int32_t other);

@@ -118,6 +118,18 @@ class TestKit {
         detail::check_number(motet_testkit_store_away(kit_.get(), away ? 1 : 0), "store_away");
     }
 
+    // Cuts one node off from the table of members, until it is called with false. Nodes with any value of cluster.url
+    // share one table in memory. The faults of the store apply to it too, but those of the network do not.
+    void table_block(int node, bool blocked) {
+        detail::check_number(motet_testkit_table_block(kit_.get(), known(node), blocked ? 1 : 0), "table_block");
+    }
+
+    // Replaces the table of members by a standby that lacks the changes of the last time.
+    void table_failover(std::chrono::nanoseconds lost) {
+        detail::check_number(motet_testkit_table_failover(kit_.get(), lost.count()),
+                             "table_failover takes a time from 0 to a minute");
+    }
+
     // Blocks the network between two nodes, and repairs it.
     void block(int node, int other) {
         detail::check_number(motet_testkit_block(kit_.get(), known(node), known(other)), "block");

@@ -103,6 +103,20 @@ class TestKit:
         """Makes each request to the store fail, until it is called with False."""
         _native.testkit_store_away(self._kit, int(away))
 
+    def table_block(self, node: int, blocked: bool = True) -> None:
+        """Cuts one node off from the table of members, until it is called with False.
+
+        Nodes with any value of cluster.url share one table in memory. store_faults() and store_away() apply to it too,
+        but the faults of the network do not.
+        """
+        _check(_native.testkit_table_block(self._kit, node, int(blocked)), _NODES)
+
+    def table_failover(self, lost: float = 0) -> None:
+        """Replaces the table of members by a standby that lacks the changes of the last `lost` seconds."""
+        _check(
+            _native.testkit_table_failover(self._kit, round(lost * 1e9)), f"lost: {lost} is not allowed; use 0 to 60"
+        )
+
 
 class ProcessKit:
     """Runs the nodes of a cluster as real processes. They have the numbers from 1 to size.

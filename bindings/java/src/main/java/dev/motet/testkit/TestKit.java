@@ -70,6 +70,19 @@ public final class TestKit {
         check(Motet.testkit_store_away(simulation.handle(), away ? 1 : 0));
     }
 
+    /**
+     * Cuts one node off from the table of members, until it is called with false. Nodes with any value of cluster.url share one
+     * table in memory. The faults of the store apply to it too, but those of the network do not.
+     */
+    public void tableBlock(int node, boolean blocked) {
+        check(Motet.testkit_table_block(simulation.handle(), node, blocked ? 1 : 0));
+    }
+
+    /** Replaces the table of members by a standby that lacks the changes of the last time, at most a minute. */
+    public void tableFailover(Duration lost) {
+        check(Motet.testkit_table_failover(simulation.handle(), TimeUnit.NANOSECONDS.convert(lost)));
+    }
+
     /** Blocks the network between two nodes. Data that they send waits until {@link #heal(int, int)}. */
     public void block(int node, int other) {
         check(Motet.testkit_block(simulation.handle(), node, other));
