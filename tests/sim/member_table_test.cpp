@@ -156,6 +156,17 @@ TEST(MemberTable, ACutOffNodeThatRestartsFoundsNothing) {
     EXPECT_EQ(cluster.instances, 2);
 }
 
+TEST(MemberTable, TheLargerSideOfASplitGoesOn) {
+    TableCluster cluster(14, 9);
+    for (uint8_t one = 1; one <= 4; ++one) {
+        for (uint8_t other = 5; other <= 9; ++other) {
+            cluster.cut(one, other);
+        }
+    }
+    EXPECT_TRUE(cluster.within(12 * kSecond, [&] { return cluster.owner >= 5; }));
+    EXPECT_TRUE(cluster.within(30 * kSecond, [&] { return cluster.up() == 5; }));
+}
+
 TEST(MemberTable, OneBrokenLinkEndsItsYoungerNode) {
     TableCluster cluster(6, 4);
     cluster.simulation.network.cut(2, 3);

@@ -37,8 +37,9 @@ Nanos Membership::next_deadline() const {
 // A node that was paused has missed the packets of others, and must not suspect them for that. It logs the pause once,
 // even if hundreds of packets have waited for it.
 void Membership::notice_stop(Now now) {
-    const Nanos since = std::max(next_deadline(), noticed_stop_);
-    if (node_.own() && now.mono > since + settings().pause_guard) {
+    // Not next_deadline(), because the next round is overdue after one that took long.
+    const Nanos since = std::max(std::min({next_tick_, next_heartbeat_, suspicions_.next_update()}), noticed_stop_);
+    if (node_.own() && !ended() && now.mono > since + settings().pause_guard) {
         noticed_stop_ = now.mono;
         node_.log(LogLevel::warning, "this node was stopped or starved for " +
                                          std::to_string((now.mono - since) / kMillisecond) +
