@@ -532,6 +532,8 @@ motet_error_t *motet_await_until(motet_testkit_t *kit, motet_condition_fn condit
 int32_t motet_testkit_crash(motet_testkit_t *kit, int32_t node);
 int32_t motet_testkit_store_faults(motet_testkit_t *kit, double share);
 int32_t motet_testkit_store_away(motet_testkit_t *kit, int32_t away);
+int32_t motet_testkit_table_block(motet_testkit_t *kit, int32_t node, int32_t blocked);
+int32_t motet_testkit_table_failover(motet_testkit_t *kit, int64_t lost_ns);
 int32_t motet_testkit_block(motet_testkit_t *kit, int32_t node, int32_t other);
 int32_t motet_testkit_heal(motet_testkit_t *kit, int32_t node, int32_t other);
 int32_t motet_testkit_drop(motet_testkit_t *kit, int32_t node, int32_t other, double share);

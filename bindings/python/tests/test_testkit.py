@@ -181,6 +181,29 @@ def test_whole_nodes_under_faults():
         kit.run(story(kit))
 
 
+def test_the_table_of_members_has_faults():
+    settings = {"cluster.url": "sqlite:members.db", "log.level": "off"}
+
+    async def story():
+        async with motet.System(settings) as one, motet.System(settings) as two:
+            first, second = one.cluster.quorum_lease(), two.cluster.quorum_lease()
+            await await_until(lambda: first and second, within=5)
+            for fault, mend in (kit.store_away, lambda: kit.store_away(False)), (kit.table_failover, lambda: None):
+                fault()
+                await await_until(lambda: not first and not second, within=5)
+                mend()
+                await await_until(lambda: first and second, within=5)
+            kit.table_block(1)
+            await await_until(lambda: len(two.cluster.state().members) == 1, within=5)
+            assert second and not first
+            for wrong in lambda: kit.table_block(0), lambda: kit.table_failover(61):
+                with pytest.raises(motet.InvalidError):
+                    wrong()
+
+    kit = TestKit()
+    kit.run(story())
+
+
 def test_what_does_not_end_does_not_hang(monkeypatch):
     async def forever():
         async with motet.System(LOCAL):

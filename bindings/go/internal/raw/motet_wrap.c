@@ -4039,6 +4039,38 @@ intgo _wrap_testkit_store_away_raw(motet_testkit_t *_swig_go_0, intgo _swig_go_1
 }
 
 
+intgo _wrap_testkit_table_block_raw(motet_testkit_t *_swig_go_0, intgo _swig_go_1, intgo _swig_go_2) {
+  motet_testkit_t *arg1 = (motet_testkit_t *) 0 ;
+  int32_t arg2 ;
+  int32_t arg3 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_testkit_t **)&_swig_go_0; 
+  arg2 = (int32_t)_swig_go_1; 
+  arg3 = (int32_t)_swig_go_2; 
+  
+  result = (int32_t)motet_testkit_table_block(arg1,arg2,arg3);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+intgo _wrap_testkit_table_failover_raw(motet_testkit_t *_swig_go_0, long long _swig_go_1) {
+  motet_testkit_t *arg1 = (motet_testkit_t *) 0 ;
+  int64_t arg2 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_testkit_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  
+  result = (int32_t)motet_testkit_table_failover(arg1,arg2);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
 intgo _wrap_testkit_block_raw(motet_testkit_t *_swig_go_0, intgo _swig_go_1, intgo _swig_go_2) {
   motet_testkit_t *arg1 = (motet_testkit_t *) 0 ;
   int32_t arg2 ;
