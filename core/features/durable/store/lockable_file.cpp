@@ -76,6 +76,9 @@ bool LockableFile::open(const std::string &path, std::optional<mode_t> mode) {
         return true;
     }
     Descriptor file(::open(path.c_str(), O_RDWR | O_CLOEXEC | (mode ? O_CREAT : 0), mode.value_or(0)));
+    if (file.get() < 0 && errno == EISDIR) {
+        file = Descriptor(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+    }
     if (file.get() >= 0 && file.get() <= STDERR_FILENO) {  // what the program prints would overwrite the file
         file = Descriptor(fcntl(file.get(), F_DUPFD_CLOEXEC, STDERR_FILENO + 1));
     }

@@ -45,6 +45,7 @@ class LockableFile {
     ~LockableFile() { close(); }
 
     // Opens the file for reading and writing. With a mode, a missing file is created. Sets errno if it fails.
+    // A folder takes only shared locks.
     bool open(const std::string &path, std::optional<mode_t> mode = std::nullopt);
     void close();
 

@@ -9,6 +9,7 @@
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
+#include <filesystem>
 #include <system_error>
 #include <thread>
 #include <utility>
@@ -36,6 +37,21 @@ void sql_partition_of(sqlite3_context *context, int, sqlite3_value **values) {
 }
 
 }  // namespace
+
+Result<std::string> sqlite_path(const std::string &setting, const std::string &file) {
+    const bool has_host = file.starts_with("//") && !file.starts_with("///");
+    if (file.empty() || file == ":memory:" || has_host) {
+        return Status(Code::BAD_VALUE,
+                      setting + ": a file must follow \"sqlite:\", as in sqlite:motet.db or sqlite:/srv/motet.db");
+    }
+    std::error_code error;
+    const std::filesystem::path path = std::filesystem::absolute(file.substr(file.starts_with("///") ? 2 : 0), error);
+    if (error) {
+        return Status(Code::BAD_VALUE,
+                      setting + ": the working directory is unknown (" + error.message() + "); use an absolute path");
+    }
+    return path.string();
+}
 
 SqliteFile::Rows::~Rows() { sqlite3_reset(statement_); }
 

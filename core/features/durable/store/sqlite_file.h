@@ -18,6 +18,9 @@ struct sqlite3_stmt;
 
 namespace motet::store {
 
+// Returns the absolute path of what follows "sqlite:" in a setting. Errors: BAD_VALUE.
+Result<std::string> sqlite_path(const std::string &setting, const std::string &file);
+
 // After an error, statements do nothing until open(). SQLite ends the transaction at some errors, and would commit each
 // later statement alone.
 class SqliteFile {
@@ -60,6 +63,10 @@ class SqliteFile {
     ~SqliteFile();
 
     const std::string &path() const { return path_; }
+
+    // Returns the file, for locks of the caller within kFreeBytes. They last as long as this object.
+    const LockableFile &locks() const { return file_; }
+    static constexpr LockableFile::Range kFreeBytes{int64_t{1} << 52, int64_t{1} << 52};
 
     // Connects again. After the first success, it accepts only the file that it has found then.
     void open(bool creates);

@@ -1,6 +1,5 @@
 #include "core/features/durable/store/sqlite_store.h"
 
-#include <filesystem>
 #include <iterator>
 #include <string_view>
 #include <utility>
@@ -328,18 +327,11 @@ class SqliteStore final : public Store {
 }  // namespace
 
 Result<std::unique_ptr<Store>> make_sqlite_store(const std::string &file) {
-    const bool has_host = file.starts_with("//") && !file.starts_with("///");
-    if (file.empty() || file == ":memory:" || has_host) {
-        return Status(Code::BAD_VALUE,
-                      "store.url: a file must follow \"sqlite:\", as in sqlite:motet.db or sqlite:/srv/motet.db");
+    Result<std::string> path = sqlite_path("store.url", file);
+    if (!path.ok()) {
+        return std::move(path.status());
     }
-    std::error_code error;
-    const std::filesystem::path path = std::filesystem::absolute(file.substr(file.starts_with("///") ? 2 : 0), error);
-    if (error) {
-        return Status(Code::BAD_VALUE,
-                      "store.url: the working directory is unknown (" + error.message() + "); use an absolute path");
-    }
-    return make_sqlite_store(std::make_shared<SqliteFile>(path.string()));
+    return make_sqlite_store(std::make_shared<SqliteFile>(path.value()));
 }
 
 std::unique_ptr<Store> make_sqlite_store(std::shared_ptr<SqliteFile> file) {

@@ -1,0 +1,177 @@
+#include "core/features/durable/store/sqlite_members.h"
+
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+#include <system_error>
+#include <utility>
+
+#include "core/base/hash.h"
+#include "core/base/text.h"
+#include "core/features/durable/store/lockable_file.h"
+#include "core/features/durable/store/sqlite_file.h"
+
+namespace motet::store {
+
+namespace {
+
+constexpr const char *kSqliteMembersSchema = R"(
+    PRAGMA application_id = 0x4d6f746d;
+    CREATE TABLE clusters (name TEXT PRIMARY KEY, founded INTEGER, version INTEGER) WITHOUT ROWID;
+    CREATE TABLE members (cluster TEXT, uid INTEGER, address TEXT, since INTEGER, beat INTEGER, wait INTEGER,
+        evicted INTEGER, unreachable BLOB, PRIMARY KEY (cluster, uid)) WITHOUT ROWID;
+)";
+constexpr int64_t kSqliteMembersApplication = 0x4d6f746d;
+
+// Commits are lost only when the machine fails, which also ends all members. So there is one era, and no commit is
+// synced to the disk.
+constexpr const char *kSqliteEra = "sqlite";
+
+class SqliteMembers final : public MemberTable {
+  public:
+    SqliteMembers(std::string path, std::string cluster, Nanos timeout)
+        : file_(std::move(path), timeout), cluster_(std::move(cluster)) {}
+
+    std::string name() const override { return "sqlite:" + file_.path(); }
+
+    Result<TableContent> run(const TableRound &round) override {
+        if (!std::exchange(is_open_, false)) {
+            open(round.uid);
+        }
+        file_.begin_write();
+        const TableContent before = read();
+        TableContent table = before;
+        apply_round(table, round, kSqliteEra, SystemClock().now().wall);
+        table.settled = true;
+        write(before, table);
+        if (Status status = file_.finish(); !status.ok()) {
+            return status;
+        }
+        is_open_ = true;
+        for (MemberRow &row : table.rows) {
+            row.dead = row.uid != round.uid && !file_.locks().obstacle(Lock::exclusive, sign_of_life(row.uid));
+        }
+        return table;
+    }
+
+    void interrupt() override { file_.interrupt(); }
+
+  private:
+    using Lock = LockableFile::Lock;
+
+    // A node locks this byte before it has a row, and the kernel frees it when the process ends. So a row whose byte is
+    // free belongs to a dead node. If two uids share a byte, the others only have to wait for a lease.
+    static LockableFile::Range sign_of_life(uint64_t uid) {
+        return {SqliteFile::kFreeBytes.start + static_cast<int64_t>(uid % SqliteFile::kFreeBytes.length)};
+    }
+
+    void open(uint64_t uid) {
+        file_.open(true);
+        if (file_.locks().is_open()) {
+            file_.fail(file_.locks().set(Lock::shared, sign_of_life(uid)) ? join_folder() : cannot_lock(file_.path()));
+        }
+        if (file_.number("PRAGMA application_id") != kSqliteMembersApplication) {
+            create();
+        }
+        file_.use_log();
+        file_.run_script("PRAGMA synchronous = NORMAL");
+    }
+
+    // After the file was deleted, a new node would found a second cluster in a new file, while the leases of the first
+    // one still run. So the nodes also agree on the file through a lock on its folder, in a range for its name.
+    Status join_folder() {
+        const std::filesystem::path path = file_.path();
+        if (!folder_.is_open() && !folder_.open(path.parent_path())) {
+            return cannot_lock(path.parent_path());
+        }
+        const auto start = static_cast<int64_t>(stable_hash(path.filename().string()) >> 34 << 32);
+        if (!folder_.agree({start, int64_t{1} << 32}, file_.locks().inode().second)) {
+            return {Code::IO, printable(file_.path()) + " was deleted, moved or replaced, and nodes that use the old " +
+                                  "file are still running; stop them"};
+        }
+        return {};
+    }
+
+    static Status cannot_lock(const std::string &path) {
+        const std::string reason = std::generic_category().message(errno);
+        return {Code::IO, "cannot lock " + printable(path) + ": " + reason};
+    }
+
+    void create() {
+        file_.begin_write();
+        if (file_.number("SELECT count(*) FROM sqlite_master") == 0) {
+            file_.run_script(kSqliteMembersSchema);
+        } else if (file_.number("PRAGMA application_id") != kSqliteMembersApplication) {
+            file_.fail({Code::INCOMPATIBLE, printable(file_.path()) + " is the database of another program; " +
+                                                "give the cluster its own file"});
+        }
+        file_.run("COMMIT");
+    }
+
+    // A cluster that does not exist yet has no era, so that its first round gives it a version.
+    TableContent read() {
+        TableContent table;
+        if (SqliteFile::Rows row = file_.query("SELECT founded, version FROM clusters WHERE name = ?", cluster_);
+            row.next()) {
+            table = {kSqliteEra, true, static_cast<uint64_t>(row.number(0)), static_cast<uint64_t>(row.number(1))};
+        }
+        for (SqliteFile::Rows rows = file_.query("SELECT * FROM members WHERE cluster = ? ORDER BY since", cluster_);
+             rows.next();) {
+            MemberRow &row = table.rows.emplace_back();
+            row.uid = static_cast<uint64_t>(rows.number(1));
+            row.address = rows.bytes(2);
+            row.since = static_cast<uint64_t>(rows.number(3));
+            row.beat = static_cast<uint64_t>(rows.number(4));
+            row.wait = rows.number(5);
+            row.evicted = rows.number(6) != 0;
+            const std::string uids = rows.bytes(7);
+            for (size_t at = 0; at + sizeof(uint64_t) <= uids.size(); at += sizeof(uint64_t)) {
+                std::memcpy(&row.unreachable.emplace_back(), uids.data() + at, sizeof(uint64_t));
+            }
+        }
+        return table;
+    }
+
+    void write(const TableContent &before, const TableContent &after) {
+        if (after.version != before.version) {
+            file_.run("REPLACE INTO clusters VALUES (?, ?, ?)", cluster_, after.founded, after.version);
+        }
+        for (const MemberRow &row : before.rows) {
+            if (after.find(row.uid) == nullptr) {
+                file_.run("DELETE FROM members WHERE cluster = ? AND uid = ?", cluster_, row.uid);
+            }
+        }
+        for (const MemberRow &row : after.rows) {
+            if (const MemberRow *old = before.find(row.uid); old == nullptr || *old != row) {
+                const SqliteFile::Blob uids{{reinterpret_cast<const char *>(row.unreachable.data()),
+                                             row.unreachable.size() * sizeof(uint64_t)}};
+                file_.run("REPLACE INTO members VALUES (?, ?, ?, ?, ?, ?, ?, ?)", cluster_, row.uid, row.address,
+                          row.since, row.beat, row.wait, row.evicted, uids);
+            }
+        }
+    }
+
+    LockableFile folder_;
+    SqliteFile file_;
+    const std::string cluster_;
+    bool is_open_ = false;
+};
+
+}  // namespace
+
+Result<std::unique_ptr<MemberTable>> make_sqlite_members(const std::string &file, const std::string &cluster,
+                                                         Nanos timeout) {
+    Result<std::string> path = sqlite_path("cluster.url", file);
+    if (!path.ok()) {
+        return std::move(path.status());
+    }
+    // Nodes that reach one store through different symbolic links must find the same table.
+    std::error_code ignored;
+    std::filesystem::path store = path.value();
+    for (int links = 0; links < 40 && std::filesystem::is_symlink(store, ignored); ++links) {
+        store = store.parent_path() / std::filesystem::read_symlink(store, ignored);
+    }
+    return std::unique_ptr<MemberTable>(std::make_unique<SqliteMembers>(store.string() + "-members", cluster, timeout));
+}
+
+}  // namespace motet::store
