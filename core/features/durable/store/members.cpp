@@ -1,6 +1,7 @@
 #include "core/features/durable/store/members.h"
 
 #include "core/features/durable/store/postgres_members.h"
+#include "core/features/durable/store/sqlite_members.h"
 
 namespace motet::store {
 
@@ -9,8 +10,12 @@ Result<std::unique_ptr<MemberTable>> make_member_table(const std::string &url, c
     if (url.starts_with("postgresql://") || url.starts_with("postgres://")) {
         return make_postgres_members(url, cluster, timeout);
     }
+    if (url.starts_with("sqlite:")) {
+        return make_sqlite_members(url.substr(url.find(':') + 1), cluster, timeout);
+    }
     // The value is not shown: in an unknown form, any part can be a password.
-    return Status(Code::BAD_VALUE, "cluster.url: unknown kind of database; use postgresql://USER@HOST/DATABASE");
+    return Status(Code::BAD_VALUE,
+                  "cluster.url: unknown kind of database; use sqlite:FILE or postgresql://USER@HOST/DATABASE");
 }
 
 }  // namespace motet::store
