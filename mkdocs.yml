@@ -54,6 +54,7 @@ nav:
           - worker-processes.md
       - Cluster:
           - remoting.md
+          - cluster.md
           - membership.md
           - singleton.md
           - partitions.md
@@ -127,6 +128,7 @@ nav:
       - Cluster:
           - internals/membership.md
           - internals/gossip-packet.md
+          - internals/member-table.md
           - internals/split-brain-resolver.md
           - internals/handover.md
       - State:
