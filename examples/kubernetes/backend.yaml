@@ -1,14 +1,13 @@
-# A cluster of three backends that find each other by DNS, with encrypted connections. docs/kubernetes.md explains it.
-apiVersion: v1
-kind: Service
+# A cluster of three backends that find each other in PostgreSQL, with encrypted connections. docs/kubernetes.md explains it.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
 metadata:
   name: backend
 spec:
-  clusterIP: None # The name resolves to the addresses of all pods.
-  publishNotReadyAddresses: true # Pods become ready only after they have found each other.
-  selector: {app: backend}
-  ports:
-    - {name: motet, port: 2552}
+  maxUnavailable: 1 # When machines are drained, each pod can hand over its work to one that stays.
+  unhealthyPodEvictionPolicy: AlwaysAllow # No pod is ready while the database is away, which must not block a drain.
+  selector:
+    matchLabels: {app: backend}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -33,7 +32,7 @@ spec:
         runAsUser: 10001
         fsGroup: 10001
         seccompProfile: {type: RuntimeDefault}
-      topologySpreadConstraints: # The loss of one machine must not take the majority.
+      topologySpreadConstraints: # The loss of one machine must not take all pods.
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
@@ -64,10 +63,8 @@ spec:
             - {name: MOTET_REMOTE__PORT, value: "2552"}
             - {name: MOTET_REMOTE__CURVE__KEY_FILE, value: /run/motet/backend.key}
             - {name: MOTET_REMOTE__CURVE__AUTHORIZED_KEYS_FILE, value: /run/motet/authorized-keys}
-            - {name: MOTET_CLUSTER__DISCOVERY__METHOD, value: dns}
-            - {name: MOTET_CLUSTER__DISCOVERY__DNS_NAME, value: backend}
-            - {name: MOTET_CLUSTER__DISCOVERY__PORT, value: "2552"}
-            - {name: MOTET_CLUSTER__DISCOVERY__REQUIRED_CONTACTS, value: "2"} # a majority of the replicas
+            - name: MOTET_CLUSTER__URL
+              valueFrom: {secretKeyRef: {name: backend-database, key: url}}
             - {name: MOTET_HTTP__ENABLED, value: "on"}
             - {name: MOTET_HTTP__HOST, value: 0.0.0.0}
             - {name: MOTET_CONTROL__SOCKET, value: /run/motet/socket}

@@ -80,13 +80,9 @@ class Application:
             "MOTET_SYSTEM__NAME": "search",
             "MOTET_REMOTE__PORT": str(self.ports[name]),
             "MOTET_CLUSTER__ROLES": kind,
-            "MOTET_CLUSTER__SEED_NODES": ",".join(
-                f"motet.tcp://search@127.0.0.1:{port}" for port in self.ports.values()
-            ),
+            "MOTET_CLUSTER__URL": self.store,
             "MOTET_TRACE__EXPORT": os.environ.get("MOTET_TRACE__EXPORT", "file"),
         }
-        if kind == "customers":
-            settings |= {"MOTET_STORE__URL": self.store}
         if kind == "web":
             settings |= {"MOTET_HTTP__ENABLED": "on", "MOTET_HTTP__PORT": str(self.port + 1)}
         with open(self.folder / f"{name}.log", "a") as log:
