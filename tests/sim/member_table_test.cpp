@@ -199,7 +199,7 @@ TEST(MemberTable, AllWaitWhileTheDatabaseIsAway) {
     EXPECT_EQ(cluster.instances, 1);
 }
 
-TEST(MemberTable, ANodeThatDiedDuringAnOutageIsNoPartyToASplit) {
+TEST(MemberTable, ANodeThatDiedDuringAnOutageIsNotAPartyToASplit) {
     TableCluster cluster(9, 2);
     cluster.simulation.table.set_away(true);
     cluster.simulation.crash(1);

@@ -29,8 +29,8 @@ std::set<uint64_t> TableSplits::resolve(Now now, const TableContent &table) {
         beats_ = std::move(beats);
         return {};
     }
-    // The nodes notice a split within one heartbeat interval of each other. A node that no longer renews is no party to
-    // a split: its row is about to be removed, and a living node must not be evicted in its place.
+    // The nodes notice a split within one heartbeat interval of each other. A node that no longer renews is not a party
+    // to a split: its row is about to be removed, and a living node must not be evicted in its place.
     const auto renews = [&](uint64_t uid) { return beats.at(uid) >= beats_.at(uid) + 2; };
     if (links_.empty() || now.mono - changed_at_ < node_.settings().monitor.interval * 3 / 2 ||
         !std::ranges::all_of(links_, [&](const auto &link) { return renews(link.first) && renews(link.second); })) {
