@@ -4,8 +4,16 @@
 #include <map>
 
 #include "core/base/hash.h"
+#include "core/base/random.h"
 
 namespace motet {
+
+uint64_t Assignment::digest(const UniqueAddress &self) const {
+    if (is_owned_by(self) || !fits || leaves || awaits_start) {
+        return 0;
+    }
+    return Random::mix(owner ? owner->uid : 0) << 3 | (reachable ? 4 : 0) | (over ? 2 : 0) | 1;
+}
 
 void Allocation::follow(const State &state, bool postpones) {
     constexpr size_t kMaxMoves = 16;  // that were not taken
@@ -228,6 +236,22 @@ Assignment Allocation::assignment(const Membership &machine, Now now, size_t par
         result.wait = std::max(machine.exclusive_wait(now), result.postponed);
     }
     return result;
+}
+
+// Partitions with the same owner have the same assignment.
+std::vector<uint64_t> Allocation::digests(const Membership &machine, Now now) {
+    const Assignment first = assignment(machine, now, 0);
+    std::vector<uint64_t> digests(partitions_, first.digest(machine.self()));
+    if (!first.owner) {
+        return digests;
+    }
+    std::vector<std::optional<uint64_t>> by_owner(candidates_.size());
+    for (size_t partition = 0; partition < partitions_; ++partition) {
+        std::optional<uint64_t> &digest = by_owner[owners_[partition]];
+        digest = digest ? *digest : assignment(machine, now, partition).digest(machine.self());
+        digests[partition] = *digest;
+    }
+    return digests;
 }
 
 std::optional<UniqueAddress> Allocation::any_other_candidate(const View &view) const {

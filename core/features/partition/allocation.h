@@ -42,6 +42,9 @@ struct Assignment {
     Nanos postponed = 0;                     // the state has other owners, which apply after this time; ask again then
 
     bool is_owned_by(const UniqueAddress &node) const { return owner && *owner == node; }
+
+    // Returns a hash of all that matters to a node which only sends messages to the partition. 0: it has more to do.
+    uint64_t digest(const UniqueAddress &self) const;
 };
 
 class Allocation {
@@ -59,6 +62,9 @@ class Allocation {
     // Follows the state of a machine. The result is empty if its node is not a member. The owner may begin only when
     // all others() have confirmed that they do not run the partition.
     Assignment assignment(const Membership &machine, Now now, size_t partition);
+
+    // Does the same for all partitions, and returns the digest of each assignment.
+    std::vector<uint64_t> digests(const Membership &machine, Now now);
 
     // Returns a text for each change of the partitions of this node since the last call.
     std::vector<std::string> take_moves() { return std::exchange(moves_, {}); }

@@ -164,6 +164,16 @@ Assignment Allocator::assignment_of(size_t number) {
     return now;
 }
 
+std::vector<uint64_t> Allocator::digests() {
+    const std::lock_guard lock(mutex_);
+    std::vector<uint64_t> digests = cluster_->inspect(
+        [allocation = &allocation_](const Membership &machine, Now now) { return allocation->digests(machine, now); });
+    if (agreement_.refused_by()) {
+        digests.assign(digests.size(), 0);
+    }
+    return digests;
+}
+
 void Allocator::log_moves(Logger &log) {
     std::vector<std::string> moves;
     {

@@ -33,6 +33,9 @@ class Allocator final : public RefCounted {
     // Returns the node that must run one of them, and what this node must do.
     Assignment assignment_of(size_t number);
 
+    // Returns Assignment::digest() of each partition.
+    std::vector<uint64_t> digests();
+
     // Logs the changes of the partitions of this node that assignment_of() has found.
     void log_moves(Logger &log);
 
@@ -116,6 +119,10 @@ class LocalPartition final : public RefCounted {
     // For the report: the messages that wait for it on this node, and when the first one came.
     std::atomic<int64_t> waiting{0};
     std::atomic<Nanos> waiting_since{0};
+
+    // The digest of the assignment that its actor has followed, if that needs no further event until the digest
+    // changes. Otherwise 0, and always while the actor reads an assignment.
+    std::atomic<uint64_t> rests_at{0};
 
     Assignment assignment() const { return allocator->assignment_of(number); }
 

@@ -4,9 +4,11 @@
 #include <msgpack.hpp>
 
 #include "core/base/hash.h"
+#include "core/base/patience.h"
 #include "core/features/partition/singleton_actor.h"
 #include "core/features/router/protocol.h"
 #include "core/features/router/router.h"
+#include "core/local/actor/actor_timers.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/path.h"
 #include "core/local/actor/system.h"
@@ -26,6 +28,10 @@ ByteVector encode_share_reply(const Share &share, Bytes request) {
     });
 }
 
+void wake_actor(Cell &actor) {
+    actor.deliver_unbounded(patiently([] { return Envelope::certain(types::check, {}, nullptr, {}); }));
+}
+
 class PartitionRouter final : public Router {
   public:
     PartitionRouter(const std::string &key, bool has_entities, const std::string &path)
@@ -43,13 +49,16 @@ class PartitionRouter final : public Router {
 
 class PartitionsActor final : public Behavior {
   public:
-    PartitionsActor(Ptr<Allocator> allocator, int count, Share share)
-        : allocator_(std::move(allocator)), count_(count), first_share_(std::move(share)) {}
+    PartitionsActor(Ptr<Allocator> allocator, std::vector<Ptr<LocalPartition>> partitions, Share share)
+        : allocator_(std::move(allocator)), partitions_(std::move(partitions)), first_share_(std::move(share)) {}
 
     Code receive(Context &context, const Envelope &envelope) override {
         if (envelope.type() == types::pre_start) {
             report(context, allocator_->set_share(first_share_));  // first, so that no partition moves twice
+            subscribe_to_changes(context);
             allocator_->begin(context.system().log());
+        } else if (envelope.type() == types::check || kClusterEvents.contains(envelope.type())) {
+            wake_parts(context);
         } else if (envelope.type() == types::post_stop) {
             allocator_->end();
         } else if (envelope.type() == types::set_partition_share) {
@@ -64,8 +73,25 @@ class PartitionsActor final : public Behavior {
     }
 
   private:
+    // An event concerns few partitions. If each of them got each event, the start of a cluster would cost every node
+    // the number of members times the number of partitions.
+    void wake_parts(Context &context) {
+        const Nanos postponed = allocator_->assignment_of(0).postponed;
+        const std::vector<uint64_t> digests = allocator_->digests();
+        allocator_->log_moves(context.system().log());
+        const Snapshot<Routees>::Reading parts = static_cast<const Router &>(*context.self().routing()).routees();
+        for (size_t number = 0; number < parts->size(); ++number) {
+            if (digests[number] == 0 || digests[number] != partitions_[number]->rests_at) {
+                wake_actor(*(*parts)[number].actor);
+            }
+        }
+        if (postponed > 0) {
+            (void)context.self().timers().start(1, {.delay = postponed}, types::check, {}, {});
+        }
+    }
+
     void change_share(Context &context, const Envelope &request) {
-        Result<Share> share = Share::from_request(request.payload(), count_);
+        Result<Share> share = Share::from_request(request.payload(), static_cast<int>(partitions_.size()));
         if (const Status status = share.ok() ? allocator_->set_share(share.value()) : std::move(share.status());
             !status.ok()) {
             report(context, status);
@@ -87,7 +113,7 @@ class PartitionsActor final : public Behavior {
     }
 
     const Ptr<Allocator> allocator_;
-    const int count_;
+    const std::vector<Ptr<LocalPartition>> partitions_;
     const Share first_share_;
 };
 
@@ -101,9 +127,12 @@ Result<Ptr<Cell>> spawn_partitions(Ptr<Singletons> all, Ptr<Cluster> cluster, co
     const std::string path = parent.path() + "/" + name.text();
     Ptr<Props> props = of.for_maker();
     props->dispatcher = "internal";
-    props->make_behavior = [allocator, count = settings.count,
-                            share = settings.share](Context &) -> Result<std::unique_ptr<Behavior>> {
-        return std::unique_ptr<Behavior>(std::make_unique<PartitionsActor>(allocator, count, share));
+    std::vector<Ptr<LocalPartition>> locals;
+    for (size_t number = 0; number < static_cast<size_t>(settings.count); ++number) {
+        locals.push_back(make_counted<LocalPartition>(allocator, number));
+    }
+    props->make_behavior = [allocator, locals, share = settings.share](Context &) -> Result<std::unique_ptr<Behavior>> {
+        return std::unique_ptr<Behavior>(std::make_unique<PartitionsActor>(allocator, locals, share));
     };
     props->make_routing = [key = settings.key, entities = settings.entities, path] {
         return std::unique_ptr<Routing>(new PartitionRouter(key, entities, path));
@@ -113,11 +142,10 @@ Result<Ptr<Cell>> spawn_partitions(Ptr<Singletons> all, Ptr<Cluster> cluster, co
         return router;
     }
     std::vector<Routee> parts;
-    for (size_t number = 0; number < static_cast<size_t>(settings.count); ++number) {
-        const auto local = make_counted<LocalPartition>(allocator, number);
+    for (const Ptr<LocalPartition> &local : locals) {
         Result<Ptr<Cell>> made =
             system.spawner().create(*router.value(), singleton_props(all, cluster, local, *starter->actor, starter),
-                                    ActorName::of(std::to_string(number)));
+                                    ActorName::of(std::to_string(local->number)));
         if (!made.ok()) {
             router.value()->deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
             return made;
@@ -125,6 +153,7 @@ Result<Ptr<Cell>> spawn_partitions(Ptr<Singletons> all, Ptr<Cluster> cluster, co
         parts.push_back({.ref = made.value(), .actor = made.value(), .own = true});
     }
     static_cast<Router &>(*router.value()->routing()).add(parts);
+    wake_actor(*router.value());  // for the events that came before it had its parts
     return router;
 }
 

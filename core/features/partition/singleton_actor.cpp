@@ -43,7 +43,7 @@ class SingletonActor final : public Behavior {
     Machine::Backlog backlog(Context &context) const;
     void forget_ended(const View &view);
     Machine::Facts facts(Context &context);
-    void follow(Context &context) { apply(context, machine_.on_change(facts(context))); }
+    void follow(Context &context);
     void apply(Context &context, Machine::Effects effects);
     bool carry_out(Context &context, Machine::Effect effect);
     void update_holds(Context &context);
@@ -63,6 +63,7 @@ class SingletonActor final : public Behavior {
     Ref remote_;                  // the receiver of a route to another node, from its first message on
     ReturnedMessages inherited_;  // the start of the backlog; the stash has the rest
     uint64_t handed_over_ = 0;    // messages
+    uint64_t followed_ = 0;       // the digest of the last assignment, if follow() has read it
 
     // See SingletonMachine::Holds.
     std::unique_ptr<Singletons::HeldPartition> actor_hold_;
@@ -125,16 +126,21 @@ Code SingletonActor::receive(Context &context, const Envelope &envelope) {
     return Code::OK;
 }
 
-// Without member_data_changed: the data of the program move no partition, and would wake all of them.
+// The parent of partitions follows the cluster for them, and wakes those that a change concerns.
 void SingletonActor::subscribe(Context &context) {
-    for (const TypeRange events :
-         {TypeRange{kClusterEvents.first, types::member_data_changed - 1},
-          TypeRange{types::member_data_changed + 1, kClusterEvents.last}, TypeRange{types::check, types::check}}) {
-        context.system().events().subscribe(events, context.self());
-    }
     if (partition_->allocator->of_singleton()) {
+        subscribe_to_changes(context);
         partition_->allocator->begin(context.system().log());
+    } else {
+        context.system().events().subscribe({types::cluster_shutting_down, types::cluster_shutting_down},
+                                            context.self());
     }
+}
+
+void SingletonActor::follow(Context &context) {
+    const Machine::Facts now = facts(context);
+    followed_ = now.assignment.digest(cluster_->self());
+    apply(context, machine_.on_change(now));
 }
 
 // Only yes needs an answer.
@@ -241,6 +247,7 @@ void SingletonActor::forget_ended(const View &view) {
 }
 
 SingletonMachine::Facts SingletonActor::facts(Context &context) {
+    partition_->rests_at = followed_ = 0;
     if (!senders_.empty() || !machine_.transfers().empty()) {
         cluster_->inspect([this](const Membership &machine, Now) { forget_ended(machine.view()); });
     }
@@ -344,6 +351,8 @@ void SingletonActor::update_holds(Context &context) {
     if (!holds.leave) {
         leave_hold_.reset();
     }
+    const bool rests = holds == Machine::Holds() && backlog(context) == Machine::Backlog::empty && senders_.empty();
+    partition_->rests_at = rests ? followed_ : 0;
 }
 
 // The hold comes before the question, so that an answer of this node cannot miss an actor that starts at the same time.
@@ -403,6 +412,15 @@ void SingletonActor::check_in(Context &context, Nanos delay) {
 }
 
 }  // namespace
+
+// Without member_data_changed: the data of the program move no partition.
+void subscribe_to_changes(Context &context) {
+    for (const TypeRange events :
+         {TypeRange{kClusterEvents.first, types::member_data_changed - 1},
+          TypeRange{types::member_data_changed + 1, kClusterEvents.last}, TypeRange{types::check, types::check}}) {
+        context.system().events().subscribe(events, context.self());
+    }
+}
 
 Ptr<const Props> singleton_props(Ptr<Singletons> all, Ptr<Cluster> cluster, Ptr<LocalPartition> local,
                                  const Props &maker, std::shared_ptr<const Starter> starter) {

@@ -13,4 +13,7 @@ namespace motet {
 Ptr<const Props> singleton_props(Ptr<Singletons> all, Ptr<Cluster> cluster, Ptr<LocalPartition> local,
                                  const Props &maker, std::shared_ptr<const Starter> starter);
 
+// Subscribes an actor to all events after which an assignment can be another one.
+void subscribe_to_changes(Context &context);
+
 }  // namespace motet

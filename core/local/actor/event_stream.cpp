@@ -11,7 +11,7 @@ namespace motet {
 // An actor of the engine that misses an event does not look again. So messages of users must not crowd it out.
 static bool must_get_event(const Cell &subscriber, TypeId type) {
     return type < types::first_user && type != types::dead_letter &&
-           (subscriber.is_proxy() || subscriber.tree().is_system_actor());
+           (subscriber.is_proxy() || subscriber.routing() || subscriber.tree().is_system_actor());
 }
 
 // "a, b and c"
