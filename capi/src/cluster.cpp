@@ -152,7 +152,7 @@ Result<Ptr<Cluster>> motet::capi::find_cluster(const motet_system_t *system) {
     }
     return Status(Code::INVALID_STATE,
                   "this system cannot be a member of a cluster: cluster.enabled or remote.enabled is off, or "
-                  "cluster.client.initial-contacts makes it a client of one");
+                  "cluster.client.enabled or cluster.client.initial-contacts makes it a client of one");
 }
 
 motet_error_t *motet_cluster_join(motet_system_t *system, const char *address) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "core/base/config/cluster_use.h"
+#include "core/base/config/keys.h"
 #include "core/base/standard_error.h"
 #include "core/base/trace/span_file.h"
 #include "core/base/version.h"
@@ -15,6 +16,7 @@
 #include "core/features/durable/durables.h"
 #include "core/features/durable/store/members.h"
 #include "core/features/map/maps.h"
+#include "core/features/worker/worker_processes.h"
 #include "core/local/shutdown/coordinated_shutdown.h"
 #include "core/node/manage/metrics.h"
 #include "core/node/manage/node_store.h"
@@ -57,9 +59,10 @@ ClusterHooks make_cluster_hooks(const Ptr<Remoting> &remoting, const Ptr<Coordin
 }
 
 // A round that takes longer than a lease would give none.
-Result<std::shared_ptr<TableLink>> link_member_table(const Config &config) {
+Result<std::shared_ptr<TableLink>> link_member_table(const Config &config, const KeyBoard *board) {
     Result<std::unique_ptr<MemberTable>> table = store::make_member_table(
-        config.text("cluster.url"), config.text("system.name"), config.duration("cluster.quorum-lease.duration"));
+        config.text("cluster.url"), config.text("system.name"), config.duration("cluster.quorum-lease.duration"),
+        board ? key_text(board->own().open) : "");
     if (!table.ok()) {
         return std::move(table.status());
     }
@@ -73,13 +76,6 @@ Result<Ptr<Node>> Node::start(const Config &config, Seams seams, std::unique_ptr
     Result<std::vector<Phase>> phases = phases_from(config);
     if (!phases.ok()) {
         return std::move(phases.status());
-    }
-    if (!table && has_member_table(config)) {
-        Result<std::shared_ptr<TableLink>> link = link_member_table(config);
-        if (!link.ok()) {
-            return std::move(link.status());
-        }
-        table = std::move(link.value());
     }
     seams.modules = all_modules();
     Config extended = config;
@@ -95,6 +91,9 @@ Result<Ptr<Node>> Node::start(const Config &config, Seams seams, std::unique_ptr
     }
     auto node = Ptr<Node>::adopt(new Node);
     node->table_ = std::move(table);
+    if (Status linked = node->link_table(extended, extensions, !transport); !linked.ok()) {
+        return linked;
+    }
     Result<Ptr<System>> system = System::start(extended, std::move(seams));
     if (!system.ok()) {
         return std::move(system.status());
@@ -124,6 +123,37 @@ Result<Ptr<Node>> Node::start(const Config &config, Seams seams, std::unique_ptr
     return node;
 }
 
+// A worker process has no table, but has the key and the board of its parent. is_real: the node will use ZeroMQ.
+Status Node::link_table(const Config &config, const std::vector<Ptr<Extension>> &extensions, bool is_real) {
+    if (is_real && uses_member_table(config) && uses_keys(config)) {
+        Result<Ptr<KeyBoard>> board = KeyBoard::create(config.text("remote.curve.key-file"));
+        if (!board.ok()) {
+            return std::move(board.status());
+        }
+        key_board_ = std::move(board.value());
+    }
+    for (const Ptr<Extension> &extension : extensions) {
+        if (auto *workers = dynamic_cast<WorkerProcesses *>(extension.get())) {
+            key_board_ = workers->key_board = key_board_ ? key_board_ : workers->key_board;
+        }
+    }
+    if (!table_ && uses_member_table(config)) {
+        Result<std::shared_ptr<TableLink>> link = link_member_table(config, key_board_.get());
+        if (!link.ok()) {
+            return std::move(link.status());
+        }
+        table_ = std::move(link.value());
+    }
+    return {};
+}
+
+void Node::follow_table(TableKeys::Members members) {
+    if (table_ && (key_board_ || members)) {
+        table_keys_ = make_counted<TableKeys>(*system_, table_, key_board_, std::move(members));
+        table_keys_->start();
+    }
+}
+
 Status Node::begin(std::unique_ptr<Transport> transport) {
     const Config &config = system_->config();
     if (Status opened = Contracts::open(*system_); !opened.ok()) {
@@ -131,7 +161,7 @@ Status Node::begin(std::unique_ptr<Transport> transport) {
     }
     if (config.boolean("remote.enabled")) {
         Result<Ptr<Remoting>> remoting =
-            Remoting::open(*system_, transport ? std::move(transport) : Remoting::zmq_transport(*system_));
+            Remoting::open(*system_, transport ? std::move(transport) : Remoting::zmq_transport(*system_, key_board_));
         if (!remoting.ok()) {
             return std::move(remoting.status());
         }
@@ -200,10 +230,14 @@ Status Node::export_spans(std::unique_ptr<OtlpSink> sink) {
 }
 
 Status Node::begin_as_client() {
-    return open_cluster_client(*system_,
-                               [remoting = remoting_](std::vector<UniqueAddress> nodes, std::function<void()> then) {
-                                   remoting->expect(std::move(nodes), std::move(then));
-                               });
+    Result<SetContacts> contacts = open_cluster_client(
+        *system_, [remoting = remoting_](std::vector<UniqueAddress> nodes, std::function<void()> then) {
+            remoting->expect(std::move(nodes), std::move(then));
+        });
+    if (contacts.ok()) {
+        follow_table(std::move(contacts.value()));
+    }
+    return std::move(contacts.status());
 }
 
 Status Node::begin_membership() {
@@ -234,6 +268,7 @@ Status Node::begin_membership() {
     add_cluster_tasks();
     contracts.attach(cluster_);
     cluster_->start();
+    follow_table(nullptr);
     return {};
 }
 
@@ -416,6 +451,9 @@ Status Node::end(Nanos deadline) {
     }
     if (table_) {
         table_->close(std::min(left() / 2, kMaxLeaving));
+    }
+    if (table_keys_) {
+        table_keys_->close();
     }
     system_->extensions().close(system_->clock(), deadline - left() / 2);
     if (remoting_) {

@@ -11,6 +11,7 @@
 #include "core/base/lock_check.h"
 #include "core/base/trace/exporter.h"
 #include "core/cluster/driver/cluster.h"
+#include "core/cluster/table/table_keys.h"
 #include "core/features/partition/singletons.h"
 #include "core/local/actor/system.h"
 #include "core/local/shutdown/coordinated_shutdown.h"
@@ -87,6 +88,8 @@ class Node final : public RefCounted {
 
   private:
     Node() = default;
+    Status link_table(const Config &config, const std::vector<Ptr<Extension>> &extensions, bool is_real);
+    void follow_table(TableKeys::Members members);
     Status begin(std::unique_ptr<Transport> transport);
     Status begin_membership();
     Status begin_as_client();
@@ -105,6 +108,8 @@ class Node final : public RefCounted {
     Nanos started_ = 0;
     Ptr<Remoting> remoting_;
     std::shared_ptr<TableLink> table_;  // if its cluster has a table of members
+    Ptr<KeyBoard> key_board_;           // if keys come from that table
+    Ptr<TableKeys> table_keys_;         // if it reads those keys, or is a client of the table
     Ptr<Cluster> cluster_;
     Ptr<Singletons> singletons_;  // if it has a cluster
     Ptr<CoordinatedShutdown> shutdown_;

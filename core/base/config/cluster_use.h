@@ -7,15 +7,17 @@
 namespace motet {
 
 // A client uses a cluster without being a member.
-inline bool is_cluster_client(const Config &config) { return !config.list("cluster.client.initial-contacts").empty(); }
+inline bool is_cluster_client(const Config &config) {
+    return config.boolean("cluster.client.enabled") || !config.list("cluster.client.initial-contacts").empty();
+}
 
 inline bool allows_cluster(const Config &config) {
     return config.boolean("cluster.enabled") && config.boolean("remote.enabled");
 }
 
-// Whether the node is a member of a cluster that has a table of members.
-inline bool has_member_table(const Config &config) {
-    return allows_cluster(config) && !is_cluster_client(config) && !config.text("cluster.url").empty();
+// Whether the node reads a table of members, as a member or as a client.
+inline bool uses_member_table(const Config &config) {
+    return allows_cluster(config) && !config.text("cluster.url").empty();
 }
 
 }  // namespace motet

@@ -85,7 +85,7 @@ Result<ClusterSettings> ClusterSettings::from(const Config &config) {
         }
         settings.seeds.push_back(std::move(seed.value()));
     }
-    settings.has_table = has_member_table(config);
+    settings.has_table = uses_member_table(config);
     if (settings.has_table && (!settings.seeds.empty() || config.text("cluster.discovery.method") != "none")) {
         return bad("cluster.url: nodes find each other in its table; expected neither cluster.seed-nodes nor "
                    "cluster.discovery.method with it");

@@ -71,8 +71,29 @@ struct TableRound {
 // server now. wall: its time of day.
 void apply_round(TableContent &table, const TableRound &round, const std::string &era, Nanos wall);
 
-// One thread calls run(), and any thread may call interrupt(). An object serves one node and one cluster, whose name
-// is that of the actor system. Clusters with other names can use the same database.
+// What a caller must know about a member or a client. The rows of clients are in a table of their own, so the right to
+// write one does not let a program join.
+struct KeyRow {
+    bool is_client = false;
+    std::string key;  // the public one, as text; empty: the node encrypts nothing
+    std::string address;
+    std::string workers;  // the addresses of a member's worker processes, with spaces between them
+
+    friend bool operator==(const KeyRow &, const KeyRow &) = default;
+};
+
+// What a node writes before it reads the keys.
+struct KeyRound {
+    uint64_t uid = 0;
+    std::string client;   // the address of a client, which adds or renews its row; empty: the node is a member
+    std::string workers;  // of a member, for its row
+};
+
+// A client's row counts for this long after its last renewal, by the clock of the database.
+constexpr Nanos kClientRowLife = 30 * kSecond;
+
+// One thread calls run() and read_keys(), and any thread may call interrupt(). An object serves one node and one
+// cluster, whose name is that of the actor system. Clusters with other names can use the same database.
 class MemberTable {
   public:
     virtual ~MemberTable() = default;
@@ -83,6 +104,10 @@ class MemberTable {
     // Runs a round, and returns the content after it has been committed. Connects and creates the tables if necessary,
     // also after an error. Returns within about one lease. After an error, the round may or may not take effect.
     virtual Result<TableContent> run(const TableRound &round) = 0;
+
+    // Returns the members, and then the clients, each with the oldest first. A client gets only the members. It
+    // connects and fails as run() does.
+    virtual Result<std::vector<KeyRow>> read_keys(const KeyRound &round) = 0;
 
     // Makes the running call and all later ones fail soon.
     virtual void interrupt() = 0;

@@ -29,12 +29,10 @@ class TableThread final : public TableLink {
         return std::move(thread.status());
     }
 
-    void run(TableRound round, Answer answer) override {
-        const std::lock_guard lock(mutex_);
-        if (!is_closed_) {
-            requests_.push_back({std::move(round), std::move(answer)});
-            changed_.notify_all();
-        }
+    void run(TableRound round, Answer answer) override { add(&MemberTable::run, std::move(round), std::move(answer)); }
+
+    void read_keys(KeyRound round, KeyAnswer answer) override {
+        add(&MemberTable::read_keys, std::move(round), std::move(answer));
     }
 
     void close(Nanos within) override {
@@ -53,21 +51,31 @@ class TableThread final : public TableLink {
     }
 
   private:
-    struct Request {
-        TableRound round;
-        Answer answer;
-    };
+    using Request = std::function<void()>;
 
-    void work() {
-        for (Request request; take(request); request = {}) {
-            Result<TableContent> result = Status(Code::NO_MEMORY);
+    template <typename Value, typename Round>
+    void add(Result<Value> (MemberTable::*call)(const Round &), Round round,
+             std::function<void(Result<Value>)> answer) {
+        Request request = [this, call, round = std::move(round), answer = std::move(answer)] {
+            Result<Value> result = Status(Code::NO_MEMORY);
             (void)if_memory_allows([&] {
-                result = table_->run(request.round);
+                result = (*table_.*call)(round);
                 if (!result.ok()) {
                     result = Status(result.status().code(), table_->name() + ": " + result.status().message());
                 }
             });
-            (void)if_memory_allows([&] { request.answer(std::move(result)); });
+            (void)if_memory_allows([&] { answer(std::move(result)); });
+        };
+        const std::lock_guard lock(mutex_);
+        if (!is_closed_) {
+            requests_.push_back(std::move(request));
+            changed_.notify_all();
+        }
+    }
+
+    void work() {
+        for (Request request; take(request); request = {}) {
+            request();
         }
     }
 
@@ -89,7 +97,7 @@ class TableThread final : public TableLink {
     std::mutex mutex_;
     std::condition_variable changed_;
     std::thread thread_ MOTET_GUARDED_BY(mutex_);
-    std::deque<Request> requests_ MOTET_GUARDED_BY(mutex_);  // at most one round, and the leave
+    std::deque<Request> requests_ MOTET_GUARDED_BY(mutex_);  // at most a round, a read of the keys, and the leave
     bool is_busy_ MOTET_GUARDED_BY(mutex_) = false;
     bool is_closed_ MOTET_GUARDED_BY(mutex_) = false;
 };

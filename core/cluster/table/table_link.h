@@ -12,11 +12,13 @@ namespace motet {
 class TableLink {
   public:
     using Answer = std::function<void(Result<TableContent>)>;
+    using KeyAnswer = std::function<void(Result<std::vector<KeyRow>>)>;
 
     virtual ~TableLink() = default;
 
     // Runs a round after the earlier ones. The answer comes later, on any thread, but not after close() has returned.
     virtual void run(TableRound round, Answer answer) = 0;
+    virtual void read_keys(KeyRound round, KeyAnswer answer) = 0;
 
     // Gives the rounds that are left at most this time, and drops all later ones. Must not be called in an answer.
     virtual void close(Nanos within) = 0;

@@ -64,14 +64,38 @@ class StatePublisher {
     uint64_t version_ MOTET_GUARDED_BY(mutex_) = 1;
 };
 
+// The members in the table of cluster.url, at its last read.
+class TableContacts {
+  public:
+    // Returns whether they have changed.
+    bool set(std::vector<Address> members) {
+        const std::lock_guard lock(mutex_);
+        members_.swap(members);
+        return members_ != members;
+    }
+    // Returns a few, beginning at any number.
+    std::vector<Address> some(uint64_t first) const {
+        const std::lock_guard lock(mutex_);
+        std::vector<Address> chosen;
+        for (size_t i = 0; i < std::min(kOtherContacts, members_.size()); ++i) {
+            chosen.push_back(members_[(first + i) % members_.size()]);
+        }
+        return chosen;
+    }
+
+  private:
+    mutable std::mutex mutex_;
+    std::vector<Address> members_ MOTET_GUARDED_BY(mutex_);
+};
+
 class ClusterClient final : public Behavior {
   public:
-    ClusterClient(Cell &self, std::vector<Address> contacts, ExpectNodes expect,
+    ClusterClient(Cell &self, std::vector<Address> contacts, std::shared_ptr<TableContacts> table, ExpectNodes expect,
                   std::shared_ptr<StatePublisher> publisher)
         : self_(self), system_(self.system()),
           interval_(system_.config().duration("cluster.client.heartbeat-interval")),
           pause_(system_.config().duration("cluster.client.acceptable-pause")), initial_(std::move(contacts)),
-          expect_(std::move(expect)), publisher_(std::move(publisher)) {}
+          table_(std::move(table)), expect_(std::move(expect)), publisher_(std::move(publisher)) {}
 
     Code receive(Context &context, const Envelope &envelope) override {
         switch (envelope.type()) {
@@ -102,11 +126,13 @@ class ClusterClient final : public Behavior {
     const Nanos interval_;
     const Nanos pause_;
     const std::vector<Address> initial_;
+    const std::shared_ptr<TableContacts> table_;
     const ExpectNodes expect_;
     const std::shared_ptr<StatePublisher> publisher_;
     AvailableNodes::Nodes nodes_;     // from the last answer
     std::optional<Address> contact_;  // the member that answers; none: several are asked
     uint64_t search_ = 0;             // identifies valid answers
+    uint64_t asked_ = 0;              // counts the members of the table that were asked
     uint64_t change_ = 0;             // the last received one
     Nanos answered_at_ = 0;           // time of the last answer, or of the start of the search
     bool warned_ = false;             // a warning that the search takes long was logged
@@ -124,10 +150,15 @@ void ClusterClient::tick() {
     }
     if (silent && !std::exchange(warned_, true)) {
         system_.log().warning("cluster client: no member of the cluster answers; asking those of "
-                              "cluster.client.initial-contacts again and again");
+                              "cluster.client.initial-contacts or cluster.url again and again. With keys, they need "
+                              "/system/receptionist in remote.trusted-selection-paths");
     }
     for (const Address &contact : initial_) {
         ask(contact);
+    }
+    for (const Address &contact : table_->some(search_ + asked_)) {
+        ask(contact);
+        ++asked_;
     }
     // Asks the nodes after this one in the order of addresses, so that not all clients ask the same.
     auto next = nodes_.upper_bound({system_.address(), 0});
@@ -195,19 +226,25 @@ bool ClusterClient::handle_answer(const Envelope &envelope) {
 }  // namespace
 
 static Status check(const Config &config) {
+    const bool has_contacts = !config.list("cluster.client.initial-contacts").empty();
+    const std::string setting = has_contacts ? "cluster.client.initial-contacts" : "cluster.client.enabled";
+    if (!has_contacts && config.text("cluster.url").empty()) {
+        return Status(Code::BAD_VALUE,
+                      setting + ": a client needs cluster.url or cluster.client.initial-contacts to find the members");
+    }
     if (!allows_cluster(config)) {
-        return Status(Code::BAD_VALUE, "cluster.client.initial-contacts: a client needs both remote.enabled and "
-                                       "cluster.enabled, and one of them is off");
+        return Status(Code::BAD_VALUE, setting + ": a client needs both remote.enabled and "
+                                                 "cluster.enabled, and one of them is off");
     }
     if (!config.list("cluster.seed-nodes").empty() || config.text("cluster.discovery.method") != "none") {
-        return Status(Code::BAD_VALUE,
-                      "cluster.client.initial-contacts: a client is not a member, but cluster.seed-nodes or "
-                      "cluster.discovery.method would make it one; leave out one of the two");
+        return Status(Code::BAD_VALUE, setting +
+                                           ": a client is not a member, but cluster.seed-nodes or "
+                                           "cluster.discovery.method would make it one; leave out one of the two");
     }
     return {};
 }
 
-Status open_cluster_client(System &system, ExpectNodes expect) {
+Result<SetContacts> open_cluster_client(System &system, ExpectNodes expect) {
     if (Status wrong = check(system.config()); !wrong.ok()) {
         return wrong;
     }
@@ -223,14 +260,22 @@ Status open_cluster_client(System &system, ExpectNodes expect) {
     system.events().set_subscribe_hook(types::cluster_state, [publisher](const Ref &subscriber, TypeRange events) {
         publisher->send_initial_state(*subscriber, events);
     });
+    const auto table = std::make_shared<TableContacts>();
     auto props = make_counted<Props>();
     props->dispatcher = "internal";
-    props->make_behavior = [contacts, expect, publisher](Context &context) -> Result<std::unique_ptr<Behavior>> {
-        return std::unique_ptr<Behavior>(new ClusterClient(context.self(), contacts, expect, publisher));
+    props->make_behavior = [contacts, table, expect, publisher](Context &context) -> Result<std::unique_ptr<Behavior>> {
+        return std::unique_ptr<Behavior>(new ClusterClient(context.self(), contacts, table, expect, publisher));
     };
     Result<Ptr<Cell>> made =
         system.spawner().create(*system.user_guardian(), Ptr<const Props>(props), ActorName::of(kClientName));
-    return made.ok() ? Status() : std::move(made.status());
+    if (!made.ok()) {
+        return std::move(made.status());
+    }
+    return SetContacts([table, client = made.value()](std::vector<Address> members) {
+        if (table->set(std::move(members)) && !client->stopped()) {
+            (void)client->tell(types::check, {}, nullptr, {});
+        }
+    });
 }
 
 }  // namespace motet

@@ -3,6 +3,8 @@
 //
 //   to the worker  settings   the address of the parent, the stop timeout, the interval of heartbeats, and pairs of a
 //                             key and a value. It carries the file of the ReportRing
+//   to the worker  keys       the secret key of a parent with a KeyBoard. It carries the file of that board
+//   to the parent  refresh    nothing: the worker misses a key there
 //   to the parent  listening  the address of the worker
 //   to the worker  create     the type, the arguments and the batch size of the actor
 //   to the parent  ready      the path for jobs and the batch size, when the actor has started

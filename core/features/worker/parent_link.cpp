@@ -144,7 +144,26 @@ Result<Ptr<ParentLink>> ParentLink::acquire(Config &config) {
     link->parent_ = std::move(parent.value());
     link->stop_timeout_ = parse_integer(settings[2]).value_or(0);
     link->heartbeat_interval_ = parse_integer(settings[3]).value_or(kSecond);
+    if (Status received = link->receive_keys(); !received.ok()) {
+        return received;
+    }
     return link;
+}
+
+// The parent sends its keys before it starts the process, and nothing else until the process listens.
+Status ParentLink::receive_keys() {
+    Descriptor file;
+    const Channel::Packet packet = reports_->channel().receive(&file).value_or(Channel::Packet());
+    if (!is_packet(packet, "keys", 1)) {
+        return {};
+    }
+    Result<CurveKeyPair> own = CurveKeyPair::of_secret(parse_key(packet[1]).value_or(CurveKey()));
+    if (!own.ok()) {
+        return std::move(own.status());
+    }
+    board_ = make_counted<KeyBoard>(own.value(), std::move(file));
+    board_->on_refresh([reports = reports_] { (void)reports->channel().send({"refresh"}); });
+    return {};
 }
 
 Status ParentLink::start(System &system) {

@@ -9,6 +9,7 @@
 #include "core/base/ref_counted.h"
 #include "core/features/worker/job_reports.h"
 #include "core/local/message/address.h"
+#include "core/remote/keys/key_board.h"
 
 namespace motet {
 
@@ -20,13 +21,18 @@ class ParentLink final : public RefCounted {
     // nullptr. Errors: INCOMPATIBLE (the parent has another version of the engine).
     static Result<Ptr<ParentLink>> acquire(Config &config);
 
+    // Returns the keys of the parent; nullptr: it has none, or all are in files.
+    const Ptr<KeyBoard> &key_board() const { return board_; }
+
     // Errors: NO_THREAD, and those of Spawner::spawn().
     Status start(System &system);
 
   private:
+    Status receive_keys();
     void beat_until_end(System &system) const;
 
     Ptr<JobReports> reports_;
+    Ptr<KeyBoard> board_;
     Address parent_;
     Nanos stop_timeout_ = 0;
     Nanos heartbeat_interval_ = 0;

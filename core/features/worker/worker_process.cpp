@@ -61,7 +61,8 @@ void WorkerProcess::abandon(std::string failure) {
     });
 }
 
-void WorkerProcess::run(Cell &proxy, const std::function<void()> &changed) {
+void WorkerProcess::run(Cell &proxy, Ptr<KeyBoard> board, const std::function<void()> &changed) {
+    board_ = std::move(board);
     proxy_ = &proxy;
     std::string failure;
     if (!if_memory_allows([&] { failure = supervise(changed); })) {
@@ -77,6 +78,9 @@ void WorkerProcess::run(Cell &proxy, const std::function<void()> &changed) {
     if (address_) {
         Remoting &remoting = *proxy.system().extensions().find<Remoting>();
         patiently([&] { (void)remoting.share_key(*address_, false); });
+        if (board_) {
+            patiently([&] { board_->set_worker(*address_, false); });
+        }
         if (!failure.empty()) {  // ends the other asks and the watches that wait for it
             patiently([&] { remoting.node_lost(*address_, 0, failure); });
         }
@@ -129,6 +133,9 @@ Status WorkerProcess::start() {
     if (!channel_.send(settings, reports.value().get())) {
         return {Code::TOO_LARGE, "the settings remote.* are too large for a worker process"};
     }
+    if (board_ && !channel_.send({"keys", key_text(board_->own().secret)}, board_->file())) {
+        return io_error("cannot pass the keys of this node to a worker process", errno);
+    }
     Command command = settings_->command;
     command.environment[Channel::kVariable] = Channel::identify(of_worker.descriptor());
     command.environment.emplace("PYTHONUNBUFFERED", "1");  // otherwise Python holds back lines that it writes to a pipe
@@ -177,6 +184,8 @@ void WorkerProcess::read_reports(int most) {
         } else if (is_packet(*packet, "alive", 3)) {
             const auto number = [&packet](size_t word) { return parse_integer((*packet)[word]).value_or(0); };
             health_.on_heartbeat({number(1), number(2), number(3)}, jobs_.given());
+        } else if (is_packet(*packet, "refresh", 0) && board_) {
+            board_->refresh();
         } else if (!asked_to_exit_) {
             on_report(*packet);
         }
@@ -196,6 +205,9 @@ void WorkerProcess::on_report(const Channel::Packet &packet) {
                                            : std::move(address.status());
         if (!shared.ok()) {
             return end_with(shared.message());
+        }
+        if (board_) {
+            board_->set_worker(*address_, true);
         }
         (void)channel_.send({"create", settings_->type, settings_->arguments, std::to_string(settings_->batch_size)});
     } else if (is_packet(packet, "ready", 2)) {

@@ -21,6 +21,7 @@
 #include "core/local/actor/cell.h"
 #include "core/local/actor/monitor/report.h"
 #include "core/local/message/address.h"
+#include "core/remote/keys/key_board.h"
 
 namespace motet {
 
@@ -40,7 +41,7 @@ class WorkerProcess final : public RefCounted {
 
     // Returns when the process has ended. Calls changed after each change of the state or the jobs, and at least once
     // in each interval of heartbeats.
-    void run(Cell &proxy, const std::function<void()> &changed);
+    void run(Cell &proxy, Ptr<KeyBoard> board, const std::function<void()> &changed);
 
     // Takes the place of run(), if that cannot be called.
     void abandon(std::string failure);
@@ -91,6 +92,7 @@ class WorkerProcess final : public RefCounted {
     Cell *proxy_ = nullptr;
     std::string name_;  // for the log
     ChildProcess child_;
+    Ptr<KeyBoard> board_;  // of the node; nullptr: none
     Channel channel_;
     std::array<OutputLines, 2> outputs_;
     std::optional<Address> address_;  // of its system, once that has started

@@ -15,6 +15,7 @@ Result<Ptr<Extension>> WorkerProcesses::extend(Config &config) {
     }
     auto processes = make_counted<WorkerProcesses>();
     processes->parent_ = std::move(parent.value());
+    processes->key_board = processes->parent_ ? processes->parent_->key_board() : nullptr;
     return Ptr<Extension>(processes);
 }
 
@@ -101,7 +102,7 @@ Status WorkerProcesses::run(const Ptr<WorkerProcess> &process, Cell &proxy, cons
         started = proxy.system().run_elsewhere("motet-process", [all = Ptr<WorkerProcesses>(this), process,
                                                                  notify = changed, cell = Ptr<Cell>(&proxy),
                                                                  system = Ptr<System>(&proxy.system())]() mutable {
-            process->run(*cell, notify);
+            process->run(*cell, all->key_board, notify);
             notify = nullptr;
             cell = nullptr;  // before close() returns, so that the system is not destroyed on this thread
             system = nullptr;

@@ -21,6 +21,10 @@ class WorkerProcesses final : public Extension {
     // See Module::extend. Errors: those of ParentLink::acquire().
     static Result<Ptr<Extension>> extend(Config &config);
 
+    // The KeyBoard of this node, which its workers share; nullptr: none. That of a worker is its parent's. It is set
+    // before the node starts.
+    Ptr<KeyBoard> key_board;
+
     // Extension
     Status start(System &system) override;
     void drain(std::shared_ptr<void> hold) override;

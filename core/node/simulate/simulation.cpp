@@ -73,7 +73,7 @@ class Simulation::NodeInstance final : public Driver, public std::enable_shared_
             transport_ = transport.get();
         }
         std::shared_ptr<TableLink> link;
-        if (has_member_table(config)) {
+        if (uses_member_table(config)) {
             link = world_->table.connect(number, config.text("system.name"),
                                          config.duration("cluster.quorum-lease.duration"));
         }

@@ -35,7 +35,27 @@ class SimulatedTable::Link final : public TableLink, public std::enable_shared_f
         });
     }
 
+    // Simulated nodes have no keys, so only clients read them, for the addresses.
+    void read_keys(KeyRound, KeyAnswer answer) override {
+        if (is_closed_) {
+            return;
+        }
+        const bool is_blocked = table_.blocked_.contains(node_);
+        const bool fails = is_blocked || table_.is_away_;
+        std::vector<KeyRow> rows;
+        for (const MemberRow &row : table_.content(cluster_).rows) {
+            rows.push_back({false, "", row.address, ""});
+        }
+        key_answer_ = std::move(answer);
+        table_.scheduler_.after(is_blocked ? timeout_ : kMillisecond, [link = shared_from_this(), fails, rows] {
+            if (const KeyAnswer waiting = std::exchange(link->key_answer_, {})) {
+                waiting(fails ? Status(Code::IO, "a simulated fault") : Result<std::vector<KeyRow>>(rows));
+            }
+        });
+    }
+
     void close(Nanos) override {
+        key_answer_ = {};
         is_closed_ = true;
         answers_.clear();
     }
@@ -63,6 +83,7 @@ class SimulatedTable::Link final : public TableLink, public std::enable_shared_f
     const std::string cluster_;
     const Nanos timeout_;
     std::map<uint64_t, Answer> answers_;  // they hold the node, so they must not outlive close()
+    KeyAnswer key_answer_;                // a node reads once at a time
     uint64_t rounds_ = 0;
     bool is_closed_ = false;
 };

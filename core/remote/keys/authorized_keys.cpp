@@ -60,6 +60,9 @@ Status AuthorizedKeys::reload(Nanos now) {
 }
 
 Status AuthorizedKeys::read() {
+    if (settings_.authorized_keys_file.empty()) {
+        return {};  // all keys come from the table of members
+    }
     const Result<std::string> text = read_guarded_file(settings_.authorized_keys_file, false);
     if (!text.ok()) {
         return about(settings_.list_setting, text.status());

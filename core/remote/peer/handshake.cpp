@@ -32,9 +32,10 @@ std::optional<wire::Reject> Handshake::check(const wire::Hello &hello, const Cal
                                                      " speaks " + versions(wire::kOldestVersion, wire::kVersion));
     }
     if (!caller.is_authorized) {
-        return reject(RejectCode::wrong_identity, "the public key " + caller.identity +
-                                                      " is not the one that remote.curve.authorized-keys-file of " +
-                                                      own + " has for " + from);
+        return reject(RejectCode::wrong_identity,
+                      "the public key " + caller.identity +
+                          " is not the one that the table of members or remote.curve.authorized-keys-file of " + own +
+                          " has for " + from);
     }
     if (caller.connection != nullptr && !(*caller.connection == hello.from.address)) {
         return reject(RejectCode::wrong_identity,

@@ -320,7 +320,8 @@ void Peer::set_rights(Now now, std::optional<Rights> rights) {
     grant(rights.value_or(Rights::client));
     if (!rights) {
         receiver.connections().drop_all();
-        apply(now, association.link_lost(now, "its key was removed from remote.curve.authorized-keys-file"));
+        apply(now, association.link_lost(
+                       now, "its key was removed from the table of members or remote.curve.authorized-keys-file"));
     }
 }
 

@@ -224,7 +224,8 @@ void PeerReceiver::refuse_client() {
     reject.reason = connections_.identity().empty()
                         ? "remote.untrusted-mode is on there, so every node without keys is a client and cannot join; "
                           "give all nodes keys (docs/security.md)"
-                        : "its key is that of a client, which cannot join; remove the word \"client\" from its line in "
+                        : "its key is that of a client, which cannot join; with key files, remove the word \"client\" "
+                          "from its line in "
                           "remote.curve.authorized-keys-file on all nodes";
     (void)connections_.any([&](InboundId connection) {
         node_.transport->reply(connection, wire::write_reject(reject, Lane::control, peer_.association.uid()));

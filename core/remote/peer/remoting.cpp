@@ -14,7 +14,7 @@ Remoting::Remoting(System &system, std::unique_ptr<Transport> transport)
 
 Remoting::~Remoting() { node_.transport->stop(); }
 
-std::unique_ptr<Transport> Remoting::zmq_transport(const System &system) {
+std::unique_ptr<Transport> Remoting::zmq_transport(const System &system, Ptr<KeyBoard> board) {
     ZmqTransportSettings settings;
     settings.max_frame = static_cast<size_t>(system.config().size("remote.max-frame-size")) + wire::kHeaderSize;
     settings.hello_timeout = system.config().duration("remote.handshake-timeout");
@@ -25,6 +25,7 @@ std::unique_ptr<Transport> Remoting::zmq_transport(const System &system) {
     settings.curve.authorized_keys_file = system.config().text("remote.curve.authorized-keys-file");
     settings.curve.authority_file = system.config().text("remote.curve.authority-file");
     settings.curve.system = system.config().text("system.name");
+    settings.board = std::move(board);
     return std::make_unique<ZmqTransport>(settings, system.clock());
 }
 

@@ -16,6 +16,7 @@
 
 #include "core/local/actor/remote_provider.h"
 #include "core/local/actor/system.h"
+#include "core/remote/keys/key_board.h"
 #include "core/remote/peer/peer.h"
 #include "core/remote/peer/peer_scheduler.h"
 #include "core/remote/peer/remoting_node.h"
@@ -39,8 +40,8 @@ class Remoting final : public RemoteProvider {
     // Errors: BAD_VALUE, BAD_ADDRESS, ADDRESS_IN_USE, TRANSPORT, NO_THREAD.
     static Result<Ptr<Remoting>> open(System &system, std::unique_ptr<Transport> transport);
 
-    // Returns the transport of a real node, with the settings of the system.
-    static std::unique_ptr<Transport> zmq_transport(const System &system);
+    // Returns the transport of a real node, with the settings of the system. board: nullptr if all keys are in files.
+    static std::unique_ptr<Transport> zmq_transport(const System &system, Ptr<KeyBoard> board = nullptr);
 
     ~Remoting() override;
 

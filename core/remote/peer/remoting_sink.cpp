@@ -70,7 +70,11 @@ void RemotingSink::on_hello(const wire::FrameHeader &header, Bytes body, Inbound
     const Peer *const instance = node_.peers.with_uid(hello.from.uid);
     const Handshake::Caller caller{identity, rights.has_value(), instance != nullptr ? &instance->address : nullptr,
                                    node_.peers.caller(inbound)};
-    if (const std::optional<wire::Reject> reject = node_.handshake.check(hello, caller)) {
+    if (std::optional<wire::Reject> reject = node_.handshake.check(hello, caller)) {
+        if (reject->code == wire::RejectCode::wrong_identity && node_.transport->was_removed(identity)) {
+            reject->code = wire::RejectCode::quarantined;
+            reject->reason = "its row was removed from the table of members";
+        }
         refuse(hello, *reject);
         node_.transport->reply(inbound, wire::write_reject(*reject, header.lane, header.from));
         return;
@@ -194,6 +198,10 @@ void RemotingSink::identities_read(const Status &status) {
     } else {
         node_.system.log().info("the keys were read again");
     }
+    identities_changed();
+}
+
+void RemotingSink::identities_changed() {
     for (const Ptr<Peer> &peer : node_.peers.all()) {
         peer->set_rights(node_.system.clock().now(), rights_of(peer->receiver.connections().identity(), peer->address));
     }

@@ -45,6 +45,7 @@ class RemotingSink final : public TransportSink {
     bool is_of_member(InboundId inbound) const override;
     void connections_refused(const std::string &reason) override;
     void identities_read(const Status &status) override;
+    void identities_changed() override;
     void identities_expire(const std::string &warning) override;
     Nanos work(Now now) override { return scheduler_.work(now); }
 

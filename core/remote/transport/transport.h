@@ -64,6 +64,9 @@ class TransportSink {
     // are unchanged.
     virtual void identities_read(const Status & /*status*/) {}
 
+    // The same, for the identities in the table of members, which change with each node that comes or goes.
+    virtual void identities_changed() {}
+
     // The identities of peers will expire soon. warning: a line for the log.
     virtual void identities_expire(const std::string & /*warning*/) {}
 
@@ -140,6 +143,9 @@ class Transport {
                                          Rights unproved) const {
         return unproved;
     }
+
+    // Returns whether an identity was that of a member whose row was removed from the table of members.
+    virtual bool was_removed(const std::string & /*identity*/) const { return false; }
 
     // Sets whether the node at an address has the identity of this one, and the rights of a member.
     virtual void share_identity(const Address & /*peer*/, bool /*shared*/) {}

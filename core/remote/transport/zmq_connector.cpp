@@ -36,6 +36,7 @@ void ZmqConnector::disconnect(ConnectionId id) {
         resolver_.prefer(connection.peer.host, connection.hosts[1]);
     }
     detach(id, connection);
+    keyless_.erase(id);
     connections_.erase(found);
 }
 
@@ -46,7 +47,7 @@ Transport::Sent ZmqConnector::send(ConnectionId id, const Ptr<SharedBytes> &fram
     }
     Connection &connection = found->second;
     if (connection.link == nullptr) {
-        return Transport::Sent::full;  // its host is not resolved yet, or the connection has failed
+        return Transport::Sent::full;  // its host or key is not known yet, or the connection has failed
     }
     connection.has_sent = true;
     return links(connection)->send(*connection.link, frame, losses_);
@@ -78,7 +79,8 @@ void ZmqConnector::attach(ConnectionId id, Connection &connection) {
                                                 : tcp_endpoint(host, peer.port),
                                             is_ipv6(host), expected_key(connection)};
     if (curve_ != nullptr && !destination.key) {
-        return fail(id, "no line of remote.curve.authorized-keys-file has a key for " + peer.text());
+        keyless_.try_emplace(id);
+        return;
     }
     try {
         if (!links(connection)) {
@@ -116,12 +118,37 @@ void ZmqConnector::try_next_host(ConnectionId id, Connection &connection) {
     }
 }
 
+// All users of a link leave it before the first one returns, or the link would keep its key.
 void ZmqConnector::check_keys() {
+    std::vector<ConnectionId> changed;
     for (auto &[id, connection] : connections_) {
         if (connection.link != nullptr && connection.link->destination.key != expected_key(connection)) {
             detach(id, connection);  // otherwise ZeroMQ connects again with the previous key
-            fail(id, "its key was changed or removed in remote.curve.authorized-keys-file");
+            fail(id, "its key was changed or removed in " + curve_->source());
+            changed.push_back(id);
         }
+    }
+    for (const ConnectionId id : changed) {
+        attach(id, connections_.at(id));
+    }
+}
+
+// Gossip or a reference can name a node before this one has read its row.
+void ZmqConnector::attach_keyless(Now now) {
+    for (auto each = keyless_.begin(); each != keyless_.end();) {
+        auto &[id, until] = *each;
+        Connection &connection = connections_.at(id);
+        if (expected_key(connection)) {
+            detach(id, connection);  // it may have tried its next host since
+            attach(id, connection);
+        } else if (until ? now.mono < *until : curve_->await_key(now.mono)) {
+            until = until.value_or(now.mono + ZmqCurve::kKeyWait);
+            ++each;
+            continue;
+        } else {
+            fail(id, "there is no key for " + connection.peer.text() + " in " + curve_->source());
+        }
+        each = keyless_.erase(each);
     }
 }
 
@@ -139,6 +166,12 @@ void ZmqConnector::receive(Now now, TransportSink &sink) {
     }
     if (resolver_.is_busy()) {
         take_answers();
+    }
+    attach_keyless(now);
+    // A node that has restarted closes each connection that expects its old key.
+    const auto was_closed = [](const ZmqLinks::Loss &loss) { return loss.cause != ZmqLinks::Loss::Cause::unreachable; };
+    if (curve_ != nullptr && std::ranges::any_of(losses_, was_closed)) {
+        curve_->await_key(now.mono);
     }
     report_losses(sink);
 }
@@ -183,6 +216,9 @@ bool ZmqConnector::has_frames() {
 Nanos ZmqConnector::watch(Now now) {
     constexpr Nanos kLookupPoll = 5 * kMillisecond;
     Nanos deadline = !losses_.empty() ? 0 : resolver_.is_busy() ? now.mono + kLookupPoll : INT64_MAX;
+    for (const auto &[id, until] : keyless_) {
+        deadline = std::min(deadline, until.value_or(0));
+    }
     for (std::optional<ZmqLinks> &lane : lanes_) {
         if (lane) {
             deadline = std::min(deadline, lane->watch());
@@ -193,6 +229,7 @@ Nanos ZmqConnector::watch(Now now) {
 
 void ZmqConnector::close() {
     connections_.clear();
+    keyless_.clear();
     for (std::optional<ZmqLinks> &lane : lanes_) {
         lane.reset();
     }

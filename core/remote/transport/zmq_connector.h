@@ -6,6 +6,7 @@
 #pragma once
 
 #include <array>
+#include <map>
 #include <optional>
 #include <string>
 #include <unordered_map>
@@ -23,7 +24,7 @@ class ZmqConnector {
         : settings_(settings), contexts_(contexts), loop_(loop), processes_(processes), resolver_(settings.resolver) {}
 
     // Must be called before the first connection.
-    void encrypt_with(const ZmqCurve &curve) { curve_ = &curve; }
+    void encrypt_with(ZmqCurve &curve) { curve_ = &curve; }
 
     // See Transport.
     ConnectionId connect(const Address &peer, wire::Lane lane, const std::string &identity);
@@ -32,7 +33,7 @@ class ZmqConnector {
     bool is_local(ConnectionId id) const;
     void expect_small_frames(ConnectionId id);
 
-    // The keys were reloaded. Connections to peers that must now have another key are lost.
+    // The keys have changed. Connections to peers that must now have another key are lost, and opened with that one.
     void check_keys();
 
     // Passes replies and lost links to the sink.
@@ -67,16 +68,18 @@ class ZmqConnector {
     void fail(ConnectionId id, const std::string &reason);
     void try_next_host(ConnectionId id, Connection &connection);
     void take_answers();
+    void attach_keyless(Now now);
     void report_losses(TransportSink &sink);
 
     const ZmqTransportSettings &settings_;
     ZmqContexts &contexts_;
     IoLoop &loop_;
     ProcessWatch &processes_;
-    const ZmqCurve *curve_ = nullptr;  // nullptr: nothing is encrypted
+    ZmqCurve *curve_ = nullptr;  // nullptr: nothing is encrypted
     HostResolver resolver_;
     std::array<std::optional<ZmqLinks>, wire::kLanes> lanes_;  // each is created for its first connection
     std::unordered_map<ConnectionId, Connection> connections_;
+    std::map<ConnectionId, std::optional<Nanos>> keyless_;  // wait for the key of their peer, until this time
     ConnectionId last_connection_ = 0;
     std::vector<ZmqLinks::Loss> losses_;  // not reported yet, because the sink must not be called during its own call
 };

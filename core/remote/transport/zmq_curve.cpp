@@ -1,7 +1,9 @@
 #include "core/remote/transport/zmq_curve.h"
 
+#include <algorithm>
 #include <cstring>
 #include <sys/stat.h>
+#include <utility>
 #include <zmq.hpp>
 
 namespace motet {
@@ -11,33 +13,39 @@ namespace {
 constexpr const char *kDomain = "motet";
 constexpr int kRequestsPerTurn = 256;
 
+// Any stranger can send unknown keys, so these two limit what that costs this node and the database.
+constexpr size_t kMaxHeldRequests = 1024;
+constexpr Nanos kRefreshPause = 100 * kMillisecond;
+
+constexpr Nanos kBoardPoll = 5 * kMillisecond;  // while a connection waits for a key
+
 // The parts of a request, in their order.
 namespace zap {
-enum Part { version, id, domain, address, routing_id, mechanism, credentials, parts };
+enum Part { route, delimiter, version, id, domain, address, routing_id, mechanism, credentials, parts };
 }  // namespace zap
 
 zmq::const_buffer bytes_of(const CurveKey &key) { return {key.data(), key.size()}; }
 
 }  // namespace
 
-ZmqCurve::ZmqCurve(const CurveSettings &settings, Stamps read, const CurveKeyPair &keys)
-    : settings_(settings), read_(read), keys_(keys), authorized_(settings_) {}
+ZmqCurve::ZmqCurve(const CurveSettings &settings, Stamps read, const CurveKeyPair &keys, Ptr<KeyBoard> board)
+    : settings_(settings), read_(read), keys_(keys), authorized_(settings_), board_(std::move(board)) {}
 
 ZmqCurve::~ZmqCurve() = default;
 
-Result<std::unique_ptr<ZmqCurve>> ZmqCurve::open(const CurveSettings &settings) {
-    for (const auto &[key, file] : {std::pair("remote.curve.key-file", settings.key_file),
-                                    std::pair(settings.list_setting.c_str(), settings.authorized_keys_file)}) {
-        if (file.empty()) {
-            return Status(Code::BAD_VALUE, std::string(key) + ": encryption needs this file; see docs/security.md");
-        }
+Result<std::unique_ptr<ZmqCurve>> ZmqCurve::open(const CurveSettings &settings, Ptr<KeyBoard> board) {
+    if (!board && settings.key_file.empty()) {
+        return Status(Code::BAD_VALUE, "remote.curve.key-file: encryption needs this file; see docs/security.md");
+    }
+    if ((!board || !settings.authority_file.empty()) && settings.authorized_keys_file.empty()) {
+        return Status(Code::BAD_VALUE, settings.list_setting + ": encryption needs this file; see docs/security.md");
     }
     const Stamps before = stamps(settings);  // a file that changes during the read is reloaded
-    Result<CurveKeyPair> keys = read_keys(settings);
+    Result<CurveKeyPair> keys = board ? Result<CurveKeyPair>(board->own()) : read_keys(settings);
     if (!keys.ok()) {
         return std::move(keys.status());
     }
-    std::unique_ptr<ZmqCurve> curve(new ZmqCurve(settings, before, keys.value()));
+    std::unique_ptr<ZmqCurve> curve(new ZmqCurve(settings, before, keys.value(), std::move(board)));
     if (Status read = curve->authorized_.read(); !read.ok()) {
         return read;
     }
@@ -55,7 +63,38 @@ bool ZmqCurve::needs_reload(Nanos now) {
 Nanos ZmqCurve::watch(IoLoop &loop) {
     has_requests_ = (handler_->get(zmq::sockopt::events) & ZMQ_POLLIN) != 0;
     loop.watch(handler_->get(zmq::sockopt::fd), has_requests_);
-    return next_check_;
+    return board_ ? std::min(next_check_, next_look_) : next_check_;
+}
+
+bool ZmqCurve::follow_table(Nanos now) {
+    if (!board_ || now < next_look_) {
+        return false;
+    }
+    next_look_ = now + (now < awaited_until_ ? kBoardPoll : kSecond);
+    std::optional<PostedKeys> changed = board_->read_if_changed(seen_);
+    if (wants_refresh_ && now >= next_refresh_) {
+        wants_refresh_ = false;
+        next_refresh_ = now + kRefreshPause;
+        board_->refresh();
+    }
+    if (changed) {
+        posted_ = std::move(*changed);
+    }
+    return changed.has_value();
+}
+
+bool ZmqCurve::await_key(Nanos now) {
+    wants_refresh_ = true;
+    awaited_until_ = now + kKeyWait;
+    next_look_ = std::min(next_look_, now);
+    return board_ != nullptr;
+}
+
+std::string ZmqCurve::source() const {
+    const std::string table = "the table of members (cluster.url)";
+    return !board_                                  ? settings_.list_setting
+           : settings_.authorized_keys_file.empty() ? table
+                                                    : table + " or " + settings_.list_setting;
 }
 
 Status ZmqCurve::reload() {
@@ -63,7 +102,7 @@ Status ZmqCurve::reload() {
     if (Status read = authorized_.reload(next_check_); !read.ok()) {
         return read;
     }
-    Result<CurveKeyPair> keys = read_keys(settings_);
+    Result<CurveKeyPair> keys = settings_.key_file.empty() ? Result<CurveKeyPair>(keys_) : read_keys(settings_);
     if (!keys.ok()) {
         return std::move(keys.status());
     }
@@ -94,7 +133,7 @@ ZmqCurve::Stamps ZmqCurve::stamps(const CurveSettings &settings) {
 }
 
 void ZmqCurve::bind(zmq::context_t &context) {
-    handler_ = std::make_unique<zmq::socket_t>(context, zmq::socket_type::rep);
+    handler_ = std::make_unique<zmq::socket_t>(context, zmq::socket_type::router);
     handler_->set(zmq::sockopt::linger, 0);
     handler_->bind("inproc://zeromq.zap.01");
 }
@@ -114,15 +153,34 @@ std::optional<CurveKey> ZmqCurve::key_of(const Address &peer, const std::string 
     if (sharing_.contains(peer)) {
         return keys_.open;
     }
-    const std::optional<CurveKey> proved = parse_key(identity);
-    return proved && authorized_.keys().rights(*proved, peer) ? proved : authorized_.keys().key_of(peer);
+    using KeyKind = PostedKey::Kind;
+    for (const KeyKind kind : {KeyKind::member, KeyKind::worker}) {
+        if (const std::optional<CurveKey> key = posted_.key_at(kind, peer)) {
+            return key;
+        }
+    }
+    if (const std::optional<CurveKey> proved = parse_key(identity); proved && rights(*proved, peer)) {
+        return proved;
+    }
+    const std::optional<CurveKey> client = posted_.key_at(KeyKind::client, peer);
+    return client ? client : authorized_.keys().key_of(peer);
 }
 
+// A client writes its row itself, so such a row comes last, and never takes a key or an address from a member.
 std::optional<Rights> ZmqCurve::rights(const CurveKey &key, const Address &peer) const {
-    if (sharing_.contains(peer)) {
-        return key == keys_.open ? std::optional(Rights::member) : std::nullopt;
+    using KeyKind = PostedKey::Kind;
+    if (const std::optional<CurveKey> owner =
+            sharing_.contains(peer) ? keys_.open : posted_.key_at(KeyKind::member, peer)) {
+        return key == *owner ? std::optional(Rights::member) : std::nullopt;
     }
-    return authorized_.keys().rights(key, peer);
+    if (posted_.is_member(key)) {
+        return Rights::member;
+    }
+    if (posted_.key_at(KeyKind::worker, peer)) {
+        return std::nullopt;
+    }
+    const std::optional<Rights> listed = authorized_.keys().rights(key, peer);
+    return !listed && posted_.is_client(key) ? Rights::client : listed;
 }
 
 void ZmqCurve::share(const Address &peer, bool shared) {
@@ -133,44 +191,70 @@ void ZmqCurve::share(const Address &peer, bool shared) {
     }
 }
 
-std::vector<std::string> ZmqCurve::authenticate() {
+std::vector<std::string> ZmqCurve::authenticate(Nanos now) {
     std::vector<std::string> refused;
+    std::erase_if(held_, [&](const Request &request) {
+        const bool is_decided = now >= request.until || is_known(request.key);
+        if (is_decided) {
+            answer(request, refused);
+        }
+        return is_decided;
+    });
     for (int i = 0; i < kRequestsPerTurn && has_requests_; ++i) {
-        std::array<zmq::message_t, zap::parts> request;
-        size_t count = 0;
-        bool more = true;
-        while (more) {
-            zmq::message_t part;
-            if (zmq_msg_recv(part.handle(), handler_->handle(), ZMQ_DONTWAIT) < 0) {
-                has_requests_ = false;
-                return refused;
-            }
-            more = part.more();
-            if (count < zap::parts) {
-                request[count] = std::move(part);
-            }
-            ++count;
+        std::optional<Request> request = next_request();
+        if (!request) {
+            has_requests_ = false;
+        } else if (request->is_whole && !is_known(request->key) && held_.size() < kMaxHeldRequests && await_key(now)) {
+            request->until = now + kKeyWait;
+            held_.push_back(std::move(*request));
+        } else {
+            answer(*request, refused);
         }
-        CurveKey key = {};
-        const bool whole = count == zap::parts && request[zap::mechanism].to_string_view() == "CURVE" &&
-                           request[zap::credentials].size() == key.size();
-        if (whole) {
-            std::memcpy(key.data(), request[zap::credentials].data(), key.size());
-        }
-        const bool authorized = whole && (authorized_.keys().contains(key) || (key == keys_.open && !sharing_.empty()));
-        if (!authorized) {
-            refused.push_back("a connection from " + request[zap::address].to_string() + " with the public key " +
-                              key_text(key) + ", which is not in " + settings_.list_setting);
-        }
-        const std::string user = authorized ? key_text(key) : "";
-        handler_->send(zmq::str_buffer("1.0"), zmq::send_flags::sndmore);
-        handler_->send(request[zap::id], zmq::send_flags::sndmore);
-        handler_->send(zmq::buffer(std::string(authorized ? "200" : "400")), zmq::send_flags::sndmore);
-        handler_->send(zmq::buffer(std::string(authorized ? "" : "unknown key")), zmq::send_flags::sndmore);
-        handler_->send(zmq::buffer(user), zmq::send_flags::sndmore);
-        handler_->send(zmq::message_t(), zmq::send_flags::none);
     }
     return refused;
+}
+
+std::optional<ZmqCurve::Request> ZmqCurve::next_request() {
+    std::array<zmq::message_t, zap::parts> parts;
+    size_t count = 0;
+    for (bool more = true; more; ++count) {
+        zmq::message_t part;
+        if (zmq_msg_recv(part.handle(), handler_->handle(), ZMQ_DONTWAIT) < 0) {
+            return std::nullopt;
+        }
+        more = part.more();
+        if (count < zap::parts) {
+            parts[count] = std::move(part);
+        }
+    }
+    Request request{parts[zap::route].to_string(), parts[zap::id].to_string(), parts[zap::address].to_string()};
+    request.is_whole = count == zap::parts && parts[zap::mechanism].to_string_view() == "CURVE" &&
+                       parts[zap::credentials].size() == request.key.size();
+    if (request.is_whole) {
+        std::memcpy(request.key.data(), parts[zap::credentials].data(), request.key.size());
+    }
+    return request;
+}
+
+bool ZmqCurve::is_known(const CurveKey &key) const {
+    return authorized_.keys().contains(key) || posted_.is_member(key) || posted_.is_client(key) ||
+           (key == keys_.open && !sharing_.empty());
+}
+
+// A removed member gets a connection without any rights, on which the answer to its HELLO tells it that it must end.
+// A refusal here could not do that, because ZeroMQ does not authenticate it.
+void ZmqCurve::answer(const Request &request, std::vector<std::string> &refused) {
+    const bool admitted = request.is_whole && (is_known(request.key) || was_removed(request.key));
+    if (!admitted) {
+        refused.push_back("a connection from " + request.address + " with the public key " + key_text(request.key) +
+                          ", which is not in " + source());
+    }
+    for (const std::string &part :
+         {request.route, std::string(), std::string("1.0"), request.id, std::string(admitted ? "200" : "400"),
+          std::string(admitted ? "" : "unknown key"), admitted ? key_text(request.key) : std::string()}) {
+        handler_->send(zmq::buffer(part), zmq::send_flags::sndmore);
+    }
+    handler_->send(zmq::message_t(), zmq::send_flags::none);
 }
 
 }  // namespace motet

@@ -2,11 +2,15 @@
 // this node, those of the peers, and the handler that ZeroMQ asks about each connection (ZAP, RFC 27).
 //
 // The files are reloaded if one of them has changed, or on request.
+//
+// With a table of members, the keys in its rows count too. A new node can call before this one has read its row. So a
+// connection with an unknown key waits for a moment, while the table is read again.
 // Thread of the transport.
 // Knows: keys, the options of ZeroMQ. Must never know: frames, connections.
 #pragma once
 
 #include <array>
+#include <deque>
 #include <memory>
 #include <set>
 #include <string>
@@ -26,8 +30,11 @@ namespace motet {
 
 class ZmqCurve {
   public:
-    // Reads the files. Errors: BAD_VALUE, IO, TRANSPORT, each with the setting.
-    static Result<std::unique_ptr<ZmqCurve>> open(const CurveSettings &settings);
+    // How long a connection in either direction waits for a key to appear in the table.
+    static constexpr Nanos kKeyWait = kSecond;
+
+    // Reads the files. board: see ZmqTransportSettings. Errors: BAD_VALUE, IO, TRANSPORT, each with the setting.
+    static Result<std::unique_ptr<ZmqCurve>> open(const CurveSettings &settings, Ptr<KeyBoard> board);
     ~ZmqCurve();
 
     // Creates the ZAP handler. It must be the first socket of the context.
@@ -41,14 +48,23 @@ class ZmqCurve {
     std::optional<CurveKey> key_of(const Address &peer, const std::string &identity) const;
 
     // Replies to the ZAP requests that wait. Returns a description of each connection that it refuses.
-    std::vector<std::string> authenticate();
+    std::vector<std::string> authenticate(Nanos now);
+
+    // Returns whether the keys of the table have changed.
+    bool follow_table(Nanos now);
+
+    // A key is needed that the table may have by now. Returns false if there is no table.
+    bool await_key(Nanos now);
+
+    // Returns where the keys of peers are, for errors.
+    std::string source() const;
 
     // Returns whether a file has changed since it was read, or the list has expired. Checks at most once a second.
     bool needs_reload(Nanos now);
 
     std::optional<std::string> take_expiry_warning(Nanos wall) { return authorized_.take_expiry_warning(wall); }
 
-    // Returns when to call needs_reload().
+    // Returns when to call needs_reload() and follow_table().
     Nanos watch(IoLoop &loop);
 
     // Reads the files again. A valid list of authorized keys takes effect even if this node's own key causes an error.
@@ -57,6 +73,8 @@ class ZmqCurve {
 
     // Returns the rights of a key as the node at an address; nothing: it may not be that node.
     std::optional<Rights> rights(const CurveKey &key, const Address &peer) const;
+
+    bool was_removed(const CurveKey &key) const { return posted_.is_removed(key); }
 
     // See Transport::share_identity().
     void share(const Address &peer, bool shared);
@@ -75,7 +93,20 @@ class ZmqCurve {
 
     static Result<CurveKeyPair> read_keys(const CurveSettings &settings);
 
-    ZmqCurve(const CurveSettings &settings, Stamps read, const CurveKeyPair &keys);
+    // ZeroMQ asks whether to admit a connection.
+    struct Request {
+        std::string route;
+        std::string id;
+        std::string address;
+        CurveKey key = {};
+        bool is_whole = false;
+        Nanos until = 0;  // when an unknown key is refused
+    };
+
+    ZmqCurve(const CurveSettings &settings, Stamps read, const CurveKeyPair &keys, Ptr<KeyBoard> board);
+    std::optional<Request> next_request();
+    bool is_known(const CurveKey &key) const;
+    void answer(const Request &request, std::vector<std::string> &refused);
 
     const CurveSettings settings_;
     Stamps read_;
@@ -85,6 +116,15 @@ class ZmqCurve {
     std::set<Address> sharing_;  // the nodes that have the key of this one
     std::unique_ptr<zmq::socket_t> handler_;
     bool has_requests_ = true;
+
+    const Ptr<KeyBoard> board_;
+    PostedKeys posted_;
+    uint64_t seen_ = 0;         // identifies posted_
+    std::deque<Request> held_;  // with unknown keys, the oldest first
+    Nanos next_look_ = 0;       // at the board
+    Nanos awaited_until_ = 0;   // a connection may wait for a key until then
+    Nanos next_refresh_ = 0;    // the earliest time to ask for another read of the table
+    bool wants_refresh_ = false;
 };
 
 }  // namespace motet

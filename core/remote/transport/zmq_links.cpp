@@ -209,9 +209,10 @@ void ZmqLinks::on_event(Now now, const ZmqRouter::Event &event, std::vector<Loss
         link.local.reset();
         losses.push_back(loss_of(link, Loss::Cause::broken, "the connection to " + event.endpoint + " was lost"));
     } else if (event.kind == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH) {
-        losses.push_back(loss_of(link, Loss::Cause::refused,
-                                 "the node at " + event.endpoint +
-                                     " does not accept the key of this node (its remote.curve.authorized-keys-file)"));
+        losses.push_back(loss_of(
+            link, Loss::Cause::refused,
+            "the node at " + event.endpoint +
+                " does not accept the key of this node (its cluster.url or remote.curve.authorized-keys-file)"));
     } else if (event.kind == ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL) {
         losses.push_back(loss_of(link, Loss::Cause::refused,
                                  "the program at " + event.endpoint +

@@ -7,6 +7,7 @@
 #include "core/base/clock.h"
 #include "core/local/message/wire.h"
 #include "core/remote/keys/authorized_keys.h"
+#include "core/remote/keys/key_board.h"
 #include "core/remote/transport/name_lookup.h"
 
 namespace motet {
@@ -21,6 +22,7 @@ struct ZmqTransportSettings {
     std::string ipc_directory;  // of local sockets
     uint64_t unix_uid = 0;      // of this instance, which names its Unix socket; 0: all frames use ZeroMQ
     CurveSettings curve;
+    Ptr<KeyBoard> board;  // with the keys of the table of members; nullptr: all keys are in files
 };
 
 }  // namespace motet

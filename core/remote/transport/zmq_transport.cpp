@@ -56,7 +56,7 @@ Result<std::string> ZmqTransport::bind(const std::string &endpoint, bool both_fa
         return opened;
     }
     if (settings_.curve.enabled) {
-        Result<std::unique_ptr<ZmqCurve>> curve = ZmqCurve::open(settings_.curve);
+        Result<std::unique_ptr<ZmqCurve>> curve = ZmqCurve::open(settings_.curve, settings_.board);
         if (!curve.ok()) {
             return std::move(curve.status());
         }
@@ -104,7 +104,11 @@ Nanos ZmqTransport::turn() {
     const Now begin = clock_.now();
     listener_.receive(begin, *sink_);
     if (curve_) {
-        for (const std::string &refused : curve_->authenticate()) {
+        if (curve_->follow_table(begin.mono)) {
+            connector_.check_keys();
+            sink_->identities_changed();
+        }
+        for (const std::string &refused : curve_->authenticate(begin.mono)) {
             sink_->inbound_refused(refused);
         }
         if (curve_->needs_reload(begin.mono)) {
@@ -151,6 +155,11 @@ std::optional<Rights> ZmqTransport::rights(const std::string &identity, const Ad
     }
     const std::optional<CurveKey> key = parse_key(identity);
     return key ? curve_->rights(*key, peer) : std::nullopt;
+}
+
+bool ZmqTransport::was_removed(const std::string &identity) const {
+    const std::optional<CurveKey> key = parse_key(identity);
+    return curve_ && key && curve_->was_removed(*key);
 }
 
 void ZmqTransport::share_identity(const Address &peer, bool shared) {

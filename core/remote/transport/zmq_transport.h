@@ -59,6 +59,7 @@ class ZmqTransport final : public Transport {
     std::string identity() const override { return unix_.identity() ? *unix_.identity() : listener_.identity(); }
     std::string expected(const Address &peer, const std::string &identity) const override;
     std::optional<Rights> rights(const std::string &identity, const Address &peer, Rights unproved) const override;
+    bool was_removed(const std::string &identity) const override;
     void share_identity(const Address &peer, bool shared) override;
     Status reload_identities() override;
 

@@ -6,12 +6,12 @@
 namespace motet::store {
 
 Result<std::unique_ptr<MemberTable>> make_member_table(const std::string &url, const std::string &cluster,
-                                                       Nanos timeout) {
+                                                       Nanos timeout, const std::string &key) {
     if (url.starts_with("postgresql://") || url.starts_with("postgres://")) {
-        return make_postgres_members(url, cluster, timeout);
+        return make_postgres_members(url, cluster, timeout, key);
     }
     if (url.starts_with("sqlite:")) {
-        return make_sqlite_members(url.substr(url.find(':') + 1), cluster, timeout);
+        return make_sqlite_members(url.substr(url.find(':') + 1), cluster, timeout, key);
     }
     // The value is not shown: in an unknown form, any part can be a password.
     return Status(Code::BAD_VALUE,

@@ -9,8 +9,9 @@
 
 namespace motet::store {
 
-// Does not connect yet. cluster: the name of the system. timeout: of each request. Errors: BAD_VALUE.
+// Does not connect yet. cluster: the name of the system. timeout: of each request. key: the public one of this node,
+// for its row. Errors: BAD_VALUE.
 Result<std::unique_ptr<MemberTable>> make_member_table(const std::string &url, const std::string &cluster,
-                                                       Nanos timeout);
+                                                       Nanos timeout, const std::string &key = {});
 
 }  // namespace motet::store

@@ -18,6 +18,8 @@ namespace {
 //   promotion too late.
 // - A renewal waits for the synchronous standby, so it does not succeed on a primary that was replaced.
 // - The lock timeout keeps the sessions of rounds that were given up from piling up.
+// - client_keys() runs with the rights of its owner, so the login of a client needs no right on any table. Members only
+//   read the rows of clients, so a client that keeps a transaction open delays no member.
 constexpr const char *kPgMembersCreation = R"(
 BEGIN ISOLATION LEVEL READ COMMITTED;
 DO $creation$
@@ -34,15 +36,19 @@ END IF;
 CREATE TABLE motet.clusters (name text PRIMARY KEY, era text NOT NULL, settled bool NOT NULL, founded bigint NOT NULL,
     version bigint NOT NULL);
 CREATE TABLE motet.members (cluster text, uid bigint, address text NOT NULL, since bigint NOT NULL, beat bigint NOT NULL,
-    wait_ns bigint NOT NULL, evicted bool NOT NULL, unreachable bytea NOT NULL, PRIMARY KEY (cluster, uid))
-    WITH (fillfactor = 20, vacuum_truncate = off);
+    wait_ns bigint NOT NULL, evicted bool NOT NULL, unreachable bytea NOT NULL, key text NOT NULL,
+    workers text NOT NULL, PRIMARY KEY (cluster, uid)) WITH (fillfactor = 20, vacuum_truncate = off);
+CREATE TABLE motet.clients (cluster text, login name, key text CHECK (length(key) = 64),
+    address text NOT NULL CHECK (length(address) < 512), since timestamptz NOT NULL, expires timestamptz NOT NULL,
+    PRIMARY KEY (cluster, login, key)) WITH (fillfactor = 50, vacuum_truncate = off);
+CREATE TYPE motet.key_row AS (is_client bool, key text, address text, workers text);
 CREATE TYPE motet.member_row AS (uid bigint, address text, since bigint, beat bigint, wait_ns bigint, evicted bool,
     unreachable bytea);
 CREATE TYPE motet.removal AS (uid bigint, beat bigint);
 
 CREATE PROCEDURE motet.member_round(own_cluster text, timeout_ms text, kind text, own_uid bigint, own_address text,
     own_wait bigint, own_unreachable bytea, known_era text, settles bigint, removals motet.removal[], evictions bigint[],
-    min_version bigint, OUT c_era text, OUT c_settled bool, OUT c_founded bigint, OUT c_version bigint,
+    min_version bigint, own_key text, OUT c_era text, OUT c_settled bool, OUT c_founded bigint, OUT c_version bigint,
     OUT c_rows motet.member_row[]) LANGUAGE plpgsql AS $$
 DECLARE
     server_era text := extract(epoch FROM pg_postmaster_start_time()) || '/'
@@ -72,7 +78,7 @@ BEGIN
     END IF;
     IF kind = 'join' THEN
         INSERT INTO motet.members VALUES (own_cluster, own_uid, own_address, greatest(c.version + 1, now_ms), 0,
-            own_wait, false, '') ON CONFLICT DO NOTHING;
+            own_wait, false, '', own_key, '') ON CONFLICT DO NOTHING;
         IF FOUND THEN
             c.version := greatest(c.version + 1, now_ms);
         END IF;
@@ -104,6 +110,40 @@ BEGIN
         INTO c_era, c_settled, c_founded, c_version, c_rows FROM motet.clusters WHERE name = own_cluster;
     COMMIT;
 END $$;
+
+CREATE PROCEDURE motet.member_keys(own_cluster text, timeout_ms text, own_uid bigint, own_workers text,
+    OUT c_rows motet.key_row[]) LANGUAGE plpgsql AS $$
+BEGIN
+    PERFORM set_config('lock_timeout', timeout_ms, true);
+    UPDATE motet.members SET workers = own_workers
+        WHERE cluster = own_cluster AND uid = own_uid AND workers <> own_workers;
+    c_rows := ARRAY(SELECT (false, key, address, workers)::motet.key_row FROM motet.members
+            WHERE cluster = own_cluster ORDER BY since)
+        || ARRAY(SELECT (true, key, address, '')::motet.key_row FROM motet.clients
+            WHERE cluster = own_cluster AND expires > now() ORDER BY since);
+END $$;
+
+CREATE PROCEDURE motet.client_keys(own_cluster text, timeout_ms text, own_key text, own_address text, life_ms bigint,
+    OUT c_rows motet.key_row[]) LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    expiry timestamptz := clock_timestamp() + least(life_ms, 60000) * interval '1 ms';
+BEGIN
+    PERFORM set_config('lock_timeout', timeout_ms, true);
+    UPDATE motet.clients SET expires = expiry WHERE cluster = own_cluster AND login = session_user AND key = own_key
+        AND address = own_address;
+    IF NOT FOUND AND own_key <> '' THEN
+        DELETE FROM motet.clients WHERE (cluster, login, key) IN (
+            SELECT cluster, login, key FROM motet.clients WHERE expires < now() FOR UPDATE SKIP LOCKED);
+        IF (SELECT count(*) FROM motet.clients WHERE login = session_user) >= 10000 THEN
+            RAISE 'the login % has 10000 rows in motet.clients, which is the limit', session_user;
+        END IF;
+        INSERT INTO motet.clients VALUES (own_cluster, session_user, own_key, own_address, now(), expiry)
+            ON CONFLICT (cluster, login, key) DO UPDATE SET address = own_address, since = now(), expires = expiry;
+    END IF;
+    c_rows := ARRAY(SELECT (false, key, address, workers)::motet.key_row FROM motet.members
+        WHERE cluster = own_cluster ORDER BY since);
+END $$;
+REVOKE ALL ON PROCEDURE motet.client_keys FROM PUBLIC;
 END $creation$;
 COMMIT;
 )";
@@ -131,28 +171,52 @@ TableContent pg_table_content(const PgRow &answer) {
 
 class PostgresMembers final : public MemberTable {
   public:
-    PostgresMembers(std::string name, const std::string &url, std::string cluster, Nanos timeout)
+    PostgresMembers(std::string name, const std::string &url, std::string cluster, Nanos timeout, std::string key)
         : name_(std::move(name)), cluster_(std::move(cluster)), timeout_ms_(std::to_string(timeout / kMillisecond)),
-          connection_(url, timeout) {}
+          key_(std::move(key)), connection_(url, timeout) {}
 
     std::string name() const override { return name_; }
 
     Result<TableContent> run(const TableRound &round) override {
         TableContent content;
-        Status status = is_open_ ? Status() : open();
-        if (status.ok()) {
-            status = call(round, content);
-        }
-        is_open_ = status.ok();
-        if (status.code() == Code::TIMEOUT) {
-            return Status(Code::TIMEOUT, "no answer within " + timeout_ms_ + " ms (cluster.quorum-lease.duration)");
-        }
-        return is_open_ ? Result<TableContent>(std::move(content)) : std::move(status);
+        Status status = connected([&] { return call(round, content); });
+        return status.ok() ? Result<TableContent>(std::move(content)) : std::move(status);
+    }
+
+    Result<std::vector<KeyRow>> read_keys(const KeyRound &round) override {
+        std::vector<KeyRow> rows;
+        const auto take = [&rows](const PgRow &answer) {
+            for (const PgRow &row : pg_rows_of(answer.view(0))) {
+                rows.push_back({row.number(0) != 0, row.bytes(1), row.bytes(2), row.bytes(3)});
+            }
+        };
+        Status status = connected([&] {
+            return round.client.empty()
+                       ? connection_.run("CALL motet.member_keys($1, $2, $3, $4, NULL)",
+                                         {cluster_, timeout_ms_, pg_unsigned(round.uid), round.workers}, take)
+                       : connection_.run(
+                             "CALL motet.client_keys($1, $2, $3, $4, $5, NULL)",
+                             {cluster_, timeout_ms_, key_, round.client, pg_bigint(kClientRowLife / kMillisecond)},
+                             take);
+        });
+        return status.ok() ? Result<std::vector<KeyRow>>(std::move(rows)) : std::move(status);
     }
 
     void interrupt() override { connection_.interrupt(); }
 
   private:
+    template <typename Request> Status connected(const Request &request) {
+        Status status = is_open_ ? Status() : open();
+        if (status.ok()) {
+            status = request();
+        }
+        is_open_ = status.ok();
+        if (status.code() == Code::TIMEOUT) {
+            return Status(Code::TIMEOUT, "no answer within " + timeout_ms_ + " ms (cluster.quorum-lease.duration)");
+        }
+        return status;
+    }
+
     Status open() {
         Status status = connection_.open();
         return status.ok() ? connection_.run_script(kPgMembersCreation) : std::move(status);
@@ -174,16 +238,18 @@ class PostgresMembers final : public MemberTable {
         for (const uint64_t uid : round.evict) {
             evictions.add(pg_unsigned(uid));
         }
-        return connection_.run(
-            "CALL motet.member_round($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, NULL, NULL, NULL, NULL, NULL)",
-            {cluster_, timeout_ms_, kind, pg_unsigned(round.uid), round.address, pg_bigint(round.wait), unreachable,
-             round.era, pg_bigint(round.settle ? 1 : 0), removals, evictions, pg_unsigned(round.min_version)},
-            [&content](const PgRow &answer) { content = pg_table_content(answer); });
+        return connection_.run("CALL motet.member_round($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, "
+                               "NULL, NULL, NULL, NULL, NULL)",
+                               {cluster_, timeout_ms_, kind, pg_unsigned(round.uid), round.address,
+                                pg_bigint(round.wait), unreachable, round.era, pg_bigint(round.settle ? 1 : 0),
+                                removals, evictions, pg_unsigned(round.min_version), key_},
+                               [&content](const PgRow &answer) { content = pg_table_content(answer); });
     }
 
     const std::string name_;
     const std::string cluster_;
     const std::string timeout_ms_;
+    const std::string key_;
     PostgresConnection connection_;
     bool is_open_ = false;
 };
@@ -191,13 +257,13 @@ class PostgresMembers final : public MemberTable {
 }  // namespace
 
 Result<std::unique_ptr<MemberTable>> make_postgres_members(const std::string &url, const std::string &cluster,
-                                                           Nanos timeout) {
+                                                           Nanos timeout, const std::string &key) {
     Result<std::string> name = postgres_name_of(url);
     if (!name.ok()) {
         const std::string &message = name.status().message();  // it begins with the setting of the store
         return Status(name.status().code(), "cluster.url" + message.substr(message.find(':')));
     }
-    return std::unique_ptr<MemberTable>(std::make_unique<PostgresMembers>(name.value(), url, cluster, timeout));
+    return std::unique_ptr<MemberTable>(std::make_unique<PostgresMembers>(name.value(), url, cluster, timeout, key));
 }
 
 }  // namespace motet::store

@@ -11,6 +11,6 @@ namespace motet::store {
 
 // See make_member_table().
 Result<std::unique_ptr<MemberTable>> make_postgres_members(const std::string &url, const std::string &cluster,
-                                                           Nanos timeout);
+                                                           Nanos timeout, const std::string &key);
 
 }  // namespace motet::store

@@ -19,7 +19,8 @@ constexpr const char *kSqliteMembersSchema = R"(
     PRAGMA application_id = 0x4d6f746d;
     CREATE TABLE clusters (name TEXT PRIMARY KEY, founded INTEGER, version INTEGER) WITHOUT ROWID;
     CREATE TABLE members (cluster TEXT, uid INTEGER, address TEXT, since INTEGER, beat INTEGER, wait INTEGER,
-        evicted INTEGER, unreachable BLOB, PRIMARY KEY (cluster, uid)) WITHOUT ROWID;
+        evicted INTEGER, unreachable BLOB, key TEXT, workers TEXT, PRIMARY KEY (cluster, uid)) WITHOUT ROWID;
+    CREATE TABLE clients (cluster TEXT, key TEXT, address TEXT, expires INTEGER, PRIMARY KEY (cluster, key));
 )";
 constexpr int64_t kSqliteMembersApplication = 0x4d6f746d;
 
@@ -29,8 +30,8 @@ constexpr const char *kSqliteEra = "sqlite";
 
 class SqliteMembers final : public MemberTable {
   public:
-    SqliteMembers(std::string path, std::string cluster, Nanos timeout)
-        : file_(std::move(path), timeout), cluster_(std::move(cluster)) {}
+    SqliteMembers(std::string path, std::string cluster, Nanos timeout, std::string key)
+        : file_(std::move(path), timeout), cluster_(std::move(cluster)), key_(std::move(key)) {}
 
     std::string name() const override { return "sqlite:" + file_.path(); }
 
@@ -52,6 +53,30 @@ class SqliteMembers final : public MemberTable {
             row.dead = row.uid != round.uid && !file_.locks().obstacle(Lock::exclusive, sign_of_life(row.uid));
         }
         return table;
+    }
+
+    Result<std::vector<KeyRow>> read_keys(const KeyRound &round) override {
+        if (!std::exchange(is_open_, false)) {
+            open(round.uid);
+        }
+        const Nanos now = SystemClock().now().wall;
+        publish(round, now);
+        std::vector<KeyRow> found;
+        for (SqliteFile::Rows rows =
+                 file_.query("SELECT key, address, workers FROM members WHERE cluster = ? ORDER BY since", cluster_);
+             rows.next();) {
+            found.push_back({false, rows.bytes(0), rows.bytes(1), rows.bytes(2)});
+        }
+        for (SqliteFile::Rows rows = file_.query(
+                 "SELECT key, address FROM clients WHERE cluster = ? AND expires > ? ORDER BY rowid", cluster_, now);
+             round.client.empty() && rows.next();) {
+            found.push_back({true, rows.bytes(0), rows.bytes(1), ""});
+        }
+        if (Status status = file_.finish(); !status.ok()) {
+            return status;
+        }
+        is_open_ = true;
+        return found;
     }
 
     void interrupt() override { file_.interrupt(); }
@@ -108,6 +133,22 @@ class SqliteMembers final : public MemberTable {
         file_.run("COMMIT");
     }
 
+    // A member whose workers are unchanged writes nothing, and so waits for no writer.
+    void publish(const KeyRound &round, Nanos now) {
+        if (!round.client.empty() && !key_.empty()) {
+            file_.begin_write();
+            file_.run("DELETE FROM clients WHERE expires < ?", now);
+            file_.run(
+                "INSERT INTO clients VALUES (?1, ?2, ?3, ?4) ON CONFLICT DO UPDATE SET address = ?3, expires = ?4",
+                cluster_, key_, round.client, now + kClientRowLife);
+        } else if (file_.number("SELECT workers <> ? FROM members WHERE cluster = ? AND uid = ?", round.workers,
+                                cluster_, round.uid) != 0) {
+            file_.begin_write();
+            file_.run("UPDATE members SET workers = ? WHERE cluster = ? AND uid = ?", round.workers, cluster_,
+                      round.uid);
+        }
+    }
+
     // A cluster that does not exist yet has no era, so that its first round gives it a version.
     TableContent read() {
         TableContent table;
@@ -132,6 +173,7 @@ class SqliteMembers final : public MemberTable {
         return table;
     }
 
+    // Only its own node adds a row, so a new one gets the key of this node.
     void write(const TableContent &before, const TableContent &after) {
         if (after.version != before.version) {
             file_.run("REPLACE INTO clusters VALUES (?, ?, ?)", cluster_, after.founded, after.version);
@@ -145,8 +187,9 @@ class SqliteMembers final : public MemberTable {
             if (const MemberRow *old = before.find(row.uid); old == nullptr || *old != row) {
                 const SqliteFile::Blob uids{{reinterpret_cast<const char *>(row.unreachable.data()),
                                              row.unreachable.size() * sizeof(uint64_t)}};
-                file_.run("REPLACE INTO members VALUES (?, ?, ?, ?, ?, ?, ?, ?)", cluster_, row.uid, row.address,
-                          row.since, row.beat, row.wait, row.evicted, uids);
+                file_.run("INSERT INTO members VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, '') "
+                          "ON CONFLICT DO UPDATE SET beat = ?5, wait = ?6, evicted = ?7, unreachable = ?8",
+                          cluster_, row.uid, row.address, row.since, row.beat, row.wait, row.evicted, uids, key_);
             }
         }
     }
@@ -154,13 +197,14 @@ class SqliteMembers final : public MemberTable {
     LockableFile folder_;
     SqliteFile file_;
     const std::string cluster_;
+    const std::string key_;
     bool is_open_ = false;
 };
 
 }  // namespace
 
 Result<std::unique_ptr<MemberTable>> make_sqlite_members(const std::string &file, const std::string &cluster,
-                                                         Nanos timeout) {
+                                                         Nanos timeout, const std::string &key) {
     Result<std::string> path = sqlite_path("cluster.url", file);
     if (!path.ok()) {
         return std::move(path.status());
@@ -171,7 +215,8 @@ Result<std::unique_ptr<MemberTable>> make_sqlite_members(const std::string &file
     for (int links = 0; links < 40 && std::filesystem::is_symlink(store, ignored); ++links) {
         store = store.parent_path() / std::filesystem::read_symlink(store, ignored);
     }
-    return std::unique_ptr<MemberTable>(std::make_unique<SqliteMembers>(store.string() + "-members", cluster, timeout));
+    return std::unique_ptr<MemberTable>(
+        std::make_unique<SqliteMembers>(store.string() + "-members", cluster, timeout, key));
 }
 
 }  // namespace motet::store

@@ -14,6 +14,6 @@ namespace motet::store {
 // file: what follows "sqlite:" in cluster.url. That is the store, and the table is in FILE-members, so that a renewal
 // never waits behind a commit. timeout: of the wait for one other process. Errors: BAD_VALUE.
 Result<std::unique_ptr<MemberTable>> make_sqlite_members(const std::string &file, const std::string &cluster,
-                                                         Nanos timeout);
+                                                         Nanos timeout, const std::string &key = {});
 
 }  // namespace motet::store

@@ -117,7 +117,9 @@ TEST_F(Curve, AKeyOfAnotherAddressIsRefused) {
     LoopbackNode liar("S", 0, with("two"));  // at 127.0.0.1, with the key of 127.0.0.2
     liar.tell(liar.ref(a, "/user/actor"), "hi");
     const std::string reason = liar.refusals.wait_for(1).at(0);
-    EXPECT_NE(reason.find(" is not the one that remote.curve.authorized-keys-file of "), std::string::npos) << reason;
+    EXPECT_NE(reason.find(" is not the one that the table of members or remote.curve.authorized-keys-file of "),
+              std::string::npos)
+        << reason;
     EXPECT_GE(a.remoting->counters().refused_hellos, 1u);
     // It does not get messages either, because another key is expected there.
     a.tell(a.ref(liar, "/user/actor"), "hi");

@@ -1,0 +1,93 @@
+// KeyBoard brings the public keys from the table of members (cluster.url) to the transports that need them: that of the
+// node, and those of its worker processes, which have no login. The node posts the keys in a file in memory, and each
+// transport looks there for changes. So neither side ever waits for the other.
+// Knows: keys, and the addresses of their owners. Must never know: the database, sockets.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "core/base/descriptor.h"
+#include "core/base/lock_check.h"
+#include "core/base/ref_counted.h"
+#include "core/local/message/address.h"
+#include "core/remote/keys/curve_key.h"
+
+namespace motet {
+
+struct PostedKey {
+    enum class Kind : uint8_t {
+        member,
+        worker,  // only says which key to expect at an address
+        client,
+        removed,  // it was a member's, and has no rights
+    };
+    Kind kind = Kind::removed;
+    CurveKey key = {};
+    std::string address;  // empty: its owner no longer has a row
+};
+
+// The keys of one posting. The address of a member belongs to the key of its newest row alone, because a caller that
+// expects an earlier key there would never reach a node that has restarted. At any other address, a key has the rights
+// of its row, since worker processes use the key of their parent on ports of their own.
+class PostedKeys {
+  public:
+    PostedKeys() = default;
+    // keys: the oldest row first.
+    explicit PostedKeys(const std::vector<PostedKey> &keys);
+
+    bool is_member(const CurveKey &key) const { return members_.contains(key); }
+    bool is_client(const CurveKey &key) const { return clients_.contains(key); }
+    bool is_removed(const CurveKey &key) const { return removed_.contains(key); }
+
+    // Returns the key of the newest row of this kind with an address.
+    std::optional<CurveKey> key_at(PostedKey::Kind kind, const Address &address) const;
+
+  private:
+    std::set<CurveKey> members_;
+    std::set<CurveKey> clients_;
+    std::set<CurveKey> removed_;
+    std::map<std::pair<PostedKey::Kind, std::string>, CurveKey> by_address_;
+};
+
+// Any thread may use it, but only one at a time may post.
+class KeyBoard final : public RefCounted {
+  public:
+    // key_file: with the secret key of this node; empty: makes a new one. Errors: IO, and those of CurveKeyPair.
+    static Result<Ptr<KeyBoard>> create(const std::string &key_file);
+
+    // A worker process gets both from the board of its parent.
+    KeyBoard(const CurveKeyPair &own, Descriptor file) : own_(own), file_(std::move(file)) {}
+
+    const CurveKeyPair &own() const { return own_; }
+    int file() const { return file_.get(); }
+
+    // Errors: IO.
+    Status post(const std::vector<PostedKey> &keys);
+
+    // Returns the keys if they differ from those that have set `seen`, which begins at 0.
+    std::optional<PostedKeys> read_if_changed(uint64_t &seen) const;
+
+    // Asks for a read of the table that begins after this call, because a key is missing.
+    void refresh() const;
+    void on_refresh(std::function<void()> refresh);
+
+    // The other nodes must learn which key to expect at the address of a worker process of this one.
+    void set_worker(const Address &address, bool is_running);
+    std::vector<std::string> workers() const;
+
+  private:
+    const CurveKeyPair own_;
+    const Descriptor file_;
+    uint64_t posted_ = 0;  // the hash of the last posting
+    mutable std::mutex mutex_;
+    std::function<void()> refresh_ MOTET_GUARDED_BY(mutex_);
+    std::set<std::string> workers_ MOTET_GUARDED_BY(mutex_);
+};
+
+}  // namespace motet

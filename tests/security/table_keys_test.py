@@ -1,0 +1,308 @@
+"""The keys in the table of cluster.url: table_keys_test.py sqlite|postgres [CASE...]
+
+Each case has a cluster of its own. They run at the same time, because they mostly wait.
+"""
+
+import asyncio
+import contextlib
+import json
+import logging
+import pathlib
+import re
+import socket
+import sqlite3
+import sys
+import tempfile
+import time
+
+import motet
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+PATIENCE = 120  # seconds for each wait
+OPEN = {"remote.trusted-selection-paths": "/user/open,/system/receptionist"}
+
+
+@motet.message("test.Call")
+class Call:
+    target: str = ""  # the path of an actor that the receiver must ask in turn
+
+
+@motet.message("test.Answer")
+class Answer:
+    path: str
+
+
+class Echo(motet.Actor):
+    async def receive(self, context, call):
+        if call.target:
+            await context.system.ref(call.target).ask(Call(), PATIENCE)
+        context.reply(Answer(context.self.path))
+
+
+async def until(what, condition):
+    deadline = time.monotonic() + PATIENCE
+    while not (result := await condition() if asyncio.iscoroutinefunction(condition) else condition()):
+        assert time.monotonic() < deadline, f"waited {PATIENCE} s until {what}"
+        await asyncio.sleep(0.05)
+    return result
+
+
+async def answers(system, path):
+    try:
+        return await system.ref(path).ask(Call(), 2)
+    except motet.Error:
+        return None
+
+
+async def until_it_answers(system, path):
+    async def condition():
+        return await answers(system, path)
+
+    return await until(f"{path} answers", condition)
+
+
+class Lines(logging.Handler):
+    def __init__(self):
+        super().__init__()
+        self.text = ""
+
+    def emit(self, record):
+        self.text += record.getMessage() + "\n"
+
+
+class Cluster(contextlib.AsyncExitStack):
+    def __init__(self, name, folder, database):
+        super().__init__()
+        self.name, self.folder, self.database = name, folder, database
+        self.url = database.url if database else f"sqlite:{folder}/motet.db"
+        self.settings = {"system.name": name, "log.level": "warning", "actor.threads": 1}
+        self.lines, self.logger = Lines(), logging.Logger(name)
+        self.logger.addHandler(self.lines)
+
+    async def program(self, settings):
+        return await self.enter_async_context(motet.System(self.settings | settings, log=self.logger))
+
+    async def member(self, settings=None):
+        system = await self.program({"cluster.url": self.url, **OPEN, **(settings or {})})
+        system.spawn(Echo, "open")
+        system.spawn(Echo, "closed")
+        await system.cluster.wait_up(PATIENCE)
+        return system
+
+    async def client(self, settings=None):
+        return await self.program({"cluster.url": self.url, "cluster.client.enabled": True, **(settings or {})})
+
+    async def without_login(self, key, member, settings=None):
+        """Starts a program with key files, which knows the public key of a member."""
+        known = self.folder / f"{key.name}.list"
+        known.write_text(self.sql(f"SELECT key FROM members WHERE address = '{member.address}'") + " *\n")
+        known.chmod(0o600)
+        keys = {"remote.curve.key-file": key, "remote.curve.authorized-keys-file": known}
+        return await self.program(keys | (settings or {}))
+
+    def make_key(self, name):
+        motet.create_keys(self.folder / name)
+        return self.folder / name, (self.folder / f"{name}.pub").read_text().strip()
+
+    def sql(self, statement):
+        if self.database:
+            return self.database.sql(f"SET search_path = motet; {statement}")
+        with contextlib.closing(sqlite3.connect(self.folder / "motet.db-members", timeout=PATIENCE)) as table, table:
+            return "\n".join(str(value) for (value,) in table.execute(statement))
+
+    def add_client(self, key, address):
+        values = f"'{self.name}', '{key}', '{address}'"
+        if self.database:
+            columns = "cluster, key, address, login, since, expires"
+            self.sql(f"INSERT INTO clients ({columns}) VALUES ({values}, '', now(), 'infinity')")
+        else:
+            self.sql(f"INSERT INTO clients VALUES ({values}, {2**62})")
+
+    async def logged(self, text):
+        await until(f"the log has: {text}", lambda: text in self.lines.text)
+
+
+async def stranger_gets_nothing_in(cluster):
+    member, seen = await cluster.member(), []
+    member.spawn(lambda context, message: seen.append(message), "trap")
+    key, public = cluster.make_key("stranger")
+    strangers = [await cluster.program({}), await cluster.without_login(key, member)]
+    for stranger in strangers:
+        stranger.ref(f"{member.address}/user/trap").tell(Call())
+        assert not await answers(stranger, f"{member.address}/user/open")
+    await cluster.logged(f"{public}, which is not in the table of members")
+    assert not member.peers()
+    (await cluster.member()).ref(f"{member.address}/user/trap").tell(Call("of a member"))
+    assert await until("a member's message has arrived", lambda: seen) == [Call("of a member")]
+
+
+async def client_finds_the_members_and_has_only_its_rights(cluster):
+    client = await cluster.client()  # before any member
+    group = client.spawn(motet.group(motet.routing.RoundRobin(), ["/user/open"]).across_cluster())
+    members = [await cluster.member(), await cluster.member()]
+
+    async def has_both():
+        return len((await group.ask(motet.router.GetRoutees(), PATIENCE)).routees) == 2
+
+    await until("the client knows both members", has_both)
+    paths = {(await group.ask(Call(), PATIENCE)).path.partition("#")[0] for _ in members}
+    assert paths == {f"{member.address}/user/open" for member in members}, paths
+    assert not await answers(client, f"{members[0].address}/user/closed")
+    assert len(members[0].cluster.state().members) == 2
+    # The first message of a new client needs no retry, although neither side knows the key of the other yet.
+    await (await cluster.client()).ref(f"{members[0].address}/user/open").ask(Call(), PATIENCE)
+
+
+async def row_of_a_client_gives_no_right_to_join(cluster):
+    first, second = await cluster.member(), await cluster.member()
+    key, public = cluster.make_key("client")
+    cluster.add_client(public, second.address)  # it claims the address of a member, and the key of another
+    cluster.add_client(cluster.sql(f"SELECT key FROM members WHERE address = '{first.address}'"), "elsewhere")
+    joiner = await cluster.without_login(key, first)
+    await until_it_answers(joiner, f"{first.address}/user/open")
+    joiner.cluster.join(first.address)
+    await cluster.logged("its key is that of a client, which cannot join")
+    assert len(first.cluster.state().members) == 2
+    for caller, called in (first, second), (second, first):
+        await caller.ref(f"{called.address}/user/closed").ask(Call(), PATIENCE)
+
+
+async def restarted_node_is_reached_with_its_new_key(cluster):
+    member, client, keys = await cluster.member(), await cluster.client(), set()
+    with socket.socket() as reserved:
+        reserved.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        reserved.bind(("127.0.0.1", 0))
+        settings = {"cluster.url": cluster.url, "remote.port": reserved.getsockname()[1], "log.level": "off", **OPEN}
+        for _ in range(2):
+            command = sys.executable, "-B", __file__, "node", json.dumps(cluster.settings | settings)
+            node = await asyncio.create_subprocess_exec(*command, stdout=asyncio.subprocess.PIPE)
+            try:
+                address = (await node.stdout.readline()).decode().strip()
+                began = time.monotonic()
+                for caller in member, client:
+                    await until_it_answers(caller, f"{address}/user/open")
+                    print(f"a new node answers after {time.monotonic() - began:.1f} s", flush=True)
+                keys.add(
+                    cluster.sql(f"SELECT key FROM members WHERE address = '{address}' ORDER BY since DESC LIMIT 1")
+                )
+            finally:
+                node.kill()
+                await node.wait()
+    assert len(keys) == 2
+
+
+async def removed_rows_lose_their_connections(cluster):
+    """The programs here never read the table, so they do not end by themselves, as a member without a row does."""
+    (of_member, removed), (of_client, public) = cluster.make_key("member"), cluster.make_key("client")
+    member = await cluster.member()
+    command = sys.executable, "-B", __file__, "node"
+    settings = {"cluster.url": cluster.url, "remote.curve.key-file": str(of_member), "log.level": "off"}
+    node = await asyncio.create_subprocess_exec(
+        *command, json.dumps(cluster.settings | settings), stdout=asyncio.subprocess.PIPE
+    )
+    try:
+        await node.stdout.readline()
+        cluster.add_client(public, "anywhere")
+        quick = {"remote.reconnect-backoff": "100ms"}
+        programs = [await cluster.without_login(key, member, quick) for key in (of_member, of_client)]
+        await until_it_answers(programs[0], f"{member.address}/user/closed")
+        await until_it_answers(programs[1], f"{member.address}/user/open")
+        cluster.sql(f"DELETE FROM members WHERE key = '{removed}'")
+        cluster.sql(f"DELETE FROM clients WHERE key = '{public}'")
+    finally:
+        node.kill()
+        await node.wait()
+
+    async def both_are_refused():
+        served = await asyncio.gather(*(answers(program, f"{member.address}/user/open") for program in programs))
+        refusals = "its row was removed from the table of members", f"{public}, which is not in the table"
+        return not any(served) and all(refusal in cluster.lines.text for refusal in refusals)
+
+    await until("both are refused", both_are_refused)
+
+
+async def worker_talks_to_all_members(cluster):
+    parent, older = await cluster.member(), await cluster.member()
+    command = [sys.executable, "-B", __file__, "worker"]
+    worker = parent.spawn(motet.worker_process(motet.Props.of_type("test.Echo"), command), "worker")
+    inside = (await worker.ask(Call(), PATIENCE)).path
+    await older.ref(worker.path).ask(Call(), PATIENCE)
+    await (await cluster.member()).ref(inside).ask(Call(), PATIENCE)  # the worker has never called this one
+    await worker.ask(Call(f"{(await cluster.member()).address}/user/closed"), PATIENCE)
+
+
+async def key_files_serve_a_client_without_a_login(cluster):
+    (fixed, _), (key, public) = cluster.make_key("node"), cluster.make_key("client")
+    listed = cluster.folder / "listed"
+    listed.write_text(f"{public} client\n")
+    listed.chmod(0o600)
+    member = await cluster.member({"remote.curve.key-file": fixed, "remote.curve.authorized-keys-file": listed})
+    assert len((await cluster.member()).cluster.state().members) == 2
+    client = await cluster.without_login(key, member)
+    await client.ref(f"{member.address}/user/open").ask(Call(), PATIENCE)
+    assert not await answers(client, f"{member.address}/user/closed")
+
+
+async def login_of_a_client_cannot_join(cluster):
+    member = await cluster.member()
+    grants = re.search(r"```sql\n(.*?)```", (ROOT / "docs/security.md").read_text(), re.DOTALL)[1]
+    cluster.sql(grants)
+    login = {"cluster.url": re.sub("//.*@", "//web:PASSWORD@", cluster.url)}
+    await (await cluster.client(login)).ref(f"{member.address}/user/open").ask(Call(), PATIENCE)
+    await cluster.program(login)
+    await cluster.logged("permission denied for table clusters")
+    assert cluster.sql(f"SELECT count(*) FROM members WHERE cluster = '{cluster.name}'") == "1"
+
+
+async def run_case(case, database):
+    with tempfile.TemporaryDirectory() as folder:
+        async with Cluster(case.__name__.replace("_", "-"), pathlib.Path(folder), database) as cluster:
+            try:
+                await case(cluster)
+            except BaseException:
+                print(f"{case.__name__} has failed:\n{cluster.lines.text}", flush=True)
+                raise
+    print(f"{case.__name__}: ok", flush=True)
+
+
+async def run_cases(database, chosen):
+    cases = [
+        stranger_gets_nothing_in,
+        client_finds_the_members_and_has_only_its_rights,
+        row_of_a_client_gives_no_right_to_join,
+        restarted_node_is_reached_with_its_new_key,
+        removed_rows_lose_their_connections,
+        worker_talks_to_all_members,
+        key_files_serve_a_client_without_a_login,
+        *([login_of_a_client_cannot_join] if database else []),
+    ]
+    runs = [run_case(case, database) for case in cases if not chosen or case.__name__ in chosen]
+    for failure in filter(None, await asyncio.gather(*runs, return_exceptions=True)):
+        raise failure
+
+
+async def serve(settings):
+    async with motet.System(settings) as system:
+        system.register_actor("test.Echo", Echo)
+        if settings:  # it is not a worker
+            system.spawn(Echo, "open")
+            await system.cluster.wait_up(PATIENCE)
+            print(system.address, flush=True)
+        with contextlib.suppress(motet.Error):  # a case removes its row
+            await system.run_until_terminated()
+
+
+def main(role, *arguments):
+    if role in ("node", "worker"):
+        asyncio.run(serve(json.loads(arguments[0]) if arguments else {}))
+    elif role == "sqlite":
+        asyncio.run(run_cases(None, arguments))
+    else:
+        sys.path.insert(1, str(ROOT / "tests/durable"))
+        from postgres import Postgres
+
+        with Postgres() as database:
+            asyncio.run(run_cases(database, arguments))
+
+
+main(*sys.argv[1:])
