@@ -22,7 +22,7 @@ class Note:
 
 
 async def main(host, port, *settings):
-    pairs = dict(zip(settings[::2], settings[1::2], strict=True))
+    pairs = {"remote.curve.enabled": "off"} | dict(zip(settings[::2], settings[1::2], strict=True))
     async with motet.System({"remote.host": host, "remote.port": port, "log.level": "error", **pairs}) as system:
         board = system.replicated_map("board", timeout=60)
         print("ready", flush=True)

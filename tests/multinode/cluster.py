@@ -32,6 +32,7 @@ class Node:
         settings = {
             "remote.host": host,
             "remote.port": PORT,
+            "remote.curve.enabled": "off",
             "cluster.seed-nodes": ",".join(cluster.addresses[:2]),
             "log.level": "error",
             **cluster.settings,

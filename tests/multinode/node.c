@@ -150,6 +150,7 @@ static void start(int argc, char **argv) {
     must(motet_config_set(config, "cluster.enabled", "off"));
     must(motet_config_set(config, "remote.host", argv[1]));
     must(motet_config_set(config, "remote.port", argv[2]));
+    must(motet_config_set(config, "remote.curve.enabled", "off"));
     must(motet_config_set(config, "log.level", "error"));
     for (int i = 3; i + 1 < argc; i += 2) {
         must(motet_config_set(config, argv[i], argv[i + 1]));

@@ -22,22 +22,32 @@ RemoteWatcherSettings watcher_settings(const Config &config) {
     return settings;
 }
 
-// Warns of a node without keys that other machines can reach. By default, a node listens only at the loopback
-// interface.
-void warn_if_open(const RemotingNode &node, const ListenPlan &where) {
+// Refuses a node without keys that other machines can reach, unless it was asked for. By default, a node listens only
+// at the loopback interface. No frame is read before this check.
+Status check_if_open(const RemotingNode &node, const ListenPlan &where) {
     const Config &config = node.system.config();
     const std::vector<std::string> hosts = node.transport->hosts();
     const bool reached = !hosts.empty() && (is_wildcard_host(where.bind_host) ||
                                             !std::all_of(hosts.begin(), hosts.end(), is_loopback_host));
-    if (!reached || where.local || uses_keys(config) || node.trust.of_unauthenticated() != Rights::member) {
-        return;
+    if (!reached || where.local || uses_keys(config)) {
+        return {};
+    }
+    if (!has_chosen_keys(config)) {
+        return {Code::BAD_VALUE,
+                "this node has no keys, but other machines could reach it at " + where.bind_host +
+                    " (remote.host, remote.bind-host); set cluster.url or remote.curve.key-file, or accept every "
+                    "program on this network with remote.curve.enabled = off (docs/security.md)"};
+    }
+    if (node.trust.of_unauthenticated() != Rights::member) {
+        return {};
     }
     const std::string programs = config.text("remote.cookie").empty()
                                      ? "every program that can reach " + node.text
                                      : "every program that reads the cookie on its way to " + node.text;
     node.system.log().warning("this node is open: " + programs +
-                              " can join its cluster, end its members and create actors; set remote.curve.enabled = on "
-                              "(docs/security.md)");
+                              " can join its cluster, end its members and create actors, because remote.curve.enabled "
+                              "is off (docs/security.md)");
+    return {};
 }
 
 }  // namespace
@@ -72,8 +82,7 @@ Status RemotingNode::listen() {
     text = address.text();
     handshake = Handshake(id(), OwnAddresses(address, where, bound.value(), transport->hosts()),
                           system.config().text("remote.cookie"));
-    warn_if_open(*this, where);
-    return {};
+    return check_if_open(*this, where);
 }
 
 // A later subscriber also receives this event, before all others.

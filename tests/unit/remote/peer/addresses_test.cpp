@@ -20,13 +20,15 @@ TEST(Addresses, Ipv6NodesReachIpv6AndIpv4Nodes) {
     LoopbackNode b("S", 0, {{"remote.host", "::1"}});
     EXPECT_EQ(a.remoting->address().text(), "motet.tcp://S@[::1]:" + std::to_string(a.port()));
     talk(a, b);
-    LoopbackNode four("S", 0, {{"remote.host", "127.0.0.1"}, {"remote.bind-host", "*"}});
+    LoopbackNode four("S", 0,
+                      {{"remote.host", "127.0.0.1"}, {"remote.bind-host", "*"}, {"remote.curve.enabled", "off"}});
     talk(four, b);
 }
 
 TEST(Addresses, HostNamesAreResolved) {
     LoopbackNode a("S", 0, {{"remote.host", "localhost"}});
-    LoopbackNode b("S", 0, {{"remote.host", "localhost"}, {"remote.bind-host", "0.0.0.0"}});
+    LoopbackNode b("S", 0,
+                   {{"remote.host", "localhost"}, {"remote.bind-host", "0.0.0.0"}, {"remote.curve.enabled", "off"}});
     talk(a, b);
 }
 
@@ -41,7 +43,8 @@ TEST(Addresses, PublicAddressLeadsToBoundAddress) {
 }
 
 TEST(Addresses, OwnAddressBypassesTheNetwork) {
-    LoopbackNode a("S", 0, {{"remote.host", "no-such-host.invalid"}, {"remote.bind-host", "*"}});
+    LoopbackNode a(
+        "S", 0, {{"remote.host", "no-such-host.invalid"}, {"remote.bind-host", "*"}, {"remote.curve.enabled", "off"}});
     a.spawn_noting("here");
     const std::string port = ":" + std::to_string(a.port());
     for (const std::string host : {"no-such-host.invalid", "No-Such-Host.INVALID", "localhost", "127.0.0.1", "[::1]"}) {

@@ -193,8 +193,22 @@ TEST(Limits, FailedStartNamesItsReason) {
 std::string warnings_of(std::map<std::string, std::string> settings) {
     testing::internal::CaptureStderr();
     settings["log.level"] = "warning";
+    settings["remote.curve.enabled"] = "off";
     { const LoopbackNode node("S", 0, settings); }
     return testing::internal::GetCapturedStderr();
+}
+
+TEST(Limits, NodeWithoutKeysListensBeyondLoopbackOnlyOnRequest) {
+    for (const auto &[key, value] : {std::pair("remote.cookie", "c"), std::pair("remote.untrusted-mode", "on")}) {
+        Config config;
+        ASSERT_TRUE(config.set("remote.bind-host", "*").ok() && config.set(key, value).ok());
+        ASSERT_TRUE(config.set("log.level", "off").ok());
+        const Ptr<System> system = System::start(config).value();
+        const Result<Ptr<Remoting>> started = Remoting::open(*system, Remoting::zmq_transport(*system));
+        EXPECT_EQ(started.status().code(), Code::BAD_VALUE) << key;
+        EXPECT_NE(started.status().message().find("remote.curve.enabled = off"), std::string::npos);
+        EXPECT_TRUE(system->close(60 * kSecond).ok());
+    }
 }
 
 TEST(Limits, UnprotectedNodeLogsAWarning) {
