@@ -39,21 +39,8 @@ spec:
           labelSelector:
             matchLabels: {app: backend}
       volumes:
-        - name: secret
-          secret: {secretName: backend-keys, defaultMode: 0440}
         - name: run
           emptyDir: {medium: Memory}
-      initContainers:
-        - name: keys # Files of a Secret belong to root. A node needs a key that only its own user can read.
-          image: registry.example.org/backend:1
-          command: [install, -m, "400", /secret/backend.key, /secret/authorized-keys, /run/motet]
-          securityContext: &restricted
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
-          volumeMounts:
-            - {name: secret, mountPath: /secret, readOnly: true}
-            - {name: run, mountPath: /run/motet}
       containers:
         - name: backend
           image: registry.example.org/backend:1
@@ -61,8 +48,7 @@ spec:
             - name: MOTET_REMOTE__HOST
               valueFrom: {fieldRef: {fieldPath: status.podIP}}
             - {name: MOTET_REMOTE__PORT, value: "2552"}
-            - {name: MOTET_REMOTE__CURVE__KEY_FILE, value: /run/motet/backend.key}
-            - {name: MOTET_REMOTE__CURVE__AUTHORIZED_KEYS_FILE, value: /run/motet/authorized-keys}
+            - {name: MOTET_REMOTE__TRUSTED_SELECTION_PATHS, value: /user/backend} # Clients may send jobs.
             - name: MOTET_CLUSTER__URL
               valueFrom: {secretKeyRef: {name: backend-database, key: url}}
             - {name: MOTET_HTTP__ENABLED, value: "on"}
@@ -78,6 +64,9 @@ spec:
           resources: # Without a limit for the processor: a throttled node answers heartbeats late.
             requests: {cpu: 100m, memory: 128Mi}
             limits: {memory: 256Mi}
-          securityContext: *restricted
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: run, mountPath: /run/motet}
