@@ -392,12 +392,12 @@ void Deliveries::release(const std::string &key) {
     forget(key);
 }
 
-// REQUIRES: the key is not the one that the maps own.
 void Deliveries::forget(const std::string &key) {
-    bytes_ -= find_busy(key)->bytes;
-    if (recent_.erase(key) == 0) {
-        held_.erase(key);
+    BusyKeys::node_type busy = recent_.extract(key);
+    if (!busy) {
+        busy = held_.extract(key);
     }
+    bytes_ -= busy.mapped().bytes;
     read_at(0);
 }
 

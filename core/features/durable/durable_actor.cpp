@@ -465,8 +465,7 @@ void DurableActor::offer(std::list<store::Message> messages) {
 
 bool DurableActor::has_stored() const {
     const std::lock_guard lock(mutex_);
-    return !stored_.empty() || next_ || (!open_.empty() && open_.front().step->handled) ||
-           std::ranges::any_of(output_.unconfirmed(), [](const auto &step) { return step->handled != nullptr; });
+    return !stored_.empty() || next_ || (!open_.empty() && open_.front().step->handled) || output_.has_handled();
 }
 
 std::optional<store::Message> DurableActor::first_stored() const {

@@ -154,6 +154,11 @@ bool Output::is_empty() const {
     return held_.empty() && !is_flushing_;
 }
 
+bool Output::has_handled() const {
+    const std::lock_guard lock(mutex_);
+    return std::ranges::any_of(held_, [](const HeldStep &held) { return held.step && held.step->handled; });
+}
+
 size_t Output::bytes() const {
     const std::lock_guard lock(mutex_);
     return bytes_;

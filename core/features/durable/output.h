@@ -66,6 +66,7 @@ class Output {
     bool await_capacity();
 
     bool is_empty() const;
+    bool has_handled() const;  // an unconfirmed step has handled a stored message
     size_t bytes() const;
     std::vector<std::shared_ptr<const Step>> unconfirmed() const;
 

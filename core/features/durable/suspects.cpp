@@ -7,8 +7,7 @@
 namespace motet::durable {
 
 // The order is random, so that a suspect which never ends is not always the first.
-void Suspects::advance(std::map<PartitionId, HostedPartition> &hosted, std::vector<HostedPartition *> waiting,
-                       System &system, Nanos now) {
+void Suspects::advance(std::map<PartitionId, HostedPartition> &hosted, System &system, Nanos now) {
     constexpr Nanos kFirstPatience = 60 * kSecond;
     std::erase_if(running_, [&](const auto &each) {
         const auto found = hosted.find(each.first);
@@ -16,6 +15,12 @@ void Suspects::advance(std::map<PartitionId, HostedPartition> &hosted, std::vect
     });
     if (!running_.empty() && now < all_at_) {
         return;
+    }
+    std::vector<HostedPartition *> waiting;
+    for (auto &[id, each] : hosted) {
+        if (each.deliveries && each.deliveries->has_suspect() && !each.is_over()) {
+            waiting.push_back(&each);
+        }
     }
     if (waiting.empty() && running_.empty()) {
         all_at_.reset();

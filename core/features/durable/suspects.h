@@ -16,9 +16,8 @@ namespace motet::durable {
 
 class Suspects {
   public:
-    // Starts the next suspect, if it is time. waiting: the partitions that have suspects. REQUIRES: no batch is open.
-    void advance(std::map<PartitionId, HostedPartition> &hosted, std::vector<HostedPartition *> waiting, System &system,
-                 Nanos now);
+    // Starts the next suspect, if it is time. REQUIRES: no batch is open.
+    void advance(std::map<PartitionId, HostedPartition> &hosted, System &system, Nanos now);
 
   private:
     std::vector<std::pair<PartitionId, Deliveries::Trial>> running_;

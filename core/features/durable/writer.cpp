@@ -34,13 +34,16 @@ Nanos Writer::run() {
         }
     }
     patiently([&] { note_result(status); });
-    return next_time();
+    partitions_at_ = now_ < partitions_at_ && status.ok() ? partitions_at_ : partitions_due();
+    const Nanos next = std::min(steps_.empty() && is_open_ ? tick_at_ : now_, partitions_at_);
+    return std::max(next, std::min(retry_at_, tick_at_));
 }
 
 void Writer::finish() {
     if (is_open_ && !batch_) {
         (void)if_memory_allows([&] {
             take_requests();
+            partitions_at_ = 0;
             (void)commit();
         });
     }
@@ -68,11 +71,13 @@ void Writer::take_requests() {
     for (const PartitionId &id : woken) {
         if (const auto found = hosted_.find(id); found != hosted_.end()) {
             found->second.wake();
+            partitions_at_ = 0;
         }
     }
 }
 
 void Writer::take(Request &request) {
+    partitions_at_ = request.kind == Request::Kind::step ? partitions_at_ : 0;
     switch (request.kind) {
     case Request::Kind::host:
         host(request.partition).parent = request.cell;
@@ -121,10 +126,11 @@ void Writer::tick() {
     }
     report_.lag = now_ < lag_until_ ? report_.lag : 0;
     tick_at_ = now_ + kSecond;
+    partitions_at_ = 0;
 }
 
-Nanos Writer::next_time() const {
-    Nanos next = steps_.empty() && is_open_ ? tick_at_ : now_;
+Nanos Writer::partitions_due() const {
+    Nanos next = INT64_MAX;
     for (const auto &[id, hosted] : hosted_) {
         next = std::min(next, !hosted.claim          ? hosted.claim_at
                               : hosted.has_changes() ? now_
@@ -133,19 +139,33 @@ Nanos Writer::next_time() const {
             next = std::min(next, std::max(now_, load_limit_.next_time()));
         }
     }
-    return std::max(next, std::min(retry_at_, tick_at_));
+    return next;
 }
 
 // No request follows a commit that is in doubt. So all others know the versions of the claims.
 Status Writer::make_requests() {
     report_.busy_since = now_;
     queue_.set_report(report_);
-    for (const auto request : {&Writer::open, &Writer::commit, &Writer::answer_refused, &Writer::watch_paths,
-                               &Writer::claim, &Writer::load, &Writer::read, &Writer::survey}) {
+    for (const auto request :
+         {&Writer::open, &Writer::commit, &Writer::watch_paths, &Writer::serve_partitions, &Writer::survey}) {
         if (Status status = (this->*request)(); !status.ok()) {
             return status;
         }
     }
+    return {};
+}
+
+// Each of these passes over all partitions, which would add much to the time of a single save.
+Status Writer::serve_partitions() {
+    if (now_ < partitions_at_) {
+        return {};
+    }
+    for (const auto request : {&Writer::answer_refused, &Writer::claim, &Writer::load, &Writer::read}) {
+        if (Status status = (this->*request)(); !status.ok()) {
+            return status;
+        }
+    }
+    suspects_.advance(hosted_, system_, now_);
     return {};
 }
 
@@ -429,22 +449,10 @@ Status Writer::commit() {
 
 // Returns the partitions that have added something. bytes: for the posts from outside.
 std::set<const HostedPartition *> Writer::add_changes(store::Batch &batch, int64_t bytes) {
-    std::vector<HostedPartition *> changed, with_suspects;
-    for (auto &[id, hosted] : hosted_) {
-        if (hosted.deliveries && hosted.deliveries->has_suspect() && !hosted.is_over()) {
-            with_suspects.push_back(&hosted);
-        }
-        if (hosted.has_changes()) {
-            changed.push_back(&hosted);
-        }
-    }
-    suspects_.advance(hosted_, with_suspects, system_, now_);
-    if (!with_suspects.empty()) {  // that can have changed any partition
-        changed.clear();
-        for (auto &[id, hosted] : hosted_) {
-            if (hosted.has_changes()) {
-                changed.push_back(&hosted);
-            }
+    std::vector<HostedPartition *> changed;
+    for (auto each = hosted_.begin(); now_ >= partitions_at_ && each != hosted_.end(); ++each) {
+        if (each->second.has_changes()) {
+            changed.push_back(&each->second);
         }
     }
     std::set<const HostedPartition *> touched;
@@ -493,6 +501,7 @@ void Writer::build_batch() {
 // The store has refused the batch. An earlier attempt has raised the versions of all its claims or of none. So each
 // claim that this node still has shows the outcome.
 Status Writer::settle() {
+    partitions_at_ = 0;
     const std::vector<store::Claim> own = batch_->claims;
     Result<std::vector<store::Claim>> checked = store_.check(own);
     if (!checked.ok()) {
@@ -545,12 +554,19 @@ void Writer::confirm() {
         output.flush();
         if (HostedPartition *hosted = step.handled || !step.reminders.empty() ? find(cell) : nullptr) {
             hosted->confirmed(cell, step, now);
+            partitions_at_ = 0;
         }
     }
+    std::set<std::pair<int32_t, std::string_view>> receivers;
     for (const store::Post &post : batch_->posts) {
-        PartitionId id{post.message.actor.path, store::partition_of_key(post.message.actor.key, post.message.count)};
+        const store::Message &message = post.message;
+        receivers.insert({store::partition_of_key(message.actor.key, message.count), message.actor.path});
+    }
+    for (const auto &[number, path] : receivers) {
+        PartitionId id{path, number};
         if (const auto found = hosted_.find(id); found != hosted_.end() && !found->second.is_over()) {
             found->second.wake();
+            partitions_at_ = 0;
         } else {
             posted_.insert(std::move(id));
         }

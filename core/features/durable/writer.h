@@ -35,9 +35,10 @@ class Writer {
     HostedPartition &host(const std::shared_ptr<Partition> &partition);
     HostedPartition *find(const Cell &actor);
     void tick();
-    Nanos next_time() const;
+    Nanos partitions_due() const;
 
     Status make_requests();
+    Status serve_partitions();
     void note_result(const Status &status);
     Status open();
     Status answer_refused();
@@ -64,6 +65,7 @@ class Writer {
     StoreReport report_;
     Nanos now_ = 0;
     Nanos tick_at_ = 0;
+    Nanos partitions_at_ = 0;  // until then, no partition needs more than the commit of its steps
     Nanos survey_at_ = 0;
     Nanos no_survey_until_ = 0;
     Nanos lag_until_ = 0;

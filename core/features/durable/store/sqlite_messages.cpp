@@ -13,6 +13,7 @@ namespace {
 
 // The largest integer is kParked, and the one before it kAtClaim. A statement uses a partial index only if it repeats
 // its condition. The triggers keep the number and size of each backlog right, and end one that is empty and not held.
+// A trigger would slow each deletion, so erase() takes a message out of its backlog first.
 constexpr const char *kSqliteMessageTables = R"(
     CREATE TABLE messages (path TEXT, key BLOB, count INTEGER, id INTEGER PRIMARY KEY, due INTEGER, part INTEGER,
         backlog INTEGER, size INTEGER, nonce INTEGER, stored INTEGER, starts INTEGER, is_alone INTEGER,
@@ -27,9 +28,6 @@ constexpr const char *kSqliteMessageTables = R"(
         PRIMARY KEY (path, id)) WITHOUT ROWID;
     CREATE INDEX due_backlogs ON backlogs (path, part, due);
     CREATE INDEX large_backlogs ON backlogs (path, part, size);
-    CREATE TRIGGER deleted AFTER DELETE ON messages WHEN old.backlog <> 0 BEGIN
-        UPDATE backlogs SET count = count - 1, size = size - old.size WHERE path = old.path AND id = old.backlog;
-    END;
     CREATE TRIGGER taken_out AFTER UPDATE OF backlog ON messages WHEN old.backlog <> 0 AND new.backlog = 0 BEGIN
         UPDATE backlogs SET count = count - 1, size = size - old.size WHERE path = old.path AND id = old.backlog;
     END;
@@ -45,13 +43,15 @@ static_assert(kOverdue == 1 && kAtClaim == 9223372036854775806 && kParked == 922
 
 enum SqliteColumn { kKeyColumn = 1, kIdColumn = 3, kPartColumn = 5, kBacklogColumn = 6, kSizeColumn = 7 };
 
-Message sqlite_message(const SqliteFile::Rows &row) {
-    return {.actor = {row.bytes(0), row.bytes(kKeyColumn)},
+// Each column costs two calls, so it leaves out those that must be empty.
+Message sqlite_message(const SqliteFile::Rows &row, ActorId actor) {
+    const Millis due = row.number(4);
+    return {.actor = std::move(actor),
             .count = row.small(2),
             .id = row.number(kIdColumn),
-            .due = row.number(4),
-            .name = row.bytes(12),
-            .schedule = row.bytes(13),
+            .due = due,
+            .name = due == kPost ? "" : row.bytes(12),
+            .schedule = due == kPost ? "" : row.bytes(13),
             .attempts = row.small(14),
             .error = row.bytes(15),
             .type = row.bytes(16),
@@ -61,6 +61,10 @@ Message sqlite_message(const SqliteFile::Rows &row) {
             .stored = row.number(9),
             .starts = row.small(10),
             .is_alone = row.number(11) != 0};
+}
+
+Message sqlite_message(const SqliteFile::Rows &row) {
+    return sqlite_message(row, {row.bytes(0), row.bytes(kKeyColumn)});
 }
 
 // The ranges of Message::due that are due, in the order in which they are handled.
@@ -125,7 +129,7 @@ Due SqliteMessages::read(const Read::Partition &partition, Millis now, Budget &b
             } else if (is_busy) {
                 due.skipped.push_back({std::move(key), rows.number(kIdColumn), rows.number(kSizeColumn)});
             } else {
-                due.messages.push_back(sqlite_message(rows));
+                due.messages.push_back(sqlite_message(rows, {claim.path, std::move(key)}));
                 budget.outside -= rows.number(kSizeColumn);
             }
         }
@@ -171,10 +175,18 @@ void SqliteMessages::read_backlog(const Read::Partition &partition, int64_t back
     }
 }
 
+void SqliteMessages::erase(int64_t id, Millis due) {
+    const auto run = [&](const char *sql) { return file_.run(sql, id, due) > 0; };
+    const char *const deletion = "DELETE FROM messages WHERE id = ? AND due = ? AND backlog = 0";
+    if (!run(deletion) && run("UPDATE messages SET backlog = 0 WHERE id = ? AND due = ?")) {
+        run(deletion);
+    }
+}
+
 void SqliteMessages::write(const Batch &batch) {
     using Then = Attempt::Then;
     for (const MessageId &row : batch.handled) {
-        file_.run("DELETE FROM messages WHERE id = ? AND due = ?", row.id, row.due);
+        erase(row.id, row.due);
     }
     for (const auto &[row, then, attempts, error, starts, is_alone] : batch.attempts) {
         file_.run("UPDATE messages SET attempts = ?, error = ?, starts = ?, is_alone = ?, due = ?, "
@@ -226,8 +238,16 @@ void SqliteMessages::insert(const Batch &batch) {
         if (change == Reminder::Change::renew && renew(message)) {
             continue;
         }
-        file_.run("DELETE FROM messages WHERE path = ? AND key = ? AND name = ? AND name <> ''", message.actor.path,
-                  Blob{message.actor.key}, message.name);
+        std::optional<std::pair<int64_t, Millis>> earlier;
+        if (auto row =
+                file_.query("SELECT id, due FROM messages WHERE path = ? AND key = ? AND name = ? AND name <> ''",
+                            message.actor.path, Blob{message.actor.key}, message.name);
+            row.next()) {
+            earlier = {row.number(0), row.number(1)};
+        }
+        if (earlier) {
+            erase(earlier->first, earlier->second);
+        }
         if (change != Reminder::Change::cancel) {
             add(message);
         }
@@ -325,7 +345,7 @@ int64_t SqliteMessages::discard(const Selection &selection) {
         file_.run("UPDATE claims SET owner = 0 WHERE (path, part) = "
                   "(SELECT path, part FROM messages WHERE id = ? AND due <> ?)",
                   id, kParked);
-        file_.run("DELETE FROM messages WHERE id = ?", id);
+        erase(id, file_.number("SELECT due FROM messages WHERE id = ?", id));
     }
     return std::ssize(ids);
 }

@@ -40,6 +40,7 @@ class SqliteMessages {
     SqliteFile::Rows rows_of(const std::string &path, int32_t partition, int64_t backlog, Millis first, Millis last);
     void read_backlog(const Read::Partition &partition, int64_t backlog, Millis backlog_due, Due &due, int64_t &budget);
     void note_oldest(const Claim &claim, int64_t backlog, Millis now, Waiting &waiting);
+    void erase(int64_t id, Millis due);
     bool renew(const Message &message);
     void insert(const Batch &batch);
     void gather(const Gather &gather, Millis now);
