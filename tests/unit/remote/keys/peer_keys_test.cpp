@@ -87,11 +87,11 @@ TEST(PeerKeys, AreRefusedWhereOthersCanChangeThem) {
     settings.authorized_keys_file = files.path("peers");
     const std::string list = "remote.curve.authorized-keys-file: \"" + files.path("peers") + "\"";
     files.write("peers", digits('1') + " *\n", 0664);
-    EXPECT_EQ(ZmqCurve::open(settings).status().message(),
+    EXPECT_EQ(ZmqCurve::open(settings, nullptr).status().message(),
               list + " can be changed by others than its owner (its mode is 0664); run: chmod go-w " +
                   files.path("peers"));
     files.write("peers", digits('1') + " *\nx\n", 0644);
-    EXPECT_TRUE(ZmqCurve::open(settings).status().message().starts_with(list + ", line 2: "));
+    EXPECT_TRUE(ZmqCurve::open(settings, nullptr).status().message().starts_with(list + ", line 2: "));
 }
 
 TEST(PeerKeys, SurviveRandomInput) {
