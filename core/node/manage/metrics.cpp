@@ -191,9 +191,9 @@ void measure_store(MetricList &list, System &system) {
     list.gauge("motet.store.messages.waiting", "Posts and reminders that are due.").add(store.waiting.count);
     list.gauge("motet.store.backlog", "Size of these messages.", bytes).add(store.waiting.size);
     // While messages move, the oldest has another key each time, and each would be a new series.
-    const ActorId oldest = store.waiting.age >= 10 * kSecond ? store.waiting.oldest : ActorId();
+    const Metric::Labels oldest = {{"group", store.waiting.oldest.group}, {"key", store.waiting.oldest.key}};
     list.gauge("motet.store.backlog.age", "How long the oldest of them has waited.", seconds)
-        .add(in_seconds(store.waiting.age), {{"group", oldest.group}, {"key", oldest.key}});
+        .add(in_seconds(store.waiting.age), store.waiting.age >= 10 * kSecond ? oldest : Metric::Labels());
     list.gauge("motet.store.unconfirmed", "Size of the steps that wait for the store.", bytes)
         .add(store.unconfirmed_bytes);
     list.gauge("motet.store.wait", "How long the store has failed, or has not answered.", seconds)

@@ -6,7 +6,7 @@
 
 namespace motet::store {
 
-// What a row of motet.read() stands for if it is no message to deliver. Due has their meanings.
+// What a row of motet.read() stands for if it is not a message to deliver. Due has their meanings.
 enum PgFinding { kPgLostClaim = -1, kPgStray = -2, kPgSkipped = -3, kPgFull = -4 };
 
 // Returns statements that create the store unless it exists. Several nodes can run them at once.
