@@ -1,6 +1,7 @@
 /* The test kit: probes, the stopped clock, seeds, dead letters, several nodes. */
 #include "check.h"
 
+#include <motet/quorum_lease.h>
 #include <motet/testkit.h>
 
 #define SECOND INT64_C(1000000000)
@@ -586,6 +587,38 @@ static void nodes_reach_each_other(void) {
     motet_testkit_free(kit);
 }
 
+/* Returns whether a node has its lease after this time. */
+static int has_lease_after(motet_testkit_t *kit, motet_system_t *system, int64_t time) {
+    motet_quorum_lease_t *lease = NULL;
+    CHECK_OK(motet_quorum_lease_open(system, &lease));
+    motet_testkit_advance(kit, time);
+    const int64_t epoch = motet_quorum_lease_epoch(lease);
+    motet_quorum_lease_free(lease);
+    return epoch > 0;
+}
+
+static void the_table_of_members_has_faults(void) {
+    motet_testkit_t *kit = motet_testkit_new(7);
+    motet_config_t *config = quiet("on");
+    motet_system_t *system = NULL;
+    CHECK_OK(motet_config_set(config, "cluster.url", "sqlite:members.db"));
+    CHECK_OK(motet_testkit_start(kit, 1, config, &system));
+    motet_config_free(config);
+    CHECK(has_lease_after(kit, system, 5 * SECOND));
+    CHECK_CODE(MOTET_OK, motet_testkit_table_block(kit, 1, 1));
+    CHECK(!has_lease_after(kit, system, 4 * SECOND));
+    CHECK_CODE(MOTET_OK, motet_testkit_table_block(kit, 1, 0));
+    CHECK(has_lease_after(kit, system, 5 * SECOND));
+    CHECK_CODE(MOTET_OK, motet_testkit_table_failover(kit, SECOND));
+    CHECK(!has_lease_after(kit, system, 3 * SECOND + SECOND / 10));
+    CHECK(has_lease_after(kit, system, 5 * SECOND));
+    CHECK_CODE(MOTET_E_INVALID, motet_testkit_table_block(kit, 0, 1));
+    CHECK_CODE(MOTET_E_INVALID, motet_testkit_table_failover(kit, 61 * SECOND));
+    CHECK_OK(motet_system_close(system, 10000));
+    motet_system_free(system);
+    motet_testkit_free(kit);
+}
+
 static void everything_may_be_freed_in_any_order(void) {
     world_t world = begin(1);
     motet_probe_t *probe = probe_in(world.system, "probe");
@@ -629,6 +662,7 @@ int main(int argc, char **argv) {
         TEST(the_same_works_with_threads),
         TEST(what_is_never_quiet_does_not_hang_a_test),
         TEST(nodes_reach_each_other),
+        TEST(the_table_of_members_has_faults),
         TEST(everything_may_be_freed_in_any_order),
     };
     return run_tests(tests, sizeof tests / sizeof *tests, argc, argv);

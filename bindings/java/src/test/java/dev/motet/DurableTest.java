@@ -266,7 +266,7 @@ class DurableTest {
             run(context -> context.remind(
                     "a", new Note(""), Schedule.cron("0 0 1 1 *", ZoneOffset.UTC))); // An offset is accepted.
             assertTells(() -> kit.storeFaults(2), Code.INVALID);
-            counter = system.spawn(counter().with("durable", "off"));
+            counter = system.spawn(counter().with("durable.retired-fields", "").with("durable", "off"));
             run(context -> assertTells(() -> context.state(Total.class), Code.INVALID_STATE, "durable"));
         });
     }
