@@ -250,7 +250,9 @@ class Sqlite(OfEachStore, WithNodes):
 
         system = await self.start(**{"cluster.enabled": False})
         await system.spawn(motet.durable(remind), "clock").ask(Add(""), PATIENCE)
-        self.assertRegex(await self.output("state", "messages"), r"^\d+-[0-9a-f]{16}\t/user/clock\t\tshop.Add\t20.*Z\tnext\t0\t\n$")
+        self.assertRegex(
+            await self.output("state", "messages"), r"^\d+-[0-9a-f]{16}\t/user/clock\t\tshop.Add\t20.*Z\tnext\t0\t\n$"
+        )
         await system.close()
         with contextlib.closing(sqlite3.connect(self.folder / "a.db")) as file, file:
             file.execute("UPDATE messages SET due = due - 3600000 - 123001000")
