@@ -5,9 +5,11 @@
 // Knows: descriptors. Must never know: ZeroMQ, what arrives.
 #pragma once
 
+#include <array>
 #include <sys/epoll.h>
 #include <unistd.h>
 #include <utility>
+#include <vector>
 
 #include "core/remote/transport/io_loop.h"
 
@@ -29,15 +31,26 @@ class ActivitySignal {
 
     // The connection stays in the set until its file is closed.
     void add(int file) const {
-        epoll_event readable{};
-        readable.events = EPOLLIN;
-        epoll_ctl(epoll_, EPOLL_CTL_ADD, file, &readable);
+        epoll_event event{};
+        event.events = EPOLLIN;
+        event.data.fd = file;
+        epoll_ctl(epoll_, EPOLL_CTL_ADD, file, &event);
     }
 
     void watch(IoLoop &loop) { loop.watch(epoll_, signaled_); }
 
     // Returns whether bytes have arrived during the last wait.
     bool take() { return std::exchange(signaled_, false); }
+
+    // Returns some of the connections on which bytes wait to be read. Further calls return the others in turn.
+    std::vector<int> readable() const {
+        std::array<epoll_event, 256> events;
+        std::vector<int> files;
+        for (int left = epoll_wait(epoll_, events.data(), static_cast<int>(events.size()), 0); left > 0; --left) {
+            files.push_back(events[files.size()].data.fd);
+        }
+        return files;
+    }
 
   private:
     const int epoll_;

@@ -49,9 +49,12 @@ std::optional<std::string> ConnectionWatch::find_violation(Now now, int file, Co
             return "no HELLO has arrived within " + std::to_string(settings_.hello_timeout / kMillisecond) + " ms";
         }
     }
+    if (!connection.is_active && !connection.has_frame && connection.suspect == 0) {
+        return std::nullopt;
+    }
     const uint64_t received = queries.received(file).value_or(connection.received);
-    quiet_ = quiet_ && received == connection.received;
-    connection.received = received;
+    connection.is_active = std::exchange(connection.received, received) != received;
+    quiet_ = quiet_ && !connection.is_active;
     if (std::exchange(connection.has_frame, false)) {
         connection.whole = received;
         connection.whole_at = now.mono;
@@ -83,12 +86,23 @@ std::optional<std::string> ConnectionWatch::find_violation(Now now, int file, Co
                : std::optional<std::string>("it sends a message that does not end");
 }
 
+// To count the bytes of a connection takes two system calls, and in a large cluster most connections are idle. So most
+// checks count only those that show signs of activity. The faster a peer sends, the sooner its bytes are seen waiting.
 std::vector<ConnectionWatch::Violation> ConnectionWatch::check(Now now, const Queries &queries) {
     constexpr Nanos kAtLeast = 1 * kSecond;
+    constexpr size_t kFew = 16;
     std::vector<Violation> violations;
     quiet_ = true;
     last_file_ = -1;
+    const bool counts_all = now.mono >= next_count_of_all_;
+    next_count_of_all_ = counts_all ? now.mono + 100 * pause() : next_count_of_all_;
+    for (const int file : queries.readable) {
+        if (const auto found = connections_.find(file); found != connections_.end()) {
+            found->second.is_active = true;
+        }
+    }
     for (auto each = connections_.begin(); each != connections_.end();) {
+        each->second.is_active = each->second.is_active || counts_all || connections_.size() <= kFew;
         if (std::optional<std::string> reason = find_violation(now, each->first, each->second, queries)) {
             violations.push_back({each->first, std::move(*reason)});
             each = connections_.erase(each);

@@ -46,6 +46,7 @@ class ConnectionWatch {
     struct Queries {
         std::function<std::optional<uint64_t>(int file)> received;  // bytes so far; nothing: they cannot be counted
         std::function<bool(int file)> has_hello;                    // whether a peer has sent a HELLO on it
+        std::vector<int> readable = {};                             // bytes wait to be read on these
     };
 
     // A connection that must be closed, and why. It is no longer watched.
@@ -76,6 +77,7 @@ class ConnectionWatch {
         Nanos whole_at;          // when the last whole frame was read
         bool has_hello = false;  // at the last deadline
         bool has_frame = false;  // a whole frame was read since the last check
+        bool is_active = true;   // bytes had arrived at the last check, or wait now
         uint64_t received = 0;
         uint64_t whole = 0;    // bytes received at the last whole frame
         uint64_t suspect = 0;  // the round in which too much had arrived; 0: none
@@ -92,6 +94,7 @@ class ConnectionWatch {
     int last_file_ = -1;   // since the last check
     bool quiet_ = true;    // nothing had arrived at the last check
     Nanos next_check_ = 0;
+    Nanos next_count_of_all_ = 0;
 };
 
 }  // namespace motet

@@ -227,7 +227,8 @@ void ZmqLinks::on_event(Now now, const ZmqRouter::Event &event, std::vector<Loss
 
 // Reconnects the links on which the peer sends a message that does not end.
 void ZmqLinks::check_links(Now now, std::vector<Loss> &losses) {
-    for (const ConnectionWatch::Violation &violation : watch_.check(now, {.received = bytes_read})) {
+    const ConnectionWatch::Queries queries{.received = bytes_read, .readable = activity_.readable()};
+    for (const ConnectionWatch::Violation &violation : watch_.check(now, queries)) {
         const auto found = std::find_if(links_.begin(), links_.end(),
                                         [&](const auto &entry) { return entry.second.file == violation.file; });
         if (found != links_.end()) {

@@ -182,10 +182,12 @@ void ZmqListener::on_notice(const UnixNotice &notice, InboundId inbound, const T
 }
 
 ConnectionWatch::Queries ZmqListener::queries(const TransportSink &sink) const {
-    return {bytes_read, [this, &sink](int file) {
+    return {bytes_read,
+            [this, &sink](int file) {
                 const auto inbound = inbound_.find(file);
                 return inbound != inbound_.end() && sink.has_hello(inbound->second);
-            }};
+            },
+            activity_->readable()};
 }
 
 void ZmqListener::check_connections(Now now, TransportSink &sink) {

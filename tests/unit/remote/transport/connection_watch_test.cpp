@@ -29,8 +29,12 @@ class ConnectionWatchTest : public testing::Test {
     std::map<int, uint64_t> received_;
     std::set<int> has_hello_;
     ConnectionWatch watch_{{kTimeout, kFrame}};
-    const ConnectionWatch::Queries queries_{
-        [this](int file) { return std::optional<uint64_t>(received_[file]); },
+    int counts_ = 0;
+    ConnectionWatch::Queries queries_{
+        [this](int file) {
+            ++counts_;
+            return std::optional<uint64_t>(received_[file]);
+        },
         [this](int file) { return has_hello_.contains(file); },
     };
 };
@@ -121,6 +125,25 @@ TEST_F(ConnectionWatchTest, ChecksOftenWhileBytesArrive) {
     EXPECT_FALSE(watch_.is_quiet());
     check();
     EXPECT_TRUE(watch_.is_quiet());
+}
+
+TEST_F(ConnectionWatchTest, AmongManyIdleConnectionsItFollowsTheActiveOnes) {
+    for (int file = 0; file < 300; ++file) {
+        watch_.opened(now_, file, false);
+    }
+    check();
+    counts_ = 0;
+    watch_.on_activity(now_);
+    received_[7] = received_[8] = 3 * kFrame;
+    queries_.readable = {7};
+    EXPECT_TRUE(check().empty());
+    queries_.readable = {};
+    EXPECT_EQ(check(), std::set<int>{7});
+    EXPECT_EQ(counts_, 2);
+    const Nanos begin = now_.mono;
+    while (check() != std::set<int>{8}) {  // its bytes were never seen waiting
+        ASSERT_LE(now_.mono, begin + 5 * kSecond);
+    }
 }
 
 TEST_F(ConnectionWatchTest, ExcessIsTheOldestOfTheLargestGroup) {
