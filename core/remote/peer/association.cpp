@@ -30,6 +30,7 @@ Association::Effects Association::start_handshake(Now now) {
 
 void Association::await_welcome(Now now) {
     last_failure_.clear();
+    connected_at_ = now.mono;
     until_ = now.mono + timeout();
     pause_ = settings_.handshake_retry;
     retry_at_ = now.mono + pause_;
@@ -111,6 +112,7 @@ Association::Effects Association::wanted(Now now) {
         // instance.
         const Nanos duration = std::max(settings_.reconnect_backoff, kShortestProbe);
         probing_ = true;
+        connected_at_ = now.mono;
         until_ = state_ == State::gated ? until_ : now.mono + duration;
         pause_ = settings_.handshake_retry;
         retry_at_ = now.mono + pause_;
@@ -284,7 +286,7 @@ bool Association::expect(uint64_t uid) {
     return readmitted;
 }
 
-Association::Effects Association::tick(Now now) {
+Association::Effects Association::tick(Now now, bool is_delivered) {
     if (state_ == State::gated && now.mono >= until_) {
         state_ = State::idle;
     }
@@ -303,8 +305,14 @@ Association::Effects Association::tick(Now now) {
     }
     if (now.mono >= retry_at_) {
         // After an outage, a new connection works at once. An old one may stay silent for as long as the outage lasted.
+        // But if nothing is lost, the peer is probably overloaded, and each new connection would cost it another
+        // exchange of keys, which it might never finish in time. Only a proxy can acknowledge what it then loses.
         pause_ += pause_ / 4;
         retry_at_ = now.mono + pause_;
+        if (is_delivered && now.mono - connected_at_ < settings_.handshake_timeout / 2) {
+            return {{EffectKind::send_hello, {}}};
+        }
+        connected_at_ = now.mono;
         return {{EffectKind::renew, {}}};
     }
     return {};

@@ -116,7 +116,8 @@ class Association {
     // The cluster knows that the instance runs. Ends its quarantine, and the reconnect backoff. Returns true if it is
     // the current instance and was quarantined. Both nodes must then forget their session.
     bool expect(uint64_t uid);
-    Effects tick(Now now);
+    // is_delivered: all that was sent has reached the machine of the peer.
+    Effects tick(Now now, bool is_delivered = false);
 
     // Forgets the current instance, but not its quarantine. REQUIRES: idle.
     void forget();
@@ -155,7 +156,8 @@ class Association {
     State state_ = State::idle;
     uint64_t uid_ = 0;
     Nanos until_ = 0;                  // when a handshake, confirmation or probe fails; gated: when the backoff ends
-    Nanos retry_at_ = 0;               // handshaking, confirming, probing: the next HELLO, on a new connection
+    Nanos retry_at_ = 0;               // handshaking, confirming, probing: the next HELLO
+    Nanos connected_at_ = 0;           // the same states: when the present connection was opened
     Nanos pause_ = 0;                  // before the next HELLO; it grows, so that slow peers get time to answer
     uint64_t session_generation_ = 0;  // of the current instance
     bool has_shut_down_ = false;       // is_over()

@@ -253,6 +253,12 @@ bool PeerConnection::has_stalled_lane(Nanos now) {
            std::any_of(lanes_.begin(), lanes_.end(), [now](LaneSender &sender) { return sender.is_stalled(now); });
 }
 
+bool PeerConnection::is_delivered() const {
+    return is_connected() && std::ranges::all_of(lanes_, [this](const LaneSender &sender) {
+               return sender.connection() == 0 || node_.transport->is_delivered(sender.connection());
+           });
+}
+
 // Connections.
 
 // Returns a lane that is needed anyway, so that a peer with few messages has few connections.

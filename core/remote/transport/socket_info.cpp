@@ -64,6 +64,14 @@ std::optional<uint64_t> bytes_read(int socket) {
     return info.tcpi_bytes_received - std::min<uint64_t>(info.tcpi_bytes_received, static_cast<uint64_t>(unread));
 }
 
+bool loses_no_packets(int socket) {
+    constexpr uint8_t kEstablished = 1;  // TCP_ESTABLISHED, whose header conflicts with that of tcp_info
+    tcp_info info{};
+    socklen_t size = sizeof info;
+    return getsockopt(socket, IPPROTO_TCP, TCP_INFO, &info, &size) == 0 && info.tcpi_state == kEstablished &&
+           info.tcpi_retransmits == 0;
+}
+
 std::string remote_place(int socket) {
     sockaddr_storage place{};
     socklen_t size = sizeof place;

@@ -19,6 +19,9 @@ std::string remote_place(int socket);
 // Returns how many bytes the process has read from a connection; nothing if it is not a TCP connection.
 std::optional<uint64_t> bytes_read(int socket);
 
+// Returns whether a TCP connection is established, and is not sending a packet again.
+bool loses_no_packets(int socket);
+
 // Returns how many files the process has open; SIZE_MAX if no descriptor is left to count them.
 size_t open_files();
 

@@ -50,6 +50,16 @@ TEST(Association, QueuedMessageStartsHandshake) {
     EXPECT_FALSE(association.deadline().has_value());
 }
 
+TEST(Association, ASlowPeerGetsItsHelloAgainOnTheSameConnection) {
+    Association association(kSettings);
+    association.wanted(at(0));
+    while (*association.deadline() < 10 * kSecond) {
+        EXPECT_EQ(kinds(association.tick(at(*association.deadline()), true)), (Kinds{Kind::send_hello}));
+    }
+    EXPECT_EQ(kinds(association.tick(at(*association.deadline()), true)), (Kinds{Kind::renew}));
+    EXPECT_EQ(kinds(association.tick(at(*association.deadline()), true)), (Kinds{Kind::send_hello}));
+}
+
 TEST(Association, UnansweredHelloIsRepeatedUntilTimeout) {
     Association association(kSettings);
     association.wanted(at(0));
