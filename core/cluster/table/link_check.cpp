@@ -17,7 +17,7 @@ void LinkCheck::follow(Nanos now, const std::vector<MemberRow> &rows) {
 
 void LinkCheck::heard(Nanos now, uint64_t uid) {
     if (const auto known = links_.find(uid); known != links_.end()) {
-        known->second = {now, std::nullopt, 0};
+        known->second = {now, std::nullopt, 0, true};
     }
 }
 
@@ -27,18 +27,24 @@ void LinkCheck::restart() {
     }
 }
 
-// In a large cluster, a quiet link is tried less often, so that a node sends about kPings in an interval. Once a ping
-// is unanswered, all are tried, because a split must be seen as a whole before the smaller side can be chosen.
+// Returns a time that is as given for up to ten links, and grows with their number from there.
+Nanos LinkCheck::for_its_size(Nanos time) const { return time * std::max<Nanos>(std::ssize(links_), 10) / 10; }
+
+// In a large cluster, a quiet link is tried less often, so that the pings of a node do not grow with it. Once a ping is
+// unanswered, each link that has been quiet since then is tried, because a split must be seen as a whole before the
+// smaller side can be chosen. It is tried only once: if overload has made the answer late, more pings would add to it.
 std::vector<uint64_t> LinkCheck::due(Nanos now) {
-    constexpr Nanos kPings = 20;
-    const bool has_trouble = std::ranges::any_of(links_, [&](const auto &entry) {
-        return entry.second.first_ping && now - *entry.second.first_ping >= interval_;
-    });
-    const Nanos quiet =
-        has_trouble ? interval_ : interval_ * std::max(static_cast<Nanos>(links_.size()), kPings) / kPings;
+    Nanos quiet_since = now - for_its_size(interval_);
+    Nanos oldest_ping = now;
+    for (const auto &[uid, link] : links_) {
+        oldest_ping = std::min(oldest_ping, link.first_ping.value_or(now));
+    }
+    if (now - oldest_ping >= interval_) {
+        quiet_since = std::max(quiet_since, oldest_ping);
+    }
     std::vector<uint64_t> uids;
     for (auto &[uid, link] : links_) {
-        if (link.first_ping ? now - link.last_ping >= interval_ : now - link.heard >= quiet) {
+        if (link.first_ping ? now - link.last_ping >= interval_ : link.heard <= quiet_since) {
             link.first_ping = link.first_ping.value_or(now);
             link.last_ping = now;
             uids.push_back(uid);
@@ -47,10 +53,11 @@ std::vector<uint64_t> LinkCheck::due(Nanos now) {
     return uids;
 }
 
+// A new node makes its connections to all others at once, so in a large cluster its first answer takes longer.
 std::vector<uint64_t> LinkCheck::unreachable(Nanos now) const {
     std::vector<uint64_t> uids;
     for (const auto &[uid, link] : links_) {
-        if (link.first_ping && now - *link.first_ping >= patience_) {
+        if (link.first_ping && now - *link.first_ping >= (link.has_answered ? patience_ : for_its_size(patience_))) {
             uids.push_back(uid);
         }
     }

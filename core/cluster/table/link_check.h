@@ -32,7 +32,10 @@ class LinkCheck {
         Nanos heard = 0;
         std::optional<Nanos> first_ping;  // since it was heard
         Nanos last_ping = 0;
+        bool has_answered = false;
     };
+
+    Nanos for_its_size(Nanos time) const;
 
     uint64_t self_;
     Nanos interval_;

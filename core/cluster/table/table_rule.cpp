@@ -5,14 +5,9 @@
 
 namespace motet {
 
-Nanos TableRule::next_round() const {
+// Returns when the next round is due. REQUIRES: the last one has succeeded.
+Nanos TableRule::plan_round() const {
     const Memory &m = memory_;
-    if (m.is_running || m.out) {
-        return INT64_MAX;
-    }
-    if (!m.began || !m.answered) {
-        return m.began ? *m.began + interval() : 0;
-    }
     if (m.content.find(uid_)->beat == 0) {  // only a renewal gives a lease
         return *m.answered;
     }
@@ -22,7 +17,9 @@ Nanos TableRule::next_round() const {
         advance_to(m.era_seen + era_wait());
     }
     for (const MemberRow &row : m.content.rows) {
-        advance_to(*m.answered + (row.dead ? times_.margin : row.wait) - m.silences.at(row.uid).duration);
+        const Silence &silence = m.silences.at(row.uid);
+        advance_to(*m.answered + row.wait - silence.duration);
+        advance_to(silence.dead_since ? *silence.dead_since + times_.margin : next);
     }
     return next;
 }
@@ -43,6 +40,7 @@ TableRound TableRule::begin(Nanos now, const Findings &findings) {
     Memory &m = memory_;
     m.began = now;
     m.is_running = true;
+    next_round_ = INT64_MAX;
     for (const uint64_t uid : findings.joined) {
         if (!is_gone(uid)) {
             m.present.insert(uid);
@@ -61,9 +59,17 @@ TableRound TableRule::begin(Nanos now, const Findings &findings) {
         if (!row.evicted && (is_gone(row.uid) || findings.evict.contains(row.uid))) {
             round.evict.push_back(row.uid);
         }
-        // The wait is that of the row, because a node with another lease may be about to be refused.
-        const Nanos wait = row.dead || findings.dead.contains(row.uid) ? times_.margin : row.wait;
-        if (row.uid != uid_ && m.answered && m.silences.at(row.uid).duration + counted(now) >= wait) {
+        if (row.uid == uid_ || !m.answered) {
+            continue;
+        }
+        Silence &silence = m.silences.at(row.uid);
+        if (findings.dead.contains(row.uid)) {
+            silence.dead_since = silence.dead_since.value_or(now);
+        }
+        // The wait is that of the row, because a node with another lease may be about to be refused. A process can act
+        // until it ends, however old its last renewal is, so the margin counts from the news of its end.
+        if (silence.duration + counted(now) >= row.wait ||
+            (silence.dead_since && now - *silence.dead_since >= times_.margin)) {
             round.remove.push_back({row.uid, row.beat});
         }
     }
@@ -74,6 +80,7 @@ void TableRule::failed() {
     memory_.is_running = false;
     memory_.answered.reset();
     memory_.silences.clear();
+    next_round_ = *memory_.began + interval();
 }
 
 std::vector<uint64_t> TableRule::succeeded(Nanos now, TableContent content) {
@@ -100,6 +107,7 @@ std::vector<uint64_t> TableRule::succeeded(Nanos now, TableContent content) {
         m.valid_until = *m.began + times_.lease;
         m.epoch = std::max(m.epoch, m.content.version);
     }
+    next_round_ = plan_round();
     return gone;
 }
 
@@ -108,7 +116,11 @@ void TableRule::count_silences(Nanos now, const TableContent &content) {
     for (const MemberRow &row : content.rows) {
         const auto before = memory_.silences.find(row.uid);
         const bool is_same = before != memory_.silences.end() && before->second.beat == row.beat;
-        silences[row.uid] = {row.beat, is_same ? before->second.duration + counted(now) : 0};
+        Silence &silence = silences[row.uid] = is_same ? before->second : Silence{row.beat, 0, std::nullopt};
+        silence.duration += is_same ? counted(now) : 0;
+        if (row.dead) {
+            silence.dead_since = silence.dead_since.value_or(now);
+        }
     }
     memory_.silences = std::move(silences);
 }

@@ -32,6 +32,7 @@ class TableRule {
     struct Silence {
         uint64_t beat = 0;
         Nanos duration = 0;
+        std::optional<Nanos> dead_since;  // when this node learned that the process of the row has ended
     };
 
     // All that the machine remembers. A search over its states reads it.
@@ -64,7 +65,7 @@ class TableRule {
 
     // Returns when the next round is due; an earlier one does no harm. INT64_MAX while one runs, and when this node is
     // out.
-    Nanos next_round() const;
+    Nanos next_round() const { return next_round_; }
     // REQUIRES: next_round() is not INT64_MAX.
     TableRound begin(Nanos now, const Findings &findings);
     // One of these ends each round. The first one returns the nodes that are gone from now on.
@@ -88,6 +89,7 @@ class TableRule {
 
   private:
     Nanos interval() const { return times_.lease / 6; }
+    Nanos plan_round() const;
     Nanos counted(Nanos now) const;
     Nanos era_wait() const;
     void count_silences(Nanos now, const TableContent &content);
@@ -97,6 +99,7 @@ class TableRule {
     std::string address_;
     TableTimes times_;
     Memory memory_;
+    Nanos next_round_ = 0;             // follows from the memory; it is asked for after each packet
     std::deque<uint64_t> gone_order_;  // the oldest first
 };
 
