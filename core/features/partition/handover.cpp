@@ -171,7 +171,8 @@ std::optional<Handover::Released> Handover::ask_all(const std::string &partition
         endpoint = endpoint_;
         Round &round = rounds_[partitions];
         if (round.question == 0 || !(round.state == state)) {
-            round = {.state = state, .question = system->secret_number()};
+            // The new question may leave one period earlier, which in a small cluster is at once.
+            round = {.state = state, .question = system->secret_number(), .asked_at = round.asked_at - kAskAgain};
         }
         for (const UniqueAddress &node : others) {
             const auto answer = round.kept.find(node.uid);
@@ -187,7 +188,9 @@ std::optional<Handover::Released> Handover::ask_all(const std::string &partition
             }
         }
         const Nanos now = system->clock().mono();
-        if (holders.empty() || now - round.asked_at < kAskAgain) {
+        // While a change spreads, most nodes cannot answer yet, and many ask. So each asks about ten in a period.
+        const auto periods = static_cast<Nanos>(1 + holders.size() / 10);
+        if (holders.empty() || now - round.asked_at < periods * kAskAgain) {
             return is_released ? std::optional(std::move(released)) : std::nullopt;
         }
         round.asked_at = now;
