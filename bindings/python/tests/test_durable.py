@@ -3,6 +3,8 @@
 import asyncio
 import contextlib
 import signal
+import sqlite3
+import time
 from datetime import datetime
 from typing import Annotated
 
@@ -476,3 +478,14 @@ run_local(main, **{"store.url": "sqlite:" + file})
     assert run_local(
         lambda system: spawn(system).ask(Get(), PATIENCE), **{"store.url": f"sqlite:{tmp_path}/store.db"}
     ) == Total(20)
+
+
+async def test_the_next_cluster_need_not_wait_for_a_node_that_has_closed(tmp_path):
+    """A heartbeat lasts 12 s. While it is younger than 2.5 s, other clusters leave its partitions alone."""
+    async with motet.System({"store.url": f"sqlite:{tmp_path}/store.db", "log.level": "off"}) as system:
+        system.cluster.join(system.address)
+        counters = system.spawn(motet.partitions(motet.durable(Counter), 2, key="key", entities=True), "counter")
+        assert await counters.ask(Add(1), PATIENCE) == Total(1)
+    with contextlib.closing(sqlite3.connect(tmp_path / "store.db")) as file:
+        [(expires,)] = file.execute("SELECT expires FROM nodes")
+    assert expires / 1000 - time.time() <= 12 - 2.5

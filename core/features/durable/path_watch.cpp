@@ -9,6 +9,7 @@
 namespace motet::durable {
 
 constexpr store::Millis kHeartbeatLasts = 12'000;  // cli/state.cpp waits for that
+constexpr store::Millis kFreshHeartbeat = 2500;
 
 // A member of a cluster sends one in each round of its writer, which comes at least once a second.
 Status PathWatch::heartbeat(const std::string &node) {
@@ -22,12 +23,17 @@ Status PathWatch::heartbeat(const std::string &node) {
     return status;
 }
 
+void PathWatch::withdraw(const std::string &node) {
+    if (is_in_cluster_) {
+        (void)store_.heartbeat({node, wall_time(system_), kHeartbeatLasts - kFreshHeartbeat});
+    }
+}
+
 // After a restart of the whole cluster, the claims are those of another cluster too. So a rival counts only while its
-// last heartbeat is fresh, which delays such a restart by 2.5 s at most. One that has shown that it runs keeps its
+// last heartbeat is fresh, which delays a start after a crash by 2.5 s. One that has shown that it runs keeps its
 // partitions until its heartbeat has expired. It also gets some more checks, because no node can send heartbeats while
 // the store is away.
 Result<bool> PathWatch::admits(const std::string &path, int32_t cluster) {
-    constexpr store::Millis kFresh = 2500;
     constexpr Nanos kBetweenChecks = 200 * kMillisecond;
     constexpr int kChecksAfterExpiry = 12;
     const Nanos now = system_.clock().mono();
@@ -41,7 +47,7 @@ Result<bool> PathWatch::admits(const std::string &path, int32_t cluster) {
         return std::move(rival.status());
     }
     const bool is_absent = rival.value().node.empty();
-    const bool is_fresh = !is_absent && kHeartbeatLasts - rival.value().left < kFresh;
+    const bool is_fresh = !is_absent && kHeartbeatLasts - rival.value().left < kFreshHeartbeat;
     Refusal &refusal = refusals_.try_emplace(path, Refusal{"", now}).first->second;
     refusal.checked_at = now;
     refusal.absent = is_absent ? refusal.absent + 1 : 0;
@@ -51,7 +57,8 @@ Result<bool> PathWatch::admits(const std::string &path, int32_t cluster) {
     }
     if (is_fresh) {
         refusal.node = rival.value().node;
-        if (now - refusal.since > (kFresh + 500) * kMillisecond && !std::exchange(refusal.is_confirmed, true)) {
+        if (now - refusal.since > (kFreshHeartbeat + 500) * kMillisecond &&
+            !std::exchange(refusal.is_confirmed, true)) {
             system_.log().error(describe_rival());
         }
     }

@@ -26,6 +26,9 @@ class PathWatch {
     // problem gets a sentence about the paths that have long been without a node, or an empty text.
     Status survey(std::string &problem);
 
+    // This node has made its last commit, so a cluster that starts now need not wait to see whether it still runs.
+    void withdraw(const std::string &node);
+
     // Returns whether this node may claim partitions of a path, which it may not while another cluster runs it.
     Result<bool> admits(const std::string &path, int32_t cluster);
     // Returns a sentence if another cluster keeps this node from claiming; otherwise an empty text.

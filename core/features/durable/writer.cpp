@@ -44,7 +44,9 @@ void Writer::finish() {
         (void)if_memory_allows([&] {
             take_requests();
             partitions_at_ = 0;
-            (void)commit();
+            if (commit().ok()) {
+                paths_.withdraw(node_);
+            }
         });
     }
 }
@@ -231,14 +233,27 @@ Status Writer::watch_paths() {
 }
 
 // Each attempt has a new owner, because an earlier one without an answer can still arrive.
+//
+// A claim makes the reminders for the start of its partition due, which takes long if there are many. So one request
+// has only as many claims as the store makes in a moment, and the partitions for which an actor waits come first.
 Status Writer::claim() {
     constexpr Nanos kAgain = 250 * kMillisecond;
-    std::vector<store::Claim> claims;
+    constexpr Nanos kMoment = 100 * kMillisecond;
+    std::vector<HostedPartition *> due;
     for (auto &[id, hosted] : hosted_) {
-        const Layout &layout = *hosted.partition->layout;
-        if (hosted.claim || now_ < hosted.claim_at) {
-            continue;
+        if (!hosted.claim && now_ >= hosted.claim_at) {
+            due.push_back(&hosted);
         }
+    }
+    std::stable_partition(due.begin(), due.end(),
+                          [](const HostedPartition *hosted) { return !hosted->unloaded.empty(); });
+    due.resize(std::min(due.size(), claims_at_once_));
+    std::ranges::sort(due, {}, [](const HostedPartition *hosted) { return hosted->partition->id; });
+    std::vector<store::Claim> claims;
+    for (HostedPartition *each : due) {
+        HostedPartition &hosted = *each;
+        const PartitionId &id = hosted.partition->id;
+        const Layout &layout = *hosted.partition->layout;
         Result<bool> may_claim = !hosted.is_over() && (layout.is_plain() || layout.may_claim(id.second));
         const int32_t cluster = layout.is_plain() ? 0 : layout.cluster();
         if (may_claim.value() && cluster != 0 && (claims.empty() || claims.back().path != id.first)) {
@@ -255,7 +270,12 @@ Status Writer::claim() {
             hosted.release_unloaded();
         }
     }
+    const Nanos begin = system_.clock().mono();
     Status claimed = claims.empty() ? Status() : store_.claim(claims);
+    if (claims.size() == claims_at_once_ || system_.clock().mono() - begin > kMoment) {
+        const bool is_quick = system_.clock().mono() - begin <= kMoment;
+        claims_at_once_ = is_quick ? 2 * claims_at_once_ : std::max<size_t>(claims.size() / 2, 4);
+    }
     for (size_t i = 0; claimed.ok() && i < claims.size(); ++i) {
         HostedPartition &hosted = hosted_.at({claims[i].path, claims[i].partition});
         hosted.claimed(system_, std::move(claims[i]));

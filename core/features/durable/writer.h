@@ -74,6 +74,7 @@ class Writer {
     int failures_ = 0;  // in a row
     Nanos retry_at_ = 0;
     LoadLimit load_limit_;
+    size_t claims_at_once_ = 4;
 
     std::deque<Request> requests_;
     std::map<PartitionId, HostedPartition> hosted_;
