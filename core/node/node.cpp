@@ -23,6 +23,7 @@
 #include "core/node/manage/prometheus.h"
 #include "core/node/modules.h"
 #include "core/remote/peer/remoting.h"
+#include "core/remote/transport/listen_plan.h"
 
 namespace motet {
 
@@ -58,13 +59,27 @@ ClusterHooks make_cluster_hooks(const Ptr<Remoting> &remoting, const Ptr<Coordin
     return hooks;
 }
 
+// All nodes reach the database, so they probably reach each other in the same network. Only a node with keys opens
+// itself to that network without being told to.
+Status choose_host(Config &config, MemberTable &table) {
+    const std::vector<std::string> chosen = config.names("remote");
+    if (std::ranges::count(chosen, "host") > 0 || !uses_keys(config) || !config.boolean("remote.tcp")) {
+        return {};
+    }
+    Result<std::string> host = host_facing(table.hosts());
+    return host.ok() && !host.value().empty() ? config.set("remote.host", host.value()) : std::move(host.status());
+}
+
 // A round that takes longer than a lease would give none.
-Result<std::shared_ptr<TableLink>> link_member_table(const Config &config, const KeyBoard *board) {
+Result<std::shared_ptr<TableLink>> link_member_table(Config &config, const KeyBoard *board) {
     Result<std::unique_ptr<MemberTable>> table = store::make_member_table(
         config.text("cluster.url"), config.text("system.name"), config.duration("cluster.quorum-lease.duration"),
         board ? key_text(board->own().open) : "");
     if (!table.ok()) {
         return std::move(table.status());
+    }
+    if (Status chosen = choose_host(config, *table.value()); !chosen.ok()) {
+        return chosen;
     }
     return link_by_thread(std::move(table.value()));
 }
@@ -124,7 +139,7 @@ Result<Ptr<Node>> Node::start(const Config &config, Seams seams, std::unique_ptr
 }
 
 // A worker process has no table, but has the key and the board of its parent. is_real: the node will use ZeroMQ.
-Status Node::link_table(const Config &config, const std::vector<Ptr<Extension>> &extensions, bool is_real) {
+Status Node::link_table(Config &config, const std::vector<Ptr<Extension>> &extensions, bool is_real) {
     if (is_real && uses_member_table(config) && uses_keys(config)) {
         Result<Ptr<KeyBoard>> board = KeyBoard::create(config.text("remote.curve.key-file"));
         if (!board.ok()) {

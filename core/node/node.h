@@ -88,7 +88,7 @@ class Node final : public RefCounted {
 
   private:
     Node() = default;
-    Status link_table(const Config &config, const std::vector<Ptr<Extension>> &extensions, bool is_real);
+    Status link_table(Config &config, const std::vector<Ptr<Extension>> &extensions, bool is_real);
     void follow_table(TableKeys::Members members);
     Status begin(std::unique_ptr<Transport> transport);
     Status begin_membership();

@@ -34,11 +34,7 @@ class Cluster:
         self.processes = {}
 
     def start(self, node):
-        settings = {
-            "PYTHONPATH": str(self.build / "python"),
-            "MOTET_CLUSTER__URL": self.url,
-            "MOTET_REMOTE__HOST": self.network.hosts[node],
-        }
+        settings = {"PYTHONPATH": str(self.build / "python"), "MOTET_CLUSTER__URL": self.url}
         command = self.network.within(node, sys.executable, "-B", HERE / "table_node.py", str(node), self.journal)
         with open(self.folder / f"{node}.log", "a") as log:
             self.processes[node] = subprocess.Popen(command, env=os.environ | settings, stdout=log, stderr=log)

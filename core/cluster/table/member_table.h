@@ -101,6 +101,9 @@ class MemberTable {
     // Returns the URL without its secrets, for the log.
     virtual std::string name() const = 0;
 
+    // Returns the hosts of the database, if it is reached over a network. Call it before the first round.
+    virtual std::vector<std::string> hosts() { return {}; }
+
     // Runs a round, and returns the content after it has been committed. Connects and creates the tables if necessary,
     // also after an error. Returns within about one lease. After an error, the round may or may not take effect.
     virtual Result<TableContent> run(const TableRound &round) = 0;

@@ -1,6 +1,7 @@
 #include "core/remote/transport/listen_plan.h"
 
 #include "core/base/host.h"
+#include "core/remote/transport/name_lookup.h"
 
 namespace motet {
 
@@ -38,6 +39,35 @@ Result<ListenPlan> ListenPlan::of(const Config &config, uint64_t uid) {
                                            "-1");
     }
     return plan;
+}
+
+// The name of a server that has not started yet may not resolve. The default route then stands in for the route to it,
+// through the addresses that RFC 5737 and RFC 3849 reserve for documentation.
+Result<std::string> host_facing(const std::vector<std::string> &servers) {
+    std::vector<std::string> targets;
+    std::string unresolved;
+    for (const std::string &server : servers) {
+        if (const Result<std::vector<std::string>> found = look_up_host(server); found.ok()) {
+            targets.insert(targets.end(), found.value().begin(), found.value().end());
+        } else {
+            unresolved = server;
+        }
+    }
+    std::erase_if(targets, is_loopback_host);
+    if (!unresolved.empty()) {
+        targets.insert(targets.end(), {"203.0.113.1", "2001:db8::1"});
+    }
+    for (const std::string &target : targets) {
+        if (std::optional<std::string> source = source_host_for(target)) {
+            return std::move(*source);
+        }
+    }
+    if (targets.empty()) {
+        return std::string();
+    }
+    return Status(Code::BAD_ADDRESS,
+                  "remote.host: this machine has no route to " + (unresolved.empty() ? targets.front() : unresolved) +
+                      " (cluster.url), so its own address is not known; set it to one that the other nodes reach");
 }
 
 }  // namespace motet

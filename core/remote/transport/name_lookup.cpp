@@ -9,6 +9,7 @@
 #include <sys/socket.h>
 #include <thread>
 
+#include "core/base/descriptor.h"
 #include "core/base/thread.h"
 
 namespace motet {
@@ -64,6 +65,26 @@ std::vector<std::string> interface_hosts() {
         freeifaddrs(found);
     }
     return hosts;
+}
+
+std::optional<std::string> source_host_for(const std::string &host) {
+    addrinfo hints = {};
+    hints.ai_flags = AI_NUMERICHOST;
+    hints.ai_socktype = SOCK_DGRAM;
+    addrinfo *target = nullptr;
+    if (getaddrinfo(host.c_str(), "9", &hints, &target) != 0) {
+        return std::nullopt;
+    }
+    const Descriptor probe(socket(target->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+    const bool has_route = connect(probe.get(), target->ai_addr, target->ai_addrlen) == 0;
+    freeaddrinfo(target);
+    sockaddr_storage source = {};
+    socklen_t size = sizeof(source);
+    std::vector<std::string> hosts;
+    if (has_route && getsockname(probe.get(), reinterpret_cast<sockaddr *>(&source), &size) == 0) {
+        add(hosts, reinterpret_cast<const sockaddr *>(&source));
+    }
+    return hosts.empty() ? std::nullopt : std::optional(hosts.front());
 }
 
 NameLookup::NameLookup(const std::string &host, Resolver resolver) : query_(std::make_shared<Query>()) {

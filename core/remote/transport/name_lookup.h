@@ -19,6 +19,10 @@ Result<std::vector<std::string>> look_up_host(const std::string &host);
 // Returns the addresses of the interfaces of this machine that are up.
 std::vector<std::string> interface_hosts();
 
+// Returns the address from which this machine would send to a numeric host. It sends nothing. Nothing: there is no
+// route.
+std::optional<std::string> source_host_for(const std::string &host);
+
 class NameLookup {
   public:
     using Resolver = Result<std::vector<std::string>> (*)(const std::string &host);

@@ -191,6 +191,20 @@ Status PostgresConnection::open() {
     return status;
 }
 
+// libpq applies the environment and the file of services only when it begins to connect.
+std::vector<std::string> PostgresConnection::hosts() {
+    start_connecting({});
+    std::vector<std::string> found;
+    for (Options &options : pg_options_by_host(connection_)) {
+        const std::string &host = options["hostaddr"].empty() ? options["host"] : options["hostaddr"];
+        if (!host.empty() && host.front() != '/' && host.front() != '@') {
+            found.push_back(host);
+        }
+    }
+    close();
+    return found;
+}
+
 // Without options, it takes those of the URL.
 void PostgresConnection::start_connecting(const Options &options) {
     close();

@@ -8,6 +8,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/base/clock.h"
 #include "core/base/descriptor.h"
@@ -35,6 +36,9 @@ class PostgresConnection {
     // Connects to a host of the URL that accepts writes. It begins with the one that did so last.
     Status open();
     void close();
+
+    // Returns the hosts that open() would try, without the folders of Unix sockets. It closes the connection.
+    std::vector<std::string> hosts();
 
     // A parameter whose data() is a null pointer is NULL. The SQLSTATE MT001 gives REFUSED, and keeps the connection.
     // A query must begin with SELECT. Then it runs on a server that accepts writes or fails, also behind a pooler.

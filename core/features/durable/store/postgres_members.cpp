@@ -176,6 +176,7 @@ class PostgresMembers final : public MemberTable {
           key_(std::move(key)), connection_(url, timeout) {}
 
     std::string name() const override { return name_; }
+    std::vector<std::string> hosts() override { return connection_.hosts(); }
 
     Result<TableContent> run(const TableRound &round) override {
         TableContent content;

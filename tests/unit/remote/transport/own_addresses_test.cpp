@@ -14,6 +14,12 @@ Result<ListenPlan> plan(const std::map<std::string, std::string> &settings) {
     return ListenPlan::of(config, 7);
 }
 
+// The suite `network` has nodes that reach their database through a real interface.
+TEST(ListenPlan, ALocalDatabaseOpensNoOtherInterface) {
+    EXPECT_EQ(host_facing({}).value(), "");
+    EXPECT_EQ(host_facing({"localhost", "127.0.0.2", "::1"}).value(), "");
+}
+
 TEST(ListenPlan, SeparatesBoundAndPublicAddress) {
     const Result<ListenPlan> same = plan({{"remote.host", "::1"}, {"remote.port", "2552"}});
     EXPECT_EQ(same.value().bind_host, "::1");
