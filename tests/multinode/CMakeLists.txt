@@ -6,8 +6,10 @@ add_test(NAME multinode COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/net
 set_tests_properties(multinode PROPERTIES TIMEOUT 600 RUN_SERIAL ON LABELS network
     ENVIRONMENT "TSAN_OPTIONS=suppressions=${PROJECT_SOURCE_DIR}/tests/tsan.suppressions")
 if(MOTET_BINDINGS AND NOT MOTET_SANITIZE)
-    add_test(NAME multinode/table COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/table_test.py ${PROJECT_BINARY_DIR})
-    set_tests_properties(multinode/table PROPERTIES TIMEOUT 1200 RUN_SERIAL ON LABELS network)
+    foreach(test table large)
+        add_test(NAME multinode/${test} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}_test.py ${PROJECT_BINARY_DIR})
+        set_tests_properties(multinode/${test} PROPERTIES TIMEOUT 1200 RUN_SERIAL ON LABELS network)
+    endforeach()
 endif()
 # Seventy nodes at once: too many for two processors when a sanitizer slows them down.
 if(NOT MOTET_SANITIZE)
