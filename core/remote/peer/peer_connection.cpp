@@ -283,11 +283,18 @@ void PeerConnection::open(Lane which) {
     }
 }
 
+static void close_lane(RemotingNode &node, LaneSender &sender) {
+    if (const ConnectionId connection = sender.close(); connection != 0) {
+        node.transport->disconnect(connection);
+        node.peers.remove_connection(connection);
+    }
+}
+
 void PeerConnection::renew() {
     node_.system.log().debug("connects to " + peer_.text + " again");
     const Lane first = first_lane();
     for (LaneSender &sender : lanes_) {
-        close(sender);
+        close_lane(node_, sender);
     }
     clear_control();
     open(first);
@@ -295,16 +302,9 @@ void PeerConnection::renew() {
 
 void PeerConnection::close() {
     for (LaneSender &sender : lanes_) {
-        close(sender);
+        close_lane(node_, sender);
     }
     probe_ = {};
-}
-
-void PeerConnection::close(LaneSender &sender) {
-    if (const ConnectionId connection = sender.close(); connection != 0) {
-        node_.transport->disconnect(connection);
-        node_.peers.remove_connection(connection);
-    }
 }
 
 // The messages on the control lane use numbers that the next instance or connection does not know. They belong to the

@@ -85,7 +85,6 @@ class PeerConnection {
     const LaneSender &lane(wire::Lane which) const { return lanes_[static_cast<size_t>(which)]; }
     wire::Lane first_lane() const;
     void open(wire::Lane which);
-    void close(LaneSender &sender);
     void clear_control();
     bool send_hello(wire::Lane which, uint64_t echo = 0);
     void send_hellos();
