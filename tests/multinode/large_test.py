@@ -1,7 +1,7 @@
 """A large cluster on one machine: large_test.py BUILD_FOLDER
 
-100 processes with 1,000 partitions form a cluster from a SQLite file, lose the oldest 30, and go on. This process is one
-of them, and asks the partitions. The test prints the times and the costs.
+100 processes with 1,000 partitions form a cluster from a SQLite file, lose the oldest 30, and go on. This process is
+one of them, and asks the partitions. The test prints the times and the costs.
 """
 
 import asyncio

@@ -489,3 +489,9 @@ async def test_the_next_cluster_need_not_wait_for_a_node_that_has_closed(tmp_pat
     with contextlib.closing(sqlite3.connect(tmp_path / "store.db")) as file:
         [(expires,)] = file.execute("SELECT expires FROM nodes")
     assert expires / 1000 - time.time() <= 12 - 2.5
+
+
+def test_a_malformed_url_is_blamed_on_the_setting_that_was_made():
+    for setting in ("cluster.url", "store.url"):
+        with pytest.raises(motet.Error, match=f"{setting}: unknown kind"):
+            motet.System({setting: "shop.db"})

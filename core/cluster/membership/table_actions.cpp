@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/base/hash.h"
+#include "core/base/host.h"
 #include "core/cluster/downing/shared_quorum_lease.h"
 #include "core/cluster/membership/cluster_merge.h"
 #include "core/cluster/membership/gossip.h"
@@ -16,6 +17,17 @@ constexpr uint32_t kLinkPing = 0;  // the failure detector numbers its heartbeat
 
 Id128 cluster_of_table(const TableContent &table, const std::string &system) {
     return {table.founded << 16, stable_hash(system)};
+}
+
+// Returns which address may be wrong when nodes do not reach each other.
+std::string advise_on_addresses(const TableContent &table, const Address &own) {
+    for (const MemberRow &row : table.rows) {
+        const Result<Address> other = Address::parse(row.address);
+        if (other.ok() && is_loopback_host(other.value().host) && !is_loopback_host(own.host)) {
+            return "No other machine can reach the member " + row.address + ": set remote.host there";
+        }
+    }
+    return "They must be able to reach it at " + own.text() + " (remote.host)";
 }
 
 }  // namespace
@@ -91,8 +103,8 @@ bool TableActions::on_round(Now now, Result<TableContent> result) {
         node_.log(LogLevel::warning,
                   table.find(node_.self().uid)
                       ? "this node ends, because it was evicted from the table of members: it was declared down, or "
-                        "it and other nodes do not reach each other. They must be able to reach it at " +
-                            node_.self().address.text() + " (remote.host)"
+                        "it and other nodes do not reach each other. " +
+                            advise_on_addresses(table, node_.self().address)
                       : "this node ends, because the table of members no longer has its row: it has not renewed it in "
                         "time (cluster.quorum-lease.duration), or the database has lost it");
         return false;

@@ -66,7 +66,12 @@ const char *find_conflict(const Cell &parent, const Props &props, const ActorNam
 Result<Ptr<Extension>> make_durables(Config &config) {
     auto made = store::make_store(config.text("store.url"), config.duration("store.timeout"));
     if (!made.ok()) {
-        return std::move(made.status());
+        constexpr std::string_view kSetting = "store.url";
+        std::string text = made.status().message();
+        if (text.starts_with(kSetting) && config.text("store.url") == config.text("cluster.url")) {
+            text.replace(0, kSetting.size(), "cluster.url");  // the user has probably set only that
+        }
+        return Status(made.status().code(), text);
     }
     return Ptr<Extension>(make_counted<Durables>(std::move(made.value())));
 }

@@ -65,9 +65,11 @@ Result<std::string> host_facing(const std::vector<std::string> &servers) {
     if (targets.empty()) {
         return std::string();
     }
-    return Status(Code::BAD_ADDRESS,
-                  "remote.host: this machine has no route to " + (unresolved.empty() ? targets.front() : unresolved) +
-                      " (cluster.url), so its own address is not known; set it to one that the other nodes reach");
+    const std::string cause = unresolved.empty() ? "this machine has no route to " + targets.front()
+                                                 : "the name " + unresolved + " does not resolve";
+    return Status(Code::BAD_ADDRESS, "cluster.url: " + cause +
+                                         ", so this node cannot find its own address; to start it "
+                                         "before its database is known, set remote.host");
 }
 
 }  // namespace motet
