@@ -157,9 +157,9 @@ def fail_over(cluster, pooler, standby):
     pooler.kill()
     primary.kill()
     cluster.until("the leases have ended", lambda: is_quiet(cluster))
-    standby.promote()
     cluster.database = standby
-    assert len(cluster.rows()) == len(NODES)
+    assert len(cluster.rows()) == len(NODES), "the standby must still have the row that was removed"
+    standby.promote()
     cluster.processes[owner].send_signal(signal.SIGCONT)
     cluster.served("promotion of a standby that has lost commits", NODES - {owner})
     cluster.until("the old owner has ended", lambda: owner not in cluster.running())
