@@ -286,7 +286,7 @@ bool Association::expect(uint64_t uid) {
     return readmitted;
 }
 
-Association::Effects Association::tick(Now now, bool is_delivered) {
+Association::Effects Association::tick(Now now, bool is_lossless) {
     if (state_ == State::gated && now.mono >= until_) {
         state_ = State::idle;
     }
@@ -309,7 +309,7 @@ Association::Effects Association::tick(Now now, bool is_delivered) {
         // exchange of keys, which it might never finish in time. Only a proxy can acknowledge what it then loses.
         pause_ += pause_ / 4;
         retry_at_ = now.mono + pause_;
-        if (is_delivered && now.mono - connected_at_ < settings_.handshake_timeout / 2) {
+        if (is_lossless && now.mono - connected_at_ < settings_.handshake_timeout / 2) {
             return {{EffectKind::send_hello, {}}};
         }
         connected_at_ = now.mono;

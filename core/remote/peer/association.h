@@ -116,8 +116,8 @@ class Association {
     // The cluster knows that the instance runs. Ends its quarantine, and the reconnect backoff. Returns true if it is
     // the current instance and was quarantined. Both nodes must then forget their session.
     bool expect(uint64_t uid);
-    // is_delivered: all that was sent has reached the machine of the peer.
-    Effects tick(Now now, bool is_delivered = false);
+    // is_lossless: the present connections are established, and TCP has not had to repeat a packet that is under way.
+    Effects tick(Now now, bool is_lossless = false);
 
     // Forgets the current instance, but not its quarantine. REQUIRES: idle.
     void forget();

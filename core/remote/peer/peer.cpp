@@ -329,7 +329,7 @@ void Peer::set_rights(Now now, std::optional<Rights> rights) {
 
 void Peer::scan(Now now) {
     const bool is_due = association.deadline().value_or(INT64_MAX) <= now.mono;
-    apply(now, association.tick(now, is_due && connection.is_delivered()));
+    apply(now, association.tick(now, is_due && connection.is_lossless()));
     connection.refuse_messages();  // the end of a backoff has no other effect
     if (const std::string reason = messenger.unacknowledged().give_up_reason(now); !reason.empty()) {
         lose(now, 0, reason);

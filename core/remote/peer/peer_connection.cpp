@@ -253,9 +253,9 @@ bool PeerConnection::has_stalled_lane(Nanos now) {
            std::any_of(lanes_.begin(), lanes_.end(), [now](LaneSender &sender) { return sender.is_stalled(now); });
 }
 
-bool PeerConnection::is_delivered() const {
+bool PeerConnection::is_lossless() const {
     return is_connected() && std::ranges::all_of(lanes_, [this](const LaneSender &sender) {
-               return sender.connection() == 0 || node_.transport->is_delivered(sender.connection());
+               return sender.connection() == 0 || node_.transport->is_lossless(sender.connection());
            });
 }
 

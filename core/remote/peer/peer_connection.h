@@ -61,8 +61,8 @@ class PeerConnection {
     void probe_link(Nanos now);
     // Whether the frames of a lane do not arrive, although the peer may answer on the other lanes.
     bool has_stalled_lane(Nanos now);
-    // Whether there are connections, and the machine of the peer has all that was sent on them.
-    bool is_delivered() const;
+    // Whether there are connections, and none of them loses packets.
+    bool is_lossless() const;
 
     void on_offer_reply(const wire::OfferReply &reply);
 

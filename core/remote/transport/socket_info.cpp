@@ -64,7 +64,7 @@ std::optional<uint64_t> bytes_read(int socket) {
     return info.tcpi_bytes_received - std::min<uint64_t>(info.tcpi_bytes_received, static_cast<uint64_t>(unread));
 }
 
-bool loses_no_packets(int socket) {
+bool is_tcp_lossless(int socket) {
     constexpr uint8_t kEstablished = 1;  // TCP_ESTABLISHED, whose header conflicts with that of tcp_info
     tcp_info info{};
     socklen_t size = sizeof info;

@@ -20,7 +20,7 @@ std::string remote_place(int socket);
 std::optional<uint64_t> bytes_read(int socket);
 
 // Returns whether a TCP connection is established, and is not sending a packet again.
-bool loses_no_packets(int socket);
+bool is_tcp_lossless(int socket);
 
 // Returns how many files the process has open; SIZE_MAX if no descriptor is left to count them.
 size_t open_files();

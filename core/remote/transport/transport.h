@@ -160,9 +160,9 @@ class Transport {
     // Returns whether a connection leads to a process of the same machine and user.
     virtual bool is_local(ConnectionId /*connection*/) const { return false; }
 
-    // Returns whether the machine of the peer has acknowledged all that was sent on a connection, and a new one would
-    // lead to the same place.
-    virtual bool is_delivered(ConnectionId /*connection*/) const { return false; }
+    // Returns whether a connection is established and loses no packets at present, and a new one would lead to the same
+    // place. It says nothing about what the peer has read.
+    virtual bool is_lossless(ConnectionId /*connection*/) const { return false; }
 
     // Most frames of this connection of the large lane will be small, so it may take the way of the other lanes.
     virtual void expect_small_frames(ConnectionId /*connection*/) {}

@@ -60,10 +60,10 @@ bool ZmqConnector::is_local(ConnectionId id) const {
            (link->local->state() == UnixLink::State::admitted || link->local->state() == UnixLink::State::moved);
 }
 
-bool ZmqConnector::is_delivered(ConnectionId id) const {
+bool ZmqConnector::is_lossless(ConnectionId id) const {
     const auto found = connections_.find(id);
     return found != connections_.end() && found->second.hosts.size() == 1 && found->second.link != nullptr &&
-           loses_no_packets(found->second.link->file);
+           is_tcp_lossless(found->second.link->file);
 }
 
 void ZmqConnector::expect_small_frames(ConnectionId id) {

@@ -31,7 +31,7 @@ class ZmqConnector {
     void disconnect(ConnectionId id);
     Transport::Sent send(ConnectionId id, const Ptr<SharedBytes> &frame);
     bool is_local(ConnectionId id) const;
-    bool is_delivered(ConnectionId id) const;
+    bool is_lossless(ConnectionId id) const;
     void expect_small_frames(ConnectionId id);
 
     // The keys have changed. Connections to peers that must now have another key are lost, and opened with that one.

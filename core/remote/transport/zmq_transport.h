@@ -51,7 +51,7 @@ class ZmqTransport final : public Transport {
 
     bool is_open(InboundId inbound) const override { return listener_.is_open(inbound); }
     bool is_local(ConnectionId connection) const override { return connector_.is_local(connection); }
-    bool is_delivered(ConnectionId connection) const override { return connector_.is_delivered(connection); }
+    bool is_lossless(ConnectionId connection) const override { return connector_.is_lossless(connection); }
     void expect_small_frames(ConnectionId connection) override { connector_.expect_small_frames(connection); }
     int process_of(InboundId inbound) const override { return unix_.process_of(inbound); }
     size_t max_connections() const override { return open_files_high_watermark(); }
