@@ -19,7 +19,9 @@ Nanos TableRule::plan_round() const {
     for (const MemberRow &row : m.content.rows) {
         const Silence &silence = m.silences.at(row.uid);
         advance_to(*m.answered + row.wait - silence.duration);
-        advance_to(silence.dead_since ? *silence.dead_since + times_.margin : next);
+        if (silence.dead_since) {
+            advance_to(*silence.dead_since + times_.margin);
+        }
     }
     return next;
 }
@@ -116,8 +118,12 @@ void TableRule::count_silences(Nanos now, const TableContent &content) {
     for (const MemberRow &row : content.rows) {
         const auto before = memory_.silences.find(row.uid);
         const bool is_same = before != memory_.silences.end() && before->second.beat == row.beat;
-        Silence &silence = silences[row.uid] = is_same ? before->second : Silence{row.beat, 0, std::nullopt};
-        silence.duration += is_same ? counted(now) : 0;
+        Silence &silence = silences[row.uid];
+        silence.beat = row.beat;
+        if (is_same) {
+            silence.duration = before->second.duration + counted(now);
+            silence.dead_since = before->second.dead_since;
+        }
         if (row.dead) {
             silence.dead_since = silence.dead_since.value_or(now);
         }

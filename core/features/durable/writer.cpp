@@ -272,9 +272,10 @@ Status Writer::claim() {
     }
     const Nanos begin = system_.clock().mono();
     Status claimed = claims.empty() ? Status() : store_.claim(claims);
-    if (claims.size() == claims_at_once_ || system_.clock().mono() - begin > kMoment) {
-        const bool is_quick = system_.clock().mono() - begin <= kMoment;
-        claims_at_once_ = is_quick ? 2 * claims_at_once_ : std::max<size_t>(claims.size() / 2, 4);
+    if (system_.clock().mono() - begin > kMoment) {
+        claims_at_once_ = std::max<size_t>(claims.size() / 2, 4);
+    } else if (claims.size() == claims_at_once_) {
+        claims_at_once_ *= 2;
     }
     for (size_t i = 0; claimed.ok() && i < claims.size(); ++i) {
         HostedPartition &hosted = hosted_.at({claims[i].path, claims[i].partition});

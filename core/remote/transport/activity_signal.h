@@ -45,9 +45,10 @@ class ActivitySignal {
     // Returns some of the connections on which bytes wait to be read. Further calls return the others in turn.
     std::vector<int> readable() const {
         std::array<epoll_event, 256> events;
+        const int count = epoll_wait(epoll_, events.data(), static_cast<int>(events.size()), 0);
         std::vector<int> files;
-        for (int left = epoll_wait(epoll_, events.data(), static_cast<int>(events.size()), 0); left > 0; --left) {
-            files.push_back(events[files.size()].data.fd);
+        for (int i = 0; i < count; ++i) {
+            files.push_back(events[static_cast<size_t>(i)].data.fd);
         }
         return files;
     }
