@@ -317,17 +317,21 @@ func (c *Context) Stop() error {
 	return c.cell.self.StopContext(c)
 }
 
-// Timer starts a timer, which sends this actor a message after a delay. If interval is above 0, it repeats this;
-// each interval begins when the actor takes the previous message. A new timer with the same key replaces the old
+// Timer starts a timer, which sends this actor a message after a delay. A new timer with the same key replaces the old
 // one. Timers end when the actor restarts or stops. Call it only inside a handler.
-func (c *Context) Timer(key int64, delay, interval time.Duration, message any) error {
-	return c.startTimer(key, delay, interval, false, message)
+func (c *Context) Timer(key int64, delay time.Duration, message any) error {
+	return c.startTimer(key, delay, 0, false, message)
 }
 
-// TimerAtFixedRate starts a timer that sends its message at a fixed rate. If the actor was busy, it receives the
-// missed messages afterwards, one by one. Everything else is as for Timer.
-func (c *Context) TimerAtFixedRate(key int64, delay, interval time.Duration, message any) error {
-	return c.startTimer(key, delay, interval, true, message)
+// PeriodicTimer starts a Timer that repeats. Each interval begins when the actor takes the previous message.
+func (c *Context) PeriodicTimer(key int64, delay, interval time.Duration, message any) error {
+	return c.startRepeatingTimer(key, delay, interval, false, message)
+}
+
+// FixedRateTimer starts a Timer that repeats at a fixed rate. If the actor was busy, it receives the missed messages
+// afterwards, one by one.
+func (c *Context) FixedRateTimer(key int64, delay, interval time.Duration, message any) error {
+	return c.startRepeatingTimer(key, delay, interval, true, message)
 }
 
 // SetReceiveTimeout sends this actor a ReceiveTimeout whenever it has handled no message for this time; 0 ends

@@ -139,9 +139,10 @@ func TestTimersTakeAnyValueButNoNegativeTime(t *testing.T) {
 			return into(received)(ctx, message)
 		}
 		wantCode(t, ctx.SetReceiveTimeout(-1), ErrInvalid)
-		wantCode(t, ctx.Timer(3, -1, 0, "never"), ErrInvalid)
-		_ = ctx.Timer(1, 0, 0, "unregistered")
-		return ctx.Timer(2, 30*time.Millisecond, 0, &number{7})
+		wantCode(t, ctx.Timer(3, -1, "never"), ErrInvalid)
+		wantCode(t, ctx.PeriodicTimer(3, 0, 0, "never"), ErrInvalid)
+		_ = ctx.Timer(1, 0, "unregistered")
+		return ctx.Timer(2, 30*time.Millisecond, &number{7})
 	})
 	tell(t, within(t), clock, text{})
 	wantNext(t, received, "unregistered", number{7})

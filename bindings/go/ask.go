@@ -157,7 +157,7 @@ func (r *Ref) request(ctx context.Context, message any) (any, error) {
 	if err := r.checkQuestion(ctx, message); err != nil {
 		return nil, err
 	}
-	l, inherited, err := r.limitsOf(ctx, message)
+	l, inherited, err := r.limitsOf(ctx, message, DefaultAskTimeout)
 	if err != nil {
 		return nil, err
 	}

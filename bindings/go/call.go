@@ -174,8 +174,16 @@ type limits struct {
 	within call
 }
 
+// withDefaultTimeout gives a context a deadline if it has none.
+func withDefaultTimeout(ctx context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
+	if _, has := ctx.Deadline(); has {
+		return ctx, func() {}
+	}
+	return context.WithTimeout(ctx, timeout)
+}
+
 // limitsOf returns the limits of an ask, and the time that the inherited call has left. It fails if its caller has given up.
-func (r *Ref) limitsOf(ctx context.Context, message any) (l limits, inherited time.Duration, err error) {
+func (r *Ref) limitsOf(ctx context.Context, message any, defaultTimeout time.Duration) (l limits, inherited time.Duration, err error) {
 	if outer, ok := ctx.Value(callKey{}).(call); ok {
 		code, left := outer.status()
 		if code.isGivenUp() {
@@ -186,7 +194,7 @@ func (r *Ref) limitsOf(ctx context.Context, message any) (l limits, inherited ti
 		}
 	}
 	// Without a deadline in ctx, that of the call applies. The engine enforces it, so the timeout only must be longer.
-	l.timeout = r.system.world.Left(ctx, inherited+DefaultAskTimeout)
+	l.timeout = r.system.world.Left(ctx, inherited+defaultTimeout)
 	return l, inherited, nil
 }
 

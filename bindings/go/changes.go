@@ -18,11 +18,8 @@ const mostUnread = 1_000_000
 
 // requestOf asks on behalf of a handle.
 func requestOf[Reply any](ctx context.Context, target *Ref, message any) (Reply, error) {
-	if _, has := ctx.Deadline(); !has {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, DefaultRequestTimeout)
-		defer cancel()
-	}
+	ctx, cancel := withDefaultTimeout(ctx, DefaultRequestTimeout)
+	defer cancel()
 	return Ask[Reply](ctx, target, message)
 }
 

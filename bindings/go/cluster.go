@@ -6,6 +6,7 @@ import (
 	"errors"
 	"strings"
 	"sync"
+	"time"
 
 	"motet.dev/motet/internal/raw"
 )
@@ -256,8 +257,10 @@ func (c Cluster) once(holds func(event any) bool, call func()) error {
 
 // WaitUp waits until this node is up and may act (see QuorumLease). If the node is up but may not act yet, it waits for
 // that too, but at most 2 s longer. It returns an error if ctx ends first, if the cluster refuses the node, or if
-// the system closes.
+// the system closes. If ctx has no deadline, it waits for 20 s.
 func (c Cluster) WaitUp(ctx context.Context) error {
+	ctx, cancel := withDefaultTimeout(ctx, 20*time.Second)
+	defer cancel()
 	isUp := func() error { return takeError(raw.Cluster_wait_up(c.system.handle, 0)) }
 	c.system.pollUntil(ctx, func() bool { return !errors.Is(isUp(), ErrTimeout) })
 	err := isUp()

@@ -225,8 +225,11 @@ func (s *System) sizeOf(message any) (int64, error) {
 // of this node in its mailbox.
 //
 // A nil error is not a reservation: another sender can use the space first. Other errors say that the actor will
-// not accept it: ErrTooLarge, ErrStopped, ErrGated, ErrQuarantined, ErrClosed and others.
+// not accept it: ErrTooLarge, ErrStopped, ErrGated, ErrQuarantined, ErrClosed and others. If ctx has no deadline,
+// it waits for DefaultAskTimeout.
 func (r *Ref) WaitWritable(ctx context.Context, message any) error {
+	ctx, cancel := withDefaultTimeout(ctx, DefaultAskTimeout)
+	defer cancel()
 	handle, err := r.use()
 	if err != nil {
 		return err

@@ -214,7 +214,7 @@ func TestEveryPathDeliversTheSameValue(t *testing.T) {
 	target, received := probe(t, system)
 	timer := mustSpawn(t, system, "", func(ctx *Context, message any) error {
 		if ctx.Sender() == nil {
-			return ctx.Timer(1, 0, 0, message)
+			return ctx.Timer(1, 0, message)
 		}
 		return ctx.Forward(target)
 	})
@@ -258,7 +258,7 @@ func TestEveryPathRejectsTheSameValue(t *testing.T) {
 	} {
 		_, asked := Ask[any](within(t), target, message)
 		for _, err := range append(inHandler(t, system, func(ctx *Context) []error {
-			return []error{ctx.Reply(message), ctx.Timer(1, time.Hour, 0, message)}
+			return []error{ctx.Reply(message), ctx.Timer(1, time.Hour, message)}
 		}), asked, target.Tell(within(t), message)) {
 			wantError(t, err, ErrInvalid, reason)
 		}

@@ -296,7 +296,7 @@ func TestTheEngineAcceptsEveryLogicAndAResizer(t *testing.T) {
 	for _, logic := range []routing.Logic{
 		routing.Random{},
 		routing.SmallestMailbox{},
-		routing.Broadcast{},
+		routing.Broadcasting{},
 		routing.ScatterGather{Within: patience},
 		routing.TailChopping{Within: patience, Interval: time.Millisecond},
 		routing.ConsistentHashing{HashKey: "name", VirtualNodesFactor: 50},

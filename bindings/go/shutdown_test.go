@@ -154,7 +154,7 @@ func TestSigtermClosesASystemThatWantsIt(t *testing.T) {
 			t.Fatal(err)
 		}
 		<-system.Done()
-		if reason, err := system.ShutdownReason(), system.Err(); reason != ShutdownProcessExit || err != nil {
+		if reason, err := system.ShutdownReason(), system.WaitClosed(); reason != ShutdownProcessExit || err != nil {
 			t.Errorf("reason %d, %v", reason, err)
 		}
 	}

@@ -11,6 +11,9 @@ import (
 	"motet.dev/motet/internal/raw"
 )
 
+// DefaultStreamTimeout is how long a whole stream may take if its context has no deadline.
+const DefaultStreamTimeout = 60 * time.Second
+
 // StreamOptions are the options of Stream.
 type StreamOptions struct {
 	// Window is how many items the producer may send that were not read yet: 1 to 65,536; 0 stands for 256. The producer
@@ -33,8 +36,9 @@ type StreamOptions struct {
 //	}
 //	return tokens.Err()
 //
-// The whole stream has the time that an Ask with ctx would have. It is canceled when ctx ends. After a deadline, the items
-// that have arrived can still be read. Stream does not wait, so Items.Err reports most errors.
+// The deadline of ctx is that of the whole stream; without one, it has DefaultStreamTimeout, or inherits the deadline of the
+// handler's call as Ask does. It is canceled when ctx ends. After a deadline, the items that have arrived can still be
+// read. Stream does not wait, so Items.Err reports most errors.
 func Stream[Item any](ctx context.Context, target *Ref, message any, options StreamOptions) (*Items[Item], error) {
 	opened, err := target.openStream(ctx, message, options)
 	if err != nil {
@@ -114,7 +118,7 @@ func (r *Ref) openStream(ctx context.Context, message any, options StreamOptions
 	if err := r.checkQuestion(ctx, message); err != nil {
 		return nil, err
 	}
-	l, _, err := r.limitsOf(ctx, message)
+	l, _, err := r.limitsOf(ctx, message, DefaultStreamTimeout)
 	if err != nil {
 		return nil, err
 	}

@@ -357,18 +357,17 @@ func (s *System) Close(ctx context.Context) error {
 
 func isClosed(err error) bool { return err.(*Error).Code == CodeClosed }
 
-// Done returns a channel that is closed when the system has closed, for any reason, and its handlers have
-// returned. It does not wait for a handler that still runs 2 s after the close has cut it off.
-func (s *System) Done() <-chan struct{} { return s.done }
-
-// Err returns why the cluster ended the system; nil in all other cases, and until Done is closed. With
-// CodeUnreachable, the cluster declared this node down. With CodeJoinRefused or CodeIncompatible, no cluster
-// admitted it. A service should then exit with a code other than 0, so that it is started again.
-func (s *System) Err() error {
-	select {
-	case <-s.done:
-		return s.failure
-	default:
-		return nil
-	}
+// WaitClosed waits until the system has closed and its handlers have returned. It does not wait for a handler that still
+// runs 2 s after the close has cut it off. A program that only serves calls it at the end of main. It takes no context,
+// because the end of the program's context only begins the close. To limit the wait, select on Done.
+//
+// It returns an error if the cluster ended the system. With CodeUnreachable, the cluster declared this node down. With
+// CodeJoinRefused or CodeIncompatible, no cluster admitted it. A service should then exit with a code other than 0, so
+// that it is started again.
+func (s *System) WaitClosed() error {
+	s.awaitDone(context.Background())
+	return s.failure
 }
+
+// Done returns a channel for a select. It is closed when WaitClosed would return.
+func (s *System) Done() <-chan struct{} { return s.done }

@@ -2,6 +2,7 @@ package motet
 
 import (
 	"encoding/binary"
+	"fmt"
 	"reflect"
 	"time"
 
@@ -43,6 +44,13 @@ func (s *System) tickKey(d *delivery, data []byte) (int64, bool) {
 		return 0, false
 	}
 	return int64(binary.LittleEndian.Uint64(data[1:])), true
+}
+
+func (c *Context) startRepeatingTimer(key int64, delay, interval time.Duration, fixedRate bool, message any) error {
+	if interval <= 0 { // The engine would take 0 for a timer that does not repeat.
+		return &Error{Code: CodeInvalid, Message: fmt.Sprintf("the interval of timer %d is %v; it must be above 0", key, interval)}
+	}
+	return c.startTimer(key, delay, interval, fixedRate, message)
 }
 
 func (c *Context) startTimer(key int64, delay, interval time.Duration, fixedRate bool, message any) error {

@@ -140,7 +140,7 @@ func TestTheSpanOfATimerNamesItsMessage(t *testing.T) {
 		received := make(chan any, 1)
 		tell(t, ctx, mustSpawn(t, system, "", func(ctx *Context, message any) error {
 			if _, first := message.(text); first {
-				return ctx.Timer(-1, 0, 0, &number{7})
+				return ctx.Timer(-1, 0, &number{7})
 			}
 			received <- message
 			return nil

@@ -56,7 +56,7 @@ func TestEachTickHasTheValueOfTheStart(t *testing.T) {
 	tell(t, within(t), spawnWith(t, system, nil, func(ctx *Context, message any) error {
 		defer func() { message.(parcel).Data[0] = 0 }()
 		if ticks++; ticks == 1 {
-			return ctx.Timer(1, time.Millisecond, time.Millisecond, message)
+			return ctx.PeriodicTimer(1, time.Millisecond, time.Millisecond, message)
 		} else if ticks > 3 {
 			return ctx.Stop()
 		}

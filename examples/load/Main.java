@@ -12,9 +12,9 @@ public class Main {
         Config config = new Config().set("log.level", "error").set("cluster.load.interval", "100ms");
         try (var first = ActorSystem.start(config)) {
             first.cluster().join(first.address());
-            first.cluster().awaitUp(TIMEOUT);
+            first.cluster().waitUp(TIMEOUT);
             try (var second = ActorSystem.start(config.set("cluster.seed-nodes", first.address()))) {
-                second.cluster().awaitUp(TIMEOUT);
+                second.cluster().waitUp(TIMEOUT);
 
                 Code code = second.ref("/system/load").tell(new SetLoad("gpu", 80));
                 if (code != Code.OK) {

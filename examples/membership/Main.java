@@ -8,9 +8,9 @@ public class Main {
         Config config = new Config().set("log.level", "error").set("cluster.roles", "backend");
         try (var first = ActorSystem.start(config)) {
             first.cluster().join(first.address());
-            first.cluster().awaitUp(TIMEOUT);
+            first.cluster().waitUp(TIMEOUT);
             try (var second = ActorSystem.start(config.set("cluster.seed-nodes", first.address()))) {
-                second.cluster().awaitUp(TIMEOUT);
+                second.cluster().waitUp(TIMEOUT);
 
                 for (var member : second.cluster().state().members()) {
                     System.out.println(member.status() + " " + String.join(" ", member.roles()));

@@ -5,7 +5,7 @@ public class Main {
     public static void main(String[] arguments) {
         try (var system = ActorSystem.start(new Config().set("log.level", "error"))) {
             system.cluster().join(system.address());
-            system.cluster().awaitUp(Duration.ofSeconds(60));
+            system.cluster().waitUp(Duration.ofSeconds(60));
 
             system.metrics()
                     .lines()

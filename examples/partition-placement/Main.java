@@ -13,7 +13,7 @@ public class Main {
     record Location(String node) {}
 
     static ActorRef spawnLocators(ActorSystem system, String node) {
-        system.cluster().awaitUp(TIMEOUT);
+        system.cluster().waitUp(TIMEOUT);
         Actor locate = (context, message) -> context.reply(new Location(node));
         return system.spawn(
                 Props.partitions(Props.of(() -> locate), Partitions.of(20).key("key")), "locators");

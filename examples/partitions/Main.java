@@ -25,9 +25,9 @@ public class Main {
         Config config = new Config().set("log.level", "error").register(Payment.class, Balance.class);
         try (var first = ActorSystem.start(config)) {
             first.cluster().join(first.address());
-            first.cluster().awaitUp(TIMEOUT);
+            first.cluster().waitUp(TIMEOUT);
             try (var second = ActorSystem.start(config.set("cluster.seed-nodes", first.address()))) {
-                second.cluster().awaitUp(TIMEOUT);
+                second.cluster().waitUp(TIMEOUT);
 
                 Partitions partitions = Partitions.of(50).key("customer").entities();
                 Props props = Props.partitions(Props.of(Account::new), partitions);

@@ -39,7 +39,7 @@ public class Host {
         try (ActorSystem system = ActorSystem.start(config.register(Take.class, Stock.class))) {
             system.registerActor("shop.Shelf", Delivery.class, Shelf::new);
             System.out.println(system.address());
-            system.awaitClosed();
+            system.waitClosed();
         }
     }
 }

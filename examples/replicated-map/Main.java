@@ -11,9 +11,9 @@ public class Main {
         Config config = new Config().set("log.level", "error").register(Price.class);
         try (var first = ActorSystem.start(config)) {
             first.cluster().join(first.address());
-            first.cluster().awaitUp(TIMEOUT);
+            first.cluster().waitUp(TIMEOUT);
             try (var second = ActorSystem.start(config.set("cluster.seed-nodes", first.address()))) {
-                second.cluster().awaitUp(TIMEOUT);
+                second.cluster().waitUp(TIMEOUT);
 
                 var prices = first.replicatedMap("prices");
                 prices.put("bread", new Price(250)).join();

@@ -101,6 +101,6 @@ public record Customers(ActorRef indexes) implements Actor {
         ActorRef indexes = system.spawn(Props.partitions(Props.of(null), byCustomer), "indexes");
         Props customer = Props.durable(Props.of(() -> new Customers(indexes)), Durable.of());
         system.spawn(Props.partitions(customer, byCustomer), "customers");
-        system.awaitClosed();
+        system.waitClosed();
     }
 }

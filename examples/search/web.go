@@ -113,6 +113,6 @@ func main() {
 		check(server.Shutdown(context.Background()))
 		check(system.Close(context.Background()))
 	case <-system.Done():
-		check(system.Err())
+		check(system.WaitClosed())
 	}
 }

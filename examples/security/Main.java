@@ -22,9 +22,9 @@ public class Main {
                 .set("remote.curve.authorized-keys-file", "authorized-keys");
         try (var first = ActorSystem.start(config)) {
             first.cluster().join(first.address());
-            first.cluster().awaitUp(TIMEOUT);
+            first.cluster().waitUp(TIMEOUT);
             try (var second = ActorSystem.start(config.set("cluster.seed-nodes", first.address()))) {
-                second.cluster().awaitUp(TIMEOUT);
+                second.cluster().waitUp(TIMEOUT);
                 System.out.println(second.cluster().state().members().size() + " members");
             }
         }

@@ -25,9 +25,9 @@ public class Main {
         Config config = new Config().set("log.level", "error").register(Order.class, Receipt.class);
         try (var first = ActorSystem.start(config)) {
             first.cluster().join(first.address());
-            first.cluster().awaitUp(TIMEOUT);
+            first.cluster().waitUp(TIMEOUT);
             try (var second = ActorSystem.start(config.set("cluster.seed-nodes", first.address()))) {
-                second.cluster().awaitUp(TIMEOUT);
+                second.cluster().waitUp(TIMEOUT);
 
                 ActorRef here = openTill(first, "first");
                 buy(here, "tea");

@@ -17,7 +17,7 @@ public class Main {
         public void receive(Context context, Object message) {
             if (message instanceof Order order) {
                 guest = context.sender();
-                context.startTimer("served", new Served(order.drink()), Duration.ofMinutes(5));
+                context.timer("served", Duration.ofMinutes(5), new Served(order.drink()));
             } else {
                 context.tell(guest, message);
             }

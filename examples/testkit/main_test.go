@@ -24,7 +24,7 @@ type Barkeeper struct{ guest *motet.Ref }
 func (b *Barkeeper) Receive(ctx *motet.Context, message any) error {
 	if order, ok := message.(Order); ok {
 		b.guest = ctx.Sender()
-		return ctx.Timer(1, 5*time.Minute, 0, Served{order.Drink})
+		return ctx.Timer(1, 5*time.Minute, Served{order.Drink})
 	}
 	return b.guest.Tell(ctx, message)
 }

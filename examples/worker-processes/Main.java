@@ -13,7 +13,7 @@ public class Main {
             if (arguments.length > 0) { // in the worker
                 Actor shout = (context, line) -> context.reply(new Line(((Line) line).text() + "!"));
                 system.registerActor("text.Shouter", null, none -> shout);
-                system.awaitClosed();
+                system.waitClosed();
                 return;
             }
             String classes = System.getProperty("java.class.path");

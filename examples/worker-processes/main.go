@@ -29,7 +29,7 @@ func main() {
 		check(system.RegisterActor("text.Shouter", func(motet.Arguments) (motet.Actor, error) {
 			return motet.ActorFunc(shout), nil
 		}))
-		<-system.Done()
+		check(system.WaitClosed())
 		return
 	}
 	command := []string{os.Args[0], "worker"}

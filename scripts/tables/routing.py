@@ -54,7 +54,8 @@ class Choice:
 
     @property
     def class_name(self):
-        return camel(self.name.replace("-", "_"))
+        # Broadcast is the name of a message, and a program may import both.
+        return "Broadcasting" if self.name == "broadcast" else camel(self.name.replace("-", "_"))
 
 
 def read():

@@ -45,7 +45,7 @@ TEST(CppRouter, EveryLogicAnswers) {
     both(motet::routing::RoundRobin{});
     both(motet::routing::Random{});
     both(motet::routing::SmallestMailbox{});
-    both(motet::routing::Broadcast{});
+    both(motet::routing::Broadcasting{});
     both(motet::routing::ScatterGather{.within = 10s});
     both(motet::routing::TailChopping{.interval = 1ms});
     both(motet::routing::ConsistentHashing{.hash_key = "customer"});

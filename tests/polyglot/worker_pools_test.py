@@ -128,7 +128,7 @@ class Alike:
     async def test_logics_that_reach_each_routee(self):
         system = self.start()
         for number, logic in enumerate(
-            (routing.Broadcast(), routing.ScatterGather(PATIENCE), routing.TailChopping(PATIENCE)), 1
+            (routing.Broadcasting(), routing.ScatterGather(PATIENCE), routing.TailChopping(PATIENCE)), 1
         ):
             with self.subTest(logic):
                 (self.folder / "release").unlink(missing_ok=True)

@@ -40,7 +40,7 @@ type slow struct{ guest *motet.Ref }
 func (s *slow) Receive(ctx *motet.Context, message any) error {
 	if order, ok := message.(order); ok {
 		s.guest = ctx.Sender()
-		return ctx.Timer(1, 5*time.Minute, 0, served{order.Drink})
+		return ctx.Timer(1, 5*time.Minute, served{order.Drink})
 	}
 	return s.guest.Tell(ctx, message)
 }
@@ -257,8 +257,8 @@ func TestWaitUpReportsARefusalAfterTheEnd(t *testing.T) {
 			t.Fatal(err)
 		}
 		other := node(t, ctx, map[string]string{"cluster.compatibility.value.schema": "2", "cluster.seed-nodes": first.Address()})
-		if !kit.Await(func() bool { return other.Err() != nil }, time.Minute) {
-			t.Fatal("the node has not ended")
+		if err := other.WaitClosed(); !errors.Is(err, motet.ErrIncompatible) {
+			t.Fatal(err)
 		}
 		if err := other.Cluster().WaitUp(ctx); !errors.Is(err, motet.ErrJoinRefused) || !strings.Contains(err.Error(), "schema") {
 			t.Error(err)

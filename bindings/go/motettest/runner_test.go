@@ -154,13 +154,13 @@ func (s *subject) act(ctx *motet.Context, message word) (err error) {
 	case "end":
 		return ctx.Stop()
 	case "timer":
-		return ctx.Timer(1, 50*time.Millisecond, 0, word{Word: "tick"})
+		return ctx.Timer(1, 50*time.Millisecond, word{Word: "tick"})
 	case "timer-later", "timer-report":
-		return ctx.Timer(1, 50*time.Millisecond, 0, &word{Word: message.Word[len("timer-"):]})
+		return ctx.Timer(1, 50*time.Millisecond, &word{Word: message.Word[len("timer-"):]})
 	case "repeat":
-		return ctx.Timer(1, time.Second, time.Second, word{Word: "tick"})
+		return ctx.PeriodicTimer(1, time.Second, time.Second, word{Word: "tick"})
 	case "rate":
-		return ctx.TimerAtFixedRate(1, time.Second, time.Second, word{Word: "tick"})
+		return ctx.FixedRateTimer(1, time.Second, time.Second, word{Word: "tick"})
 	case "untimer":
 		ctx.CancelTimer(1)
 	case "patience":

@@ -51,11 +51,11 @@ type Balancing struct{ plain }
 // Name is "balancing".
 func (Balancing) Name() string { return "balancing" }
 
-// Broadcast chooses all routees.
-type Broadcast struct{ plain }
+// Broadcasting chooses all routees.
+type Broadcasting struct{ plain }
 
 // Name is "broadcast".
-func (Broadcast) Name() string { return "broadcast" }
+func (Broadcasting) Name() string { return "broadcast" }
 
 // ScatterGather chooses all routees. The sender receives the first reply; later ones are dropped.
 type ScatterGather struct {

@@ -351,8 +351,10 @@ async def test_bad_arguments_are_refused(system):
         motet.Props(lambda context, message: None, 1)
     with pytest.raises(motet.InvalidError, match="supervision.directive"):
         system.spawn(motet.Props(Counter).with_setting("supervision.directive", "dance"))
-    with pytest.raises(ValueError, match="delay -1"):
-        motet.Context.timer(None, "key", -1, None)
+    with pytest.raises(motet.InvalidError, match="delay of timer 'key' is -1"):
+        await system.spawn(lambda context, message: context.timer("key", -1, message)).ask(Add(1))
+    with pytest.raises(motet.InvalidError, match="interval of timer 'key' is 0"):
+        await system.spawn(lambda context, message: context.periodic_timer("key", 1, 0, message)).ask(Add(1))
 
 
 @pytest.mark.parametrize("text", ["a lone \ud83d", "a zero \0 inside", None])

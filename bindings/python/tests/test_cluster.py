@@ -93,7 +93,10 @@ def test_a_node_that_has_ended_still_says_why_it_was_refused():
                 "cluster.seed-nodes": first.address,
             }
             other = motet.System(settings)
-            await other.wait_closed()
+            with pytest.raises(motet.TimeoutError, match="has not closed within 1 s"):
+                await first.wait_closed(1)
+            with pytest.raises(motet.Error, match="schema"):
+                await other.wait_closed()
             with pytest.raises(motet.Error, match="schema"):
                 await other.cluster.wait_up()
 

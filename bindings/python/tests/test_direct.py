@@ -475,7 +475,7 @@ def test_each_tick_has_the_value_of_the_start():
 
         def tick(context, box):
             if not lengths:
-                context.timer("tick", 0, box, 0.001)
+                context.periodic_timer("tick", 0, 0.001, box)
             lengths.append(len(box.items))
             box.items.clear()
 

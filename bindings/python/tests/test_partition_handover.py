@@ -231,7 +231,7 @@ def test_busy_actor_is_not_idle():
     class Sleeper(motet.Actor):
         def pre_start(self, context):
             if context.self.name == "timer":
-                context.timer("tick", 0.5, Work("timer", -1), interval=0.5)
+                context.periodic_timer("tick", 0.5, 0.5, Work("timer", -1))
 
         async def receive(self, context, work):
             handled.append((work.key, context.self))

@@ -173,7 +173,7 @@ async def test_the_engine_accepts_every_logic_and_a_resizer(system):
     for logic in (
         routing.Random(),
         routing.SmallestMailbox(),
-        routing.Broadcast(),
+        routing.Broadcasting(),
         routing.ScatterGather(within=60),
         routing.TailChopping(within=60, interval=0.001),
         routing.ConsistentHashing(hash_key="name", virtual_nodes_factor=50),

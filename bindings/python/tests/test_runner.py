@@ -96,11 +96,11 @@ class Subject(motet.Actor):
             case "timer" | "timer-later" | "timer-report":
                 context.timer(1, 0.05, Word(message.word.partition("-")[2] or "tick"))
             case "repeat" | "rate":
-                context.timer(1, 1, Word("tick"), 1, fixed_rate=message.word == "rate")
+                (context.fixed_rate_timer if message.word == "rate" else context.periodic_timer)(1, 1, 1, Word("tick"))
             case "untimer":
                 context.cancel_timer(1)
             case "patience" | "calm":
-                context.receive_timeout(3.0 if message.word == "patience" else None)
+                context.set_receive_timeout(3.0 if message.word == "patience" else None)
             case "report":
                 context.forward(self.run.observer)
             case "selfish":

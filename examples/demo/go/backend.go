@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/signal"
 	"syscall"
+	"time"
 
 	"golang.org/x/text/cases"
 	"golang.org/x/text/language"
@@ -122,12 +123,13 @@ func run() error {
 		return &backend{upper: cases.Upper(language.Und)}
 	}}, "backend")
 	if err == nil {
-		err = system.Cluster().WaitUp(ctx)
+		joining, cancel := context.WithTimeout(ctx, time.Minute)
+		defer cancel()
+		err = system.Cluster().WaitUp(joining)
 	}
 	if err == nil {
 		fmt.Println("ready", system.Address())
-		<-system.Done()
-		return system.Err()
+		return system.WaitClosed()
 	}
 	_ = system.Close(context.Background())
 	if ctx.Err() != nil {

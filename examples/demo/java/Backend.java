@@ -79,8 +79,8 @@ public final class Backend implements Actor {
         ActorSystem system = ActorSystem.start(
                 new Config().loadEnvironment().loadArguments(arguments).register(Job.class));
         system.spawn(Props.of(Backend::new), "backend");
-        system.cluster().awaitUp(Duration.ofSeconds(60));
+        system.cluster().waitUp(Duration.ofSeconds(60));
         System.out.println("ready " + system.address());
-        system.awaitClosed();
+        system.waitClosed();
     }
 }

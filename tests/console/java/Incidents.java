@@ -52,7 +52,7 @@ public final class Incidents {
     public static void main(String[] arguments) {
         try (ActorSystem system =
                 ActorSystem.start(new Config().loadEnvironment().register(Do.class))) {
-            system.cluster().awaitUp(Duration.ofMinutes(1));
+            system.cluster().waitUp(Duration.ofMinutes(1));
             Props plain = Props.of(() -> Incidents::handle);
             Map.of(
                             "accounts",
@@ -67,7 +67,7 @@ public final class Incidents {
                             plain.withMailbox(Mailbox.of().capacity(10)))
                     .forEach((name, props) -> ACTORS.put(name, system.spawn(props, name)));
             System.out.println(system.address());
-            system.awaitClosed();
+            system.waitClosed();
         }
     }
 }

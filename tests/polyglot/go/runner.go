@@ -56,7 +56,7 @@ func (r *runner) Receive(ctx *motet.Context, message any) error {
 
 func (r *runner) enter(ctx *motet.Context, step string) error {
 	r.step = step
-	return ctx.Timer(1, patience, 0, expired{})
+	return ctx.Timer(1, patience, expired{})
 }
 
 func (r *runner) ask(ctx *motet.Context) error {

@@ -71,7 +71,7 @@ public class Accounts {
                 ActorSystem system = ActorSystem.start(config)) {
             spawn(system, "accounts", 12, Durable.of().version(Integer.parseInt(System.getenv("ACCOUNTS_VERSION"))));
             spawn(system, "imports", 1, Durable.of().attempts(3));
-            system.awaitClosed();
+            system.waitClosed();
         }
     }
 }

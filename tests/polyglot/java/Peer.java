@@ -138,7 +138,7 @@ public final class Peer implements Actor {
 
     private void enter(Context context, Step next) {
         step = next;
-        context.startTimer("step", "timeout", STEP_TIMEOUT);
+        context.timer("step", STEP_TIMEOUT, "timeout");
     }
 
     private void report(Context context, String error) {
@@ -194,11 +194,11 @@ public final class Peer implements Actor {
         ActorRef peer = system.spawn(Props.of(Peer::new), "peer");
         system.registerActor("peer.Peer", Object.class, made -> new Peer());
         ReplicatedMap board = system.replicatedMap("board");
-        system.cluster().awaitUp(Duration.ofSeconds(60));
+        system.cluster().waitUp(Duration.ofSeconds(60));
         system.topic("peers").subscribe(peer).join();
         board.put("languages/java", new Written("java")).join();
         board.counter("sum").add(4000).join();
         System.out.println("ready " + system.address());
-        system.awaitClosed();
+        system.waitClosed();
     }
 }

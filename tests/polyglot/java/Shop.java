@@ -101,7 +101,7 @@ public class Shop {
                             "java " + release + " " + message.toString().toLowerCase(Locale.ROOT)))),
                     "shop");
             system.cluster().join(arguments[1]);
-            system.cluster().awaitUp(PATIENCE);
+            system.cluster().waitUp(PATIENCE);
             ActorRef shops = system.ref(arguments[1] + "/user/shops");
             System.in.read();
             List<CompletableFuture<Integer>> buyers = Stream.generate(() ->

@@ -34,7 +34,7 @@ public class Sizes {
     private static void send(ActorSystem here, ActorSystem there, String[] arguments) {
         for (ActorSystem system : List.of(there, here)) {
             system.cluster().join(there.address());
-            system.cluster().awaitUp(PATIENCE);
+            system.cluster().waitUp(PATIENCE);
         }
         Props echo = Props.of(() -> ECHO);
         Props entities = Props.partitions(echo, Partitions.of(1).key("key").entities());
@@ -48,7 +48,7 @@ public class Sizes {
     public static void main(String[] arguments) {
         try (ActorSystem here = ActorSystem.start(new Config().register(Blob.class))) {
             if (arguments.length == 0) {
-                here.registerActor("test.Echo", Object.class, unused -> ECHO).awaitClosed();
+                here.registerActor("test.Echo", Object.class, unused -> ECHO).waitClosed();
                 return;
             }
             try (ActorSystem there = ActorSystem.start(new Config().register(Blob.class))) {

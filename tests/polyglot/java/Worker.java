@@ -25,7 +25,7 @@ public class Worker {
                 Reply reply = new Reply(
                         "java " + arguments[1], ProcessHandle.current().pid());
                 system.registerActor("test.Worker", Object.class, unused -> (context, message) -> context.reply(reply));
-                system.awaitClosed();
+                system.waitClosed();
             }
         }
     }

@@ -87,7 +87,7 @@ func run(port, nextClerk string) error {
 	select {
 	case err = <-failed:
 	case <-system.Done():
-		err = system.Err()
+		err = system.WaitClosed()
 	case <-ending.Done():
 	}
 	return errors.Join(err, server.Shutdown(context.Background()))

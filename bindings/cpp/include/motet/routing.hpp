@@ -57,7 +57,7 @@ struct Balancing {
 };
 
 // All routees.
-struct Broadcast {
+struct Broadcasting {
     static constexpr const char *name = "broadcast";
 
     void describe(Props &) const {}

@@ -12,7 +12,7 @@ from motet._actors.routing import Logic, Resizer
 __all__ = [
     "Adaptive",
     "Balancing",
-    "Broadcast",
+    "Broadcasting",
     "ConsistentHashing",
     "Logic",
     "Pressure",
@@ -70,7 +70,7 @@ class Balancing(Logic):
 
 
 @dataclass(frozen=True, slots=True)
-class Broadcast(Logic):
+class Broadcasting(Logic):
     """All routees."""
 
     name = "broadcast"

@@ -196,21 +196,30 @@ class Context(_native.ContextBase, Generic[P_co]):
         """Subscribes this actor to events. See `Events.subscribe`."""
         self.system.events.subscribe(self.self, events)
 
-    def timer(
-        self, key: object, delay: float, message: Any, interval: float | None = None, *, fixed_rate: bool = False
-    ) -> None:
-        """Starts a timer, which sends this actor a message after delay seconds. With an interval, it repeats this.
+    def timer(self, key: object, delay: float, message: Any) -> None:
+        """Starts a timer, which sends this actor a message after delay seconds.
 
-        Each interval begins when the actor takes the previous message. With fixed_rate, it begins when that message was
-        due, and the actor receives missed messages afterwards. A new timer with the same key replaces the old one. All
-        timers end with the instance of the actor.
+        A new timer with the same key replaces the old one. All timers end with the instance of the actor.
         """
-        if delay < 0 or (interval is not None and interval <= 0):
-            raise ValueError(f"timer {key!r}: delay {delay} must not be negative, interval {interval} above 0 or None")
+        self._start_timer(key, delay, None, False, message)
+
+    def periodic_timer(self, key: object, delay: float, interval: float, message: Any) -> None:
+        """Starts a timer that repeats. Each interval begins when the actor takes the previous message."""
+        self._start_timer(key, delay, interval, False, message)
+
+    def fixed_rate_timer(self, key: object, delay: float, interval: float, message: Any) -> None:
+        """Starts a timer that repeats at a fixed rate. A busy actor receives the missed messages afterwards."""
+        self._start_timer(key, delay, interval, True, message)
+
+    def _start_timer(self, key: object, delay: float, interval: float | None, fixed_rate: bool, message: Any) -> None:
+        if delay < 0:
+            raise make_error(Code.INVALID, f"the delay of timer {key!r} is {delay}; it must not be negative")
+        if interval is not None and interval <= 0:
+            raise make_error(Code.INVALID, f"the interval of timer {key!r} is {interval}; it must be above 0")
         trace = self._cell.node.trace() or self._trace
         self._cell.extras.timers.start(key, delay, message, interval, fixed_rate, trace)
 
-    def receive_timeout(self, timeout: float | None) -> None:
+    def set_receive_timeout(self, timeout: float | None) -> None:
         """Sends this actor a motet.ReceiveTimeout whenever it has handled no message for timeout seconds.
 
         None: ends this.

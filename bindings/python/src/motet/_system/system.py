@@ -289,8 +289,24 @@ class System:
             if future is not None:
                 future.cancel()
 
-    async def wait_closed(self) -> None:
-        """Waits until the system has closed, for any reason."""
+    async def wait_closed(self, timeout: float | None = None) -> None:
+        """Waits until the system has closed. Raises motet.TimeoutError if it still runs after timeout seconds.
+
+        Raises motet.Error if the cluster ended the system: with Code.UNREACHABLE if it declared this node down, with
+        Code.JOIN_REFUSED or Code.INCOMPATIBLE if no cluster admitted it.
+        """
+        try:
+            async with asyncio.timeout(timeout):
+                await self._wait_for_end()
+        except TimeoutError:
+            raise make_error(Code.TIMEOUT, f"the system has not closed within {timeout} s") from None
+        self._raise_why_ended()
+
+    def _raise_why_ended(self) -> None:
+        if self.uid == 0 and not self._node.forked:
+            _native.system_wait(self._node.any_handle, 0)
+
+    async def _wait_for_end(self) -> None:
         if self.closed:
             return
         if self._node.loop is asyncio.get_running_loop():
@@ -318,8 +334,7 @@ class System:
         with Watchdog(self) as watchdog:
             await watchdog.wait_for_end()
             await self.close()
-        if self.uid == 0:
-            _native.system_wait(self._node.any_handle, 0)  # raises why it has ended
+        self._raise_why_ended()
 
     async def close(self, timeout: float | None = None) -> None:
         """Closes the system, and waits until it has closed. Further calls have no effect.

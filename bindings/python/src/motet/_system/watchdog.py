@@ -56,7 +56,7 @@ class Watchdog:
         for number in _SIGNALS:
             loop.add_signal_handler(number, stopped.set)  # it wakes the loop, whichever thread receives the signal
             signal.signal(number, self._handle)
-        waits = [asyncio.ensure_future(self._system.wait_closed()), asyncio.ensure_future(stopped.wait())]
+        waits = [asyncio.ensure_future(self._system._wait_for_end()), asyncio.ensure_future(stopped.wait())]
         try:
             await asyncio.wait(waits, return_when=asyncio.FIRST_COMPLETED)
         finally:

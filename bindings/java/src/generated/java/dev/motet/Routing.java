@@ -21,7 +21,7 @@ public final class Routing {
                     SmallestMailbox,
                     Adaptive,
                     Balancing,
-                    Broadcast,
+                    Broadcasting,
                     ScatterGather,
                     TailChopping,
                     ConsistentHashing {
@@ -103,7 +103,7 @@ public final class Routing {
     }
 
     /** All routees. */
-    public record Broadcast() implements Logic {
+    public record Broadcasting() implements Logic {
         @Override
         public String name() {
             return "broadcast";

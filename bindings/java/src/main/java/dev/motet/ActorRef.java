@@ -15,6 +15,9 @@ import java.util.concurrent.Flow;
  * become dead letters.
  */
 public final class ActorRef {
+    static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
+    static final Duration STREAM_TIMEOUT = Duration.ofSeconds(60);
+
     private static final Object ELSEWHERE = new Object();
     private static final Duration POST_TIMEOUT = Duration.ofSeconds(30);
 
@@ -76,6 +79,11 @@ public final class ActorRef {
         return system.runner().asks().ask(this, message, timeout);
     }
 
+    /** Does the same with a timeout of 5 s. */
+    public CompletableFuture<Object> ask(Object message) {
+        return ask(message, ASK_TIMEOUT);
+    }
+
     /**
      * Sends a message, and returns a future of a reply of a known type, which it registers. If the reply has another type,
      * the future fails with {@link Code#TYPE_MISMATCH}.
@@ -83,6 +91,11 @@ public final class ActorRef {
     public <T> CompletableFuture<T> ask(Object message, Duration timeout, Class<T> answer) {
         system.types().expect(answer);
         return ask(message, timeout).thenApply(value -> checked(value, answer));
+    }
+
+    /** Does the same with a timeout of 5 s. */
+    public <T> CompletableFuture<T> ask(Object message, Class<T> answer) {
+        return ask(message, ASK_TIMEOUT, answer);
     }
 
     /**
@@ -99,6 +112,11 @@ public final class ActorRef {
     /** Does the same with another timeout. */
     public CompletableFuture<Void> post(Object message, String id, Duration timeout) {
         return ask(new Post(id, message), timeout, Posted.class).thenApply(posted -> null);
+    }
+
+    /** Returns a stream of replies with the usual options, and 60 s for the whole stream. */
+    public <T> Flow.Publisher<T> stream(Object message, Class<T> item) {
+        return stream(message, STREAM_TIMEOUT, item);
     }
 
     /** Returns a stream of replies with the usual options. The timeout is for the whole stream. */
@@ -144,7 +162,7 @@ public final class ActorRef {
      * (such a message is never accepted), GATED, QUARANTINED, CLOSED and others. An interrupt ends the wait with a
      * {@link java.util.concurrent.CancellationException}.
      */
-    public Code awaitWritable(Object message, Duration timeout) {
+    public Code waitWritable(Object message, Duration timeout) {
         long size = system.types().outgoing(message).payload().length;
         Code[] code = new Code[1];
         Wait.until(
@@ -158,7 +176,12 @@ public final class ActorRef {
         return code[0];
     }
 
-    /** Sends a {@link Writable} to an actor of this node as soon as {@link #awaitWritable} would return. */
+    /** Does the same with a timeout of 5 s. */
+    public Code waitWritable(Object message) {
+        return waitWritable(message, ASK_TIMEOUT);
+    }
+
+    /** Sends a {@link Writable} to an actor of this node as soon as {@link #waitWritable} would return. */
     public void notifyWritable(Object message, ActorRef actor) {
         long size = system.types().outgoing(message).payload().length;
         check(Motet.ref_notify_writable(handle(), size, actor.handle()), "notify when writable");
@@ -177,6 +200,11 @@ public final class ActorRef {
      */
     public CompletableFuture<Void> gracefulStop(Duration timeout) {
         return gracefulStop(timeout, new PoisonPill());
+    }
+
+    /** Does the same with a timeout of 5 s. */
+    public CompletableFuture<Void> gracefulStop() {
+        return gracefulStop(ASK_TIMEOUT);
     }
 
     /** Does the same with another message that makes the actor stop. */

@@ -403,14 +403,14 @@ final class ActorRunner {
     /** Waits until the system has closed, also if the caller is interrupted. */
     void joinClose() {
         if (thread == null) {
-            awaitClosed(Simulation.LONGEST);
+            waitClosed(Simulation.LONGEST);
         } else {
             join(thread);
         }
     }
 
     /** Waits until the system has closed, at most this long; negative: without limit. Returns whether it has closed. */
-    boolean awaitClosed(Duration within) {
+    boolean waitClosed(Duration within) {
         return thread == null
                 ? Wait.until(() -> system.uid() == 0, within.isNegative() ? Simulation.LONGEST : within)
                 : Wait.forEnd(thread, within);

@@ -20,7 +20,7 @@ import java.util.function.Function;
  * A running node. It owns actors, sockets and the membership in a cluster. All methods can be called from any thread,
  * also from virtual threads.
  *
- * <p>Its threads are daemons, so a program that only serves must wait in {@link #awaitClosed()}. If the JVM ends while
+ * <p>Its threads are daemons, so a program that only serves must wait in {@link #waitClosed()}. If the JVM ends while
  * the system is open, also after SIGTERM or {@code System.exit}, the system closes first, within ten seconds. See
  * {@link Config#setCloseAtExit}.
  */
@@ -195,6 +195,11 @@ public final class ActorSystem implements AutoCloseable {
         });
     }
 
+    /** Does the same with a timeout of 5 s. */
+    public CompletableFuture<ActorRef> resolve(String path) {
+        return resolve(path, ActorRef.ASK_TIMEOUT);
+    }
+
     /**
      * Returns the topic with a name, such as "orders" or "orders/eu". Every node has all topics. It drops a message
      * without subscribers. Fails with {@link Code#BAD_NAME} for an invalid name.
@@ -332,22 +337,23 @@ public final class ActorSystem implements AutoCloseable {
     }
 
     /**
-     * Waits until the system has closed, for any reason. Returns whether it has. An interrupt ends the wait with a
-     * {@link java.util.concurrent.CancellationException}.
-     */
-    public boolean awaitClosed(Duration timeout) {
-        return runner.awaitClosed(timeout);
-    }
-
-    /**
      * Waits until the system has closed. A program that only serves calls this at the end of its main method.
      *
      * <p>Fails if the cluster ended the system: with {@link Code#UNREACHABLE} if it declared this node down, with
      * {@link Code#JOIN_REFUSED} or {@link Code#INCOMPATIBLE} if no cluster admitted it. If the main method does not
-     * catch this, the process ends with exit code 1, so that it is started again.
+     * catch this, the process ends with exit code 1, so that it is started again. An interrupt ends the wait with a
+     * {@link java.util.concurrent.CancellationException}.
      */
-    public void awaitClosed() {
-        awaitClosed(Duration.ofMillis(-1));
+    public void waitClosed() {
+        waitClosed(Duration.ofMillis(-1));
+    }
+
+    /** Does the same, but fails with a {@link MotetException.Timeout} if the system still runs after this time. */
+    public void waitClosed(Duration timeout) {
+        if (!runner.waitClosed(timeout)) {
+            long millis = TimeUnit.MILLISECONDS.convert(timeout);
+            throw MotetException.of(Code.TIMEOUT, "the system has not closed within " + millis + " ms");
+        }
         shutdown.checkReason();
     }
 

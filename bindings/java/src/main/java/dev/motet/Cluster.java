@@ -26,7 +26,7 @@ public final class Cluster {
 
     /**
      * Joins the cluster of the node at an address. A node that joins its own address starts a new cluster. Does not
-     * wait until the node is up: use {@link #awaitUp}.
+     * wait until the node is up: use {@link #waitUp}.
      */
     public void join(String address) {
         Motet.cluster_join(system.handle(), address);
@@ -72,11 +72,16 @@ public final class Cluster {
      * <p>Fails with a {@link MotetException.Timeout} after this time, and at once if the cluster refuses the node or
      * its system closes. An interrupt ends the wait with a {@link java.util.concurrent.CancellationException}.
      */
-    public void awaitUp(Duration timeout) {
+    public void waitUp(Duration timeout) {
         if (!Wait.until(this::isUp, timeout)) {
             long millis = TimeUnit.MILLISECONDS.convert(timeout);
             throw MotetException.of(Code.TIMEOUT, system.address() + " was not Up after " + millis + " ms");
         }
+    }
+
+    /** Does the same with a timeout of 20 s. */
+    public void waitUp() {
+        waitUp(Duration.ofSeconds(20));
     }
 
     private boolean isUp() {
@@ -202,7 +207,7 @@ public final class Cluster {
      * Returns all that this node knows about its cluster, as JSON. {@code motet_cluster_snapshot()} in
      * motet/cluster.h lists the keys.
      */
-    public String stateJson() {
+    public String snapshot() {
         long[] made = new long[1];
         Motet.cluster_snapshot(system.handle(), made);
         return new String(Codecs.take(made[0]), StandardCharsets.UTF_8);

@@ -279,23 +279,24 @@ public final class Context {
      * one. All timers end with the instance of the actor. The message can be any object; one with a message type must be
      * valid for sending.
      */
-    public void startTimer(Object key, Object message, Duration delay) {
+    public void timer(Object key, Duration delay, Object message) {
         startTimer(key, message, delay, null, false);
     }
 
     /**
-     * Starts a timer that sends its message repeatedly. Each interval begins when the actor takes the previous message.
+     * Starts a timer that sends its message after a delay, and then repeatedly. Each interval begins when the actor
+     * takes the previous message.
      */
-    public void startPeriodicTimer(Object key, Object message, Duration interval) {
-        startTimer(key, message, interval, interval, false);
+    public void periodicTimer(Object key, Duration delay, Duration interval, Object message) {
+        startTimer(key, message, delay, Objects.requireNonNull(interval, "interval"), false);
     }
 
     /**
      * Starts a timer that sends its message at a fixed rate. If the actor was busy, it receives the missed messages
      * afterwards, one by one.
      */
-    public void startTimerAtFixedRate(Object key, Object message, Duration interval) {
-        startTimer(key, message, interval, interval, true);
+    public void fixedRateTimer(Object key, Duration delay, Duration interval, Object message) {
+        startTimer(key, message, delay, Objects.requireNonNull(interval, "interval"), true);
     }
 
     /**

@@ -37,6 +37,11 @@ public final class Ref<P> {
         return untyped.ask(request, timeout, (Class<R>) Declarations.replyOf(request.getClass()));
     }
 
+    /** Does the same with a timeout of 5 s. */
+    public <R> CompletableFuture<R> ask(Request<? super P, R> request) {
+        return ask(request, ActorRef.ASK_TIMEOUT);
+    }
+
     /** Stores a message for a durable actor, as {@link ActorRef#post(Object, String)} does. */
     public CompletableFuture<Void> post(Command<? super P> message, String id) {
         return untyped.post(message, id);
@@ -50,6 +55,11 @@ public final class Ref<P> {
     /** Returns a stream whose items are replies of a request, as {@link ActorRef#stream(Object, Duration, Class)} does. */
     public <R> Flow.Publisher<R> stream(Request<? super P, R> request, Duration timeout) {
         return stream(request, StreamOptions.of(timeout));
+    }
+
+    /** Does the same with 60 s for the whole stream. */
+    public <R> Flow.Publisher<R> stream(Request<? super P, R> request) {
+        return stream(request, ActorRef.STREAM_TIMEOUT);
     }
 
     /** Does the same with other options. */

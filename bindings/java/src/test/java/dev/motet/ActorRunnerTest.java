@@ -131,11 +131,11 @@ class ActorRunnerTest {
                 case "unwatch" -> context.unwatch(run.helper);
                 case "same" -> context.unbecome();
                 case "end" -> context.stop();
-                case "timer" -> context.startTimer(1, new Word("tick", ""), Duration.ofMillis(50));
+                case "timer" -> context.timer(1, Duration.ofMillis(50), new Word("tick", ""));
                 case "timer-later", "timer-report" ->
-                    context.startTimer(1, new Word(message.word().split("-")[1], ""), Duration.ofMillis(50));
-                case "repeat" -> context.startPeriodicTimer(1, new Word("tick", ""), Duration.ofSeconds(1));
-                case "rate" -> context.startTimerAtFixedRate(1, new Word("tick", ""), Duration.ofSeconds(1));
+                    context.timer(1, Duration.ofMillis(50), new Word(message.word().split("-")[1], ""));
+                case "repeat" -> context.periodicTimer(1, Duration.ofSeconds(1), Duration.ofSeconds(1), new Word("tick", ""));
+                case "rate" -> context.fixedRateTimer(1, Duration.ofSeconds(1), Duration.ofSeconds(1), new Word("tick", ""));
                 case "untimer" -> context.cancelTimer(1);
                 case "patience" -> context.setReceiveTimeout(Duration.ofSeconds(3));
                 case "calm" -> context.setReceiveTimeout(Duration.ZERO);
@@ -346,8 +346,8 @@ class ActorRunnerTest {
                         send("@");
                     }
                 }
-                case "writable" -> assertEquals(Code.OK, subject.awaitWritable(new Word("", ""), LONG));
-                case "unwritable" -> assertEquals(Code.TIMEOUT, subject.awaitWritable(new Word("", ""), Duration.ZERO));
+                case "writable" -> assertEquals(Code.OK, subject.waitWritable(new Word("", ""), LONG));
+                case "unwritable" -> assertEquals(Code.TIMEOUT, subject.waitWritable(new Word("", ""), Duration.ZERO));
                 case "close" -> {
                     systems.get(0).shutdown().add("before-actor-system-terminate", "open", () -> isOpen = true);
                     systems.get(0).close();

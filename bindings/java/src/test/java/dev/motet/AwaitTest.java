@@ -96,7 +96,7 @@ class AwaitTest {
         Await.until(() -> checks.incrementAndGet() == 2, timeout);
         try (ActorSystem system = ActorSystem.start(new Config().set("log.level", "off"))) {
             system.cluster().join(system.address());
-            system.cluster().awaitUp(timeout);
+            system.cluster().waitUp(timeout);
             Probe probe = new Probe(system);
             probe.tell(probe.ref(), new Identify(null));
             probe.expect(ActorIdentity.class, timeout);
@@ -106,7 +106,7 @@ class AwaitTest {
                     .join();
             system.close(timeout);
             system.shutdown().run(ShutdownReason.ACTOR_SYSTEM_TERMINATE, timeout);
-            assertTrue(system.awaitClosed(timeout));
+            system.waitClosed(timeout);
         }
     }
 }

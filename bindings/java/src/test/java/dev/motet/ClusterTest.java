@@ -38,12 +38,12 @@ class ClusterTest {
             one.cluster().subscribe(events.ref());
             events.find(ClusterState.class);
             one.cluster().join(one.address());
-            one.cluster().awaitUp(LONG);
+            one.cluster().waitUp(LONG);
             QuorumLease lease = one.cluster().quorumLease();
             long epoch = lease.epoch();
             assertTrue(lease.isHeld() && epoch > 0);
             two.cluster().join(one.address());
-            two.cluster().awaitUp(LONG);
+            two.cluster().waitUp(LONG);
 
             Member member = events.find(MemberUp.class).member();
             while (!member.address().equals(two.address())) {
@@ -73,13 +73,13 @@ class ClusterTest {
     void stateHasRoleLeadersAndMembersPrepareForShutdown() throws Exception {
         try (ActorSystem one = node("front")) {
             one.cluster().joinSeeds(List.of(one.address()));
-            one.cluster().awaitUp(LONG);
+            one.cluster().waitUp(LONG);
             ClusterState state = one.cluster().state();
             assertEquals(Map.of("front", one.address()), state.roleLeaders());
             assertEquals("0.0.0", state.members().get(0).version());
             assertEquals(1, state.members().get(0).upNumber());
             assertEquals(List.of(), one.cluster().suspicions());
-            assertTrue(one.cluster().stateJson().contains(one.address()));
+            assertTrue(one.cluster().snapshot().contains(one.address()));
             one.checkAlive();
             one.reportHealth("catalogue", "is being loaded");
             assertEquals(
@@ -104,7 +104,7 @@ class ClusterTest {
             one.cluster().setData("port", new byte[] {8, 0});
             one.cluster().setData("raw", new byte[0]);
             one.cluster().join(one.address());
-            one.cluster().awaitUp(LONG);
+            one.cluster().waitUp(LONG);
             Map<String, byte[]> data = one.cluster().data().get(one.address());
             assertEquals(List.of("port", "raw"), List.copyOf(data.keySet()));
             assertArrayEquals(new byte[] {8, 0}, data.get("port"));
@@ -122,7 +122,7 @@ class ClusterTest {
     void theStateCanComeAsEvents() throws Exception {
         try (ActorSystem one = node("front")) {
             one.cluster().join(one.address());
-            one.cluster().awaitUp(LONG);
+            one.cluster().waitUp(LONG);
             Probe events = new Probe(one);
             one.cluster().subscribe(events.ref(), InitialState.AS_EVENTS);
             assertEquals(one.uid(), events.expect(MemberUp.class).member().uid());
@@ -147,8 +147,8 @@ class ClusterTest {
             assertEquals(List.of(one.address(), "active"), List.of(peer.address(), peer.state()));
             assertEquals(one.uid(), peer.uid());
 
-            assertEquals(Code.OK, far.awaitWritable(small, LONG));
-            assertEquals(Code.TOO_LARGE, far.awaitWritable(large, LONG));
+            assertEquals(Code.OK, far.waitWritable(small, LONG));
+            assertEquals(Code.TOO_LARGE, far.waitWritable(large, LONG));
             Probe probe = new Probe(two);
             far.notifyWritable(small, probe.ref());
             Writable notice = probe.expect(Writable.class);
@@ -217,9 +217,9 @@ class ClusterTest {
         try (ActorSystem office = node("office");
                 ActorSystem shop = node("shop")) {
             shop.cluster().join(shop.address());
-            shop.cluster().awaitUp(LONG);
+            shop.cluster().waitUp(LONG);
             office.cluster().join(shop.address());
-            office.cluster().awaitUp(LONG);
+            office.cluster().waitUp(LONG);
             Props till = Props.of(() -> (context, message) -> context.reply(message));
             shop.spawn(Props.singleton(till, Singleton.of().role("shop")), "till");
             Props none = Props.singleton(Props.of(null), Singleton.of().role("shop"));

@@ -278,7 +278,7 @@ class DirectTest {
                     many >= 5000 && many <= 10_000 && few >= 45 && few <= 60,
                     () -> many + " and " + few + " were accepted");
             assertEquals(Code.MAILBOX_FULL, other.tell(item));
-            assertEquals(Code.TIMEOUT, other.awaitWritable(item, Duration.ZERO));
+            assertEquals(Code.TIMEOUT, other.waitWritable(item, Duration.ZERO));
             if (end.equals("stop")) {
                 flooded.stop();
             }
@@ -287,7 +287,7 @@ class DirectTest {
                 otherGate.countDown();
                 small.close();
             } else {
-                assertEquals(Code.OK, other.awaitWritable(item, LONG)); // Although its handler still waits.
+                assertEquals(Code.OK, other.waitWritable(item, LONG)); // Although its handler still waits.
             }
             Soon.await(() -> messageMemory() < before + (256 << 10), "the release of the memory");
         } finally {

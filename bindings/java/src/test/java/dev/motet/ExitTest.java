@@ -69,7 +69,7 @@ class ExitTest {
             } catch (MotetException.Timeout cutOff) {
                 System.out.println("cut off");
             }
-            system.awaitClosed();
+            system.waitClosed();
         }
     }
 
@@ -83,7 +83,7 @@ class ExitTest {
 
         static ActorSystem join() {
             ActorSystem system = ActorSystem.start(member().set("cluster.seed-nodes", System.getProperty("seed")));
-            system.cluster().awaitUp(Duration.ofSeconds(60));
+            system.cluster().waitUp(Duration.ofSeconds(60));
             return system;
         }
     }
@@ -95,7 +95,7 @@ class ExitTest {
         public static void main(String[] arguments) {
             ActorSystem system = Joins.join();
             system.cluster().down(system.address());
-            system.awaitClosed();
+            system.waitClosed();
         }
     }
 
@@ -107,7 +107,11 @@ class ExitTest {
             ActorSystem system = ActorSystem.start(member().setCloseAtExit(false));
             ActorRef echo = system.spawn(Props.of(() -> (context, message) -> context.reply(message)));
             Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-                System.out.println("closed by itself: " + system.awaitClosed(Duration.ofMillis(500)));
+                try {
+                    system.waitClosed(Duration.ofMillis(500));
+                } catch (MotetException.Timeout stillOpen) {
+                    System.out.println("closed by itself: false");
+                }
                 echo.ask(new ActorTest.Number(1), Duration.ofSeconds(60)).join();
                 system.close();
                 System.out.println(system.shutdown().reason());
@@ -130,7 +134,7 @@ class ExitTest {
     private List<String> run(boolean well, Class<?> program, String lastStatus) throws Exception {
         try (ActorSystem seed = ActorSystem.start(member())) {
             seed.cluster().join(seed.address());
-            seed.cluster().awaitUp(Duration.ofSeconds(60));
+            seed.cluster().waitUp(Duration.ofSeconds(60));
             Probe events = new Probe(seed);
             seed.cluster().subscribe(events.ref());
             List<String> lines = Jvm.run(directory, well, program, "-Dseed=" + seed.address());

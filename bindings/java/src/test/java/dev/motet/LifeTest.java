@@ -142,11 +142,11 @@ class LifeTest {
             @Override
             public void preStart(Context context) {
                 CodecTest.assertTells(
-                        () -> context.startTimer("bad", "", Duration.ofMillis(-1)), Code.INVALID, "-1000000 ns");
+                        () -> context.timer("bad", Duration.ofMillis(-1), ""), Code.INVALID, "-1000000 ns");
                 CodecTest.assertTells(
-                        () -> context.startPeriodicTimer("bad", "", Duration.ZERO), Code.INVALID, "above 0");
-                context.startTimer("one key", "first", Duration.ofMillis(1));
-                context.startTimer("another", "second", Duration.ofMillis(30));
+                        () -> context.periodicTimer("bad", Duration.ZERO, Duration.ZERO, ""), Code.INVALID, "above 0");
+                context.timer("one key", Duration.ofMillis(1), "first");
+                context.timer("another", Duration.ofMillis(30), "second");
             }
 
             @Override
@@ -214,11 +214,11 @@ class LifeTest {
         system.spawn(Props.of(Living::new));
         probe.expect(text("1 pre-start"));
         CompletableFuture<Object> open = silent.ask(text("never answered"), LONG);
-        assertFalse(system.awaitClosed(Duration.ofMillis(1)));
+        assertThrows(MotetException.Timeout.class, () -> system.waitClosed(Duration.ofMillis(1)));
         system.close();
         system.close();
         assertInstanceOf(MotetException.Closed.class, ActorTest.failure(open));
-        assertTrue(system.awaitClosed(Duration.ofMillis(1)));
+        system.waitClosed(Duration.ofMillis(1));
         assertNotEquals(Code.OK, silent.tell(text("late")));
         assertThrows(MotetException.Closed.class, () -> system.spawn(Props.of(Living::new)));
         assertInstanceOf(MotetException.Closed.class, ActorTest.failure(silent.ask(text("late"), LONG)));
@@ -228,7 +228,7 @@ class LifeTest {
     void aHandlerMayCloseItsSystem() {
         system.spawn(Props.of(() -> (context, message) -> context.system().close()))
                 .tell(text("close"));
-        assertTrue(system.awaitClosed(LONG));
+        system.waitClosed(LONG);
     }
 
     @Test

@@ -221,7 +221,7 @@ class MapTest {
                     context.system().replicatedMap("shop").counter("visits").add(10);
                 }
             }));
-            second.cluster().awaitUp(Duration.ofSeconds(60));
+            second.cluster().waitUp(Duration.ofSeconds(60));
             kit.advance(Duration.ofSeconds(5));
             second.replicatedMap("shop").putEphemeral("till", new Price(1)).join();
             assertEquals(

@@ -206,7 +206,7 @@ class MeterTest {
                             (context, message) -> {
                                 while (!end.isDone()) {
                                     if (full.tell(LARGE) != Code.OK) {
-                                        full.awaitWritable(LARGE, NEVER);
+                                        full.waitWritable(LARGE, NEVER);
                                     }
                                 }
                             });

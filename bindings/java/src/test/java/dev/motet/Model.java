@@ -114,7 +114,7 @@ final class Model implements Actor {
                     Object.class,
                     unused -> new Model(),
                     Mailbox.of().batchSize(Integer.getInteger("batch")));
-            system.awaitClosed();
+            system.waitClosed();
         }
     }
 

@@ -237,7 +237,7 @@ class RecordTest {
         assertTells(() -> system.types().outgoing(new Broadcast(message)), Code.INVALID, sentence);
         for (Actor actor : List.<Actor>of(
                 (context, unused) -> context.reply(message),
-                (context, unused) -> context.startTimer("timer", message, LONG))) {
+                (context, unused) -> context.timer("timer", LONG, message))) {
             MotetException failure =
                     ActorTest.failure(system.spawn(Props.of(() -> actor)).ask(new Message("record.Go", null), LONG));
             assertTrue(failure.getMessage().contains(sentence), failure::getMessage);

@@ -53,7 +53,7 @@ class RequestsTest {
             node.cluster().setDiscovery(register);
         }
         for (ActorSystem node : nodes) {
-            node.cluster().awaitUp(LONG);
+            node.cluster().waitUp(LONG);
             await(() -> node.cluster().state().members().size() == 3);
         }
         assertTrue(bad.isEmpty());

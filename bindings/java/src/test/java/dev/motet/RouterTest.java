@@ -229,7 +229,7 @@ class RouterTest {
         for (Routing.Logic logic : List.of(
                 new Routing.Random(),
                 new Routing.SmallestMailbox(),
-                new Routing.Broadcast(),
+                new Routing.Broadcasting(),
                 new Routing.ScatterGather(LONG),
                 new Routing.TailChopping(LONG, Duration.ofMillis(1)),
                 new Routing.ConsistentHashing("name", 50))) {

@@ -98,7 +98,7 @@ class ShutdownTest {
         ActorSystem system = ActorSystem.start(local().set("shutdown.phase.service-stop.timeout", "20ms"));
         system.shutdown().addAsync("service-stop", "hang", CompletableFuture::new);
         system.shutdown().run(ShutdownReason.UNKNOWN);
-        assertTrue(system.awaitClosed(Duration.ZERO));
+        system.waitClosed(Duration.ZERO);
     }
 
     @Test

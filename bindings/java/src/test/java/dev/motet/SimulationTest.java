@@ -38,7 +38,7 @@ class SimulationTest {
         public void receive(Context context, Object message) {
             if (message instanceof Order order) {
                 guest = context.sender();
-                context.startTimer("served", new Served(order.drink()), Duration.ofMinutes(5));
+                context.timer("served", Duration.ofMinutes(5), new Served(order.drink()));
             } else {
                 guest.tell(message);
             }
@@ -120,7 +120,7 @@ class SimulationTest {
                 try (ActorSystem one = startMember();
                         ActorSystem two = startMember();
                         ActorSystem three = startMember()) {
-                    three.cluster().awaitUp(Duration.ofMinutes(1));
+                    three.cluster().waitUp(Duration.ofMinutes(1));
                     ActorRef echo =
                             one.ref(two.spawn(Props.of(() -> (context, message) -> context.reply(message)), "echo")
                                     .path());
@@ -141,7 +141,7 @@ class SimulationTest {
                     probe.expect(Terminated.class);
                     try (ActorSystem again = startMember()) {
                         assertEquals("motet.tcp://Kit@10.0.0.2:2551", again.address());
-                        again.cluster().awaitUp(Duration.ofMinutes(1));
+                        again.cluster().waitUp(Duration.ofMinutes(1));
                         kit.partition(2);
                         kit.advance(Duration.ofMinutes(1));
                         assertEquals(2, one.cluster().state().members().size());
@@ -172,10 +172,10 @@ class SimulationTest {
                 first.cluster().join(first.address());
                 ActorSystem other =
                         start("cluster.compatibility.value.schema", "2", "cluster.seed-nodes", first.address());
-                assertTrue(other.awaitClosed(Duration.ofMinutes(1)));
-                CodecTest.assertTells(() -> other.cluster().awaitUp(Duration.ZERO), Code.JOIN_REFUSED, "schema");
+                CodecTest.assertTells(() -> other.waitClosed(Duration.ofMinutes(1)), Code.INCOMPATIBLE, "schema");
+                CodecTest.assertTells(() -> other.cluster().waitUp(Duration.ZERO), Code.JOIN_REFUSED, "schema");
                 other.close();
-                CodecTest.assertTells(() -> other.cluster().awaitUp(Duration.ZERO), Code.JOIN_REFUSED, "schema");
+                CodecTest.assertTells(() -> other.cluster().waitUp(Duration.ZERO), Code.JOIN_REFUSED, "schema");
             }
         });
     }

@@ -74,7 +74,7 @@ class TopicTest {
         try (ActorSystem system = ActorSystem.start(
                 new Config().set("cluster.load.interval", "1s").set("log.level", "off"))) {
             system.cluster().join(system.address());
-            system.cluster().awaitUp(LONG);
+            system.cluster().waitUp(LONG);
             ActorRef load = system.ref("/system/load");
             load.tell(new SetLoad("gpu", 70));
             assertEquals(

@@ -160,7 +160,7 @@ class TraceTest {
             }
             try (Span span = system.span("plan")) {
                 span.setBaggage("user", "Ada");
-                context.startTimer("key", "due", Duration.ofMillis(1));
+                context.timer("key", Duration.ofMillis(1), "due");
             }
         };
         system.spawn(Props.of(() -> actor)).tell(new Note(""));

@@ -129,7 +129,7 @@ class ValueTest {
         system.spawn(Props.of(() -> (context, message) -> {
                     Rows rows = (Rows) message;
                     if (context.sender() == null) {
-                        context.startPeriodicTimer("tick", rows, Duration.ofMillis(1));
+                        context.periodicTimer("tick", Duration.ofMillis(1), Duration.ofMillis(1), rows);
                     } else {
                         context.tell(probe.ref(), rows);
                     }

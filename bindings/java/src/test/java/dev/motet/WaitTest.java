@@ -47,11 +47,11 @@ class WaitTest {
     void anInterruptEndsAWait() throws InterruptedException {
         try (ActorSystem system =
                 ActorSystem.start(new Config().set("log.level", "off").set("remote.host", "127.0.0.1"))) {
-            assertInstanceOf(CancellationException.class, interrupted(system::awaitClosed));
-            assertInstanceOf(CancellationException.class, interrupted(() -> system.awaitClosed(LONG)));
+            assertInstanceOf(CancellationException.class, interrupted(system::waitClosed));
+            assertInstanceOf(CancellationException.class, interrupted(() -> system.waitClosed(LONG)));
             assertInstanceOf(
                     CancellationException.class,
-                    interrupted(() -> system.cluster().awaitUp(LONG)));
+                    interrupted(() -> system.cluster().waitUp(LONG)));
         }
     }
 

@@ -28,7 +28,7 @@ class WorkDivisionTest {
                 .set("system.name", "Kit")
                 .set("cluster.seed-nodes", "motet.tcp://Kit@10.0.0.1:2551")
                 .set("cluster.load.interval", "1s"));
-        system.cluster().awaitUp(LONG);
+        system.cluster().waitUp(LONG);
         return system.register(Locate.class, Location.class);
     }
 
