@@ -307,3 +307,16 @@ with motet.System(SETTINGS) as system:
 def test_a_service_whose_handler_blocks_the_loop_ends(service, text):
     result = script(STUCK + service, interrupt_after="stuck", timeout=2 * PATIENCE)
     assert result.returncode == 1 and text in result.stderr, result.stderr
+
+
+def test_a_close_that_times_out_names_the_handler_that_blocks():
+    began, released = threading.Event(), threading.Event()
+    system = motet.System(LOCAL)
+    system.spawn(echo, "idle")
+    system.spawn(lambda context, message: (began.set(), released.wait(PATIENCE)), "report").tell(Task(1))
+    assert began.wait(PATIENCE)
+    try:
+        with pytest.raises(motet.TimeoutError, match="a handler still runs in /user/report$"):
+            asyncio.run(system.close(0.1))
+    finally:
+        released.set()

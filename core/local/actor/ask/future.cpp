@@ -76,7 +76,7 @@ Status Future::check_wait() const {
     }
     return {Code::INVALID_STATE,
             "a handler must not wait on the dispatcher \"default\", whose threads the answer may need: go on when the "
-            "answer is there (co_await in C++, motet_context_then() in C), or run the actor on the dispatcher "
+            "answer is there (with co_await or a continuation), or run the actor on the dispatcher "
             "\"blocking\""};
 }
 

@@ -17,6 +17,21 @@ class Guardian final : public Behavior {
     Code receive(Context &, const Envelope &) override { return Code::UNHANDLED; }
 };
 
+// Returns why the actors have not stopped, as the end of a sentence; empty if that is not known.
+std::string describe_delay(const std::vector<Ptr<Cell>> &busy, bool is_polled) {
+    constexpr size_t kMostNamed = 3;
+    if (busy.empty()) {
+        return is_polled ? ""
+                         : "; the event loop that runs their handlers is blocked or has ended: keep it running until "
+                           "the system has closed, or close its dispatcher first";
+    }
+    std::string text = "; a handler still runs in ";
+    for (size_t i = 0; i < std::min(busy.size(), kMostNamed); ++i) {
+        text += (i == 0 ? "" : ", ") + ActorMonitor::id_of(*busy[i]).text();
+    }
+    return busy.size() > kMostNamed ? text + " and " + std::to_string(busy.size() - kMostNamed) + " more" : text;
+}
+
 }  // namespace
 
 Guardians::Guardians(System &system) : system_(system) {}
@@ -117,13 +132,11 @@ Status Guardians::stop_users(Nanos timeout) {
     }
     const Nanos now = system_.clock().mono();
     const bool is_polled = polled.stall_time(now).value_or(0) < std::max(timeout / 2, kLeastStall);
+    const std::string reason = describe_delay(system_.monitor().meters().busy_actors(), is_polled);
     const std::lock_guard lock(mutex_);
     const Nanos waited = std::max(timeout, now - stopping_since_.value_or(now));
     return Status(Code::TIMEOUT, "system \"" + system_.name() + "\": its actors had not stopped after " +
-                                     std::to_string(waited / kMillisecond) + " ms" +
-                                     (is_polled ? ""
-                                                : "; nothing polls their polled dispatcher: if that is over, call "
-                                                  "motet_dispatcher_close() before the system is closed"));
+                                     std::to_string(waited / kMillisecond) + " ms" + reason);
 }
 
 void Guardians::stop_all(Nanos timeout) {

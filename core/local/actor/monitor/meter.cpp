@@ -163,6 +163,29 @@ Meters::Sample Meters::sample(Nanos now, Nanos stack_after, size_t groups) {
     return found;
 }
 
+std::vector<Ptr<Cell>> Meters::busy_actors() {
+    std::vector<Running> found;
+    {
+        const std::lock_guard lock(mutex_);
+        is_sampling_.store(true);
+        (void)if_memory_allows([&]() MOTET_REQUIRES(mutex_) {
+            for (Meter &meter : meters_) {
+                if (const uint64_t actor = meter.actor.load(); actor != 0) {
+                    found.push_back(read(meter, actor, 0, INT64_MAX));
+                }
+            }
+        });
+        is_sampling_.store(false);
+    }
+    std::vector<Ptr<Cell>> actors;
+    for (const Running &running : found) {
+        if (Ptr<Cell> actor = running.dispatcher ? running.dispatcher->find(running.number) : running.actor) {
+            actors.push_back(std::move(actor));
+        }
+    }
+    return actors;
+}
+
 void Meters::close() {
     const std::lock_guard lock(mutex_);  // the system still holds itself, so no dispatcher ends it here
     is_closed_ = true;

@@ -121,6 +121,9 @@ class Meters final : public RefCounted {
     // Asks for the stacks of handlers that have reached an age. groups: Groups::size().
     Sample sample(Nanos now, Nanos stack_after, size_t groups);
 
+    // Returns the actors whose handlers run at this moment. Unlike a sample, this changes nothing.
+    std::vector<Ptr<Cell>> busy_actors();
+
     // Releases the dispatchers. Open meters stay valid.
     void close();
 

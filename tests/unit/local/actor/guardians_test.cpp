@@ -9,7 +9,7 @@ namespace {
 
 using GuardiansTest = ActorTest;
 
-TEST_F(GuardiansTest, LateCloseBlamesNoPolledDispatcher) {
+TEST_F(GuardiansTest, LateCloseNamesTheBusyActor) {
     std::promise<void> running;
     std::promise<void> released;
     const Ptr<Cell> actor = spawn([&](Context &, const Envelope &envelope) {
@@ -24,7 +24,7 @@ TEST_F(GuardiansTest, LateCloseBlamesNoPolledDispatcher) {
     const Status stopped = system->guardians().stop_users(0);
     released.set_value();
     wait_stopped(actor);
-    EXPECT_TRUE(stopped.message().ends_with("its actors had not stopped after 0 ms")) << stopped.message();
+    EXPECT_TRUE(stopped.message().ends_with("its actors had not stopped after 0 ms; a handler still runs in " + ActorMonitor::id_of(*actor).text())) << stopped.message();
 }
 
 }  // namespace
