@@ -90,10 +90,10 @@ var (
 	ErrOutcomeUnknown  = &Error{Code: CodeOutcomeUnknown, Message: "the step of a durable actor may or may not be stored"}
 )
 
-// Retriable returns whether the same call may succeed later.
+// Retriable returns whether it is safe to repeat the call: it has had no effect, and may succeed later.
 func (c Code) Retriable() bool {
 	switch c {
-	case CodeTimeout, CodeNoMemory, CodeNoThread, CodeMailboxFull, CodeAddressInUse, CodeTransport, CodeGated, CodeQueueFull, CodeUnreachable, CodeNotBegun, CodeNotStored:
+	case CodeNoThread, CodeMailboxFull, CodeAddressInUse, CodeGated, CodeQueueFull, CodeNotBegun, CodeNotStored:
 		return true
 	}
 	return false

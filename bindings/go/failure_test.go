@@ -185,7 +185,7 @@ func TestCodes(t *testing.T) {
 	if !errors.Is(ErrTimeout, context.DeadlineExceeded) || errors.Is(ErrClosed, context.DeadlineExceeded) {
 		t.Error("only a timeout is a context.DeadlineExceeded")
 	}
-	if !CodeTimeout.Retriable() || CodeInvalid.Retriable() || CodeTimeout.String() != "TIMEOUT" || Code(-999).String() != "INTERNAL" {
+	if !CodeMailboxFull.Retriable() || CodeTimeout.Retriable() || CodeTimeout.String() != "TIMEOUT" || Code(-999).String() != "INTERNAL" {
 		t.Error("the table of codes")
 	}
 }

@@ -45,7 +45,7 @@ enum class Code : std::int32_t {{
 {body}
 }};
 
-// Whether the same call may succeed later.
+// Whether it is safe to repeat the call: it has had no effect, and may succeed later.
 constexpr bool retriable(Code code) {{
     switch (code) {{
 {retriable}
@@ -73,7 +73,7 @@ class Code(IntEnum):
 {body}
 
 
-#: The codes with which the same call may succeed later.
+#: The codes with which it is safe to repeat a call: it has had no effect, and may succeed later.
 RETRIABLE = frozenset(
     {{
 {retriable}    }}
@@ -107,7 +107,7 @@ public enum Code {{
         return number;
     }}
 
-    /** Whether the same call may succeed later. */
+    /** Whether it is safe to repeat the call: it has had no effect, and may succeed later. */
     public boolean retriable() {{
         return retriable;
     }}
@@ -153,7 +153,7 @@ var (
 {errors}
 )
 
-// Retriable returns whether the same call may succeed later.
+// Retriable returns whether it is safe to repeat the call: it has had no effect, and may succeed later.
 func (c Code) Retriable() bool {{
 	switch c {{
 	case {retriable}:

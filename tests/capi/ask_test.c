@@ -64,7 +64,7 @@ static void time_runs_out(void) {
     CHECK_OK(motet_ref_ask(asking.ref, silence, NULL, 0, 20, NULL, 0, &future));
     motet_error_t *error = motet_future_wait(future);
     CHECK_CODE(MOTET_E_TIMEOUT, motet_error_code(error));
-    CHECK(motet_error_retriable(error) == 1);
+    CHECK(motet_error_retriable(error) == 0);
     CHECK(strstr(motet_error_message(error), "/user/answerer") != NULL);
     CHECK(strstr(motet_error_message(error), "test.Silence") != NULL);
     motet_error_free(error);

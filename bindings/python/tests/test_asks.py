@@ -25,7 +25,7 @@ async def test_a_timeout_names_target_and_type(system):
     ref = system.spawn(lambda context, message: None, "silent")
     with pytest.raises(TimeoutError) as late:
         await ref.ask(Ping(), timeout=0.05)
-    assert isinstance(late.value, motet.TimeoutError) and late.value.retriable
+    assert isinstance(late.value, motet.TimeoutError) and not late.value.retriable
     assert "/user/silent" in str(late.value) and "test.Ping" in str(late.value)
 
 

@@ -39,7 +39,8 @@ MOTET_API int32_t motet_error_code(MOTET_NULLABLE const motet_error_t *error);
  * NULL. Since 0.1. */
 MOTET_API MOTET_BORROWED const char *motet_error_message(MOTET_NULLABLE const motet_error_t *error);
 
-/* Returns 1 if the same call may succeed later, else 0. Since 0.1. */
+/* Returns 1 if it is safe to repeat the call: it has had no effect, and may succeed later. Returns 0 if it may have
+ * begun, as after TIMEOUT or UNREACHABLE. Since 0.1. */
 MOTET_API int32_t motet_error_retriable(MOTET_NULLABLE const motet_error_t *error);
 
 /* Frees an error. Since 0.1. */

@@ -85,7 +85,9 @@ void fail_with_message(Cell &cell, Envelope *message, Code code, std::string_vie
     cell.state().set_cause(message->trace());
     text = text.empty() ? code_text(code) : text;
     if (!cell.output_gate()) {  // a gate notifies the asker itself, behind the messages that it still holds
-        (void)if_memory_allows([&] { Ask::fail(*message, code, text, &cell); });  // else it ends by its timeout
+        // A retriable code is about a call that the handler has made. The ask itself has begun, so a retry is not safe.
+        const Code reported = code_retriable(code) ? Code::FAILED : code;
+        (void)if_memory_allows([&] { Ask::fail(*message, reported, text, &cell); });  // else it ends by its timeout
     }
     ColdState &cold = cell.state().cold();
     cold.drop_failed_message();

@@ -22,7 +22,9 @@ TEST(Status, HasACodeAndAMessage) {
 TEST(Status, EveryNumberHasANameAlsoAnUnknownOne) {
     EXPECT_STREQ(code_name(Code::TIMEOUT), "TIMEOUT");
     EXPECT_STREQ(code_name(static_cast<Code>(-12345)), "INTERNAL");
-    EXPECT_TRUE(code_retriable(Code::TIMEOUT));
+    EXPECT_TRUE(code_retriable(Code::MAILBOX_FULL));
+    EXPECT_FALSE(code_retriable(Code::TIMEOUT));
+    EXPECT_FALSE(code_retriable(Code::UNREACHABLE));
     EXPECT_FALSE(code_retriable(Code::INVALID));
 }
 

@@ -32,7 +32,7 @@ TEST(Guard, AStatusKeepsItsCodeAndMessage) {
     Outcome outcome = guarded([] { return Status(Code::ALREADY_EXISTS, "/user/a exists"); });
     EXPECT_EQ(outcome.code, MOTET_E_ALREADY_EXISTS);
     EXPECT_EQ(outcome.message, "/user/a exists");
-    motet_error_t *error = to_error(Status(Code::TIMEOUT, ""));
+    motet_error_t *error = to_error(Status(Code::MAILBOX_FULL, ""));
     EXPECT_EQ(motet_error_retriable(error), 1);
     motet_error_free(error);
 }

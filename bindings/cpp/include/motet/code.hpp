@@ -48,18 +48,14 @@ enum class Code : std::int32_t {
     outcome_unknown = -39,   // the step of a durable actor may or may not be stored
 };
 
-// Whether the same call may succeed later.
+// Whether it is safe to repeat the call: it has had no effect, and may succeed later.
 constexpr bool retriable(Code code) {
     switch (code) {
-    case Code::timeout:
-    case Code::no_memory:
     case Code::no_thread:
     case Code::mailbox_full:
     case Code::address_in_use:
-    case Code::transport:
     case Code::gated:
     case Code::queue_full:
-    case Code::unreachable:
     case Code::not_begun:
     case Code::not_stored:
         return true;

@@ -23,7 +23,7 @@ class Error : public std::runtime_error {
     [[nodiscard]] Code code() const { return code_; }
     // The name of the code, such as "TIMEOUT".
     [[nodiscard]] const char *name() const { return motet_code_name(static_cast<std::int32_t>(code_)); }
-    // Whether the same call may succeed later.
+    // Whether it is safe to repeat the call: it has had no effect, and may succeed later.
     [[nodiscard]] bool retriable() const { return motet::retriable(code_); }
 
   private:

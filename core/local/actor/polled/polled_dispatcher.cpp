@@ -415,7 +415,8 @@ Code PolledDispatcher::fail_direct(uint64_t actor, int64_t handled, Envelope *me
     if (!cell) {
         return Code::NOT_FOUND;
     }
-    (void)if_memory_allows([&] { Ask::fail(asker.get(), trace, reason.code(), reason.message(), cell.get()); });
+    const Code reported = code_retriable(reason.code()) ? Code::FAILED : reason.code();  // the handler has begun
+    (void)if_memory_allows([&] { Ask::fail(asker.get(), trace, reported, reason.message(), cell.get()); });
     cell->deliver_system(patiently([&] {
         return new SystemMessage{
             .kind = SystemKind::fail, .subject = {}, .code = reason.code(), .text = reason.message(), .trace = trace};

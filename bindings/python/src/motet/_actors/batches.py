@@ -12,7 +12,8 @@ from typing import TYPE_CHECKING, Any
 from motet import _native
 from motet._actors import calls
 from motet._actors.context import Context
-from motet._base.errors import describe, sayable
+from motet._base.errors import code_of, describe, sayable
+from motet.signals import Failure
 
 if TYPE_CHECKING:
     from motet._actors.cell import Cell
@@ -85,15 +86,15 @@ def _reply(members: list[Context], replies: Any) -> None:
     for member, reply in zip(members, replies, strict=True):
         try:
             if isinstance(reply, BaseException):
-                calls.fail(member, reply)
+                member.reply(Failure(code_of(reply), describe(reply)))
             elif reply is not None:
                 member.reply(reply)
         except (TypeError, ValueError) as error:  # it cannot be sent
-            calls.fail(member, error)
+            member.reply(calls.failure_of(error))
 
 
 def _fail(members: list[Context], last: Context, error: BaseException) -> None:
     """Fails the open asks. The failure of the actor does this for the last message."""
     for member in members:
         if member is not last and member.time_left and not member._cell.node.closed:
-            calls.fail(member, error)
+            member.reply(calls.failure_of(error))

@@ -12,7 +12,7 @@ from collections.abc import AsyncIterator, Awaitable, Iterator
 from typing import TYPE_CHECKING, Any
 
 from motet import _native
-from motet._base.codes import Code
+from motet._base.codes import RETRIABLE, Code
 from motet._base.errors import Error, code_of, describe, make_error
 from motet._refs.streams import Stream
 from motet.signals import Failure
@@ -36,9 +36,10 @@ def note_given_up(context: Context) -> None:
         context._step.drop("its caller has given up")
 
 
-def fail(context: Context, error: BaseException) -> None:
-    """Replies with an error."""
-    context.reply(Failure(code_of(error), describe(error)))
+def failure_of(error: BaseException) -> Failure:
+    """Returns the reply for an error that a handler has raised. The handler has begun, so a retry is not safe."""
+    code = code_of(error)
+    return Failure(Code.FAILED if code in RETRIABLE else code, describe(error))
 
 
 @contextlib.contextmanager

@@ -47,18 +47,14 @@ class Code(IntEnum):
     OUTCOME_UNKNOWN = -39  #: the step of a durable actor may or may not be stored
 
 
-#: The codes with which the same call may succeed later.
+#: The codes with which it is safe to repeat a call: it has had no effect, and may succeed later.
 RETRIABLE = frozenset(
     {
-        Code.TIMEOUT,
-        Code.NO_MEMORY,
         Code.NO_THREAD,
         Code.MAILBOX_FULL,
         Code.ADDRESS_IN_USE,
-        Code.TRANSPORT,
         Code.GATED,
         Code.QUEUE_FULL,
-        Code.UNREACHABLE,
         Code.NOT_BEGUN,
         Code.NOT_STORED,
     }

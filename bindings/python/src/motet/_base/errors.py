@@ -11,7 +11,7 @@ from motet._base.codes import RETRIABLE, Code
 class Error(Exception):
     """A failed call. `code` is a motet.Code. The message names the values involved.
 
-    `retriable` says whether the same call may succeed later.
+    `retriable` says whether it is safe to repeat the call: it has had no effect, and may succeed later.
     """
 
     def __init__(self, code: Code, message: str, retriable: bool | None = None) -> None:

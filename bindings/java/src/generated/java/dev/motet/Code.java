@@ -21,11 +21,11 @@ public enum Code {
     /** The object is closed. */
     CLOSED(-7, false),
     /** The time allowed has passed. */
-    TIMEOUT(-8, true),
+    TIMEOUT(-8, false),
     /** It belongs to the parent of this forked process: start a system after the fork. */
     FORKED(-9, false),
     /** Memory could not be allocated. */
-    NO_MEMORY(-10, true),
+    NO_MEMORY(-10, false),
     /** A thread could not be started. */
     NO_THREAD(-11, true),
     /** The mailbox of the target is full. */
@@ -39,7 +39,7 @@ public enum Code {
     /** The address is in use by another process. */
     ADDRESS_IN_USE(-16, true),
     /** The transport failed. */
-    TRANSPORT(-17, true),
+    TRANSPORT(-17, false),
     /** The peer refused the handshake. */
     REFUSED(-18, false),
     /** Protocol versions do not overlap. */
@@ -65,7 +65,7 @@ public enum Code {
     /** A bug in the library. */
     INTERNAL(-29, false),
     /** The node of the target was lost. */
-    UNREACHABLE(-30, true),
+    UNREACHABLE(-30, false),
     /** An expectation of a test was not met. */
     ASSERTION_FAILED(-31, false),
     /** Only members may do this; the sender is a client, by its key or remote.untrusted-mode. */
@@ -96,7 +96,7 @@ public enum Code {
         return number;
     }
 
-    /** Whether the same call may succeed later. */
+    /** Whether it is safe to repeat the call: it has had no effect, and may succeed later. */
     public boolean retriable() {
         return retriable;
     }

@@ -97,7 +97,8 @@ final class Handler {
                 if (isExcused
                         || each instanceof Delivery member
                                 && !context.cell().isAt(member)) { // The engine fails that one.
-                    context.self().failCall(each.asker(), new Failure(codeOf(thrown), text), each.trace());
+                    Code code = codeOf(thrown).retriable() ? Code.FAILED : codeOf(thrown); // The handler has begun.
+                    context.self().failCall(each.asker(), new Failure(code, text), each.trace());
                 }
             }
             if (isExcused) {

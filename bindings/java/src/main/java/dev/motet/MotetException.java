@@ -32,7 +32,7 @@ public class MotetException extends RuntimeException {
         return code;
     }
 
-    /** Returns whether the same call may succeed later. */
+    /** Returns whether it is safe to repeat the call: it has had no effect, and may succeed later. */
     public boolean retriable() {
         return code.retriable();
     }
