@@ -2,7 +2,6 @@ package motet
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"reflect"
 )
@@ -16,15 +15,12 @@ import (
 type ReplicatedMap struct{ ref *Ref }
 
 // ReplicatedMap returns this node's copy of a replicated map. The first call with a name creates it, as /user/NAME.
-// A name that is not valid for an actor is ErrBadName.
+// A name that is not valid for an actor is ErrBadName, and the name of another actor ErrAlreadyExists.
 func (s *System) ReplicatedMap(name string) (ReplicatedMap, error) {
 	if name == "" {
 		return ReplicatedMap{}, &Error{Code: CodeBadName, Message: "a replicated map needs a name"}
 	}
 	ref, err := s.Spawn(Props{Settings: map[string]string{"replicated-map": "on"}}, name)
-	if errors.Is(err, ErrAlreadyExists) || errors.Is(err, ErrClosed) { // A closing system still has its maps.
-		ref, err = s.Ref("/user/" + name)
-	}
 	return ReplicatedMap{ref}, err
 }
 

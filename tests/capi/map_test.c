@@ -155,6 +155,26 @@ static void what_cannot_be_put_is_told(void) {
     probe_free(asker);
 }
 
+static void a_second_spawn_returns_the_map_but_no_other_actor(void) {
+    motet_system_t *system = start_system(NULL);
+    motet_ref_t *first = spawn_map(system);
+    motet_ref_t *second = spawn_map(system);
+    CHECK(motet_ref_equal(first, second) == 1);
+
+    motet_props_t *group = motet_props_new(NULL, NULL);
+    CHECK_OK(motet_props_set(group, "router", "random-group"));
+    CHECK_OK(motet_props_set(group, "router.paths", "/user/map"));
+    CHECK_OK(motet_system_spawn(system, group, "shop", NULL, 0, NULL));
+    motet_props_t *map = motet_props_new(NULL, NULL);
+    CHECK_OK(motet_props_set(map, "replicated-map", "on"));
+    CHECK_ERROR(MOTET_E_ALREADY_EXISTS, "another actor has this name", motet_system_spawn(system, map, "shop", NULL, 0, NULL));
+    motet_props_free(map);
+    motet_props_free(group);
+    motet_ref_free(first);
+    motet_ref_free(second);
+    end_system(system);
+}
+
 static void a_counter_sums_what_is_added(void) {
     motet_system_t *system = start_system(NULL);
     motet_ref_t *map = spawn_map(system);
@@ -180,6 +200,6 @@ static void a_counter_sums_what_is_added(void) {
 
 int main(int argc, char **argv) {
     static const test_t tests[] = {TEST(a_map_keeps_what_is_put), TEST(what_cannot_be_put_is_told),
-                                   TEST(a_counter_sums_what_is_added)};
+                                   TEST(a_second_spawn_returns_the_map_but_no_other_actor), TEST(a_counter_sums_what_is_added)};
     return run_tests(tests, sizeof tests / sizeof *tests, argc, argv);
 }

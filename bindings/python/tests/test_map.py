@@ -197,3 +197,15 @@ def test_consistency_decides_whether_a_request_waits():
 
     kit = TestKit()
     kit.run(main())
+
+
+async def test_a_map_does_not_take_the_name_of_another_actor(system):
+    system.spawn(lambda context, message: None, "taken")
+    with pytest.raises(motet.Error, match="another actor has this name"):
+        system.replicated_map("taken")
+
+
+async def test_threads_that_open_a_map_together_get_the_same_copy(system):
+    for name in map(str, range(20)):
+        copies = await asyncio.gather(*(asyncio.to_thread(system.replicated_map, name) for _ in range(4)))
+        assert len({copy.ref for copy in copies}) == 1

@@ -13,6 +13,8 @@
  *     motet_props_free(props);
  *     motet_error_free(error);
  *
+ * If this node has the map already, the spawn returns it. If another actor has the name, it fails with ALREADY_EXISTS.
+ *
  * To use the map, send messages such as MOTET_TYPE_PUT_ENTRY to this actor (motet/types.h). Reads use the copy of this
  * node. A write is sent to all other copies at once. After a partition or a crash, the copies find their differences
  * and repair them.

@@ -1,9 +1,31 @@
 #include "core/features/map/maps.h"
 
+#include "core/base/patience.h"
 #include "core/local/actor/monitor/monitor.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
+
+void Maps::begin_spawn() {
+    const std::lock_guard lock(mutex_);
+    ++spawning_;
+}
+
+void Maps::end_spawn(Cell *map) {
+    if (map) {
+        patiently([&] { add(*map); });
+    }
+    const std::lock_guard lock(mutex_);
+    --spawning_;
+    spawned_.notify_all();
+}
+
+bool Maps::is_map(const Cell &actor) {
+    std::unique_lock lock(mutex_);
+    const auto is_known = [&]() MOTET_REQUIRES(mutex_) { return running_.contains(actor.incarnation()); };
+    spawned_.wait(lock, [&]() MOTET_REQUIRES(mutex_) { return spawning_ == 0 || is_known(); });
+    return is_known();
+}
 
 // A map that is stopped before its start never removes itself.
 void Maps::add(Cell &map) {

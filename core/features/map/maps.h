@@ -25,8 +25,14 @@ struct MapReport {
 // All functions can be called from any thread.
 class Maps final : public Extension {
   public:
+    // Surround each attempt to create a map. map: nullptr if the attempt has failed.
+    void begin_spawn();
+    void end_spawn(Cell *map);
+
+    // Returns whether an actor is a map. Waits for spawns on other threads, which may have just created it.
+    bool is_map(const Cell &actor);
+
     // When a shutdown waits for a map, the map gets a Check with a payload. It answers with release_hold().
-    void add(Cell &map);
     void release_hold(const Cell &map) MOTET_OUTWARD;
     void remove(const Cell &map) MOTET_OUTWARD;
 
@@ -53,9 +59,13 @@ class Maps final : public Extension {
     };
     using Table = std::map<uint64_t, Running>;  // by incarnation
 
+    void add(Cell &map);
+
     System *system_ = nullptr;
     mutable std::mutex mutex_;
     std::condition_variable sent_;
+    std::condition_variable spawned_;
+    size_t spawning_ MOTET_GUARDED_BY(mutex_) = 0;
     Table running_ MOTET_GUARDED_BY(mutex_);
     bool is_closed_ MOTET_GUARDED_BY(mutex_) = false;
     size_t sending_ MOTET_GUARDED_BY(mutex_) = 0;

@@ -1,5 +1,6 @@
 #include "core/features/map/properties.h"
 
+#include "core/base/patience.h"
 #include "core/features/map/maps.h"
 #include "core/features/map/replicated_map.h"
 #include "core/local/actor/context.h"
@@ -23,9 +24,26 @@ class MapStrategy final : public SpawnStrategy {
         map->make_behavior = [](Context &context) -> Result<std::unique_ptr<Behavior>> {
             return make_replicated_map(context.self());
         };
-        Result<Ptr<Cell>> created = parent.system().spawner().create(parent, map, std::move(name));
-        if (Maps *maps = parent.system().extensions().find<Maps>(); maps && created.ok()) {
-            patiently([&] { maps->add(*created.value()); });
+        Maps *const maps = parent.system().extensions().find<Maps>();
+        if (!maps) {
+            return parent.system().spawner().create(parent, map, std::move(name));
+        }
+        const std::string given = name.text();
+        Result<Ptr<Cell>> created = Status(Code::NO_MEMORY);
+        maps->begin_spawn();
+        (void)if_memory_allows([&] { created = parent.system().spawner().create(parent, map, std::move(name)); });
+        maps->end_spawn(created.ok() ? created.value().get() : nullptr);
+        if (created.ok() || props.polled) {  // a binding with a handler for the actor expects a new one
+            return created;
+        }
+        // All parts of a program that open a map get the same copy, also while the system closes.
+        Ptr<Cell> existing = parent.children().find(given);
+        if (existing && maps->is_map(*existing)) {
+            return existing;
+        }
+        if (created.status().code() == Code::ALREADY_EXISTS) {
+            return Status(Code::ALREADY_EXISTS, "replicated map \"" + given +
+                                                    "\": another actor has this name; give the map a name of its own");
         }
         return created;
     }

@@ -218,14 +218,7 @@ inline map::ReplicatedMap SystemView::replicated_map(const std::string &name) co
     if (name.empty()) {
         throw Error(Code::bad_name, "a replicated map needs a name");
     }
-    try {
-        return {*this, spawn(Props::none().set("replicated-map", "on"), name)};
-    } catch (const Error &error) {
-        if (error.code() != Code::already_exists && error.code() != Code::closed) {  // a closing system has its maps
-            throw;
-        }
-    }
-    return {*this, ref("/user/" + name)};
+    return {*this, spawn(Props::none().set("replicated-map", "on"), name)};
 }
 
 }  // namespace motet

@@ -217,16 +217,12 @@ class System:
         """Returns this node's copy of a replicated map. The first call with a name creates it, as /user/NAME.
 
         With a reference instead of a name, it returns the copy that this refers to, on any node. timeout: the seconds
-        that each request waits. Raises motet.Error with Code.BAD_NAME if the name is not valid for an actor.
+        that each request waits. Raises motet.Error with Code.BAD_NAME if the name is not valid for an actor, and
+        with Code.ALREADY_EXISTS if another actor has it.
         """
-        if not isinstance(name, str):
-            return ReplicatedMap(name, timeout)
-        try:
-            self.spawn(Props.of_type("").with_setting("replicated-map", "on"), name)
-        except Error as error:
-            if error.code not in (Code.ALREADY_EXISTS, Code.CLOSED):  # a closing system still has its maps
-                raise
-        return ReplicatedMap(self.ref(f"/user/{name}"), timeout)
+        if isinstance(name, str):
+            name = self.spawn(Props.of_type("").with_setting("replicated-map", "on"), name)
+        return ReplicatedMap(name, timeout)
 
     def peers(self) -> tuple[Peer, ...]:
         """Returns all nodes with which this system has exchanged data or tried to, in the order of their addresses."""

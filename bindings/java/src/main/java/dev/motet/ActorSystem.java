@@ -220,18 +220,12 @@ public final class ActorSystem implements AutoCloseable {
 
     /**
      * Returns this node's copy of a replicated map. The first call with a name creates it, as /user/NAME. Fails with
-     * {@link Code#BAD_NAME} if the name is not valid for an actor.
+     * {@link Code#BAD_NAME} if the name is not valid for an actor, and with {@link Code#ALREADY_EXISTS} if another
+     * actor has it.
      */
     public ReplicatedMap replicatedMap(String name) {
-        try {
-            spawn(Props.ofType("", null).with("replicated-map", "on"), Objects.requireNonNull(name, "name"));
-        } catch (MotetException refused) {
-            if (refused.code() != Code.ALREADY_EXISTS
-                    && refused.code() != Code.CLOSED) { // A closing system has its maps.
-                throw refused;
-            }
-        }
-        return new ReplicatedMap(this, ref("/user/" + name));
+        Props props = Props.ofType("", null).with("replicated-map", "on");
+        return new ReplicatedMap(this, spawn(props, Objects.requireNonNull(name, "name")));
     }
 
     /** Returns all nodes with which this system has exchanged data or tried to, in the order of their addresses. */

@@ -46,6 +46,14 @@ class MapTest {
                 .set("cluster.seed-nodes", "motet.tcp://Kit@10.0.0.1:2551"));
     }
 
+    @Test
+    void aMapDoesNotTakeTheNameOfAnotherActor() {
+        try (ActorSystem system = startAlone()) {
+            system.spawn(Props.of(() -> (context, message) -> {}), "taken");
+            CodecTest.assertTells(() -> system.replicatedMap("taken"), Code.ALREADY_EXISTS, "another actor");
+        }
+    }
+
     private static void withShop(Consumer<ReplicatedMap> test) {
         try (ActorSystem system = startAlone()) {
             test.accept(system.replicatedMap("shop"));
