@@ -489,6 +489,8 @@ int64_t motet_quorum_lease_epoch(const motet_quorum_lease_t *lease);
 int64_t motet_quorum_lease_takeover_wait(const motet_quorum_lease_t *lease, uint64_t uid);
 void motet_quorum_lease_free(motet_quorum_lease_t *lease);
 motet_error_t *motet_system_peers(motet_system_t *system, motet_bytes_t **out);
+motet_error_t *motet_system_topic(motet_system_t *system, const char *name, int32_t required, motet_ref_t **out);
+motet_error_t *motet_system_service(motet_system_t *system, const char *name, motet_ref_t **out);
 typedef struct motet_span motet_span_t;
 motet_error_t *motet_span_start(motet_system_t *system, const char *name, const uint8_t *trace, size_t trace_size, motet_span_t **out);
 const uint8_t *motet_span_trace(const motet_span_t *span);

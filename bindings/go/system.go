@@ -294,11 +294,16 @@ func (s *System) cell(number uint64) *cell {
 // of this node, and a full path is one of any node. A path with a wildcard (* ?) or ".." stands for every actor
 // that matches.
 func (s *System) Ref(path string) (*Ref, error) {
-	if err := checkText("a path", path); err != nil {
+	return s.find("a path", path, func(out *uintptr) error { return takeError(raw.System_ref(s.handle, path, out)) })
+}
+
+// find returns the reference that a function of the C interface looks up by a text. what describes that text.
+func (s *System) find(what, text string, lookUp func(out *uintptr) error) (*Ref, error) {
+	if err := checkText(what, text); err != nil {
 		return nil, err
 	}
 	var handle uintptr
-	if err := takeError(raw.System_ref(s.handle, path, &handle)); err != nil {
+	if err := lookUp(&handle); err != nil {
 		return nil, err
 	}
 	return newRef(s, handle), nil

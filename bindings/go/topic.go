@@ -1,6 +1,10 @@
 package motet
 
-import "context"
+import (
+	"context"
+
+	"motet.dev/motet/internal/raw"
+)
 
 // Topic sends each message to its subscribers on all nodes. System.Topic returns it. docs/topics.md has the
 // guarantees and limits.
@@ -13,19 +17,25 @@ type Topic struct{ listed }
 // Tell or Ask. Without actors, a message is a dead letter with the cause CodeStopped.
 type Service struct{ listed }
 
-// Topic returns the topic with a name, such as "orders" or "orders/eu". Every node has all topics. It drops a message
+// Topic returns the topic with a name, such as "orders/eu" or "General Chat". Every node has all topics. It drops a message
 // without subscribers. An invalid name is ErrBadName.
-func (s *System) Topic(name string) (Topic, error) {
-	ref, err := s.Ref("/topics/" + name)
+func (s *System) Topic(name string) (Topic, error) { return s.topic(name, 0) }
+
+// RequiredTopic returns the same topic as Topic, but a message without subscribers is a dead letter.
+func (s *System) RequiredTopic(name string) (Topic, error) { return s.topic(name, 1) }
+
+func (s *System) topic(name string, required int) (Topic, error) {
+	ref, err := s.find("the name of a topic", name, func(out *uintptr) error {
+		return takeError(raw.System_topic(s.handle, name, required, out))
+	})
 	return Topic{listed{ref}}, err
 }
 
-// RequiredTopic returns the same topic as Topic, but a message without subscribers is a dead letter.
-func (s *System) RequiredTopic(name string) (Topic, error) { return s.Topic(name + ";required") }
-
 // Service returns the service with a name. Names and errors are those of Topic.
 func (s *System) Service(name string) (Service, error) {
-	ref, err := s.Ref("/services/" + name)
+	ref, err := s.find("the name of a service", name, func(out *uintptr) error {
+		return takeError(raw.System_service(s.handle, name, out))
+	})
 	return Service{listed{ref}}, err
 }
 

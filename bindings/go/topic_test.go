@@ -24,7 +24,7 @@ func TestSubscribersOfATopicReceiveAndAreListed(t *testing.T) {
 	if actors, err := prices.Actors(ctx); err != nil || len(actors) != 1 || !actors[0].Equal(alone) {
 		t.Fatal(actors, err)
 	}
-	required, err := system.RequiredTopic("empty")
+	required, err := system.RequiredTopic("General Chat")
 	succeed(t, err)
 	wantCode(t, required.Publish(ctx, price{}), ErrStopped)
 	_, err = system.Topic("*")

@@ -46,6 +46,31 @@ static void subscribers_receive_messages(void) {
     probe_free(readers[1]);
 }
 
+static void any_text_is_a_name(void) {
+    static const char *const names[][2] = {{"orders/eu:1.5", "/topics/orders/eu:1.5"}, {"General Chat", "/topics/General%20Chat"},
+        {"General%20Chat", "/topics/General%2520Chat"}, {"C#? 5*;local", "/topics/C%23%3F%205%2A%3Blocal"}, {"\xc3\xa4", "/topics/%C3%A4"},
+        {"https://a/", "/topics/https:/%2Fa%2F"}, {"/a/../b", "/topics/%2Fa/%2E./b"}};
+    motet_system_t *system = start_system(NULL);
+    motet_ref_t *named = NULL;
+    motet_ref_t *by_path = NULL;
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        char path[256];
+        CHECK_OK(motet_system_topic(system, names[i][0], 0, &named));
+        motet_ref_path(named, path, sizeof path);
+        CHECK(strcmp(strstr(path, "/topics/"), names[i][1]) == 0);
+        motet_ref_free(named);
+    }
+    CHECK_OK(motet_system_service(system, "front desk", &named));
+    CHECK_OK(motet_system_ref(system, "/services/front%20desk", &by_path));
+    CHECK(motet_ref_equal(named, by_path) == 1);
+    motet_ref_free(named);
+    motet_ref_free(by_path);
+    CHECK_ERROR(MOTET_E_BAD_NAME, "no wildcards", motet_system_topic(system, "news/*", 0, &named));
+    CHECK_ERROR(MOTET_E_BAD_NAME, "needs a name", motet_system_topic(system, "", 1, &named));
+    CHECK_ERROR(MOTET_E_INVALID, "name", motet_system_service(system, NULL, &named));
+    end_system(system);
+}
+
 static void invalid_names_are_rejected_with_their_rule(void) {
     motet_system_t *system = start_system(NULL);
     motet_ref_t *ref = NULL;
@@ -75,6 +100,6 @@ static void loads_can_be_read(void) {
 
 int main(int argc, char **argv) {
     static const test_t tests[] = {TEST(subscribers_receive_messages), TEST(invalid_names_are_rejected_with_their_rule),
-                                   TEST(loads_can_be_read)};
+                                   TEST(any_text_is_a_name), TEST(loads_can_be_read)};
     return run_tests(tests, sizeof tests / sizeof *tests, argc, argv);
 }

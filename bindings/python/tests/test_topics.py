@@ -46,7 +46,7 @@ async def test_a_topic_reaches_subscribers_and_groups(system):
     await news.unsubscribe(alone.ref)
     assert set(await news.actors()) == {first.ref, second.ref}
     assert system.topic("empty").publish(News("lost")) is motet.Code.OK
-    assert system.topic("empty", required=True).publish(News("lost")) is motet.Code.STOPPED
+    assert system.topic("General Chat", required=True).publish(News("lost")) is motet.Code.STOPPED
     with pytest.raises(motet.Error) as raised:
         system.topic("news/*")
     assert raised.value.code is motet.Code.BAD_NAME

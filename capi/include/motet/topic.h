@@ -1,5 +1,5 @@
 /* Topics and services: receivers that pass messages on to the actors that have subscribed to them, on any node of a
- * cluster. They exist on every node, and are not spawned. motet_system_ref() returns them by their paths:
+ * cluster. They exist on every node, and are not spawned. They have these paths:
  *
  *   /topics/NAME           A message goes to each subscriber without a group, and to one subscriber of each group.
  *                          Without subscribers it is dropped, and an ask fails with STOPPED.
@@ -8,14 +8,14 @@
  *                          letter with the cause STOPPED.
  *
  *     motet_ref_t *news = NULL;
- *     motet_error_t *error = motet_system_ref(system, "/topics/news", &news);
+ *     motet_error_t *error = motet_system_topic(system, "news", 0, &news);
  *     if (error == NULL) {
  *         motet_ref_tell(news, NULL, type, data, size, NULL, 0);
  *         motet_ref_free(news);
  *     }
  *     motet_error_free(error);
  *
- * A NAME has the characters of actor names except ';', and can have several parts, such as "orders/eu". The path has
+ * A name can be any text, such as "orders/eu" or "General Chat". The path has it percent-encoded, and has
  * at most 255 bytes. Subscribers receive the message itself, with its sender and its trace. Delivery is at most once.
  * The messages of one sender to one topic stay in order. An ask ends with the first reply, and fails only if all its
  * copies have failed. While the node joins a cluster, messages and requests wait until it is up.
@@ -37,5 +37,23 @@
 #define MOTET_TOPIC_H
 
 #include <motet/ref.h>
+#include <motet/system.h>
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/* Returns the topic with a name. required: 1 if a message without subscribers is a dead letter. Free the result with
+ * motet_ref_free(). Errors: INVALID, BAD_NAME (the name is empty or too long, or a part of it is "*"), CLOSED, FORKED,
+ * NO_MEMORY. Since 0.1. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_topic(motet_system_t *system, const char *name,
+                                                                       int32_t required, MOTET_OWNED motet_ref_t **out);
+
+/* Returns the service with a name. The result and the errors are those of motet_system_topic(). Since 0.1. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_service(motet_system_t *system, const char *name,
+                                                                         MOTET_OWNED motet_ref_t **out);
+
+#ifdef __cplusplus
+}
+#endif
 #endif

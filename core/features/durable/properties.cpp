@@ -2,6 +2,7 @@
 
 #include "core/features/durable/durables.h"
 #include "core/features/durable/work_queue.h"
+#include "core/features/topic/topic_path.h"
 
 namespace motet::durable {
 
@@ -91,7 +92,7 @@ Status prepare_spawn(const Cell &parent, const Props &props, const ActorName &na
     }
     const Durability &settings = *find_durability(props);
     if (settings.is_work_queue()) {
-        if (const Result<Ref> service = system.resolve("/services/" + settings.workers); !service.ok()) {
+        if (const Result<Ref> service = system.resolve(path_of_service(settings.workers)); !service.ok()) {
             return {service.status().code(), actor + "work-queue: " + service.status().message()};
         }
         if (can_run && !settings.results.empty() && !Durables::of(system).queue().find_layout(settings.results)) {

@@ -11,6 +11,7 @@
 #include "core/local/actor/context.h"
 #include "core/local/actor/path.h"
 #include "core/local/message/body.h"
+#include "core/features/topic/topic_path.h"
 
 namespace motet::durable {
 
@@ -125,7 +126,7 @@ class WorkQueue final : public Behavior {
 
   private:
     static Code watch_workers(Context &context) {
-        const Result<Ref> service = context.system().resolve("/services/" + settings_of(context).workers);
+        const Result<Ref> service = context.system().resolve(path_of_service(settings_of(context).workers));
         if (!service.ok()) {
             return context.fail(service.status().code(), service.status().message());
         }

@@ -6,6 +6,7 @@ namespace motet {
 
 static constexpr std::string_view kRequiredSuffix = ";required";
 static constexpr std::string_view kLocalSuffix = ";local";
+static constexpr std::string_view kPlainSigns = ".$+:&=,!~'";  // besides those that name_of_key() keeps
 
 bool TopicPath::has_prefix(const ActorPath &path) {
     return !path.elements.empty() && (path.elements[0] == kDirectoryElement || path.elements[0] == "services");
@@ -42,6 +43,25 @@ std::string TopicPath::text() const {
                               : option == Option::local  ? kLocalSuffix
                                                          : "");
 }
+
+// Percent-encodes what a path cannot have, or would read as something else. A part that is only "*" stays, so that
+// a program which expects wildcards gets an error instead of a topic without messages.
+static std::string escape_topic_name(std::string_view name) {
+    std::string escaped;
+    for (size_t i = 0; i < name.size(); ++i) {
+        const bool begins_part = escaped.empty() || escaped.back() == '/';
+        const std::string_view part = begins_part ? name.substr(i, name.find('/', i) - i) : "";
+        const bool is_plain = name[i] == '/'   ? !begins_part && i + 1 < name.size()
+                              : name[i] == '*' ? part == "*"
+                                               : part != ".." && kPlainSigns.find(name[i]) != std::string_view::npos;
+        escaped += is_plain ? std::string(1, name[i]) : name_of_key(name.substr(i, 1));
+    }
+    return escaped;
+}
+
+std::string path_of_topic(std::string_view name) { return "/topics/" + escape_topic_name(name); }
+
+std::string path_of_service(std::string_view name) { return "/services/" + escape_topic_name(name); }
 
 bool is_topic_name(std::string_view text) {
     const Result<ActorPath> path = ActorPath::parse(text);

@@ -32,6 +32,10 @@ struct TopicPath {
     std::string text() const;
 };
 
+// Return the path of the topic or service with a name, which can be any text. Different names have different paths.
+std::string path_of_topic(std::string_view name);
+std::string path_of_service(std::string_view name);
+
 // Returns whether a text is a path of a topic or a service, in the form of TopicPath::name.
 bool is_topic_name(std::string_view text);
 

@@ -85,10 +85,22 @@ class Service : public Listed<Service> {
 
 namespace motet {
 
-inline topic::Topic SystemView::topic(const std::string &name) const { return {*this, ref("/topics/" + name)}; }
+namespace detail {
+inline Ref find_topic(motet_system_t *system, const std::string &name, bool required) {
+    motet_ref_t *found = nullptr;
+    check(motet_system_topic(system, to_text(name), required ? 1 : 0, &found));
+    return Ref(found);
+}
+}  // namespace detail
 
-inline topic::Topic SystemView::required_topic(const std::string &name) const { return topic(name + ";required"); }
+inline topic::Topic SystemView::topic(const std::string &name) const { return {*this, detail::find_topic(get(), name, false)}; }
 
-inline topic::Service SystemView::service(const std::string &name) const { return {*this, ref("/services/" + name)}; }
+inline topic::Topic SystemView::required_topic(const std::string &name) const { return {*this, detail::find_topic(get(), name, true)}; }
+
+inline topic::Service SystemView::service(const std::string &name) const {
+    motet_ref_t *found = nullptr;
+    detail::check(motet_system_service(get(), detail::to_text(name), &found));
+    return {*this, Ref(found)};
+}
 
 }  // namespace motet

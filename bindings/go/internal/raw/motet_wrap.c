@@ -2070,6 +2070,56 @@ motet_error_t *_wrap_step_ask_target_raw(motet_ref_t *_swig_go_0, motet_ref_t *_
 }
 
 
+motet_error_t *_wrap_system_topic_raw(motet_system_t *_swig_go_0, _gostring_ _swig_go_1, intgo _swig_go_2, motet_ref_t **_swig_go_3) {
+  motet_system_t *arg1 = (motet_system_t *) 0 ;
+  char *arg2 = (char *) 0 ;
+  int32_t arg3 ;
+  motet_ref_t **arg4 = (motet_ref_t **) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_system_t **)&_swig_go_0; 
+  {
+    if (_swig_go_1.n > 0) {
+      arg2 = (char *)malloc(_swig_go_1.n + 1);
+      memcpy(arg2, _swig_go_1.p, _swig_go_1.n);
+      arg2[_swig_go_1.n] = '\0';
+    }
+  }
+  arg3 = (int32_t)_swig_go_2; 
+  arg4 = *(motet_ref_t ***)&_swig_go_3; 
+  
+  result = (motet_error_t *)motet_system_topic(arg1,(char const *)arg2,arg3,arg4);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  free(arg2);
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_system_service_raw(motet_system_t *_swig_go_0, _gostring_ _swig_go_1, motet_ref_t **_swig_go_2) {
+  motet_system_t *arg1 = (motet_system_t *) 0 ;
+  char *arg2 = (char *) 0 ;
+  motet_ref_t **arg3 = (motet_ref_t **) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_system_t **)&_swig_go_0; 
+  {
+    if (_swig_go_1.n > 0) {
+      arg2 = (char *)malloc(_swig_go_1.n + 1);
+      memcpy(arg2, _swig_go_1.p, _swig_go_1.n);
+      arg2[_swig_go_1.n] = '\0';
+    }
+  }
+  arg3 = *(motet_ref_t ***)&_swig_go_2; 
+  
+  result = (motet_error_t *)motet_system_service(arg1,(char const *)arg2,arg3);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  free(arg2);
+  return _swig_go_result;
+}
+
+
 motet_error_t *_wrap_dispatcher_new_raw(motet_system_t *_swig_go_0, motet_dispatcher_t **_swig_go_1) {
   motet_system_t *arg1 = (motet_system_t *) 0 ;
   motet_dispatcher_t **arg2 = (motet_dispatcher_t **) 0 ;

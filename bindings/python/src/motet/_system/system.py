@@ -202,16 +202,16 @@ class System:
         return identity.ref
 
     def topic(self, name: str, *, required: bool = False, timeout: float = TIMEOUT) -> Topic:
-        """Returns the topic with a name, such as "orders" or "orders/eu". Every node has all topics.
+        """Returns the topic with a name, such as "orders/eu" or "General Chat". Every node has all topics.
 
         required: a message without subscribers is a dead letter, instead of being dropped. timeout: the seconds that
         each request waits. Raises motet.Error with Code.BAD_NAME for an invalid name.
         """
-        return Topic(self.ref(f"/topics/{name};required" if required else f"/topics/{name}"), timeout)
+        return Topic(ActorRef(self._node, _native.system_topic(self._node.handle, name, int(required))), timeout)
 
     def service(self, name: str, *, timeout: float = TIMEOUT) -> Service:
         """Returns the service with a name. Names, timeout and errors are those of `topic`."""
-        return Service(self.ref(f"/services/{name}"), timeout)
+        return Service(ActorRef(self._node, _native.system_service(self._node.handle, name)), timeout)
 
     def replicated_map(self, name: str | ActorRef, *, timeout: float = TIMEOUT) -> ReplicatedMap:
         """Returns this node's copy of a replicated map. The first call with a name creates it, as /user/NAME.

@@ -201,21 +201,29 @@ public final class ActorSystem implements AutoCloseable {
     }
 
     /**
-     * Returns the topic with a name, such as "orders" or "orders/eu". Every node has all topics. It drops a message
+     * Returns the topic with a name, such as "orders/eu" or "General Chat". Every node has all topics. It drops a message
      * without subscribers. Fails with {@link Code#BAD_NAME} for an invalid name.
      */
     public Topic topic(String name) {
-        return new Topic(this, ref("/topics/".concat(name)));
+        return topic(name, false);
     }
 
     /** Returns the same topic as {@link #topic}, but a message without subscribers is a dead letter. */
     public Topic requiredTopic(String name) {
-        return topic(name.concat(";required"));
+        return topic(name, true);
+    }
+
+    private Topic topic(String name, boolean required) {
+        long[] out = new long[1];
+        Motet.system_topic(handle, Objects.requireNonNull(name, "name"), required ? 1 : 0, out);
+        return new Topic(this, new ActorRef(this, out[0]));
     }
 
     /** Returns the service with a name. Names and failures are those of {@link #topic}. */
     public Service service(String name) {
-        return new Service(this, ref("/services/".concat(name)));
+        long[] out = new long[1];
+        Motet.system_service(handle, Objects.requireNonNull(name, "name"), out);
+        return new Service(this, new ActorRef(this, out[0]));
     }
 
     /**

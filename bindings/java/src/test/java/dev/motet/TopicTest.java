@@ -29,7 +29,7 @@ class TopicTest {
     void serviceIsFoundWatchedAndAsked() {
         Collector<List<ActorRef>> listings;
         try (ActorSystem system = startAlone()) {
-            Service echoes = system.service("echoes").withTimeout(LONG);
+            Service echoes = system.service("the echoes").withTimeout(LONG);
             listings = new Collector<>(echoes.changes(), Long.MAX_VALUE);
             assertEquals(List.of(), listings.await(0));
             ActorRef echo = system.spawn(Props.of(() -> (context, message) -> context.reply(message)));
@@ -47,7 +47,7 @@ class TopicTest {
     @Test
     void topicReachesSubscribersAndGroups() {
         try (ActorSystem system = startAlone()) {
-            Topic news = system.topic("news");
+            Topic news = system.topic("General Chat");
             Probe alone = new Probe(system);
             List<Probe> readers = List.of(new Probe(system), new Probe(system));
             news.subscribe(alone.ref()).join();
