@@ -7,10 +7,16 @@ import (
 )
 
 // Pool describes a pool: a router that creates its routees and supervises them. routee describes them, and size is
-// their number or a resizer.
+// their number or a resizer. If routee is a router, a singleton or partitions, Spawn returns ErrBadValue.
 //
 //	motet.Pool(motet.Func(work), routing.RoundRobin{}, routing.Instances(5))
 func Pool(routee Props, logic routing.Logic, size routing.Size) Props {
+	for _, key := range []string{"router", "singleton", "partitions"} {
+		if routee.defaults[key] != "" || routee.Settings[key] != "" {
+			routee.invalid = &Error{Code: CodeBadValue, Message: `the routee of a pool must be a plain actor, but these props have the property "` +
+				key + `"; for more routees, raise the size of one pool; to run a pool as a singleton or in partitions, put the pool inside`}
+		}
+	}
 	return routee.with(map[string]string{"router": logic.Name() + "-pool"}, logic.Settings(), size.Settings())
 }
 

@@ -368,3 +368,9 @@ func TestTheRouteesOfAPoolAreSpreadOverNodes(t *testing.T) {
 	}
 	eventually(t, "all have ended, on both nodes", func() bool { return len(near.stops()) == 2 && len(far.stops()) == 2 })
 }
+
+func TestAPoolOfAPoolIsRefused(t *testing.T) {
+	inner := Pool(Func((*Context).Reply), routing.Random{}, routing.Instances(3))
+	_, err := local(t).Spawn(Pool(inner, routing.Random{}, routing.Instances(2)), "")
+	wantCode(t, err, ErrBadValue)
+}

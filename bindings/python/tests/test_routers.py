@@ -207,3 +207,10 @@ async def test_what_makes_no_router_is_refused(system):
     ):
         with pytest.raises(motet.Error, match=match):
             system.spawn(props)
+
+
+def test_the_routee_of_a_pool_is_a_plain_actor():
+    plain, logic = motet.Props(motet.Actor), routing.Random()
+    for routee in motet.pool(plain, logic, 3), motet.group(logic, ["/user/a"]), motet.singleton(plain):
+        with pytest.raises(motet.InvalidError, match="must be a plain actor"):
+            motet.pool(routee, logic, 2)

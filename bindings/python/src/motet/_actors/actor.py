@@ -11,6 +11,8 @@ from motet._actors.context import Handler as Handler
 from motet._actors.options import PropsOptions
 from motet._actors.results import UNHANDLED, Batch
 from motet._actors.routing import Logic, Resizer
+from motet._base.codes import Code
+from motet._base.errors import make_error
 from motet._base.protocols import P, P_co
 from motet._messages.messages import Message
 from motet.signals import PostRestart, PreRestart
@@ -184,8 +186,16 @@ def pool(routee: type[Actor[P]] | Handler[P] | Props[P], logic: Logic, size: int
         system.spawn(motet.pool(Worker, motet.routing.RoundRobin(), 5), "workers")
 
     size: the number of routees, or a resizer that changes it. The properties of the props, such as their
-    supervision, apply to each routee.
+    supervision, apply to each routee. Raises motet.InvalidError if the routee is a router, a singleton or partitions.
     """
+    for key in "router", "singleton", "partitions":
+        if key in props_of(routee).settings:
+            raise make_error(
+                Code.BAD_VALUE,
+                f'the routee of a pool must be a plain actor, but these props have the property "{key}"; for more '
+                "routees, raise the size of one pool; to run a pool as a singleton or in partitions, "
+                "put the pool inside",
+            )
     settings = size.settings() if isinstance(size, Resizer) else {"router.instances": str(size)}
     return _router(props_of(routee), f"{logic.name}-pool", logic, settings)
 

@@ -155,6 +155,15 @@ public final class Props {
     }
 
     private static Props pool(Props routee, Routing.Logic logic, Map<String, String> size) {
+        for (String key : List.of("router", "singleton", "partitions")) {
+            if (routee.settings.containsKey(key)) {
+                throw MotetException.of(
+                        Code.BAD_VALUE,
+                        "the routee of a pool must be a plain actor, but these props have the property \"" + key
+                                + "\"; for more routees, raise the size of one pool; to run a pool as a singleton or in"
+                                + " partitions, put the pool inside");
+            }
+        }
         return routee.with("router", logic.name() + "-pool")
                 .with(logic.settings())
                 .with(size);

@@ -241,6 +241,12 @@ class RouterTest {
     }
 
     @Test
+    void aPoolOfAPoolIsRefused() {
+        Props inner = Props.pool(worker(), new Routing.Random(), 3);
+        CodecTest.assertTells(() -> Props.pool(inner, new Routing.Random(), 2), Code.BAD_VALUE, "a plain actor");
+    }
+
+    @Test
     void aRouterUnderstandsItsMessages() throws Exception {
         ActorRef pool = system.spawn(Props.pool(worker(), new Routing.ConsistentHashing(), 3));
         for (Object key : List.of("a", "a".getBytes(), 7)) {
