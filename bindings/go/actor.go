@@ -25,7 +25,8 @@ type ActorFunc func(ctx *Context, message any) error
 // Receive calls the function.
 func (f ActorFunc) Receive(ctx *Context, message any) error { return f(ctx, message) }
 
-// An Actor can also have these methods. An error or a panic in one of them is a failure of the actor.
+// An Actor can also have these methods. An error or a panic in one of them is a failure of the actor. If a
+// method has one of these names but another signature, the start of the actor fails, and the error names the right one.
 type (
 	// PreStarter is called before the first message.
 	PreStarter interface{ PreStart(ctx *Context) error }

@@ -212,8 +212,16 @@ func (c *cell) receive(ctx *Context, message any) error {
 	return c.instance.Receive(ctx, message)
 }
 
-func (c *cell) start(ctx *Context) error {
+// renew creates an instance of the actor.
+func (c *cell) renew() error {
 	c.instance = c.create()
+	return checkHooks(c.instance)
+}
+
+func (c *cell) start(ctx *Context) error {
+	if err := c.renew(); err != nil {
+		return err
+	}
 	return c.preStart(ctx)
 }
 
@@ -234,7 +242,9 @@ func (c *cell) endInstance(ctx *Context) error {
 }
 
 func (c *cell) restart(ctx *Context) error {
-	c.instance = c.create()
+	if err := c.renew(); err != nil {
+		return err
+	}
 	if hook, ok := c.instance.(PostRestarter); ok {
 		return hook.PostRestart(ctx, c.reason(ctx))
 	}
