@@ -573,8 +573,13 @@ public final class Context {
         return new Step().begin(self);
     }
 
-    private static IllegalStateException outsideOfHandler() {
-        return new IllegalStateException(
-                "a context can be used only inside the handler that was given it, on its thread");
+    /** Also logs the error, because a future drops the exceptions of its callbacks without a word. */
+    private IllegalStateException outsideOfHandler() {
+        IllegalStateException error = new IllegalStateException(
+                "a context can be used only inside the handler that was given it, on its thread; to reply later, as in"
+                        + " the callback of a future, keep context.sender() in the handler and call its tell(), or"
+                        + " wait for the future with join()");
+        system().actorLog().write(System.Logger.Level.ERROR, () -> self + ": " + error.getMessage(), error);
+        return error;
     }
 }

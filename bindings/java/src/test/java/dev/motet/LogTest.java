@@ -69,6 +69,17 @@ class LogTest {
                         .code());
     }
 
+    @Test
+    void aReplyFromTheCallbackOfAFutureIsLoggedWithItsCure() throws Exception {
+        Kept logger = new Kept();
+        try (ActorSystem system = ActorSystem.start(new Config().set("remote.enabled", "off").setLogger(logger))) {
+            Actor clerk = (context, message) -> CompletableFuture.runAsync(() -> context.reply(message));
+            system.spawn(Props.of(() -> clerk), "clerk").tell(new ActorTest.Text("money"));
+            String line = logger.lines.poll(60, TimeUnit.SECONDS);
+            assertTrue(line.contains("/user/clerk") && line.contains("keep context.sender()"), line);
+        }
+    }
+
     /** Lets one handler fail in each of several systems. The message of the exception has the settings. */
     static final class Failing {
         public static void main(String[] arguments) {
