@@ -13,6 +13,8 @@ sealed interface Payment
 @JvmRecord
 data class Card(val number: String) : Payment
 
+object Cash : Payment
+
 @Fallback
 @JvmRecord
 data class Unknown(val note: String?) : Payment
@@ -37,6 +39,9 @@ data class Order(
 @JvmRecord
 data class Receipt(val order: Order)
 
+@MessageType("kotlin.Ping")
+object Ping
+
 @MessageType("kotlin.Plain")
 data class Plain(val text: String)
 
@@ -52,7 +57,7 @@ fun main() {
     ActorSystem.start(Config().set("remote.enabled", "off").set("log.level", "off").register(Order::class.java)).use { system ->
         val actor = system.spawn(Props.of { Actor { context, order -> context.reply(order as Order, Receipt(order)) } })
         val shop: Ref<Shop> = actor.`as`(Shop::class.java)
-        val order = Order("a1", "tea", 2, null, 5, Size.LARGE, Page(listOf(Card("7"))), NdArray.of(floatArrayOf(1f)))
+        val order = Order("a1", "tea", 2, null, 5, Size.LARGE, Page(listOf(Card("7"), Cash)), NdArray.of(floatArrayOf(1f)))
         expectEqual(order, shop.ask(order, timeout).join().order)
 
         val payments = mapOf("items" to listOf(mapOf("\$type" to "Voucher")))
@@ -63,6 +68,8 @@ fun main() {
         expectEqual(read.copy(item = "milk", count = 3, size = Size.LARGE), ask(fields + mapOf("what" to "milk", "amount" to 3, "size" to "xl")))
         expectFailure("kotlin.Order.accountId: the field is missing") { ask(fields - "account_id") }
         expectFailure("kotlin.Order.weights: an array of f32") { ask(fields + ("weights" to NdArray.of(intArrayOf(1)))) }
+        val echo = system.register(Ping::class.java).spawn(Props.of { Actor { context, message -> context.reply(message) } })
+        expectEqual(Ping, echo.ask(Message("kotlin.Ping", mapOf<String, Any>()), timeout).join())
         expectFailure("@JvmRecord") { system.register(Plain::class.java) }
     }
 }

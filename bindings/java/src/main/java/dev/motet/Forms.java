@@ -131,12 +131,12 @@ final class Forms {
                     : new ArrayForm(array.dtype().length == 0 ? null : array.dtype()[0], array.rank());
         } else if (type.isEnum()) {
             return new EnumForm(type);
-        } else if (type.isRecord() || isUnion(type)) {
+        } else if (isUnion(type) || Shape.fits(type)) {
             Map<Type, Form> variables = new HashMap<>();
             for (int i = 0; arguments != null && i < arguments.size(); i++) {
                 variables.put(type.getTypeParameters()[i], arguments.get(i));
             }
-            return type.isRecord() ? record(type, variables) : union(type, variables);
+            return isUnion(type) ? union(type, variables) : record(type, variables);
         } else if (type != Optional.class && !LISTS.contains(type) && !MAPS.contains(type)) {
             throw new TypeMismatch("a message cannot have a " + type.getName() + "; " + cure(type));
         }
@@ -276,7 +276,7 @@ final class Forms {
                     }
                 }
             }
-            if (member.isRecord()) {
+            if (Shape.fits(member)) {
                 union.add(record(member, inherited));
             } else if (isUnion(member)) {
                 addMembers(union, member, inherited);

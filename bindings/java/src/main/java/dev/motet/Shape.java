@@ -6,6 +6,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InaccessibleObjectException;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.Locale;
@@ -33,15 +34,15 @@ final class Shape {
     private final MethodHandle constructor;
 
     private Shape(Class<?> type) {
-        if (!type.isRecord()) {
+        if (!fits(type)) {
             throw MotetException.of(
                     Code.INVALID,
                     type.getName()
-                            + " is not a record: send a record (in Kotlin a @JvmRecord), or Message(type, value) with a map");
+                            + " is not a record: send a record (in Kotlin a @JvmRecord or an object), or Message(type, value) with a map");
         }
         this.type = type;
         signal = Signal.class.isAssignableFrom(type) || type == Member.class || type == Peer.class;
-        parts = type.getRecordComponents();
+        parts = type.isRecord() ? type.getRecordComponents() : new RecordComponent[0];
         annotations = new Annotations[parts.length];
         nullable = new boolean[parts.length];
         keys = new String[parts.length];
@@ -52,8 +53,7 @@ final class Shape {
             Class<?>[] raw = Arrays.stream(parts).map(RecordComponent::getType).toArray(Class<?>[]::new);
             Constructor<?> canonical = type.getDeclaredConstructor(raw);
             canonical.setAccessible(true);
-            constructor = MethodHandles.lookup()
-                    .unreflectConstructor(canonical)
+            constructor = (type.isRecord() ? MethodHandles.lookup().unreflectConstructor(canonical) : instanceOf(type))
                     .asSpreader(Object[].class, raw.length)
                     .asType(MethodType.methodType(Object.class, Object[].class));
             for (int i = 0; i < parts.length; i++) {
@@ -79,6 +79,30 @@ final class Shape {
 
     static Shape of(Class<?> type) {
         return SHAPES.get(type);
+    }
+
+    /**
+     * Returns whether a class is a record, or an object of Kotlin without fields. Kotlin has no record without
+     * components. It compiles an object to a final class whose only instance is in the field INSTANCE.
+     */
+    static boolean fits(Class<?> type) {
+        if (type.isRecord() || !Modifier.isFinal(type.getModifiers()) || type.getSuperclass() != Object.class) {
+            return type.isRecord();
+        }
+        // The properties of an object are static fields too. Plugins of the compiler add others, with a $ in the name.
+        var fields = Arrays.stream(type.getDeclaredFields())
+                .filter(field -> !field.getName().startsWith("$"))
+                .toList();
+        return fields.size() == 1
+                && fields.get(0).getName().equals("INSTANCE")
+                && fields.get(0).getType() == type
+                && Modifier.isStatic(fields.get(0).getModifiers());
+    }
+
+    private static MethodHandle instanceOf(Class<?> type) throws ReflectiveOperationException {
+        var field = type.getDeclaredField("INSTANCE");
+        field.setAccessible(true);
+        return MethodHandles.lookup().unreflectGetter(field);
     }
 
     /** Returns the index of the component with this key, or -1. */

@@ -60,6 +60,20 @@ class RecordTest {
         assertEquals(message, system.types().copy(message, system.types().budget()));
     }
 
+    /** What Kotlin makes of `object Ping`. */
+    @MessageType("test.KotlinPing")
+    static final class Ping {
+        static final Ping INSTANCE = new Ping();
+
+        private Ping() {}
+    }
+
+    @Test
+    void anObjectOfKotlinIsAMessageWithoutFields() {
+        assertArrives(Ping.INSTANCE);
+        assertEquals(Ping.INSTANCE, read(Map.of(), Ping.class));
+    }
+
     record Batch<T>(T[] items) {}
 
     @MessageType("test.Batches")
