@@ -5,6 +5,7 @@ import contextlib
 import contextvars
 import math
 import sys
+import threading
 
 import model
 import pytest
@@ -631,3 +632,61 @@ def test_a_plain_batch_handler_also_takes_direct_messages():
     run_local(main)
     with pytest.raises(ValueError, match="1 to 10000"):
         motet.handles(Embed, batch=0)
+
+
+class Returning(motet.Actor):
+    @motet.handles(Number)
+    def plain(self, context, number):
+        return "a text" if number.value == 0 else number
+
+    @motet.handles(Job)
+    async def waiting(self, context, job):
+        await asyncio.sleep(0)
+        return Number(7)
+
+
+@pytest.mark.parametrize("path", ["direct", "engine", "remote"])
+def test_a_returned_message_is_the_reply(path):
+    async def story(system, ref):
+        assert await ref.ask(Number(1), PATIENCE) == Number(1)
+        assert await ref.ask(Job(), PATIENCE) == Number(7)
+        with pytest.raises(motet.FailedError, match="type str, which cannot be the reply"):
+            await ref.ask(Number(0), PATIENCE)
+        relay = system.spawn(lambda context, message: context.forward(ref))
+        assert await relay.ask(Number(2), PATIENCE) == Number(2)
+
+    run_on(path, story, Returning)
+
+
+async def test_a_plain_generator_is_a_stream_that_may_block(system):
+    released, closed = threading.Event(), threading.Event()
+
+    def count(context, first):
+        try:
+            yield first
+            assert released.wait(PATIENCE)
+            while True:
+                yield Number(2)
+        finally:
+            closed.set()
+
+    async with system.spawn(count).stream(Number(1), PATIENCE) as numbers:
+        assert await anext(numbers) == Number(1)
+        released.set()
+        assert await anext(numbers) == Number(2)
+    await until(closed.is_set, "the end of the generator")
+
+
+@pytest.mark.parametrize("path", ["direct", "simulated"])
+def test_the_error_of_a_plain_generator_fails_its_stream(path):
+    def count(context, first):
+        yield first
+        raise ValueError("no second one")
+
+    async def story(system, ref):
+        numbers = ref.stream(Number(1), PATIENCE)
+        assert await anext(numbers) == Number(1)
+        with pytest.raises(motet.FailedError, match="no second one"):
+            await anext(numbers)
+
+    run_on(path, story, count)

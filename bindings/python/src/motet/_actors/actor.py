@@ -62,7 +62,8 @@ class Actor(Generic[P_co]):
     A plain method must not block. While an async method waits, other actors run, but this actor handles no other
     message. If a method raises an exception, the actor fails, and its supervisor decides what happens.
 
-    A method with `yield` replies with a stream (`ActorRef.stream`). It runs beside the later messages of the actor.
+    A message that a method returns is the reply. A method with `yield` replies with a stream (`ActorRef.stream`), and
+    runs beside the later messages of the actor. If it is not async, it runs in a thread of its own, and may block.
 
     `class Counter(motet.Actor[Counting])` has a protocol (motet.Request), and `spawn` returns a typed reference to it.
     """

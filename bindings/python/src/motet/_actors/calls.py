@@ -7,15 +7,19 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import contextvars
 import sys
-from collections.abc import AsyncIterator, Awaitable, Iterator
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
+from concurrent.futures import Future, ThreadPoolExecutor
 from typing import TYPE_CHECKING, Any
 
 from motet import _native
 from motet._base.codes import RETRIABLE, Code
 from motet._base.errors import Error, code_of, describe, make_error
+from motet._messages.messages import Message, is_registered
+from motet._refs.refs import ActorRef
 from motet._refs.streams import Stream
-from motet.signals import Failure
+from motet.signals import Failure, Signal
 
 if TYPE_CHECKING:
     from motet._actors.context import Context
@@ -23,6 +27,8 @@ if TYPE_CHECKING:
 GIVEN_UP = (Code.TIMEOUT, Code.CANCELED)
 #: After how many seconds a producer that never waits lets the event loop run other tasks.
 _LONGEST_RUN = 0.001
+#: A lambda returns the result of its last call. These are the results of calls that send, spawn, or start later work.
+_NO_REPLIES = (type(None), Code, ActorRef, asyncio.Handle, Future)
 
 
 def is_excused(context: Context, error: BaseException) -> bool:
@@ -40,6 +46,40 @@ def failure_of(error: BaseException) -> Failure:
     """Returns the reply for an error that a handler has raised. The handler has begun, so a retry is not safe."""
     code = code_of(error)
     return Failure(Code.FAILED if code in RETRIABLE else code, describe(error))
+
+
+def reply_with_result(context: Context, result: Any) -> None:
+    """Replies with what a handler has returned. Raises TypeError if a caller waits, and that is not a message."""
+    if isinstance(result, Message | Signal) or is_registered(type(result)):
+        context.reply(result)
+        return
+    values = result if type(result) is tuple else (result,)
+    if not all(isinstance(value, _NO_REPLIES) for value in values) and context.time_left:
+        raise TypeError(
+            f"the handler has returned a value of the type {type(result).__name__}, which cannot be the reply: "
+            "return an object of a class with @motet.message, or None to reply later with context.reply()"
+        )
+
+
+async def in_thread(items: Iterator[Any], is_simulated: bool) -> AsyncIterator[Any]:
+    """Takes the items of a plain iterator, which may block, and closes it at the end.
+
+    All steps run in one thread, because libraries keep state such as a transaction for each thread. A test kit has no
+    threads, so there they run on the event loop.
+    """
+    thread, variables, end = ThreadPoolExecutor(1, "motet stream"), contextvars.copy_context(), object()
+
+    async def run(step: Callable[[], Any]) -> Any:
+        return step() if is_simulated else await asyncio.wrap_future(thread.submit(variables.run, step))
+
+    try:
+        while (item := await run(lambda: next(items, end))) is not end:
+            yield item
+    finally:
+        try:
+            await run(getattr(items, "close", lambda: None))
+        finally:
+            thread.shutdown(wait=False)
 
 
 @contextlib.contextmanager

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import contextvars
-from collections.abc import AsyncIterator, Awaitable, Sequence
+from collections.abc import Awaitable, Sequence
 from inspect import isawaitable
 from typing import TYPE_CHECKING, Any
 
@@ -16,7 +16,7 @@ from motet import _native
 from motet._actors import batches, calls
 from motet._actors.actor import Actor, FunctionActor, Handler, Props
 from motet._actors.context import Context, StepContext
-from motet._actors.results import UNHANDLED, Batch
+from motet._actors.results import UNHANDLED, Batch, is_stream
 from motet._actors.step import Step
 from motet._actors.timers import Timers
 from motet._base.codes import Code
@@ -245,9 +245,9 @@ class Cell(_native.CellBase):
 
     def _note(
         self, context: Context, result: Any, index: int, direct: bool, variables: contextvars.Context | None = None
-    ) -> Error | None:
-        """Starts a stream, or reports a message that was not handled. Returns an error if this makes the actor fail."""
-        if result is not None and hasattr(result, "__anext__"):
+    ) -> BaseException | None:
+        """Sends a reply, starts a stream, or reports an unhandled message. Returns an error that fails the actor."""
+        if result is not None and is_stream(result):
             result = self._start_stream(context, result, variables)
         elif type(result) is Batch:
             return Error(
@@ -255,6 +255,11 @@ class Cell(_native.CellBase):
                 "an async handler has returned the start of a batch: call Actor.receive in a plain method",
             )
         if result is not UNHANDLED and type(result) is not _Unreadable:
+            if result is not None and context._message is not None:  # a hook has no message
+                try:
+                    (contextvars.copy_context() if variables is None else variables).run(calls.reply_with_result, context, result)
+                except Exception as error:
+                    return error
             self.release_ask(context._sender)
             return None
         if direct:
@@ -267,11 +272,13 @@ class Cell(_native.CellBase):
             )
         return None
 
-    def _start_stream(self, context: Context, items: AsyncIterator[Any], variables: contextvars.Context | None) -> Any:
+    def _start_stream(self, context: Context, items: Any, variables: contextvars.Context | None) -> Any:
         """Returns UNHANDLED if the message is not an ask."""
         call = context._call
         if _native.call_is_stream(call):
             producers = self.extras.producers
+            if not hasattr(items, "__anext__"):
+                items = calls.in_thread(items, self.scheduler.simulated)
             task = self.node.start_task(calls.produce(context, items), variables)
             producers.add(task)
             task.add_done_callback(producers.discard)

@@ -24,3 +24,8 @@ class Batch(NamedTuple):
     method: Callable[[Context, list[Any]], Any]
     size: int
     first: Any
+
+
+def is_stream(result: object) -> bool:
+    """Whether a handler has returned the items of a stream: a generator or another iterator, plain or async."""
+    return hasattr(result, "__anext__") or hasattr(result, "__next__")

@@ -14,7 +14,7 @@ from inspect import isawaitable
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from motet import _native
-from motet._actors.results import Batch
+from motet._actors.results import Batch, is_stream
 from motet._base.codes import Code
 from motet._base.errors import Error, describe, make_error, sayable
 from motet._messages.messages import Message
@@ -58,7 +58,7 @@ class Step:
             raise make_error(
                 Code.INVALID_STATE, "a durable actor handles one message in each step: remove batch= from its handler"
             )
-        if hasattr(result, "__anext__"):
+        if is_stream(result):
             try:
                 self._kept = (self.state(object),)
             except Error as error:
