@@ -506,6 +506,7 @@ public final class Context {
 
     Actor createInstance() {
         instance = cell.props().factory.get();
+        Hooks.check(instance);
         return instance;
     }
 

@@ -80,6 +80,22 @@ class LogTest {
         }
     }
 
+    @Test
+    void aHookThatWouldNeverBeCalledFailsTheStart() throws Exception {
+        class Clerk implements Actor {
+            void preStart() {}
+
+            @Override
+            public void receive(Context context, Object message) {}
+        }
+        Kept logger = new Kept();
+        try (ActorSystem system = ActorSystem.start(new Config().set("remote.enabled", "off").setLogger(logger))) {
+            system.spawn(Props.of(Clerk::new));
+            String line = logger.lines.poll(60, TimeUnit.SECONDS);
+            assertTrue(line.contains("give it the parameters [Context]"), line);
+        }
+    }
+
     /** Lets one handler fail in each of several systems. The message of the exception has the settings. */
     static final class Failing {
         public static void main(String[] arguments) {

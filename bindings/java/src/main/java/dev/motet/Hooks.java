@@ -1,0 +1,45 @@
+package dev.motet;
+
+import java.lang.reflect.Method;
+import java.util.Arrays;
+
+/** Finds a lifecycle hook with the wrong parameters. Without {@code @Override} it compiles, and is never called. */
+final class Hooks {
+    private static final ClassValue<String> MISTAKES = new ClassValue<>() {
+        @Override
+        protected String computeValue(Class<?> type) {
+            for (Method hook : Actor.class.getMethods()) {
+                if (hook.isDefault() && isOnlyOverloaded(type, hook)) {
+                    return hook.getName() + " of " + type.getName() + " would never be called: give it the parameters "
+                            + Arrays.stream(hook.getParameterTypes()).map(Class::getSimpleName).toList()
+                            + ", and mark it with @Override";
+                }
+            }
+            return "";
+        }
+    };
+
+    private Hooks() {}
+
+    static void check(Actor actor) {
+        String mistake = actor == null ? "" : MISTAKES.get(actor.getClass());
+        if (!mistake.isEmpty()) {
+            throw MotetException.of(Code.INVALID, mistake);
+        }
+    }
+
+    private static boolean isOnlyOverloaded(Class<?> type, Method hook) {
+        boolean hasName = false;
+        for (Class<?> each = type; each != null; each = each.getSuperclass()) {
+            for (Method method : each.getDeclaredMethods()) {
+                if (method.getName().equals(hook.getName())) {
+                    if (Arrays.equals(method.getParameterTypes(), hook.getParameterTypes())) {
+                        return false;
+                    }
+                    hasName = true;
+                }
+            }
+        }
+        return hasName;
+    }
+}
