@@ -92,6 +92,7 @@ nav:
       - messages.md
       - command-line.md
       - glossary.md
+      - languages.md
       - C:
           - API: api/c/files.html
       - C++:
