@@ -181,7 +181,8 @@ motet_error_t *motet_await_until(motet_testkit_t *kit, motet_condition_fn condit
             if (kit == nullptr) {
                 std::this_thread::sleep_for(std::chrono::nanoseconds(pause));
             } else if (const int32_t code = motet_testkit_advance(kit, pause); code != MOTET_OK) {
-                return {static_cast<Code>(code), std::string("the time of the kit cannot pass: ") + motet::code_text(static_cast<Code>(code))};
+                return {static_cast<Code>(code),
+                        std::string("the time of the kit cannot pass: ") + motet::code_text(static_cast<Code>(code))};
             }
         }
         return {};

@@ -36,7 +36,9 @@ motet_error_t *find_by_name(motet_system_t *system, const char *name, motet_ref_
 motet_error_t *motet_system_topic(motet_system_t *system, const char *name, int32_t required, motet_ref_t **out) {
     using motet::TopicPath;
     const TopicPath::Option option = required != 0 ? TopicPath::Option::required : TopicPath::Option::none;
-    return find_by_name(system, name, out, [&](const char *given) { return TopicPath{motet::path_of_topic(given), option}.text(); });
+    return find_by_name(system, name, out, [&](const char *given) {
+        return TopicPath{motet::path_of_topic(given), option}.text();
+    });
 }
 
 motet_error_t *motet_system_service(motet_system_t *system, const char *name, motet_ref_t **out) {

@@ -167,7 +167,8 @@ static void a_second_spawn_returns_the_map_but_no_other_actor(void) {
     CHECK_OK(motet_system_spawn(system, group, "shop", NULL, 0, NULL));
     motet_props_t *map = motet_props_new(NULL, NULL);
     CHECK_OK(motet_props_set(map, "replicated-map", "on"));
-    CHECK_ERROR(MOTET_E_ALREADY_EXISTS, "another actor has this name", motet_system_spawn(system, map, "shop", NULL, 0, NULL));
+    CHECK_ERROR(MOTET_E_ALREADY_EXISTS, "another actor has this name",
+                motet_system_spawn(system, map, "shop", NULL, 0, NULL));
     motet_props_free(map);
     motet_props_free(group);
     motet_ref_free(first);
@@ -200,6 +201,7 @@ static void a_counter_sums_what_is_added(void) {
 
 int main(int argc, char **argv) {
     static const test_t tests[] = {TEST(a_map_keeps_what_is_put), TEST(what_cannot_be_put_is_told),
-                                   TEST(a_second_spawn_returns_the_map_but_no_other_actor), TEST(a_counter_sums_what_is_added)};
+                                   TEST(a_second_spawn_returns_the_map_but_no_other_actor),
+                                   TEST(a_counter_sums_what_is_added)};
     return run_tests(tests, sizeof tests / sizeof *tests, argc, argv);
 }

@@ -47,9 +47,13 @@ static void subscribers_receive_messages(void) {
 }
 
 static void any_text_is_a_name(void) {
-    static const char *const names[][2] = {{"orders/eu:1.5", "/topics/orders/eu:1.5"}, {"General Chat", "/topics/General%20Chat"},
-        {"General%20Chat", "/topics/General%2520Chat"}, {"C#? 5*;local", "/topics/C%23%3F%205%2A%3Blocal"}, {"\xc3\xa4", "/topics/%C3%A4"},
-        {"https://a/", "/topics/https:/%2Fa%2F"}, {"/a/../b", "/topics/%2Fa/%2E./b"}};
+    static const char *const names[][2] = {{"orders/eu:1.5", "/topics/orders/eu:1.5"},
+                                           {"General Chat", "/topics/General%20Chat"},
+                                           {"General%20Chat", "/topics/General%2520Chat"},
+                                           {"C#? 5*;local", "/topics/C%23%3F%205%2A%3Blocal"},
+                                           {"\xc3\xa4", "/topics/%C3%A4"},
+                                           {"https://a/", "/topics/https:/%2Fa%2F"},
+                                           {"/a/../b", "/topics/%2Fa/%2E./b"}};
     motet_system_t *system = start_system(NULL);
     motet_ref_t *named = NULL;
     motet_ref_t *by_path = NULL;

@@ -6,12 +6,12 @@
 #include "core/features/durable/durables.h"
 #include "core/features/durable/queue_workers.h"
 #include "core/features/durable/step_ref.h"
+#include "core/features/topic/topic_path.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/ask/continuations.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/path.h"
 #include "core/local/message/body.h"
-#include "core/features/topic/topic_path.h"
 
 namespace motet::durable {
 

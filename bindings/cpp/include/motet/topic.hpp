@@ -93,9 +93,13 @@ inline Ref find_topic(motet_system_t *system, const std::string &name, bool requ
 }
 }  // namespace detail
 
-inline topic::Topic SystemView::topic(const std::string &name) const { return {*this, detail::find_topic(get(), name, false)}; }
+inline topic::Topic SystemView::topic(const std::string &name) const {
+    return {*this, detail::find_topic(get(), name, false)};
+}
 
-inline topic::Topic SystemView::required_topic(const std::string &name) const { return {*this, detail::find_topic(get(), name, true)}; }
+inline topic::Topic SystemView::required_topic(const std::string &name) const {
+    return {*this, detail::find_topic(get(), name, true)};
+}
 
 inline topic::Service SystemView::service(const std::string &name) const {
     motet_ref_t *found = nullptr;

@@ -24,7 +24,9 @@ TEST_F(GuardiansTest, LateCloseNamesTheBusyActor) {
     const Status stopped = system->guardians().stop_users(0);
     released.set_value();
     wait_stopped(actor);
-    EXPECT_TRUE(stopped.message().ends_with("its actors had not stopped after 0 ms; a handler still runs in " + ActorMonitor::id_of(*actor).text())) << stopped.message();
+    EXPECT_TRUE(stopped.message().ends_with("its actors had not stopped after 0 ms; a handler still runs in " +
+                                            ActorMonitor::id_of(*actor).text()))
+        << stopped.message();
 }
 
 }  // namespace

@@ -257,7 +257,9 @@ class Cell(_native.CellBase):
         if result is not UNHANDLED and type(result) is not _Unreadable:
             if result is not None and context._message is not None:  # a hook has no message
                 try:
-                    (contextvars.copy_context() if variables is None else variables).run(calls.reply_with_result, context, result)
+                    (contextvars.copy_context() if variables is None else variables).run(
+                        calls.reply_with_result, context, result
+                    )
                 except Exception as error:
                     return error
             self.release_ask(context._sender)

@@ -11,7 +11,9 @@ final class Hooks {
             for (Method hook : Actor.class.getMethods()) {
                 if (hook.isDefault() && isOnlyOverloaded(type, hook)) {
                     return hook.getName() + " of " + type.getName() + " would never be called: give it the parameters "
-                            + Arrays.stream(hook.getParameterTypes()).map(Class::getSimpleName).toList()
+                            + Arrays.stream(hook.getParameterTypes())
+                                    .map(Class::getSimpleName)
+                                    .toList()
                             + ", and mark it with @Override";
                 }
             }

@@ -133,9 +133,12 @@ class ActorRunnerTest {
                 case "end" -> context.stop();
                 case "timer" -> context.timer(1, Duration.ofMillis(50), new Word("tick", ""));
                 case "timer-later", "timer-report" ->
-                    context.timer(1, Duration.ofMillis(50), new Word(message.word().split("-")[1], ""));
-                case "repeat" -> context.periodicTimer(1, Duration.ofSeconds(1), Duration.ofSeconds(1), new Word("tick", ""));
-                case "rate" -> context.fixedRateTimer(1, Duration.ofSeconds(1), Duration.ofSeconds(1), new Word("tick", ""));
+                    context.timer(
+                            1, Duration.ofMillis(50), new Word(message.word().split("-")[1], ""));
+                case "repeat" ->
+                    context.periodicTimer(1, Duration.ofSeconds(1), Duration.ofSeconds(1), new Word("tick", ""));
+                case "rate" ->
+                    context.fixedRateTimer(1, Duration.ofSeconds(1), Duration.ofSeconds(1), new Word("tick", ""));
                 case "untimer" -> context.cancelTimer(1);
                 case "patience" -> context.setReceiveTimeout(Duration.ofSeconds(3));
                 case "calm" -> context.setReceiveTimeout(Duration.ZERO);

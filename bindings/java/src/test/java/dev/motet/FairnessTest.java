@@ -46,7 +46,8 @@ class FairnessTest {
                 }
                 ActorRef other = system.spawn(Props.of(() -> (context, message) -> {
                     if (message.equals(new ActorTest.Number(1))) {
-                        context.periodicTimer("tick", Duration.ofMillis(1), Duration.ofMillis(1), new ActorTest.Number(2));
+                        context.periodicTimer(
+                                "tick", Duration.ofMillis(1), Duration.ofMillis(1), new ActorTest.Number(2));
                         context.reply(message);
                     }
                     ticks.countDown();

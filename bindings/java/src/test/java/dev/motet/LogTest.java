@@ -72,7 +72,8 @@ class LogTest {
     @Test
     void aReplyFromTheCallbackOfAFutureIsLoggedWithItsCure() throws Exception {
         Kept logger = new Kept();
-        try (ActorSystem system = ActorSystem.start(new Config().set("remote.enabled", "off").setLogger(logger))) {
+        try (ActorSystem system =
+                ActorSystem.start(new Config().set("remote.enabled", "off").setLogger(logger))) {
             Actor clerk = (context, message) -> CompletableFuture.runAsync(() -> context.reply(message));
             system.spawn(Props.of(() -> clerk), "clerk").tell(new ActorTest.Text("money"));
             String line = logger.lines.poll(60, TimeUnit.SECONDS);
@@ -89,7 +90,8 @@ class LogTest {
             public void receive(Context context, Object message) {}
         }
         Kept logger = new Kept();
-        try (ActorSystem system = ActorSystem.start(new Config().set("remote.enabled", "off").setLogger(logger))) {
+        try (ActorSystem system =
+                ActorSystem.start(new Config().set("remote.enabled", "off").setLogger(logger))) {
             system.spawn(Props.of(Clerk::new));
             String line = logger.lines.poll(60, TimeUnit.SECONDS);
             assertTrue(line.contains("give it the parameters [Context]"), line);
