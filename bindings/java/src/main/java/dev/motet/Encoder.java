@@ -142,6 +142,8 @@ final class Encoder {
             writeText(value.toString());
         } else if (value.getClass().isArray()) {
             writeList(ListForm.view(value), ScalarForm.ANY, depth);
+        } else if (Shape.fits(value.getClass())) { // An object of Kotlin.
+            Forms.of(value.getClass()).write(this, value, depth);
         } else {
             throw new TypeMismatch(
                     "a value of " + value.getClass().getName() + " cannot be part of a message: use records, maps,"
