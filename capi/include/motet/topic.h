@@ -49,7 +49,8 @@ extern "C" {
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_topic(motet_system_t *system, const char *name,
                                                                        int32_t required, MOTET_OWNED motet_ref_t **out);
 
-/* Returns the service with a name. The result and the errors are those of motet_system_topic(). Since 0.1. */
+/* Returns the service with a name. Free the result with motet_ref_free(). Errors: those of motet_system_topic().
+ * Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_service(motet_system_t *system, const char *name,
                                                                          MOTET_OWNED motet_ref_t **out);
 
