@@ -649,7 +649,7 @@ class Returning(motet.Actor):
 def test_a_returned_message_is_the_reply(path):
     async def story(system, ref):
         assert await ref.ask(Number(1), PATIENCE) == Number(1)
-        assert await ref.ask(Job(), PATIENCE) == Number(7)
+        assert await ref.ask(Job("waiting"), PATIENCE) == Number(7)
         with pytest.raises(motet.FailedError, match="type str, which cannot be the reply"):
             await ref.ask(Number(0), PATIENCE)
         relay = system.spawn(lambda context, message: context.forward(ref))

@@ -149,7 +149,7 @@ def test_of_the_replies_of_threads_one_wins():
 
 
 @pytest.mark.parametrize("waits", [False, True])
-@pytest.mark.parametrize("result", [None, "ignored"])
+@pytest.mark.parametrize("result", [None, Code.OK])
 @pytest.mark.parametrize("end, code", [("stop", Code.STOPPED), ("fail", Code.FAILED)])
 def test_an_unanswered_ask_ends_with_the_instance(end, code, result, waits):
     async def main(system):

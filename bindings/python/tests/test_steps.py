@@ -56,6 +56,10 @@ def describe(error):
     return f"{error.code.name}: {error}" if isinstance(error, motet.Error) else str(error)
 
 
+async def without_reply(waiting):
+    await waiting
+
+
 def total(context):
     return (context.state_as(Total) or Total(0)).amount
 
@@ -84,9 +88,9 @@ class Scenario:
             if word == "unhandled":
                 return motet.UNHANDLED
             if word == "ask":
-                return self.recorder.ask(Note(word, self.padding), 60)
+                return without_reply(self.recorder.ask(Note(word, self.padding), 60))
             if word == "stream":
-                return anext(self.recorder.stream(Note(word, self.padding), 60))
+                return without_reply(anext(self.recorder.stream(Note(word, self.padding), 60)))
             if word == "stop":
                 return self.recorder.graceful_stop(60, Note(word, self.padding))
             if word.startswith("late:"):
