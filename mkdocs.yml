@@ -57,6 +57,7 @@ nav:
           - cluster.md
           - membership.md
           - singleton.md
+          - entities.md
           - partitions.md
           - partition-placement.md
           - topics.md

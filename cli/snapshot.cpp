@@ -251,8 +251,9 @@ Table actors_of(const std::vector<Item> &nodes) {
         for (const auto &[path, items] : actors) {
             const Item &actor = items.front(), &handler = items.back();
             const double age = handler.number("age");
+            const std::string group = actor.text("group");
             table.add({age, actor.number("waiting"), actor.number("busy")},
-                      {actor.raw("key").empty() ? path : actor.text("group") + " key " + actor.text("key"),
+                      {actor.raw("key").empty() ? path : group.substr(group.rfind('/') + 1) + "/" + actor.text("key"),
                        host(node.text("address")), rate(actor.number("rate")),
                        percent(age > 0 ? 1 : actor.number("busy")), whole(actor.number("waiting")),
                        age > 0 ? handler.text("type") + " for " + duration(age) : ""});

@@ -81,6 +81,7 @@
 %include <motet/ask.h>
 %include <motet/call.h>
 %include <motet/actor.h>
+%include <motet/entity.h>
 %include <motet/durable.h>
 %include <motet/router.h>
 %include <motet/map.h>

@@ -3,7 +3,6 @@ package motet
 import (
 	"context"
 	"fmt"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -135,9 +134,11 @@ func (c *Context) Self() *Ref { return &c.cell.self }
 
 // Parent returns the parent of the actor, which supervises it.
 func (c *Context) Parent() *Ref {
-	path := c.Self().String()
-	parent, _ := c.System().Ref(path[:strings.LastIndexByte(path, '/')])
-	return parent
+	var handle uintptr
+	if takeError(raw.Ref_parent(c.cell.self.handle, &handle)) != nil {
+		return nil
+	}
+	return newRef(c.System(), handle)
 }
 
 // System returns the system of the actor.
@@ -294,7 +295,11 @@ func (c *Context) Watch(target *Ref) error {
 	if taken := c.cell.deliveries; taken != nil && len(taken.unwatched) > 0 {
 		delete(taken.unwatched, target.String())
 	}
-	return codeError(raw.Ref_watch(c.cell.self.handle, handle), func() string { return "watching " + target.String() })
+	code := raw.Ref_watch(c.cell.self.handle, handle)
+	if Code(code) == CodeInvalid {
+		return &Error{Code: CodeInvalid, Message: target.String() + " is an entity, which never ends and cannot be watched"}
+	}
+	return codeError(code, func() string { return "watching " + target.String() })
 }
 
 // Unwatch ends a watch. The actor receives no Terminated afterwards, even if one was already in its mailbox.

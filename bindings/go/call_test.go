@@ -140,13 +140,16 @@ func onEachPath(t *testing.T, batchSize int, test func(t *testing.T, model serve
 				host = start(t, nil)
 			case "router":
 				props = Pool(props, routing.RoundRobin{}, routing.Instances(1))
-			case "entity":
-				props = Partitions(props, 1, PartitionOptions{Key: "key", Entities: true})
 			case "worker":
 				props = WorkerProcess(Props{Type: "test.Model"}, []string{os.Args[0], "model", observer, strconv.Itoa(batchSize)},
 					WorkerProcessOptions{Environment: map[string]string{"GORACE": "atexit_sleep_ms=0"}})
 			}
-			ref := spawnRouter(t, host, props, "model")
+			var ref *Ref
+			if path == "entity" {
+				ref = hostEntities(t, host, "model", props, EntityOptions{Partitions: 1})("a")
+			} else {
+				ref = spawnRouter(t, host, props, "model")
+			}
 			if host != system {
 				ref = mustRef(t, system, ref.String())
 			}

@@ -3,6 +3,7 @@ package motet
 import (
 	"context"
 	"errors"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -18,6 +19,21 @@ func alone(t *testing.T, settings map[string]string) *System {
 		t.Fatal(err)
 	}
 	return system
+}
+
+// hostEntities returns a function from a key to its entity.
+func hostEntities(t *testing.T, system *System, name string, props Props, options EntityOptions) func(key string) *Ref {
+	t.Helper()
+	if _, err := system.Host(name, props, options); err != nil {
+		t.Fatal(err)
+	}
+	return func(key string) *Ref {
+		entity, err := system.Entity(name, key)
+		if err != nil {
+			t.Error(err)
+		}
+		return entity
+	}
 }
 
 // awaitDirect tells a parcel until it arrives directly. The first ones wait for the actor.
@@ -40,13 +56,11 @@ func TestMessagesByKeyAreDirect(t *testing.T) {
 		received <- message
 		return nil
 	})
-	for name, props := range map[string]Props{
-		"singleton":  Singleton(actor, SingletonOptions{}),
-		"partitions": Partitions(actor, 5, PartitionOptions{Key: "key"}),
-		"entities":   Partitions(actor, 5, PartitionOptions{Key: "K_EY", Entities: true}),
-	} {
-		target := spawnRouter(t, system, props, name)
-		for _, key := range []string{"a", "b", "größer & /"} {
+	singleton := spawnRouter(t, system, Singleton(actor, SingletonOptions{}), "singleton")
+	partitions := spawnRouter(t, system, Partitions(actor, 5, PartitionOptions{Key: "K_EY"}), "partitions")
+	entities := hostEntities(t, system, "entities", actor, EntityOptions{Partitions: 5})
+	for _, key := range []string{"a", "b", "größer & /"} {
+		for _, target := range []*Ref{singleton, partitions, entities(key)} {
 			if _, err := Ask[parcel](ctx, target, parcel{Key: key, Data: make([]byte, 2000)}); err != nil {
 				t.Fatal(err)
 			}
@@ -66,14 +80,14 @@ func TestMessagesByKeyAreDirect(t *testing.T) {
 func TestTimeoutOfAContextNamesTheKey(t *testing.T) {
 	system, received, gate := alone(t, nil), make(chan any, 1), make(chan struct{})
 	defer close(gate)
-	target := spawnRouter(t, system, Partitions(Func(func(ctx *Context, message any) error {
+	target := hostEntities(t, system, "accounts", Func(func(ctx *Context, message any) error {
 		if ctx.Sender() != nil {
 			<-gate
 		} else {
 			received <- message
 		}
 		return nil
-	}), 5, PartitionOptions{Key: "key", Entities: true}), "accounts")
+	}), EntityOptions{Partitions: 5})("c17")
 	awaitDirect(t, target, "c17", received)
 	for _, message := range []parcel{{Key: "c17"}, {Key: "c17", Data: make([]byte, 2000)}} {
 		eventually(t, "a timeout names the key", func() bool { // On a slow machine, the error of the engine can be too late.
@@ -81,7 +95,7 @@ func TestTimeoutOfAContextNamesTheKey(t *testing.T) {
 			defer cancel()
 			_, err := Ask[parcel](ctx, target, message)
 			return errors.Is(err, context.DeadlineExceeded) &&
-				strings.Contains(err.Error(), "its message is at "+system.Address()+"/user/accounts key c17")
+				strings.Contains(err.Error(), "its message is at accounts/c17 on "+system.Address())
 		})
 	}
 }
@@ -118,12 +132,13 @@ func TestOrderByKeyHoldsWhileEntitiesPassivate(t *testing.T) {
 			return nil
 		}}
 	}}
-	target := spawnRouter(t, system, Partitions(props, 2, PartitionOptions{Key: "sender", Entities: true, PassivateAfter: 2 * time.Millisecond}), "steps")
+	entities := hostEntities(t, system, "steps", props, EntityOptions{Partitions: 2, PassivateAfter: 2 * time.Millisecond})
 	var group sync.WaitGroup
 	for i := 0; i < senders; i++ {
 		group.Add(1)
 		go func(key int) {
 			defer group.Done()
+			target := entities(strconv.Itoa(key))
 			for i := 0; i < rounds*each; i++ {
 				message, err := step{Sender: key, Number: i, Asked: i%10 == 9}, error(nil)
 				if i%7 == 0 {
@@ -215,9 +230,28 @@ func TestEndingEntityPassesItsDirectMessagesOn(t *testing.T) {
 			}
 		})
 	}}
-	options := PartitionOptions{Key: "value", Entities: true, PassivateAfter: 10 * time.Millisecond}
-	target := spawnRouter(t, system, Partitions(Props{New: func() Actor { return entity }}, 1, options), "ending")
+	options := EntityOptions{Partitions: 1, PassivateAfter: 10 * time.Millisecond}
+	target := hostEntities(t, system, "ending", Props{New: func() Actor { return entity }}, options)("7")
 	targets <- target
 	tell(t, ctx, target, text{"7"})
 	wantNext(t, received, text{"7"}, number{7}, number{7}, text{"7"})
+}
+
+func TestAnEntityKnowsItsLastingReference(t *testing.T) {
+	system, seen := start(t, nil), make(chan any, 3) // It joins no cluster.
+	room := hostEntities(t, system, "rooms", Func(func(ctx *Context, _ any) error {
+		seen <- ctx.Self()
+		seen <- ctx.Parent().Name()
+		seen <- ctx.Watch(ctx.Self())
+		return nil
+	}), EntityOptions{})("a b")
+	tell(t, within(t), room, text{})
+	if self := next(t, seen).(*Ref); !self.Equal(room) || self.String() != "rooms/a%20b" || self.Name() != "a b" {
+		t.Errorf("%v is not %v", self, room)
+	}
+	wantNext(t, seen, "singleton")
+	wantParts(t, next(t, seen).(error).Error(), "rooms/a%20b is an entity")
+	if _, err := system.Entity("rooms", ""); err == nil || !strings.Contains(err.Error(), "the key is empty") {
+		t.Error(err)
+	}
 }

@@ -75,11 +75,25 @@ func pay(system *motet.System, props motet.Props, payments ...Payment) {
 	}
 }
 
-func ExamplePartitions() {
+func ExampleSystem_Host() {
 	system := startBank()
 	defer system.Close(context.Background())
-	accounts := motet.Partitions(account, 50, motet.PartitionOptions{Key: "customer", Entities: true})
-	pay(system, accounts, Payment{"Ada", 10}, Payment{"Bob", 1}, Payment{"Ada", 5})
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	if _, err := system.Host("accounts", account, motet.EntityOptions{}); err != nil {
+		log.Fatal(err)
+	}
+	for _, payment := range []Payment{{"Ada", 10}, {"Bob", 1}, {"Ada", 5}} {
+		entity, err := system.Entity("accounts", payment.Customer)
+		if err != nil {
+			log.Fatal(err)
+		}
+		balance, err := motet.Ask[Balance](ctx, entity, payment)
+		if err != nil {
+			log.Fatal(err)
+		}
+		fmt.Println(payment.Customer, balance.Amount)
+	}
 	// Output:
 	// Ada 10
 	// Bob 1

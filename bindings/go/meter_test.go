@@ -146,14 +146,14 @@ func TestStuckHandlersAreNamedWithTheirStacks(t *testing.T) {
 	unlock := sync.Once{}
 	defer unlock.Do(ledger.Unlock)
 	received, told := make(chan any, 1), make(chan any, 1)
-	accounts := spawnRouter(t, system, Partitions(Func(func(ctx *Context, message any) error {
+	accounts := hostEntities(t, system, "accounts", Func(func(ctx *Context, message any) error {
 		if received <- message; message.(parcel).Key == "c17" && TraceFrom(ctx) != (Trace{}) {
 			go func() { <-ctx.Done() }() // It has the label of the executor too.
 			lockLedger(&ledger, 0)
 			return ctx.Stop()
 		}
 		return nil
-	}), 2, PartitionOptions{Key: "key", Entities: true}), "accounts")
+	}), EntityOptions{Partitions: 2})("c17")
 	awaitDirect(t, accounts, "c17", received)
 	trace, _ := ParseTrace("00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-00")
 	tell(t, WithTrace(within(t), trace), accounts, parcel{Key: "c17", Mark: mark})
@@ -176,7 +176,7 @@ func TestStuckHandlersAreNamedWithTheirStacks(t *testing.T) {
 		tell(t, within(t), series, message)
 	}
 
-	line := logged("/user/accounts key c17 has handled test.Parcel")
+	line := logged("accounts/c17 has handled test.Parcel")
 	wantParts(t, line, "0af7651916cd43dd8448eb211c80319c", "RLock", "motet.lockLedger (", "meter_test.go:")
 	if strings.Contains(line, "executor") {
 		t.Errorf("the stack does not end at the handler:\n%s", line)

@@ -69,6 +69,44 @@ func (v AllocationStrategy) String() string {
 	return property.Word(int(v), "balanced", "stable")
 }
 
+// EntityOptions are the options of Host. A field with the zero value leaves its property unchanged.
+type EntityOptions struct {
+	// PassivateAfter: an entity stops when it has handled no message for this time. 0s: never. Default: 0s.
+	PassivateAfter time.Duration
+	// OpenToClients: whether the clients of the cluster may send to the entities, with any key. Default: off.
+	OpenToClients bool
+	// Partitions: the keys are divided into this number of partitions, which move between members as a whole. It must
+	// be equal on all hosts. Accepted: 1 to 10000. Default: 256.
+	Partitions int
+	// Role: only members with this role run the entities.
+	Role string
+	// Strategy: balanced: the numbers of partitions follow the weights exactly. stable: as few partitions as possible
+	// move. Default: balanced.
+	Strategy AllocationStrategy
+	// Family: entities with these paths, such as /user/rooms, run on the same member if they have the same key. One of
+	// the paths is its own.
+	Family []string
+	// Weight: this node gets partitions in proportion to its weight. Accepted: 0 to 10000. Default: 100.
+	Weight *int
+	// Preferred: this node gets these partitions, in addition to those by its weight.
+	Preferred []int
+}
+
+// Host makes this node a host of the entities with a name: each key has an actor of its own, which its first message
+// creates on one of the hosts. A node that was not told to join a cluster starts one of its own. The result stands for
+// the share of this node, and is rarely needed (docs/entities.md).
+func (s *System) Host(name string, props Props, options EntityOptions) (*Ref, error) {
+	return s.Spawn(props.with(property.Set{"entities": "on"}.
+		Put("entities.passivate-after", options.PassivateAfter).
+		Put("entities.open-to-clients", options.OpenToClients).
+		Put("entities.partitions", options.Partitions).
+		Put("entities.role", options.Role).
+		Put("entities.strategy", options.Strategy).
+		Put("entities.family", options.Family).
+		Put("entities.weight", options.Weight).
+		Put("entities.preferred", options.Preferred)), name)
+}
+
 // PartitionOptions are the options of Partitions. A field with the zero value leaves its property unchanged.
 type PartitionOptions struct {
 	// Key: the field of a message that contains its key. Without it, each message needs an envelope with a key.
@@ -81,10 +119,6 @@ type PartitionOptions struct {
 	// Family: partitions of these paths run on the same member if they have the same number. One of the paths is its
 	// own.
 	Family []string
-	// Entities: whether each key has its own actor, an entity. Default: off.
-	Entities bool
-	// PassivateAfter: an entity stops when it has handled no message for this time. 0s: never. Default: 0s.
-	PassivateAfter time.Duration
 	// Weight: this node gets partitions in proportion to its weight. Accepted: 0 to 10000. Default: 100.
 	Weight *int
 	// Preferred: this node gets these partitions, in addition to those by its weight.
@@ -100,8 +134,6 @@ func Partitions(props Props, count int, options PartitionOptions) Props {
 		Put("partitions.role", options.Role).
 		Put("partitions.strategy", options.Strategy).
 		Put("partitions.family", options.Family).
-		Put("partitions.entities", options.Entities).
-		Put("partitions.passivate-after", options.PassivateAfter).
 		Put("partitions.weight", options.Weight).
 		Put("partitions.preferred", options.Preferred))
 }

@@ -32,12 +32,12 @@ func TestOptionsSetOnlyTheirProperties(t *testing.T) {
 func TestAWrongOptionFailsTheSpawn(t *testing.T) {
 	system, idle := start(t, nil), Func(func(*Context, any) error { return nil })
 	for want, props := range map[string]Props{
-		"1 to 10000":         Partitions(idle, 0, PartitionOptions{}),
-		"set partitions.key": Partitions(idle, 5, PartitionOptions{Entities: true}),
-		"restart, stop":      idle.Supervised(SupervisionOptions{Directive: 9}),
-		"process.command":    WorkerProcess(Props{Type: "test.Worker"}, nil, WorkerProcessOptions{}),
+		"1 to 10000":      Partitions(idle, 0, PartitionOptions{}),
+		"no partition 5":  Partitions(idle, 5, PartitionOptions{Preferred: []int{5}}),
+		"restart, stop":   idle.Supervised(SupervisionOptions{Directive: 9}),
+		"process.command": WorkerProcess(Props{Type: "test.Worker"}, nil, WorkerProcessOptions{}),
 	} {
-		if _, err := system.Spawn(props, ""); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := system.Spawn(props, "a"); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", want, err)
 		}
 	}

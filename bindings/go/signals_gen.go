@@ -612,8 +612,7 @@ type ChildEnvelope struct {
 	Message any `msgpack:"-"`
 }
 
-// Post stores a message for a durable actor or a work queue. An ask gets a Posted as its reply. The key of an entity is
-// that of the message inside.
+// Post stores a message for a durable actor or a work queue. An ask gets a Posted as its reply.
 type Post struct {
 	// Id is the idempotency key, of at most 256 bytes: the receiver stores only the first post with this id. Empty:
 	// each post counts.

@@ -309,6 +309,20 @@ func (s *System) find(what, text string, lookUp func(out *uintptr) error) (*Ref,
 	return newRef(s, handle), nil
 }
 
+// Entity returns the lasting reference of the entity with a key, on any member or client. For a number, use its decimal
+// digits. It sends nothing: messages wait until a member hosts the name (see Host). An empty or too long key is an error
+// with CodeBadName.
+func (s *System) Entity(name, key string) (*Ref, error) {
+	if err := checkText("the name of entities", name); err != nil {
+		return nil, err
+	}
+	var handle uintptr
+	if err := takeError(raw.System_entity(s.handle, name, []byte(key), &handle)); err != nil {
+		return nil, err
+	}
+	return newRef(s, handle), nil
+}
+
 // Resolve returns a reference to the actor that exists at a path on any node. If several actors match, it is the
 // first one that replies. If there is none, it returns CodeNotFound.
 func (s *System) Resolve(ctx context.Context, path string) (*Ref, error) {

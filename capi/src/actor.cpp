@@ -249,9 +249,24 @@ motet_error_t *motet_ref_child(const motet_ref_t *parent, const char *name, mote
         }
         Ptr<Cell> child = cell->children().find(name);
         if (!child) {
-            return {Code::NOT_FOUND, cell->path() + " has no child \"" + name + "\""};
+            return {Code::NOT_FOUND, cell->public_path() + " has no child \"" + name + "\""};
         }
         *out = to_handle(motet::Ref(std::move(child)));
+        return {};
+    });
+}
+
+motet_error_t *motet_ref_parent(const motet_ref_t *actor, motet_ref_t **out) {
+    return guard([&]() -> Status {
+        if (actor == nullptr || out == nullptr) {
+            return null_argument(actor == nullptr ? "actor" : "out");
+        }
+        *out = nullptr;
+        const Cell *cell = to_cell(actor);
+        if (cell == nullptr || cell->parent() == nullptr) {
+            return {Code::INVALID, to_ref(actor)->public_full_path() + " has no parent on this node"};
+        }
+        *out = to_handle(motet::Ref(cell->parent()));
         return {};
     });
 }
@@ -273,7 +288,7 @@ int64_t motet_ref_children(const motet_ref_t *parent, motet_ref_t **out, size_t 
 int32_t motet_ref_watch(const motet_ref_t *watcher, const motet_ref_t *target) {
     return guard_number([&]() -> int32_t {
         Cell *cell = watcher == nullptr ? nullptr : to_cell(watcher);
-        if (cell == nullptr || target == nullptr) {
+        if (cell == nullptr || target == nullptr || !to_ref(target)->lasting_path().empty()) {
             return MOTET_E_INVALID;
         }
         if (cell->stopped()) {

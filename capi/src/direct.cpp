@@ -5,6 +5,7 @@
 
 #include "capi/src/objects.h"
 #include "core/local/actor/cell.h"
+#include "core/local/actor/entity_ref.h"
 #include "core/local/actor/polled/polled_actor.h"
 #include "core/local/actor/proxy.h"
 #include "core/local/actor/system.h"
@@ -65,7 +66,9 @@ uint64_t motet_direct_actor(motet_dispatcher_t *dispatcher, const motet_ref_t *a
 int64_t motet_direct_key_field(const motet_ref_t *target, char *buffer, size_t capacity) {
     return guard_number([&]() -> int64_t {
         const motet::Cell *cell = motet::Cell::from(as_ref(target));
-        const char *field = cell == nullptr ? nullptr : motet::key_field_of(*cell);
+        const char *field = cell != nullptr                                     ? motet::key_field_of(*cell)
+                            : motet::EntityRef::from(as_ref(target)) != nullptr ? ""
+                                                                                : nullptr;
         return target == nullptr  ? MOTET_E_INVALID
                : field == nullptr ? MOTET_E_NOT_FOUND
                                   : copy_text(field, buffer, capacity);
@@ -75,11 +78,14 @@ int64_t motet_direct_key_field(const motet_ref_t *target, char *buffer, size_t c
 uint64_t motet_direct_receiver(motet_dispatcher_t *dispatcher, const motet_ref_t *target, const uint8_t *data,
                                size_t size) {
     return guard_or(uint64_t{0}, [&]() -> uint64_t {
-        motet::Cell *first = motet::Cell::from(to_ref(target));
+        const motet::EntityRef *entity = motet::EntityRef::from(to_ref(target));
+        const motet::Ref part = entity != nullptr ? entity->group().next_receiver(*entity) : motet::Ref();
+        motet::Cell *first = motet::Cell::from(entity != nullptr ? part.get() : to_ref(target));
         if (first == nullptr || (data == nullptr && size > 0)) {
             return 0;
         }
-        const std::string_view key(reinterpret_cast<const char *>(data), size);
+        const std::string_view key =
+            entity != nullptr ? entity->escaped_key() : std::string_view(reinterpret_cast<const char *>(data), size);
         return direct_number(motet::find_receiver(*first, key).get(), Access::by_proxy, dispatcher);
     });
 }

@@ -26,7 +26,7 @@ std::optional<StepRef> to_step(const motet_ref_t *actor, int64_t step) {
 Status not_durable(const motet_ref_t *actor) {
     return actor == nullptr
                ? null_argument("actor")
-               : Status(Code::INVALID_STATE, to_ref(actor)->path() + " is not durable; spawn it with durable");
+               : Status(Code::INVALID_STATE, to_ref(actor)->public_path() + " is not durable; spawn it with durable");
 }
 
 void drop_step(const motet_ref_t *actor, int64_t number, const char *reason, bool has_unfit_state) {

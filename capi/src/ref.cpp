@@ -6,6 +6,7 @@
 #include "capi/src/gate.h"
 #include "capi/src/objects.h"
 #include "capi/src/send.h"
+#include "core/local/actor/entity_ref.h"
 #include "core/local/actor/mailbox/local_writable.h"
 #include "core/local/actor/monitor/meter.h"
 #include "core/local/actor/path.h"
@@ -15,6 +16,12 @@
 using motet::ActorRef;
 using motet::Code;
 using namespace motet::capi;
+
+// Returns the receiver whose queue can refuse a message to a target. An entity without a host refuses none.
+static motet::Ref first_receiver(const motet_ref_t *target) {
+    const motet::EntityRef *entity = motet::EntityRef::from(to_ref(target));
+    return entity != nullptr ? entity->group().next_receiver(*entity) : motet::Ref(to_ref(target));
+}
 
 motet_ref_t *motet_ref_retain(const motet_ref_t *ref) {
     if (ref != nullptr) {
@@ -35,7 +42,7 @@ int64_t motet_ref_path(const motet_ref_t *ref, char *buffer, size_t capacity) {
             return MOTET_E_INVALID;
         }
         as_ref(ref)->add_holder();  // the receiver of a message with this path can reply to it
-        return copy_text(as_ref(ref)->full_path(), buffer, capacity);
+        return copy_text(as_ref(ref)->public_full_path(), buffer, capacity);
     });
 }
 
@@ -48,7 +55,12 @@ int64_t motet_ref_name(const motet_ref_t *ref, char *buffer, size_t capacity) {
 
 int32_t motet_ref_equal(const motet_ref_t *left, const motet_ref_t *right) {
     return guard_or(0, [&] {
-        return left == right || (left != nullptr && right != nullptr && ActorRef::same(*as_ref(left), *as_ref(right)))
+        if (left == right || left == nullptr || right == nullptr) {
+            return left == right ? 1 : 0;
+        }
+        const std::string lasting = as_ref(left)->lasting_path();
+        return (lasting.empty() ? ActorRef::same(*as_ref(left), *as_ref(right))
+                                : lasting == as_ref(right)->lasting_path())
                    ? 1
                    : 0;
     });
@@ -56,7 +68,7 @@ int32_t motet_ref_equal(const motet_ref_t *left, const motet_ref_t *right) {
 
 uint64_t motet_ref_hash(const motet_ref_t *ref) {
     return guard_or(uint64_t{0}, [&]() -> uint64_t {
-        return ref == nullptr ? 0 : std::hash<std::string>()(as_ref(ref)->path()) ^ as_ref(ref)->incarnation();
+        return ref == nullptr ? 0 : std::hash<std::string>()(as_ref(ref)->public_full_path());
     });
 }
 
@@ -81,10 +93,11 @@ int32_t motet_ref_wait_writable(const motet_ref_t *target, size_t size, int64_t 
             return MOTET_E_INVALID;
         }
         const motet::Meter::Waiting waiting;
-        if (const motet::Cell *cell = to_cell(target)) {
+        const motet::Ref first = first_receiver(target);
+        if (const motet::Cell *cell = motet::Cell::from(first.get())) {
             return to_number(motet::wait_writable(*cell, size, from_milliseconds(timeout_ms)));
         }
-        auto *remote = dynamic_cast<motet::RemoteRef *>(to_ref(target));
+        auto *remote = dynamic_cast<motet::RemoteRef *>(first.get());
         if (remote == nullptr) {
             return MOTET_OK;
         }
@@ -112,9 +125,10 @@ int32_t motet_ref_notify_writable(const motet_ref_t *target, size_t size, const 
                                                 target.get(), {});
             }));
         };
-        if (auto *remote = dynamic_cast<motet::RemoteRef *>(to_ref(target))) {
+        const motet::Ref first = first_receiver(target);
+        if (auto *remote = dynamic_cast<motet::RemoteRef *>(first.get())) {
             remote->notify_writable(size, tell);
-        } else if (motet::Cell *cell = to_cell(target)) {
+        } else if (motet::Cell *cell = motet::Cell::from(first.get())) {
             motet::notify_writable(motet::Ptr<motet::Cell>(cell), size, tell);
         } else {
             tell(Code::OK);

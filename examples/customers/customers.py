@@ -10,11 +10,9 @@ class Visits:
 
 def customer(context, visit):
     context.save(Visits(context.state.count + 1 if context.state else 1))
-    context.reply(context.state)  # leaves after the commit to the file motet.db
+    context.reply(context.state)  # leaves after the commit to the file shop.db
 
 
-with motet.System({"remote.port": 2551}) as system:
-    customers = motet.partitions(motet.durable(customer), 10, key="customer", entities=True)
-    system.spawn(customers, "customers")
-    system.cluster.join(system.address)
+with motet.System({"cluster.url": "sqlite:shop.db"}) as system:
+    system.host("customers", motet.durable(customer))
     asyncio.run(system.run_until_terminated())

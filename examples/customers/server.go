@@ -9,22 +9,21 @@ import (
 	"motet.dev/motet"
 )
 
-type Visit struct{ Customer string }
+type Visit struct{}
 type Visits struct{ Count int }
 
 func main() {
 	motet.Register[Visit]("shop.Visit")
 	motet.Register[Visits]("shop.Visits")
-	system, err := motet.Start(context.Background(), motet.Config{})
-	if err != nil {
-		log.Fatal(err)
-	}
-	customers, err := system.Ref("motet.tcp://motet@127.0.0.1:2551/user/customers")
+	settings := map[string]string{"cluster.url": "sqlite:shop.db"}
+	system, err := motet.Start(context.Background(), motet.Config{Settings: settings})
 	if err != nil {
 		log.Fatal(err)
 	}
 	http.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
-		if visits, err := motet.Ask[Visits](r.Context(), customers, Visit{r.URL.Path[1:]}); err != nil {
+		if customer, err := system.Entity("customers", r.URL.Path[1:]); err != nil {
+			http.Error(w, err.Error(), http.StatusBadRequest)
+		} else if visits, err := motet.Ask[Visits](r.Context(), customer, Visit{}); err != nil {
 			http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		} else {
 			fmt.Fprintln(w, "visit", visits.Count)

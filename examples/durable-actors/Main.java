@@ -5,7 +5,7 @@ public class Main {
     static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @MessageType("bank.Deposit")
-    record Deposit(String customer, long amount) {}
+    record Deposit(long amount) {}
 
     @MessageType("bank.Balance")
     record Balance(long amount) {}
@@ -20,14 +20,12 @@ public class Main {
     public static void main(String[] arguments) {
         Config config = new Config().set("log.level", "error").register(Deposit.class, Balance.class);
         Props durable = Props.durable(Props.of(() -> Main::account), Durable.of());
-        Props props =
-                Props.partitions(durable, Partitions.of(10).key("customer").entities());
         for (int run = 0; run < 2; run++) {
             try (var system = ActorSystem.start(config)) {
-                system.cluster().join(system.address());
-                ActorRef accounts = system.spawn(props, "accounts");
-                Balance balance = accounts.ask(new Deposit("Ada", 10), TIMEOUT, Balance.class)
-                        .join();
+                system.host("accounts", durable);
+                ActorRef ada = system.entity("accounts", "Ada");
+                Balance balance =
+                        ada.ask(new Deposit(10), TIMEOUT, Balance.class).join();
                 System.out.println("Ada has " + balance.amount());
             }
         }

@@ -5,9 +5,8 @@
 using namespace std::chrono_literals;
 
 struct Deposit {
-    std::string customer;
     std::int64_t amount = 0;
-    MOTET_FIELDS(customer, amount)
+    MOTET_FIELDS(amount)
 };
 struct Balance {
     std::int64_t amount = 0;
@@ -28,11 +27,10 @@ motet::Props account() {
 int main() {
     motet::Config config;
     config.set("log.level", "error");
-    auto props = motet::partitions(motet::durable(account()), 10, {.key = "customer", .entities = true});
     for (int run = 0; run < 2; ++run) {
         motet::System system(config);
-        system.cluster().join(system.address());
-        motet::Ref accounts = system.spawn(props, "accounts");
-        std::cout << "Ada has " << system.ask<Balance>(accounts, Deposit{"Ada", 10}, 60s).get().amount << "\n";
+        system.host("accounts", motet::durable(account()));
+        motet::Ref ada = system.entity("accounts", "Ada");
+        std::cout << "Ada has " << system.ask<Balance>(ada, Deposit{10}, 60s).get().amount << "\n";
     }
 }

@@ -9,10 +9,7 @@ import (
 	"motet.dev/motet"
 )
 
-type Deposit struct {
-	Customer string
-	Amount   int64
-}
+type Deposit struct{ Amount int64 }
 
 type Balance struct{ Amount int64 }
 
@@ -35,14 +32,14 @@ func main() {
 	defer cancel()
 	settings := map[string]string{"log.level": "error"}
 	durable := motet.Durable(motet.Func(account), motet.DurableOptions{})
-	props := motet.Partitions(durable, 10, motet.PartitionOptions{Key: "customer", Entities: true})
 	for run := 0; run < 2; run++ {
 		system, err := motet.Start(ctx, motet.Config{Settings: settings})
 		check(err)
-		check(system.Cluster().Join(system.Address()))
-		accounts, err := system.Spawn(props, "accounts")
+		_, err = system.Host("accounts", durable, motet.EntityOptions{})
 		check(err)
-		balance, err := motet.Ask[Balance](ctx, accounts, Deposit{"Ada", 10})
+		ada, err := system.Entity("accounts", "Ada")
+		check(err)
+		balance, err := motet.Ask[Balance](ctx, ada, Deposit{10})
 		check(err)
 		fmt.Println("Ada has", balance.Amount)
 		check(system.Close(ctx))

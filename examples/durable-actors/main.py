@@ -5,7 +5,6 @@ import motet
 
 @motet.message("bank.Deposit")
 class Deposit:
-    customer: str
     amount: int
 
 
@@ -23,12 +22,11 @@ def account(context, deposit):
 
 async def main():
     settings = {"log.level": "error"}
-    props = motet.partitions(motet.durable(account), 10, key="customer", entities=True)
     for _ in range(2):
         async with motet.System(settings) as system:
-            system.cluster.join(system.address)
-            accounts = system.spawn(props, "accounts")
-            print("Ada has", (await accounts.ask(Deposit("Ada", 10), timeout=60)).amount)
+            system.host("accounts", motet.durable(account))
+            balance = await system.entity("accounts", "Ada").ask(Deposit(10), timeout=60)
+            print("Ada has", balance.amount)
 
 
 asyncio.run(main())

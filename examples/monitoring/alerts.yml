@@ -76,7 +76,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The number of actors of {{ $labels.group }} keeps growing"
-          description: Most of its new actors never stop. For entities, set partitions.passivate-after.
+          description: Most of its new actors never stop. For entities, set entities.passivate-after.
 
       - alert: MotetMessagesLost
         expr: increase(motet_dead_letters_total{cause!="CANCELED"}[5m]) > 100

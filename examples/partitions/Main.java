@@ -1,6 +1,8 @@
 import dev.motet.*;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 public class Main {
     static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -11,13 +13,14 @@ public class Main {
     @MessageType("bank.Balance")
     record Balance(long amount) {}
 
-    static class Account implements Actor {
-        private long balance;
+    /** All accounts of one partition. */
+    static class Accounts implements Actor {
+        private final Map<String, Long> balances = new HashMap<>();
 
         @Override
-        public void receive(Context context, Object payment) {
-            balance += ((Payment) payment).amount();
-            context.reply(new Balance(balance));
+        public void receive(Context context, Object message) {
+            Payment payment = (Payment) message;
+            context.reply(new Balance(balances.merge(payment.customer(), payment.amount(), Long::sum)));
         }
     }
 
@@ -29,8 +32,8 @@ public class Main {
             try (var second = ActorSystem.start(config.set("cluster.seed-nodes", first.address()))) {
                 second.cluster().waitUp(TIMEOUT);
 
-                Partitions partitions = Partitions.of(50).key("customer").entities();
-                Props props = Props.partitions(Props.of(Account::new), partitions);
+                Partitions partitions = Partitions.of(50).key("customer");
+                Props props = Props.partitions(Props.of(Accounts::new), partitions);
                 ActorRef here = first.spawn(props, "accounts");
                 ActorRef there = second.spawn(props, "accounts");
                 for (Payment payment : List.of(new Payment("Ada", 10), new Payment("Bob", 25))) {

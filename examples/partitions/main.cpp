@@ -1,6 +1,7 @@
 #include <motet/motet.hpp>
 
 #include <iostream>
+#include <map>
 
 using namespace std::chrono_literals;
 
@@ -16,13 +17,13 @@ struct Balance {
 MOTET_MESSAGE(Payment, "bank.Payment");
 MOTET_MESSAGE(Balance, "bank.Balance");
 
-struct Account {
+// All accounts of one partition.
+struct Accounts {
     using Messages = motet::Messages<Payment>;
-    std::int64_t balance = 0;
+    std::map<std::string, std::int64_t> balances;
 
     void receive(motet::Context &context, const Payment &payment) {
-        balance += payment.amount;
-        context.reply(Balance{balance});
+        context.reply(Balance{balances[payment.customer] += payment.amount});
     }
 };
 
@@ -35,7 +36,7 @@ int main() {
     motet::System second(config.set("cluster.seed-nodes", first.address()));
     second.cluster().wait_up(60s);
 
-    auto props = motet::partitions(motet::actor<Account>(), 50, {.key = "customer", .entities = true});
+    auto props = motet::partitions(motet::actor<Accounts>(), 50, {.key = "customer"});
     motet::Ref here = first.spawn(props, "accounts");
     motet::Ref there = second.spawn(props, "accounts");
     for (const Payment &payment : {Payment{"Ada", 10}, Payment{"Bob", 25}}) {

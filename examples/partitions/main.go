@@ -16,11 +16,13 @@ type Payment struct {
 
 type Balance struct{ Amount int64 }
 
-type Account struct{ balance int64 }
+// Accounts has the balances of one partition.
+type Accounts map[string]int64
 
-func (a *Account) Receive(ctx *motet.Context, payment any) error {
-	a.balance += payment.(Payment).Amount
-	return ctx.Reply(Balance{a.balance})
+func (a Accounts) Receive(ctx *motet.Context, message any) error {
+	payment := message.(Payment)
+	a[payment.Customer] += payment.Amount
+	return ctx.Reply(Balance{a[payment.Customer]})
 }
 
 func main() {
@@ -40,8 +42,8 @@ func main() {
 	defer func() { check(second.Close(ctx)) }()
 	check(second.Cluster().WaitUp(ctx))
 
-	account := motet.Props{New: func() motet.Actor { return &Account{} }}
-	props := motet.Partitions(account, 50, motet.PartitionOptions{Key: "customer", Entities: true})
+	accounts := motet.Props{New: func() motet.Actor { return Accounts{} }}
+	props := motet.Partitions(accounts, 50, motet.PartitionOptions{Key: "customer"})
 	here, err := first.Spawn(props, "accounts")
 	check(err)
 	there, err := second.Spawn(props, "accounts")

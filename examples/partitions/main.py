@@ -14,13 +14,15 @@ class Balance:
     amount: int
 
 
-class Account(motet.Actor):
+class Accounts(motet.Actor):
+    """All accounts of one partition."""
+
     def __init__(self):
-        self.balance = 0
+        self.balances = {}
 
     def receive(self, context, payment):
-        self.balance += payment.amount
-        context.reply(Balance(self.balance))
+        self.balances[payment.customer] = self.balances.get(payment.customer, 0) + payment.amount
+        context.reply(Balance(self.balances[payment.customer]))
 
 
 async def main():
@@ -31,7 +33,7 @@ async def main():
         async with motet.System({**settings, "cluster.seed-nodes": first.address}) as second:
             await second.cluster.wait_up()
 
-            props = motet.partitions(Account, 50, key="customer", entities=True)
+            props = motet.partitions(Accounts, 50, key="customer")
             here, there = first.spawn(props, "accounts"), second.spawn(props, "accounts")
             for payment in Payment("Ada", 10), Payment("Bob", 25):
                 once = await here.ask(payment, timeout=60)

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** One durable entity for each customer. It keeps the documents and the bill, and enforces the quota. */
-public record Customers(ActorRef indexes) implements Actor {
+public record Customers() implements Actor {
     static final int QUOTA = 500; // documents
     static final int MAX_ID = 200; // characters
     static final int MAX_TEXT = 2000; // characters
@@ -53,7 +53,7 @@ public record Customers(ActorRef indexes) implements Actor {
         } else if (message instanceof Query query) {
             Find find =
                     new Find(query.customer(), query.text(), account.documents().size());
-            context.replyStream(indexes.stream(find, Duration.ofMinutes(1), Hit.class));
+            context.replyStream(index(context).stream(find, Duration.ofMinutes(1), Hit.class));
         } else if (message instanceof Read read) {
             context.reply(new Page(
                     account.documents().stream().skip(read.start()).limit(PAGE).toList()));
@@ -84,7 +84,7 @@ public record Customers(ActorRef indexes) implements Actor {
         Account next = new Account(
                 Stream.concat(account.documents().stream(), Stream.of(document)).toList(), cents);
         context.save(next);
-        context.tell(indexes, new Changed(upload.customer())); // leaves after the commit, as the reply does
+        context.tell(index(context), new Changed(upload.customer())); // leaves after the commit, as the reply does
         return bill(next);
     }
 
@@ -92,15 +92,17 @@ public record Customers(ActorRef indexes) implements Actor {
         return new Bill(account.documents().size(), QUOTA, account.cents());
     }
 
+    private static ActorRef index(Context context) {
+        return context.system().entity("indexes", context.self().name());
+    }
+
     public static void main(String[] arguments) {
         ActorSystem system = ActorSystem.start(new Config()
                 .loadEnvironment()
                 .register(Account.class, Upload.class, GetBill.class, Bill.class, Query.class)
                 .register(Find.class, Hit.class, Changed.class, Read.class, Page.class));
-        Partitions byCustomer = Partitions.of(20).key("customer").entities().passivateAfter(Duration.ofHours(1));
-        ActorRef indexes = system.spawn(Props.partitions(Props.of(null), byCustomer), "indexes");
-        Props customer = Props.durable(Props.of(() -> new Customers(indexes)), Durable.of());
-        system.spawn(Props.partitions(customer, byCustomer), "customers");
+        Props customer = Props.durable(Props.of(Customers::new), Durable.of());
+        system.host("customers", customer, Entities.of().partitions(20).passivateAfter(Duration.ofHours(1)));
         system.waitClosed();
     }
 }

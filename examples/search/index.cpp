@@ -60,7 +60,7 @@ class Index {
   public:
     using Messages = motet::Messages<Changed, Find>;
 
-    Index(motet::Ref customers, motet::Ref models) : customers_(std::move(customers)), models_(std::move(models)) {}
+    explicit Index(motet::Ref models) : models_(std::move(models)) {}
 
     // Only saves time for the next query, so the message can be lost.
     motet::Task<> receive(motet::Context &context, const Changed &) {
@@ -97,7 +97,8 @@ class Index {
     // Returns whether the customer had further documents.
     motet::Task<bool> add_page(motet::Context &context) {
         const Read read{context.self().name(), std::ssize(documents_)};
-        const Page page = co_await context.ask<Page>(customers_, read, 1min);
+        const Page page =
+            co_await context.ask<Page>(context.system().entity("customers", context.self().name()), read, 1min);
         std::vector<motet::Future<Vector>> replies;  // all at once, so that the model gets batches
         for (const Document &document : page.documents) {
             const Embed embed{document.text};
@@ -113,7 +114,7 @@ class Index {
         co_return !page.documents.empty();
     }
 
-    motet::Ref customers_, models_;
+    motet::Ref models_;
     std::vector<Document> documents_;
     hnswlib::InnerProductSpace space_{Vector{}.values.size()};
     hnswlib::BruteforceSearch<float> vectors_{&space_, kQuota};  // a graph would take 2.5 MiB even if empty
@@ -122,11 +123,8 @@ class Index {
 
 int main() try {
     motet::System system(motet::Config().load_environment().set("shutdown.on-sigterm", "on"));
-    const auto by_customer = [](motet::Props props) {
-        return motet::partitions(std::move(props), 20, {.key = "customer", .entities = true, .passivate_after = 1h});
-    };
-    const motet::Ref customers = system.spawn(by_customer(motet::Props::none()), "customers");
-    system.spawn(by_customer(motet::actor<Index>(customers, system.service("models").ref())), "indexes");
+    system.host("indexes", motet::actor<Index>(system.service("models").ref()),
+                {.passivate_after = 1h, .partitions = 20});
     system.wait();
 } catch (const std::exception &error) {
     std::cerr << error.what() << '\n';

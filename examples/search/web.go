@@ -75,8 +75,6 @@ func main() {
 	motet.Register[Hit]("search.Hit")
 	system, err := motet.Start(context.Background(), motet.Config{Environment: true})
 	check(err)
-	customers, err := system.Spawn(motet.Partitions(motet.Props{}, 20, motet.PartitionOptions{Key: "customer", Entities: true}), "customers")
-	check(err)
 
 	http.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { _, _ = w.Write(page) })
 	handle(system, "/account", func(ctx context.Context, r *http.Request, send func(any) error) error {
@@ -84,14 +82,22 @@ func main() {
 		if r.Method == http.MethodPost {
 			request = Upload{r.FormValue("customer"), r.FormValue("id"), r.FormValue("text")}
 		}
-		bill, err := motet.Ask[Bill](ctx, customers, request)
+		customer, err := system.Entity("customers", r.FormValue("customer"))
+		if err != nil {
+			return err
+		}
+		bill, err := motet.Ask[Bill](ctx, customer, request)
 		if err != nil {
 			return err
 		}
 		return send(bill)
 	})
 	handle(system, "/search", func(ctx context.Context, r *http.Request, send func(any) error) error {
-		hits, err := motet.Stream[Hit](ctx, customers, Query{r.FormValue("customer"), r.FormValue("text")}, motet.StreamOptions{})
+		customer, err := system.Entity("customers", r.FormValue("customer"))
+		if err != nil {
+			return err
+		}
+		hits, err := motet.Stream[Hit](ctx, customer, Query{r.FormValue("customer"), r.FormValue("text")}, motet.StreamOptions{})
 		if err != nil {
 			return err
 		}

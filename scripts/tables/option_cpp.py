@@ -53,6 +53,10 @@ def feature(of):
         )
         parameters.append(f"const {of.name}Options &options = {{}}")
         lines += [f'detail::set_if_given(props, "{option.key}", options.{option.name});' for option in of.options]
+    if of.is_hosted:
+        body = "".join(f"    {line}\n" for line in lines[1:])
+        setter = f"inline void set_options(Props &props, const {of.name}Options &options) {{\n{body}}}\n"
+        return "\n".join([*parts, f"namespace detail {{\n{setter}}}  // namespace detail\n"])
     comment = wrap(of.meaning, "// ") + "".join(
         f"\n//\n{table([(option.name, option.description)], '//   ')}" for option in of.required
     )
@@ -70,11 +74,11 @@ def outputs():
 supervision, mailboxes and the placement of actors.
 // {options.MARK}.
 //
-//     system.spawn(motet::partitions(motet::actor<Account>(), 50, {{.key = "customer", .entities = true}}), \
+//     system.spawn(motet::partitions(motet::actor<Account>(), 50, {{.key = "customer"}}), \
 "accounts");
 //
 // Each function takes props and returns them with more properties. It throws Error with Code::bad_value for a value
-// that is out of range. The spawn throws that for an option without effect, such as passivate_after without entities.
+// that is out of range. The spawn throws that for an option without effect.
 #pragma once
 
 #include <motet/code.hpp>

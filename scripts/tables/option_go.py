@@ -66,6 +66,11 @@ def feature(of):
     calls = "".join(f'.\n\t\tPut("{option.key}", options.{camel(option.name)})' for option in of.options)
     start = "props" if of.has_handler else "Props{}"
     receiver = "" if of.is_kind else "(props Props) "
+    if of.is_hosted:
+        return (
+            f"{parts[0]}\n{wrap(meaning, '// ')}\nfunc (s *System) {name}(name string, {', '.join(parameters)}) "
+            f"(*Ref, error) {{\n\treturn s.Spawn(props.with(property.Set{{{first}}}{calls}), name)\n}}\n"
+        )
     parts.append(
         f"{wrap(meaning, '// ')}\nfunc {receiver}{name}({', '.join(parameters)}) Props {{\n\treturn "
         f"{start}.with(property.Set{{{first}}}{calls})\n}}\n"

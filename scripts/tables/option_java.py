@@ -4,7 +4,7 @@ from tables import options
 from tables.text import camel, lower_first, wrap
 
 FOLDER = "bindings/java/src/generated/java/dev/motet"
-CLASSES = {"Partition": "Partitions"}
+CLASSES = {"Partition": "Partitions", "Entity": "Entities"}
 TYPES = {
     "boolean": "boolean",
     "integer": "int",
@@ -71,8 +71,9 @@ def feature(name, of):
             f'Map.of("{option.key}", PropertyText.{"commandLine" if option.type == "command" else "of"}({option.name}))'
         )
         meaning = f" {{@code {option.name}}} is {option.description}."
+    owner = "ActorSystem" if of.is_hosted else "Props"
     heading = (
-        f"The options of {{@link Props#{lower_first(camel(of.function))}}}. Immutable: each method returns a "
+        f"The options of {{@link {owner}#{lower_first(camel(of.function))}}}. Immutable: each method returns a "
         "copy. The values are checked when"
         " the actor is spawned. One that is out of range or has no effect is an error with the code BAD_VALUE."
     )

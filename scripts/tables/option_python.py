@@ -34,11 +34,13 @@ def entry(option):
 def function(of):
     """A function for a kind of actor, else a method."""
     parameters = ["actor: type[Actor[P]] | Handler[P] | Props[P] | None" if of.is_kind else "self"] * of.has_handler
+    parameters = ["self", "name: str", parameters[0].removesuffix(" | None")] if of.is_hosted else parameters
     parameters += [f"{option.name}: {HINTS[option.type]}" for option in of.required]
     parameters += ["*"] * bool(of.options) + [
         f"{option.name}: {HINTS.get(option.type, option.type)} | None = None" for option in of.options
     ]
-    width = 120 if of.is_kind else 116
+    is_method = of.is_hosted or not of.is_kind
+    width = 116 if is_method else 120
     first, _, rest = of.meaning.partition(". ")
     text = [wrap(f'"""{first.rstrip(".")}.', "    ", width=width), *([wrap(rest, "    ", width=width)] if rest else [])]
     described = [
@@ -51,7 +53,7 @@ def function(of):
             (
                 "actor",
                 "its class, function or props"
-                + ("" if of.name == "WorkerProcess" else ". None: this node only sends messages"),
+                + ("" if of.name in ("WorkerProcess", "Entity") else ". None: this node only sends messages"),
             ),
         )
     text.append("\n".join(wrap(f"{name}: {meaning}.", "    ", "        ", width) for name, meaning in described))
@@ -63,10 +65,12 @@ def function(of):
         if of.has_handler
         else ("Props[Any]", "props_of(None)")
     )
+    result = "ActorRef[Any]" if of.is_hosted else result
     lines = [f"def {of.function}(", *(f"    {parameter}," for parameter in parameters), f") -> {result}:"]
     lines += ["\n\n".join(text), '    """', "    properties = {", *(f"        {line}," for line in entries), "    }"]
-    lines.append(f"    return {start}._with(properties)")
-    indent = "" if of.is_kind else "    "
+    props = f"{start}._with(properties)"
+    lines.append(f"    return self.spawn({props}, name)" if of.is_hosted else f"    return {props}")
+    indent = "    " if is_method else ""
     return "".join(f"{indent}{line}\n" if line else "\n" for line in "\n".join(lines).split("\n"))
 
 
@@ -121,5 +125,29 @@ from motet._actors.options import AllocationStrategy
 from motet._base.protocols import P
 
 
-{gap.join(function(of) for of in features if of.is_kind)}''',
+{gap.join(function(of) for of in features if of.is_kind and not of.is_hosted)}''',
+        "bindings/python/src/motet/_system/hosting.py": f'''"""The method of System that hosts entities.
+
+{options.MARK}.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from datetime import timedelta
+from typing import Any
+
+from motet._actors import properties as _properties
+from motet._actors.actor import Actor, Handler, Props, props_of
+from motet._actors.options import AllocationStrategy
+from motet._base.protocols import P
+from motet._refs.refs import ActorRef
+
+
+class Hosting:
+    """A base of System, which has the method spawn."""
+
+    spawn: Any
+
+{gap.join(function(of) for of in features if of.is_hosted)}''',
     }

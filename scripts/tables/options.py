@@ -28,6 +28,8 @@ TYPES = {
     "process.environment.<NAME>": "variables",
     "process.max-memory": "text",
     "partitions.preferred": "numbers",
+    "entities.preferred": "numbers",
+    "entities.strategy": "AllocationStrategy",
     "remote": "text",
     "router.use-roles": "list",
     "router.target-nodes": "list",
@@ -71,6 +73,8 @@ class Feature:
     is_kind: bool
     #: False for a kind whose behavior is that of the engine. Its function takes no props.
     has_handler: bool = True
+    #: Whether a method of the system takes the options. The function that sets them is then not public.
+    is_hosted: bool = False
 
 
 @dataclass
@@ -116,6 +120,18 @@ def features():
         return [option(key) for key in list(left) if key.startswith(prefix + ".")]
 
     found = [
+        Feature(
+            "host",
+            "Entity",
+            "Makes this node a host of the entities with a name: each key has an actor of its own, which its first "
+            "message creates on one of the hosts. A node that was not told to join a cluster starts one of its own. "
+            "The result stands for the share of this node, and is rarely needed (docs/entities.md).",
+            option("entities").key,
+            [],
+            below("entities"),
+            True,
+            is_hosted=True,
+        ),
         Feature(
             "partitions",
             "Partition",

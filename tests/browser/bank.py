@@ -38,26 +38,26 @@ class Account(motet.Actor):
         await asyncio.Event().wait()
 
 
-async def pay(accounts, payments, a_second):
+async def pay(system, payments, a_second):
     while True:
         for payment in itertools.islice(payments, a_second // 10):
-            accounts.tell(payment)
+            system.entity("accounts", payment.account).tell(payment)
         await asyncio.sleep(0.1)
 
 
 async def main():
     async with motet.System(motet.settings_of(sys.argv[1:])) as system, asyncio.TaskGroup() as tasks:
         await system.cluster.wait_up()
-        accounts = system.spawn(motet.partitions(Account, 48, key="account", entities=True, role="bank"), "accounts")
+        system.host("accounts", Account, partitions=48, role="bank")
         receipts = system.spawn(lambda context, message: None, "receipts")
         print(system.address, flush=True)
-        tasks.create_task(pay(accounts, (Pay(f"c{number}") for number in itertools.cycle(range(1200))), 120))
+        tasks.create_task(pay(system, (Pay(f"c{number}") for number in itertools.cycle(range(1200))), 120))
         while line := await asyncio.to_thread(sys.stdin.readline):
             incident, _, key = line.strip().partition(" ")
             if incident == "hot":
-                tasks.create_task(pay(accounts, itertools.repeat(Pay(key, 0.003)), 600))
+                tasks.create_task(pay(system, itertools.repeat(Pay(key, 0.003)), 600))
             elif incident == "stuck":
-                accounts.tell(Audit(key))
+                system.entity("accounts", key).tell(Audit(key))
             elif incident == "lose":
                 receipts.tell(motet.PoisonPill())
                 for _ in range(12):

@@ -266,8 +266,8 @@ class Cluster(Browser):
         self.see("#problems", "No problems 8 nodes")
 
         bank.stdin.write("hot c42\nstuck c17\nlose\n")
-        node = self.see(".problem", rf"(?i)^hot /user/accounts key c42 .* Python ({one}|{other})")[1]
-        self.see(".problem", r"(?i)^stuck /user/accounts key c17 .*bank.Audit")
+        node = self.see(".problem", rf"(?i)^hot accounts/c42 .* Python ({one}|{other})")[1]
+        self.see(".problem", r"(?i)^stuck accounts/c17 .*bank.Audit")
         self.see("#busiest tbody tr", "/user/accounts c42")
         self.see("#lost tbody tr", "/user/receipts bank.Pay .* Python .* 12 ")
         self.press("/", "c42", Keys.ENTER)

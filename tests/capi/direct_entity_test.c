@@ -59,9 +59,21 @@ static motet_ref_t *spawn_with(polled_t *polled, const char *const *properties) 
     return ref;
 }
 
-static motet_ref_t *spawn_entities(polled_t *polled, const char *passivate_after) {
-    return spawn_with(polled, (const char *[]){"partitions", "1", "partitions.key", "k", "partitions.entities", "on",
-                                               "partitions.passivate-after", passivate_after, NULL});
+static motet_ref_t *entity_of(polled_t *polled, const char *key) {
+    motet_ref_t *ref = NULL;
+    CHECK_OK(motet_system_entity(polled->system, "orders", (const uint8_t *)key, strlen(key), &ref));
+    return ref;
+}
+
+/* Returns the entity of the key "a". */
+static motet_ref_t *host_entities(polled_t *polled, const char *passivate_after) {
+    motet_props_t *props = motet_props_new_polled(polled->dispatcher, MAKER);
+    CHECK_OK(motet_props_set(props, "entities.partitions", "1"));
+    CHECK_OK(motet_props_set(props, "entities.passivate-after", passivate_after));
+    CHECK_OK(motet_system_host(polled->system, "orders", props, NULL));
+    motet_props_free(props);
+    pass_ms(5000);
+    return entity_of(polled, "a");
 }
 
 static motet_ref_t *spawn_singleton(polled_t *polled) {
@@ -145,15 +157,24 @@ static made_t start_entity(polled_t *polled, const motet_ref_t *orders) {
 
 static void an_entity_is_found_only_by_its_key(void) {
     polled_t polled = begin_cluster();
-    motet_ref_t *orders = spawn_entities(&polled, "0s");
+    motet_ref_t *orders = host_entities(&polled, "0s");
     char field[8];
-    CHECK_CODE(1, motet_direct_key_field(orders, field, sizeof field));
-    CHECK_TEXT("k", field);
+    CHECK_CODE(0, motet_direct_key_field(orders, field, sizeof field));
     CHECK_CODE(0, receiver(&polled, orders, "a"));
 
     const made_t entity = start_entity(&polled, orders);
     CHECK(receiver(&polled, orders, "a") == entity.number);
-    CHECK_CODE(0, receiver(&polled, orders, "b"));
+    motet_ref_t *second = entity_of(&polled, "b");
+    CHECK_CODE(0, receiver(&polled, second, "a"));
+    CHECK(motet_ref_equal(orders, entity.self) && motet_ref_equal(entity.self, orders));
+    CHECK(!motet_ref_equal(second, entity.self) && motet_ref_hash(orders) == motet_ref_hash(entity.self));
+    CHECK_CODE(MOTET_E_INVALID, motet_ref_watch(entity.self, second));
+    motet_ref_free(second);
+
+    motet_ref_t *parent = NULL;
+    CHECK_OK(motet_ref_parent(entity.self, &parent));
+    CHECK_CODE(9, motet_ref_name(parent, field, sizeof field)); /* singleton */
+    motet_ref_free(parent);
     CHECK((state_of(entity.self) & MOTET_DIRECT_FENCED) != 0);
     CHECK_CODE(0, motet_direct_actor(polled.dispatcher, entity.self));
     CHECK_CODE(0, receiver(&polled, entity.self, "a"));
@@ -171,7 +192,7 @@ static void an_entity_is_found_only_by_its_key(void) {
 
 static void a_message_passes_idle_proxies_before_tell_returns(void) {
     polled_t polled = begin_cluster();
-    motet_ref_t *orders = spawn_entities(&polled, "0s");
+    motet_ref_t *orders = host_entities(&polled, "0s");
     const made_t entity = start_entity(&polled, orders);
     const uint32_t before = state_of(entity.self);
     send_work(&polled, orders, 1);
@@ -187,7 +208,7 @@ static void a_message_passes_idle_proxies_before_tell_returns(void) {
 
 static void no_direct_message_passes_one_that_waits_at_a_proxy(void) {
     polled_t polled = begin_cluster();
-    motet_ref_t *orders = spawn_entities(&polled, "0s");
+    motet_ref_t *orders = host_entities(&polled, "0s");
     const made_t entity = start_entity(&polled, orders);
     const char *const proxies[] = {"/user/orders/0", "/user/orders/0/singleton"};
     for (size_t i = 0; i < 2; i++) {
@@ -209,7 +230,7 @@ static void no_direct_message_passes_one_that_waits_at_a_proxy(void) {
 
 static void an_entity_is_not_idle_while_it_handles_direct_messages(void) {
     polled_t polled = begin_cluster();
-    motet_ref_t *orders = spawn_entities(&polled, "1s");
+    motet_ref_t *orders = host_entities(&polled, "1s");
     const made_t entity = start_entity(&polled, orders);
     pass_ms(10000); /* the language keeps the turn for so long */
     CHECK(skip_turns(&polled) == NULL);
@@ -229,7 +250,7 @@ static void an_entity_is_not_idle_while_it_handles_direct_messages(void) {
 
 static void the_successor_of_an_entity_gets_its_direct_messages_in_order(void) {
     polled_t polled = begin_cluster();
-    motet_ref_t *orders = spawn_entities(&polled, "1s");
+    motet_ref_t *orders = host_entities(&polled, "1s");
     const made_t entity = start_entity(&polled, orders);
     const int32_t state = (int32_t)state_of(entity.self);
     CHECK_CODE(MOTET_OK, motet_direct_stash(entity.self, NULL, polled.type, work(1), WORK_SIZE, NULL, 0));
@@ -305,7 +326,7 @@ static void direct_messages_wait_while_the_node_may_not_act(void) {
     polled_t first = begin_cluster();
     polled_t second = start_member(2);
     polled_t third = start_member(3);
-    motet_ref_t *orders = spawn_entities(&first, "0s");
+    motet_ref_t *orders = host_entities(&first, "0s");
     const made_t entity = start_entity(&first, orders);
     CHECK_CODE(1, motet_direct_holds_lease(entity.self));
 

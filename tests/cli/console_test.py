@@ -23,7 +23,7 @@ bank   2 problems   3 nodes   400 msg/s   2.0 failures/s   1.5 lost/s   01:00:00
 
 PROBLEM      NODE
 unreachable  10.0.0.3:2552  it does not answer
-stuck        10.0.0.1:2552  /user/accounts key c17 has handled bank.Pay for 252 s
+stuck        10.0.0.1:2552  accounts/c17 has handled bank.Pay for 252 s
 
 KEY  GROUP           PARTITION  NODE
 c17  /user/accounts          3  10.0.0.1:2552
@@ -36,8 +36,8 @@ NODE           LANGUAGE  STATUS       UPTIME  ACTORS  MSG/S   CPU  MEMORY  PAUSE
 GROUP           ACTORS  MSG/S  WAITING  HANDLER P99  OLDEST  FAILURES/S
 /user/accounts    2000    400     8412        30 ms   4 min         2.0
 
-ACTOR                   NODE           MSG/S  BUSY  WAITING  HANDLER
-/user/accounts key c17  10.0.0.1:2552      0  100%     8412  bank.Pay for 4 min
+ACTOR         NODE           MSG/S  BUSY  WAITING  HANDLER
+accounts/c17  10.0.0.1:2552      0  100%     8412  bank.Pay for 4 min
 
 LOST FOR     NODE           TYPE        CAUSE         COUNT  LAST
 /user/audit  10.0.0.1:2552  bank.Entry  MAILBOX_FULL      9  00:00:02
@@ -50,7 +50,7 @@ PROBLEMS = """\
 unreachable: it does not answer
   node   motet.tcp://bank@10.0.0.3:2552
 
-stuck: /user/accounts key c17 has handled bank.Pay for 252 s
+stuck: accounts/c17 has handled bank.Pay for 252 s
   node   motet.tcp://bank@10.0.0.1:2552
   actor  /user/accounts/3/singleton/c17
   trace  4bf92f35

@@ -42,7 +42,7 @@ SNAPSHOT = {
         {
             "node": address(1),
             "kind": "stuck",
-            "text": "/user/accounts key c17 has handled bank.Pay for 252 s",
+            "text": "accounts/c17 has handled bank.Pay for 252 s",
             **C17,
             "age": 252,
             "type": "bank.Pay",

@@ -41,8 +41,19 @@ def echo(context, message):
     context.reply(message)
 
 
-def entities(actor, **options):
-    return motet.partitions(actor, 4, key="key", entities=True, **options)
+class Entities:
+    """Hosts entities, unless actor is None. Sends each message to the entity of its key."""
+
+    def __init__(self, system, name, actor, **options):
+        self.system, self.name = system, name
+        if actor is not None:
+            system.host(name, actor, partitions=4, **options)
+
+    def ask(self, message, timeout):
+        return self.system.entity(self.name, message.key).ask(message, timeout)
+
+    def post(self, message, timeout):
+        return self.system.entity(self.name, message.key).post(message, timeout)
 
 
 class WithNodes(Scratch, unittest.IsolatedAsyncioTestCase):
@@ -109,7 +120,7 @@ class WithNodes(Scratch, unittest.IsolatedAsyncioTestCase):
 class OfEachStore:
     async def test_states_are_listed_shown_and_deleted(self):
         system = await self.start()
-        counters = system.spawn(entities(self.durable), "counters")
+        counters = Entities(system, "counters", self.durable)
         odd = "a b%41=\tü"
         for message in Add(odd, 5), Add("c", 7), Blob(b"\xff\x00"):
             await counters.ask(message, PATIENCE)
@@ -140,7 +151,7 @@ class OfEachStore:
 
     async def test_an_export_has_all_pages_also_without_a_node(self):
         system = await self.start()
-        counters = system.spawn(entities(self.durable), "counters")
+        counters = Entities(system, "counters", self.durable)
         keys = [f"key %{number:04}" for number in range(1100)]
         await counters.ask(Add(keys[0], 0), PATIENCE)
         await asyncio.gather(*(counters.ask(Add(key), PATIENCE) for key in keys))
@@ -174,7 +185,7 @@ class OfEachStore:
 
     async def test_a_backlog_is_shown_limited_and_discarded(self):
         system = await self.start()
-        counters = system.spawn(entities(motet.durable(self.count, max_backlog="4KiB")), "counters")
+        counters = Entities(system, "counters", motet.durable(self.count, max_backlog="4KiB"))
         self.is_broken = True
         await self.expect("have reached durable.max-backlog", lambda: counters.post(Add("a"), PATIENCE))
         rows = await self.rows("messages", "--json")
@@ -189,14 +200,14 @@ class OfEachStore:
 
     async def test_states_move_to_the_path_of_the_next_release(self):
         system = await self.start()
-        counters = system.spawn(entities(self.durable), "counters")
+        counters = Entities(system, "counters", self.durable)
         for key in "a", "b":
             await counters.ask(Add(key, 5), PATIENCE)
         move = ("state", "move", "/user/counters", "/user/totals")
         self.assertIn(f"hosted by {system.address}", await self.output(*move, "--timeout", "2", code=1))
         await system.close()
         system = await self.start()
-        totals = system.spawn(entities(self.durable), "totals")
+        totals = Entities(system, "totals", self.durable)
         await totals.ask(Add("b"), PATIENCE)
         self.assertIn('1 of the keys, such as "b"', await self.output(*move, code=1))
         self.assertRegex(await self.output("state", "paths"), "^/user/counters\tunhosted\n/user/totals\tmotet.tcp:")
@@ -234,7 +245,7 @@ class Sqlite(OfEachStore, WithNodes):
     async def test_members_share_one_file(self):
         first = await self.start()
         second = await self.start("b", first)
-        refs = [system.spawn(entities(self.durable), "counters") for system in (first, second)]
+        refs = [Entities(system, "counters", self.durable) for system in (first, second)]
         await self.expect('motet_partitions{group="/user/counters"} 2', second.metrics)
         keys = "abcdefgh"
         await asyncio.gather(*(ref.post(Add(key), PATIENCE) for ref in refs for key in keys))
@@ -299,8 +310,8 @@ class Sqlite(OfEachStore, WithNodes):
         url = f"sqlite:{self.folder}/later/a.db"
         system = await self.start(url=url)
         sender = await self.start("sender", system)
-        counter, counters = system.spawn(self.durable, "counter"), system.spawn(entities(self.durable), "counters")
-        far = sender.spawn(entities(None), "counters")
+        counter, counters = system.spawn(self.durable, "counter"), Entities(system, "counters", self.durable)
+        far = Entities(sender, "counters", None)
         await self.expect(f"waits for the store {url} to load its state: ", lambda: counter.ask(Add("a", 0), 0.1))
         await self.expect(f"{system.address} cannot open its store", lambda: far.ask(Add("a", 0), 0.1))
         for get in lambda: counters.ask(Add("a", 0), 0.1), system.check_ready, lambda: self.output("stuck", code=None):
@@ -343,16 +354,15 @@ class Sqlite(OfEachStore, WithNodes):
     async def test_a_member_with_another_file_never_runs_the_actors(self):
         first = await self.start()
         second = await self.start("b", first, f"sqlite:{self.folder}/b.db")
-        kinds = {"counters": entities(self.durable), "counter": motet.singleton(self.durable)}
 
         async def expect_answers(system, text):
-            for name in kinds:
+            for target in Entities(system, "counters", None), system.ref("/user/counter"):
                 for key in "abcd":
-                    await self.expect(text, functools.partial(system.ref(f"/user/{name}").ask, Add(key), PATIENCE))
+                    await self.expect(text, functools.partial(target.ask, Add(key), PATIENCE))
 
         def spawn(system):
-            for name, props in kinds.items():
-                system.spawn(props, name)
+            Entities(system, "counters", self.durable)
+            system.spawn(motet.singleton(self.durable), "counter")
             return system
 
         spawn(first), spawn(second)
@@ -375,13 +385,13 @@ class Sqlite(OfEachStore, WithNodes):
     async def test_members_must_agree_whether_actors_are_durable(self):
         first = await self.start()
         second = await self.start("b", first, f"sqlite:{self.folder}/b.db")
-        await first.spawn(entities(self.durable), "stored").ask(Add("a"), PATIENCE)
-        await first.spawn(entities(echo), "plain").ask(Add("a"), PATIENCE)
-        await second.spawn(entities(self.durable), "late").ask(Add("a"), PATIENCE)
+        await Entities(first, "stored", self.durable).ask(Add("a"), PATIENCE)
+        await Entities(first, "plain", echo).ask(Add("a"), PATIENCE)
+        await Entities(second, "late", self.durable).ask(Add("a"), PATIENCE)
         for ref, text in (
-            (second.spawn(entities(echo), "stored"), "/user/stored is not durable here"),
-            (second.spawn(entities(self.durable), "plain"), "/user/plain is durable here"),
-            (first.spawn(entities(self.durable), "late"), "but another store"),
+            (Entities(second, "stored", echo), "/user/stored is not durable here"),
+            (Entities(second, "plain", self.durable), "/user/plain is durable here"),
+            (Entities(first, "late", self.durable), "but another store"),
         ):
             await self.expect(text, functools.partial(ref.ask, Add("a"), PATIENCE))
 
@@ -390,13 +400,13 @@ class Sqlite(OfEachStore, WithNodes):
         sender = await self.start("b", backend, f"sqlite:{self.folder}/b.db")
 
         def post(context, add):
-            context.post(sender.ref(f"/user/{add.key}"), add)
+            context.post(sender.entity(add.key, "a"), add)
             context.reply(add)
 
         poster = sender.spawn(motet.durable(post), "poster")
         for name, props, text in ("stored", self.durable, "it has another store"), ("plain", echo, "it is not durable"):
-            backend.spawn(entities(props), name)
-            await sender.spawn(entities(motet.durable(None)), name).ask(Add("a"), PATIENCE)
+            Entities(backend, name, props)
+            await Entities(sender, name, None).ask(Add("a"), PATIENCE)
             with self.assertRaisesRegex(motet.Error, text):
                 await poster.ask(Add(name), PATIENCE)
         self.assertEqual(await self.output("state", "messages", at=("--socket", "b")), "")
@@ -404,9 +414,9 @@ class Sqlite(OfEachStore, WithNodes):
     async def test_members_that_only_send_need_no_store(self):
         sender = await self.start("b", url=f"sqlite:{self.folder}/b.db")
         backend = await self.start("a", sender, **{"cluster.roles": "backend"})
-        for name, props in {"a": None, "b": motet.durable(None), "c": echo, "d": self.durable}.items():
-            counters = sender.spawn(entities(props, role="backend"), name)
-            backend.spawn(entities(self.durable, role="backend"), name)
+        for name, props in {"a": None, "c": echo, "d": self.durable}.items():
+            counters = Entities(sender, name, props, role="backend")
+            Entities(backend, name, self.durable, role="backend")
             self.assertEqual(await counters.ask(Add("a"), PATIENCE), Total(1))
         await self.expect("None", sender.check_ready)
         self.assertFalse((self.folder / "b.db").exists())
@@ -422,9 +432,7 @@ class Postgresql(OfEachStore, WithNodes):
         first = await self.start()
         second = await self.start("b", first, self.url.replace("postgresql:", "postgres:"))
         for total, system in enumerate((first, second), 1):
-            self.assertEqual(
-                await system.spawn(entities(self.durable), "counters").ask(Add("a"), PATIENCE), Total(total)
-            )
+            self.assertEqual(await Entities(system, "counters", self.durable).ask(Add("a"), PATIENCE), Total(total))
         await self.expect('motet_partitions{group="/user/counters"} 2', second.metrics)
         self.assertIn("pg_dump", await self.output("state", "backup", "copy.db", code=1))
 

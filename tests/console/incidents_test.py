@@ -94,8 +94,12 @@ async def until(what, look):
 class Cluster:
     def __init__(self, system, first, second):
         self.system, self.first, self.second = system, first, second
-        props = motet.Props(None).with_setting("partitions", "10").with_setting("partitions.key", "key")
-        self.accounts = system.spawn(props.with_setting("partitions.entities", "on"), "accounts")
+
+    def tell(self, do):
+        self.system.entity("accounts", do.key).tell(do)
+
+    async def ask(self, do):
+        await self.system.entity("accounts", do.key).ask(do, timeout=PATIENCE)
 
     async def named(self, kind, member, *texts, **fields):
         """Waits until the first member names a problem of a member (None: any), and returns it."""
@@ -120,7 +124,7 @@ class Cluster:
         keys = []
         for number in itertools.count():
             key = f"{prefix}{number}"
-            await self.accounts.ask(Do(key, "reply", "", 0), timeout=PATIENCE)
+            await self.ask(Do(key, "reply", "", 0))
             if any(place["node"] == member.address for place in (await self.first.snapshot(key))["places"]):
                 keys.append(key)
             if len(keys) == count:
@@ -132,7 +136,7 @@ class Cluster:
     async def ask_all(self, messages):
         async def ask():
             for message in messages:
-                await self.accounts.ask(message, timeout=PATIENCE)
+                await self.ask(message)
 
         await asyncio.gather(*(ask() for _ in range(64)))
 
@@ -180,9 +184,9 @@ async def overload_and_faults(cluster):
         cluster.ask_all(itertools.takewhile(lambda _: is_hot, itertools.repeat(Do(hot, "work", "reply", 0))))
     )
     cluster.relay(first, "orphans", "none", 5)
-    cluster.accounts.tell(Do(near, "ask", far, 2))
+    cluster.tell(Do(near, "ask", far, 2))
     for _ in range(20):
-        cluster.accounts.tell(Do(failing, "fail", "", 0))
+        cluster.tell(Do(failing, "fail", "", 0))
     cluster.relay(first, "small", "work", 1000)
     await cluster.named("failures", second, "no money", key=failing)
     await cluster.named("full", first, actor="/user/small", type="incident.Do")
@@ -197,7 +201,7 @@ async def stuck_handlers(cluster):
     first, second = cluster.first, cluster.second
     *waiting, blocked = await cluster.keys_on(second, "w", 41)
     for key in waiting:
-        cluster.accounts.tell(Do(key, "ask", "mute", 0))
+        cluster.tell(Do(key, "ask", "mute", 0))
     cluster.relay(first, "back", "block", 500)
     await cluster.named("stuck", first, "messages wait", actor="/user/back", type="incident.Do")
 
@@ -215,13 +219,13 @@ async def stuck_handlers(cluster):
     assert (await second.motet("alive")).returncode == 0, "to await an ask is no reason for a restart"
 
     with cluster.system.span("pay", traceparent=f"00-{TRACE}-00f067aa0ba902b7-00"):
-        cluster.accounts.tell(Do(blocked, "block", "", 0))
+        cluster.tell(Do(blocked, "block", "", 0))
     await cluster.named("stuck", second, group="/user/accounts", key=blocked, trace=TRACE)
     problem = next(each for each in cluster.seen if each["kind"] == "stuck" and each["node"] == second.address)
     assert problem["key"] == blocked, f"the culprit comes first: {cluster.seen}"
 
     frame = "eu-stack" if LANGUAGE == "cpp" else "forever"
-    for member, texts in ((first, ["/user/back"]), (second, [f"/user/accounts key {blocked} ", TRACE])):
+    for member, texts in ((first, ["/user/back"]), (second, [f"accounts/{blocked} ", TRACE])):
 
         async def has_stack(member=member, texts=texts):
             lines = member.log.read_text().lower().splitlines()

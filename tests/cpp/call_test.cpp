@@ -226,9 +226,8 @@ TEST_F(CppCall, Routee) {
 }
 
 TEST_F(CppCall, Entity) {
-    system.cluster().join(system.address());
-    Caller{system, system.spawn(motet::partitions(new_model(), 2, {.key = "key", .entities = true}), "models")}
-        .uses_all();
+    system.host("models", new_model(), {.partitions = 2});
+    Caller{system, system.entity("models", 1)}.uses_all();
 }
 
 // The worker is this test in another process.

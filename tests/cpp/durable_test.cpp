@@ -284,12 +284,12 @@ TEST_F(CppDurable, PostsCountOnceThroughFaultsAndCrashes) {
     for (int posts = 10; posts <= 30; posts += 10) {
         crash();
         system.reset(new motet::System(kit.start(motet::Config().set("log.level", "off"))));
-        system->cluster().join(system->address());
-        counter = system->spawn(motet::partitions(props(), 4, {.key = "key", .entities = true}), "counters");
+        system->host("counters", props(), {.partitions = 4});
+        counter = system->entity("counters", "a");
         const motet::Ref singleton = system->spawn(motet::singleton(props()), "single");
         for (int i = 0; i < posts; ++i) {
             singleton.post(Ping{}, std::to_string(i), patience).get();
-            counter.post(motet::router::ConsistentHashableEnvelope(i % 3, Ping{}), std::to_string(i), patience).get();
+            system->entity("counters", i % 3).post(Ping{}, std::to_string(i), patience).get();
         }
     }
     kit.advance(patience);

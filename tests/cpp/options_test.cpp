@@ -34,8 +34,7 @@ TEST(CppOptions, TheEngineAcceptsEachKindOfValue) {
 TEST(CppOptions, AWrongOptionFailsTheSpawn) {
     EXPECT_THROW((void)motet::partitions(without_work(), 0), motet::Error);
     EXPECT_PRED2(contains, spawn_error(motet::partitions(without_work(), 5, {.preferred = {0, 5}})), "no partition 5");
-    EXPECT_PRED2(contains, spawn_error(motet::partitions(without_work(), 5, {.key = "id", .passivate_after = 1s})),
-                 "set partitions.entities");
+    EXPECT_PRED2(contains, spawn_error(without_work().set("entities.passivate-after", "1s")), "set entities");
     EXPECT_PRED2(contains, spawn_error(motet::partitions(motet::singleton(without_work()), 5)), "singleton is on");
 }
 

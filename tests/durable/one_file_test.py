@@ -43,7 +43,7 @@ async def node(folder):
     async def keep_adding(key):
         while True:
             with contextlib.suppress(motet.Error):
-                total = await counters.ask(Add(key), timeout=1)
+                total = await system.entity("counters", key).ask(Add(key), timeout=1)
                 os.write(journal, f"{key} {total.amount} {total.owner}\n".encode())
                 if total.amount % 10 == 0:
                     with contextlib.closing(sqlite3.connect(folder / "motet.db", timeout=PATIENCE)) as own:
@@ -57,7 +57,7 @@ async def node(folder):
         "log.level": "warning",
     }
     async with motet.System(settings) as system:
-        counters = system.spawn(motet.partitions(motet.durable(count), 3, key="key", entities=True), "counters")
+        system.host("counters", motet.durable(count), partitions=3)
         await asyncio.gather(*map(keep_adding, KEYS))
 
 

@@ -58,7 +58,6 @@ SETTINGS = {
     "cluster.seed-contact-timeout": "2s",
     "cluster.join-retry": "1s",
     "cluster.downing.merge": "on",
-    "remote.trusted-selection-paths": "/user/accounts,/user/imports",
     "remote.possibly-harmful-types": "payments.Credit",
 }
 
@@ -211,18 +210,23 @@ class Payments:
         self.turns = [asyncio.Lock() for _ in range(SENDERS)]
         self.is_ending = False
 
-    async def through_any_node(self, first, request, path="/user/accounts"):
+    async def through_any_node(self, first, request, entity):
+        """The test is not a client of the cluster, so that it can choose the node through which it sends."""
         async with asyncio.timeout(2 * PATIENCE):
             for attempt in itertools.count():
-                gateway = self.system.ref(self.addresses[(first + attempt) % len(self.addresses)] + path)
+                gateway = self.system.ref(
+                    self.addresses[(first + attempt) % len(self.addresses)] + f"/entities/{entity}"
+                )
                 try:
                     return await request(gateway, min(0.5 + attempt / 4, 10))
                 except motet.Error as error:
                     self.errors[error.code.name] += 1
                 await asyncio.sleep(0.05)
 
-    async def post(self, first, message, key, path="/user/accounts"):
-        await self.through_any_node(first, lambda gateway, timeout: gateway.post(message, timeout, id=key), path)
+    async def post(self, first, message, key, name="accounts"):
+        await self.through_any_node(
+            first, lambda gateway, timeout: gateway.post(message, timeout, id=key), f"{name}/{message.account}"
+        )
 
     async def pay(self, account, to, amount):
         self.sent.append(pay := Pay(account, to, len(self.sent) + 1, amount))
@@ -230,17 +234,19 @@ class Payments:
             await self.post(pay.number + copy, pay, str(pay.number))
         self.confirmed.append(pay)
 
-    async def post_chores(self, path, count):
+    async def post_chores(self, name, count):
         async def post_some(first):
             for number in range(first, count, 50):
-                await self.post(number, Chore(BUSY, False), f"chore {number}", path)
+                await self.post(number, Chore(BUSY, False), f"chore {number}", name)
 
         await asyncio.gather(*map(post_some, range(50)))
 
     async def forge_credits(self):
         """Credit is a harmful type, so the nodes must drop these. Each that counted would be money from nowhere."""
         for number in itertools.count():
-            gateway = self.system.ref(self.addresses[number % len(self.addresses)] + "/user/accounts")
+            gateway = self.system.ref(
+                self.addresses[number % len(self.addresses)] + f"/entities/accounts/{number % ACCOUNTS}"
+            )
             with contextlib.suppress(motet.Error):
                 await gateway.post(Credit(number % ACCOUNTS, 1, 1_000_000), 0.5)
                 raise AssertionError("a client has posted a harmful type")
@@ -260,7 +266,9 @@ class Payments:
         return {(key, int(number)) for key, number in map(str.split, lines)}
 
     async def read(self, account):
-        state = await self.through_any_node(account, lambda accounts, timeout: accounts.ask(Read(account), timeout))
+        state = await self.through_any_node(
+            account, lambda accounts, timeout: accounts.ask(Read(account), timeout), f"accounts/{account}"
+        )
         self.seen.append((account, state))
 
     async def send(self, sender):
@@ -388,7 +396,7 @@ class Checker:
     async def backlog(self):
         """It stays through all other faults. The payments of its account wait behind it, and no others."""
         (self.nodes.folder / "slow").touch()
-        await self.nodes.during("the chores are stored", self.payments.post_chores("/user/accounts", 3000))
+        await self.nodes.during("the chores are stored", self.payments.post_chores("accounts", 3000))
         await self.progress(150)
         others = {pay.number for pay in self.payments.confirmed if pay.account != BUSY}
         await self.nodes.until(
@@ -398,8 +406,8 @@ class Checker:
 
     async def deadly_post(self):
         """The chores of another key are under way at each death. Only the deadly one may be parked."""
-        await self.nodes.during("the chores are stored", self.payments.post_chores("/user/imports", 500))
-        deadly = self.payments.post(0, Chore(BUSY + 1, True), "deadly", "/user/imports")
+        await self.nodes.during("the chores are stored", self.payments.post_chores("imports", 500))
+        deadly = self.payments.post(0, Chore(BUSY + 1, True), "deadly", "imports")
         await self.nodes.during("the deadly post is stored", deadly)
         await self.nodes.until("the deadly post is parked", lambda: self.state_command("parked"))
 

@@ -55,9 +55,8 @@ class PoolersTest(unittest.IsolatedAsyncioTestCase):
     async def start(self, url):
         settings = {"log.level": "off", "store.url": url, "store.timeout": "6s"}
         self.system = await self.enterAsyncContext(motet.System(settings))
-        self.system.cluster.join(self.system.address)
-        props = motet.partitions(motet.durable(account), 1, key="customer", entities=True)
-        self.accounts = self.system.spawn(props, "accounts")
+        self.system.host("accounts", motet.durable(account), partitions=1)
+        self.ada = self.system.entity("accounts", "ada")
 
     def metric(self, name):
         return next(float(line.split()[-1]) for line in self.system.metrics().splitlines() if line.startswith(name))
@@ -67,8 +66,8 @@ class PoolersTest(unittest.IsolatedAsyncioTestCase):
         async with asyncio.timeout(PATIENCE):
             for _ in range(count):
                 self.numbers.append(number := len(self.numbers) + 1)
-                await repeated(self.accounts.post, Deposit("ada", number), id=str(number))
-                while number not in (found := (await repeated(self.accounts.ask, Deposit("ada", 0))).numbers):
+                await repeated(self.ada.post, Deposit("ada", number), id=str(number))
+                while number not in (found := (await repeated(self.ada.ask, Deposit("ada", 0))).numbers):
                     await asyncio.sleep(0.05)
                 self.assertEqual(found, self.numbers)
 

@@ -18,13 +18,14 @@ SOURCE = pathlib.Path(__file__).resolve().parents[2] / "core/local/message"
 TYPES = {
     CLIENT: """Identify ActorIdentity Failure StreamEnd client.Question client.Answer GetEntry GetEntries
         SubscribeEntries GetData SubscribeData GetListing GetLoads ticket.Question ticket.Answer contract.Summary
-        contract.Request contract.Page Post Posted""",
+        contract.Request contract.Page Post Posted entities.Question""",
     MEMBER: """PoisonPill Kill Stopped GetRoutees Routees AddRoutee RemoveRoutee AdjustPoolSize Broadcast
         ConsistentHashableEnvelope StopAfterStreams Flush Flushed singleton.Recall SetPartitionShare singleton.Question
         singleton.Answer handover.Question handover.Answer Entry Entries map.Exchange PutEntry AddToCounter AddToSet
         RemoveFromSet SetFlag SetRegister RemoveData DataUpdated MergedData map.Quorum cluster.Packet Subscribe
         Unsubscribe Subscribed Unsubscribed WatchListing Listing topic.Update WatchLoads SetLoad Loads load.Gossip
-        FinishSpan SpanFinished PartitionShare ChildEnvelope console.Question console.Answer durable.Wake""",
+        FinishSpan SpanFinished PartitionShare ChildEnvelope console.Question console.Answer durable.Wake
+        entities.Answer""",
     SELF: """PreStart PostStop PreRestart PostRestart Terminated DeadLetter MailboxHighWatermark TimerTick
         ReceiveTimeout RemoteChild Writable CatchUpMark ChildrenCaughtUp Continuation Check ContractMismatch
         cluster.Tick cluster.State cluster.MemberJoined cluster.MemberWeaklyUp cluster.MemberUp cluster.MemberLeft
@@ -43,7 +44,8 @@ PROTOCOLS = {
     for name in """singleton.Recall singleton.Question singleton.Answer handover.Question handover.Answer \
 client.Question client.Answer
     map.Exchange map.Quorum cluster.Packet topic.Update load.Gossip ticket.Question ticket.Answer
-    contract.Summary contract.Request contract.Page console.Question console.Answer durable.Wake""".split()
+    contract.Summary contract.Request contract.Page console.Question console.Answer durable.Wake
+    entities.Question entities.Answer""".split()
 }
 # The rules also apply to the message inside these. tests/unit/remote/peer/client_rules_test.cpp has that table.
 WRAPPERS = {"motet.Post", "motet.Broadcast", "motet.ConsistentHashableEnvelope", "motet.ChildEnvelope"}

@@ -129,9 +129,7 @@ class Member:
             return
         keepers = motet.partitions(self._handle, PARTITIONS, key="key")
         self.keepers = self.system.spawn(keepers, "keepers")
-        self.entities = self.system.spawn(
-            motet.partitions(self._handle, PARTITIONS, key="key", entities=True, passivate_after=0.2), "entities"
-        )
+        self.system.host("entities", self._handle, partitions=PARTITIONS, passivate_after=0.2)
         self.one = self.system.spawn(motet.singleton(self._handle), "one")
         self._map = self.system.replicated_map("map", timeout=60)
         self.system.spawn(motet.Props(_LastWriter, self._count))
@@ -183,7 +181,7 @@ class Member:
         else:
             actors = {
                 "partitions": self.keepers,
-                "entities": self.entities,
+                "entities": None,  # the key chooses it
                 "singleton": self.one,
                 "service": self.system.service("ledger").ref,
             }
@@ -197,6 +195,7 @@ class Member:
             "pause": pause,
             "asks": asks,
         }
+        actor = self.system.entity("entities", value["key"]) if way == "entities" else actor
         message = motet.Message(type, value)
         if way in BY_PROXY and chance.random() < 0.8:
             message = self._entries[self._last] = _ENTRIES[type](**value)

@@ -94,8 +94,9 @@ class Metrics(unittest.IsolatedAsyncioTestCase):
 
     async def test_entities_share_a_group(self):
         (system,) = await self.start_cluster(1)
-        accounts = system.spawn(motet.partitions(account, 4, key="customer", entities=True), "accounts")
-        await asyncio.gather(*(accounts.ask(Order(f"customer{number}"), PATIENCE) for number in range(300)))
+        system.host("accounts", account, partitions=4)
+        customers = [f"customer{number}" for number in range(300)]
+        await asyncio.gather(*(system.entity("accounts", key).ask(Order(key), PATIENCE) for key in customers))
         await self.expect(
             system, {'motet_actors{group="/user/accounts"}': 300, 'motet_actor_asks_total{group="/user/accounts"}': 300}
         )
@@ -105,7 +106,7 @@ class Metrics(unittest.IsolatedAsyncioTestCase):
         def metric_values(**values):
             return {f'motet_{name}{{group="/user/shop-*"}}': value for name, value in values.items()}
 
-        props = motet.partitions(account, 4, key="customer", entities=True)
+        props = motet.partitions(account, 4, key="customer")
         first = await self.start()
         first.spawn(props, "shop-1").tell(Order("a"))
         await self.expect(

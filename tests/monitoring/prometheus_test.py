@@ -57,7 +57,7 @@ class Cluster(WithPromtool, unittest.IsolatedAsyncioTestCase):
         system = await self.enterAsyncContext(motet.System({**SETTINGS, "http.enabled": True, "http.port": port}))
         system.cluster.join(seed or system.address)
         await system.cluster.wait_up()
-        accounts = system.spawn(motet.partitions(account, 8, key="customer", entities=True), "accounts")
+        system.host("accounts", account, partitions=8)
         packers = system.spawn(motet.pool(account, motet.routing.RoundRobin(), 2), "packers")
         await system.topic("orders").subscribe(system.spawn(account, "auditor"))
         await system.replicated_map("prices").put(str(port), Order("a"))
@@ -66,7 +66,8 @@ class Cluster(WithPromtool, unittest.IsolatedAsyncioTestCase):
             while True:
                 orders = [Order(f"c{number}") for number in range(50)]
                 await asyncio.gather(
-                    *(target.ask(order, PATIENCE) for target in (accounts, packers) for order in orders)
+                    *(system.entity("accounts", order.customer).ask(order, PATIENCE) for order in orders),
+                    *(packers.ask(order, PATIENCE) for order in orders),
                 )
                 system.topic("orders").publish(orders[0])
                 await asyncio.sleep(0.1)

@@ -40,9 +40,9 @@ async def main():
             note(context, visit)
 
         singleton = system.spawn(motet.singleton(note), "singleton")
-        entities = system.spawn(motet.partitions(motet.durable(save), 12, key="key", entities=True), "entities")
+        system.host("entities", motet.durable(save), partitions=12)
         tasks = [asyncio.create_task(keep_asking(singleton, "singleton"))]
-        tasks += [asyncio.create_task(keep_asking(entities, str(key))) for key in range(ENTITIES)]
+        tasks += [asyncio.create_task(keep_asking(system.entity("entities", key), str(key))) for key in range(ENTITIES)]
         await system.run_until_terminated()
         for task in tasks:
             task.cancel()

@@ -306,9 +306,7 @@ class Readme(unittest.TestCase):
 
     def test_partitions_by_configuration(self):
         self.assertEqual(
-            *self.run_configured(
-                "partitions", ('motet.partitions(Account, 50, key="customer", entities=True)', "Account")
-            )
+            *self.run_configured("partitions", ('motet.partitions(Accounts, 50, key="customer")', "Accounts"))
         )
 
     def test_map_by_configuration(self):

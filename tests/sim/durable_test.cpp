@@ -11,6 +11,7 @@
 #include "core/local/actor/ask/continuations.h"
 #include "core/local/actor/ask/future.h"
 #include "core/local/actor/context.h"
+#include "core/local/actor/entity_ref.h"
 #include "core/local/message/body.h"
 #include "core/local/message/decode.h"
 #include "core/node/modules.h"
@@ -39,6 +40,11 @@ struct PostKeys {
     static constexpr std::string_view names[] = {"id", "type", "payload"};
 };
 
+// Returns the entity of a note, or the actor at a path if there is one.
+Ref receiver_of(System &system, const Note &note, const char *path) {
+    return (path ? system.resolve(path) : EntityRef::make(system, "notes", note.key)).value();
+}
+
 // What a handler can do.
 struct Turn {
     Context &context;
@@ -54,7 +60,9 @@ struct Turn {
     void append(const std::string &more) {
         EXPECT_TRUE(step().save(note_type(), Note{"", state() + more}.bytes()).ok());
     }
-    void post(const Note &note) { EXPECT_TRUE(step().post(*ref("/user/notes"), note_type(), note.bytes(), {}).ok()); }
+    void post(const Note &note) {
+        EXPECT_TRUE(step().post(*receiver_of(context.system(), note, nullptr), note_type(), note.bytes(), {}).ok());
+    }
     void send(const ActorRef *to, const Note &note) {
         EXPECT_EQ(actor.send(to, Envelope::make(note_type(), note.bytes(), nullptr, {})), Code::OK);
     }
@@ -107,8 +115,7 @@ class Notes final : public TroubledCluster {
 
     Notes(uint64_t seed, uint8_t count, Script its_script = {}, Properties more = {})
         : TroubledCluster(seed, count), script(std::move(its_script)), properties(std::move(more)) {
-        properties.insert(
-            {{"durable", "on"}, {"partitions", "5"}, {"partitions.key", "key"}, {"partitions.entities", "on"}});
+        properties.insert({{"durable", "on"}, {"entities", "on"}, {"entities.partitions", "5"}});
         start_all();
     }
     ~Notes() override { end_all(); }
@@ -116,13 +123,12 @@ class Notes final : public TroubledCluster {
     System &system(uint8_t node = 1) { return nodes[node]->system(); }
     store::MemoryDatabase &store() { return *simulation.database; }
 
-    Ptr<Future> ask(const Note &note, const char *path = "/user/notes", uint8_t node = 1) {
-        return Future::ask(*system(node).resolve(path).value(), note_type(), note.bytes(), kTimeout, {}).value();
+    Ptr<Future> ask(const Note &note, const char *path = nullptr, uint8_t node = 1) {
+        return Future::ask(*receiver_of(system(node), note, path), note_type(), note.bytes(), kTimeout, {}).value();
     }
-    Result<Ptr<Future>> post(const Note &note, const std::string &id, const char *path = "/user/notes",
-                             uint8_t node = 1) {
+    Result<Ptr<Future>> post(const Note &note, const std::string &id, const char *path = nullptr, uint8_t node = 1) {
         const ByteVector body = encode_body<PostKeys>(id, std::string("test.DurableNote"), Bytes(note.bytes()));
-        return Future::ask(*system(node).resolve(path).value(), types::post, body, kTimeout, {});
+        return Future::ask(*receiver_of(system(node), note, path), types::post, body, kTimeout, {});
     }
     static std::string reply(const Ptr<Future> &future) {
         const Status status = future->wait();
@@ -131,9 +137,7 @@ class Notes final : public TroubledCluster {
     std::string add(const std::string &key, const std::string &text) { return reply(ask({key, text})); }
     std::string get(const std::string &key) { return add(key, ""); }
 
-    Code stored(const Note &note, const char *path = "/user/notes") {
-        return post(note, "", path).value()->wait().code();
-    }
+    Code stored(const Note &note, const char *path = nullptr) { return post(note, "", path).value()->wait().code(); }
     std::vector<store::StoredMessage> rows() {
         const auto own = store::connect(simulation.database);
         (void)own->open("");
@@ -249,7 +253,7 @@ TEST(Durable, FailedStepHasNoEffect) {
     const auto all = [](Turn &turn) {
         turn.append("lost");
         turn.post({"b", "lost"});
-        turn.send(turn.ref("/user/notes").get(), {"b", "lost"});
+        turn.send(turn.ref("notes/b").get(), {"b", "lost"});
         turn.remind("lost", "after 1s");
     };
     for (const char *directive : {"restart", "resume"}) {
@@ -311,7 +315,7 @@ TEST(Durable, RestoredStoreIsLoadedAgain) {
 
 // Returns the state of an entity that has stopped and started again while the queries of its node saw older rows.
 std::string state_after_a_lag(bool checks_claims) {
-    Notes notes(1, 1, {}, {{"partitions.passivate-after", "200ms"}});
+    Notes notes(1, 1, {}, {{"entities.passivate-after", "200ms"}});
     notes.store().set_checks_claims(checks_claims);
     EXPECT_EQ(notes.add("a", "1"), "1");
     notes.store().set_lagging(true);
@@ -381,7 +385,7 @@ TEST(Durable, SecondClusterIsRefusedUntilTheFirstHasEnded) {
     notes.store().set_away(true);  // for longer than a heartbeat lasts
     notes.run_for(15 * kSecond);
     notes.store().set_away(false);
-    const Ptr<Future> refused = notes.ask({"a", "3"}, "/user/notes", 2);
+    const Ptr<Future> refused = notes.ask({"a", "3"}, nullptr, 2);
     notes.run_for(10 * kSecond);
     EXPECT_FALSE(refused->done());
     EXPECT_EQ(notes.add("a", "2"), "12");
@@ -653,7 +657,7 @@ TEST(Durable, DamagedPostsAndWakesDoNoHarm) {
     }
     EXPECT_EQ(outcomes, (std::set{Code::OK, Code::INVALID, Code::MALFORMED}));
     const ByteVector pill = encode_body<PostKeys>("", "motet.PoisonPill", Bytes(Note{"a", ""}.bytes()));
-    const Ref entities = notes.system().resolve("/user/notes").value();
+    const Ref entities = notes.system().resolve("notes/a").value();
     EXPECT_EQ(Future::ask(*entities, types::post, pill, kSecond, {}).value()->wait().code(), Code::INVALID);
     EXPECT_EQ(notes.add("a", "1"), "1");
 }
@@ -967,7 +971,7 @@ bool survives_troubles(uint64_t seed, bool checks_claims) {
     std::vector<Ptr<Future>> open(kSenders);
     std::vector<int> sent(kSenders);
     bool sends = true;
-    Notes notes(seed, 3, on("pay", pay), {{"partitions.passivate-after", seed % 2 == 0 ? "200ms" : "0s"}});
+    Notes notes(seed, 3, on("pay", pay), {{"entities.passivate-after", seed % 2 == 0 ? "200ms" : "0s"}});
     notes.store().set_checks_claims(checks_claims);
     notes.store().set_faults(0.1);
     std::function<void()> send = [&] {
@@ -978,8 +982,7 @@ bool survives_troubles(uint64_t seed, bool checks_claims) {
                 continue;
             }
             const int number = sent[i] + (is_confirmed ? 1 : 0);
-            if (auto made = notes.post({std::to_string(i), "pay"}, std::to_string(number), "/user/notes", node);
-                made.ok()) {
+            if (auto made = notes.post({std::to_string(i), "pay"}, std::to_string(number), nullptr, node); made.ok()) {
                 open[i] = made.value();
                 sent[i] = number;
             }
@@ -1017,9 +1020,11 @@ TEST(Durable, PostsAreDoubledIfClaimsAreIgnored) { EXPECT_FALSE(survives_trouble
 class WorkQueueTest : public testing::Test {
   protected:
     WorkQueueTest() {
-        notes.more_actors = [](uint8_t, System &system) {
+        notes.more_actors = [this](uint8_t, System &system) {
+            spawn(system, "results", {{"singleton", "on"}, {"durable", "on"}},
+                  std::bind_front(&Notes::receive, &notes));
             spawn(system, "jobs",
-                  {{"singleton", "on"}, {"work-queue", "workers"}, {"work-queue.results", "/user/notes"}}, {});
+                  {{"singleton", "on"}, {"work-queue", "workers"}, {"work-queue.results", "/user/results"}}, {});
         };
         notes.restart_all();
     }
@@ -1064,7 +1069,7 @@ TEST_F(WorkQueueTest, FreeWorkerGetsTheNextJob) {
     notes.run_for(600 * kSecond);
     finish(2);
     EXPECT_EQ(begun, "abcd");
-    EXPECT_EQ(notes.get("results"), "bcda");
+    EXPECT_EQ(Notes::reply(notes.ask({}, "/user/results")), "bcda");
 }
 
 TEST_F(WorkQueueTest, JobOutlivesItsWorkerAndItsQueue) {
@@ -1078,7 +1083,7 @@ TEST_F(WorkQueueTest, JobOutlivesItsWorkerAndItsQueue) {
     notes.run_for(60 * kSecond);
     EXPECT_EQ(begun, "aaa");
     finish(3);
-    EXPECT_EQ(notes.get("results"), "a");
+    EXPECT_EQ(Notes::reply(notes.ask({}, "/user/results")), "a");
 }
 
 }  // namespace motet::durable_test

@@ -2,6 +2,7 @@
 // and lose contact.
 #include <gtest/gtest.h>
 
+#include "core/local/actor/entity_ref.h"
 #include "core/local/actor/polled/polled_dispatcher.h"
 #include "core/local/message/decode.h"
 #include "core/local/message/type_table.h"
@@ -135,7 +136,10 @@ class Workshop final : public TroubledCluster, public Hands::Watcher {
         for (int shift = 24; shift >= 0; shift -= 8) {
             payload.push_back(static_cast<uint8_t>(number >> shift));
         }
-        (void)shops_[node]->deliver(Envelope::make(work_, payload, nullptr, {}));
+        const Ref target = properties_.contains("entities")
+                               ? EntityRef::make(shops_[node]->system(), "shop", std::to_string(key)).value()
+                               : Ref(shops_[node]);
+        (void)target->deliver(Envelope::make(work_, payload, nullptr, {}));
     }
 
     bool orders = true;
@@ -205,7 +209,7 @@ class Workshop final : public TroubledCluster, public Hands::Watcher {
 
 const Properties kKinds[] = {
     {{"singleton", "on"}},
-    {{"partitions", "5"}, {"partitions.key", "a"}, {"partitions.entities", "on"}},
+    {{"entities", "on"}, {"entities.partitions", "5"}},
 };
 
 class LongHandlers : public testing::TestWithParam<size_t> {};

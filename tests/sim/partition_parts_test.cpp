@@ -5,6 +5,7 @@
 
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/context.h"
+#include "core/local/actor/entity_ref.h"
 #include "core/local/actor/inner_message.h"
 #include "core/local/actor/lifecycle/handover.h"
 #include "core/local/message/body.h"
@@ -28,7 +29,12 @@ class CartCluster final : public TroubledCluster {
     ~CartCluster() override { end_all(); }
 
     Result<Ptr<Cell>> spawn(uint8_t number, const std::string &name, Properties properties, bool has_handler = true) {
-        properties.insert({{"partitions", "12"}, {"partitions.key", "customer"}});
+        const bool has_entities = properties.contains("entities");
+        properties.insert({has_entities ? "entities.partitions" : "partitions", "12"});
+        if (!has_entities) {
+            properties.insert({"partitions.key", "customer"});
+        }
+        hosts_ = has_entities;
         const Ptr<Props> made = has_handler ? level({"cart", "items"}) : make_counted<Props>();
         for (const auto &[key, value] : properties) {
             EXPECT_TRUE(set_property(*made, key, value).ok()) << key;
@@ -45,7 +51,7 @@ class CartCluster final : public TroubledCluster {
     }
 
     // Returns the text of the reply, or of the failure.
-    std::string ask(Cell &target, TypeId type, const ByteVector &body) {
+    std::string ask(ActorRef &target, TypeId type, const ByteVector &body) {
         std::optional<std::string> outcome;
         const AskDone done = [&outcome](Status status, Envelope *reply) {
             outcome = reply ? std::string(reply->payload().begin(), reply->payload().end()) : status.message();
@@ -58,8 +64,13 @@ class CartCluster final : public TroubledCluster {
         return outcome.value();
     }
 
+    // Returns the receiver for the envelopes of a key. spawned: the result of spawn().
+    Ref receiver(Cell &spawned, int key) const {
+        return hosts_ ? EntityRef::make(spawned.system(), spawned.name(), std::to_string(key)).value() : Ref(&spawned);
+    }
+
     std::string locate(Cell &target, int key, const std::string &path = "cart") {
-        return ask(target, types::child_envelope, envelope(key, path));
+        return ask(*receiver(target, key), types::child_envelope, envelope(key, path));
     }
     std::string node_of(Cell &target, int key) { return node_in(locate(target, key)).value_or(Address()).text(); }
 
@@ -89,6 +100,8 @@ class CartCluster final : public TroubledCluster {
     }
 
     void furnish(uint8_t, System &system) override { (void)system.types().intern("test.Locate"); }
+
+    bool hosts_ = false;
 };
 
 bool has_part(const std::string &text, const std::string &part) { return text.find(part) != std::string::npos; }
@@ -97,7 +110,7 @@ TEST(PartitionParts, PathAndKeyReachAnActorInside) {
     CartCluster cluster(1);
     std::vector<Ptr<Cell>> shops;
     for (uint8_t number = 1; number <= CartCluster::kNodes; ++number) {
-        shops.push_back(cluster.spawn(number, "shop", {{"partitions.entities", "on"}}).value());
+        shops.push_back(cluster.spawn(number, "shop", {{"entities", "on"}}).value());
     }
     cluster.run_for(10 * kSecond);
     for (int key = 0; key < 10; ++key) {
@@ -110,18 +123,19 @@ TEST(PartitionParts, PathAndKeyReachAnActorInside) {
 }
 
 TEST(PartitionParts, ChildrenLoseNoMessageInAMove) {
-    for (const char *const entities : {"on", "off"}) {
+    for (const Properties &properties : {Properties{{"entities", "on"}}, Properties()}) {
         CartCluster cluster(1);
-        const Ptr<Cell> first = cluster.spawn(1, "shop", {{"partitions.entities", entities}}).value();
+        const Ptr<Cell> first = cluster.spawn(1, "shop", properties).value();
         cluster.run_for(10 * kSecond);
         cluster.items_wait = true;
         size_t told = 0;
         for (int round = 0; round < 100; ++round) {
             for (int key = 0; key < 20; ++key, ++told) {
-                (void)first->tell(types::child_envelope, CartCluster::envelope(key, "cart/items"), nullptr, {});
+                (void)cluster.receiver(*first, key)
+                    ->tell(types::child_envelope, CartCluster::envelope(key, "cart/items"), nullptr, {});
             }
             if (round == 10) {
-                ASSERT_TRUE(cluster.spawn(2, "shop", {{"partitions.entities", entities}}).ok());
+                ASSERT_TRUE(cluster.spawn(2, "shop", properties).ok());
             }
             cluster.items_wait = round < 60;
             cluster.run_for(100 * kMillisecond);

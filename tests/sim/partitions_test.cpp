@@ -4,6 +4,7 @@
 #include "core/features/partition/entities.h"
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/context.h"
+#include "core/local/actor/entity_ref.h"
 #include "core/local/actor/lifecycle/handover.h"
 #include "core/local/actor/stash.h"
 #include "core/local/message/decode.h"
@@ -29,7 +30,11 @@ class Bank final : public TroubledCluster {
 
     explicit Bank(uint64_t seed, Settings settings = {}, Properties properties = {})
         : TroubledCluster(seed, kNodes, std::move(settings)), properties_(std::move(properties)) {
-        properties_.insert({{"partitions", std::to_string(kPartitions)}, {"partitions.key", "a"}});
+        has_sender_ = properties_.erase("sender") > 0;
+        properties_.insert({count_property(), std::to_string(kPartitions)});
+        if (!has_entities()) {
+            properties_.insert({"partitions.key", "a"});
+        }
         start_all();
     }
     ~Bank() override { end_all(); }
@@ -43,7 +48,8 @@ class Bank final : public TroubledCluster {
             for (uint8_t account = 0; !nodes[number]->closed() && !bank->stopped() && account < kAccounts; ++account) {
                 const uint32_t next = ++told[{number, account}];
                 unhandled[{{number, account}, next}] = simulation.scheduler.now().mono;
-                (void)bank->deliver(Envelope::make(payment_, payment(number, account, next), nullptr, {}));
+                (void)target(number, account)
+                    ->deliver(Envelope::make(payment_, payment(number, account, next), nullptr, {}));
             }
         }
         simulation.scheduler.after(every, [this, every] { pay_in(every); });
@@ -69,7 +75,7 @@ class Bank final : public TroubledCluster {
     }
 
     // Sets the number of partitions for later spawns.
-    void divide_by(int partitions) { properties_["partitions"] = std::to_string(partitions); }
+    void divide_by(int partitions) { properties_[count_property()] = std::to_string(partitions); }
 
     void set_share(uint8_t number, int64_t weight, const std::string &preferred = {}) {
         (void)banks[number]->tell(types::set_partition_share, share_request(weight, preferred), nullptr, {});
@@ -92,7 +98,7 @@ class Bank final : public TroubledCluster {
         const Nanos begin = simulation.scheduler.now().mono;
         std::optional<Status> outcome;
         const AskDone done = [&outcome](Status status, Envelope *) { outcome = std::move(status); };
-        EXPECT_TRUE(Ask::send(nodes[number]->system(), *banks[number], payment_, payment(number, account, 0),
+        EXPECT_TRUE(Ask::send(nodes[number]->system(), *target(number, account), payment_, payment(number, account, 0),
                               60 * kSecond, {}, done)
                         .ok());
         simulation.scheduler.run_until(begin + 61 * kSecond, [&outcome] { return outcome.has_value(); });
@@ -141,6 +147,14 @@ class Bank final : public TroubledCluster {
     std::map<std::pair<Id128, std::string>, Instance> at_work;  // by cluster, and by partition or account
 
   private:
+    bool has_entities() const { return properties_.contains("entities"); }
+    const char *count_property() const { return has_entities() ? "entities.partitions" : "partitions"; }
+
+    Ref target(uint8_t node, uint8_t account) {
+        return has_entities() ? EntityRef::make(nodes[node]->system(), "bank", std::to_string(account)).value()
+                              : Ref(banks[node]);
+    }
+
     // {n: node, a: account, i: number, p: padding}
     ByteVector payment(uint8_t node, uint8_t account, uint32_t number) const {
         ByteVector bytes{0x84, 0xa1, 'n', node, 0xa1, 'a', account, 0xa1, 'i', 0xce};
@@ -193,10 +207,15 @@ class Bank final : public TroubledCluster {
 
     void furnish(uint8_t number, System &system) override {
         payment_ = system.types().intern("test.Payment").value();
+        if (has_sender_ && number == kNodes) {  // it has no share that could change or stop
+            const Ptr<const Props> idle(props([](Context &, const Envelope &) { return Code::OK; }));
+            banks[number] = system.spawn(*system.user_guardian(), idle, "idle").value();
+            return;
+        }
         auto teller = make_counted<Props>();
         teller->make_behavior = [this, number](Context &context) -> Result<std::unique_ptr<Behavior>> {
             const Cell &self = context.self();
-            const std::string name = properties_.contains("partitions.entities") ? self.name() : self.parent()->name();
+            const std::string name = has_entities() ? self.name() : self.parent()->name();
             return std::unique_ptr<Behavior>(std::make_unique<Teller>(*this, number, name));
         };
         for (const auto &[key, value] : properties_) {
@@ -206,11 +225,27 @@ class Bank final : public TroubledCluster {
     }
 
     Properties properties_;
+    bool has_sender_ = false;
     TypeId payment_ = 0;
     FencingTokens tokens_;
 };
 
-const Bank::Properties kPerKey = {{"partitions.entities", "on"}};
+const Bank::Properties kPerKey = {{"entities", "on"}};
+// The last node does not host the entities, and knows only their name.
+const Bank::Properties kPerKeyWithSender = {{"entities", "on"}, {"sender", ""}};
+
+// Returns a payment as the reference of an entity of the bank sends it.
+Envelope *payment_to(TypeId type, const std::string &key) {
+    Envelope *message = Envelope::make(type, {}, nullptr, {});
+    message->pass(make_counted<Hop>("bank/" + key));
+    return message;
+}
+
+Ptr<const Props> partition_of_bank(System &system, Ptr<const Props> teller, Nanos passivate_after = 0) {
+    return entities_props({.count = 1, .passivate_after = passivate_after},
+                          system.extensions().entities()->group("bank"), make_counted<LocalPartition>(Ptr<Allocator>()),
+                          std::move(teller), 1000);
+}
 
 TEST(Partitions, AreSpreadEvenlyAndReachedFromAll) {
     Bank bank(1);
@@ -251,6 +286,12 @@ TEST(Partitions, MoveWithoutALoss) {
 TEST(Partitions, MoveWithTheActorsOfTheirKeys) {
     for (const uint64_t seed : sim_seeds()) {
         move(seed, kPerKey);
+    }
+}
+
+TEST(Partitions, MoveWhileANodeOnlySendsToEntities) {
+    for (const uint64_t seed : sim_seeds()) {
+        move(seed, kPerKeyWithSender);
     }
 }
 
@@ -323,7 +364,7 @@ void trouble(uint64_t seed, const Bank::Properties &properties, bool shares_chan
 
 TEST(Partitions, AreNeverTwiceAtWork) {
     for (const uint64_t seed : sim_seeds()) {
-        trouble(seed, seed % 2 == 0 ? Bank::Properties() : kPerKey);
+        trouble(seed, seed % 2 == 0 ? Bank::Properties() : seed % 4 == 1 ? kPerKeyWithSender : kPerKey);
     }
 }
 
@@ -668,7 +709,7 @@ TEST(Partitions, AreNotOnMembersThatHaveNotSpawnedThem) {
 // checked every 50 ms, so payments arrive during the stop or some time after it.
 TEST(Partitions, EndTheActorsOfIdleKeys) {
     Bank::Properties properties = kPerKey;
-    properties["partitions.passivate-after"] = "100ms";
+    properties["entities.passivate-after"] = "100ms";
     for (const int every : {150, 160}) {
         Bank bank(1, {}, properties);
         bank.pay_in(every * kMillisecond);
@@ -702,13 +743,9 @@ TEST(Partitions, EndWithWhatTheyWereTold) {
         return envelope.type() == payment ? context.forward(*partition) : Code::OK;
     });
     const Ptr<Cell> parent = system.spawn(*system.user_guardian(), Ptr<const Props>(passes_on), "bank").value();
-    const PartitionSettings settings{.count = 1, .key = "a"};
-    const auto place = make_counted<LocalPartition>(Ptr<Allocator>());
-    partition =
-        system.spawner().create(*parent, entities_props(settings, place, teller, 1000), ActorName::of("17")).value();
-    const auto pay = [&](uint8_t account) {
-        EXPECT_EQ(parent->deliver(Envelope::make(payment, ByteVector{0x81, 0xa1, 'a', account}, nullptr, {})),
-                  Code::OK);
+    partition = system.spawner().create(*parent, partition_of_bank(system, teller), ActorName::of("17")).value();
+    const auto pay = [&](int account) {
+        EXPECT_EQ(parent->deliver(payment_to(payment, std::to_string(account))), Code::OK);
         simulation.scheduler.run_for(kSecond);
     };
     pay(1);
@@ -720,31 +757,25 @@ TEST(Partitions, EndWithWhatTheyWereTold) {
     EXPECT_TRUE(system.dead_letters().counts().empty());
 }
 
-TEST(Partitions, SayWhichKeysCanHaveNoActor) {
+// Only a faulty peer can send such keys, because no reference has them.
+TEST(Partitions, RefuseKeysThatCanHaveNoEntity) {
     Simulation simulation(1);
     Config config;
-    EXPECT_TRUE(config.set("log.level", "error").ok());
-    testing::internal::CaptureStderr();
+    EXPECT_TRUE(config.set("log.level", "off").ok());
     const Ptr<Node> node = simulation.start(1, config).value();
     System &system = node->system();
     const TypeId payment = system.types().intern("test.Payment").value();
-    const PartitionSettings settings{.count = 1, .key = "a"};
     const Ptr<Props> teller = props([](Context &, const Envelope &) { return Code::OK; });
     const Ptr<Cell> partition =
         system.spawner()
-            .create(*system.user_guardian(),
-                    entities_props(settings, make_counted<LocalPartition>(Ptr<Allocator>()), teller, 1000),
-                    ActorName::of("17"))
+            .create(*system.user_guardian(), partition_of_bank(system, teller), ActorName::of("17"))
             .value();
-    ByteVector payload{0x81, 0xa1, 'a', 0xd9, 100};
-    payload.insert(payload.end(), 100, 0xff);  // three characters each
-    EXPECT_EQ(partition->deliver(Envelope::make(payment, payload, nullptr, {})), Code::OK);
-    EXPECT_EQ(partition->deliver(Envelope::make(payment, ByteVector{0x81, 0xa1, 'a', 0xa0}, nullptr, {})), Code::OK);
+    for (const std::string &key : {std::string(256, 'a'), std::string(), std::string("%61"), std::string("$a")}) {
+        EXPECT_EQ(partition->deliver(payment_to(payment, key)), Code::OK);
+    }
     simulation.scheduler.run_for(kSecond);
-    const std::string log = testing::internal::GetCapturedStderr();
-    EXPECT_NE(log.find("takes 300 characters in the name of its actor, at most 255"), std::string::npos) << log;
-    EXPECT_NE(log.find("the key is empty: set the field \"a\""), std::string::npos) << log;
-    EXPECT_EQ(system.dead_letters().counts(), (std::map<Code, uint64_t>{{Code::INVALID, 2}}));
+    EXPECT_TRUE(partition->children().empty());
+    EXPECT_EQ(system.dead_letters().counts(), (std::map<Code, uint64_t>{{Code::INVALID, 4}}));
 }
 
 // After a restart by an escalated failure, idle actors must still stop.
@@ -760,15 +791,12 @@ TEST(Partitions, EndIdleActorsAfterARestartToo) {
         return envelope.type() == payment && std::exchange(fails, false) ? Code::FAILED : Code::OK;
     });
     teller->supervision.directive = Directive::escalate;
-    const PartitionSettings settings{.count = 1, .key = "a", .passivate_after = kSecond};
     const Ptr<Cell> partition =
         system.spawner()
-            .create(*system.user_guardian(),
-                    entities_props(settings, make_counted<LocalPartition>(Ptr<Allocator>()), teller, 1000),
-                    ActorName::of("17"))
+            .create(*system.user_guardian(), partition_of_bank(system, teller, kSecond), ActorName::of("17"))
             .value();
     const auto pay = [&] {
-        EXPECT_EQ(partition->deliver(Envelope::make(payment, ByteVector{0x81, 0xa1, 'a', 1}, nullptr, {})), Code::OK);
+        EXPECT_EQ(partition->deliver(payment_to(payment, "1")), Code::OK);
         simulation.scheduler.run_for(kSecond / 10);
     };
     pay();
@@ -795,7 +823,7 @@ TEST(Partitions, CannotBeMadeOfWhatMakesNoSense) {
     const auto says = [](const std::string &text, const char *part) { return text.find(part) != std::string::npos; };
     const char *const on = "cluster.enabled";
     EXPECT_PRED2(says, refusal(1, on, {{"partitions", "5"}, {"singleton", "on"}}), "leave out one of the two");
-    EXPECT_PRED2(says, refusal(2, on, {{"partitions", "5"}, {"partitions.entities", "on"}}), "partitions.key");
+    EXPECT_PRED2(says, refusal(2, on, {{"partitions", "5"}, {"entities", "on"}}), "cannot also be");
     EXPECT_PRED2(says, refusal(3, "remote.untrusted-mode", {{"partitions", "5"}}), "untrusted-mode");
     for (const char *const count : {"0", "10001", "many"}) {
         EXPECT_EQ(set_property(*make_counted<Props>(), "partitions", count).code(), Code::BAD_VALUE);

@@ -54,14 +54,15 @@ constexpr int kScattered = 500'000;
 
 double now() { return std::chrono::duration<double>(std::chrono::steady_clock::now().time_since_epoch()).count(); }
 
-motet::Props account(const motet::Ref &accounts, std::atomic<std::int64_t> &open_posts) {
+motet::Props account(std::atomic<std::int64_t> &open_posts) {
     return motet::durable(motet::actor(
         [&](motet::Context &context, const Save &save) {
             State state = context.state<State>().value_or(State{});
             ++state.saves;
             context.save(state);
             if (save.posts) {
-                context.post(accounts, Credit{(save.key + 1) % kCallers});
+                const int next = (save.key + 1) % kCallers;
+                context.post(context.system().entity("accounts", next), Credit{next});
                 ++open_posts;
             }
             context.reply(Count{state.saves});
@@ -74,8 +75,7 @@ class Callers {
   public:
     using Messages = motet::Messages<Start>;
 
-    Callers(motet::Ref accounts, int actors, bool posts)
-        : accounts_(std::move(accounts)), saves_(actors), posts_(posts) {}
+    Callers(int actors, bool posts) : saves_(actors), posts_(posts) {}
 
     motet::Task<> receive(motet::Context &context, const Start &start) {
         const auto own_keys = static_cast<std::int64_t>(saves_.size() / kCallers);
@@ -84,7 +84,7 @@ class Callers {
         for (; fills ? asks.count < own_keys : now() < start.end; ++asks.count) {
             const Save save{start.caller + kCallers * static_cast<int>(fills ? asks.count : random_() % own_keys),
                             posts_};
-            const Count saved = co_await context.ask<Count>(accounts_, save, 60s);
+            const Count saved = co_await context.ask<Count>(context.system().entity("accounts", save.key), save, 60s);
             if (saved.count != ++saves_[save.key]) {
                 throw std::runtime_error("a save was lost or doubled");
             }
@@ -93,7 +93,6 @@ class Callers {
     }
 
   private:
-    motet::Ref accounts_;
     std::vector<std::int64_t> saves_;
     bool posts_;
     std::minstd_rand random_;
@@ -118,11 +117,11 @@ double rate(motet::System &system, const motet::Ref &callers, const std::atomic<
     return static_cast<double>(sum) / (now() - began);
 }
 
-double save_microseconds(motet::System &system, const motet::Ref &accounts, double seconds) {
+double save_microseconds(motet::System &system, const motet::Ref &entity, double seconds) {
     std::vector<double> times;
     for (const double end = now() + seconds; times.empty() || now() < end;) {
         const double asked = now();
-        (void)system.ask<Count>(accounts, Save{}, 60s).get();
+        (void)system.ask<Count>(entity, Save{}, 60s).get();
         times.push_back(now() - asked);
     }
     std::sort(times.begin(), times.end());
@@ -133,21 +132,18 @@ double save_microseconds(motet::System &system, const motet::Ref &accounts, doub
 
 int main(int count, char **arguments) {
     std::atomic<std::int64_t> open_posts = 0;
-    motet::Ref accounts;
     motet::System system(
         motet::Config().load_environment().set("log.level", "error").set("store.url", count > 1 ? arguments[1] : ""));
-    accounts = system.spawn(motet::partitions(account(accounts, open_posts), 100, {.key = "key", .entities = true}),
-                            "accounts");
-    system.cluster().join(system.address());
-    (void)system.ask<Count>(accounts, Save{kScattered}, 60s).get();
+    system.host("accounts", account(open_posts), {.partitions = 100});
+    (void)system.ask<Count>(system.entity("accounts", kScattered), Save{kScattered}, 60s).get();
     motet::Ref callers;  // a process runs only one scenario
     std::string scenario;
     for (double seconds = 0; std::cin >> scenario >> seconds;) {
         if (!callers) {
             callers = system.spawn(
-                motet::actor<Callers>(accounts, scenario == "scattered" ? kScattered : kCallers, scenario == "posts"));
+                motet::actor<Callers>(scenario == "scattered" ? kScattered : kCallers, scenario == "posts"));
         }
-        std::cout << (scenario == "single" ? save_microseconds(system, accounts, seconds)
+        std::cout << (scenario == "single" ? save_microseconds(system, system.entity("accounts", 0), seconds)
                                            : rate(system, callers, open_posts, seconds))
                   << std::endl;
     }

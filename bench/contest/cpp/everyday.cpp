@@ -75,6 +75,7 @@ Order first_order() {
 }
 
 // The thread keeps asks in flight, and waits for the oldest one.
+// target: none for the entity of each customer.
 Scenario orders(motet::System &system, const motet::Ref &target, std::int64_t customers) {
     return [&system, target, customers, order = first_order()](double seconds) mutable {
         const double began = now();
@@ -83,7 +84,8 @@ Scenario orders(motet::System &system, const motet::Ref &target, std::int64_t cu
         for (std::int64_t answered = first + 1;; ++answered, totals.pop_front()) {
             while (totals.size() < kAsksInFlight && now() < began + seconds) {
                 order.customer = "c" + std::to_string(++order.number % customers);
-                totals.push_back(system.ask<Total>(target, order, 60s));
+                totals.push_back(
+                    system.ask<Total>(target ? target : system.entity("accounts", order.customer), order, 60s));
             }
             if (totals.empty()) {
                 return static_cast<double>(order.number - first) / (now() - began);
@@ -156,29 +158,27 @@ int main(int count, char **arguments) {
                              .set("log.level", "error")
                              .set("remote.unix-socket", "off")
                              .set("cluster.min-members", server.empty() ? "1" : "2"));
-    const motet::Ref accounts =
-        system.spawn(motet::partitions(account(), 100, {.key = "customer", .entities = true}), "accounts");
     system.cluster().join(server.empty() || server == "serve" ? system.address() : server);
+    system.host("accounts", account(), {.partitions = 100});
     if (server == "serve") {
         std::cout << system.address() << std::endl;
     }
-    (void)system.ask<Total>(accounts, first_order(), 60s).get();
+    (void)system.ask<Total>(system.entity("accounts", "first"), first_order(), 60s).get();
     const motet::Ref pool = system.spawn(motet::pool(echo<Ball>(), motet::routing::RoundRobin{}, 2));
     const motet::Ref singleton = system.spawn(motet::singleton(echo<Ball>(), {}), "echo");
-    const motet::Ref echoes =
-        system.spawn(motet::partitions(echo<Ball>(), 1, {.key = "number", .entities = true}), "echoes");
+    system.host("echoes", echo<Ball>(), {.partitions = 1});
     const motet::Span span = system.span("rounds");
     std::map<std::string, Scenario> scenarios{
         {"local.ask", orders(system, system.spawn(account()), 1)},
-        {"entities", orders(system, accounts, kCustomers)},
-        {"entities.remote", orders(system, accounts, kCustomers)},
-        {"entities.new", orders(system, accounts, std::numeric_limits<std::int64_t>::max())},
+        {"entities", orders(system, {}, kCustomers)},
+        {"entities.remote", orders(system, {}, kCustomers)},
+        {"entities.new", orders(system, {}, std::numeric_limits<std::int64_t>::max())},
         {"path.direct", ping_pong(system, system.spawn(echo<Ball>()), Ball{})},
         {"path.span", ping_pong(system, system.spawn(echo<Ball>()), Ball{}, span.trace())},
         {"path.map", ping_pong(system, system.spawn(echo<Tagged>()), Tagged{})},
         {"path.routee", ping_pong(system, pool, Ball{})},
         {"path.singleton", ping_pong(system, singleton, Ball{})},
-        {"path.entity", ping_pong(system, echoes, Ball{})},
+        {"path.entity", ping_pong(system, system.entity("echoes", 1), Ball{})},
         {"path.large", ping_pong(system, system.spawn(echo<Parcel>()), Parcel{std::string(2048, 'x')})},
     };
     std::string scenario;

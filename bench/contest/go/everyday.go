@@ -110,7 +110,7 @@ func (p *parent) Receive(ctx *motet.Context, _ any) error {
 }
 
 // orders measures goroutines that each have one ask in flight, with the default timeout.
-func orders(target *motet.Ref, keys int64) scenario {
+func orders(target func(customer string) *motet.Ref, keys int64) scenario {
 	var last atomic.Int64
 	return func(duration time.Duration) float64 {
 		var over atomic.Bool
@@ -122,7 +122,7 @@ func orders(target *motet.Ref, keys int64) scenario {
 				for !over.Load() {
 					number := last.Add(1)
 					placed := order{"c" + strconv.FormatInt(number%keys, 10), number, items}
-					if reply := must(motet.Ask[total](context.Background(), target, placed)); reply.Value != number+5 {
+					if reply := must(motet.Ask[total](context.Background(), target(placed.Customer), placed)); reply.Value != number+5 {
 						log.Fatalf("expected %v, but got %v", number+5, reply.Value)
 					}
 				}
@@ -140,29 +140,34 @@ func main() {
 	ctx := context.Background()
 	settings := map[string]string{"log.level": "error", "remote.unix-socket": "off", "cluster.min-members": strconv.Itoa(len(os.Args))}
 	system := must(motet.Start(ctx, motet.Config{Environment: true, Settings: settings}))
-	accounts := must(system.Spawn(motet.Partitions(account, 100, motet.PartitionOptions{Key: "customer", Entities: true}), "accounts"))
 	seed := system.Address()
 	if len(os.Args) > 1 && os.Args[1] != "serve" {
 		seed = os.Args[1]
 	}
 	check(system.Cluster().Join(seed))
+	must(system.Host("accounts", account, motet.EntityOptions{Partitions: 100}))
+	must(system.Host("echoes", echo, motet.EntityOptions{Partitions: 1}))
+	accounts := func(customer string) *motet.Ref { return must(system.Entity("accounts", customer)) }
+	plain := must(system.Spawn(account, ""))
 	if len(os.Args) > 1 && os.Args[1] == "serve" {
 		fmt.Println(seed)
 	}
 	patient, cancel := context.WithTimeout(ctx, time.Minute)
-	must(motet.Ask[total](patient, accounts, order{"first", 0, items}))
+	must(motet.Ask[total](patient, accounts("first"), order{"first", 0, items}))
 	cancel()
 	spawn := func(actor motet.Actor) *motet.Ref {
 		return must(system.Spawn(motet.Props{New: func() motet.Actor { return actor }}, ""))
 	}
-	pingPong := func(ctx context.Context, props motet.Props, name string, message any) scenario {
-		partner := must(system.Spawn(props, name))
+	play := func(ctx context.Context, partner *motet.Ref, message any) scenario {
 		return together(1, func(r *round) { check(spawn(&player{r, partner, message}).Tell(ctx, message)) })
+	}
+	pingPong := func(ctx context.Context, props motet.Props, name string, message any) scenario {
+		return play(ctx, must(system.Spawn(props, name)), message)
 	}
 	inSpan, span, err := system.StartSpan(ctx, "rounds")
 	check(err)
 	answer(map[string]scenario{
-		"local.ask":       orders(must(system.Spawn(account, "")), 1),
+		"local.ask":       orders(func(string) *motet.Ref { return plain }, 1),
 		"entities":        orders(accounts, customers),
 		"entities.remote": orders(accounts, customers),
 		"entities.new":    orders(accounts, math.MaxInt64),
@@ -172,7 +177,7 @@ func main() {
 		"path.map":        pingPong(ctx, echo, "", tagged{Number: 1}),
 		"path.routee":     pingPong(ctx, motet.Pool(echo, routing.RoundRobin{}, routing.Instances(2)), "", ball{1}),
 		"path.singleton":  pingPong(ctx, motet.Singleton(echo, motet.SingletonOptions{}), "echo", ball{1}),
-		"path.entity":     pingPong(ctx, motet.Partitions(echo, 1, motet.PartitionOptions{Key: "number", Entities: true}), "echoes", ball{1}),
+		"path.entity":     play(ctx, must(system.Entity("echoes", "1")), ball{1}),
 		"path.large":      pingPong(ctx, echo, "", parcel{strings.Repeat("x", 2048)}),
 	})
 	span.End(nil)

@@ -1,10 +1,9 @@
-import dev.motet.ActorRef;
 import dev.motet.ActorSystem;
 import dev.motet.Config;
 import dev.motet.Context;
 import dev.motet.Durable;
+import dev.motet.Entities;
 import dev.motet.MessageType;
-import dev.motet.Partitions;
 import dev.motet.Props;
 
 /** Durable entities in the store whose URL is the argument. */
@@ -28,12 +27,12 @@ public final class DurableSaves {
         Config config = new Config().loadEnvironment().set("log.level", "error").set("store.url", arguments[0]);
         try (ActorSystem system = ActorSystem.start(config.register(State.class, Save.class, Count.class))) {
             Props account = Props.durable(Props.of(() -> DurableSaves::save), Durable.of());
-            ActorRef accounts = system.spawn(
-                    Props.partitions(account, Partitions.of(100).key("key").entities()), "accounts");
-            system.cluster().join(system.address());
-            accounts.ask(new Save(Rounds.DURABLE_ACTORS), Rounds.TIMEOUT).join();
-            Rounds.answer((scenario, seconds) ->
-                    Rounds.saves(seconds, key -> accounts.ask(new Save(key), Rounds.TIMEOUT), Count::new));
+            system.host("accounts", account, Entities.of().partitions(100));
+            system.entity("accounts", Rounds.DURABLE_ACTORS)
+                    .ask(new Save(Rounds.DURABLE_ACTORS), Rounds.TIMEOUT)
+                    .join();
+            Rounds.answer((scenario, seconds) -> Rounds.saves(
+                    seconds, key -> system.entity("accounts", key).ask(new Save(key), Rounds.TIMEOUT), Count::new));
         }
     }
 }

@@ -3,15 +3,16 @@ import dev.motet.ActorRef;
 import dev.motet.ActorSystem;
 import dev.motet.Config;
 import dev.motet.Context;
+import dev.motet.Entities;
 import dev.motet.MessageType;
 import dev.motet.Nullable;
-import dev.motet.Partitions;
 import dev.motet.Props;
 import dev.motet.Routing;
 import dev.motet.Singleton;
 import dev.motet.Span;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -91,7 +92,6 @@ public final class Everyday {
 
     private final ActorSystem system;
     private final ActorRef account;
-    private final ActorRef accounts;
     private final ActorRef echo;
     private final ActorRef pool;
     private final ActorRef singleton;
@@ -100,20 +100,19 @@ public final class Everyday {
     private Everyday(ActorSystem system) {
         this.system = system.register(Order.class, Total.class, Ball.class, Tagged.class, Parcel.class);
         account = system.spawn(ACCOUNT);
-        accounts = system.spawn(
-                Props.partitions(ACCOUNT, Partitions.of(100).key("customer").entities()), "accounts");
+        system.host("accounts", ACCOUNT, Entities.of().partitions(100));
         echo = system.spawn(ECHO);
         pool = system.spawn(Props.pool(ECHO, new Routing.RoundRobin(), 2));
         singleton = system.spawn(Props.singleton(ECHO, Singleton.of()), "echo");
-        echoes = system.spawn(
-                Props.partitions(ECHO, Partitions.of(1).key("number").entities()), "echoes");
+        system.host("echoes", ECHO, Entities.of().partitions(1));
+        echoes = system.entity("echoes", 1);
     }
 
     private double measure(String scenario, double seconds) {
         return switch (scenario) {
-            case "local.ask" -> orders(account, 1, seconds);
-            case "entities", "entities.remote" -> orders(accounts, Rounds.CUSTOMERS, seconds);
-            case "entities.new" -> orders(accounts, Long.MAX_VALUE, seconds);
+            case "local.ask" -> orders(customer -> account, 1, seconds);
+            case "entities", "entities.remote" -> orders(this::entity, Rounds.CUSTOMERS, seconds);
+            case "entities.new" -> orders(this::entity, Long.MAX_VALUE, seconds);
             case "spawn" -> spawn(seconds);
             case "path.direct" -> pingPong(echo, BALL, seconds);
             case "path.span" -> pingPongInSpan(seconds);
@@ -126,10 +125,17 @@ public final class Everyday {
         };
     }
 
-    private double orders(ActorRef target, long customers, double seconds) {
+    private ActorRef entity(String customer) {
+        return system.entity("accounts", customer);
+    }
+
+    private double orders(Function<String, ActorRef> target, long customers, double seconds) {
         return Rounds.asks(
                 seconds,
-                number -> target.ask(new Order("c" + number % customers, number, ITEMS), Rounds.TIMEOUT),
+                number -> {
+                    String customer = "c" + number % customers;
+                    return target.apply(customer).ask(new Order(customer, number, ITEMS), Rounds.TIMEOUT);
+                },
                 number -> new Total(number + 5));
     }
 
@@ -155,13 +161,15 @@ public final class Everyday {
         Config config = new Config().loadEnvironment().set("log.level", "error").set("remote.unix-socket", "off");
         try (ActorSystem system =
                 ActorSystem.start(config.set("cluster.min-members", arguments.length > 0 ? "2" : "1"))) {
-            Everyday program = new Everyday(system);
             boolean serves = arguments.length > 0 && arguments[0].equals("serve");
             system.cluster().join(arguments.length == 0 || serves ? system.address() : arguments[0]);
+            Everyday program = new Everyday(system);
             if (serves) {
                 System.out.println(system.address());
             }
-            program.accounts.ask(new Order("first", 0, ITEMS), Rounds.TIMEOUT).join();
+            program.entity("first")
+                    .ask(new Order("first", 0, ITEMS), Rounds.TIMEOUT)
+                    .join();
             Rounds.answer(program::measure);
         }
     }

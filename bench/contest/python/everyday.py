@@ -2,6 +2,7 @@
 
 import asyncio
 import dataclasses
+import functools
 import itertools
 import sys
 import time
@@ -97,14 +98,15 @@ class Parent(motet.Actor):
 
 
 def orders(target, customers):
-    """The scenario in which tasks each have one ask in flight."""
+    """The scenario in which tasks each have one ask in flight. target returns the actor of a customer."""
     numbers = itertools.count()
 
     async def keep_asking(end):
         asks = 0
         while time.perf_counter() < end:
             number = next(numbers)
-            total = await target.ask(Order(f"c{number % customers}", number, ITEMS), TIMEOUT)
+            customer = f"c{number % customers}"
+            total = await target(customer).ask(Order(customer, number, ITEMS), TIMEOUT)
             if total.value != number + 5:
                 raise ValueError(f"expected {number + 5}, but got {total.value}")
             asks += 1
@@ -122,14 +124,18 @@ def orders(target, customers):
 async def main(server=None):
     settings = {"log.level": "error", "remote.unix-socket": False, "cluster.min-members": 2 if server else 1}
     async with motet.System(settings, environment=True) as system:
-        accounts = system.spawn(motet.partitions(account, 100, key="customer", entities=True), "accounts")
         system.cluster.join(system.address if server in (None, "serve") else server)
+        system.host("accounts", account, partitions=100)
+        system.host("echoes", echo, partitions=1)
+        accounts, plain = functools.partial(system.entity, "accounts"), system.spawn(account)
         if server == "serve":
             print(system.address, flush=True)
-        await accounts.ask(Order("first", 0, ITEMS), TIMEOUT)
+        await accounts("first").ask(Order("first", 0, ITEMS), TIMEOUT)
 
         def ping_pong(props, name=None, ball=FIRST_BALL):
-            partner = system.spawn(props, name)
+            return play(system.spawn(props, name), ball)
+
+        def play(partner, ball=FIRST_BALL):
             return together(1, lambda counter: system.spawn(motet.Props(Player, counter, partner, ball)).tell(ball))
 
         direct = ping_pong(echo)
@@ -140,7 +146,7 @@ async def main(server=None):
 
         await answer(
             {
-                "local.ask": orders(system.spawn(account), 1),
+                "local.ask": orders(lambda customer: plain, 1),
                 "entities": orders(accounts, CUSTOMERS),
                 "entities.remote": orders(accounts, CUSTOMERS),
                 "entities.new": orders(accounts, sys.maxsize),
@@ -150,7 +156,7 @@ async def main(server=None):
                 "path.map": ping_pong(echo, ball=Tagged(1)),
                 "path.routee": ping_pong(motet.pool(echo, motet.routing.RoundRobin(), 2)),
                 "path.singleton": ping_pong(motet.singleton(echo), "echo"),
-                "path.entity": ping_pong(motet.partitions(echo, 1, key="number", entities=True), "echoes"),
+                "path.entity": play(system.entity("echoes", 1)),
                 "path.large": ping_pong(echo, ball=Parcel("x" * 2048)),
             }
         )

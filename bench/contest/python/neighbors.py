@@ -30,7 +30,9 @@ class Note:
 
 
 def entities(system, handler, name, count=1):
-    return system.spawn(motet.partitions(motet.durable(handler), count, key="key", entities=True), name)
+    """Hosts them, and returns a function from a key to its entity."""
+    system.host(name, motet.durable(handler), partitions=count)
+    return lambda key: system.entity(name, key)
 
 
 async def started(settings):
@@ -47,7 +49,7 @@ async def backlog(url):
     async def entity(context, message):
         if isinstance(message, Fill):
             for _ in range(10_000):
-                context.post(notes, Note("stuck"))
+                context.post(notes("stuck"), Note("stuck"))
             context.reply(message)
         elif message.key == "stuck":
             await released.wait()
@@ -63,7 +65,7 @@ async def backlog(url):
         before, times = await rows_read(), []
         for _ in range(20):
             begun = time.monotonic()
-            await notes.post(Note("other"), PATIENCE)
+            await notes("other").post(Note("other"), PATIENCE)
             await handled.get()
             times.append(time.monotonic() - begun)
         return await rows_read() - before, statistics.median(times)
@@ -72,7 +74,7 @@ async def backlog(url):
         notes = entities(system, entity, "notes")
         _, alone = await posts()
         for _ in range(10):
-            await notes.ask(Fill("sender"), PATIENCE)
+            await notes("sender").ask(Fill("sender"), PATIENCE)
         rows, beside = await posts()
         released.set()
     print(f"figure durable.beside.backlog.rows {rows} rows")
@@ -93,14 +95,14 @@ async def remembered(url):
     async with await started({"store.url": url}) as system:
         all_keys = entities(system, entity, "remembered", 100)
         for first in range(0, count, 1000):
-            await asyncio.gather(*(all_keys.ask(Fill(str(key)), PATIENCE) for key in range(first, first + 1000)))
+            await asyncio.gather(*(all_keys(key).ask(Fill(str(key)), PATIENCE) for key in range(first, first + 1000)))
     async with await started({"store.url": url}) as system:
         all_keys = entities(system, entity, "remembered", 100)
         await system.cluster.wait_up(PATIENCE)
         start, waits = time.monotonic(), []
         while len(begun) < count:
             asked = time.monotonic()
-            await all_keys.ask(Note(f"other-{len(waits)}"), PATIENCE)
+            await all_keys(f"other-{len(waits)}").ask(Note(f"other-{len(waits)}"), PATIENCE)
             waits.append(time.monotonic() - asked)
             await asyncio.sleep(0.05)
         whole = time.monotonic() - start
@@ -128,7 +130,7 @@ async def slow(kit):
 
     async with await started({}) as system:
         readers = entities(system, reader, "readers", 10)
-        await asyncio.gather(*(readers.ask(Fill(str(key)), PATIENCE) for key in range(80)))
+        await asyncio.gather(*(readers(key).ask(Fill(str(key)), PATIENCE) for key in range(80)))
         await system.spawn(motet.durable(seat), "seat").ask(Fill(""), PATIENCE)
         due = kit.now + 10
         await reminded.wait()

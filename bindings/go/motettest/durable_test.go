@@ -50,15 +50,11 @@ func counter(run handler, retired ...string) motet.Props {
 			_ = ctx.Save(state)
 		}
 		if added.Then != "" {
-			all, _ := ctx.System().Ref("/user/counter")
-			_ = ctx.Post(all, add{Amount: added.Amount, Key: added.Then})
+			next, _ := ctx.System().Entity("counter", added.Then)
+			_ = ctx.Post(next, add{Amount: added.Amount, Key: added.Then})
 		}
 		return ctx.Reply(state)
 	}), motet.DurableOptions{RetiredFields: retired})
-}
-
-func entities() motet.Props {
-	return motet.Partitions(counter(nil), 4, motet.PartitionOptions{Key: "Key", Entities: true})
 }
 
 // fixture is node 1 of a kit, with a counter and a probe.
@@ -67,6 +63,7 @@ type fixture struct {
 	ctx      context.Context
 	kit      *Kit
 	isMember bool
+	hosts    bool // The counter is the entity "a".
 	system   *motet.System
 	ref      *motet.Ref
 	probe    *Probe
@@ -87,6 +84,14 @@ func (f *fixture) start(props motet.Props) {
 	if f.system != nil {
 		f.kit.Crash(1)
 		f.kit.Await(func() bool { return isDone(f.system) }, time.Minute)
+	}
+	if f.hosts {
+		f.system = startMember(f, f.ctx)
+		_, err := f.system.Host("counter", props, motet.EntityOptions{Partitions: 4})
+		f.must(err)
+		f.ref, err = f.system.Entity("counter", "a")
+		f.must(err)
+		return
 	}
 	if f.isMember {
 		f.system = startMember(f, f.ctx)
@@ -117,10 +122,10 @@ func (f *fixture) expect(message add, amount int) {
 
 func TestPostsCountOnceUnderFaults(t *testing.T) {
 	durably(t, "entities", 1, func(f *fixture) {
-		f.isMember = true
+		f.hosts = true
 		f.kit.StoreFaults(0.3)
 		for last := 4; last <= 12; last += 4 { // Each round repeats all earlier posts.
-			f.start(entities())
+			f.start(counter(nil))
 			for number := 0; number < last; number++ {
 				var err error = motet.ErrNotStored // A claim that arrives late can cost the node its newer one.
 				for errors.Is(err, motet.ErrNotStored) || errors.Is(err, motet.ErrOutcomeUnknown) {
@@ -132,6 +137,7 @@ func TestPostsCountOnceUnderFaults(t *testing.T) {
 		f.kit.StoreFaults(0)
 		f.kit.Advance(time.Minute)
 		f.expect(add{Key: "a"}, 0xfff)
+		f.ref, _ = f.system.Entity("counter", "b")
 		f.expect(add{Key: "b"}, 0xfff)
 	})
 }

@@ -275,7 +275,7 @@ func (s *scenario) observe(ctx *motet.Context, message any) error {
 		if message.Type != "runner.Word" || message.Size == 0 {
 			text += ":" + message.Type
 		}
-		if message.Cause == motet.CodeUnhandled && !strings.Contains(message.Target, "/subject") {
+		if message.Cause == motet.CodeUnhandled && !strings.Contains(message.Target, "subject") {
 			text = fmt.Sprint(message)
 		} else if strings.HasSuffix(message.Sender, "/observer") {
 			text += "@"
@@ -305,12 +305,11 @@ func (s *scenario) startNode() *motet.Ref {
 		props = props.Supervised(motet.SupervisionOptions{On: map[motet.Code]motet.Directive{codes[code]: motet.DirectiveResume}})
 	}
 	switch s.kind {
-	case "remote":
+	case "remote", "entities":
 	case "singleton":
 		props = motet.Singleton(props, motet.SingletonOptions{})
-	case "partitions", "entities":
-		props = motet.Partitions(props, 1, motet.PartitionOptions{
-			Key: "key", Entities: s.kind == "entities", PassivateAfter: millis(s.options["passivate"])})
+	case "partitions":
+		props = motet.Partitions(props, 1, motet.PartitionOptions{Key: "key"})
 	default:
 		settings = map[string]string{"remote.enabled": "off"}
 		s.isWarm.Store(true)
@@ -321,7 +320,16 @@ func (s *scenario) startNode() *motet.Ref {
 		}
 	}
 	s.systems = append(s.systems, node(s.t, s.ctx, settings))
-	return spawnWith(s.t, s.systems[len(s.systems)-1], "subject", props)
+	system := s.systems[len(s.systems)-1]
+	if s.kind != "entities" {
+		return spawnWith(s.t, system, "subject", props)
+	}
+	options := motet.EntityOptions{Partitions: 1, PassivateAfter: millis(s.options["passivate"])}
+	if _, err := system.Host("subject", props, options); err != nil {
+		s.t.Fatal(err)
+	}
+	entity, _ := system.Entity("subject", "k")
+	return entity
 }
 
 // asking is the context of an ask. It does not end at its deadline, so that a timeout comes from the engine. Ask looks at Done

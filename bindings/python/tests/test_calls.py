@@ -41,7 +41,8 @@ def run_on(path, story, actor=Model):
                 ref = system.ref(other.spawn(actor).path)
             elif path == "entity":
                 await system.cluster.wait_up()
-                ref = system.spawn(motet.partitions(actor, 1, key="key", entities=True), "models")
+                system.host("models", actor, partitions=1)
+                ref = system.entity("models", "a")
             elif path == "worker":
                 props = motet.Props.of_type(f"calls.{actor.__name__}")
                 ref = system.spawn(motet.worker_process(props, [sys.executable, model.__file__]))

@@ -29,9 +29,22 @@ class Work:
 KINDS = {
     "singleton": motet.singleton,
     "partitions": lambda actor: motet.partitions(actor, 10, key="theKey"),
-    "entities": lambda actor, **options: motet.partitions(actor, 10, key="theKey", entities=True, **options),
+    "entities": lambda actor: {"actor": actor, "partitions": 10},  # the arguments of host()
 }
 each_kind = pytest.mark.parametrize("kind", KINDS)
+
+
+class Entities:
+    """Sends each Work to the entity of its key."""
+
+    def __init__(self, system):
+        self.system = system
+
+    def tell(self, work):
+        return self.system.entity("workers", work.the_key).tell(work)
+
+    def ask(self, work, timeout=5.0):
+        return self.system.entity("workers", work.the_key).ask(work, timeout)
 
 
 class Log:
@@ -44,7 +57,7 @@ class Log:
         if work.the_key in self.busy:
             self.twice.append(work)
         self.seen.append(work)
-        self.places.append(context.self)
+        self.places.append((context.system.address, context.self))
         if context.sender is not None:
             context.reply(work)
         return self._wait(work) if work.seconds else None
@@ -72,7 +85,9 @@ class Log:
 
 async def start(described, **settings):
     system = motet.System({**MEMBER, **settings})
-    ref = system.spawn(described, "workers")
+    if isinstance(described, dict):
+        system.host("workers", **described)
+    ref = Entities(system) if isinstance(described, dict | None) else system.spawn(described, "workers")
     await system.cluster.wait_up(60)
     return system, ref
 
@@ -86,7 +101,7 @@ def test_each_key_reaches_the_actor_of_an_encoded_message(kind):
             await workers.ask(Work(key, padding=LARGE))
             place = log.places[-1]
             assert await log.is_direct(workers, Work(key)) and log.places[-1] == place, key
-        assert await log.is_direct(system.ref(workers.path), Work())
+        assert await log.is_direct(system.ref("workers/a" if kind == "entities" else workers.path), Work())
         await system.close()
 
     TestKit().run(story())
@@ -99,7 +114,7 @@ def test_a_message_without_a_key_is_a_dead_letter():
 
     async def story():
         log = Log()
-        system, workers = await start(KINDS["entities"](log.work))
+        system, workers = await start(KINDS["partitions"](log.work))
         by_envelope = system.spawn(motet.partitions(log.work, 1), "by-envelope")
         await by_envelope.ask(motet.router.ConsistentHashableEnvelope("a", Work()))
         for key in ("a", "1", "True", "None"):
@@ -108,7 +123,7 @@ def test_a_message_without_a_key_is_a_dead_letter():
         for target, message in [
             (workers, Keyless()),
             (by_envelope, Work()),
-            *((workers, Work(key)) for key in ("", None, True, 1.0, ["a"])),
+            *((workers, Work(key)) for key in (None, True, 1.0, ["a"])),
         ]:
             with pytest.raises(motet.Error, match="key"):
                 await target.ask(message)
@@ -123,22 +138,23 @@ def test_a_renamed_field_is_the_key():
         places = []
 
         def record(context, message):
-            places.append((context.self.name, message))
+            places.append((context.parent.name, message))
 
-        system, workers = await start(KINDS["entities"](record))
+        system, workers = await start(KINDS["partitions"](record))
         fields = [("other", str), ("account", Annotated[str, motet.field(name="theKey")])]
         message = motet.message(f"direct.Keyed{uuid.uuid4().hex}")(
             dataclasses.make_dataclass("Keyed", fields, frozen=True)
         )("a", "b")
-        for each in (Work("a"), message, message):
+        for each in (Work("a"), Work("b"), message, message):
             workers.tell(each)
             await asyncio.sleep(5)
-        assert [name for name, _ in places] == ["a", "b", "b"] and places[-1][1] is message
-        by_other = system.spawn(motet.partitions(record, 1, key="other", entities=True), "by-other")
-        for target, key in [(by_other, "b"), (by_other, "a"), (workers, "b")]:
+        a, b = places[0][0], places[1][0]
+        assert a != b and [name for name, _ in places[2:]] == [b, b] and places[-1][1] is message
+        by_other = system.spawn(motet.partitions(record, 10, key="other"), "by-other")
+        for target, key, partition in [(by_other, "b", b), (by_other, "a", a), (workers, "b", b)]:
             target.tell(type(message)(key, "b") if target is by_other else message)
             await asyncio.sleep(5)
-            assert places[-1][0] == key
+            assert places[-1][0] == partition
         await system.close()
 
     TestKit().run(story())
@@ -170,7 +186,7 @@ def test_mixed_messages_stay_in_order_through_moves(kind, seed):
         await first.close(20)
         await asyncio.sleep(100)
         await second.close()
-        assert not log.twice and len({place.path.partition("/user")[0] for place in log.places}) == 2
+        assert not log.twice and len({node for node, _ in log.places}) == 2
         assert all(log.numbers(key) == [work.number for work in sent if work.the_key == key] for key in keys)
         assert sum(work is sent[work.number - 1] for work in log.seen) > 50
 
@@ -196,7 +212,7 @@ def test_the_successor_gets_the_messages_that_were_left_in_order():
         await asyncio.sleep(40)
         answered = {ask.result().number for ask in asks if not ask.exception()}  # the close has canceled the others
         assert log.numbers() == [number for number in range(1, 301) if number % 3 or number in answered]
-        assert log.places[-1].path.startswith(second.address)
+        assert log.places[-1][0] == second.address
         assert asks[0].result().number == 3 and {getattr(ask.exception(), "code", None) for ask in asks} == {
             None,
             Code.CLOSED,
@@ -272,8 +288,8 @@ def test_threads_ask_entities_that_passivate():
                     await until(lambda: key in stopped, "the passivation")
 
         async with motet.System({"log.level": "off"}) as system:
-            workers = system.spawn(KINDS["entities"](Worker, passivate_after=0.1), "workers")
-            system.cluster.join(system.address)
+            system.host("workers", Worker, passivate_after=0.1)
+            workers = Entities(system)
             await system.cluster.wait_up(PATIENCE)
             await asyncio.gather(send("a"), *(asyncio.to_thread(asyncio.run, send(key)) for key in "bc"))
             assert [log.numbers(key) for key in "abc"] == [list(range(1, 401))] * 3
@@ -332,11 +348,7 @@ def test_large_backlog_moves_without_loss(waiting_on_successor):
         await through_second.ask(Work(), PATIENCE)
         assert log.numbers() == list(range(1, count + 1))
         assert log.numbers("b") == list(range(1, waiting_on_successor + 1))
-        assert all(
-            place.path.startswith(second.address)
-            for place, work in zip(log.places, log.seen, strict=True)
-            if work.number
-        )
+        assert all(place[0] == second.address for place, work in zip(log.places, log.seen, strict=True) if work.number)
         await second.close()
 
     TestKit().run(story())
@@ -349,12 +361,12 @@ def test_a_timeout_names_the_node_and_the_key_of_a_remote_entity():
 
     async def story():
         backend, _ = await start(KINDS["entities"](slow))
-        frontend, target = await start(KINDS["entities"](None))
+        frontend, target = await start(None)
         await target.ask(Work("c 17"), PATIENCE)
         await asyncio.sleep(0.01)
         with pytest.raises(motet.Error) as timeout:
             await target.ask(Work("c 17", seconds=4.0), 2)
-        assert str(timeout.value).endswith(f"its message is at {backend.address}/user/workers key c 17")
+        assert str(timeout.value).endswith(f"its message is at workers/c 17 on {backend.address}")
         await frontend.close()
         await backend.close()
 

@@ -56,7 +56,7 @@ class Counter(motet.Actor):
     def add(self, context, add):
         context.save(Total((context.state_as(Total) or Total(0)).amount + add.amount))
         if add.then:
-            context.post(context.system.ref("/user/counter"), Add(add.amount, add.then))
+            context.post(context.system.entity("counter", add.then), Add(add.amount, add.then))
         if context.sender:
             context.reply(context.state)
 
@@ -99,7 +99,9 @@ async def await_state(ref, get, expected):
 
 
 def test_posts_to_entities_count_once_under_faults():
-    entities = motet.durable(motet.partitions(Counter, 4, key="key", entities=True))
+    def host(system):
+        system.host("counter", motet.durable(Counter), partitions=4)
+        return system.entity("counter", "a")
 
     async def post(counters, number):
         while True:
@@ -111,15 +113,15 @@ def test_posts_to_entities_count_once_under_faults():
     async def story(kit, system, _):
         kit.store_faults(0.3)
         for last in (4, 8, 12):  # each round repeats all earlier posts
-            counters = system.spawn(entities, "counter")
+            counters = host(system)
             for number in range(last):
                 await post(counters, number)
             system = await restart(kit, system, MEMBER)
         kit.store_faults(0)
-        counters = system.spawn(entities, "counter")
+        counters = host(system)
         await post(counters, 20)
         for key in "ab":
-            await await_state(counters, Get(key), Total(0x100FFF))
+            await await_state(system.entity("counter", key), Get(key), Total(0x100FFF))
         with pytest.raises(motet.InvalidError, match="use 0 to 1"):
             kit.store_faults(2)
 
@@ -483,9 +485,8 @@ run_local(main, **{"store.url": "sqlite:" + file})
 async def test_the_next_cluster_need_not_wait_for_a_node_that_has_closed(tmp_path):
     """A heartbeat lasts 12 s. While it is younger than 2.5 s, other clusters leave its partitions alone."""
     async with motet.System({"store.url": f"sqlite:{tmp_path}/store.db", "log.level": "off"}) as system:
-        system.cluster.join(system.address)
-        counters = system.spawn(motet.partitions(motet.durable(Counter), 2, key="key", entities=True), "counter")
-        assert await counters.ask(Add(1), PATIENCE) == Total(1)
+        system.host("counters", motet.durable(Counter), partitions=2)
+        assert await system.entity("counters", "a").ask(Add(1), PATIENCE) == Total(1)
     with contextlib.closing(sqlite3.connect(tmp_path / "store.db")) as file:
         [(expires,)] = file.execute("SELECT expires FROM nodes")
     assert expires / 1000 - time.time() <= 12 - 2.5

@@ -40,13 +40,10 @@ def simulate(story):
 
 def test_each_customer_has_an_entity_until_it_is_idle():
     async def story(system):
-        accounts = system.spawn(
-            motet.partitions(Account, 1000, key="customer", entities=True, passivate_after=60, preferred=range(1000)),
-            "accounts",
-        )
+        system.host("accounts", Account, partitions=1000, passivate_after=60, preferred=range(1000))
 
         async def pay(customer):
-            return (await accounts.ask(Payment(customer, 1), timeout=60)).amount
+            return (await system.entity("accounts", customer).ask(Payment(customer, 1), timeout=60)).amount
 
         assert [await pay(customer) for customer in ("Ada", "Bob", "Ada")] == [1, 1, 2]
         await asyncio.sleep(200)
@@ -105,7 +102,7 @@ def test_a_text_is_not_taken_for_a_list():
     "props, text",
     [
         (motet.partitions(Account, 0), "from 1 to 10000"),
-        (motet.partitions(Account, 5, key="customer", passivate_after=60), "set partitions.entities"),
+        (motet.Props(Account).with_setting("entities.passivate-after", "60s"), "set entities"),
         (motet.Props(Account).with_setting("partitions.key", "customer"), "set partitions,"),
         (motet.Props(Account).with_backoff(0, max=30), "set supervision.backoff.min"),
         (motet.Props(Account).supervised(within=float("inf")), "a duration"),

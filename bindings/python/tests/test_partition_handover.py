@@ -23,13 +23,29 @@ class Loaded:
     pass
 
 
+class Entities:
+    """Sends each Work to the entity of its key."""
+
+    def __init__(self, system):
+        self.system = system
+
+    def tell(self, work):
+        return self.system.entity("workers", work.key).tell(work)
+
+    def ask(self, work, timeout=5.0):
+        return self.system.entity("workers", work.key).ask(work, timeout)
+
+
 def per_key(behavior, *args, **options):
-    return motet.partitions(motet.Props(behavior, *args), 10, key="key", entities=True, **options)
+    """Returns the arguments of host()."""
+    return {"actor": motet.Props(behavior, *args), "partitions": 10, **options}
 
 
 async def start(described, settings=SETTINGS):
     system = motet.System(settings)
-    ref = system.spawn(described, "workers")
+    if isinstance(described, dict):
+        system.host("workers", **described)
+    ref = Entities(system) if isinstance(described, dict) else system.spawn(described, "workers")
     await system.cluster.wait_up(60)
     return system, ref
 
@@ -182,7 +198,8 @@ def test_hanging_actor_holds_up_its_own_key_only(caplog):
     async def story():
         log = {**SETTINGS, "log.level": "warning"}
         system = motet.System(log, log=logging.getLogger("test.hanging"))
-        workers = system.spawn(per_key(work), "workers")
+        system.host("workers", **per_key(work))
+        workers = Entities(system)
         await system.cluster.wait_up(60)
         await start(per_key(work))
         await asyncio.sleep(10)
@@ -226,7 +243,7 @@ def test_failed_singleton_is_reported_by_all_nodes():
 
 
 def test_busy_actor_is_not_idle():
-    handled = []
+    handled, stopped = [], []
 
     class Sleeper(motet.Actor):
         def pre_start(self, context):
@@ -237,6 +254,9 @@ def test_busy_actor_is_not_idle():
             handled.append((work.key, context.self))
             await asyncio.sleep(work.seconds)
 
+        def post_stop(self, context):
+            stopped.append(context.self.name)
+
     async def story():
         _, sleepers = await start(per_key(Sleeper, passivate_after=2))
         for key, seconds in ("reference", 0), ("timer", 0), ("handler", 9), ("idle", 0):
@@ -246,11 +266,9 @@ def test_busy_actor_is_not_idle():
         for _ in range(16):
             assert actors["reference"].tell(Work("reference")) is motet.Code.OK
             await asyncio.sleep(0.5)
-        return {key: actor.tell(Work(key)) for key, actor in actors.items()}
+        return list(stopped)
 
-    told = TestKit(1).run(story())
-    assert told.pop("idle") is motet.Code.STOPPED
-    assert set(told.values()) == {motet.Code.OK}
+    assert TestKit(1).run(story()) == ["idle"]
 
 
 def test_each_new_owner_has_a_higher_fencing_token():
@@ -266,8 +284,10 @@ def test_each_new_owner_has_a_higher_fencing_token():
         tokens = [(await nodes[0][1].ask(Work("a"), 60)).number]
         nodes.append(await start(described(1)))
         for owner in 1, 0, 1:
-            for node, (_, workers) in enumerate(nodes):
-                workers.tell(motet.partition.SetPartitionShare(weight=100 * (node == owner), preferred=""))
+            for node, (system, _) in enumerate(nodes):
+                system.ref("/user/workers").tell(
+                    motet.partition.SetPartitionShare(weight=100 * (node == owner), preferred="")
+                )
             while (reply := await nodes[0][1].ask(Work("a"), 60)).key != str(owner):
                 await asyncio.sleep(0.1)
             tokens.append(reply.number)
@@ -284,7 +304,7 @@ def test_actor_knows_its_key():
             assert (await workers.ask(Work(key), timeout=20)).key == key
         with pytest.raises(motet.InvalidError, match=r'the key "д+\.\.\." takes 360 characters .* at most 255'):
             await workers.ask(Work("д" * 60))
-        with pytest.raises(motet.InvalidError, match='the key is empty: set the field "key"'):
+        with pytest.raises(motet.InvalidError, match="the key is empty"):
             await workers.ask(Work(""))
 
     TestKit(1).run(story())
@@ -301,9 +321,9 @@ def test_node_that_only_sends_needs_no_handler():
     TestKit(1).run(story())
 
 
-def order(key, number):
-    """A message that does not name its key, in an envelope."""
-    return motet.router.ConsistentHashableEnvelope(key, motet.Message("envelope.Order+json", {"number": number}))
+def order(number):
+    """A message that the engine cannot read."""
+    return motet.Message("envelope.Order+json", {"number": number})
 
 
 def test_only_a_broadcast_reaches_several_entities():
@@ -314,24 +334,23 @@ def test_only_a_broadcast_reaches_several_entities():
         context.reply(Loaded())
 
     async def story():
-        system, customers = await start(motet.partitions(customer, 1, key="key", entities=True))
+        system, _ = await start(per_key(customer, partitions=1))
+        host = system.ref("/user/workers")
 
-        async def receivers(message):
+        async def receivers(target, message):
             handled.clear()
-            await customers.ask(message, 60)
+            await target.ask(message, 60)
             await asyncio.sleep(1)
             return sorted(name for name, _ in handled)
 
-        assert await receivers(Work("bob")) == ["bob"]
-        assert await receivers(order("ada", 1)) == ["ada"]
+        assert await receivers(system.entity("workers", "ada"), order(1)) == ["ada"]
         assert handled[0][1].type_name == "envelope.Order+json"
-        assert await receivers(order(7, 1)) == ["7"]
-        assert await receivers(motet.router.ConsistentHashableEnvelope("ada", Work("bob"))) == ["ada"]
-        assert await receivers(motet.router.Broadcast(Loaded())) == ["7", "ada", "bob"]
-        assert await receivers(motet.router.Broadcast(Work("cy"))) == ["7", "ada", "bob"]
-        for target in customers, await system.resolve("/user/workers/0/singleton"):
-            with pytest.raises(motet.InvalidError, match='the field "key"'):
-                await target.ask(Loaded(), 60)
+        assert await receivers(system.entity("workers", 7), order(1)) == ["7"]
+        assert await receivers(system.entity("workers", "bob"), Work("ada")) == ["bob"]
+        assert await receivers(host, motet.router.Broadcast(Work("cy"))) == ["7", "ada", "bob"]
+        for target in host, await system.resolve("/user/workers/0/singleton"):
+            with pytest.raises(motet.InvalidError, match="it names no entity"):
+                await target.ask(Work("ada"), 60)
 
     TestKit(1).run(story())
 
@@ -351,8 +370,9 @@ class Hoarder(motet.Actor):
             context.reply(Work(context.self.name))
 
 
-@pytest.mark.parametrize("moves", [True, False])
-def test_stashed_content_of_envelopes_reaches_the_next_entity(moves):
+@pytest.mark.parametrize("moves", ["host", "member", None])
+def test_stashed_messages_reach_the_next_entity(moves):
+    """moves: what the sender is, if the entities move. Otherwise they are passivated."""
     handled = {}
     keys = {
         "ada": "ada",
@@ -364,20 +384,21 @@ def test_stashed_content_of_envelopes_reaches_the_next_entity(moves):
     async def story():
         stashes = [True]
         described = per_key(Hoarder, lambda: stashes[0], handled, passivate_after=0 if moves else 4)
-        first, customers = await start(described)
+        first = host = sender = (await start(described))[0]
         if moves:
-            _, customers = await start(motet.partitions(described, 10, weight=0))
+            host, _ = await start({**described, "weight": 0})
+            sender = host if moves == "host" else motet.System(SETTINGS)
             await asyncio.sleep(10)
-        asks = [asyncio.ensure_future(customers.ask(order(key, 0), 60)) for key in keys]
+        asks = [asyncio.ensure_future(sender.entity("workers", key).ask(order(0), 60)) for key in keys]
         await asyncio.sleep(1)
-        customers.tell(motet.router.Broadcast(order("", 1).message))
+        host.ref("/user/workers").tell(motet.router.Broadcast(order(1)))
         await asyncio.sleep(1)
         assert handled == {}
         stashes[0] = False
         closing = asyncio.ensure_future(first.close(30) if moves else asyncio.sleep(0))
         for number in range(2, 12):
             for key in keys:
-                customers.tell(order(key, number))
+                sender.entity("workers", key).tell(order(number))
             await asyncio.sleep(0.3)
         await closing
         assert [reply.key for reply in await asyncio.gather(*asks)] == list(keys.values())

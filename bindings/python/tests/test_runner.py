@@ -169,7 +169,7 @@ class Run:
         if isinstance(message, motet.DeadLetter):
             other_type = "" if message.type == "runner.Word" and message.size > 0 else ":" + message.type
             text = message.cause.name + other_type + "@" * message.sender.endswith("/observer")
-            self.lost.append(text if message.cause != Code.UNHANDLED or "/subject" in message.target else str(message))
+            self.lost.append(text if message.cause != Code.UNHANDLED or "subject" in message.target else str(message))
         elif isinstance(message, motet.Terminated):
             self.heard.append("@terminated")
         elif context.sender is None:
@@ -189,9 +189,12 @@ class Run:
             props = props.supervised(on={Code[self.options["resume"]]: motet.Directive.RESUME})
         if self.kind == "singleton":
             props = motet.singleton(props)
-        elif self.kind in ("partitions", "entities"):
-            idle = {"passivate_after": int(self.options["passivate"]) / 1000} if "passivate" in self.options else {}
-            props = motet.partitions(props, 1, key="key", entities=self.kind == "entities", **idle)
+        elif self.kind == "partitions":
+            props = motet.partitions(props, 1, key="key")
+        elif self.kind == "entities":
+            idle = int(self.options.get("passivate", 0)) / 1000
+            self.systems[-1].host("subject", props, partitions=1, passivate_after=idle)
+            return self.systems[-1].entity("subject", "k")
         return self.systems[-1].spawn(props, "subject")
 
     async def begin(self):

@@ -150,31 +150,27 @@ motet_system_register_actor(motet_system_t *system, const char *type, const mote
  *
  * Placement:
  *
- *   remote (local)                   the node on which the actor is created. Needs props of a registered type. The
- *                                    local actor is then a proxy: it forwards messages, and its parent supervises the
- *                                    actor through it (docs/remoting.md). Accepted: the address of a node, such as
- *                                    motet.tcp://System@host:2552, or local
- *   singleton (off)                  on: the cluster has one such actor, on the oldest member. The local actor forwards
- *                                    messages to it (docs/singleton.md). Accepted: on or off
- *   singleton.role                   only members with this role run the singleton. Needs singleton. Accepted: a role
- *   partitions                       the cluster has this number of such actors, distributed over its members. The
- *                                    local actor forwards each message to the one that is responsible for its key
- *                                    (docs/partitions.md). Accepted: 1 to 10000
- *   partitions.key                   the field of a message that contains its key. Without it, each message needs an
- *                                    envelope with a key. Needs partitions. Accepted: the name of a field
- *   partitions.role                  only members with this role have partitions. Needs partitions. Accepted: a role
- *   partitions.strategy (balanced)   balanced: the numbers of partitions follow the weights exactly. stable: as few
- *                                    partitions as possible move. Needs partitions. Accepted: balanced or stable
- *   partitions.family                partitions of these paths run on the same member if they have the same number. One
- *                                    of the paths is its own. Needs partitions. Accepted: paths of actors with commas
- *   partitions.entities (off)        whether each key has its own actor, an entity. Needs partitions.key. Accepted: on
- *                                    or off
- *   partitions.passivate-after (0s)  an entity stops when it has handled no message for this time. 0s: never. Needs
- *                                    partitions.entities. Accepted: a duration
- *   partitions.weight (100)          this node gets partitions in proportion to its weight. Needs partitions. Accepted:
- *                                    0 to 10000
- *   partitions.preferred             this node gets these partitions, in addition to those by its weight. Needs
- *                                    partitions. Accepted: at most 250 numbers or ranges with commas, such as 0-9, 17
+ *   remote (local)                  the node on which the actor is created. Needs props of a registered type. The local
+ *                                   actor is then a proxy: it forwards messages, and its parent supervises the actor
+ *                                   through it (docs/remoting.md). Accepted: the address of a node, such as
+ *                                   motet.tcp://System@host:2552, or local
+ *   singleton (off)                 on: the cluster has one such actor, on the oldest member. The local actor forwards
+ *                                   messages to it (docs/singleton.md). Accepted: on or off
+ *   singleton.role                  only members with this role run the singleton. Needs singleton. Accepted: a role
+ *   partitions                      the cluster has this number of such actors, distributed over its members. The local
+ *                                   actor forwards each message to the one that is responsible for its key
+ *                                   (docs/partitions.md). Accepted: 1 to 10000
+ *   partitions.key                  the field of a message that contains its key. Without it, each message needs an
+ *                                   envelope with a key. Needs partitions. Accepted: the name of a field
+ *   partitions.role                 only members with this role have partitions. Needs partitions. Accepted: a role
+ *   partitions.strategy (balanced)  balanced: the numbers of partitions follow the weights exactly. stable: as few
+ *                                   partitions as possible move. Needs partitions. Accepted: balanced or stable
+ *   partitions.family               partitions of these paths run on the same member if they have the same number. One
+ *                                   of the paths is its own. Needs partitions. Accepted: paths of actors with commas
+ *   partitions.weight (100)         this node gets partitions in proportion to its weight. Needs partitions. Accepted:
+ *                                   0 to 10000
+ *   partitions.preferred            this node gets these partitions, in addition to those by its weight. Needs
+ *                                   partitions. Accepted: at most 250 numbers or ranges with commas, such as 0-9, 17
  *
  * State:
  *
@@ -279,6 +275,11 @@ motet_ref_spawn(const motet_ref_t *parent, const motet_props_t *props, MOTET_NUL
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_ref_child(const motet_ref_t *parent, const char *name,
                                                                     MOTET_OWNED motet_ref_t **out);
 
+/* Returns the parent of an actor of this node. Free the reference with motet_ref_free(). Errors: INVALID (it is not an
+ * actor of this node, or it is the root). Since 0.1. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_ref_parent(const motet_ref_t *actor,
+                                                                     MOTET_OWNED motet_ref_t **out);
+
 /* Lists the present children of an actor of this node, including those that are stopping, in no particular order.
  * Writes up to `capacity` references to out; free each with motet_ref_free(). out may be NULL if capacity is 0. Returns
  * the number of children, which can be larger than capacity, or INVALID. Since 0.1. */
@@ -286,8 +287,8 @@ MOTET_API int64_t motet_ref_children(const motet_ref_t *parent, MOTET_OWNED MOTE
                                      size_t capacity);
 
 /* Makes an actor of this node watch another actor on any node. The watcher receives MOTET_TYPE_TERMINATED once, when
- * the target stops or its node is lost. A second watch of the same actor has no effect. Returns MOTET_OK, INVALID,
- * STOPPED (the watcher has stopped) or NO_MEMORY. Since 0.1. */
+ * the target stops or its node is lost. A second watch of the same actor has no effect. Returns MOTET_OK, INVALID (also
+ * for an entity, which outlives all its instances), STOPPED (the watcher has stopped) or NO_MEMORY. Since 0.1. */
 MOTET_API int32_t motet_ref_watch(const motet_ref_t *watcher, const motet_ref_t *target);
 
 /* Ends a watch. If the handler of the watcher calls it, the actor receives no MOTET_TYPE_TERMINATED afterwards, even if

@@ -74,11 +74,10 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_delete_state(cons
 
 /* Stores a message for a durable actor or a work queue. It counts once there, in the order of this sender.
  *
- * target: the actor itself, or a durable actor, singleton, partitions or work queue that this node has spawned. For
- * entities, the message needs a key, or a MOTET_TYPE_CONSISTENT_HASHABLE_ENVELOPE around it. trace: MOTET_TRACE_SIZE
- * bytes, or none.
+ * target: the actor itself, a durable entity, or a durable actor, singleton or work queue that this node has spawned.
+ * trace: MOTET_TRACE_SIZE bytes, or none.
  *
- * Errors: NOT_FOUND (the target is none of these), INVALID (the message has no valid key), INCOMPATIBLE (the members
+ * Errors: NOT_FOUND (the target is none of these), INVALID (it cannot be stored), INCOMPATIBLE (the members
  * that run the target have another store, or none). Since 0.1.
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_post(const motet_ref_t *actor, int64_t step,

@@ -53,6 +53,7 @@
 #include <motet/discovery.h>
 #include <motet/dispatcher.h>
 #include <motet/durable.h>
+#include <motet/entity.h>
 #include <motet/error.h>
 #include <motet/export.h>
 #include <motet/keys.h>

@@ -2,7 +2,7 @@
  *
  * A reference is counted. It is valid until its last holder frees it, even if the actor or the system has ended.
  * Messages to a stopped actor become dead letters. Two references are equal if they name the same incarnation of the
- * same actor.
+ * same actor, or the same entity (motet/entity.h).
  *
  *     int32_t code = motet_ref_tell(target, NULL, type, data, size, NULL, 0);
  *     if (code == MOTET_E_QUEUE_FULL) {
@@ -26,13 +26,13 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_ref_t *motet_ref_retain(MOTET_NULLABL
 /* Ends the use of a reference by one holder. Does not stop the actor. Since 0.1. */
 MOTET_API void motet_ref_free(MOTET_TAKES MOTET_NULLABLE motet_ref_t *ref);
 
-/* Writes the full path and a NUL to buffer, such as "motet.tcp://System@host:port/user/a#17". Truncates it if capacity
- * is too small. On any node, motet_system_ref() returns an equal reference for this text. Returns the full length, or
- * INVALID. Since 0.1. */
+/* Writes the full path and a NUL to buffer, such as "motet.tcp://System@host:port/user/a#17", or "rooms/a" for an
+ * entity. Truncates it if capacity is too small. On any node, motet_system_ref() returns an equal reference for this
+ * text. Returns the full length, or INVALID. Since 0.1. */
 MOTET_API int64_t motet_ref_path(const motet_ref_t *ref, char *buffer, size_t capacity);
 
 /* Writes the name of the actor and a NUL to buffer, such as "a". Truncates it if capacity is too small. The name of an
- * entity (docs/partitions.md) is its key as it was in the message. In the path, some bytes of the key are written as
+ * entity (motet/entity.h) is its key. In the path, some bytes of the key are written as
  * %XX. If the key is not valid UTF-8, the name is written as in the path. Returns the full length, or INVALID. Since
  * 0.1. */
 MOTET_API int64_t motet_ref_name(const motet_ref_t *ref, char *buffer, size_t capacity);

@@ -116,6 +116,7 @@ MOTET_API MOTET_BORROWED MOTET_NULLABLE const char *motet_system_type_name(const
  *
  *   "/user/a"                      an actor of this node
  *   "motet.tcp://S@host:1/user/a"  an actor of any node
+ *   "rooms/a"                      an entity (motet/entity.h)
  *   "/topics/news"                 a topic or a service (motet/topic.h)
  *   "/user/worker-?"               a selection: a path with '*', '?' or "..". A message to it goes to every actor that
  *                                  matches, if any

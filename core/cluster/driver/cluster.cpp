@@ -349,11 +349,30 @@ Status Cluster::join(const std::vector<Address> &seeds) {
         return resolves;
     }
     return command([&](Membership &machine, Now now) MOTET_REQUIRES(mutex_) {
+        if (joiner_ == Joiner::host && !machine.ended()) {
+            return seeds == std::vector{self_.address}
+                       ? Status()
+                       : Status(Code::INVALID_STATE, "this node has started a cluster of its own to host entities; "
+                                                     "join before you host them, or set cluster.url");
+        }
         Status status = machine.join(now, seeds);
         if (status.ok()) {
+            joiner_ = Joiner::program;
             readiness_.on_join();
         }
         return status;
+    });
+}
+
+void Cluster::found_if_alone() {
+    const Config &config = system_->config();
+    if (!config.list("cluster.seed-nodes").empty() || config.text("cluster.discovery.method") != "none") {
+        return;
+    }
+    feed([&](Membership &machine, Now now) MOTET_REQUIRES(mutex_) {
+        if (joiner_ == Joiner::none && machine.join(now, {self_.address}).ok()) {  // it fails with a table of members
+            joiner_ = Joiner::host;
+        }
     });
 }
 

@@ -60,6 +60,8 @@ class Cluster final : public RefCounted {
     // From any thread. Errors as in motet/cluster.h.
     Status join(const std::vector<Address> &seeds);
     Status join(const Address &address) { return join(std::vector<Address>{address}); }
+    // Starts a cluster of this node, unless its settings or its program have told it to join one.
+    void found_if_alone();
     Status leave(const Address &address);
     Status down(const Address &address);
     Status confirm_dead(const UniqueAddress &instance);  // see DeadMembers::confirm()
@@ -156,6 +158,11 @@ class Cluster final : public RefCounted {
     std::deque<Work> work_ MOTET_GUARDED_BY(mutex_);  // still to be carried out
     bool working_ MOTET_GUARDED_BY(mutex_) = false;   // a thread is carrying out work_
     bool stopped_ MOTET_GUARDED_BY(mutex_) = false;
+    enum class Joiner : uint8_t {
+        none,
+        program,
+        host
+    } joiner_ MOTET_GUARDED_BY(mutex_) = Joiner::none;  // of the first join
     Readiness readiness_ MOTET_GUARDED_BY(mutex_);
     EventLog event_log_ MOTET_GUARDED_BY(mutex_);
     AvailableMembers available_ MOTET_GUARDED_BY(mutex_);

@@ -28,6 +28,11 @@ MemberPeers AvailableNodes::peers() const {
     return peers_;
 }
 
+bool AvailableNodes::has_peer(const Address &node) const {
+    std::lock_guard lock(mutex_);
+    return peers_.reachable.contains(node) || peers_.unreachable.contains(node) || peers_.joining.contains(node);
+}
+
 AvailableNodes::Nodes AvailableNodes::all() const {
     std::lock_guard lock(mutex_);
     return nodes_;

@@ -53,6 +53,7 @@ class AvailableNodes final : public Extension {
 
     Nodes all() const;
     MemberPeers peers() const;
+    bool has_peer(const Address &node) const;  // in any state
 
     // Changes with each call of set().
     uint64_t version() const { return version_.load(std::memory_order_acquire); }

@@ -298,8 +298,8 @@ void Deliveries::blame(const store::Message &message) {
     attempts_.push_back({store::row_of(message), parks ? Then::parks : Then::waits, attempts,
                          "its process ended while the handler ran", parks ? 0 : message.starts});
     system_.log().error("the stored message " + store::public_id(message) + " (" + printable(message.type) + ") for " +
-                        message.actor.path + (key.empty() ? "" : " with the key " + excerpt(key)) +
-                        " seems to end its process, and has failed " + std::to_string(attempts) + " times; " +
+                        name_in_text(message.actor) + " seems to end its process, and has failed " +
+                        std::to_string(attempts) + " times; " +
                         (parks ? "it is parked until `motet state retry`" : "`motet state discard` can delete it"));
     if (!parks) {
         set_backlog(key, pause_after(attempts - 1));

@@ -46,7 +46,7 @@ bool is_reported(const HeldStep &held) {
 void warn_of_dropped_step(Cell &actor, const std::string &reason) {
     System &system = actor.system();
     if (const std::optional<std::string> more = system.log().admit("dropped steps", system.clock().mono())) {
-        system.log().warning(actor.path() + " has dropped a step: " + reason + *more);
+        system.log().warning(actor.public_path() + " has dropped a step: " + reason + *more);
     }
 }
 
@@ -292,7 +292,8 @@ void DurableActor::end(Code code, std::string_view text) {
         (void)if_memory_allows([&] { warn_of_dropped_step(cell_, unreported); });
     }
     if (!lost.empty()) {
-        const std::string why = patiently([&] { return cell_.path() + " lost its claim while the handler ran"; });
+        const std::string why =
+            patiently([&] { return cell_.public_path() + " lost its claim while the handler ran"; });
         lost.front().lose(cell_, Code::NOT_STORED, why);
         restart(cell_, Code::NOT_STORED, why);  // an instance that was starting has ignored that of lose()
     } else if (step) {
@@ -358,8 +359,9 @@ void DurableActor::close() {
         }
     }
     for (HeldStep &held : lost) {
-        held.lose(cell_, Code::OUTCOME_UNKNOWN,
-                  patiently([&] { return cell_.path() + " has ended before the store had confirmed its step"; }));
+        held.lose(cell_, Code::OUTCOME_UNKNOWN, patiently([&] {
+                      return cell_.public_path() + " has ended before the store had confirmed its step";
+                  }));
     }
     if (turns_.has_asked_for_load) {
         queue_.push({Request::Kind::close, Ptr<Cell>(&cell_)});
@@ -430,7 +432,7 @@ void DurableActor::loaded(std::shared_ptr<const store::State> state) {
 // stored messages in memory are all dropped, and the new value of load_ makes each step void that is still open or
 // queued. The actor restarts, because its own fields can reflect the lost steps too.
 void DurableActor::lose(Code code, const std::string &why) {
-    const std::string text = patiently([&] { return cell_.path() + ": " + why; });
+    const std::string text = patiently([&] { return cell_.public_path() + ": " + why; });
     HeldSteps lost;
     bool has_started = false;
     {
@@ -498,6 +500,7 @@ class DurableActor::AskTarget final : public ActorRef {
     void deliver_system(SystemMessage *message) override { target_->deliver_system(message); }
     System &system() const override { return target_->system(); }
     std::string path() const override { return target_->path(); }
+    std::string lasting_path() const override { return target_->lasting_path(); }
     uint64_t incarnation() const override { return target_->incarnation(); }
 
   private:
@@ -522,7 +525,8 @@ Code DurableActor::send_outside(const ActorRef *target, OwnedEnvelope &message) 
         output_.append(held);
     }
     if (!held.empty()) {
-        held.front().lose(cell_, Code::OUTCOME_UNKNOWN, cell_.path() + " has lost the steps before this message");
+        held.front().lose(cell_, Code::OUTCOME_UNKNOWN,
+                          cell_.public_path() + " has lost the steps before this message");
     }
     output_.flush();
     return Code::OK;

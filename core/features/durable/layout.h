@@ -39,8 +39,8 @@ struct Layout {
     std::string path;
     Durability settings;
     int32_t count = 1;
-    std::string key_field = {};  // of entities
-    bool can_run = true;         // this node has their handler, and their role
+    bool is_keyed = false;  // they are entities
+    bool can_run = true;    // this node has their handler, and their role
 
     // For a cluster. Return the node that runs a partition, and whether this node may claim it now.
     std::function<std::optional<Address>(int32_t number)> owner_of = {};
@@ -49,7 +49,7 @@ struct Layout {
     // Returns INCOMPATIBLE if the members that run the actors do not read the store of this node.
     std::function<Status(const WriterQueue &own)> check_post = {};
 
-    bool has_entities() const { return !key_field.empty(); }
+    bool has_entities() const { return is_keyed; }
     bool is_plain() const { return !may_claim; }
 };
 

@@ -11,13 +11,13 @@
 #include "core/features/durable/stored_message.h"
 #include "core/local/actor/ask/call.h"
 #include "core/local/actor/context.h"
+#include "core/local/actor/entity_ref.h"
 #include "core/local/actor/path.h"
 
 namespace motet::durable {
 
 static std::string describe_state(const store::ActorId &id, const store::State &state) {
-    return "the stored " + printable(state.type) + " of " + id.path +
-           (id.key.empty() ? "" : " with the key " + excerpt(id.key));
+    return "the stored " + printable(state.type) + " of " + name_in_text(id);
 }
 
 static Status unreadable_state(const store::ActorId &id, const store::State &state, std::string_view reason) {
@@ -26,7 +26,8 @@ static Status unreadable_state(const store::ActorId &id, const store::State &sta
 }
 
 static Status step_has_ended(const store::ActorId &id) {
-    return {Code::INVALID_STATE, id.path + ": this step has ended with its handler; tell the actor a message instead"};
+    return {Code::INVALID_STATE,
+            name_in_text(id) + ": this step has ended with its handler; tell the actor a message instead"};
 }
 
 // Returns the open step, and adds to its size.
@@ -36,15 +37,15 @@ Result<Step *> StepRef::writable(size_t more) const {
     }
     if (actor_.open_.empty()) {
         return Status(Code::INVALID_STATE,
-                      actor_.id.path + " can change its store only while it handles a message or starts");
+                      name_in_text(actor_.id) + " can change its store only while it handles a message or starts");
     }
     HeldStep &held = actor_.open_.front();
     if (held.cause && is_stream(held.cause->sender())) {
         return Status(Code::INVALID_STATE,
-                      actor_.id.path + ": the handler of a stream can only read; use an ask for a change");
+                      name_in_text(actor_.id) + ": the handler of a stream can only read; use an ask for a change");
     }
     if (held.step->bytes + more > Step::kMaxBytes) {
-        return Status(Code::TOO_LARGE, actor_.id.path + ": this step would store " +
+        return Status(Code::TOO_LARGE, name_in_text(actor_.id) + ": this step would store " +
                                            std::to_string(held.step->bytes + more) +
                                            " bytes, but at most 16 MiB are accepted");
     }
@@ -58,7 +59,7 @@ Status StepRef::check_readable() const {
         return step_has_ended(actor_.id);
     }
     if (actor_.phase_ != DurableActor::Phase::started && actor_.load_.load() == 0) {
-        return {Code::INVALID_STATE, actor_.id.path + " has not loaded its state"};
+        return {Code::INVALID_STATE, name_in_text(actor_.id) + " has not loaded its state"};
     }
     if (actor_.state_ && actor_.state_->version > version) {
         return unreadable_state(actor_.id, *actor_.state_,
@@ -80,7 +81,7 @@ Result<std::shared_ptr<const store::State>> StepRef::state() const {
 Status StepRef::reject_state(std::string_view reason) const {
     Result<std::shared_ptr<const store::State>> present = state();
     if (!present.ok() || !present.value()) {
-        return present.ok() ? Status(Code::INVALID_STATE, actor_.id.path + " has no state")
+        return present.ok() ? Status(Code::INVALID_STATE, name_in_text(actor_.id) + " has no state")
                             : std::move(present.status());
     }
     const std::lock_guard lock(actor_.mutex_);
@@ -147,14 +148,27 @@ Status StepRef::save(std::optional<TypeId> type, Bytes payload) const {
 }
 
 // A post is a row in the store of this node, so it arrives only if the target reads the same store. The row also needs
-// the partitions and the key field of the target. Both are known only for a target that this node has spawned as
-// durable.
+// the partitions of the target, which are known for a target that this node has spawned as durable, and for entities
+// whose host it has found. Before that, a post to an entity is stored with a guess, which the store corrects.
 Status StepRef::post(ActorRef &target, TypeId type, Bytes payload, const TraceContext &trace) const {
     const Cell *cell = Cell::from(&target);
     const DurableActor *receiver = DurableActor::of(cell);
     std::shared_ptr<const Layout> layout;
+    std::optional<std::string> key;
     if (receiver) {
         layout = receiver->partition->layout;
+        key = receiver->id.key;
+    } else if (const EntityRef *entity = EntityRef::from(&target)) {
+        const std::string path = "/user/" + entity->group().name();
+        key = unescape_name(entity->escaped_key());
+        layout = actor_.queue_.find_layout(path);
+        if (!layout && !entity->group().next_receiver(*entity)) {
+            entity->group().look_up();
+            layout = std::make_shared<const Layout>(Layout{.path = path, .settings = {}, .is_keyed = true});
+        }
+        if (!layout || !layout->has_entities()) {
+            return {Code::NOT_FOUND, "a post needs a durable target, but " + entity->path() + " is not hosted as one"};
+        }
     } else if (cell) {
         layout = actor_.queue_.find_layout(cell->tree().local_path());
     } else if (const Result<ActorPath> path = ActorPath::parse(target.path()); path.ok()) {
@@ -164,14 +178,14 @@ Status StepRef::post(ActorRef &target, TypeId type, Bytes payload, const TraceCo
         }
     }
     if (!layout) {
-        return {Code::NOT_FOUND, "a post needs a durable target, but this node has not spawned " + target.path() +
+        return {Code::NOT_FOUND, "a post needs a durable target, but this node has not spawned " +
+                                     target.public_path() +
                                      " as one; a node that only sends spawns it without a handler"};
     }
     if (Status reaches = layout->check_post ? layout->check_post(actor_.queue_) : Status(); !reaches.ok()) {
         return reaches;
     }
-    Result<store::Message> row =
-        make_post(system(), *layout, receiver ? std::optional(receiver->id.key) : std::nullopt, type, payload, trace);
+    Result<store::Message> row = make_post(system(), *layout, std::move(key), type, payload, trace);
     if (!row.ok()) {
         return std::move(row.status());
     }

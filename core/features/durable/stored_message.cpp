@@ -3,7 +3,6 @@
 #include "core/base/text.h"
 #include "core/features/contract/contracts.h"
 #include "core/features/durable/step.h"
-#include "core/features/router/hash_key.h"
 #include "core/local/actor/path.h"
 #include "core/local/message/fields.h"
 #include "core/local/message/wrapper.h"
@@ -34,6 +33,10 @@ bool open_wrapper(TypeId &type, Bytes &payload) {
 
 }  // namespace
 
+std::string name_in_text(const store::ActorId &actor) {
+    return actor.key.empty() ? actor.path : actor.path.substr(actor.path.rfind('/') + 1) + '/' + name_of_key(actor.key);
+}
+
 Result<store::Message> make_row(TypeId type, Bytes payload) {
     const char *name = TypeTable::of_process().name(type);
     if (!name || type < types::first_user || is_engines(name)) {
@@ -46,9 +49,9 @@ Result<store::Message> make_row(TypeId type, Bytes payload) {
         return Status(Code::TOO_LARGE, row.type + " has " + std::to_string(payload.size()) +
                                            " bytes, but a step can store at most 16 MiB");
     }
-    if (row.type.find('+') == std::string::npos && !all_refs(payload, [](std::string_view) { return false; })) {
+    if (row.type.find('+') == std::string::npos && !all_refs(payload, is_lasting_path)) {
         return Status(Code::INVALID, row.type + " has an actor reference, which would not outlive its process; store "
-                                                "a path such as /user/accounts, or a key, as text");
+                                                "the reference of an entity, or a path such as /user/accounts as text");
     }
     row.data.assign(reinterpret_cast<const char *>(payload.data()), payload.size());
     return row;
@@ -59,15 +62,7 @@ Result<store::Message> make_post(System &system, const Layout &layout, std::opti
     if (layout.settings.is_work_queue()) {
         key = std::to_string(system.secret_number());  // each job has its own actor
     } else if (!key && layout.has_entities()) {
-        key = text_of_key(find_key_field(type, payload, layout.key_field));
-        if (!key) {
-            return Status(Code::INVALID, "a post to " + layout.path + " needs the field \"" + layout.key_field +
-                                             "\", or a ConsistentHashableEnvelope around it");
-        }
-        if (!check_actor_name(name_of_key(*key)).ok()) {
-            return Status(Code::INVALID, "a post to " + layout.path + " has the key " + excerpt(*key) +
-                                             ", which is empty or too long for the name of an entity");
-        }
+        return Status(Code::INVALID, "a post to " + layout.path + " needs a key: post to the reference of one entity");
     }
     if (type == types::consistent_hashable_envelope) {
         (void)open_wrapper(type, payload);  // otherwise make_row() refuses it

@@ -14,6 +14,9 @@ inline Bytes view_of(std::string_view data) { return {reinterpret_cast<const uin
 
 inline store::Millis wall_time(const System &system) { return system.clock().now().wall / kMillisecond; }
 
+// Returns "accounts/ada" for an entity, and the path of another actor.
+std::string name_in_text(const store::ActorId &actor);
+
 // Returns about how much memory a stored message takes.
 inline size_t size_of(const store::Message &message) {
     return sizeof message + message.actor.key.size() + message.data.size();
@@ -22,7 +25,7 @@ inline size_t size_of(const store::Message &message) {
 // Returns a row with only a type and data. Errors: INVALID, TOO_LARGE.
 Result<store::Message> make_row(TypeId type, Bytes payload);
 
-// Returns the row of a post. key: of its receiver; none: the message has it, if the layout needs one. Errors: INVALID,
+// Returns the row of a post. key: of its receiver; none: the actors have no keys. Errors: INVALID,
 // TOO_LARGE.
 Result<store::Message> make_post(System &system, const Layout &layout, std::optional<std::string> key, TypeId type,
                                  Bytes payload, const TraceContext &trace);

@@ -14,6 +14,7 @@
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/context.h"
+#include "core/local/actor/entity_ref.h"
 #include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/local/actor/path.h"
 #include "core/local/actor/system.h"
@@ -267,7 +268,7 @@ Status LoadActor::set(const std::string &metric, const Field &value) {
 
 Status LoadActor::watch(const std::string &metric, const Field &watcher) {
     const Result<Ref> found = watcher.is(Field::Kind::ref) ? system_.resolve(watcher.bytes) : Ref();
-    const Ptr<Cell> actor(found.ok() ? Cell::from(found.value().get()) : nullptr);
+    const Ptr<Cell> actor = local_actor_of(found.ok() ? found.value().get() : nullptr);
     if (!actor) {
         return Status(Code::INVALID, "the watcher is not a running actor of this node");
     }

@@ -10,7 +10,7 @@ namespace motet {
 // Returns the properties that must be equal on all nodes, as text.
 static std::string describe_layout(const PartitionSettings &of) {
     return (of.count == 0 ? "a singleton" : std::to_string(of.count)) +
-           (of.key.empty() ? "" : " by the key \"" + of.key + "\"") + (of.entities ? " with an actor for each" : "") +
+           (of.key.empty() ? "" : " by the key \"" + of.key + "\"") + (of.entities ? " for entities" : "") +
            of.describe_placement();
 }
 
@@ -21,6 +21,8 @@ static uint32_t layout_for(int64_t count, std::string_view text) {
     const uint64_t rest = stable_hash(text) % (1 << kCountAt);
     return static_cast<uint32_t>(static_cast<uint64_t>(count) << kCountAt | rest | 1);
 }
+
+uint32_t layout_of(const PartitionSettings &settings) { return layout_for(settings.count, describe_layout(settings)); }
 
 static std::vector<uint32_t> hashes_of_paths(const std::vector<std::string> &paths) {
     std::vector<uint32_t> hashes;
@@ -33,8 +35,8 @@ static std::vector<uint32_t> hashes_of_paths(const std::vector<std::string> &pat
 Allocator::Allocator(std::string path, Ptr<Cluster> cluster, Ptr<Handover> handover, const PartitionSettings &of,
                      Ptr<durable::Durables> durables)
     : path_(std::move(path)), cluster_(std::move(cluster)), handover_(std::move(handover)),
-      of_singleton_(of.count == 0), sends_only_(of.sends_only), can_run_(of.can_run), durables_(std::move(durables)),
-      role_(of.role), family_(of.family), text_(describe_layout(of)),
+      of_singleton_(of.count == 0), sends_only_(of.sends_only), is_automatic_(of.is_automatic), can_run_(of.can_run),
+      durables_(std::move(durables)), role_(of.role), family_(of.family), text_(describe_layout(of)),
       participation_(Participation::in(path_, layout_for(of.count, text_))),
       allocation_(participation_, of.role, static_cast<size_t>(of.count), *of.strategy, hashes_of_paths(of.family)),
       agreement_(static_cast<bool>(durables_)), release_{of.version} {}
@@ -51,7 +53,11 @@ Allocator::Records Allocator::exchange_records(const Records &records) {
 }
 
 // It reads the records with the lock of the cluster, so the last of several threads writes the newest.
+// The records of an automatic sender would replace those of a host that the program starts on the same node.
 Status Allocator::publish() {
+    if (is_automatic_) {
+        return {};
+    }
     return cluster_->update_reserved_data(kPathsKey, [this](std::string &value) {
         const std::lock_guard lock(records_mutex_);
         std::string changed = value;
@@ -105,11 +111,13 @@ void Allocator::end() {
         update_records();
     }
     (void)publish();  // fails only if begin() has failed, or the system is closed
-    handover_->end(path_);
+    if (!is_automatic_) {
+        handover_->end(path_);
+    }
 }
 
 Status Allocator::set_share(const Share &share) {
-    if (Status allowed = Families::check_share(path_, family_, share); !allowed.ok()) {
+    if (Status allowed = Families::check_share(path_, family_, share); !allowed.ok() || is_automatic_) {
         return allowed;
     }
     return cluster_->update_reserved_data(
@@ -132,6 +140,11 @@ Assignment Allocator::assignment(size_t number) {
         result.owner.reset();
         result.fits = result.keeps = result.reachable = result.over = result.awaits_start = false;
         result.wait = 0;
+    }
+    // An automatic sender is about to be replaced if the hosts have other settings, or if its own node has become one.
+    // Its messages wait for that.
+    if (is_automatic_ && (!result.fits || result.is_owned_by(cluster_->self()))) {
+        result = Assignment();
     }
     return result;
 }

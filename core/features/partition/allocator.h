@@ -14,6 +14,9 @@
 
 namespace motet {
 
+// Returns the layout that a Participation with these settings has.
+uint32_t layout_of(const PartitionSettings &settings);
+
 class Allocator final : public RefCounted {
   public:
     // of: the partitions; a count of 0 means a singleton. durables: nullptr unless they are durable and can run here.
@@ -83,6 +86,7 @@ class Allocator final : public RefCounted {
     const Ptr<Handover> handover_;
     const bool of_singleton_;
     const bool sends_only_;
+    const bool is_automatic_;
     const bool can_run_;
     const Ptr<durable::Durables> durables_;
     const std::string role_;

@@ -1,10 +1,7 @@
 #include "core/features/partition/entities.h"
 
 #include "core/base/flat_map.h"
-#include "core/base/hash.h"
-#include "core/base/text.h"
 #include "core/features/durable/durable_actor.h"
-#include "core/features/router/hash_key.h"
 #include "core/features/router/protocol.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/ask/open_asks.h"
@@ -13,35 +10,10 @@
 #include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/local/actor/path.h"
 #include "core/local/actor/system.h"
-#include "core/local/message/fields.h"
 
 namespace motet {
 
 namespace {
-
-bool is_wrapper(TypeId type) { return type == types::consistent_hashable_envelope || type == types::broadcast; }
-
-std::optional<std::string> key_of_message(const Envelope &message, std::string_view field) {
-    return text_of_key(find_key_field(message.type(), message.payload(), field));
-}
-
-// An entity gets messages without their wrappers. Those that it returns need its key again, to reach its successor.
-void address_returned(const Cell &entity, std::vector<Envelope *> &messages, std::string_view field) {
-    const std::string key = patiently([&] { return unescape_name(entity.name()); });
-    for (Envelope *&message : messages) {
-        if (!is_wrapper(message->type()) && patiently([&] { return key_of_message(*message, field); }) == key) {
-            continue;
-        }
-        Envelope *const inner = std::exchange(message, wrap(*message, key, entity.system()));
-        if (message) {
-            hold_ask(*message);
-            inner->destroy();
-        } else {
-            entity.system().dead_letters().take(inner, Code::STOPPED, entity);
-        }
-    }
-    std::erase(messages, nullptr);
-}
 
 // Returns how many messages an entity has ever taken, from its mailbox and from the store.
 int64_t messages_taken(const Cell &entity) {
@@ -51,8 +23,9 @@ int64_t messages_taken(const Cell &entity) {
 
 class Entities final : public Behavior {
   public:
-    Entities(PartitionSettings settings, Ptr<LocalPartition> local, Ptr<const Props> entity)
-        : settings_(std::move(settings)), partition_(std::move(local)), entity_(std::move(entity)) {}
+    Entities(PartitionSettings settings, std::string name, Ptr<LocalPartition> local, Ptr<const Props> entity)
+        : settings_(std::move(settings)), prefix_(std::move(name) + '/'), partition_(std::move(local)),
+          entity_(std::move(entity)) {}
 
     Code receive(Context &context, const Envelope &envelope) override;
     bool takes_poison() const override { return true; }
@@ -79,13 +52,12 @@ class Entities final : public Behavior {
     static void schedule_tick(Context &context);
     void start(Context &context, const std::string &key);
     void route(Context &context, const Envelope &envelope);
-    void route_by_key(Context &context, const Envelope &envelope, const Envelope &content);
+    void route_by_key(Context &context, const Envelope &envelope, const std::string &name);
     bool must_wait(const std::string &name, FlatMap<Entity>::Iterator found);
     void note_use(const System &system, Entity &entity) const;
-    void broadcast(Context &context, const Envelope &content);
-    static void forward(Context &context, const Envelope &content, Entity &entity);
-    Ptr<Cell> make(Context &context, std::string_view key, const std::string &name);
-    void refuse(Context &context, std::string_view key, const std::string &name);
+    void broadcast(Context &context, const Envelope &wrapper);
+    static void forward(Context &context, Envelope *copy, Entity &entity);
+    Ptr<Cell> make(Context &context, const std::string &name);
     void sweep(Context &context);
     void end(Entity &entity);
     void end_all(Context &context);
@@ -93,6 +65,7 @@ class Entities final : public Behavior {
     void ended(Context &context, const ActorRef &gone);
 
     const PartitionSettings settings_;
+    const std::string prefix_;  // of the lasting paths, "rooms/"
     const Ptr<LocalPartition> partition_;
     const Ptr<const Props> entity_;
     FlatMap<Entity> entities_;         // by name
@@ -172,57 +145,43 @@ void Entities::start(Context &context, const std::string &key) {
     if (ends_since_ || entities_.find(name) != entities_.end() || elsewhere_.contains(name)) {
         return;
     }
-    if (Ptr<Cell> made = make(context, key, name)) {
+    if (Ptr<Cell> made = make(context, name)) {
         note_use(context.system(), entities_.add(name, Entity{std::move(made)})->second);
     }
 }
 
-// A wrapper is opened here, and not before. While it waits or moves to another node, it keeps its key.
 void Entities::route(Context &context, const Envelope &envelope) {
     if (ends_since_) {
         return context.stash_or_drop();  // for the next owner of the partition
     }
-    if (!is_wrapper(envelope.type())) {
-        return route_by_key(context, envelope, envelope);
-    }
-    Unwrapped inner;
-    if (const Code code = unwrap(envelope, context.system(), inner); code != Code::OK) {
-        return context.drop(code);
-    }
-    const std::unique_ptr<Envelope, void (*)(Envelope *)> content(inner.envelope,
-                                                                  [](Envelope *own) { own->destroy(); });
-    if (envelope.type() == types::broadcast) {
-        broadcast(context, *content);
+    if (const std::string_view entity = addressed_entity(envelope); entity.starts_with(prefix_)) {
+        route_by_key(context, envelope, std::string(entity.substr(prefix_.size())));
+    } else if (envelope.type() == types::broadcast) {
+        broadcast(context, envelope);
     } else {
-        route_by_key(context, envelope, *content);
+        context.drop(Code::INVALID, kNeedsEntity);
     }
 }
 
-// envelope has the key. The entity gets content.
-void Entities::route_by_key(Context &context, const Envelope &envelope, const Envelope &content) {
-    const std::optional<std::string> key = key_of_message(envelope, settings_.key);
-    if (!key) {
-        return context.drop(Code::INVALID, "it has no key: it needs the field \"" + settings_.key +
-                                               "\", or a ConsistentHashableEnvelope around it");
-    }
-    const std::string name = name_of_key(*key);
+// name: the key, as it is in the path of the entity.
+void Entities::route_by_key(Context &context, const Envelope &envelope, const std::string &name) {
     auto found = entities_.find(name);
     if (must_wait(name, found)) {
         return context.stash_or_drop();  // for the next entity of this key
     }
     if (found == entities_.end()) {
-        Ptr<Cell> made = make(context, *key, name);
+        Ptr<Cell> made = make(context, name);
         if (!made) {
             return;
         }
         found = entities_.add(name, Entity{std::move(made)});
     }
     note_use(context.system(), found->second);
-    forward(context, content, found->second);
+    forward(context, envelope.copy(), found->second);
 }
 
 Ptr<Cell> Entities::receiver_of(Cell &self, std::string_view key) {
-    const std::string name = name_of_key(key);
+    const std::string name(key);
     const auto found = entities_.find(name);
     if (found == entities_.end() || must_wait(name, found)) {
         return {};
@@ -244,53 +203,55 @@ void Entities::note_use(const System &system, Entity &entity) const {
     }
 }
 
-void Entities::broadcast(Context &context, const Envelope &content) {
+// Each copy is addressed to its entity, so that it reaches the next instance if this one returns it.
+void Entities::broadcast(Context &context, const Envelope &wrapper) {
+    Unwrapped inner;
+    if (const Code code = unwrap(wrapper, context.system(), inner); code != Code::OK) {
+        return context.drop(code);
+    }
+    const std::unique_ptr<Envelope, void (*)(Envelope *)> content(inner.envelope,
+                                                                  [](Envelope *own) { own->destroy(); });
+    Hops hops = wrapper.hops();
+    hops.first.insert(hops.first.begin(), "");
+    ++hops.all;
     for (auto &[name, entity] : entities_) {
         if (!entity.ending) {
-            forward(context, content, entity);
+            hops.first[0] = prefix_ + name;
+            content->clear_hops();
+            content->set_hops(hops);
+            forward(context, content->copy(), entity);
         }
     }
 }
 
-void Entities::forward(Context &context, const Envelope &content, Entity &entity) {
+// copy: nullptr if there was no memory for it.
+void Entities::forward(Context &context, Envelope *copy, Entity &entity) {
+    if (!copy) {
+        return context.system().dead_letters().count(Code::NO_MEMORY, 1);
+    }
     ++entity.told;
-    (void)Context(context.self(), &content, context.trace()).forward(*entity.actor);
+    copy->set_trace(context.trace());
+    patiently([&] { copy->pass(context.self().hop()); });
+    (void)entity.actor->deliver_to_instance(copy);
 }
 
-// Returns nothing for a key of another partition, which can be sent to the path of this actor. The message is then a
-// dead letter.
-Ptr<Cell> Entities::make(Context &context, std::string_view key, const std::string &name) {
-    if (stable_hash(key) % static_cast<size_t>(settings_.count) != partition_->number) {
-        context.drop(Code::INVALID, "its key belongs to another partition");
-        return {};
-    }
-    if (!check_actor_name(name).ok()) {
-        refuse(context, key, name);
+// Returns nothing for a key that does not belong here, which only a faulty peer or store can have. The message is then
+// a dead letter.
+Ptr<Cell> Entities::make(Context &context, const std::string &name) {
+    if (hash_of_entity(name) % static_cast<size_t>(settings_.count) != partition_->number ||
+        !check_actor_name(name).ok() || name_of_key(unescape_name(name)) != name) {
+        context.drop(Code::INVALID, "its key is not valid, or belongs to another partition");
         return {};
     }
     Result<Ptr<Cell>> made =
         context.system().spawner().spawn_from(SpawnStage::composition, context.self(), entity_, ActorName::of(name));
     if (!made.ok()) {
-        context.system().log().error(context.self().full_path() + ": " + made.status().message());
+        context.system().log().error(prefix_ + name + ": " + made.status().message());
         context.drop(made.status().code(), made.status().message());
         return {};
     }
     context.self().watch(*made.value());
     return std::move(made.value());
-}
-
-void Entities::refuse(Context &context, std::string_view key, const std::string &name) {
-    const std::string text =
-        context.self().full_path() + ": " +
-        (key.empty() ? "the key is empty: set the field " + excerpt(settings_.key) + " of the message"
-                     : "the key " + excerpt(key) + " takes " + std::to_string(name.size()) +
-                           " characters in the name of its actor, at most " + std::to_string(kMaxNameSize) +
-                           " are accepted: a letter from a to z, a digit and -_@. take one, any other byte takes 3");
-    if (const std::optional<std::string> more =
-            context.system().log().admit("bad keys", context.system().clock().mono())) {
-        context.system().log().error(text + *more);
-    }
-    context.drop(Code::INVALID, text);
 }
 
 // An entity without messages from here can have received some through its own reference or its timers, or can be
@@ -353,8 +314,7 @@ void Entities::leave_behind(Context &context) {
             continue;
         }
         if (const std::optional<std::string> more = context.system().log().admit("actors that do not end", now)) {
-            context.system().log().warning(entity.actor->full_path() +
-                                           " must stop, because its partition moves to another " +
+            context.system().log().warning(prefix_ + name + " must stop, because its partition moves to another " +
                                            "node, but still runs after " + std::to_string(kPatience / kSecond) +
                                            " s: messages for its key wait" + *more);
         }
@@ -378,20 +338,17 @@ void Entities::ended(Context &context, const ActorRef &gone) {
 
 }  // namespace
 
-Ptr<const Props> entities_props(const PartitionSettings &settings, Ptr<LocalPartition> local, Ptr<const Props> entity,
-                                int64_t most_waiting) {
+Ptr<const Props> entities_props(const PartitionSettings &settings, Ptr<EntityGroup> group, Ptr<LocalPartition> local,
+                                Ptr<const Props> entity, int64_t most_waiting) {
     Ptr<Props> props = entity->for_maker();
     props->input_gate = entity->input_gate;
     // A strategy can take long to create an entity, or wait.
     props->is_proxy = !entity->strategies[SpawnStage::composition] && !entity->strategies[SpawnStage::execution];
-    props->on_returned = [field = settings.key](const Cell &child, std::vector<Envelope *> &messages) {
-        address_returned(child, messages, field);
-    };
-    props->metering.has_entities = true;
+    props->entities = group;
     props->stash_capacity = most_waiting;
-    props->make_behavior = [settings, local = std::move(local),
+    props->make_behavior = [settings, name = group->name(), local = std::move(local),
                             entity = std::move(entity)](Context &) -> Result<std::unique_ptr<Behavior>> {
-        return std::unique_ptr<Behavior>(std::make_unique<Entities>(settings, local, entity));
+        return std::unique_ptr<Behavior>(std::make_unique<Entities>(settings, name, local, entity));
     };
     return props;
 }

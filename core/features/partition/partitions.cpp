@@ -5,6 +5,7 @@
 
 #include "core/base/hash.h"
 #include "core/base/patience.h"
+#include "core/features/partition/entities.h"
 #include "core/features/partition/singleton_actor.h"
 #include "core/features/router/protocol.h"
 #include "core/features/router/router.h"
@@ -35,7 +36,14 @@ void wake_actor(Cell &actor) {
 class PartitionRouter final : public Router {
   public:
     PartitionRouter(const std::string &key, bool has_entities, const std::string &path)
-        : Router({}, make_partitioning(key, has_entities), path, nullptr, 0), key_(key) {}
+        : Router({}, make_partitioning(key, has_entities), path, nullptr, 0), key_(key), has_entities_(has_entities) {}
+
+    // The reference of an entity sends straight to the part of its partition.
+    Code route(Envelope *envelope, Cell &router) override {
+        return has_entities_ && envelope->type() != types::broadcast
+                   ? router.system().dead_letters().take(envelope, Code::INVALID, router, 0, kNeedsEntity)
+                   : Router::route(envelope, router);
+    }
 
     const char *key_field() const override { return key_.c_str(); }
     Ptr<Cell> receiver_of(std::string_view key) const override {
@@ -45,6 +53,7 @@ class PartitionRouter final : public Router {
 
   private:
     const std::string key_;
+    const bool has_entities_;
 };
 
 class PartitionsActor final : public Behavior {

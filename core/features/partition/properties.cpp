@@ -5,8 +5,10 @@
 #include "core/base/config/cluster_use.h"
 #include "core/base/config/keys.h"
 #include "core/features/durable/properties.h"
+#include "core/features/partition/entity_directory.h"
 #include "core/features/partition/singletons.h"
 #include "core/local/actor/cell.h"
+#include "core/local/actor/path.h"
 #include "core/local/actor/system.h"
 #include "core/remote/peer/placement.h"
 
@@ -35,28 +37,40 @@ class SingletonStrategy final : public SpawnStrategy {
         return own_strategy<SingletonStrategy>(props, SpawnStage::distribution);
     }
 
-    bool applies(const System &) const override { return singleton || partitions.count > 0; }
+    bool applies(const System &) const override { return singleton || partitions.count > 0 || hosts; }
     Result<Ptr<Cell>> spawn(Cell &parent, const Props &props, ActorName name) const override;
 
     bool singleton = false;
     std::string singleton_role;
     PartitionSettings partitions;
+    bool hosts = false;
+    PartitionSettings entities{.count = 256, .entities = true};
 
   private:
+    PartitionSettings chosen() const {
+        return singleton ? PartitionSettings{.role = singleton_role} : hosts ? entities : partitions;
+    }
+    Status check_host(const Cell &parent, const Props &props, const ActorName &name) const;
     Status check(const System &system, const Props &props, const std::string &actor) const;
     bool has_role(const System &system) const;
-    std::string describe() const { return singleton ? "singleton is on" : "partitions is set"; }
+    std::string describe() const {
+        return singleton ? "singleton is on" : hosts ? "it hosts entities" : "partitions is set";
+    }
 };
 
 PartitionSettings &partitions_of(Props &props) { return SingletonStrategy::of(props).partitions; }
 
+PartitionSettings &entities_of(Props &props) { return SingletonStrategy::of(props).entities; }
+
+template <PartitionSettings &settings_of(Props &)>
 Status set_allocation_strategy(Props &props, const PropertyValue &value) {
-    partitions_of(props).strategy = &AllocationStrategy::all()[static_cast<size_t>(value.number())];
+    settings_of(props).strategy = &AllocationStrategy::all()[static_cast<size_t>(value.number())];
     return {};
 }
 
+template <PartitionSettings &settings_of(Props &)>
 Status set_preferred_partitions(Props &props, const PropertyValue &value) {
-    return partitions_of(props).share.set_preferred(value.text()).ok() ? Status() : value.refusal();
+    return settings_of(props).share.set_preferred(value.text()).ok() ? Status() : value.refusal();
 }
 
 constexpr Property kPartitionProperties[] = {
@@ -70,7 +84,9 @@ Result<Ptr<Cell>> SingletonStrategy::spawn(Cell &parent, const Props &props, Act
         return Status(Code::INVALID_STATE,
                       actor + describe() +
                           (is_cluster_client(parent.system().config())
-                               ? ", but this node is a client of its cluster; send to the actor's path on a member"
+                               ? std::string(", but this node is a client of its cluster; ") +
+                                     (hosts ? "it sends to entities without hosting them"
+                                            : "send to the actor's path on a member")
                                : ", but this node can be in no cluster: cluster.enabled or remote.enabled is off"));
     }
     if (Status wrong = check(parent.system(), props, actor); !wrong.ok()) {
@@ -81,7 +97,10 @@ Result<Ptr<Cell>> SingletonStrategy::spawn(Cell &parent, const Props &props, Act
                                            ", so it needs a name, and so does each of its parents: the nodes recognize "
                                            "it by its path, and an automatic name can differ between them");
     }
-    PartitionSettings settings = singleton ? PartitionSettings{.role = singleton_role} : partitions;
+    if (Status wrong = hosts ? check_host(parent, props, name) : Status(); !wrong.ok()) {
+        return Status(wrong.code(), actor + wrong.message());
+    }
+    PartitionSettings settings = chosen();
     settings.sends_only = !has_behavior(props);
     settings.can_run = !settings.sends_only && has_role(parent.system());
     if (const durable::Durability *durability = durable::find_durability(props)) {
@@ -90,12 +109,26 @@ Result<Ptr<Cell>> SingletonStrategy::spawn(Cell &parent, const Props &props, Act
             return prepared;
         }
     }
-    return singletons->spawn(settings, parent, props, std::move(name));
+    return hosts ? EntityDirectory::of(parent.system()).host(settings, parent, props, name.text())
+                 : singletons->spawn(settings, parent, props, std::move(name));
+}
+
+Status SingletonStrategy::check_host(const Cell &parent, const Props &props, const ActorName &name) const {
+    if (singleton || partitions.count > 0) {
+        return {Code::BAD_VALUE, "entities cannot also be a singleton or partitions; host the props of one entity"};
+    }
+    if (&parent != parent.system().user_guardian().get()) {
+        return {Code::BAD_VALUE, "senders know entities only by their name, so the system hosts them, and no actor"};
+    }
+    if (!has_behavior(props) && props.type.empty()) {
+        return {Code::INVALID, "entities need a handler; a node that only sends to them does not host them"};
+    }
+    return check_entities_name(name.text());
 }
 
 bool SingletonStrategy::has_role(const System &system) const {
     const std::vector<std::string> roles = system.config().list("cluster.roles");
-    const std::string &role = singleton ? singleton_role : partitions.role;
+    const std::string role = chosen().role;
     return role.empty() || std::find(roles.begin(), roles.end(), role) != roles.end();
 }
 
@@ -113,21 +146,23 @@ Status SingletonStrategy::check(const System &system, const Props &props, const 
                                            ", but the actor runs outside of this node, where fencing cannot stop it; "
                                            "spawn it as a child of the singleton or partition");
     }
-    if (partitions.count > 0 && system.config().boolean("remote.untrusted-mode") && !uses_keys(system.config())) {
-        return Status(Code::INVALID_STATE, actor +
-                                               "partitions is set, but remote.untrusted-mode is on without keys: all "
+    const PartitionSettings settings = chosen();
+    if (settings.count > 0 && system.config().boolean("remote.untrusted-mode") && !uses_keys(system.config())) {
+        return Status(Code::INVALID_STATE, actor + describe() +
+                                               ", but remote.untrusted-mode is on without keys: all "
                                                "other nodes are clients of this one; give it keys");
     }
-    if (const Status wrong = partitions.count > 0 ? partitions.share.check(partitions.count) : Status(); !wrong.ok()) {
+    if (const Status wrong = settings.count > 0 ? settings.share.check(settings.count) : Status(); !wrong.ok()) {
         return Status(wrong.code(), actor + wrong.message());
     }
-    if (const durable::Durability *durability = partitions.count > 0 ? durable::find_durability(props) : nullptr) {
-        if (durability->is_work_queue() || !partitions.entities) {
-            return Status(Code::BAD_VALUE,
-                          actor +
-                              (durability->is_work_queue()
-                                   ? "a work queue has no partitions; make it a singleton"
-                                   : "durable partitions need partitions.entities, because a state belongs to a key"));
+    if (const durable::Durability *durability = settings.count > 0 ? durable::find_durability(props) : nullptr) {
+        if (durability->is_work_queue() || !hosts) {
+            return Status(
+                Code::BAD_VALUE,
+                actor +
+                    (durability->is_work_queue()
+                         ? "a work queue has no partitions; make it a singleton"
+                         : "partitions cannot be durable, because a state belongs to a key; host entities instead"));
         }
     }
     if (has_role(system) && !has_behavior(props) && !props.type.empty()) {
@@ -150,6 +185,7 @@ std::string PartitionSettings::describe_placement() const {
     return text;
 }
 
-constinit const Module kSingletonModule{.properties = kPartitionProperties};
+constinit const Module kSingletonModule{
+    .properties = kPartitionProperties, .extend = EntityDirectory::make, .extends_simulated = true};
 
 }  // namespace motet

@@ -1,12 +1,21 @@
 #include "core/features/partition/remote_part.h"
 
+#include "core/local/actor/entity_ref.h"
 #include "core/local/actor/path.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
 
+std::string shared_path(std::string local_path) {
+    constexpr std::string_view kUser = "/user/";
+    if (local_path.starts_with(kUser) && std::string_view(local_path).substr(kUser.size()).starts_with(kSenderPrefix)) {
+        local_path.erase(kUser.size(), kSenderPrefix.size());
+    }
+    return local_path;
+}
+
 Result<Ref> find_part(Context &context, const Address &node, const char *child, uint64_t incarnation) {
-    ActorPath there = ActorPath::parse(context.self().path()).value();
+    ActorPath there = ActorPath::parse(shared_path(context.self().tree().local_path())).value();
     there.address = node;
     there.incarnation = incarnation;
     if (child) {
@@ -15,8 +24,8 @@ Result<Ref> find_part(Context &context, const Address &node, const char *child, 
     return context.system().resolve(there);
 }
 
-void tell_part(Context &context, const Address &node, TypeId type, const HandoverMark &mark, uint64_t incarnation) {
-    if (const Result<Ref> part = find_part(context, node, nullptr, incarnation); part.ok()) {
+void tell_part(Context &context, const Address &node, TypeId type, const HandoverMark &mark) {
+    if (const Result<Ref> part = find_part(context, node); part.ok()) {
         (void)context.tell(*part.value(), type, mark.bytes());
     }
 }

@@ -1,5 +1,5 @@
-// A part is the actor that a node has for one partition or singleton. It has the same path on every node. These
-// functions let it reach the parts on other nodes.
+// A part is the actor that a node has for one partition or singleton. It has the same path on every node, except
+// on one that only sends to entities. These functions let it reach the parts on other nodes.
 #pragma once
 
 #include "core/cluster/state/convergence.h"
@@ -11,10 +11,13 @@ namespace motet {
 // The child of a part, on the node where the partition or singleton runs.
 inline constexpr const char *kRunningActor = "singleton";
 
+// Returns the local path that a part, or its parent, has on the nodes that can run it.
+std::string shared_path(std::string local_path);
+
 // Returns the part on another node, or its child. context: of the part on this node. incarnation: 0 for any.
 Result<Ref> find_part(Context &context, const Address &node, const char *child = nullptr, uint64_t incarnation = 0);
 
-void tell_part(Context &context, const Address &node, TypeId type, const HandoverMark &mark, uint64_t incarnation = 0);
+void tell_part(Context &context, const Address &node, TypeId type, const HandoverMark &mark);
 
 // Returns whether a member is neither down nor has left. An unreachable one can still return. member: may be nullptr.
 inline bool can_answer(const View &view, const Member *member) {

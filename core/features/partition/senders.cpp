@@ -12,14 +12,16 @@ bool Senders::add(Context &context, const Cluster &cluster, const RemoteRef &par
         return can_answer(machine.view(), machine.state().living_at(node));
     });
     if (is_member) {
-        by_node_[node] = {part.incarnation(), context.system().secret_number()};
+        by_node_[node] = {part.full_path(), context.system().secret_number()};
     }
     return is_member;
 }
 
 void Senders::ask(Context &context, TypeId type) const {
     for (const auto &[node, sender] : by_node_) {
-        tell_part(context, node, type, {context.system().uid(), sender.secret}, sender.incarnation);
+        if (const Result<Ref> part = context.system().resolve(sender.part); part.ok()) {
+            (void)context.tell(*part.value(), type, HandoverMark{context.system().uid(), sender.secret}.bytes());
+        }
     }
 }
 

@@ -34,8 +34,8 @@ class Senders {
 
   private:
     struct Sender {
-        uint64_t incarnation = 0;  // of the part
-        uint64_t secret = 0;       // of this permission, so that the late end of an earlier one does not remove it
+        std::string part;     // its full path
+        uint64_t secret = 0;  // of this permission, so that the late end of an earlier one does not remove it
     };
 
     std::map<Address, Sender> by_node_;

@@ -1,5 +1,6 @@
 #include "core/features/partition/singleton_actor.h"
 
+#include "core/features/partition/peer_session.h"
 #include "core/features/partition/senders.h"
 #include "core/features/partition/singleton_machine.h"
 #include "core/features/partition/transfer_order.h"
@@ -25,7 +26,8 @@ class SingletonActor final : public Behavior {
     Code receive(Context &context, const Envelope &envelope) override;
     bool takes_poison() const override { return true; }
     bool passes_messages() const override {
-        return machine_.route() == Machine::Route::local || (machine_.route() == Machine::Route::owner && remote_);
+        return machine_.route() == Machine::Route::local ||
+               (machine_.route() == Machine::Route::owner && remote_ && !session_.has_ended());
     }
     Ptr<Cell> receiver_of(Cell &, std::string_view) override {
         return machine_.route() == Machine::Route::local ? actor_ : Ptr<Cell>();
@@ -36,7 +38,9 @@ class SingletonActor final : public Behavior {
 
     void subscribe(Context &context);
     void on_question(Context &context, const Envelope &question);
+    void on_answer(Context &context, const Envelope &answer);
     void on_recall(Context &context, const Envelope &recall);
+    void give_back(Context &context);
     void on_flushed(Context &context, const Envelope &flushed);
     void route(Context &context, const Envelope &envelope);
     void add_to_backlog(Context &context, const Envelope &envelope);
@@ -61,6 +65,7 @@ class SingletonActor final : public Behavior {
     Ptr<Cell> actor_;
     Senders senders_;
     Ref remote_;                  // the receiver of a route to another node, from its first message on
+    PeerSession session_;         // with the owner of entities, from its confirmation on
     ReturnedMessages inherited_;  // the start of the backlog; the stash has the rest
     uint64_t handed_over_ = 0;    // messages
     uint64_t followed_ = 0;       // the digest of the last assignment, if follow() has read it
@@ -75,6 +80,11 @@ Code SingletonActor::receive(Context &context, const Envelope &envelope) {
     switch (envelope.type()) {
     case types::pre_start:
         subscribe(context);
+        // The owner takes a message back in a move only if a part with its own path is among the hops.
+        if (starter_->settings.is_automatic) {
+            context.self().state().cold().hop =
+                make_counted<Hop>(context.system().address().text() + shared_path(context.self().tree().local_path()));
+        }
         [[fallthrough]];
     case types::post_restart:
     case types::check:
@@ -97,7 +107,7 @@ Code SingletonActor::receive(Context &context, const Envelope &envelope) {
         on_question(context, envelope);
         return Code::OK;
     case types::singleton_answer:
-        apply(context, machine_.on_answer(HandoverMark::read(envelope.payload()), facts(context)));
+        on_answer(context, envelope);
         return Code::OK;
     case types::singleton_recall:
         on_recall(context, envelope);
@@ -111,6 +121,7 @@ Code SingletonActor::receive(Context &context, const Envelope &envelope) {
             (void)context.forward(*actor_);
             return Code::OK;
         }
+        give_back(context);
         [[fallthrough]];
     case types::cluster_shutting_down:  // no node that this one can reach will run it
         carry_out(context, Machine::Effect::finish);
@@ -152,6 +163,28 @@ void SingletonActor::on_question(Context &context, const Envelope &question) {
     }
 }
 
+void SingletonActor::on_answer(Context &context, const Envelope &answer) {
+    const bool was_confirmed = machine_.route() == Machine::Route::owner;
+    Machine::Effects effects = machine_.on_answer(HandoverMark::read(answer.payload()), facts(context));
+    const auto *owner = dynamic_cast<const RemoteRef *>(answer.sender());
+    if (owner && starter_->settings.entities && !was_confirmed && machine_.route() == Machine::Route::owner) {
+        session_ = PeerSession(*owner);
+    }
+    apply(context, std::move(effects));
+}
+
+// The part of an automatic sender is replaced. Its waiting messages go to whatever comes next.
+void SingletonActor::give_back(Context &context) {
+    if (!starter_->settings.is_automatic) {
+        return;
+    }
+    ReturnedMessages waiting;
+    while (Envelope *message = context.self().stash().pop()) {
+        patiently([&] { waiting.list.push_back(message); });
+    }
+    starter_->route->take_back(waiting.list);
+}
+
 // This node answers only when it no longer sends to the asking one, which asks again until then.
 void SingletonActor::on_recall(Context &context, const Envelope &recall) {
     if (const auto *asker = dynamic_cast<const RemoteRef *>(recall.sender())) {
@@ -178,6 +211,10 @@ void SingletonActor::on_flushed(Context &context, const Envelope &flushed) {
 }
 
 void SingletonActor::route(Context &context, const Envelope &envelope) {
+    if (machine_.route() == Machine::Route::owner && session_.has_ended()) {
+        session_ = {};
+        apply(context, machine_.on_owner_lost(facts(context)));
+    }
     switch (machine_.route()) {
     case Machine::Route::local:
         return (void)context.forward(*actor_);
@@ -307,6 +344,7 @@ bool SingletonActor::carry_out(Context &context, Machine::Effect effect) {
         break;
     case Machine::Effect::reroute:
         remote_ = nullptr;
+        session_ = machine_.route() == Machine::Route::owner ? session_ : PeerSession();
         break;
     case Machine::Effect::transfer:
     case Machine::Effect::pass_on:
@@ -398,8 +436,9 @@ void SingletonActor::transfer(Context &context, bool with_stash) {
 
 void SingletonActor::hand_over(Context &context, Envelope *message, ActorRef &part) {
     ++handed_over_;
-    message->pass(patiently(
-        [&] { return transfer_hop(handed_over_, context.system().uid(), context.self().tree().local_path()); }));
+    message->pass(patiently([&] {
+        return transfer_hop(handed_over_, context.system().uid(), shared_path(context.self().tree().local_path()));
+    }));
     (void)part.deliver(message);
 }
 

@@ -215,6 +215,12 @@ SingletonMachine::Effects SingletonMachine::on_answer(const HandoverMark &mark, 
     return on_change(facts);
 }
 
+SingletonMachine::Effects SingletonMachine::on_owner_lost(const Facts &facts) {
+    is_confirmed_ = false;
+    question_ = facts.secret;  // an earlier answer can be from before the loss
+    return on_change(facts);
+}
+
 void SingletonMachine::on_arrival(uint64_t secret) {
     std::erase_if(transfers_, [secret](const auto &entry) { return entry.second == secret; });
 }

@@ -107,6 +107,9 @@ class SingletonMachine {
     Effects on_stopped(const Facts &facts);
     // An answer to question() has come. Other marks change nothing.
     Effects on_answer(const HandoverMark &mark, const Facts &facts);
+
+    // The connection to the owner was given up. Messages wait until it has confirmed again that it runs the actor.
+    Effects on_owner_lost(const Facts &facts);
     // The messages of one of transfers() have arrived, or never will because that node has ended.
     void on_arrival(uint64_t secret);
 

@@ -6,6 +6,7 @@
 #include "core/features/durable/durables.h"
 #include "core/features/durable/properties.h"
 #include "core/features/partition/partitions.h"
+#include "core/features/partition/remote_part.h"
 #include "core/features/partition/report.h"
 #include "core/features/partition/singleton_actor.h"
 #include "core/local/actor/path.h"
@@ -41,7 +42,8 @@ Result<Ptr<Singletons>> Singletons::create(Ptr<System> system, Ptr<Cluster> clus
     return singletons;
 }
 
-Result<Ptr<Cell>> Singletons::spawn(const PartitionSettings &layout, Cell &parent, const Props &props, ActorName name) {
+Result<Ptr<Cell>> Singletons::spawn(const PartitionSettings &layout, Cell &parent, const Props &props, ActorName name,
+                                    Ptr<EntityRoute> route) {
     System &system = parent.system();
     Ptr<Cluster> cluster;
     Ptr<Handover> handover;
@@ -57,14 +59,15 @@ Result<Ptr<Cell>> Singletons::spawn(const PartitionSettings &layout, Cell &paren
     const Ptr<Props> one = props.for_made();
     one->strategies[SpawnStage::distribution] = nullptr;
     one->input_gate = std::make_shared<QuorumLeaseGate>(cluster);
-    const std::string path = ActorPath::parse(parent.path() + "/" + name.text()).value().local_text();
+    const std::string path = shared_path(ActorPath::parse(parent.path() + "/" + name.text()).value().local_text());
+    const bool has_family = layout.count > 0 && !layout.is_automatic;
     const Ptr<durable::Durables> durables(
         layout.can_run && durable::find_durability(props) ? &durable::Durables::of(system) : nullptr);
     const auto allocator = make_counted<Allocator>(path, cluster, handover, layout, durables);
-    if (const Status wrong = layout.count > 0 ? families_.check(path, layout) : Status(); !wrong.ok()) {
+    if (const Status wrong = has_family ? families_.check(path, layout) : Status(); !wrong.ok()) {
         return Status(wrong.code(), "actor \"" + name.text() + "\": " + wrong.message());
     }
-    const std::shared_ptr<const Starter> starter = make_starter(layout, one, cluster, allocator);
+    const std::shared_ptr<const Starter> starter = make_starter(layout, one, cluster, allocator, std::move(route));
     if (starter->layout && !parent.children().find(name.text())) {  // first, because an entity can post at once
         durable::Durables::of(system).queue().add_layout(starter->layout);
     }
@@ -75,12 +78,17 @@ Result<Ptr<Cell>> Singletons::spawn(const PartitionSettings &layout, Cell &paren
                   parent, singleton_props(all, cluster, make_counted<LocalPartition>(allocator), props, starter),
                   std::move(name));
     if (made.ok()) {
-        if (layout.count > 0) {
+        if (has_family) {
             families_.add(path, layout, made.value());
         }
         remember({made.value(), allocator, layout.count});
     }
     return made;
+}
+
+Ptr<Cluster> Singletons::cluster() {
+    const std::lock_guard lock(mutex_);
+    return cluster_;
 }
 
 void Singletons::remember(Spawned spawned) {
@@ -247,13 +255,16 @@ void Singletons::close(Nanos) {
     families_.close();
 }
 
+static std::string describe_cause(const LocalPartition &partition) {
+    const Assignment assignment = partition.assignment();
+    return !assignment.owner       ? partition.allocator->describe_missing_owner()
+           : !assignment.reachable ? "its owner " + assignment.owner->address.text() + " is unreachable"
+                                   : "it belongs to " + assignment.owner->address.text() +
+                                         ", where it starts when all members have confirmed that it has ended";
+}
+
 static std::string describe_wait(const PartitionsReport &report, const LocalPartition &longest, size_t partitions) {
-    const Assignment assignment = longest.assignment();
-    const std::string cause = !assignment.owner ? longest.allocator->describe_missing_owner()
-                              : !assignment.reachable
-                                  ? "its owner " + assignment.owner->address.text() + " is unreachable"
-                                  : "it belongs to " + assignment.owner->address.text() +
-                                        ", where it starts when all members have confirmed that it has ended";
+    const std::string cause = describe_cause(longest);
     const std::string what =
         report.count == 0 ? "the singleton " : "partition " + std::to_string(longest.number) + " of ";
     return std::to_string(report.waiting) + " messages have waited up to " +
@@ -302,6 +313,19 @@ std::vector<PartitionsReport> Singletons::reports(Nanos now) {
         list.push_back(std::move(report));
     }
     return list;
+}
+
+std::string Singletons::explain_partition(const std::string &path, size_t number) {
+    Ptr<LocalPartition> partition;
+    {
+        const std::lock_guard lock(mutex_);
+        for (const HeldPartition *held : waiting_) {
+            if (LocalPartition &one = held->partition(); one.number == number && one.allocator->path() == path) {
+                partition = Ptr<LocalPartition>(&one);
+            }
+        }
+    }
+    return partition && partition->waiting > 0 ? "its partition does not run: " + describe_cause(*partition) : "";
 }
 
 std::string Singletons::explain_wait(const std::string &path) {

@@ -14,6 +14,7 @@
 
 #include "core/base/lock_check.h"
 #include "core/features/partition/allocator.h"
+#include "core/features/partition/entity_route.h"
 #include "core/features/partition/families.h"
 #include "core/features/partition/report.h"
 #include "core/local/actor/extensions.h"
@@ -25,9 +26,13 @@ class Singletons final : public Extension {
     // Errors: those of System::spawn().
     static Result<Ptr<Singletons>> create(Ptr<System> system, Ptr<Cluster> cluster);
 
-    // Creates the part of this node in some partitions, or in a singleton if their count is 0. Errors: those of
-    // Families::check() and Spawner::create().
-    Result<Ptr<Cell>> spawn(const PartitionSettings &layout, Cell &parent, const Props &props, ActorName name);
+    // Creates the part of this node in some partitions, or in a singleton if their count is 0. route: of entities.
+    // Errors: those of Families::check() and Spawner::create().
+    Result<Ptr<Cell>> spawn(const PartitionSettings &layout, Cell &parent, const Props &props, ActorName name,
+                            Ptr<EntityRoute> route = nullptr);
+
+    // Returns nullptr after the close.
+    Ptr<Cluster> cluster();
 
     // While this object exists, a singleton or partition runs here, or this node has other work for it.
     class HeldPartition {
@@ -67,6 +72,9 @@ class Singletons final : public Extension {
 
     // See partition_reports().
     std::vector<PartitionsReport> reports(Nanos now);
+
+    // Returns why messages wait on this node for one partition; empty: none do.
+    std::string explain_partition(const std::string &path, size_t number);
 
     std::string explain_wait(const std::string &path) override;
 

@@ -21,7 +21,7 @@ Result<Ptr<Cell>> Starter::start(Cell &parent, const Ptr<LocalPartition> &local,
         props = durable::props_for(system, *actor, partition);
     }
     if (settings.entities) {
-        props = entities_props(settings, local, props, most_waiting());
+        props = entities_props(settings, route, local, props, most_waiting());
     }
     Result<Ptr<Cell>> made = system.spawner().spawn_from(SpawnStage::composition, parent, props, std::move(name));
     if (made.ok() && partition && settings.entities) {
@@ -31,11 +31,13 @@ Result<Ptr<Cell>> Starter::start(Cell &parent, const Ptr<LocalPartition> &local,
 }
 
 std::shared_ptr<const Starter> make_starter(const PartitionSettings &settings, Ptr<const Props> actor,
-                                            const Ptr<Cluster> &cluster, const Ptr<Allocator> &allocator) {
+                                            const Ptr<Cluster> &cluster, const Ptr<Allocator> &allocator,
+                                            Ptr<EntityRoute> route) {
     std::shared_ptr<durable::Layout> layout;
-    if (const durable::Durability *durability = durable::find_durability(*actor)) {
+    const durable::Durability any;  // a sender needs none of these settings, and check_post refuses other targets
+    if (const durable::Durability *durability = settings.is_automatic ? &any : durable::find_durability(*actor)) {
         layout = std::make_shared<durable::Layout>(durable::Layout{
-            allocator->path(), *durability, std::max(settings.count, 1), settings.key, settings.can_run});
+            allocator->path(), *durability, std::max(settings.count, 1), settings.entities, settings.can_run});
         layout->owner_of = [allocator](int32_t number) {
             const Assignment now = allocator->assignment_of(static_cast<size_t>(number));
             return now.owner && now.reachable ? std::optional(now.owner->address) : std::nullopt;
@@ -50,7 +52,7 @@ std::shared_ptr<const Starter> make_starter(const PartitionSettings &settings, P
                    allocator->assignment_of(static_cast<size_t>(number)).is_owned_by(cluster->self());
         };
     }
-    return std::make_shared<const Starter>(Starter{settings, std::move(actor), std::move(layout)});
+    return std::make_shared<const Starter>(Starter{settings, std::move(actor), std::move(layout), std::move(route)});
 }
 
 }  // namespace motet

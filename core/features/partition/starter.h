@@ -3,6 +3,7 @@
 
 #include "core/features/durable/layout.h"
 #include "core/features/partition/allocator.h"
+#include "core/features/partition/entity_route.h"
 #include "core/features/partition/properties.h"
 
 namespace motet {
@@ -11,6 +12,7 @@ struct Starter {
     PartitionSettings settings;
     Ptr<const Props> actor;                         // the singleton, each partition, or each entity
     std::shared_ptr<const durable::Layout> layout;  // nullptr unless that is durable
+    Ptr<EntityRoute> route;                         // nullptr unless they are entities
 
     // Returns how many messages can wait for one partition while no node runs it.
     int64_t most_waiting() const;
@@ -20,6 +22,7 @@ struct Starter {
 };
 
 std::shared_ptr<const Starter> make_starter(const PartitionSettings &settings, Ptr<const Props> actor,
-                                            const Ptr<Cluster> &cluster, const Ptr<Allocator> &allocator);
+                                            const Ptr<Cluster> &cluster, const Ptr<Allocator> &allocator,
+                                            Ptr<EntityRoute> route);
 
 }  // namespace motet

@@ -23,10 +23,6 @@ struct RoutedFields {
     auto fields(auto use) { return use(type, payload, key); }
 };
 
-struct HashableEnvelopeKeys {
-    static constexpr std::string_view names[] = {"key", "type", "payload"};
-};
-
 }  // namespace
 
 ByteVector encode_routees(const std::vector<Routee> &routees) {
@@ -65,21 +61,6 @@ Code unwrap(const Envelope &wrapper, System &system, Unwrapped &inner) {
         patiently([&] { inner.envelope->set_hops(wrapper.hops()); });
     }
     return code;
-}
-
-Envelope *wrap(const Envelope &inner, std::string_view key, System &system) {
-    const char *const type = system.types().name(inner.type());
-    if (!type) {
-        return nullptr;
-    }
-    const Bytes key_bytes(reinterpret_cast<const uint8_t *>(key.data()), key.size());
-    Envelope *wrapper = patiently([&] {
-        return Envelope::certain(types::consistent_hashable_envelope,
-                                 encode_body<HashableEnvelopeKeys>(key_bytes, std::string_view(type), inner.payload()),
-                                 inner.sender(), inner.trace());
-    });
-    patiently([&] { wrapper->set_hops(inner.hops()); });
-    return wrapper;
 }
 
 }  // namespace motet

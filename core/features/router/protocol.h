@@ -27,8 +27,4 @@ struct Unwrapped {
 };
 Code unwrap(const Envelope &wrapper, System &system, Unwrapped &inner);
 
-// Returns a ConsistentHashableEnvelope around a message, with its sender, trace and hops. Returns nullptr if this
-// process has forgotten the name of its type.
-Envelope *wrap(const Envelope &inner, std::string_view key, System &system);
-
 }  // namespace motet

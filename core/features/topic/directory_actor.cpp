@@ -9,6 +9,7 @@
 #include "core/features/topic/listings.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/context.h"
+#include "core/local/actor/entity_ref.h"
 #include "core/local/message/decode.h"
 
 namespace motet {
@@ -259,8 +260,8 @@ Result<Ptr<Cell>> DirectoryActor::actor_in(const Envelope &request, std::string_
         return Status(Code::INVALID, text + " is on another node; send the request to the same path on that node");
     }
     const Result<Ref> found = system_.resolve(path.value());
-    if (Cell *actor = found.ok() ? Cell::from(found.value().get()) : nullptr) {
-        return Ptr<Cell>(actor);
+    if (Ptr<Cell> actor = local_actor_of(found.ok() ? found.value().get() : nullptr)) {
+        return actor;
     }
     return Status(Code::STOPPED, text + " is not a running actor");
 }

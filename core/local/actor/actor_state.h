@@ -38,7 +38,9 @@ struct ColdState : Pooled {
     std::unique_ptr<LockedMailbox> locked_mailbox;  // of an actor whose mailbox is not plain
     Gates gates;                                    // an actor with a gate has a locked mailbox
     Offload *offload = nullptr;                     // its input gate, if that is one
-    bool is_proxy = false;                          // see Props
+    Ptr<EntityGroup> entities;                      // of an entity, and of its parent
+    bool is_entity = false;
+    bool is_proxy = false;  // see Props
 
     std::atomic<bool> is_borrowed{false};  // a sender has the turn of this proxy, or tries to take it
 

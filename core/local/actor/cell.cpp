@@ -6,6 +6,7 @@
 #include "core/local/actor/ask/continuations.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/context.h"
+#include "core/local/actor/entity_ref.h"
 #include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/local/actor/proxy.h"
 #include "core/local/actor/stash.h"
@@ -13,6 +14,7 @@
 #include "core/local/actor/turn.h"
 #include "core/local/message/inline_envelope.h"
 #include "core/local/message/signals.h"
+#include "core/local/message/wrapper.h"
 
 namespace motet {
 
@@ -38,11 +40,12 @@ void apply_overflow(Cell &cell, const Envelope &envelope) {
         cell.deliver_system(new SystemMessage{.kind = SystemKind::stop, .subject = {}, .trace = envelope.trace()});
     } else if (policy == Overflow::fail_sender) {
         if (auto *sender = Cell::from(const_cast<ActorRef *>(envelope.sender()))) {
-            sender->deliver_system(new SystemMessage{.kind = SystemKind::fail,
-                                                     .subject = {},
-                                                     .code = Code::MAILBOX_FULL,
-                                                     .text = "the mailbox of " + cell.path() + " refused its message",
-                                                     .trace = envelope.trace()});
+            sender->deliver_system(
+                new SystemMessage{.kind = SystemKind::fail,
+                                  .subject = {},
+                                  .code = Code::MAILBOX_FULL,
+                                  .text = "the mailbox of " + cell.public_path() + " refused its message",
+                                  .trace = envelope.trace()});
         }
     }
 }
@@ -82,19 +85,30 @@ void announce_message(Cell &cell) {
         (void)if_memory_allows([&] {
             cell.system().events().publish(
                 types::mailbox_high_watermark,
-                encode_high_watermark(cell.path(), settings.high_watermark, settings.capacity));
+                encode_high_watermark(cell.public_path(), settings.high_watermark, settings.capacity));
         });
     }
     return Code::OK;
 }
 
-[[gnu::always_inline]] inline Code accept(Cell &cell, Envelope *envelope) {
+[[gnu::noinline]] Code send_to_entity(Cell &instance, Envelope *envelope) {
+    const auto lasting = patiently([&] {
+        return make_counted<EntityRef>(instance.system(), Ptr<EntityGroup>(instance.entity_group()), instance.name());
+    });
+    return lasting->deliver(envelope);
+}
+
+[[gnu::always_inline]] inline Code accept(Cell &cell, Envelope *envelope, bool is_from_parent = false) {
     Inbox &inbox = cell.inbox();
     hold_ask(*envelope);
     if (envelope->question && !cell.is_proxy()) [[unlikely]] {
         note_place(cell, envelope->sender());
     }
     if (inbox.is_diverted()) [[unlikely]] {
+        if (!is_from_parent && cell.entity_group() &&
+            (envelope->type() >= types::first_user || contains_message(envelope->type()))) {
+            return send_to_entity(cell, envelope);
+        }
         if (Routing *routing = cell.routing(); routing && routing->routes(envelope->type())) {
             return routing->route(envelope, cell);
         }
@@ -153,6 +167,9 @@ Cell::Cell(System &system, Cell *parent, ActorName name, const Props &props, Dis
         cold->gates = props.make_gates ? props.make_gates(*this) : Gates{props.input_gate, nullptr};
         cold->offload = dynamic_cast<Offload *>(props.input_gate.get());
         cold->is_proxy = props.is_proxy;
+        const ColdState *above = parent && parent->inbox().is_diverted() ? parent->state().cold_if_any() : nullptr;
+        cold->is_entity = above && above->entities && !above->is_entity;
+        cold->entities = cold->is_entity ? above->entities : props.entities;
         cold->locked_mailbox =
             mailbox.plain(system.mailboxes().size()) ? nullptr : std::make_unique<LockedMailbox>(mailbox);
         state_.set_cold(std::move(cold));
@@ -180,6 +197,8 @@ Code Cell::tell(TypeId type, Bytes payload, const ActorRef *sender, const TraceC
 }
 
 Code Cell::deliver(Envelope *envelope) { return accept(*this, envelope); }
+
+Code Cell::deliver_to_instance(Envelope *envelope) { return accept(*this, envelope, true); }
 
 void Cell::deliver_unbounded(Envelope *envelope) {
     if (LockedMailbox *locked = this->locked_mailbox()) [[unlikely]] {
@@ -237,6 +256,8 @@ void Cell::unwatch(ActorRef &target) {
 }
 
 std::string Cell::path() const { return system_.address().text() + tree_.local_path(); }
+
+std::string Cell::lasting_path() const { return entity_group() ? entity_group()->name() + '/' + name() : ""; }
 
 std::string_view Cell::end_reason() const {
     const ColdState *cold = state_.cold_if_any();

@@ -50,8 +50,13 @@ class Cell final : public ActorRef, public Runnable, public Pooled {
     Code tell(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace) MOTET_OUTWARD override;
     void deliver_system(SystemMessage *message) MOTET_OUTWARD override;
     std::string path() const override;
+    std::string lasting_path() const override;
     uint64_t incarnation() const override { return incarnation_; }
     System &system() const override { return system_; }
+
+    // For the parent of an entity. deliver() sends the messages of a program through the lasting reference of the
+    // entity, because this instance may be about to end. This puts a message into the mailbox of the instance.
+    Code deliver_to_instance(Envelope *envelope) MOTET_OUTWARD;
 
     // Takes a message that a full mailbox must not refuse, such as the tick of a timer. It is dropped if the actor has
     // stopped.
@@ -92,6 +97,11 @@ class Cell final : public ActorRef, public Runnable, public Pooled {
     bool allows_handlers() const { return !input_gate() || input_gate()->allows_handlers(); }
 
     bool is_proxy() const { return inbox_.is_diverted() && state_.cold_if_any()->is_proxy; }
+
+    // Returns nullptr unless it is the instance of an entity.
+    EntityGroup *entity_group() const {
+        return inbox_.is_diverted() && state_.cold_if_any()->is_entity ? state_.cold_if_any()->entities.get() : nullptr;
+    }
 
     bool stopped() const { return inbox_.mailbox().closed(); }
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "core/local/actor/ask/ask.h"
+#include "core/local/actor/entity_ref.h"
+#include "core/local/actor/path.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -14,7 +16,7 @@ static std::string reason(Code cause, uint64_t limit, std::string_view why) {
 
 Code DeadLetters::take(Envelope *envelope, Code cause, const ActorRef &target, uint64_t limit, std::string_view why) {
     std::string path;
-    (void)if_memory_allows([&] { path = target.path(); });
+    (void)if_memory_allows([&] { path = target.public_path(); });
     if (target.awaits_answer() && envelope->type() != types::failure) {  // the answer is lost, and no other will come
         (void)if_memory_allows([&] {
             const char *type = system_.types().name(envelope->type());
@@ -47,7 +49,28 @@ static bool is_expendable(TypeId type, const char *name) {
            ((type == 0 || type >= types::first_user) && name && is_engines(name));
 }
 
-Code DeadLetters::take(Envelope *envelope, Code cause, const std::string &target, uint64_t limit, std::string_view why,
+// A message for an entity can end at any station on its way, such as "/user/rooms/6". Its sender knows none
+// of them, so the entity is named instead. Returns an empty text for other targets.
+static std::string entity_behind(const Envelope &message, const std::string &target) {
+    const std::string_view entity = addressed_entity(message);
+    if (entity.empty() && target.find(kEntitiesPrefix) == std::string::npos) {
+        return {};
+    }
+    const Result<ActorPath> path = ActorPath::parse(target);
+    if (!path.ok()) {
+        return {};
+    }
+    const std::vector<std::string> &names = path.value().elements;
+    if (path.value().is_entity()) {
+        return names[1] + '/' + names[2];
+    }
+    const std::string name(entity.substr(0, entity.find('/')));
+    const bool is_station = (names.size() == 3 || names.size() == 4) && names[0] == "user" &&
+                            (names[1] == name || names[1] == std::string(kSenderPrefix) + name);
+    return is_station ? std::string(entity) : "";
+}
+
+Code DeadLetters::take(Envelope *envelope, Code cause, const std::string &place, uint64_t limit, std::string_view why,
                        const char *type) {
     if (cause == Code::STOPPED && answer_for_missing(*envelope)) {
         envelope->destroy();
@@ -61,6 +84,9 @@ Code DeadLetters::take(Envelope *envelope, Code cause, const std::string &target
         envelope->destroy();
         return cause;
     }
+    std::string entity;
+    (void)if_memory_allows([&] { entity = entity_behind(*envelope, place); });
+    const std::string &target = entity.empty() ? place : entity;
     (void)if_memory_allows([&] {
         // A timeout races with the timer of the ask, so its text begins like that of Ask::time_out().
         const char *name = cause == Code::TIMEOUT ? type_name() : nullptr;
@@ -74,7 +100,7 @@ Code DeadLetters::take(Envelope *envelope, Code cause, const std::string &target
             body = {cause,
                     name ? name : "unknown",
                     target,
-                    envelope->sender() ? envelope->sender()->path() : "",
+                    envelope->sender() ? envelope->sender()->public_path() : "",
                     envelope->payload().size(),
                     envelope->trace(),
                     envelope->hops(),

@@ -2,6 +2,7 @@
 // Knows: when extensions start and close. Must never know: their work.
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -15,6 +16,7 @@
 
 namespace motet {
 
+class EntityProvider;
 class System;
 
 class Extension : public RefCounted {
@@ -29,7 +31,8 @@ class Extension : public RefCounted {
     // Returns why the node should get no work now; empty: no reason. Any thread can call it.
     virtual std::string hindrance() const { return {}; }
 
-    // Returns why the proxy with a local path holds messages back; empty: it does not know. Any thread can call it.
+    // Returns why messages wait at the proxy with a local path, or for the entity with a lasting path; empty: it does
+    // not know. Any thread can call it.
     virtual std::string explain_wait(const std::string & /*path*/) { return {}; }
 
     // Called before the membership ends, and before and after the actors of users stop. The shutdown continues
@@ -58,6 +61,11 @@ class Extensions {
         return found ? *found : static_cast<Class &>(**all_.insert(all_.begin(), make_counted<Class>()));
     }
 
+    // The extension that finds entities, or nullptr. A program can ask for an entity with each request, so this takes
+    // no lock.
+    EntityProvider *entities() const { return entities_.load(std::memory_order_acquire); }
+    void set_entities(EntityProvider *provider) { entities_.store(provider, std::memory_order_release); }
+
     bool are_ready() const;
 
     // Returns the first hindrance of an extension; empty: none has one.
@@ -84,6 +92,7 @@ class Extensions {
         return nullptr;
     }
 
+    std::atomic<EntityProvider *> entities_{nullptr};
     mutable std::mutex mutex_;
     std::vector<Ptr<Extension>> all_ MOTET_GUARDED_BY(mutex_);
 };

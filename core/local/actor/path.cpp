@@ -40,6 +40,19 @@ Status check_actor_name(std::string_view name) {
     return {};
 }
 
+// A path that lacks its first slash, such as "user/a", must stay an error.
+Status check_entities_name(std::string_view name) {
+    if (name == "user" || name == "system") {
+        return bad_name(name, "entities cannot have the name of a guardian; use a plural, such as \"users\"");
+    }
+    return check_actor_name(name);
+}
+
+bool is_lasting_path(std::string_view text) {
+    const size_t slash = text.find('/');
+    return slash != 0 && slash != std::string_view::npos && slash + 1 < text.size() && slash == text.rfind('/');
+}
+
 bool is_pattern(std::string_view element) {
     return std::any_of(element.begin(), element.end(), [](char c) { return c == '*' || c == '?'; });
 }
@@ -73,6 +86,10 @@ bool ActorPath::exact() const {
 
 bool ActorPath::temporary() const { return elements.size() == 2 && elements[0] == "temp"; }
 
+bool ActorPath::is_entity() const {
+    return elements.size() == 3 && elements[0] == "entities" && incarnation == 0 && exact();
+}
+
 std::string ActorPath::local_text() const {
     std::string text(elements.empty() ? 1 : 0, '/');
     for (const std::string &element : elements) {
@@ -91,6 +108,15 @@ Result<ActorPath> ActorPath::parse(std::string_view text) {
     if (text.size() > kMaxPathSize) {
         return bad_path(text, "a path has at most 2048 bytes");
     }
+    if (const std::string_view name = text.substr(0, text.find('/'));
+        is_lasting_path(text) && check_entities_name(name).ok()) {
+        const std::string_view key = text.substr(name.size() + 1);
+        if (const std::string escaped = name_of_key(unescape_name(key)); escaped != key) {
+            return bad_path(text, "the path of an entity has its key in this form: " + escaped.substr(0, 128));
+        }
+        path.elements = {"entities", std::string(name), std::string(key)};
+        return path;
+    }
     std::string_view rest = text;
     size_t scheme = text.find("://");
     if (scheme != std::string_view::npos) {
@@ -103,7 +129,9 @@ Result<ActorPath> ActorPath::parse(std::string_view text) {
         rest = slash == std::string_view::npos ? std::string_view("/") : text.substr(slash);
     }
     if (rest.empty() || rest[0] != '/') {
-        return bad_path(text, "a path is \"/user/name\" or \"motet.tcp://System@host:port/user/name\"");
+        return bad_path(
+            text,
+            "a path is \"/user/name\" or \"motet.tcp://System@host:port/user/name\", or \"name/key\" for an entity");
     }
     size_t hash = rest.rfind('#');
     if (hash != std::string_view::npos) {

@@ -28,6 +28,12 @@ std::string unescape_name(std::string_view name);
 // %XX. The result is not a valid name if the key is empty or too long.
 std::string name_of_key(std::string_view key);
 
+// Checks the name under which entities are hosted. Errors: BAD_NAME.
+Status check_entities_name(std::string_view name);
+
+// Returns whether a text has the form of the lasting path of an entity, "rooms/a". No other path has that form.
+bool is_lasting_path(std::string_view text);
+
 // Returns the last name of a path. Each %XX becomes its byte, if the result is valid text.
 std::string readable_name(std::string_view path);
 
@@ -46,9 +52,12 @@ struct ActorPath {
     bool exact() const;
     // Returns whether this is the path of an ask, "/temp/...".
     bool temporary() const;
+    // Returns whether this is the path of an entity, "/entities/rooms/a".
+    bool is_entity() const;
     std::string local_text() const;  // "/user/a#17"
 
-    // Parses "motet.tcp://S@host:1/user/a#17" or "/user/a". Errors: BAD_NAME, BAD_ADDRESS.
+    // Parses "motet.tcp://S@host:1/user/a#17" or "/user/a", or "rooms/a" for "/entities/rooms/a".
+    // Errors: BAD_NAME, BAD_ADDRESS.
     static Result<ActorPath> parse(std::string_view text);
 };
 

@@ -11,7 +11,7 @@ std::unique_ptr<Span> process_span(System &system, const Envelope &envelope, con
     std::unique_ptr<Span> span = system.recorder().start_handler(name, envelope.trace(), system.clock().now());
     span->set("messaging.system", std::string("motet"));
     span->set("messaging.operation.name", std::string("process"));
-    span->set("actor.path", actor.path());
+    span->set("actor.path", actor.public_path());
     return span;
 }
 

@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "core/local/actor/cell.h"
+#include "core/local/actor/entity_ref.h"
 #include "core/local/actor/polled/polled_dispatcher.h"
 
 namespace motet {
@@ -12,7 +13,7 @@ namespace motet {
 static bool has_only_values(const Props &props) {
     const auto has_strategy = [&props](SpawnStage stage) { return props.strategies[stage] != nullptr; };
     return !props.make_behavior && !props.make_handler_observer && !props.make_routing && !props.input_gate &&
-           !props.make_gates && !props.on_returned && !props.on_failure && !props.supervision.elsewhere &&
+           !props.make_gates && !props.entities && !props.on_failure && !props.supervision.elsewhere &&
            std::none_of(std::begin(kSpawnStages), std::end(kSpawnStages), has_strategy);
 }
 
@@ -46,7 +47,7 @@ Ptr<Props> Props::copy() const {
     result->stash_capacity = stash_capacity;
     result->batch_size = batch_size;
     result->on_failure = on_failure;
-    result->on_returned = on_returned;
+    result->entities = entities;
     result->stops_last = stops_last;
     result->is_proxy = is_proxy;
     result->is_from_program = is_from_program;

@@ -21,6 +21,7 @@ namespace motet {
 
 class Cell;
 class Context;
+class EntityGroup;
 class InputGate;
 class PolledDispatcher;
 struct Gates;
@@ -41,7 +42,7 @@ class Behavior : public Pooled {
     virtual bool passes_messages() const { return false; }
 
     // Returns the local actor to which it would pass a message with this key, and counts it as sent; nullptr if it
-    // would do anything else. REQUIRES: passes_messages().
+    // would do anything else. The key of an entity is escaped, as in its path. REQUIRES: passes_messages().
     virtual Ptr<Cell> receiver_of(Cell &self, std::string_view key);
 };
 
@@ -88,7 +89,6 @@ class Routing {
 // How the monitor counts an actor; see MonitorTag.
 struct Metering {
     bool is_metered = false;  // actors with the handlers of a program always are
-    bool has_entities = false;
 };
 
 struct Props final : RefCounted {
@@ -124,8 +124,7 @@ struct Props final : RefCounted {
     int64_t batch_size = 1;      // the most messages that a handler takes at once
     // Called in the turn of the actor, before its supervisor gets the failure; optional.
     std::function<void(FailedAt at, std::string_view text)> on_failure;
-    // Can replace the messages that a child has returned, before they enter the stash; optional. See handover.h.
-    std::function<void(const Cell &child, std::vector<Envelope *> &messages)> on_returned;
+    Ptr<EntityGroup> entities;  // its children are the entities of this group; mostly nullptr
     // A parent stops it after its other children. While the system closes, it first handles their last messages.
     bool stops_last = false;
     bool is_proxy = false;         // see proxy.h

@@ -92,7 +92,9 @@ Hops hops_to(const Cell &receiver) {
     for (; above->is_proxy(); above = above->parent()) {
         hops.first.insert(hops.first.begin(), above->path());
     }
-    if (!hops.first.empty() && above->routing() && above->routing()->key_field()) {
+    if (receiver.entity_group()) {
+        hops.first.insert(hops.first.begin(), receiver.lasting_path());
+    } else if (!hops.first.empty() && above->routing() && above->routing()->key_field()) {
         hops.first.insert(hops.first.begin(), above->path());
     }
     hops.all = static_cast<uint16_t>(hops.first.size());
@@ -101,7 +103,7 @@ Hops hops_to(const Cell &receiver) {
 
 Cell &entrance_of(Cell &receiver) {
     Cell *first = &receiver;
-    while (first->parent()->is_proxy()) {
+    while (!receiver.entity_group() && first->parent()->is_proxy()) {
         first = first->parent();
     }
     return first == &receiver || key_field_of(*first) ? *first : *first->parent();

@@ -29,8 +29,8 @@ const char *key_field_of(const Cell &first);
 // Returns the hops that a message has when it reaches an actor in this way.
 Hops hops_to(const Cell &receiver);
 
-// Returns the router or the first proxy through which senders reach an actor; the actor itself if it is behind no
-// proxy.
+// Returns the router or the first proxy through which senders reach an actor; the actor itself if it is an
+// entity, or behind no proxy.
 Cell &entrance_of(Cell &receiver);
 
 // Waits until no sender has the turn of a proxy. No sender gets it afterwards.

@@ -9,6 +9,7 @@
 #include "core/base/thread.h"
 #include "core/local/actor/ask/wait_graph.h"
 #include "core/local/actor/cell.h"
+#include "core/local/actor/entity_ref.h"
 #include "core/local/actor/path_provider.h"
 #include "core/local/actor/selection.h"
 
@@ -134,6 +135,11 @@ Result<Ref> System::resolve(std::string_view path) {
 }
 
 Result<Ref> System::resolve(const ActorPath &path) {
+    // If the other node has other entities than this one, the path is a plain reference through that one node.
+    if (const EntityProvider *entities = path.is_entity() ? extensions_.entities() : nullptr;
+        entities && (!path.address || is_own(*path.address) || entities->shares_entities(*path.address))) {
+        return EntityRef::make(*this, path.elements[1], unescape_name(path.elements[2]));
+    }
     if (path.address && !is_own(*path.address)) {
         if (!remote_) {
             return Status(Code::BAD_ADDRESS,

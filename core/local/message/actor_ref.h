@@ -5,6 +5,7 @@
 #include <charconv>
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 #include "core/base/lock_check.h"
 #include "core/base/ref_counted.h"
@@ -25,6 +26,9 @@ inline std::string with_incarnation(std::string path, uint64_t incarnation) {
     }
     return path;
 }
+
+// A node also has each entity at a path of its own, "/entities/rooms/a". That is the form of an entity in a frame.
+constexpr std::string_view kEntitiesPrefix = "/entities/";
 
 // An ask is a ref too, to which its reply is sent. Until then, it counts the holders of its message. These are
 // mailboxes in which the message waits, and actors that have handled it and can still reply.
@@ -61,6 +65,20 @@ class ActorRef : public RefCounted {
 
     // Returns the path with the incarnation, "motet.tcp://S@host:1/user/a#17". This is the form of a ref in a payload.
     std::string full_path() const { return with_incarnation(path(), incarnation()); }
+
+    // Returns "rooms/a" for the ref of an entity, and for each of its instances. It is empty for all other refs.
+    virtual std::string lasting_path() const { return {}; }
+
+    // Return path() and full_path() as programs and operators see them. For an entity, both are its lasting path. The
+    // engine itself watches and supervises instances, so it keeps using their places in the tree.
+    std::string public_path() const {
+        std::string lasting = lasting_path();
+        return lasting.empty() ? path() : lasting;
+    }
+    std::string public_full_path() const {
+        std::string lasting = lasting_path();
+        return lasting.empty() ? full_path() : lasting;
+    }
 
     // Returns whether both name the same incarnation of the same actor.
     static bool same(const ActorRef &left, const ActorRef &right) {

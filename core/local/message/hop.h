@@ -1,5 +1,6 @@
 // Hops are the previous stations of a message: actors that forwarded it, routers, selections with patterns, and the
 // node from which it came. Dead letters list them. A message that was not forwarded has none, and they cost it nothing.
+// The first hop of a message for an entity is the reference of that entity, which is how its key travels.
 #pragma once
 
 #include <cstdint>

@@ -174,6 +174,21 @@ void Envelope::set_hops(Hops hops) {
     passed_ = std::clamp<uint16_t>(hops.all, passed_, kMaxPassed);
 }
 
+void Envelope::clear_hops() {
+    if (const Hop *last = std::exchange(hops_, nullptr)) {
+        last->release();
+    }
+    passed_ = 0;
+}
+
+const Hop *Envelope::first_hop() const {
+    const Hop *hop = hops_;
+    while (hop && hop->before()) {
+        hop = hop->before();
+    }
+    return hop;
+}
+
 Hops Envelope::hops() const {
     Hops hops{{}, passed_};
     hops.first.reserve(std::min<size_t>(passed_, Hops::kKept));

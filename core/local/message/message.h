@@ -129,7 +129,9 @@ class Envelope : public QueueNode {
     // Adds a hop that only this envelope has, also beyond Hops::kKept. REQUIRES: own->before() is last_hop().
     void pass_own(Ptr<const Hop> own);
     const Hop *last_hop() const { return hops_; }
+    const Hop *first_hop() const;
     void set_hops(Hops hops);
+    void clear_hops();
     bool passed_on() const { return passed_ != 0; }
     Hops hops() const;
 

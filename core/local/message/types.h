@@ -89,6 +89,8 @@ constexpr TypeId children_caught_up = 76;             // motet.ChildrenCaughtUp
 constexpr TypeId flush = 77;                          // motet.Flush
 constexpr TypeId flushed = 78;                        // motet.Flushed
 constexpr TypeId singleton_recall = 79;               // motet.singleton.Recall
+constexpr TypeId entities_question = 80;              // motet.entities.Question
+constexpr TypeId entities_answer = 81;                // motet.entities.Answer
 constexpr TypeId contract_mismatch = 90;              // motet.ContractMismatch
 constexpr TypeId contract_summary = 91;               // motet.contract.Summary
 constexpr TypeId contract_request = 92;               // motet.contract.Request
@@ -209,6 +211,8 @@ constexpr EngineType kEngineTypes[] = {
     {types::flush, "motet.Flush", TypeGroup::signal, Rights::member, Sender::any},
     {types::flushed, "motet.Flushed", TypeGroup::signal, Rights::member, Sender::any},
     {types::singleton_recall, "motet.singleton.Recall", TypeGroup::protocol, Rights::member, Sender::peer},
+    {types::entities_question, "motet.entities.Question", TypeGroup::protocol, Rights::client, Sender::peer},
+    {types::entities_answer, "motet.entities.Answer", TypeGroup::protocol, Rights::member, Sender::peer},
     {types::contract_mismatch, "motet.ContractMismatch", TypeGroup::event, Rights::self, Sender::any},
     {types::contract_summary, "motet.contract.Summary", TypeGroup::protocol, Rights::client, Sender::peer},
     {types::contract_request, "motet.contract.Request", TypeGroup::protocol, Rights::client, Sender::peer},

@@ -176,7 +176,7 @@ wire::Envelope LargeSender::describe(const Item &item, uint8_t *trace, std::stri
     envelope.target = wire::Name::of(message.target);
     envelope.type = wire::Name::of(item.type);
     if (message.sender != nullptr) {
-        sender = message.sender->full_path();
+        sender = sender_path(*message.sender, own_);
         const bool own = sender.size() > own_.size() && sender[own_.size()] == '/' && sender.starts_with(own_);
         envelope.has_sender = true;
         envelope.sender = wire::Name::of(std::string_view(sender).substr(own ? own_.size() : 0));

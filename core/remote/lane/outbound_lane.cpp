@@ -94,7 +94,7 @@ Name OutboundLane::sender_name(const ActorRef &sender) {
         last_sender_number_ = known->second;
         return Name::numbered(known->second);
     }
-    scratch_ = sender.full_path();
+    scratch_ = sender_path(sender, own_);
     const bool own = scratch_.size() > own_.size() && scratch_[own_.size()] == '/' && scratch_.rfind(own_, 0) == 0;
     if (!own) {
         return Name::of(scratch_);  // an actor of a third node

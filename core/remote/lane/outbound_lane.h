@@ -84,6 +84,13 @@ struct OutboundMessage {
     bool of_ask = false;  // it is a question or its answer
 };
 
+// Returns the full path of the sender of a message. An entity gets its lasting path on this node, so that a late reply
+// reaches its next instance. own: the address of this node.
+inline std::string sender_path(const ActorRef &sender, std::string_view own) {
+    const std::string lasting = sender.lasting_path();
+    return lasting.empty() ? sender.full_path() : std::string(own).append(kEntitiesPrefix).append(lasting);
+}
+
 class OutboundLane {
   public:
     struct Settings {

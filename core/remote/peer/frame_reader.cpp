@@ -139,7 +139,8 @@ Ref FrameReader::find_sender(std::string_view path, wire::CallTerms terms) {
     if (!parsed.ok()) {
         return {};
     }
-    if (parsed.value().address && rights_ == Rights::client && !node_.trust.may_name(address_, path)) {
+    const bool is_named = parsed.value().address || parsed.value().is_entity();
+    if (is_named && rights_ == Rights::client && !node_.trust.may_name(address_, path)) {
         parsed = ActorPath();  // the node itself, which why_untrusted() refuses
     }
     if (rights_ == Rights::client) {
@@ -148,9 +149,10 @@ Ref FrameReader::find_sender(std::string_view path, wire::CallTerms terms) {
     if (Ref caller = terms.time_left > 0 && parsed.value().temporary() ? sink_.caller(parsed.value(), terms) : Ref()) {
         return caller;
     }
-    if (!parsed.value().address) {
+    if (!parsed.value().address && !parsed.value().is_entity()) {
         return sink_.actor(parsed.value());
     }
+    parsed.value().address = parsed.value().address.value_or(address_);
     return resolve_from_peer(node_.system, parsed.value());
 }
 

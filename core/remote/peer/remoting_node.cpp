@@ -4,6 +4,7 @@
 
 #include "core/base/config/keys.h"
 #include "core/base/host.h"
+#include "core/local/actor/entity_ref.h"
 #include "core/remote/peer/peer.h"
 
 namespace motet {
@@ -54,8 +55,13 @@ Status check_if_open(const RemotingNode &node, const ListenPlan &where) {
 
 RemotingNode::RemotingNode(System &its_system, std::unique_ptr<Transport> its_transport)
     : system(its_system), transport(std::move(its_transport)),
-      trust(system.config(), system.types(),
-            [this](const Address &node) { return system.is_own(node) || watcher.is_member(node) || peers.find(node); }),
+      trust(
+          system.config(), system.types(),
+          [this](const Address &node) { return system.is_own(node) || watcher.is_member(node) || peers.find(node); },
+          [this](std::string_view name) {
+              const EntityProvider *entities = system.extensions().entities();
+              return entities && entities->is_open_to_clients(name);
+          }),
       log(system, text), calls(static_cast<size_t>(system.config().integer("remote.clients.max-streams"))),
       post_quota(static_cast<uint64_t>(system.config().size("remote.clients.post-bytes-per-hour"))),
       io_tasks(system, *transport), peers(*this), watcher(watcher_settings(system.config())), deployment(*this),

@@ -9,8 +9,9 @@
 
 namespace motet {
 
-Trust::Trust(const Config &config, TypeTable &types, IsKnown is_known)
-    : types_(types), untrusted_(config.boolean("remote.untrusted-mode")), is_known_(std::move(is_known)) {
+Trust::Trust(const Config &config, TypeTable &types, IsKnown is_known, OpensEntities opens_entities)
+    : types_(types), untrusted_(config.boolean("remote.untrusted-mode")), is_known_(std::move(is_known)),
+      opens_entities_(std::move(opens_entities)) {
     for (const std::string &name : config.list("remote.possibly-harmful-types")) {
         if (const Result<TypeId> type = types.intern_any(name); type.ok()) {
             harmful_.insert(type.value());
@@ -21,10 +22,15 @@ Trust::Trust(const Config &config, TypeTable &types, IsKnown is_known)
     }
 }
 
-// A peer knows an incarnation only if it has received a reference to the actor.
+// A peer knows an incarnation only if it has received a reference to the actor. A client needs the list of members to
+// find entities, so a node that opens some also opens its receptionist.
 bool Trust::is_open(std::string_view path) const {
     const Result<ActorPath> parsed = ActorPath::parse(path);
+    if (parsed.ok() && parsed.value().is_entity()) {
+        return opens_entities_ && opens_entities_(parsed.value().elements[1]);
+    }
     return trusted_paths_.contains(std::string(path)) ||
+           (path == "/system/receptionist" && opens_entities_ && opens_entities_({})) ||
            (parsed.ok() && parsed.value().exact() && parsed.value().incarnation != 0);
 }
 
@@ -62,12 +68,13 @@ std::string_view Trust::why_content_refused(const Address &client, Bytes wrapper
 bool Trust::admits(TypeId type, std::string_view path) const {
     const bool compares_types = type >= types::contract_summary && type <= types::contract_page;
     return rights_needed(type) == Rights::client && !harmful_.contains(type) &&
-           (is_open(path) || (compares_types && path == "/system/contracts"));
+           (is_open(path) || (compares_types && path == "/system/contracts") ||
+            (type == types::entities_question && path == "/system/entities"));
 }
 
 bool Trust::may_name(const Address &client, std::string_view path) const {
     const Result<ActorPath> parsed = ActorPath::parse(path);
-    if (!parsed.ok() || parsed.value().address == client) {
+    if (!parsed.ok() || (parsed.value().address == client && !parsed.value().is_entity())) {
         return true;
     }
     const std::optional<Address> &node = parsed.value().address;

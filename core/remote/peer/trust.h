@@ -1,5 +1,6 @@
 // Trust decides what clients may do on this node. A client is a peer that is not a member. They may send messages of
 // open types to open actors. An actor is open if the client has its full reference, or if the settings list its path.
+// An entity is open if this node has hosted its name as open.
 // All rules for the messages of clients are in why_refused(), which every message passes, however it has arrived.
 // Knows: settings, types, paths. Must never know: connections.
 #pragma once
@@ -29,7 +30,10 @@ class Trust {
     // Returns whether an address is that of this node, or of one that it knows.
     using IsKnown = std::function<bool(const Address &)>;
 
-    Trust(const Config &config, TypeTable &types, IsKnown is_known);
+    // Returns whether this node has opened the entities with a name to clients. Empty: any name.
+    using OpensEntities = std::function<bool(std::string_view name)>;
+
+    Trust(const Config &config, TypeTable &types, IsKnown is_known, OpensEntities opens_entities = nullptr);
 
     // Returns the rights of peers that have proved no identity.
     Rights of_unauthenticated() const { return untrusted_ ? Rights::client : Rights::member; }
@@ -61,6 +65,7 @@ class Trust {
     const TypeTable &types_;
     const bool untrusted_;
     const IsKnown is_known_;
+    const OpensEntities opens_entities_;
     std::unordered_set<TypeId> harmful_;
     std::unordered_set<std::string> trusted_paths_;
 };

@@ -35,7 +35,7 @@ static motet::Props handler(motet::System &system) {
             throw std::runtime_error("no money");
         } else if (job.action == "ask") {
             const Do question{job.other, job.count > 0 ? "ask" : "none", job.key, job.count - 1};
-            (void)system.ask<Do>(system.ref("/user/accounts"), question, 600s).get();
+            (void)system.ask<Do>(system.entity("accounts", job.other), question, 600s).get();
         }
     });
 }
@@ -43,8 +43,7 @@ static motet::Props handler(motet::System &system) {
 int main() {
     motet::System system(motet::Config().load_environment());
     system.cluster().wait_up(60s);
-    system.spawn(motet::partitions(handler(system).set("dispatcher", "blocking"), 10, {.key = "key", .entities = true}),
-                 "accounts");
+    system.host("accounts", handler(system).set("dispatcher", "blocking"), {.partitions = 10});
     system.spawn(motet::partitions(handler(system), 2, {.key = "key"}).set("partitions.role", "nobody"), "orphans");
     system.spawn(handler(system), "front");
     system.spawn(handler(system), "back");

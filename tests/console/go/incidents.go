@@ -53,7 +53,10 @@ func handle(ctx *motet.Context, message any) error {
 		}
 		waiting, cancel := context.WithTimeout(ctx, 10*time.Minute)
 		defer cancel()
-		_, err := motet.Ask[any](waiting, actor("accounts"), question)
+		account, err := ctx.System().Entity("accounts", question.Key)
+		if err == nil {
+			_, err = motet.Ask[any](waiting, account, question)
+		}
 		return err
 	}
 	return nil
@@ -67,12 +70,13 @@ func main() {
 	defer cancel()
 	check(system.Cluster().WaitUp(joining))
 	plain := motet.Func(handle)
+	_, err = system.Host("accounts", plain, motet.EntityOptions{Partitions: 10})
+	check(err)
 	for name, props := range map[string]motet.Props{
-		"accounts": motet.Partitions(plain, 10, motet.PartitionOptions{Key: "key", Entities: true}),
-		"orphans":  motet.Partitions(plain, 2, motet.PartitionOptions{Key: "key", Role: "nobody"}),
-		"front":    plain,
-		"back":     plain,
-		"small":    plain.WithMailbox(motet.MailboxOptions{Capacity: 10}),
+		"orphans": motet.Partitions(plain, 2, motet.PartitionOptions{Key: "key", Role: "nobody"}),
+		"front":   plain,
+		"back":    plain,
+		"small":   plain.WithMailbox(motet.MailboxOptions{Capacity: 10}),
 	} {
 		ref, err := system.Spawn(props, name)
 		check(err)

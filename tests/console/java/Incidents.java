@@ -2,6 +2,7 @@ import dev.motet.ActorRef;
 import dev.motet.ActorSystem;
 import dev.motet.Config;
 import dev.motet.Context;
+import dev.motet.Entities;
 import dev.motet.Mailbox;
 import dev.motet.MessageType;
 import dev.motet.Partitions;
@@ -43,7 +44,10 @@ public final class Incidents {
             }
             case "ask" -> {
                 Do question = new Do(order.other(), order.count() > 0 ? "ask" : "none", order.key(), order.count() - 1);
-                ACTORS.get("accounts").ask(question, Duration.ofMinutes(10)).join();
+                context.system()
+                        .entity("accounts", order.other())
+                        .ask(question, Duration.ofMinutes(10))
+                        .join();
             }
             default -> {}
         }
@@ -54,9 +58,8 @@ public final class Incidents {
                 ActorSystem.start(new Config().loadEnvironment().register(Do.class))) {
             system.cluster().waitUp(Duration.ofMinutes(1));
             Props plain = Props.of(() -> Incidents::handle);
+            system.host("accounts", plain, Entities.of().partitions(10));
             Map.of(
-                            "accounts",
-                            Props.partitions(plain, Partitions.of(10).key("key").entities()),
                             "orphans",
                             Props.partitions(plain, Partitions.of(2).key("key").role("nobody")),
                             "front",

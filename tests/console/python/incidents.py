@@ -40,7 +40,7 @@ def handle(context, do):
         for _ in range(do.count):
             actors[do.key].tell(Do(do.key, do.other, "", 0))
     elif do.action == "ask":
-        return actors["accounts"].ask(
+        return context.system.entity("accounts", do.other).ask(
             Do(do.other, "ask" if do.count > 0 else "none", do.key, do.count - 1), timeout=600
         )
 
@@ -50,8 +50,8 @@ async def main():
         await system.cluster.wait_up(60)
         plain = motet.Props(handle)
         by_key = plain.with_setting("partitions.key", "key")
+        system.host("accounts", plain, partitions=10)
         for name, props in {
-            "accounts": by_key.with_setting("partitions", "10").with_setting("partitions.entities", "on"),
             "orphans": by_key.with_setting("partitions", "2").with_setting("partitions.role", "nobody"),
             "front": plain,
             "back": plain,

@@ -64,12 +64,10 @@ static void ask_on_all_paths(motet_system_t *here, motet_system_t *there, motet_
     program_check(motet_system_ref(here, path, &remote));
     ask(here, "remote", remote, argv + 2);
 
-    program_check(motet_props_set(props, "partitions", "1"));
-    program_check(motet_props_set(props, "partitions.key", "key"));
-    program_check(motet_props_set(props, "partitions.entities", "on"));
-    motet_ref_free(spawn(there, props, "entities"));
-    program_check(motet_props_set(props, "partitions.weight", "0"));
-    ask(here, "entity", spawn(here, props, "entities"), argv + 2);
+    motet_ref_t *entity = NULL;
+    program_check(motet_system_host(there, "entities", props, NULL));
+    program_check(motet_system_entity(here, "entities", (const uint8_t *)"1", 1, &entity));
+    ask(here, "entity", entity, argv + 2);
 
     motet_props_t *worker = motet_props_of_type("test.Echo", NULL, 0);
     program_check(motet_props_set(worker, "process.command", argv[1]));

@@ -19,10 +19,6 @@ static motet::Props echo() {
     return motet::actor([](motet::Context &context, const Blob &blob) { context.reply(blob); });
 }
 
-static motet::Props entities(int weight = 100) {
-    return motet::partitions(echo(), 1, {.key = "key", .entities = true, .weight = weight});
-}
-
 static void ask(motet::System &system, const char *path, const motet::Ref &target, std::span<char *> sizes) {
     for (const char *size : sizes) {
         Blob blob{1, std::vector<unsigned char>(std::stoul(size))};
@@ -47,10 +43,10 @@ int main(int argc, char **argv) {
         system->cluster().join(there.address());
         system->cluster().wait_up(120s);
     }
-    there.spawn(entities(), "entities");
+    there.host("entities", echo());
     const std::span<char *> sizes(argv + 2, argv + argc);
     ask(here, "local", here.spawn(echo()), sizes);
     ask(here, "remote", here.ref(there.spawn(echo()).path()), sizes);
-    ask(here, "entity", here.spawn(entities(0), "entities"), sizes);
+    ask(here, "entity", here.entity("entities", 1), sizes);
     ask(here, "worker", here.spawn(motet::Props::of_type("test.Echo").set("process.command", argv[1])), sizes);
 }

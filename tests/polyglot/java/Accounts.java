@@ -2,8 +2,8 @@ import dev.motet.ActorSystem;
 import dev.motet.Config;
 import dev.motet.Context;
 import dev.motet.Durable;
+import dev.motet.Entities;
 import dev.motet.MessageType;
-import dev.motet.Partitions;
 import dev.motet.Props;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,7 +46,8 @@ public class Accounts {
                     context.messageId() + " " + pay.number() + "\n",
                     StandardOpenOption.APPEND);
             context.save(state.with(-pay.number(), -pay.amount()));
-            context.post(context.system().ref("/user/accounts"), new Credit(pay.to(), pay.number(), pay.amount()));
+            context.post(
+                    context.system().entity("accounts", pay.to()), new Credit(pay.to(), pay.number(), pay.amount()));
         } else if (message instanceof Credit credit) {
             context.save(state.with(credit.number(), credit.amount()));
         } else if (message instanceof Read) {
@@ -58,10 +59,9 @@ public class Accounts {
         }
     }
 
-    private static void spawn(ActorSystem system, String name, int count, Durable options) {
+    private static void host(ActorSystem system, String name, int count, Durable options) {
         Props account = Props.durable(Props.of(() -> Accounts::receive), options);
-        system.spawn(
-                Props.partitions(account, Partitions.of(count).key("account").entities()), name);
+        system.host(name, account, Entities.of().partitions(count).openToClients());
     }
 
     public static void main(String[] arguments) {
@@ -69,8 +69,8 @@ public class Accounts {
                         .loadEnvironment()
                         .register(Pay.class, Credit.class, Read.class, Chore.class, Account.class);
                 ActorSystem system = ActorSystem.start(config)) {
-            spawn(system, "accounts", 12, Durable.of().version(Integer.parseInt(System.getenv("ACCOUNTS_VERSION"))));
-            spawn(system, "imports", 1, Durable.of().attempts(3));
+            host(system, "accounts", 12, Durable.of().version(Integer.parseInt(System.getenv("ACCOUNTS_VERSION"))));
+            host(system, "imports", 1, Durable.of().attempts(3));
             system.waitClosed();
         }
     }

@@ -3,7 +3,6 @@ import dev.motet.ActorRef;
 import dev.motet.ActorSystem;
 import dev.motet.Config;
 import dev.motet.MessageType;
-import dev.motet.Partitions;
 import dev.motet.Props;
 import java.time.Duration;
 import java.util.Arrays;
@@ -37,11 +36,10 @@ public class Sizes {
             system.cluster().waitUp(PATIENCE);
         }
         Props echo = Props.of(() -> ECHO);
-        Props entities = Props.partitions(echo, Partitions.of(1).key("key").entities());
-        there.spawn(entities, "entities");
+        there.host("entities", echo);
         ask("local", here.spawn(echo), arguments);
         ask("remote", here.ref(there.spawn(echo).path()), arguments);
-        ask("entity", here.spawn(Props.partitions(entities, Partitions.of(1).weight(0)), "entities"), arguments);
+        ask("entity", here.entity("entities", 1), arguments);
         ask("worker", here.spawn(Props.ofType("test.Echo", null).with("process.command", arguments[0])), arguments);
     }
 

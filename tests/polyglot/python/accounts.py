@@ -50,7 +50,7 @@ async def account(context, message):
             with open(FOLDER / "charges", "a") as charges:
                 charges.write(f"{context.message_id} {number}\n")
             context.save(Account(state.balance - amount, [*state.entries, -number], "python"))
-            context.post(context.system.ref("/user/accounts"), Credit(to, number, amount))
+            context.post(context.system.entity("accounts", to), Credit(to, number, amount))
         case Credit(_, number, amount):
             context.save(Account(state.balance + amount, [*state.entries, number], "python"))
         case Read():
@@ -64,8 +64,8 @@ async def account(context, message):
 async def main():
     async with motet.System(environment=True) as system:
         accounts = motet.durable(account, version=int(os.environ["ACCOUNTS_VERSION"]))
-        system.spawn(motet.partitions(accounts, 12, key="account", entities=True), "accounts")
-        system.spawn(motet.partitions(motet.durable(account, attempts=3), 1, key="account", entities=True), "imports")
+        system.host("accounts", accounts, partitions=12, open_to_clients=True)
+        system.host("imports", motet.durable(account, attempts=3), partitions=1, open_to_clients=True)
         await system.run_until_terminated()
 
 

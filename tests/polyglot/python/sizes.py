@@ -20,11 +20,11 @@ async def send(here: motet.System, there: motet.System, command: str, sizes: lis
     for system in there, here:
         system.cluster.join(there.address)
         await system.cluster.wait_up()
-    there.spawn(motet.partitions(echo, 1, key="key", entities=True), "entities")
+    there.host("entities", echo)
     targets = {
         "local": here.spawn(echo),
         "remote": here.ref(there.spawn(echo).path),
-        "entity": here.spawn(motet.partitions(echo, 1, key="key", entities=True, weight=0), "entities"),
+        "entity": here.entity("entities", 1),
         "worker": here.spawn(motet.Props.of_type("test.Echo").with_setting("process.command", command)),
     }
     for path, target in targets.items():

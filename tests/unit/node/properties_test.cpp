@@ -88,8 +88,8 @@ TEST(PropertyEffects, APropertyWithoutEffectIsRefused) {
         {{{"singleton.role", "shop"}}, "singleton"},
         {{{"singleton", "false"}, {"singleton.role", "shop"}}, "singleton"},
         {{{"singleton", "on"}, {"partitions.weight", "5"}}, "partitions"},
-        {{{"partitions", "5"}, {"partitions.entities", "on"}}, "partitions.key"},
-        {{{"partitions", "5"}, {"partitions.passivate-after", "1s"}}, "partitions.entities"},
+        {{{"entities", "on"}, {"partitions.key", "id"}}, "partitions"},
+        {{{"partitions", "5"}, {"entities.passivate-after", "1s"}}, "entities"},
         {{{"process.environment.A", ""}}, "process.command"},
         {{{"supervision.backoff.max", "1s"}, {"supervision.backoff.min", "0ms"}}, "supervision.backoff.min"},
     };

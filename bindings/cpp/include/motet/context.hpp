@@ -160,8 +160,13 @@ class Context {
 
     // Watches an actor on any node: when it stops, this actor receives a Terminated. An actor that does not handle it
     // fails.
+    // Throws Code::invalid for an entity, which outlives all its instances.
     Code watch(const Ref &target) {
-        return static_cast<Code>(motet_ref_watch(motet_context_self(context_), target.get()));
+        const auto code = static_cast<Code>(motet_ref_watch(motet_context_self(context_), target.get()));
+        if (code == Code::invalid && target.get() != nullptr) {
+            throw Error(code, target.path() + " is an entity, which never ends and cannot be watched");
+        }
+        return code;
     }
     Code unwatch(const Ref &target) {
         return static_cast<Code>(motet_ref_unwatch(motet_context_self(context_), target.get()));

@@ -12,8 +12,10 @@
 #include <motet/config.hpp>
 #include <motet/dead_letters.hpp>
 #include <motet/duration.hpp>
+#include <motet/entity.h>
 #include <motet/events.hpp>
 #include <motet/future.hpp>
+#include <motet/options.hpp>
 #include <motet/props.hpp>
 #include <motet/shutdown.hpp>
 #include <motet/signals.hpp>
@@ -22,7 +24,9 @@
 #include <motet/version.h>
 
 #include <chrono>
+#include <concepts>
 #include <string>
+#include <string_view>
 
 namespace motet {
 
@@ -109,6 +113,27 @@ class SystemView {
         detail::check(
             motet_system_spawn(system_, props.get(), detail::to_name(name), trace.data(), MOTET_TRACE_SIZE, &ref));
         return Ref(ref);
+    }
+
+    // Makes this node a host of the entities with a name: each key has an actor of its own, which its first message
+    // creates on one of the hosts. The result is rarely needed. See motet_system_host().
+    Ref host(const std::string &name, Props props, const EntityOptions &options = {}) const {
+        detail::set_options(props, options);
+        motet_ref_t *ref = nullptr;
+        detail::check(motet_system_host(system_, detail::to_text(name), props.get(), &ref));
+        return Ref(ref);
+    }
+
+    // Returns the lasting reference of the entity with a key, on any member or client. A number stands for its decimal
+    // digits. Throws Code::bad_name for an empty or too long key. See motet_system_entity().
+    [[nodiscard]] Ref entity(const std::string &name, std::string_view key) const {
+        motet_ref_t *ref = nullptr;
+        const auto *bytes = reinterpret_cast<const std::uint8_t *>(key.data());
+        detail::check(motet_system_entity(system_, detail::to_text(name), bytes, key.size(), &ref));
+        return Ref(ref);
+    }
+    [[nodiscard]] Ref entity(const std::string &name, std::integral auto key) const {
+        return entity(name, std::to_string(key));
     }
 
     // Stops an actor as Ref::stop() does. Its end belongs to this trace.

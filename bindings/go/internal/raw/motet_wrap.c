@@ -1661,6 +1661,21 @@ motet_error_t *_wrap_ref_child_raw(motet_ref_t *_swig_go_0, _gostring_ _swig_go_
 }
 
 
+motet_error_t *_wrap_ref_parent_raw(motet_ref_t *_swig_go_0, motet_ref_t **_swig_go_1) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  motet_ref_t **arg2 = (motet_ref_t **) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = *(motet_ref_t ***)&_swig_go_1; 
+  
+  result = (motet_error_t *)motet_ref_parent((struct motet_ref const *)arg1,arg2);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  return _swig_go_result;
+}
+
+
 long long _wrap_ref_children_raw(motet_ref_t *_swig_go_0, _goslice_ _swig_go_1) {
   motet_ref_t *arg1 = (motet_ref_t *) 0 ;
   motet_ref_t **arg2 = (motet_ref_t **) 0 ;
@@ -1706,6 +1721,62 @@ intgo _wrap_ref_unwatch_raw(motet_ref_t *_swig_go_0, motet_ref_t *_swig_go_1) {
   
   result = (int32_t)motet_ref_unwatch((struct motet_ref const *)arg1,(struct motet_ref const *)arg2);
   _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_system_host_raw(motet_system_t *_swig_go_0, _gostring_ _swig_go_1, motet_props_t *_swig_go_2, motet_ref_t **_swig_go_3) {
+  motet_system_t *arg1 = (motet_system_t *) 0 ;
+  char *arg2 = (char *) 0 ;
+  motet_props_t *arg3 = (motet_props_t *) 0 ;
+  motet_ref_t **arg4 = (motet_ref_t **) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_system_t **)&_swig_go_0; 
+  {
+    if (_swig_go_1.n > 0) {
+      arg2 = (char *)malloc(_swig_go_1.n + 1);
+      memcpy(arg2, _swig_go_1.p, _swig_go_1.n);
+      arg2[_swig_go_1.n] = '\0';
+    }
+  }
+  arg3 = *(motet_props_t **)&_swig_go_2; 
+  arg4 = *(motet_ref_t ***)&_swig_go_3; 
+  
+  result = (motet_error_t *)motet_system_host(arg1,(char const *)arg2,(struct motet_props const *)arg3,arg4);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  free(arg2);
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_system_entity_raw(motet_system_t *_swig_go_0, _gostring_ _swig_go_1, _goslice_ _swig_go_2, motet_ref_t **_swig_go_3) {
+  motet_system_t *arg1 = (motet_system_t *) 0 ;
+  char *arg2 = (char *) 0 ;
+  uint8_t *arg3 = (uint8_t *) 0 ;
+  size_t arg4 ;
+  motet_ref_t **arg5 = (motet_ref_t **) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_system_t **)&_swig_go_0; 
+  {
+    if (_swig_go_1.n > 0) {
+      arg2 = (char *)malloc(_swig_go_1.n + 1);
+      memcpy(arg2, _swig_go_1.p, _swig_go_1.n);
+      arg2[_swig_go_1.n] = '\0';
+    }
+  }
+  
+  arg3 = (uint8_t *)_swig_go_2.array;
+  arg4 = (size_t)_swig_go_2.len;
+  
+  arg5 = *(motet_ref_t ***)&_swig_go_3; 
+  
+  result = (motet_error_t *)motet_system_entity(arg1,(char const *)arg2,(unsigned char const *)arg3,arg4,arg5);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  free(arg2);
   return _swig_go_result;
 }
 

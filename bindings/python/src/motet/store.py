@@ -18,10 +18,7 @@ __all__ = [
 
 @dataclass(frozen=True, slots=True)
 class Post(Signal):
-    """Stores a message for a durable actor or a work queue.
-
-    An ask gets a Posted as its reply. The key of an entity is that of the message inside.
-    """
+    """Stores a message for a durable actor or a work queue. An ask gets a Posted as its reply."""
 
     #: The idempotency key, of at most 256 bytes: the receiver stores only the first post with this id. Empty: each post
     #: counts.

@@ -60,7 +60,8 @@ extern "C" {
 MOTET_API uint64_t motet_direct_actor(motet_dispatcher_t *dispatcher, const motet_ref_t *actor);
 
 /* For the reference that the spawn of partitions has returned, writes the name of the field with the key and a NUL to
- * buffer. For that of a singleton, the name is empty. Truncates it if capacity is too small. It never changes.
+ * buffer. For that of a singleton or an entity, the name is empty. Truncates it if capacity is too small. It never
+ * changes.
  *
  * Returns the full length; NOT_FOUND for every other reference; or INVALID. Since 0.1. */
 MOTET_API int64_t motet_direct_key_field(const motet_ref_t *target, char *buffer, size_t capacity);
@@ -68,7 +69,8 @@ MOTET_API int64_t motet_direct_key_field(const motet_ref_t *target, char *buffer
 /* Finds the actor that one message to such a reference would reach now. A direct message to it comes after all earlier
  * messages of the caller. The call counts as a message for the passivation of an entity.
  *
- * data, size: the bytes of the key if it is a text or binary, and its decimal digits if it is an integer.
+ * data, size: the bytes of the key if it is a text or binary, and its decimal digits if it is an integer. They
+ * are ignored if the name of the field is empty.
  *
  * Returns the number of an actor of this dispatcher. Returns 0 if the message must take the way of the engine: the
  * actor does not exist yet, is on another node, or is about to stop, or earlier messages wait. Since 0.1. */
@@ -145,7 +147,7 @@ MOTET_API int32_t motet_direct_stash(const motet_ref_t *actor, MOTET_NULLABLE co
  * on it is like one of motet_dispatcher_ask(): its end is a delivery with this correlation number, and *out is the
  * sender of its message. Free *out with motet_ref_free().
  *
- *   target        the actor whose direct mailbox got the message, so the entity and not its router
+ *   target        the actor whose direct mailbox got the message, so the partition and not its router
  *   correlation   0 if the ask has ended, and only its sender is needed. Its timeout is then not counted
  *   type          of the message
  *   timeout_ms    the whole timeout, above 0

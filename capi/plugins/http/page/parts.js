@@ -20,7 +20,7 @@ export const NodeName = ({ node, address = node.address }) => html`
   </span>`;
 
 export const ActorName = ({ actor }) =>
-  actor.key ? html`<code title=${actor.actor}>${actor.group} <mark>${actor.key}</mark></code>` : html`<code>${actor.actor}</code>`;
+  actor.key ? html`<code title=${actor.actor}>${actor.group.split("/").pop()}/<mark>${actor.key}</mark></code>` : html`<code>${actor.actor}</code>`;
 
 // A figure that is normally 0.
 export const Unusual = ({ value, format = number, tone = "warning" }) =>

@@ -63,7 +63,7 @@ Result<Ptr<Ask>> Ask::send(System &system, ActorRef &target, Message &message, c
 
 Result<Ptr<Ask>> Ask::adopt(System &system, ActorRef &target, TypeId type, const AskOptions &options, Nanos elapsed,
                             AskDone done) {
-    // The errors of an ask name the reference that its caller has used. For an entity, that is the router.
+    // The errors of an ask name the reference that its caller has used. Behind a router, that is the router.
     Cell *receiver = Cell::from(&target);
     const ActorRef &asked = receiver && receiver->polled() ? entrance_of(*receiver) : target;
     Ptr<Ask> ask = make(system, Kind::question, asked, type, options, elapsed, std::move(done));
@@ -84,6 +84,10 @@ Result<Ptr<Ask>> Ask::stop(System &system, ActorRef &target, TypeId type, Bytes 
     Result<ActorPath> path = ActorPath::parse(target.path());
     if (path.ok() && !path.value().exact()) {
         return Status(Code::INVALID, "path " + target.path() + " may mean several actors: name one to be stopped");
+    }
+    if (path.ok() && path.value().is_entity()) {
+        return Status(Code::INVALID, target.path() + " is an entity, which never ends; send it a message of the "
+                                                     "program, for which its instance stops itself");
     }
     Ptr<Ask> ask = make(system, Kind::stop, target, type, timeout, 0, std::move(done));
     return post(std::move(ask), timeout, Envelope::make(type, payload, nullptr, trace));
@@ -164,7 +168,7 @@ void Ask::follow(Until until) {
 // Sends the message. It is nullptr if there was no memory for it.
 Result<Ptr<Ask>> Ask::post(Ptr<Ask> ask, const AskOptions &options, Envelope *question) {
     if (!question) {
-        return Status(Code::NO_MEMORY, "memory for an ask of " + ask->target_->path());
+        return Status(Code::NO_MEMORY, "memory for an ask of " + ask->target_->public_path());
     }
     std::unique_ptr<Envelope, void (*)(Envelope *)> held(question, [](Envelope *left) { left->destroy(); });
     if (Status refused = ask->open(options); !refused.ok()) {
@@ -186,7 +190,7 @@ Result<Ptr<Ask>> Ask::post(Ptr<Ask> ask, const AskOptions &options, Envelope *qu
     Code sent = target->deliver(held.release());
     if (sent != Code::OK) {
         std::string text;
-        (void)if_memory_allows([&] { text = "ask to " + target->path() + ": " + code_text(sent); });
+        (void)if_memory_allows([&] { text = "ask to " + target->public_path() + ": " + code_text(sent); });
         ask->close(kReplied, Status(sent, std::move(text)), nullptr);
     }
     return ask;
@@ -291,7 +295,7 @@ void Ask::node_lost(const RefCounted &node, uint64_t time, const std::string &re
     }
     if (is_over) {
         std::string text;
-        (void)if_memory_allows([&] { text = "ask to " + target_->path() + ": " + reason; });
+        (void)if_memory_allows([&] { text = "ask to " + target_->public_path() + ": " + reason; });
         close(Code::CANCELED, Status(Code::UNREACHABLE, std::move(text)), nullptr);
     }
 }
@@ -395,7 +399,7 @@ Code Ask::deliver_item(Envelope *item) {
     if (is_open) {
         close(Code::CANCELED, patiently([&] {
                   return Status(Code::MALFORMED,
-                                "stream from " + target_->path() + ": " +
+                                "stream from " + target_->public_path() + ": " +
                                     (is_mixed ? "items of two producers" : "more items than the reader has allowed") +
                                     "; only one actor may send them");
               }),
@@ -420,7 +424,7 @@ Code Ask::end_stream(Envelope *envelope) {
     const bool is_whole = sent && (!reader_ || reader_->window.received() >= *sent);
     lock.unlock();
     close(kReplied, is_whole ? Status() : patiently([&] {
-              return Status(Code::TRANSPORT, "stream from " + target_->path() + ": some of its items were lost");
+              return Status(Code::TRANSPORT, "stream from " + target_->public_path() + ": some of its items were lost");
           }),
           nullptr);
     return Code::OK;
@@ -551,7 +555,7 @@ Status Ask::time_out(std::string_view what, Nanos time) {
         const std::string duration = std::to_string(time / kMillisecond) + " ms";
         if (kind_ == Kind::wait) {
             text = "the deadline of the call has passed";
-        } else if (const std::string target = target_->path(); kind_ == Kind::stop) {
+        } else if (const std::string target = target_->public_path(); kind_ == Kind::stop) {
             text = target + " had not stopped " + duration + " after it was sent " + message;
         } else {
             text = "ask of " + message + " to " + target + ": " + std::string(what) + " " + duration;

@@ -15,7 +15,8 @@ static bool fail_unanswered(Cell &cell, const ActorRef *sender, const TraceConte
     const bool stopped = cell.state().lifecycle().state() == ActorLifecycle::State::terminated;
     bool is_ask = false;
     (void)if_memory_allows([&] {
-        std::string text = cell.full_path() + (stopped ? " has stopped" : " was restarted") + " before it had answered";
+        std::string text =
+            cell.public_full_path() + (stopped ? " has stopped" : " was restarted") + " before it had answered";
         text += cell.end_reason().empty() ? "" : ": " + std::string(cell.end_reason());
         is_ask = Ask::fail(sender, trace, stopped ? Code::STOPPED : Code::FAILED, text, &cell);
     });

@@ -8,6 +8,7 @@
 #include "core/local/actor/cell.h"
 #include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/local/actor/monitor/monitor.h"
+#include "core/local/actor/path.h"
 #include "core/local/actor/polled/polled_dispatcher.h"
 #include "core/local/actor/system.h"
 
@@ -36,8 +37,10 @@ std::string line_of(std::string_view text, size_t most) {
 
 std::string name_with_node(const Cell &actor) {
     const ActorId id = ActorMonitor::id_of(actor);
-    const bool has_own_group = id.group.starts_with('/');
-    return line_of(actor.system().address().text() + (has_own_group ? id.text() : id.path), wire::Trail::kMaxName);
+    if (!id.key.empty()) {
+        return line_of(id.text() + " on " + actor.system().address().text(), wire::Trail::kMaxName);
+    }
+    return line_of(actor.system().address().text() + id.path, wire::Trail::kMaxName);
 }
 
 // Returns the actor that must go on before the message gets a reply; nullptr if that is not known.
@@ -89,6 +92,13 @@ void WaitGraph::add_to(System &system) {
 WaitGraph &WaitGraph::of(System &system) { return *system.extensions().find<WaitGraph>(); }
 
 std::string WaitGraph::explain(Ask &ask, const std::string &target) const {
+    if (const CallPlace::Seen seen = ask.place().seen(); is_lasting_path(target) &&
+                                                         seen.stage != CallPlace::Stage::sent &&
+                                                         (!receiver_at(seen) || receiver_at(seen)->is_proxy())) {
+        if (const std::string cause = system_.extensions().explain_wait(target); !cause.empty()) {
+            return "; it was not sent, because " + printable(cause);
+        }
+    }
     const std::string place = locate(ask, 0);
     return place.empty() || place == "is at " + target ? "" : "; its message " + place;
 }

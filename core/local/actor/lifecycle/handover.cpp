@@ -56,9 +56,6 @@ void return_messages(Cell &cell) {
 }
 
 void take_returned_messages(Cell &parent, SystemMessage &returned) {
-    if (parent.props().on_returned) {
-        parent.props().on_returned(static_cast<const Cell &>(*returned.subject), returned.messages->list);
-    }
     parent.stash().push_front(returned.messages->list);
 }
 

@@ -46,7 +46,7 @@ ByteVector pre_restart_body(const ColdState &cold, const TypeTable &types) {
 // Describes the first failure of an escalation.
 std::string describe_origin(const SystemMessage &failure, const TypeTable &types) {
     const char *type = types.name(failure.type);
-    return failure.origin->full_path() + " failed with " + code_name(failure.code) +
+    return failure.origin->public_full_path() + " failed with " + code_name(failure.code) +
            (type ? std::string(" at ") + type : "") + ": " + failure.text;
 }
 
@@ -120,7 +120,7 @@ void LifecycleDriver::signal_handled(const Envelope &signal, Code code, std::str
     cell_.system().monitor().note_failure(cell_, failure.text);
     if (type == types::pre_restart || type == types::post_stop) {
         const char *hook = type == types::post_stop ? ": post-stop failed" : ": pre-restart failed";
-        log_failure(cell_.system(), LogLevel::warning, failure.text, [&] { return cell_.full_path() + hook; });
+        log_failure(cell_.system(), LogLevel::warning, failure.text, [&] { return cell_.public_full_path() + hook; });
     } else if (!lifecycle_.is_ending()) {
         state_.set_cause(signal.trace());
     }
@@ -130,7 +130,7 @@ void LifecycleDriver::signal_handled(const Envelope &signal, Code code, std::str
 void LifecycleDriver::apply(LifecycleEffects effects, const Failure *failure) {
     if (effects.log_late_failure) {
         log_failure(cell_.system(), LogLevel::warning, failure->text,
-                    [&] { return cell_.full_path() + " failed while it was stopping or restarting"; });
+                    [&] { return cell_.public_full_path() + " failed while it was stopping or restarting"; });
     }
     if (effects.drop_instance) {
         drop_instance();

@@ -52,7 +52,7 @@ void log_directive(System &system, Directive directive, bool with_siblings, cons
         if (restart && failure.delay > 0) {
             outcome += " in " + std::to_string(failure.delay / kMillisecond) + " ms";
         }
-        return failure.subject->full_path() + " failed and " + outcome;
+        return failure.subject->public_full_path() + " failed and " + outcome;
     });
 }
 
@@ -70,7 +70,7 @@ bool supervise(Cell &parent, const SystemMessage &failure) {
     auto &child = static_cast<Cell &>(*failure.subject);
     if (!parent.children().contains(child)) {
         log_failure(parent.system(), LogLevel::warning, failure.text,
-                    [&] { return child.full_path() + " failed, and has stopped meanwhile"; });
+                    [&] { return child.public_full_path() + " failed, and has stopped meanwhile"; });
         return true;
     }
     const Supervision &settings = static_cast<const Props &>(*failure.props).supervision;

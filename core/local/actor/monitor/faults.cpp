@@ -3,11 +3,15 @@
 #include <algorithm>
 
 #include "core/local/actor/monitor/groups.h"
+#include "core/local/actor/path.h"
 
 namespace motet {
 
 // Returns a path in which the ids of actors are "*". The address stays.
 static std::string target_pattern(std::string_view target) {
+    if (is_lasting_path(target)) {
+        return std::string(target.substr(0, target.find('/'))) + "/*";
+    }
     const size_t scheme = target.find("://");
     const size_t path = scheme == std::string_view::npos ? 0 : std::min(target.find('/', scheme + 3), target.size());
     return std::string(target.substr(0, path)) + name_pattern(target.substr(path));

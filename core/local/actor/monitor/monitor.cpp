@@ -84,7 +84,7 @@ void ActorMonitor::close() {
 MonitorTag ActorMonitor::tag_of_child(const Cell &parent, const ActorName &name, const Props &props) {
     const MonitorTag above = parent.state().tag();
     MonitorTag tag{above.group, props.metering.is_metered || props.has_program_handlers(), false,
-                   props.metering.has_entities};
+                   static_cast<bool>(props.entities)};
     const bool is_user_guardian = parent.parent() && !parent.parent()->parent() && parent.tree().name().is("user");
     if (above.is_metered || is_user_guardian) {
         tag.group = groups_.below(above.group, name);

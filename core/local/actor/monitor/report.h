@@ -42,8 +42,8 @@ struct ActorId {
     std::string group;  // the name of its group
     std::string key;    // of an entity; else empty
 
-    // Returns "/user/accounts key c17" for an entity, and the path for others.
-    std::string text() const { return key.empty() ? path : group + " key " + key; }
+    // Returns "accounts/c17" for an entity, and the path for others.
+    std::string text() const { return key.empty() ? path : group.substr(group.rfind('/') + 1) + '/' + key; }
 };
 
 // An actor that is among the busiest, or has a backlog.

@@ -59,11 +59,11 @@ func receive(ctx *motet.Context, message any) error {
 		if err := charge(ctx, m.Number); err != nil {
 			return err
 		}
-		accounts, err := ctx.System().Ref("/user/accounts")
+		receiver, err := ctx.System().Entity("accounts", fmt.Sprint(m.To))
 		if err != nil {
 			return err
 		}
-		if err := ctx.Post(accounts, credit{m.To, m.Number, m.Amount}); err != nil {
+		if err := ctx.Post(receiver, credit{m.To, m.Number, m.Amount}); err != nil {
 			return err
 		}
 		return ctx.Save(account{state.Balance - m.Amount, append(state.Entries, -m.Number), "go"})
@@ -99,13 +99,13 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	spawn := func(name string, count int, options motet.DurableOptions) {
-		props := motet.Partitions(motet.Durable(motet.Func(receive), options), count, motet.PartitionOptions{Key: "account", Entities: true})
-		if _, err := system.Spawn(props, name); err != nil {
+	host := func(name string, count int, options motet.DurableOptions) {
+		props := motet.Durable(motet.Func(receive), options)
+		if _, err := system.Host(name, props, motet.EntityOptions{Partitions: count, OpenToClients: true}); err != nil {
 			log.Fatal(err)
 		}
 	}
-	spawn("accounts", 12, motet.DurableOptions{Version: version})
-	spawn("imports", 1, motet.DurableOptions{Attempts: 3})
+	host("accounts", 12, motet.DurableOptions{Version: version})
+	host("imports", 1, motet.DurableOptions{Attempts: 3})
 	<-system.Done()
 }

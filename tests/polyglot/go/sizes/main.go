@@ -43,10 +43,6 @@ func ask(ctx context.Context, path string, target *motet.Ref) {
 	}
 }
 
-func entities(weight int) motet.Props {
-	return motet.Partitions(motet.Func(echo), 1, motet.PartitionOptions{Key: "key", Entities: true, Weight: &weight})
-}
-
 func main() {
 	motet.Register[blob]("test.Blob")
 	ctx, cancel := context.WithTimeout(context.Background(), 9*time.Minute)
@@ -62,10 +58,10 @@ func main() {
 		check(system.Cluster().Join(there.Address()))
 		check(system.Cluster().WaitUp(ctx))
 	}
-	must(there.Spawn(entities(100), "entities"))
+	must(there.Host("entities", motet.Func(echo), motet.EntityOptions{}))
 	ask(ctx, "local", must(here.Spawn(motet.Func(echo), "")))
 	ask(ctx, "remote", must(here.Ref(must(there.Spawn(motet.Func(echo), "")).String())))
-	ask(ctx, "entity", must(here.Spawn(entities(0), "entities")))
+	ask(ctx, "entity", must(here.Entity("entities", "1")))
 	ask(ctx, "worker", must(here.Spawn(motet.Props{Type: "test.Echo", Settings: map[string]string{"process.command": os.Args[1]}}, "")))
 	check(here.Close(ctx))
 	check(there.Close(ctx))

@@ -70,7 +70,7 @@ TEST(Faults, RareFailuresAreNotAStorm) {
     faults.report(1001 * kSecond, report);
     ASSERT_EQ(report.problems.size(), 1u);
     EXPECT_EQ(report.problems[0].text,
-              "the handlers of /user/accounts have failed 10 times, last in /user/accounts key c7: no money");
+              "the handlers of /user/accounts have failed 10 times, last in accounts/c7: no money");
 }
 
 TEST(Diagnosis, LoadIsNotAProblemUntilAnActorFallsBehind) {

@@ -16,8 +16,10 @@ const std::set<TypeId> kOpenToClients{
     types::client_question,   types::client_answer,  types::get_entry,      types::get_entries,
     types::subscribe_entries, types::get_data,       types::subscribe_data, types::ticket_question,
     types::ticket_answer,     types::get_listing,    types::get_loads,      types::contract_summary,
-    types::contract_request,  types::contract_page,  types::post,           types::posted};
+    types::contract_request,  types::contract_page,  types::post,           types::posted,
+    types::entities_question};
 const std::set<TypeId> kForMembers{types::poison_pill,
+                                   types::entities_answer,
                                    types::kill,
                                    types::stopped,
                                    types::get_routees,

@@ -42,6 +42,26 @@ TEST(Trust, AdmitsOpenTypesToOpenActors) {
     }
 }
 
+TEST(Trust, AdmitsClientsOnlyToTheEntitiesThatTheHostHasOpened) {
+    TypeTable types;
+    const TypeId word = types.intern("test.Word").value();
+    const Trust host(
+        Config(), types, [](const Address &) { return true; },
+        [](std::string_view name) { return name.empty() || name == "rooms"; });
+    const Address client = Address::tcp("S", "client", 1);
+    EXPECT_TRUE(host.admits(word, "/entities/rooms/a") && host.may_name(client, "rooms/a"));
+    EXPECT_TRUE(host.admits(types::client_question, "/system/receptionist"));
+    EXPECT_TRUE(host.admits(types::entities_question, "/system/entities"));
+    for (const char *path : {"/entities/vaults/a", "/entities/rooms/*", "/entities/rooms/..", "/entities/rooms/a/cart",
+                             "/entities/rooms", "/user/rooms", "/user/rooms/1/singleton/a", "/system/entities"}) {
+        EXPECT_FALSE(host.admits(word, path)) << path;
+    }
+    for (const std::string &path : {std::string("vaults/a"), client.text() + "/entities/vaults/a"}) {
+        EXPECT_FALSE(host.may_name(client, path)) << path;
+    }
+    EXPECT_FALSE(trust(types, {}).admits(types::client_question, "/system/receptionist"));
+}
+
 TEST(Trust, LetsClientsNameOnlyTheirOwnActorsAndOpenOnes) {
     TypeTable types;
     const Trust little = trust(types, {{"remote.trusted-selection-paths", "/user/door"}});

@@ -51,7 +51,7 @@ class Context(_native.ContextBase, Generic[P_co]):
     @property
     def parent(self) -> ActorRef:
         """The parent of the actor, which supervises it."""
-        return self._cell.node.ref(self.self.path.rpartition("/")[0])
+        return ActorRef(self._cell.node, _native.ref_parent(self._cell))
 
     @property
     def sender(self) -> ActorRef | None:
@@ -183,7 +183,10 @@ class Context(_native.ContextBase, Generic[P_co]):
         """
         if self._cell.needs_resume:
             self._cell.extras.unwatched.discard(ref)
-        refusal(_native.ref_watch(self._cell, ref._handle))
+        code = _native.ref_watch(self._cell, ref._handle)
+        if code == Code.INVALID:
+            raise make_error(code, f"{ref} is an entity, which never ends and cannot be watched")
+        refusal(code)
         return ref
 
     def unwatch(self, ref: ActorRef) -> None:

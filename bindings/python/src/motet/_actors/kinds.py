@@ -24,8 +24,6 @@ def partitions(
     role: str | None = None,
     strategy: AllocationStrategy | None = None,
     family: Iterable[str] | None = None,
-    entities: bool | None = None,
-    passivate_after: float | timedelta | None = None,
     weight: int | None = None,
     preferred: Iterable[int] | None = None,
 ) -> Props[P]:
@@ -41,9 +39,6 @@ def partitions(
     strategy: balanced: the numbers of partitions follow the weights exactly. stable: as few partitions as possible
         move. Default: balanced.
     family: partitions of these paths run on the same member if they have the same number. One of the paths is its own.
-    entities: whether each key has its own actor, an entity. Default: off.
-    passivate_after: an entity stops when it has handled no message for this time. 0s: never. Default: 0s. A number
-        means seconds.
     weight: this node gets partitions in proportion to its weight. Accepted: 0 to 10000. Default: 100.
     preferred: this node gets these partitions, in addition to those by its weight.
     """
@@ -53,8 +48,6 @@ def partitions(
         "partitions.role": role,
         "partitions.strategy": strategy,
         "partitions.family": _properties.items(family),
-        "partitions.entities": entities,
-        "partitions.passivate-after": _properties.duration(passivate_after),
         "partitions.weight": weight,
         "partitions.preferred": _properties.numbers(preferred),
     }

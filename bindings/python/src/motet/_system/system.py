@@ -35,6 +35,7 @@ from motet._refs.scope import outside_spans, running_loop
 from motet._runtime.log import LogReader
 from motet._runtime.node import Node
 from motet._system import process
+from motet._system.hosting import Hosting
 from motet._system.watchdog import LAST_HANDLER, WATCH, Watchdog
 from motet.cluster import Cluster
 from motet.map import ReplicatedMap
@@ -62,7 +63,7 @@ class Peer:
     queued: int
 
 
-class System:
+class System(Hosting):
     """A running node. It owns actors, sockets and the membership in a cluster.
 
     In a coroutine, use `async with motet.System() as system`. Handlers then run on this event loop. The system closes
@@ -172,6 +173,17 @@ class System:
     def spawn(self, behavior: type[Actor[P]] | Handler[P] | Props[P], name: str | None = None) -> ActorRef[P]:
         """Creates an actor below /user. behavior: an Actor class, a function f(context, message), or Props."""
         return self._node.runner.spawn(behavior, name)
+
+    def entity(self, name: str, key: str | bytes | int) -> ActorRef:
+        """Returns the lasting reference of the entity with a key, on any member or client.
+
+        It sends nothing: messages wait until a member hosts the name. A number stands for its decimal digits. Raises
+        motet.Error with Code.BAD_NAME for an empty or too long key.
+        """
+        if isinstance(key, bool) or not isinstance(key, str | bytes | int):
+            raise TypeError(f"the key of an entity is a str, bytes or an int, not {type(key).__name__}")
+        data = key if isinstance(key, bytes) else key.encode() if isinstance(key, str) else b"%d" % key
+        return ActorRef(self._node, _native.system_entity(self._node.handle, name, data))
 
     def register_actor(self, type_name: str, behavior: type[Actor] | Handler | Props) -> None:
         """Registers a type of actors by name.

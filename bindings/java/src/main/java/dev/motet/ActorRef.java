@@ -395,7 +395,11 @@ public final class ActorRef {
     }
 
     void watch(ActorRef target) {
-        check(Motet.ref_watch(handle(), target.handle()), "watch", target);
+        int code = Motet.ref_watch(handle(), target.handle());
+        if (code == Code.INVALID.number()) {
+            throw MotetException.of(Code.INVALID, target + " is an entity, which never ends and cannot be watched");
+        }
+        check(code, "watch", target);
         Reference.reachabilityFence(target);
     }
 

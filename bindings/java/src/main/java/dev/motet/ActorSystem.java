@@ -7,6 +7,7 @@ import dev.motet.map.ReplicatedMap;
 import dev.motet.topic.Service;
 import dev.motet.topic.Topic;
 import java.lang.ref.Reference;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -140,6 +141,40 @@ public final class ActorSystem implements AutoCloseable {
     /** Creates an actor below /user with a generated name. */
     public ActorRef spawn(Props props) {
         return spawn(props, null);
+    }
+
+    /**
+     * Makes this node a host of the entities with a name: each key has an actor of its own, which its first message
+     * creates on one of the hosts. A node that was not told to join a cluster starts one of its own. The result stands
+     * for the share of this node, and is rarely needed (docs/entities.md).
+     */
+    public ActorRef host(String name, Props props, Entities options) {
+        return spawn(props.with(options.settings), Objects.requireNonNull(name, "name"));
+    }
+
+    /** Does the same with the default options. */
+    public ActorRef host(String name, Props props) {
+        return host(name, props, Entities.of());
+    }
+
+    /**
+     * Returns the lasting reference of the entity with a key, on any member or client. It sends nothing: messages wait
+     * until a member hosts the name. Fails with {@link Code#BAD_NAME} for an empty or too long key.
+     */
+    public ActorRef entity(String name, String key) {
+        return entity(name, key.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Does the same for a number, which stands for its decimal digits. */
+    public ActorRef entity(String name, long key) {
+        return entity(name, Long.toString(key));
+    }
+
+    /** Does the same for a key with any bytes. */
+    public ActorRef entity(String name, byte[] key) {
+        long[] out = new long[1];
+        Motet.system_entity(handle, name, key, out);
+        return new ActorRef(this, out[0]);
     }
 
     /**

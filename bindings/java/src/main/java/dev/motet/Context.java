@@ -41,8 +41,9 @@ public final class Context {
 
     /** Returns the parent of the actor, which supervises it. */
     public ActorRef parent() {
-        String path = self.path();
-        return system().ref(path.substring(0, path.lastIndexOf('/')));
+        long[] out = new long[1];
+        Motet.ref_parent(self.handle(), out);
+        return new ActorRef(system(), out[0]);
     }
 
     /** Returns the system of the actor. */

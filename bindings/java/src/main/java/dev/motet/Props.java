@@ -50,7 +50,7 @@ public final class Props {
         return with(Map.of(key, value));
     }
 
-    private Props with(Map<String, String> added) {
+    Props with(Map<String, String> added) {
         Map<String, String> more = new LinkedHashMap<>(settings);
         more.putAll(added);
         return new Props(factory, type, arguments, more);
@@ -101,7 +101,7 @@ public final class Props {
     /**
      * Describes partitions: the cluster has a fixed number of such actors, distributed over its members. Each node
      * spawns them under the same name, and forwards each message to the actor that is responsible for its key. Example:
-     * {@code Props.partitions(Props.of(Account::new), Partitions.of(50).key("customer").entities())}.
+     * {@code Props.partitions(Props.of(Account::new), Partitions.of(50).key("customer"))}.
      */
     public static Props partitions(Props actor, Partitions partitions) {
         return actor.with(partitions.settings);

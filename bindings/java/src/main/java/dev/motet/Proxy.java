@@ -7,13 +7,13 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 
-/** The reference of a singleton or of partitions as the target of direct messages. It asks the engine for each receiver. */
+/** The reference of a singleton, an entity or partitions as the target of direct messages. It asks the engine for each receiver. */
 final class Proxy {
     private static final byte[] NOTHING = {};
 
     private final ActorRunner runner;
     private final ActorRef ref;
-    private final String field; // Empty for a singleton.
+    private final String field; // Empty for a singleton or an entity.
     private final Map<RecordForm, UnaryOperator<Object>> readers = new ConcurrentHashMap<>();
 
     private Proxy(ActorRunner runner, ActorRef ref) {

@@ -223,7 +223,7 @@ class ActorRunnerTest {
             if (message instanceof DeadLetter letter) {
                 String otherType = letter.type().equals("runner.Word") && letter.size() > 0 ? "" : ":" + letter.type();
                 String text = letter.cause() + otherType + (letter.sender().endsWith("/observer") ? "@" : "");
-                lost.add(letter.cause() != Code.UNHANDLED || letter.target().contains("/subject") ? text : "" + letter);
+                lost.add(letter.cause() != Code.UNHANDLED || letter.target().contains("subject") ? text : "" + letter);
             } else if (message instanceof Terminated) {
                 heard.add("@terminated");
             } else if (context.sender() == null) {
@@ -263,14 +263,15 @@ class ActorRunnerTest {
             if (options.containsKey("resume")) {
                 props = props.supervised(Supervision.of().on(Code.valueOf(options.get("resume")), Directive.RESUME));
             }
-            Partitions keyed = Partitions.of(1).key("key");
-            if (options.containsKey("passivate")) {
-                keyed = keyed.passivateAfter(millis(options.get("passivate")));
+            if (kind.equals("entities")) {
+                ActorSystem host = startSystem();
+                Duration idle = millis(options.getOrDefault("passivate", "0"));
+                host.host("subject", props, Entities.of().partitions(1).passivateAfter(idle));
+                return host.entity("subject", "k");
             }
             props = switch (kind) {
                 case "singleton" -> Props.singleton(props, Singleton.of());
-                case "partitions" -> Props.partitions(props, keyed);
-                case "entities" -> Props.partitions(props, keyed.entities());
+                case "partitions" -> Props.partitions(props, Partitions.of(1).key("key"));
                 default -> props;
             };
             return startSystem().spawn(props, "subject");

@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -73,11 +72,9 @@ class DirectAskTest {
             member.cluster().join(member.address());
             Job job = new Job(1);
             Props echo = Props.of(() -> ECHO);
-            for (Props props : List.of(
-                    echo,
-                    echo.blocking(),
-                    Props.partitions(echo, Partitions.of(2).key("number").entities()))) {
-                ActorRef actor = member.spawn(props, "echo-" + UUID.randomUUID());
+            member.host("echoes", echo);
+            for (ActorRef actor :
+                    List.of(member.spawn(echo), member.spawn(echo.blocking()), member.entity("echoes", 1))) {
                 Soon.await(() -> actor.ask(job, LONG).join() == job, "a direct reply");
             }
         }

@@ -30,8 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DirectEntityTest {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final String LARGE = "x".repeat(2000);
-    private static final Partitions ENTITIES =
-            Partitions.of(4).key("account_id").entities();
+    private static final Entities ENTITIES = Entities.of().partitions(4);
 
     @MessageType("entity.Order")
     record Order(String accountId, int number, String note) {}
@@ -102,7 +101,6 @@ class DirectEntityTest {
     void bothWaysReachTheSameActor() throws Exception {
         ActorSystem system = start(new Config());
         for (Props props : List.of(
-                Props.partitions(recorder(), ENTITIES),
                 Props.singleton(recorder(), Singleton.of()),
                 Props.partitions(recorder(), Partitions.of(16).key("AccountID")))) {
             ActorRef target = system.spawn(props, "orders-" + UUID.randomUUID());
@@ -117,9 +115,30 @@ class DirectEntityTest {
     }
 
     @Test
+    void anEntityKnowsItsLastingReference() throws Exception {
+        ActorSystem system = node(new Config()); // It joins no cluster.
+        systems.add(system);
+        system.host("orders", recorder());
+        ActorRef entity = system.entity("orders", "ä/b");
+        ActorRef self = awaitDirect(entity, new Order("", 0, ""));
+        assertEquals(entity, self);
+        assertEquals(entity.hashCode(), self.hashCode());
+        assertEquals(List.of("orders/%C3%A4%2Fb", "ä/b"), List.of(self.path(), self.name()));
+        assertEquals(system.entity("orders", "-7"), system.entity("orders", -7));
+        system.host("watchers", Props.of(() -> (context, message) -> {
+            seen.add(context.parent().name());
+            context.watch(entity);
+        }));
+        MotetException refused = ActorTest.failure(system.entity("watchers", 1).ask(new Numbered(1), LONG));
+        assertTrue(refused.getMessage().contains("is an entity"), refused::getMessage);
+        assertEquals("singleton", next());
+    }
+
+    @Test
     void aMessageWithoutAKeyIsADeadLetter() throws Exception {
         ActorSystem system = start(new Config());
-        ActorRef keyed = system.spawn(Props.partitions(recorder(), ENTITIES), "keyed");
+        ActorRef keyed =
+                system.spawn(Props.partitions(recorder(), Partitions.of(4).key("account_id")), "keyed");
         awaitDirect(keyed, new Order("a", 0, ""));
         ActorRef keyless = system.spawn(Props.partitions(recorder(), Partitions.of(1)), "keyless");
         keyless.tell(new ConsistentHashableEnvelope("a", new Order("a", 0, "")));
@@ -169,12 +188,13 @@ class DirectEntityTest {
         };
 
         /** Sends a few messages to each key in all ways, and waits for the last ones. Returns the next number. */
-        int send(ActorRef target, int first, Random random) {
+        int send(ActorSystem sender, int first, Random random) {
             int last = first + random.nextInt(20);
             List<CompletableFuture<Object>> replies = new ArrayList<>();
             for (int number = first; number <= last; number++) {
                 for (int key = 0; key < 8; key++) {
                     Order order = new Order("k" + key, number, random.nextInt(10) == 0 ? LARGE : "");
+                    ActorRef target = sender.entity("accounts", order.accountId());
                     if (number == last) {
                         replies.add(target.ask(order, LONG));
                     } else {
@@ -190,14 +210,14 @@ class DirectEntityTest {
     @Test
     void aMoveKeepsTheOrderAndLosesNothing() {
         Ledger ledger = new Ledger();
-        Props props = Props.partitions(Props.of(ledger.entity), ENTITIES);
-        ActorRef target = start(new Config()).spawn(props, "accounts");
+        Props props = Props.of(ledger.entity);
+        ActorSystem first = start(new Config());
+        first.host("accounts", props, ENTITIES);
         Random random = new Random(1);
-        int[] number = {ledger.send(target, 0, random)};
-        start(new Config()).spawn(props, "accounts");
-        Soon.await(
-                () -> (number[0] = ledger.send(target, number[0], random)) > 0 && ledger.nodes.size() == 2, "a move");
-        ledger.send(target, number[0], random);
+        int[] number = {ledger.send(first, 0, random)};
+        start(new Config()).host("accounts", props, ENTITIES);
+        Soon.await(() -> (number[0] = ledger.send(first, number[0], random)) > 0 && ledger.nodes.size() == 2, "a move");
+        ledger.send(first, number[0], random);
         assertNull(seen.poll());
     }
 
@@ -208,19 +228,17 @@ class DirectEntityTest {
             ActorSystem system = node(new Config());
             system.cluster().join(system.address());
             Ledger ledger = new Ledger();
-            ActorRef target = system.spawn(
-                    Props.partitions(Props.of(ledger.entity), ENTITIES.passivateAfter(Duration.ofSeconds(1))),
-                    "accounts");
+            system.host("accounts", Props.of(ledger.entity), ENTITIES.passivateAfter(Duration.ofSeconds(1)));
             Random random = new Random(seed);
             int number = 0;
             for (int round = 0; round < 10; round++) {
-                number = ledger.send(target, number, random);
+                number = ledger.send(system, number, random);
                 kit.advance(Duration.ofMillis(600));
             }
             assertEquals(8, ledger.starts.get());
             for (int round = 0; round < 20; round++) {
                 kit.advance(Duration.ofMillis(250L * random.nextInt(12)));
-                number = ledger.send(target, number, random);
+                number = ledger.send(system, number, random);
             }
             assertTrue(ledger.starts.get() > 8);
             assertNull(seen.poll());

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.motet.router.ConsistentHashableEnvelope;
 import dev.motet.testkit.Await;
 import dev.motet.testkit.Probe;
 import dev.motet.testkit.TestKit;
@@ -85,9 +84,8 @@ class DurableTest {
 
     private void startMember() {
         system = ActorSystem.start(config());
-        system.cluster().join(system.address());
-        counter = system.spawn(
-                Props.partitions(counter(), Partitions.of(4).key("key").entities()), "counters");
+        system.host("counters", counter(), Entities.of().partitions(4));
+        counter = system.entity("counters", "a");
     }
 
     private void inKit(Runnable test) throws Exception {
@@ -314,7 +312,8 @@ class DurableTest {
                 ActorRef singleton = system.spawn(Props.singleton(counter(), Singleton.of()), "single");
                 for (int i = 0; i < posts; i++) {
                     singleton.post(new Run(""), "id" + i, LONG).join();
-                    counter.post(new ConsistentHashableEnvelope("k" + i % 3, new Run("")), "id" + i, LONG)
+                    system.entity("counters", "k" + i % 3)
+                            .post(new Run(""), "id" + i, LONG)
                             .join();
                 }
                 if (posts < 30) {
@@ -330,13 +329,15 @@ class DurableTest {
     void aWorkQueuePostsEachResultOnce() throws Exception {
         TestKit.run(1, made -> {
             startMember();
+            system.spawn(counter(), "results");
             Props queue =
-                    Props.singleton(Props.workQueue(WorkQueue.of("echoes").results("/user/counters")), Singleton.of());
+                    Props.singleton(Props.workQueue(WorkQueue.of("echoes").results("/user/results")), Singleton.of());
             ActorRef jobs = system.spawn(queue, "jobs");
             IntStream.rangeClosed(1, 4)
                     .forEach(amount -> jobs.post(new Add("a", amount), "").join());
             made.crash(1);
             startMember();
+            counter = system.spawn(counter(), "results");
             system.spawn(queue, "jobs");
             system.service("echoes").add(system.spawn(Props.of(() -> Context::reply)));
             made.advance(Duration.ofMinutes(1));

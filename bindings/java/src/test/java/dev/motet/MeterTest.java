@@ -135,11 +135,8 @@ class MeterTest {
                     context.reply(message);
                 }
             };
-            ActorRef accounts = system.spawn(
-                    Props.partitions(
-                            Props.of(() -> account),
-                            Partitions.of(2).key("text").entities()),
-                    "accounts");
+            system.host("accounts", Props.of(() -> account), Entities.of().partitions(2));
+            ActorRef accounts = system.entity("accounts", "c17");
             ActorRef plain = system.spawn(Props.of(() -> account), "plain");
             accounts.ask(new Note("c17"), LONG).join();
             plain.ask(new Embed(1, ""), LONG).join();
@@ -153,7 +150,7 @@ class MeterTest {
                 system.spawn(Props.of(() -> account), "loose").tell(new Message("test.Loose", 1));
                 String owner = "The thread " + Thread.currentThread().getName() + " holds that";
                 String line = logged(
-                        "/user/accounts key c17 has handled model.Note",
+                        "accounts/c17 has handled model.Note",
                         TRACE_ID,
                         "MeterTest.lockLedger (MeterTest.java:",
                         owner);

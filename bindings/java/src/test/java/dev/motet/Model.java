@@ -52,7 +52,7 @@ final class Model implements Actor {
             probe = new Probe(system);
             Props props = Props.of(Model::new).withMailbox(Mailbox.of().batchSize(batchSize));
             if (place == Place.ENTITY) {
-                system.cluster().join(system.address());
+                system.host("models", props, Entities.of().partitions(2));
             }
             model = switch (place) {
                 case DIRECT -> system.spawn(props, "models");
@@ -62,9 +62,7 @@ final class Model implements Actor {
                             "models");
                 case NODE -> system.ref(other.spawn(props, "models").path());
                 case ROUTER -> system.spawn(Props.pool(props, new Routing.RoundRobin(), 1), "models");
-                case ENTITY ->
-                    system.spawn(
-                            Props.partitions(props, Partitions.of(2).key("key").entities()), "models");
+                case ENTITY -> system.entity("models", 1);
                 case PROCESS ->
                     system.spawn(Props.workerProcess(
                             Props.ofType("model.Model", null),

@@ -66,9 +66,7 @@ class OptionsTest {
             CodecTest.assertTells(
                     () -> system.spawn(Props.partitions(idle, Partitions.of(0))), Code.BAD_VALUE, "1 to 10000");
             CodecTest.assertTells(
-                    () -> system.spawn(Props.partitions(idle, Partitions.of(5).entities())),
-                    Code.BAD_VALUE,
-                    "set partitions.key");
+                    () -> system.host("idle", idle, Entities.of().partitions(0)), Code.BAD_VALUE, "1 to 10000");
             Props worker = Props.workerProcess(Props.ofType("test.Worker", null), WorkerProcess.of());
             CodecTest.assertTells(() -> system.spawn(worker), Code.NOT_FOUND, "process.command");
         }

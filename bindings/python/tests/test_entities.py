@@ -1,0 +1,250 @@
+"""The references of entities, on hosts, on members that only send, and on clients. All in simulated time."""
+
+import asyncio
+
+import pytest
+
+import motet
+from motet import Code
+from motet.testkit import Probe, TestKit
+
+QUIET = {"log.level": "off"}
+FIRST = "motet.tcp://motet@10.0.0.1:2551"
+MEMBER = {**QUIET, "cluster.seed-nodes": FIRST}
+CLIENT = {**QUIET, "cluster.client.initial-contacts": FIRST}
+SENDERS = pytest.mark.parametrize("settings", [MEMBER, CLIENT], ids=["member", "client"])
+
+
+@motet.message("entities.Note")
+class Note:
+    number: int = 0
+    ref: motet.ActorRef | None = None
+
+
+def echo(context, note):
+    context.reply(Note(note.number, context.self))
+
+
+def simulate(story, seed=1):
+    kit = TestKit(seed)
+    kit.run(story(kit))
+
+
+async def failure(call):
+    with pytest.raises(motet.Error) as error:
+        await call
+    return error.value
+
+
+def test_a_single_node_needs_no_setting():
+    async def story(kit):
+        system = motet.System(QUIET)
+        room = system.entity("rooms", "a b")
+        assert "has not joined a cluster; set cluster.url" in str(await failure(room.ask(Note(), 1)))
+        early = asyncio.ensure_future(room.ask(Note(1), 60))
+        await asyncio.sleep(1)
+        system.host("rooms", echo)
+        assert await early == Note(1, room)
+        assert (room.path, room.name, system.ref("rooms/a%20b")) == ("rooms/a%20b", "a b", room)
+        assert system.entity("rooms", 7) == system.entity("rooms", b"7") != system.entity("halls", 7)
+        system.cluster.join(system.address)
+        with pytest.raises(motet.Error, match="join before you host"):
+            system.cluster.join("motet.tcp://motet@10.0.0.9:2551")
+
+    simulate(story)
+
+
+def test_what_an_entity_cannot_do_is_refused():
+    async def story(kit):
+        system = motet.System(QUIET)
+        system.host("rooms", lambda context, note: context.watch(note.ref))
+        room = system.entity("rooms", "a")
+        assert "rooms/a is an entity" in str(await failure(room.ask(Note(0, room))))
+        assert (await failure(room.ask(motet.PoisonPill()))).code is Code.INVALID
+        assert "is an entity" in str(await failure(room.graceful_stop(5)))
+        for text, call in {
+            "the key is empty": lambda: system.entity("rooms", ""),
+            "name of a guardian": lambda: system.host("user", echo),
+            "need a handler": lambda: system.host("halls", None),
+            "cannot also be": lambda: system.host("halls", motet.singleton(echo)),
+            "in this form: a%20b": lambda: system.ref("rooms/a b"),
+        }.items():
+            with pytest.raises(motet.Error, match=text):
+                call()
+        alone = motet.System({**QUIET, "cluster.enabled": False})
+        assert "entities need a cluster" in str(await failure(alone.entity("rooms", "a").ask(Note())))
+
+    simulate(story)
+
+
+@SENDERS
+def test_an_ask_waits_for_a_host_and_then_names_the_entities(settings):
+    async def story(kit):
+        host, sender = motet.System(MEMBER), motet.System(settings)
+        host.host("rooms", echo, open_to_clients=True)
+        host.host("vaults", echo)
+        error = await failure(sender.entity("room", "a").ask(Note(), 20))
+        assert error.code is Code.TIMEOUT and "to room/a: " in str(error)
+        assert str(error).endswith("are: rooms" if settings is CLIENT else "are: rooms, vaults")
+        if settings is CLIENT:
+            assert 'no member opens "vaults"' in str(await failure(sender.entity("vaults", "a").ask(Note(), 5)))
+        asks = [asyncio.ensure_future(sender.entity("room", key).ask(Note(key), 20)) for key in range(20)]
+        await asyncio.sleep(5)
+        host.host("room", echo, open_to_clients=True, partitions=7, strategy=motet.AllocationStrategy.STABLE)
+        assert await asyncio.gather(*asks) == [Note(key, sender.entity("room", key)) for key in range(20)]
+
+    simulate(story)
+
+
+def test_a_node_refuses_a_client_for_a_name_that_it_has_not_opened():
+    async def story(kit):
+        host = motet.System({**QUIET, "remote.untrusted-mode": True})
+        with pytest.raises(motet.Error, match="untrusted-mode"):
+            host.host("rooms", echo)
+        stranger = motet.System(QUIET)
+        assert (await failure(stranger.ref(f"{host.address}/entities/rooms/a").ask(Note(), 5))).code is Code.UNTRUSTED
+
+    simulate(story)
+
+
+@SENDERS
+@pytest.mark.parametrize("crashes", [False, True])
+def test_asks_wait_while_the_only_host_restarts(settings, crashes):
+    async def story(kit):
+        table = {**QUIET, "cluster.url": "sqlite:members.db"}
+        host = motet.System(table)
+        host.host("rooms", echo, open_to_clients=True, partitions=4)
+        sender = motet.System({**table, "cluster.client.enabled": settings is CLIENT})
+        room = sender.entity("rooms", "a")
+        await room.ask(Note(), 60)
+        if crashes:
+            kit.crash(1)
+            await host.wait_closed()
+        else:
+            await host.close()
+        await asyncio.sleep(0.3)  # so that no ask is under way
+        asks = []
+        for number in range(40):
+            if number == 10:  # with other settings, which the sender must learn again
+                motet.System(table).host("rooms", echo, open_to_clients=True, partitions=9)
+            asks.append(asyncio.ensure_future(room.ask(Note(number), 90)))
+            await asyncio.sleep(0.2)
+        assert [reply.number for reply in await asyncio.gather(*asks)] == list(range(40))
+
+    simulate(story)
+
+
+@pytest.mark.parametrize("seed", [1, 2])
+def test_a_sender_that_becomes_a_host_keeps_the_order(seed):
+    async def story(kit):
+        seen, nodes = {}, set()
+
+        def record(context, note):
+            seen.setdefault(context.self.name, []).append(note.number)
+            nodes.add(context.system.address)
+
+        first, second = motet.System(MEMBER), motet.System(MEMBER)
+        first.host("rooms", record, partitions=8)
+        for number in range(200):
+            if number == 100:
+                second.host("rooms", record, partitions=8)
+            for key in range(10):
+                second.entity("rooms", key).tell(Note(number))
+            await asyncio.sleep(0.1)
+        await asyncio.sleep(10)
+        assert seen == {str(key): list(range(200)) for key in range(10)} and len(nodes) == 2
+
+    simulate(story, seed)
+
+
+def test_a_message_leaves_although_its_node_closes_at_once():
+    async def story(kit):
+        host = motet.System(MEMBER)
+        probe = Probe(host)
+        host.host("rooms", lambda context, note: context.forward(probe.ref), open_to_clients=True)
+        await host.cluster.wait_up(60)
+        for number, settings in enumerate((MEMBER, CLIENT)):
+            async with motet.System(settings) as sender:
+                if settings is MEMBER:
+                    await sender.cluster.wait_up(60)
+                sender.entity("rooms", "a").tell(Note(number))
+            await probe.expect(Note(number))
+
+    simulate(story)
+
+
+@pytest.mark.parametrize("settings", [None, MEMBER, QUIET], ids=["local", "member", "stranger"])
+def test_a_late_reply_reaches_the_next_instance(settings):
+    async def story(kit):
+        events = []
+
+        class Room(motet.Actor):
+            def receive(self, context, note):
+                events.append(note.number)
+                if note.ref:
+                    note.ref.tell(Note())
+
+            def post_stop(self, context):
+                events.append("stop")
+
+        async def slow(context, note):
+            await asyncio.sleep(10)
+            context.reply(Note(2))
+
+        host = motet.System(MEMBER)
+        host.host("rooms", Room, passivate_after=1)
+        other = motet.System(settings) if settings else host
+        await asyncio.sleep(20)
+        host.entity("rooms", "a").tell(Note(1, host.ref(other.spawn(slow).path)))
+        await asyncio.sleep(20)
+        assert events == [1, "stop", 2, "stop"]
+
+    simulate(story)
+
+
+def test_an_entity_subscribes_itself_and_forwards_to_its_neighbor():
+    async def story(kit):
+        system = motet.System(QUIET)
+
+        async def room(context, note):
+            if note.number == 1:
+                await context.system.topic("news").subscribe(context.self)
+                context.reply(note)
+            elif context.self.name == "a":
+                context.forward(context.system.entity("rooms", "b"))
+            else:
+                echo(context, note)
+
+        system.host("rooms", room, partitions=1)
+        await system.entity("rooms", "a").ask(Note(1), 60)
+        assert await system.topic("news").ref.ask(Note(2)) == Note(2, system.entity("rooms", "b"))
+
+    simulate(story)
+
+
+def test_a_stored_reference_outlives_all_processes():
+    def keeper(context, note):
+        if note.ref:
+            context.save(note)
+        elif note.number:
+            context.post(context.state.ref, Note(note.number, context.self))
+        context.reply(context.state)
+
+    async def story(kit):
+        async with motet.System(QUIET) as system:
+            system.host("keepers", motet.durable(keeper), partitions=4)
+            await system.entity("keepers", "a").ask(Note(0, system.entity("others", "b")), 60)
+            error = await failure(system.entity("keepers", "a").ask(Note(0, system.ref("/user/keepers"))))
+            assert "store the reference of an entity" in str(error)
+        async with motet.System(QUIET) as system:
+            system.host("keepers", motet.durable(keeper), partitions=4)
+            other = (await system.entity("keepers", "a").ask(Note(7), 60)).ref  # it posts before there is a host
+            host = motet.System({**QUIET, "cluster.seed-nodes": system.address})
+            host.host("others", motet.durable(keeper), partitions=5)
+            await asyncio.sleep(30)
+            assert await other.ask(Note(), 60) == Note(7, system.entity("keepers", "a"))
+            await system.entity("keepers", "a").ask(Note(8), 60)
+            await asyncio.sleep(5)
+            assert (await other.ask(Note(), 60)).number == 8
+
+    simulate(story)

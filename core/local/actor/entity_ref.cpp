@@ -1,0 +1,82 @@
+#include "core/local/actor/entity_ref.h"
+
+#include "core/base/hash.h"
+#include "core/base/text.h"
+#include "core/local/actor/cell.h"
+#include "core/local/actor/path.h"
+#include "core/local/actor/system.h"
+
+namespace motet {
+
+// The proxies on the way would take these for themselves, and stop many entities for a PoisonPill.
+static bool is_for_one_instance(TypeId type) {
+    return type < types::first_user &&
+           (is_signal(type) || is_protocol(type) || is_poison(type) || type == types::flush || type == types::flushed);
+}
+
+Result<Ref> EntityRef::make(System &system, std::string_view name, std::string_view key) {
+    if (Status valid = check_entities_name(name); !valid.ok()) {
+        return valid;
+    }
+    const std::string escaped = name_of_key(key);
+    if (escaped.empty() || escaped.size() > kMaxNameSize) {
+        return Status(Code::BAD_NAME,
+                      "an entity of " + std::string(name) + ": " +
+                          (key.empty() ? "the key is empty"
+                                       : "the key " + excerpt(key) + " takes " + std::to_string(escaped.size()) +
+                                             " characters in its path, at most " + std::to_string(kMaxNameSize) +
+                                             " are accepted: a letter from a to z, a digit and -_@. take one, any "
+                                             "other byte takes 3"));
+    }
+    EntityProvider *const provider = system.extensions().entities();
+    if (!provider) {
+        return Status(Code::INVALID_STATE, "this system has no entities");
+    }
+    return Ref(make_counted<EntityRef>(system, provider->group(name), escaped));
+}
+
+EntityRef::EntityRef(System &system, Ptr<EntityGroup> group, std::string_view escaped_key)
+    : system_(&system), group_(std::move(group)), hop_(make_counted<Hop>((group_->name() + '/').append(escaped_key))),
+      hash_(hash_of_entity(escaped_key)) {}
+
+EntityRef::~EntityRef() = default;
+
+// Earlier hops are dropped. Only the first few are kept, and the proxies recognize a message that has already passed
+// them by their own hops.
+Code EntityRef::deliver(Envelope *envelope) {
+    if (envelope->type() == types::identify) [[unlikely]] {
+        if (envelope->sender()) {
+            (void)hold(envelope->sender())->tell(types::actor_identity, envelope->payload(), this, envelope->trace());
+        }
+        envelope->destroy();
+        return Code::OK;
+    }
+    if (is_for_one_instance(envelope->type())) [[unlikely]] {
+        return system_->dead_letters().take(envelope, Code::INVALID, *this, 0,
+                                            "an entity cannot be stopped or controlled from outside; send it a "
+                                            "message of the program, for which it stops itself");
+    }
+    envelope->clear_hops();
+    envelope->pass(hop_);
+    return group_->deliver(envelope, hash_);
+}
+
+// An entity never ends, so it has nothing to report to a watcher.
+void EntityRef::deliver_system(SystemMessage *message) { delete message; }
+
+uint64_t hash_of_entity(std::string_view escaped_key) {
+    return escaped_key.find('%') == std::string_view::npos ? stable_hash(escaped_key)
+                                                           : stable_hash(unescape_name(escaped_key));
+}
+
+std::string_view addressed_entity(const Envelope &message) {
+    const Hop *first = message.first_hop();
+    return first && is_lasting_path(first->who()) ? std::string_view(first->who()) : std::string_view();
+}
+
+Ptr<Cell> local_actor_of(ActorRef *ref) {
+    const EntityRef *entity = EntityRef::from(ref);
+    return entity ? entity->group().local_instance(*entity) : Ptr<Cell>(Cell::from(ref));
+}
+
+}  // namespace motet
