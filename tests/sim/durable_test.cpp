@@ -289,7 +289,7 @@ TEST(Durable, AskWaitsOnlyForEarlierSteps) {
 }
 
 TEST(Durable, LostClaimReportsWhatIsKnown) {
-    Notes notes(1, 1, {}, {{"partitions", "1"}});
+    Notes notes(1, 1, {}, {{"entities.partitions", "1"}});
     EXPECT_EQ(notes.add("a", "1"), "1");
     notes.store().revoke("/user/notes", 0);
     EXPECT_EQ(notes.add("a", "2"), "NOT_STORED");
@@ -335,7 +335,7 @@ TEST(Durable, OutdatedLoadIsRepeated) { EXPECT_EQ(state_after_a_lag(true), "123"
 TEST(Durable, OutdatedLoadLosesAStepIfClaimsAreIgnored) { EXPECT_EQ(state_after_a_lag(false), "13"); }
 
 TEST(Durable, LoadsShrinkAfterATimeoutAndPassAStateThatIsTooLarge) {
-    Notes notes(1, 1, {}, {{"partitions", "1"}});
+    Notes notes(1, 1, {}, {{"entities.partitions", "1"}});
     const std::string text(5000, 'x');
     (void)notes.add("huge", text + text + text);
     for (int key = 0; key < 20; ++key) {
@@ -578,7 +578,7 @@ TEST(Durable, RememberedEntitiesStartWithAnotherCount) {
     }
     notes.run_for(5 * kSecond);
     EXPECT_TRUE(started.empty());
-    notes.properties["partitions"] = "8";
+    notes.properties["entities.partitions"] = "8";
     notes.restart_all();
     EXPECT_TRUE(std::ranges::includes(started, all));
 }
@@ -732,7 +732,7 @@ TEST(Durable, SuspectThatHangsDoesNotHoldUpTheOthers) {
 TEST(Durable, LostClaimsCountAgainstNoMessage) {
     int begun = 0;
     Notes notes(1, 1, on("slow", [&](Turn &turn) { ++begun, turn.take(20 * kSecond); }),
-                {{"partitions", "1"}, {"durable.attempts", "3"}});
+                {{"entities.partitions", "1"}, {"durable.attempts", "3"}});
     EXPECT_EQ(notes.stored({"a", "slow"}), Code::OK);
     for (int losses = 1; losses <= 5; ++losses) {
         notes.run_for(3 * kSecond);
@@ -756,7 +756,7 @@ TEST(Durable, PostIsConfirmedWhileItsReceiverIsBusy) {
 }
 
 TEST(Durable, PostsOutliveALostClaimAndAClose) {
-    Notes notes(1, 1, {}, {{"partitions", "1"}});
+    Notes notes(1, 1, {}, {{"entities.partitions", "1"}});
     EXPECT_EQ(notes.get("a"), "");
     notes.store().revoke("/user/notes", 0);
     const Ptr<Future> first = notes.post({"a", "1"}, "").value();
@@ -782,7 +782,7 @@ TEST(Durable, BacklogOfOneKeyIsSetAsideAndKeepsItsOrder) {
         }
         return std::nullopt;
     };
-    Notes notes(1, 1, script, {{"partitions", "1"}});
+    Notes notes(1, 1, script, {{"entities.partitions", "1"}});
     EXPECT_EQ(notes.add("sender", "+"), "+");
     EXPECT_EQ(notes.stored({"b", "x"}), Code::OK);
     notes.run_for(20 * kSecond);
@@ -798,7 +798,7 @@ TEST(Durable, BacklogOfOneKeyIsSetAsideAndKeepsItsOrder) {
 
 TEST(Durable, FullBacklogRefusesOnlyItsOwnPosts) {
     Notes notes(1, 1, on("slow", [](Turn &turn) { turn.take(60 * kSecond); }),
-                {{"partitions", "1"}, {"durable.max-backlog", "27KiB"}});  // about 100 posts
+                {{"entities.partitions", "1"}, {"durable.max-backlog", "27KiB"}});  // about 100 posts
     std::vector<Ptr<Future>> posts;
     for (int i = 0; i < 1000; ++i) {
         posts.push_back(notes.post({"a", i == 0 ? "slow" : "x"}, std::to_string(i)).value());
@@ -828,7 +828,7 @@ TEST(Durable, SlowKeysDoNotDelayAnotherKey) {
         }
         return turn.text == "x" ? std::nullopt : std::optional(Code::OK);
     };
-    Notes notes(1, 1, script, {{"partitions", "1"}});
+    Notes notes(1, 1, script, {{"entities.partitions", "1"}});
     for (int i = 0; i < 41; ++i) {
         (void)notes.add("sender" + std::to_string(i), i == 0 ? "many" : "large");
     }

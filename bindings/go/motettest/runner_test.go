@@ -370,9 +370,6 @@ func (s *scenario) send(step string) {
 	if s.sent++; s.path == "direct" || s.path == "mixed" && s.sent%2 == 1 {
 		message.Mark = smallMark
 	}
-	if name == "keyless" {
-		message.Key = ""
-	}
 	if !hasTimeout {
 		timeout = "60000"
 	}

@@ -230,7 +230,7 @@ class Run:
     async def send(self, step):
         word, _, timeout = step.lstrip("?^@").partition("/")
         is_small = self.path == "direct" or (self.path == "mixed" and self.sent % 2 == 0)
-        message = Word(word, SMALL if is_small else LARGE, "" if word == "keyless" else "k")
+        message = Word(word, SMALL if is_small else LARGE, "k")
         message = OTHERS.get(word, message)
         self.sent += 1
         if step[0] in "?^":

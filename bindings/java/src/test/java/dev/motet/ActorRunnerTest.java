@@ -42,7 +42,7 @@ class ActorRunnerTest {
     @MessageType("runner.Word")
     record Word(String word, String mark, String key) {
         Word(String word, String mark) {
-            this(word, mark, word.equals("keyless") ? "" : "k");
+            this(word, mark, "k");
         }
     }
 
