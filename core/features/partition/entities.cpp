@@ -232,7 +232,7 @@ void Entities::forward(Context &context, Envelope *copy, Entity &entity) {
     ++entity.told;
     copy->set_trace(context.trace());
     patiently([&] { copy->pass(context.self().hop()); });
-    (void)entity.actor->deliver_to_instance(copy);
+    (void)deliver_to_instance(*entity.actor, copy);
 }
 
 // Returns nothing for a key that does not belong here, which only a faulty peer or store can have. The message is then

@@ -248,7 +248,7 @@ void RouterActor::ended(const ActorRef &gone) {
 }
 
 void RouterActor::start_again_later(const Cell &failed) {
-    router_.note_failure(std::string(failed.end_reason()));
+    router_.note_failure(std::string(end_reason_of(failed)));
     if (not_started_++ > 0) {
         return;
     }

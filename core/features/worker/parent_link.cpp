@@ -95,9 +95,10 @@ class ParentAgent final : public Behavior {
     }
 
     void report_end(System &system, const Cell &actor) const {
-        (void)channel_.send(system.guardians().closing()
-                                ? Channel::Packet{"closing"}
-                                : Channel::Packet{"stopped", std::string(actor.end_reason().substr(0, kMaxEndReason))});
+        (void)channel_.send(
+            system.guardians().closing()
+                ? Channel::Packet{"closing"}
+                : Channel::Packet{"stopped", std::string(end_reason_of(actor).substr(0, kMaxEndReason))});
     }
 
     const Ptr<JobReports> reports_;

@@ -30,7 +30,7 @@ Inbox make_inbox(const MailboxSettings &settings, bool is_plain, const Props &pr
 Code refuse(Cell &cell, Envelope *envelope, Code cause) {
     // stopped() makes visible what the last turn wrote before it closed the mailbox.
     const bool has_reason = cause == Code::STOPPED && (cell.stopped() || cell.locked_mailbox());
-    return cell.system().dead_letters().take(envelope, cause, cell, 0, has_reason ? cell.end_reason() : "");
+    return cell.system().dead_letters().take(envelope, cause, cell, 0, has_reason ? end_reason_of(cell) : "");
 }
 
 // Applies the policy of a locked mailbox that has refused a message.
@@ -198,7 +198,7 @@ Code Cell::tell(TypeId type, Bytes payload, const ActorRef *sender, const TraceC
 
 Code Cell::deliver(Envelope *envelope) { return accept(*this, envelope); }
 
-Code Cell::deliver_to_instance(Envelope *envelope) { return accept(*this, envelope, true); }
+Code deliver_to_instance(Cell &instance, Envelope *envelope) { return accept(instance, envelope, true); }
 
 void Cell::deliver_unbounded(Envelope *envelope) {
     if (LockedMailbox *locked = this->locked_mailbox()) [[unlikely]] {
@@ -259,16 +259,16 @@ std::string Cell::path() const { return system_.address().text() + tree_.local_p
 
 std::string Cell::lasting_path() const { return entity_group() ? entity_group()->name() + '/' + name() : ""; }
 
-std::string_view Cell::end_reason() const {
-    const ColdState *cold = state_.cold_if_any();
+std::string_view end_reason_of(const Cell &cell) {
+    const ColdState *cold = cell.state().cold_if_any();
     return cold ? std::string_view(cold->end_reason) : std::string_view();
 }
 
-bool Cell::has_forwarded(const Envelope &message) const {
+bool is_among_hops(const Cell &cell, const Envelope &message) {
     if (!message.passed_on()) {
         return false;
     }
-    const std::string own = patiently([this] { return tree_.local_path(); });
+    const std::string own = patiently([&cell] { return cell.tree().local_path(); });
     const std::vector<std::string> hops = patiently([&] { return message.hops().first; });
     return std::any_of(hops.begin(), hops.end(), [&own](const std::string &hop) { return hop.ends_with(own); });
 }

@@ -54,10 +54,6 @@ class Cell final : public ActorRef, public Runnable, public Pooled {
     uint64_t incarnation() const override { return incarnation_; }
     System &system() const override { return system_; }
 
-    // For the parent of an entity. deliver() sends the messages of a program through the lasting reference of the
-    // entity, because this instance may be about to end. This puts a message into the mailbox of the instance.
-    Code deliver_to_instance(Envelope *envelope) MOTET_OUTWARD;
-
     // Takes a message that a full mailbox must not refuse, such as the tick of a timer. It is dropped if the actor has
     // stopped.
     void deliver_unbounded(Envelope *envelope);
@@ -105,12 +101,6 @@ class Cell final : public ActorRef, public Runnable, public Pooled {
 
     bool stopped() const { return inbox_.mailbox().closed(); }
 
-    // Describes the failure that has stopped the actor; empty if there was none. REQUIRES: stopped(), or a turn.
-    std::string_view end_reason() const;
-
-    // Returns whether this actor, or the one with its path on another node, is among the known hops of a message.
-    bool has_forwarded(const Envelope &message) const;
-
     // ---- In a turn of the actor. After stopped(), any thread can read its state
 
     // Runnable
@@ -142,6 +132,16 @@ class Cell final : public ActorRef, public Runnable, public Pooled {
 };
 
 static_assert(sizeof(Cell) <= 192, "an idle actor is small: three cache lines");
+
+// For the parent of an entity. Cell::deliver() sends the messages of a program through the lasting reference of the
+// entity, because this instance may be about to end. This puts a message into the mailbox of the instance.
+Code deliver_to_instance(Cell &instance, Envelope *envelope) MOTET_OUTWARD;
+
+// Describes the failure that has stopped an actor; empty if there was none. REQUIRES: stopped(), or a turn.
+std::string_view end_reason_of(const Cell &cell);
+
+// Returns whether an actor, or the one with its path on another node, is among the known hops of a message.
+bool is_among_hops(const Cell &cell, const Envelope &message);
 
 // Returns nullptr unless the handlers of the actor run outside of this system.
 inline Offload *offload_of(const Cell &cell) {

@@ -41,8 +41,8 @@ class Context {
     }
     Code forward(ActorRef &target);
 
-    // Returns whether this actor has forwarded the message before; see Cell::has_forwarded().
-    bool has_forwarded() const { return envelope_ && cell_.has_forwarded(*envelope_); }
+    // Returns whether this actor has forwarded the message before; see is_among_hops().
+    bool has_forwarded() const { return envelope_ && is_among_hops(cell_, *envelope_); }
 
     // Does the same as reply(), for any actor. asker can be nullptr. An answer that cannot be delivered is a dead
     // letter, and the result is OK. Another code means that the answer is invalid, or that there was no memory for it.

@@ -17,7 +17,7 @@ static bool fail_unanswered(Cell &cell, const ActorRef *sender, const TraceConte
     (void)if_memory_allows([&] {
         std::string text =
             cell.public_full_path() + (stopped ? " has stopped" : " was restarted") + " before it had answered";
-        text += cell.end_reason().empty() ? "" : ": " + std::string(cell.end_reason());
+        text += end_reason_of(cell).empty() ? "" : ": " + std::string(end_reason_of(cell));
         is_ask = Ask::fail(sender, trace, stopped ? Code::STOPPED : Code::FAILED, text, &cell);
     });
     return is_ask;

@@ -42,7 +42,7 @@ void return_messages(Cell &cell) {
     while (Envelope *left = cell.inbox().set_aside().pop_front()) {
         if (is_poison(left->type())) {
             left->destroy();  // the actor has ended without it
-        } else if (is_signal(left->type()) || !cell.parent()->has_forwarded(*left)) {
+        } else if (is_signal(left->type()) || !is_among_hops(*cell.parent(), *left)) {
             discard_late_message(cell, left);
         } else {
             patiently([&] { messages->list.push_back(left); });

@@ -126,7 +126,7 @@ void discard_late_message(Cell &cell, Envelope *message) {
     if (is_owed(message->type()) || is_event(message->type())) {
         message->destroy();
     } else {
-        cell.system().dead_letters().take(message, Code::STOPPED, cell, 0, cell.end_reason());
+        cell.system().dead_letters().take(message, Code::STOPPED, cell, 0, end_reason_of(cell));
     }
 }
 
