@@ -228,6 +228,7 @@ motet_error_t *motet_system_unsubscribe(motet_system_t *system, const motet_ref_
 int64_t motet_system_publish(motet_system_t *system, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
 motet_ref_t *motet_ref_retain(const motet_ref_t *ref);
 void motet_ref_free(motet_ref_t *ref);
+motet_system_t *motet_ref_system(const motet_ref_t *ref);
 int64_t motet_ref_path(const motet_ref_t *ref, char *buffer, size_t capacity);
 int64_t motet_ref_name(const motet_ref_t *ref, char *buffer, size_t capacity);
 int32_t motet_ref_equal(const motet_ref_t *left, const motet_ref_t *right);
@@ -254,6 +255,7 @@ void motet_props_state(motet_props_t *props, motet_create_fn create, motet_destr
 motet_props_t *motet_props_of_type(const char *type, const uint8_t *data, size_t size);
 motet_error_t *motet_system_register_actor(motet_system_t *system, const char *type, const motet_props_t *props);
 motet_error_t *motet_props_set(motet_props_t *props, const char *key, const char *value);
+motet_props_t *motet_props_copy(const motet_props_t *props);
 void motet_props_free(motet_props_t *props);
 motet_error_t *motet_system_spawn(motet_system_t *system, const motet_props_t *props, const char *name, const uint8_t *trace, size_t trace_size, motet_ref_t **out);
 motet_error_t *motet_ref_spawn(const motet_ref_t *parent, const motet_props_t *props, const char *name, const uint8_t *trace, size_t trace_size, motet_ref_t **out);
@@ -293,6 +295,7 @@ const motet_message_t *motet_future_reply(const motet_future_t *future);
 void motet_future_then(motet_future_t *future, motet_reply_fn reply, void *argument);
 int32_t motet_future_pipe(motet_future_t *future, const motet_ref_t *target, const motet_ref_t *sender);
 int32_t motet_context_then(motet_context_t *context, motet_future_t *future, motet_continue_fn function, void *state, motet_destroy_fn destroy);
+int32_t motet_context_await(motet_context_t *context, motet_future_t *future, motet_continue_fn function, void *state, motet_destroy_fn destroy);
 void motet_future_free(motet_future_t *future);
 typedef struct motet_discovery_request motet_discovery_request_t;
 typedef void (*motet_discovery_fn)(motet_discovery_request_t *request, void *argument);
@@ -481,6 +484,8 @@ int32_t motet_step_tell(const motet_ref_t *actor, int64_t step, const motet_ref_
 int32_t motet_step_reply(const motet_ref_t *actor, int64_t step, const motet_ref_t *asker, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
 motet_error_t *motet_step_publish(const motet_ref_t *actor, int64_t step, motet_system_t *system, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
 motet_error_t *motet_step_ask_target(const motet_ref_t *actor, const motet_ref_t *target, motet_ref_t **out);
+motet_error_t *motet_event_loop_add(motet_system_t *system, const char *name, int32_t *fd);
+int64_t motet_event_loop_run(motet_system_t *system, const char *name);
 motet_error_t *motet_keys_create(const char *secret_file);
 motet_error_t *motet_system_reload_keys(motet_system_t *system);
 typedef struct motet_quorum_lease motet_quorum_lease_t;

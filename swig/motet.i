@@ -33,6 +33,8 @@
 /* Functions that the languages do not use, or use through a dispatcher. */
 %ignore motet_ref_graceful_stop;
 %ignore motet_system_resolve;
+%ignore motet_ref_system;
+%ignore motet_props_copy;
 %ignore motet_call_enter;
 %ignore motet_call_wait;
 %ignore motet_ref_stream;

@@ -205,6 +205,12 @@ motet_error_t *motet_props_set(motet_props_t *props, const char *key, const char
     });
 }
 
+motet_props_t *motet_props_copy(const motet_props_t *props) {
+    return guard_or(static_cast<motet_props_t *>(nullptr), [&]() -> motet_props_t * {
+        return props == nullptr ? nullptr : new motet_props_t{props->props->copy(), props->handler};
+    });
+}
+
 void motet_props_free(motet_props_t *props) { delete props; }
 
 motet_error_t *motet_system_spawn(motet_system_t *system, const motet_props_t *props, const char *name,

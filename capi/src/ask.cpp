@@ -83,6 +83,33 @@ Status prepare(const motet_ref_t *target, motet_type_t type, const uint8_t *data
     return check_question(target, type, data, size, timeout_ms);
 }
 
+int32_t continue_with(motet_context_t *context, motet_future_t *future, bool is_exclusive, motet_continue_fn function,
+                      void *state, motet_destroy_fn destroy) {
+    return guard_number([&]() -> int32_t {
+        if (context == nullptr || future == nullptr || function == nullptr) {
+            motet_future_free(future);
+            return MOTET_E_INVALID;
+        }
+        future->check();
+        FuturePtr taken(future);
+        motet::Cell &actor = context->context.self();
+        auto made = std::make_unique<CContinuation>(context->behavior, function, state);
+        CContinuation &continuation = *made;
+        std::unique_ptr<motet::Continuation> waiting = std::move(made);
+        // The gates of a durable actor already hold its messages back until its step has ended.
+        const Code code = is_exclusive && taken->future->depends_on(actor)
+                              ? Code::INVALID_STATE
+                              : actor.continuations().add(taken->future, context->context, waiting,
+                                                          is_exclusive && actor.output_gate() == nullptr);
+        if (code == Code::OK) {
+            continuation.keep_state(destroy);
+        } else {
+            taken->future->cancel();
+        }
+        return to_number(code);
+    });
+}
+
 }  // namespace
 
 Status motet::capi::check_question(const motet_ref_t *target, motet_type_t type, const uint8_t *data, size_t size,
@@ -248,26 +275,14 @@ int32_t motet_future_pipe(motet_future_t *future, const motet_ref_t *target, con
     });
 }
 
+int32_t motet_context_await(motet_context_t *context, motet_future_t *future, motet_continue_fn function, void *state,
+                            motet_destroy_fn destroy) {
+    return continue_with(context, future, true, function, state, destroy);
+}
+
 int32_t motet_context_then(motet_context_t *context, motet_future_t *future, motet_continue_fn function, void *state,
                            motet_destroy_fn destroy) {
-    return guard_number([&]() -> int32_t {
-        if (context == nullptr || future == nullptr || function == nullptr) {
-            motet_future_free(future);
-            return MOTET_E_INVALID;
-        }
-        future->check();
-        FuturePtr taken(future);
-        auto made = std::make_unique<CContinuation>(context->behavior, function, state);
-        CContinuation &continuation = *made;
-        std::unique_ptr<motet::Continuation> waiting = std::move(made);
-        Code code = context->context.self().continuations().add(taken->future, context->context, waiting);
-        if (code == Code::OK) {
-            continuation.keep_state(destroy);
-        } else {
-            taken->future->cancel();
-        }
-        return to_number(code);
-    });
+    return continue_with(context, future, false, function, state, destroy);
 }
 
 void motet_future_free(motet_future_t *future) {

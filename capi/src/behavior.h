@@ -11,6 +11,7 @@
 #include "capi/src/handler.h"
 #include "capi/src/objects.h"
 #include "core/base/ref_bank.h"
+#include "core/local/actor/lifecycle/lifecycle_driver.h"
 
 namespace motet::capi {
 class CBehavior;
@@ -117,8 +118,12 @@ class CBehavior final : public Behavior {
 
     [[gnu::noinline]] Code receive_by_last(motet_context &c_context) {
         const std::vector<Become> &current = handlers_->current;
-        Become last = current.empty() ? Become{handler_->receive, state_, nullptr} : current.back();
+        const bool has_become = !current.empty();
+        Become last = has_become ? current.back() : Become{handler_->receive, state_, nullptr};
         Code code = contained(c_context, [&] { return last.receive(&c_context, c_context.message, last.state); });
+        if (code == Code::UNHANDLED && has_become && is_lifecycle_signal(c_context.message->envelope->type())) {
+            code = contained(c_context, [&] { return handler_->receive(&c_context, c_context.message, state_); });
+        }
         free_over();
         return code;
     }

@@ -36,6 +36,10 @@ void motet_ref_free(motet_ref_t *ref) {
     }
 }
 
+motet_system_t *motet_ref_system(const motet_ref_t *ref) {
+    return ref == nullptr ? nullptr : static_cast<motet_system_t *>(as_ref(ref)->system().handle());
+}
+
 int64_t motet_ref_path(const motet_ref_t *ref, char *buffer, size_t capacity) {
     return guard_number([&]() -> int64_t {
         if (ref == nullptr) {

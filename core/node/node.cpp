@@ -420,7 +420,7 @@ Status Node::wait_and_end() {
     std::unique_lock lock(mutex_);
     const auto due = [this]()
                          MOTET_REQUIRES(mutex_) { return state_ == State::phases_done || state_ == State::closed; };
-    if (!system_->await(lock, changed_, kLongest, due)) {
+    if (!system_->await_close(lock, changed_, kLongest, due)) {
         return Status(Code::TIMEOUT, "system \"" + system_->name() + "\": its shutdown does not end");
     }
     if (state_ == State::phases_done) {

@@ -427,6 +427,44 @@ static void bad_uses_are_refused(const world_t *world) {
     motet_ref_free(ref);
 }
 
+static int32_t await_other(motet_context_t *context, const motet_message_t *message, void *state) {
+    relay_t *relay = state;
+    if (motet_message_type(message) < MOTET_TYPE_FIRST_USER) {
+        return MOTET_OK;
+    }
+    CHECK(atomic_load(&relay->waiting) == 0);
+    visit_t *visit = begin_visit(relay, message);
+    return motet_context_await(context, ask_other(context, relay, visit->text), give_answer, visit, end_visit);
+}
+
+static void an_actor_that_awaits_handles_nothing_else(const world_t *world) {
+    relay_t relay = to_the_probe(world);
+    motet_props_t *props = motet_props_new(await_other, NULL);
+    motet_props_state(props, create, destroy, &relay, NULL);
+    motet_ref_t *ref = NULL;
+    CHECK_OK(motet_system_spawn(world->system, props, NULL, NULL, 0, &ref));
+    motet_props_free(props);
+    expect_instance(world);
+    const char *const texts[] = {"a", "b", "c"};
+    motet_future_t *futures[3];
+    for (int i = 0; i < 3; ++i) {
+        futures[i] = ask_for(ref, world->other, texts[i]);
+    }
+    for (int i = 0; i < 2; ++i) {
+        expect(world, world->word, texts[i]);
+        answer(world, world->word, texts[i]);
+        CHECK_OK(motet_future_wait(futures[i]));
+        CHECK(is(motet_future_reply(futures[i]), texts[i]));
+    }
+    expect(world, world->word, "c");
+    CHECK_CODE(MOTET_OK, motet_ref_stop(ref, NULL, 0)); /* which does not wait for the reply */
+    CHECK_ERROR(MOTET_E_STOPPED, "has stopped", motet_future_wait(futures[2]));
+    for (int i = 0; i < 3; ++i) {
+        motet_future_free(futures[i]);
+    }
+    end_relay(&relay, ref);
+}
+
 #define IN_BOTH(test)                                                                                                  \
     static void test##_in_both(void) { in_both_worlds(test, NULL); }
 
@@ -434,6 +472,7 @@ IN_BOTH(goes_on_with_each_answer)
 IN_BOTH(goes_on_in_the_trace_and_forwards)
 IN_BOTH(a_failure_is_one_of_the_actor)
 IN_BOTH(an_instance_that_ends_goes_on_with_nothing)
+IN_BOTH(an_actor_that_awaits_handles_nothing_else)
 IN_BOTH(becomes_another)
 IN_BOTH(bad_uses_are_refused)
 
@@ -458,6 +497,7 @@ int main(int argc, char **argv) {
         TEST(an_instance_that_ends_goes_on_with_nothing_in_both),
         TEST(an_unread_reply_is_a_dead_letter_in_a_kit),
         TEST(a_full_mailbox_does_not_refuse_it_in_both),
+        TEST(an_actor_that_awaits_handles_nothing_else_in_both),
         TEST(becomes_another_in_both),
         TEST(there_is_a_bound),
         TEST(bad_uses_are_refused_in_both),

@@ -246,6 +246,11 @@ motet_system_register_actor(motet_system_t *system, const char *type, const mote
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_props_set(motet_props_t *props, const char *key,
                                                                     const char *value);
 
+/* Copies props, so that further properties can be set on one of the two. Both share the argument of
+ * motet_props_state(). Returns NULL for NULL, or if there is no memory. Free the copy with motet_props_free(). Since
+ * 0.1. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_props_t *motet_props_copy(const motet_props_t *props);
+
 /* Frees props. Actors that were created with them are not affected. Since 0.1. */
 MOTET_API void motet_props_free(MOTET_TAKES MOTET_NULLABLE motet_props_t *props);
 
@@ -355,6 +360,7 @@ MOTET_API int64_t motet_context_unstash_all(motet_context_t *context);
 
 /* Replaces the handler of the actor for the next messages. The previous handlers are kept: motet_context_unbecome()
  * returns to the last one, and a restart to the first one. destroy frees state when the new handler is no longer used.
+ * If the new handler does not handle MOTET_TYPE_PRE_RESTART or MOTET_TYPE_POST_STOP, the first one gets them.
  *
  * If the result is not MOTET_OK, the caller still owns state. Errors: INVALID, INVALID_STATE (1,000 handlers are
  * stacked already: call motet_context_unbecome() first). Since 0.1.

@@ -17,18 +17,18 @@
  *   motet_future_wait(), motet_future_wait_for()  wait for it
  *   motet_future_then()                           calls a function on the thread that receives the reply
  *   motet_future_pipe()                           sends the result to an actor
- *   motet_context_then()                          continues the current handler of an actor with a function
+ *   motet_context_await(), motet_context_then()   continue the current handler of an actor with a function
  *
- * The last three take the future and free it.
+ * The last four take the future and free it.
  *
  * In a handler, do not wait on the dispatcher "default": the reply may need the same thread. The functions that wait
- * return INVALID_STATE there. Use motet_context_then(), or motet_future_pipe() to the actor itself. On other
+ * return INVALID_STATE there. Use motet_context_await(), or motet_future_pipe() to the actor itself. On other
  * dispatchers, such as "blocking" and "pinned", handlers can wait.
  *
- * Threads: every function except motet_context_then() may be called from any thread. Only one thread may free a future
- * or pass it to a function that takes it. A thread that waits for the reply of another node receives the messages of
- * all nodes meanwhile, in place of the engine's thread, and so does one in motet_dispatcher_poll(). It may then call
- * the motet_reply_fn of other futures. So do not wait while you hold a lock that such a function needs.
+ * Threads: every function that takes no context may be called from any thread. Only one thread may free a future or
+ * pass it to a function that takes it. A thread that waits for the reply of another node receives the messages of all
+ * nodes meanwhile, in place of the engine's thread, and so does one in motet_dispatcher_poll(). It may then call the
+ * motet_reply_fn of other futures. So do not wait while you hold a lock that such a function needs.
  */
 #ifndef MOTET_ASK_H
 #define MOTET_ASK_H
@@ -154,6 +154,16 @@ MOTET_API int32_t motet_future_pipe(MOTET_TAKES motet_future_t *future, const mo
 MOTET_API int32_t motet_context_then(motet_context_t *context, MOTET_TAKES motet_future_t *future,
                                      motet_continue_fn function, MOTET_NULLABLE void *state,
                                      MOTET_NULLABLE motet_destroy_fn destroy);
+
+/* Does the same as motet_context_then(), but the actor handles no other message until the function has run. So its
+ * state cannot change meanwhile, as in a handler of Python, Java or Go that waits for a reply.
+ *
+ * It also fails with INVALID_STATE if the actor already awaits a future in this way, or if it has asked itself, because
+ * it could never reply. Since 0.1.
+ */
+MOTET_API int32_t motet_context_await(motet_context_t *context, MOTET_TAKES motet_future_t *future,
+                                      motet_continue_fn function, MOTET_NULLABLE void *state,
+                                      MOTET_NULLABLE motet_destroy_fn destroy);
 
 /* Frees a future. If it is not complete, its ask is canceled (motet/call.h), and a later reply becomes a dead letter.
  * Since 0.1. */

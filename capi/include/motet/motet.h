@@ -33,7 +33,7 @@
  *   distribution of work         router.h, call.h
  *   state in a store             durable.h
  *   operation                    shutdown.h, log.h, trace.h, dead_letters.h, remoting.h, control.h, keys.h
- *   embedding, and tools         dispatcher.h, codec.h, wire.h, version.h
+ *   embedding, and tools         event_loop.h, dispatcher.h, codec.h, wire.h, version.h
  *   tests                        testkit.h
  *   bindings of other languages  binding/binding.h, which has no promise of compatibility
  */
@@ -55,6 +55,7 @@
 #include <motet/durable.h>
 #include <motet/entity.h>
 #include <motet/error.h>
+#include <motet/event_loop.h>
 #include <motet/export.h>
 #include <motet/keys.h>
 #include <motet/load.h>

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <mutex>
+#include <optional>
 #include <thread>
 
 #include "core/local/actor/ask/call.h"
@@ -37,12 +38,20 @@ class SharedMailbox::Taker final : public HandlerObserver {
         if (given) {
             slot_->given.store(nullptr, std::memory_order_relaxed);
         }
-        const bool well = code == Code::OK || is_declined(code);
         const bool begun = envelope.type() == types::pre_start || envelope.type() == types::post_restart;
-        // A failed routee gets the next message when it continues: as a new instance, or at once after "resume".
-        const Supervisor supervisor(slot_->cell->props().supervision);
-        if (well ? begun || given : given && supervisor.decide(code, FailedAt::work).directive == Directive::resume) {
-            mailbox_->take_next(slot_, is_stream(envelope.sender()));
+        if ((given || (begun && is_well(code))) && continues_after(code)) {
+            after_await_ = is_stream(envelope.sender());
+            if (!slot_->cell->inbox().awaits()) {
+                await_ended(Code::OK);
+            }
+        }
+    }
+
+    // A routee that awaits a reply is busy, so the next message is better left to the others.
+    void await_ended(Code code) override {
+        if (const std::optional<bool> was_stream = std::exchange(after_await_, {});
+            was_stream && continues_after(code)) {
+            mailbox_->take_next(slot_, *was_stream);
         }
     }
 
@@ -52,8 +61,17 @@ class SharedMailbox::Taker final : public HandlerObserver {
     }
 
   private:
+    static bool is_well(Code code) { return code == Code::OK || is_declined(code); }
+
+    // A failed routee gets the next message when it continues: as a new instance, or at once after "resume".
+    bool continues_after(Code code) const {
+        return is_well(code) ||
+               Supervisor(slot_->cell->props().supervision).decide(code, FailedAt::work).directive == Directive::resume;
+    }
+
     const std::shared_ptr<SharedMailbox> mailbox_;
     const std::shared_ptr<RouteeSlot> slot_;
+    std::optional<bool> after_await_;  // set while it is due the next message: whether the last one was a stream
 };
 
 Ptr<const Props> SharedMailbox::for_routees(const Props &props) {

@@ -1,5 +1,6 @@
 #include "core/local/actor/next_message.h"
 
+#include "core/local/actor/ask/continuations.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/builtin_messages.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
@@ -19,7 +20,7 @@ Passage passage_of(InputGate *gate) { return gate ? gate->passage() : Passage::m
 bool has_waiting_message(Cell &cell) {
     return cell.state().lifecycle().is_active() &&
            (!cell.inbox().set_aside().empty() || (cell.locked_mailbox() && cell.locked_mailbox()->waiting() > 0) ||
-            (cell.input_gate() && cell.input_gate()->has_message()));
+            (cell.input_gate() && cell.input_gate()->has_message()) || exclusive_continuations(cell));
 }
 
 // Messages that were set aside are older than those in either kind of mailbox, and the inbox returns them first.
@@ -111,7 +112,8 @@ Envelope *take_next_message(Cell &cell) {
             continue;
         }
         const bool takes_messages = passage == Passage::messages && lifecycle.is_active();
-        if (!takes_messages && inbox.set_aside_all()) {
+        Continuations *const awaited = exclusive_continuations(cell);
+        if ((!takes_messages || awaited) && inbox.set_aside_all()) {
             continue;
         }
         if (passage == Passage::nothing) {
@@ -125,6 +127,9 @@ Envelope *take_next_message(Cell &cell) {
                 wake_later(cell);
             }
             return nullptr;
+        }
+        if (awaited) {
+            return awaited->take_exclusive_tick();
         }
         const Inbox::Popped popped = gate ? gate->take(cell) : pop_message(cell);
         if (popped.again) {

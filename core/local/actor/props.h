@@ -59,6 +59,9 @@ class HandlerObserver : public Pooled {
     // The handler has returned this code. Supervision has not seen it yet.
     virtual void ended(const Envelope &envelope, Code code) = 0;
 
+    // A handler that had returned with an exclusive continuation (continuations.h) has now ended with this code.
+    virtual void await_ended(Code /*code*/) {}
+
     // Returns a further message for a batch, from a queue that the actor shares with others; nullptr if none waits.
     virtual Envelope *take_shared() { return nullptr; }
 };

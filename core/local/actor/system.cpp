@@ -12,6 +12,7 @@
 #include "core/local/actor/entity_ref.h"
 #include "core/local/actor/path_provider.h"
 #include "core/local/actor/selection.h"
+#include "core/local/dispatch/event_loop.h"
 
 namespace motet {
 
@@ -231,7 +232,33 @@ bool System::await(std::unique_lock<std::mutex> &lock, std::condition_variable &
     return changed.wait_for(lock, std::chrono::nanoseconds(timeout), condition);
 }
 
-bool System::on_own_thread() const { return seams_.driver ? seams_.driver->inside() : on_engine_thread(); }
+// A thread cannot wait for a condition variable and for the work of its loops at once, so it alternates between them.
+bool System::await_close(std::unique_lock<std::mutex> &lock, std::condition_variable &changed, Nanos timeout,
+                         const std::function<bool()> &condition) const {
+    lock.unlock();
+    const std::vector<EventLoop *> loops = patiently([&] { return dispatchers_.loops_of_caller(); });
+    lock.lock();
+    if (loops.empty()) {
+        return await(lock, changed, timeout, condition);
+    }
+    for (const Nanos deadline = clock_->mono() + timeout; clock_->mono() < deadline;) {
+        bool has_worked = false;
+        lock.unlock();
+        for (EventLoop *loop : loops) {
+            has_worked = patiently([&] { return loop->run(); }) > 0 || has_worked;
+        }
+        lock.lock();
+        // Simulated time passes only in a wait, and it must pass also if the actors never become idle.
+        if (await(lock, changed, has_worked && !seams_.driver ? 0 : kMillisecond, condition)) {
+            return true;
+        }
+    }
+    return condition();
+}
+
+bool System::on_own_thread() const {
+    return EventLoop::is_inside() || (seams_.driver ? seams_.driver->inside() : on_engine_thread());
+}
 
 Status System::run_elsewhere(const std::string &name, std::function<void()> work) {
     if (seams_.driver) {

@@ -108,6 +108,11 @@ class System : public RefCounted {
     bool await(std::unique_lock<std::mutex> &lock, std::condition_variable &changed, Nanos timeout,
                const std::function<bool()> &condition) const MOTET_UNANALYZED;
 
+    // Does the same as await(), for a part of the close. Actors in an event loop can only stop while it is run, so this
+    // runs the loops that depend on the calling thread meanwhile. REQUIRES: timeout is not negative.
+    bool await_close(std::unique_lock<std::mutex> &lock, std::condition_variable &changed, Nanos timeout,
+                     const std::function<bool()> &condition) const MOTET_UNANALYZED;
+
     Driver *driver() const { return seams_.driver.get(); }
 
     // Returns whether the engine runs the caller, which then must not wait for the system.

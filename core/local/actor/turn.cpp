@@ -124,6 +124,12 @@ void run_continuation(Cell &cell, Envelope *tick) {
     const std::string text = cell.state().take_explanation();
     Envelope *message = std::exchange(entry->message, nullptr);
     entry.reset();
+    if (cell.inbox().awaits() && !exclusive_continuations(cell)) {
+        cell.inbox().set_awaits(false);
+        if (HandlerObserver *observer = handler_observer_of(cell)) {
+            observer->await_ended(code);
+        }
+    }
     if (cell.output_gate() && can_run_handler(cell)) {
         code = end_at_gate(cell, *cell.output_gate(), code, text);
     }
@@ -143,6 +149,7 @@ void run_continuation(Cell &cell, Envelope *tick) {
 inline Envelope *usual_message(const Cell &cell) {
     Envelope *front = cell.state().lifecycle().is_running() ? cell.inbox().front() : nullptr;
     const bool is_usual = front && !is_builtin(front->type()) && can_run_handler(cell) &&
+                          !exclusive_continuations(cell) &&
                           (!front->question || begin_ask(cell, front->sender(), front->type()) == Code::OK);
     return is_usual ? front : nullptr;
 }

@@ -30,12 +30,15 @@ Continuations::Entry::~Entry() {
     if (message) {
         message->destroy();
     }
+    if (tick) {
+        tick->destroy();
+    }
 }
 
-Code Continuations::add(const Ptr<Future> &future, const Context &context,
-                        std::unique_ptr<Continuation> &continuation) {
+Code Continuations::add(const Ptr<Future> &future, const Context &context, std::unique_ptr<Continuation> &continuation,
+                        bool is_exclusive) {
     const Envelope *handled = context.envelope();
-    if (!handled) {
+    if (!handled || (is_exclusive && exclusive_)) {
         return Code::INVALID_STATE;
     }
     if (entries_.size() >= kMax) {
@@ -50,12 +53,23 @@ Code Continuations::add(const Ptr<Future> &future, const Context &context,
     if (!waker->tick || !entry->message) {
         return Code::NO_MEMORY;
     }
-    Future::Use wake = [waker](Future &) { waker->owner->deliver_unbounded(std::exchange(waker->tick, nullptr)); };
+    entry->tick = is_exclusive ? std::exchange(waker->tick, nullptr) : nullptr;
+    Future::Use wake = [waker](Future &) {
+        waker->tick ? waker->owner->deliver_unbounded(std::exchange(waker->tick, nullptr)) : waker->owner->wake();
+    };
     entry->future = future;
     Entry &waiting = *entries_.emplace(number, std::move(entry)).first->second;
     waiting.continuation = std::move(continuation);
+    if (is_exclusive) {
+        exclusive_ = &waiting;
+        owner_.inbox().set_awaits(true);
+    }
     future->then(std::move(wake));
     return Code::OK;
+}
+
+Envelope *Continuations::take_exclusive_tick() {
+    return exclusive_->future->done() ? std::exchange(std::exchange(exclusive_, nullptr)->tick, nullptr) : nullptr;
 }
 
 std::unique_ptr<Continuations::Entry> Continuations::take(Envelope *tick) {
@@ -74,6 +88,9 @@ std::unique_ptr<Continuations::Entry> Continuations::take(Envelope *tick) {
 }
 
 void Continuations::cancel_all() {
+    if (std::exchange(exclusive_, nullptr)) {
+        owner_.inbox().set_awaits(false);
+    }
     const std::map<uint64_t, std::unique_ptr<Entry>> ended = std::exchange(entries_, {});
     std::set<const Message *> abandoned;  // a message can have several continuations
     for (const auto &[number, entry] : ended) {

@@ -4,6 +4,9 @@
 // When a future is complete, a tick goes into the mailbox, also into a full one. The handler continues when the actor
 // takes the tick. The tick has no effect if the instance has ended meanwhile.
 //
+// One continuation at a time can be exclusive: the actor then handles nothing else until it has run. Its tick would be
+// stuck behind the waiting messages, so it is kept here, and the future only wakes the actor.
+//
 // Knows: futures, ticks. Must never know: what a continuation does.
 #pragma once
 
@@ -11,10 +14,10 @@
 #include <memory>
 
 #include "core/local/actor/ask/future.h"
+#include "core/local/actor/cell.h"
 
 namespace motet {
 
-class Cell;
 class Context;
 
 // Its destructor frees all that it holds, whether it has run or not.
@@ -35,6 +38,7 @@ class Continuations {
         Ptr<Future> future;
         Envelope *message = nullptr;  // the original one
         std::unique_ptr<Continuation> continuation;
+        Envelope *tick = nullptr;  // of an exclusive one, until it is taken
 
         ~Entry();
     };
@@ -44,8 +48,16 @@ class Continuations {
     bool empty() const { return entries_.empty(); }
 
     // Runs the continuation when the future is complete, and takes it unless there is an error. Errors: INVALID_STATE
-    // (no message is handled), QUEUE_FULL (too many wait), NO_MEMORY.
-    Code add(const Ptr<Future> &future, const Context &context, std::unique_ptr<Continuation> &continuation);
+    // (no message is handled, or it is the second exclusive one), QUEUE_FULL (too many wait), NO_MEMORY.
+    Code add(const Ptr<Future> &future, const Context &context, std::unique_ptr<Continuation> &continuation,
+             bool is_exclusive = false);
+
+    // Returns whether an exclusive continuation waits.
+    bool has_exclusive() const { return exclusive_ != nullptr; }
+
+    // Returns the tick of the exclusive continuation, or nullptr until its future is complete. REQUIRES:
+    // has_exclusive().
+    Envelope *take_exclusive_tick();
 
     // Takes a tick that has reached the front of the mailbox, and returns its entry; nullptr if that was cancelled.
     std::unique_ptr<Entry> take(Envelope *tick);
@@ -56,7 +68,14 @@ class Continuations {
   private:
     Cell &owner_;
     uint64_t last_ = 0;
+    Entry *exclusive_ = nullptr;
     std::map<uint64_t, std::unique_ptr<Entry>> entries_;
 };
+
+// Returns the continuations of an actor if one of them is exclusive, and nullptr otherwise.
+inline Continuations *exclusive_continuations(const Cell &cell) {
+    const ColdState *cold = cell.state().cold_if_any();
+    return cold && cold->continuations && cold->continuations->has_exclusive() ? cold->continuations.get() : nullptr;
+}
 
 }  // namespace motet

@@ -1,6 +1,7 @@
 #include "core/local/actor/ask/future.h"
 
 #include "core/local/actor/monitor/meter.h"
+#include "core/local/dispatch/event_loop.h"
 #include "core/local/message/signals.h"
 
 namespace motet {
@@ -70,7 +71,13 @@ bool Future::done() const {
     return done_;
 }
 
+bool Future::depends_on(const ActorRef &actor) const { return ask_->place().seen().actor.get() == &actor && !done(); }
+
 Status Future::check_wait() const {
+    if (EventLoop::is_inside() && !done()) {
+        return {Code::INVALID_STATE, "a handler must not block its event loop, which the answer may need: go on when "
+                                     "the answer is there (co_await in C++)"};
+    }
     if (done() || system_->dispatchers().may_wait()) {
         return {};
     }

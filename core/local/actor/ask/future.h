@@ -27,6 +27,9 @@ class Future final : public RefCounted, public Pooled {
 
     bool done() const;
 
+    // Returns whether the future is not complete, and this actor has the message of its ask.
+    bool depends_on(const ActorRef &actor) const;
+
     // Return the result, and the answer or nullptr. REQUIRES: done().
     const Status &status() const { return status_; }
     const Envelope *reply() const { return reply_; }

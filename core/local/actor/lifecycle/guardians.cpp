@@ -148,7 +148,7 @@ void Guardians::stop_all(Nanos timeout) {
 bool Guardians::stop_and_wait(Cell &guardian, Nanos timeout) {
     guardian.deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
     std::unique_lock lock(mutex_);
-    return system_.await(lock, terminated_, std::max<Nanos>(timeout, 0), [&] { return guardian.stopped(); });
+    return system_.await_close(lock, terminated_, std::max<Nanos>(timeout, 0), [&] { return guardian.stopped(); });
 }
 
 void Guardians::abandon() {

@@ -62,8 +62,12 @@ class Inbox {
     int64_t bytes() const { return bytes_of(weight_.load(std::memory_order_relaxed)); }
 
     // Whether messages that are left at the end go back to the parent; see handover.h.
-    void set_returns_messages(bool returns) { returns_messages_.store(returns); }
-    bool returns_messages() const { return returns_messages_.load(); }
+    void set_returns_messages(bool returns) { set(kReturnsMessages, returns); }
+    bool returns_messages() const { return (flags_.load() & kReturnsMessages) != 0; }
+
+    // Whether a handler awaits a future, so that the actor is busy although it has no turn; see continuations.h.
+    void set_awaits(bool awaits) { set(kAwaits, awaits); }
+    bool awaits() const { return (flags_.load() & kAwaits) != 0; }
 
     // ---- In a turn of the actor
 
@@ -115,6 +119,10 @@ class Inbox {
   private:
     static constexpr uint32_t kWeightUnit = 64;  // bytes
     static constexpr uint16_t kSizeMask = (1 << 14) - 1;
+    static constexpr uint8_t kReturnsMessages = 1;
+    static constexpr uint8_t kAwaits = 2;
+
+    void set(uint8_t flag, bool on) { on ? flags_.fetch_or(flag) : flags_.fetch_and(static_cast<uint8_t>(~flag)); }
 
     static uint32_t weight_of(const Envelope &envelope) {
         return static_cast<uint32_t>((envelope.payload().size() + kWeightUnit - 1) / kWeightUnit);
@@ -130,7 +138,7 @@ class Inbox {
     const bool polled_ : 1;
     const uint16_t least_weighed_ : 14;
     std::atomic<bool> has_wakeup_{false};  // the wake-up is in the mailbox
-    std::atomic<bool> returns_messages_{false};
+    std::atomic<uint8_t> flags_{0};
     std::atomic<uint32_t> weight_{0};  // of the weighed messages that wait
     Mailbox mailbox_;
     EnvelopeList set_aside_;

@@ -16,10 +16,11 @@ class MailboxLoad {
     // Returns about how many messages wait.
     int64_t waiting() const { return locked_ ? locked_->waiting() : cell_.inbox().mailbox().waiting(); }
 
-    // Returns whether the actor neither runs nor is scheduled, and has no work for an offload.
+    // Returns whether the actor neither runs nor is scheduled, awaits no future, and has no work for an offload. The
+    // flag of a wait changes only in a turn, which can begin or end between these reads. So it is read twice.
     bool is_idle() const {
-        return (!offload() || waiting() == 0) && cell_.inbox().mailbox().is_idle() &&
-               (!offload() || offload()->unfinished() == 0);
+        return (!offload() || waiting() == 0) && !cell_.inbox().awaits() && cell_.inbox().mailbox().is_idle() &&
+               !cell_.inbox().awaits() && (!offload() || offload()->unfinished() == 0);
     }
 
     // Returns about how many messages have not begun, also those that an offload has.

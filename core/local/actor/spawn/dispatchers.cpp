@@ -4,6 +4,7 @@
 #include <thread>
 
 #include "core/base/patience.h"
+#include "core/local/dispatch/event_loop.h"
 #include "core/local/dispatch/thread_pool.h"
 
 namespace motet {
@@ -52,9 +53,13 @@ Status Dispatchers::check(const std::string &name) const {
     return {Code::BAD_VALUE, "dispatcher \"" + name + "\" is not configured; there are: " + known};
 }
 
+Slice Dispatchers::usual_slice() const {
+    return {static_cast<int>(config_.integer("actor.throughput")), config_.duration("actor.throughput-deadline")};
+}
+
 Result<std::unique_ptr<Dispatcher>> Dispatchers::make(const std::string &name) {
     int64_t threads = 1;
-    Slice slice{static_cast<int>(config_.integer("actor.throughput")), config_.duration("actor.throughput-deadline")};
+    Slice slice = usual_slice();
     if (name == "default") {
         threads = config_.integer("actor.threads");
     } else if (name == "blocking") {
@@ -98,6 +103,42 @@ Result<Dispatcher *> Dispatchers::get(const std::string &name) {
         return pinned_.back()->watched.dispatcher.get();
     }
     return (named_[name].dispatcher = std::move(made.value())).get();
+}
+
+Result<int> Dispatchers::add_loop(const std::string &name, Driver *driver, uint64_t seed) {
+    if (name.empty()) {
+        return Status(Code::BAD_NAME, "an event loop needs a name, by which actors choose it as their dispatcher");
+    }
+    auto loop = std::make_unique<EventLoop>(usual_slice(), driver, seed);
+    Result<int> descriptor = loop->descriptor();
+    const std::lock_guard lock(mutex_);
+    if (closed_) {
+        return Status(Code::CLOSED, "the system is closed");
+    }
+    if (name == "polled" || named_.contains(name) || check(name).ok()) {
+        return Status(Code::ALREADY_EXISTS, "event loop \"" + name + "\": a dispatcher has this name; choose another");
+    }
+    if (descriptor.ok()) {
+        named_[name].dispatcher = std::move(loop);
+    }
+    return descriptor;
+}
+
+EventLoop *Dispatchers::find_loop(const std::string &name) const {
+    const std::lock_guard lock(mutex_);
+    const auto found = named_.find(name);
+    return found == named_.end() ? nullptr : dynamic_cast<EventLoop *>(found->second.dispatcher.get());
+}
+
+std::vector<EventLoop *> Dispatchers::loops_of_caller() const {
+    std::vector<EventLoop *> loops;
+    const std::lock_guard lock(mutex_);
+    for (const auto &[name, named] : named_) {
+        if (auto *loop = dynamic_cast<EventLoop *>(named.dispatcher.get()); loop && loop->depends_on_caller()) {
+            loops.push_back(loop);
+        }
+    }
+    return loops;
 }
 
 void Dispatchers::release(Dispatcher &pinned) {

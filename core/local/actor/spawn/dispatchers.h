@@ -1,5 +1,6 @@
 // Dispatchers run the actors of a system. Their names are "default", "blocking", "internal", "pinned" (one thread for
-// each actor), and those from the configuration. "polled" stands for the dispatchers of other languages.
+// each actor), those from the configuration, and the event loops of the program. "polled" stands for the dispatchers of
+// other languages.
 // Knows: names, settings. Must never know: actors.
 #pragma once
 
@@ -19,6 +20,9 @@
 #include "core/local/dispatch/dispatcher.h"
 
 namespace motet {
+
+class Driver;
+class EventLoop;
 
 class Dispatchers {
   public:
@@ -46,6 +50,14 @@ class Dispatchers {
     // Errors: BAD_VALUE, NO_THREAD, CLOSED.
     Result<Dispatcher *> get(const std::string &name);
 
+    // Adds an event loop of the program, and returns its descriptor. driver, seed: see PolledQueue. Errors: BAD_NAME,
+    // ALREADY_EXISTS, IO, CLOSED.
+    Result<int> add_loop(const std::string &name, Driver *driver, uint64_t seed);
+
+    // Return the loop with a name or nullptr, and the loops that only the calling thread is expected to run.
+    EventLoop *find_loop(const std::string &name) const;
+    std::vector<EventLoop *> loops_of_caller() const;
+
     // Ends a pinned dispatcher whose actor has terminated. Its own thread may call this.
     void release(Dispatcher &pinned);
 
@@ -68,6 +80,7 @@ class Dispatchers {
         ProgressWatch watch;
     };
 
+    Slice usual_slice() const;
     Result<std::unique_ptr<Dispatcher>> make(const std::string &name);
     void end(const Pinned &pinned);
 

@@ -1,0 +1,54 @@
+/* Event loop: runs actors with ordinary handlers in an event loop of the program, such as that of Asio, Qt or libuv.
+ * Their handlers can then use data that only the thread of the loop may touch, such as its sockets.
+ *
+ * A loop is a dispatcher with a name. Actors choose it with the property "dispatcher":
+ *
+ *     int32_t fd = -1;
+ *     motet_error_t *error = motet_event_loop_add(system, "main", &fd);
+ *     // ... motet_props_set(props, "dispatcher", "main"), motet_system_spawn() ...
+ *     struct pollfd work = {fd, POLLIN, 0};
+ *     while (motet_event_loop_run(system, "main") >= 0) {
+ *         poll(&work, 1, -1); // together with the other descriptors of the program
+ *     }
+ *
+ * A handler in a loop must not wait for a reply, because that would block the loop: motet_future_wait() returns
+ * INVALID_STATE there. motet/dispatcher.h is for programs that take the messages of their actors as data instead.
+ *
+ * The actors of a loop can stop only while it is run. So a close of the system runs the loop itself, if it is called on
+ * the thread that ran the loop last, or if that thread has ended. On any other thread, it waits for the loop.
+ *
+ * Threads: every function may be called from any thread. Only one thread runs the handlers of a loop at a time.
+ */
+#ifndef MOTET_EVENT_LOOP_H
+#define MOTET_EVENT_LOOP_H
+
+#include <motet/system.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/* Adds a loop to a system. It ends with the system.
+ *
+ * fd receives a file descriptor. It is readable from the arrival of work until motet_event_loop_run() has found no
+ * more, and when the system has closed. It is valid until the system is freed. Do not read from it or close it; pass a
+ * duplicate to a library that closes its descriptors.
+ *
+ * Errors: INVALID, BAD_NAME (an empty name), ALREADY_EXISTS (a dispatcher has this name), IO, CLOSED, FORKED. Since
+ * 0.1.
+ */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_event_loop_add(motet_system_t *system, const char *name,
+                                                                         int32_t *fd);
+
+/* Runs the handlers of actors that are ready, on the calling thread. It does not wait, and returns after a few turns of
+ * actors even if more are ready; the descriptor then stays readable.
+ *
+ * Returns the number of turns, which is 0 if no actor was ready or another call is running. Errors: CLOSED (the system
+ * has closed, so leave the loop), NOT_FOUND (no loop has this name), INVALID, FORKED. Since 0.1.
+ */
+MOTET_API int64_t motet_event_loop_run(motet_system_t *system, const char *name);
+
+#ifdef __cplusplus
+}
+#endif
+#endif

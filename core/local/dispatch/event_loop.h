@@ -1,0 +1,50 @@
+// EventLoop is a dispatcher without threads. The program runs its actors from an event loop of its own, whenever a
+// descriptor is readable. Unlike with a polled dispatcher, the engine calls the handlers, so they have a context.
+// Knows: runnables, the thread that runs them. Must never know: actors, the library of the loop.
+#pragma once
+
+#include <condition_variable>
+#include <memory>
+#include <mutex>
+
+#include "core/base/lock_check.h"
+#include "core/base/status.h"
+#include "core/local/dispatch/dispatcher.h"
+#include "core/local/dispatch/polled_queue.h"
+
+namespace motet {
+
+class EventLoop final : public Dispatcher {
+  public:
+    // driver, seed: see PolledQueue.
+    EventLoop(Slice slice, Driver *driver, uint64_t seed);
+
+    // Dispatcher
+    void schedule(Runnable *runnable) override { (void)queue_.offer(runnable); }
+    bool shut_down(Nanos timeout) override;
+    Progress progress() const override { return queue_.progress(); }
+
+    // See PolledQueue::descriptor().
+    Result<int> descriptor() { return queue_.descriptor(); }
+
+    // Runs a few slices on the calling thread, and returns their number. It is 0 if nothing is ready, or if another
+    // call is running. Errors, as a negative number: CLOSED.
+    int64_t run() MOTET_OUTWARD;
+
+    // Returns whether no other thread is expected to call run(): the caller is the last one that did, or that thread
+    // has ended. Until the first call, the loop belongs to the thread that created it.
+    bool depends_on_caller() const;
+
+    // Returns whether the caller is inside run() of any loop.
+    static bool is_inside();
+
+  private:
+    const Slice slice_;
+    PolledQueue queue_;
+    mutable std::mutex mutex_;
+    std::condition_variable ended_;
+    bool is_running_ MOTET_GUARDED_BY(mutex_) = false;
+    std::weak_ptr<const void> thread_ MOTET_GUARDED_BY(mutex_);  // expires when that thread ends
+};
+
+}  // namespace motet
