@@ -71,6 +71,7 @@ nav:
       - Guides:
           - testkit.md
           - serving-models.md
+          - event-loops.md
           - embedding-in-c.md
   - Operate:
       - Deploy:

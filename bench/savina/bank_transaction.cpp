@@ -49,7 +49,7 @@ class Account {
     void receive(motet::Context &context, const Deposit &deposit) { keep(context, deposit); }
 
     void receive(motet::Context &context, const Deposited &) {
-        context.tell(teller_, Transferred{});
+        teller_.tell(Transferred{});
         transferring_ = false;
         work(context);
     }
@@ -71,16 +71,16 @@ class Account {
         }
     }
 
-    void carry_out(motet::Context &context, const Transfer &transfer, const motet::Ref &teller) {
+    void carry_out(motet::Context &, const Transfer &transfer, const motet::Ref &teller) {
         balance_ -= transfer.amount;
-        context.tell(transfer.to, Deposit{transfer.amount});
+        transfer.to.tell(Deposit{transfer.amount});
         teller_ = teller;
         transferring_ = true;
     }
 
-    void carry_out(motet::Context &context, const Deposit &deposit, const motet::Ref &payer) {
+    void carry_out(motet::Context &, const Deposit &deposit, const motet::Ref &payer) {
         balance_ += deposit.amount;
-        context.tell(payer, Deposited{});
+        payer.tell(Deposited{});
     }
 
     double balance_ = 0;
@@ -107,19 +107,19 @@ class Teller {
         }
     }
 
-    void receive(motet::Context &context, const Transferred &) {
+    void receive(motet::Context &, const Transferred &) {
         if (++transfers_ == kTransfers) {
-            context.tell(starter_, Done{transfers_});
+            starter_.tell(Done{transfers_});
         }
     }
 
   private:
     // Transfers go only to accounts with a higher number, so that no two accounts wait for each other.
-    void order_transfer(motet::Context &context) {
+    void order_transfer(motet::Context &) {
         std::size_t from = random_() % (kAccounts / 10 * 8);
         std::size_t to = from + 1 + random_() % (kAccounts - from - 1);
         double amount = 1000.0 * static_cast<double>(random_()) / static_cast<double>(std::minstd_rand::max());
-        context.tell(accounts_[from], Transfer{amount, accounts_[to]});
+        accounts_[from].tell(Transfer{amount, accounts_[to]});
     }
 
     std::vector<motet::Ref> accounts_;
@@ -134,6 +134,6 @@ double savina::bank_transaction() {
     motet::System system(config());
     Stopwatch watch;
     motet::Ref teller = system.spawn(motet::actor<Teller>());
-    expect("transfers", system.ask<Done>(teller, Start{}, patience).get().transfers, kTransfers);
+    expect("transfers", teller.ask<Done>(Start{}, patience).get().transfers, kTransfers);
     return watch.seconds();
 }

@@ -52,14 +52,14 @@ class Peer {
         if (++pings_ < kPings) {
             ping(context);
         } else {
-            context.tell(sink_, Done{pings_});
+            sink_.tell(Done{pings_});
         }
     }
 
   private:
-    void ping(motet::Context &context) {
+    void ping(motet::Context &) {
         pinged_ = random_() % neighbours_.size();
-        context.tell(neighbours_[pinged_], Ping{});
+        neighbours_[pinged_].tell(Ping{});
     }
 
     std::size_t number_;
@@ -77,10 +77,10 @@ class Sink {
 
     void receive(motet::Context &context, const Await &) { waiting_ = context.sender(); }
 
-    void receive(motet::Context &context, const Done &done) {
+    void receive(motet::Context &, const Done &done) {
         pings_ += done.pings;
         if (++done_ == kActors) {
-            context.tell(waiting_, Done{pings_});
+            waiting_.tell(Done{pings_});
         }
     }
 
@@ -96,13 +96,13 @@ double savina::big() {
     motet::System system(config());
     Stopwatch watch;
     motet::Ref sink = system.spawn(motet::actor<Sink>());
-    auto all_done = system.ask<Done>(sink, Await{}, patience);
+    auto all_done = sink.ask<Done>(Await{}, patience);
     Neighbours peers;
     for (std::size_t i = 0; i < kActors; ++i) {
         peers.refs.push_back(system.spawn(motet::actor<Peer>(i, sink)));
     }
     for (const motet::Ref &peer : peers.refs) {
-        system.tell(peer, peers);
+        peer.tell(peers);
     }
     expect("pings", all_done.get().pings, std::int64_t{kActors} * kPings);
     return watch.seconds();

@@ -66,7 +66,7 @@ class Creature {
     }
 
   private:
-    void go(motet::Context &context) { context.tell(mall_, Meet{colour_}); }
+    void go(motet::Context &) { mall_.tell(Meet{colour_}); }
 
     motet::Ref mall_;
     Colour colour_;
@@ -96,10 +96,10 @@ class Mall {
         }
     }
 
-    void receive(motet::Context &context, const Meetings &meetings) {
+    void receive(motet::Context &, const Meetings &meetings) {
         met_ += meetings.count;
         if (++gone_ == kCreatures) {
-            context.tell(owner_, Meetings{met_});
+            owner_.tell(Meetings{met_});
         }
     }
 
@@ -117,6 +117,6 @@ double savina::chameneos() {
     motet::System system(config());
     Stopwatch watch;
     motet::Ref mall = system.spawn(motet::actor<Mall>());
-    expect("meetings", system.ask<Meetings>(mall, Open{}, patience).get().count, 2 * kMeetings);
+    expect("meetings", mall.ask<Meetings>(Open{}, patience).get().count, 2 * kMeetings);
     return watch.seconds();
 }

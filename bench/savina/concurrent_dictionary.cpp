@@ -83,18 +83,18 @@ class Worker {
         if (++results_ < kMessages) {
             request(context);
         } else {
-            context.tell(context.parent(), Done{results_});
+            context.parent().tell(Done{results_});
             context.stop();
         }
     }
 
   private:
-    void request(motet::Context &context) {
+    void request(motet::Context &) {
         auto key = static_cast<std::int32_t>(random_() % kKeys);
         if (random_() % 100 < kWritePercent) {
-            context.tell(dictionary_, Write{key, static_cast<std::int32_t>(random_())});
+            dictionary_.tell(Write{key, static_cast<std::int32_t>(random_())});
         } else {
-            context.tell(dictionary_, Read{key});
+            dictionary_.tell(Read{key});
         }
     }
 
@@ -116,10 +116,10 @@ class Master {
         }
     }
 
-    void receive(motet::Context &context, const Done &done) {
+    void receive(motet::Context &, const Done &done) {
         results_ += done.results;
         if (++done_ == kWorkers) {
-            context.tell(starter_, Done{results_});
+            starter_.tell(Done{results_});
         }
     }
 
@@ -136,6 +136,6 @@ double savina::concurrent_dictionary() {
     motet::System system(config());
     Stopwatch watch;
     motet::Ref master = system.spawn(motet::actor<Master>());
-    expect("results", system.ask<Done>(master, Start{}, patience).get().results, kWorkers * kMessages);
+    expect("results", master.ask<Done>(Start{}, patience).get().results, kWorkers * kMessages);
     return watch.seconds();
 }

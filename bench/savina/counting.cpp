@@ -37,9 +37,9 @@ class Producer {
     void receive(motet::Context &context, const Start &) {
         starter_ = context.sender();
         for (std::int64_t i = 0; i < kMessages; ++i) {
-            context.tell(counter_, Increment{});
+            counter_.tell(Increment{});
         }
-        context.tell(counter_, Retrieve{});
+        counter_.tell(Retrieve{});
     }
 
     void receive(motet::Context &context, const Total &) { context.forward(starter_); }
@@ -55,6 +55,6 @@ double savina::counting() {
     motet::System system(config());
     Stopwatch watch;
     motet::Ref producer = system.spawn(motet::actor<Producer>(system.spawn(counter())));
-    expect("count", system.ask<Total>(producer, Start{}, patience).get().count, kMessages);
+    expect("count", producer.ask<Total>(Start{}, patience).get().count, kMessages);
     return watch.seconds();
 }

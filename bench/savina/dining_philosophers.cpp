@@ -33,9 +33,9 @@ class Philosopher {
   public:
     using Messages = motet::Messages<Eat, Denied, motet::PostStop>;
 
-    Philosopher(motet::Context &context, std::size_t seat, motet::Ref arbitrator, std::latch *ended)
+    Philosopher(std::size_t seat, motet::Ref arbitrator, std::latch *ended)
         : seat_(seat), arbitrator_(std::move(arbitrator)), ended_(ended) {
-        context.tell(arbitrator_, Hungry{seat_});
+        arbitrator_.tell(Hungry{seat_});
     }
 
     void receive(motet::Context &context, const Eat &) {

@@ -60,7 +60,7 @@ double savina::fork_join_throughput() {
     }
     for (std::int64_t i = 0; i < kMessages; ++i) {
         for (const motet::Ref &worker : workers) {
-            system.tell(worker, Work{});
+            worker.tell(Work{});
         }
     }
     ended.wait();
@@ -73,7 +73,7 @@ double savina::fork_join_creation() {
     Stopwatch watch;
     motet::Props worker = motet::actor<Worker>(std::int64_t{1}, &ended);
     for (std::int64_t i = 0; i < kCreated; ++i) {
-        system.tell(system.spawn(worker), Work{});
+        system.spawn(worker).tell(Work{});
     }
     ended.wait();
     return watch.seconds();

@@ -30,14 +30,14 @@ class Pinger {
 
     void receive(motet::Context &context, const Start &) {
         starter_ = context.sender();
-        context.tell(ponger_, Ping{});
+        ponger_.tell(Ping{});
     }
 
-    void receive(motet::Context &context, const Pong &) {
+    void receive(motet::Context &, const Pong &) {
         if (++pings_ < kPings) {
-            context.tell(ponger_, Ping{});
+            ponger_.tell(Ping{});
         } else {
-            context.tell(starter_, Done{pings_});
+            starter_.tell(Done{pings_});
         }
     }
 
@@ -55,6 +55,6 @@ double savina::ping_pong() {
     motet::Ref ponger =
         system.spawn(motet::actor([](motet::Context &context, const Ping &) { context.reply(Pong{}); }));
     motet::Ref pinger = system.spawn(motet::actor<Pinger>(ponger));
-    expect("pings", system.ask<Done>(pinger, Start{}, patience).get().pings, kPings);
+    expect("pings", pinger.ask<Done>(Start{}, patience).get().pings, kPings);
     return watch.seconds();
 }

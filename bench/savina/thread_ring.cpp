@@ -36,16 +36,16 @@ class Link {
 
     void receive(motet::Context &, const Next &next) { next_ = next.ref; }
 
-    void receive(motet::Context &context, const Token &token) {
+    void receive(motet::Context &, const Token &token) {
         if (token.hops > 0) {
-            context.tell(next_, Token{token.hops - 1});
+            next_.tell(Token{token.hops - 1});
         } else {
-            context.tell(next_, Exit{});
+            next_.tell(Exit{});
         }
     }
 
     void receive(motet::Context &context, const Exit &) {
-        context.tell(next_, Exit{});
+        next_.tell(Exit{});
         context.stop();
     }
 
@@ -67,9 +67,9 @@ double savina::thread_ring() {
         ring.push_back(system.spawn(motet::actor<Link>(&ended)));
     }
     for (std::size_t i = 0; i < ring.size(); ++i) {
-        system.tell(ring[i], Next{ring[(i + 1) % ring.size()]});
+        ring[i].tell(Next{ring[(i + 1) % ring.size()]});
     }
-    system.tell(ring.front(), Token{kHops});
+    ring.front().tell(Token{kHops});
     ended.wait();
     return watch.seconds();
 }

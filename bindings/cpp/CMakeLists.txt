@@ -1,4 +1,4 @@
-# The C++ layer: headers only, over the C interface. Its user brings msgpack-cxx.
+# The C++ layer: headers only, over the C interface. Only motet/msgpack.hpp needs msgpack-cxx.
 add_library(motet_cpp INTERFACE)
 target_include_directories(motet_cpp INTERFACE include)
 target_link_libraries(motet_cpp INTERFACE motet motet_msgpack)

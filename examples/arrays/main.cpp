@@ -27,5 +27,5 @@ int main() {
     server.spawn(motet::actor(count), "model");
     motet::Ref model = camera.ref(server.address() + "/user/model");
     Image image{motet::Array<float>({1000, 1000}, std::vector<float>(1000 * 1000))};
-    std::cout << camera.ask<Dark>(model, image, 60s).get().count << " dark pixels\n";
+    std::cout << model.ask<Dark>(image, 60s).get().count << " dark pixels\n";
 }

@@ -30,7 +30,7 @@ struct Splitter {
 int main() {
     motet::System system(motet::Config().set("log.level", "error"));
     motet::Ref splitter = system.spawn(motet::actor<Splitter>(), "splitter");
-    auto words = system.stream<Word>(splitter, Line{"one by one"}, 60s);
+    auto words = splitter.stream<Word>(Line{"one by one"}, 60s);
     while (auto word = words.next().get()) {
         std::cout << word->text << "\n";
     }

@@ -80,19 +80,19 @@ def build_c(folder, prefix):
 
 
 def build_cpp(folder, prefix):
-    """The C++ backend needs two libraries more. It takes no part where they are not installed."""
-    headers = "#include <msgpack.hpp>\n#include <unicase.h>\n"
+    """The C++ backend needs one library more. It takes no part where that is not installed."""
+    headers = "#include <unicase.h>\n"
     if (
         not shutil.which("c++")
         or subprocess.run(
-            ["c++", "-std=c++20", "-DMSGPACK_NO_BOOST", "-E", "-xc++", "-"],
+            ["c++", "-std=c++20", "-E", "-xc++", "-"],
             input=headers,
             text=True,
             capture_output=True,
         ).returncode
     ):
         print(
-            "There is no backend in C++, as c++, msgpack-cxx or libunistring is not installed.",
+            "There is no backend in C++, as c++ or libunistring is not installed.",
             flush=True,
         )
         return

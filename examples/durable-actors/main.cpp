@@ -31,6 +31,6 @@ int main() {
         motet::System system(config);
         system.host("accounts", motet::durable(account()));
         motet::Ref ada = system.entity("accounts", "Ada");
-        std::cout << "Ada has " << system.ask<Balance>(ada, Deposit{10}, 60s).get().amount << "\n";
+        std::cout << "Ada has " << ada.ask<Balance>(Deposit{10}, 60s).get().amount << "\n";
     }
 }

@@ -32,8 +32,8 @@ int main() {
     first.host("accounts", motet::actor<Account>());
     motet::System second(config.set("cluster.seed-nodes", first.address()));
     for (const auto &[customer, amount] : {std::pair{"Ada", 10}, std::pair{"Bob", 25}}) {
-        Balance once = first.ask<Balance>(first.entity("accounts", customer), Payment{amount}, 60s).get();
-        Balance twice = second.ask<Balance>(second.entity("accounts", customer), Payment{amount}, 60s).get();
+        Balance once = first.entity("accounts", customer).ask<Balance>(Payment{amount}, 60s).get();
+        Balance twice = second.entity("accounts", customer).ask<Balance>(Payment{amount}, 60s).get();
         std::cout << customer << " " << once.amount << " " << twice.amount << "\n";
     }
 }

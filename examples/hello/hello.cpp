@@ -3,8 +3,6 @@
 #include <iostream>
 #include <string>
 
-using namespace std::chrono_literals;
-
 struct Greeter {};
 struct Greeting {
     std::string text;
@@ -21,11 +19,8 @@ MOTET_MESSAGE(Greeting, "hello.Greeting");
 
 int main() {
     motet::System system;
-    auto greet = [](motet::Context &context, const Greet &greet) {
-        context.reply(Greeting{"Hello, " + greet.name + "!"});
-    };
+    auto greet = [](motet::Context &, const Greet &greet) { return Greeting{"Hello, " + greet.name + "!"}; };
     motet::TypedRef<Greeter> greeter(system.spawn(motet::actor(greet), "greeter"));
-    Greeting greeting = system.ask(greeter, Greet{"world"}, 5s).get();
+    Greeting greeting = greeter.ask(Greet{"world"}).get();
     std::cout << greeting.text << "\n";
-    system.close(5s);
 }

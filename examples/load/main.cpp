@@ -15,13 +15,13 @@ int main() {
     second.cluster().wait_up(60s);
 
     using namespace motet::load;
-    if (second.tell(second.ref("/system/load"), SetLoad{"gpu", 80}) != motet::Code::ok) {
+    if (second.ref("/system/load").tell(SetLoad{"gpu", 80}) != motet::Code::ok) {
         return 1;
     }
     Loads loads;
     while (!loads.values.contains(second.address())) {
         std::this_thread::sleep_for(100ms);
-        loads = first.ask<Loads>(first.ref("/system/load"), GetLoads{"gpu"}, 60s).get();
+        loads = first.ref("/system/load").ask<Loads>(GetLoads{"gpu"}, 60s).get();
     }
     std::cout << "gpu of the second node: " << loads.values.at(second.address()) << "\n";
 }

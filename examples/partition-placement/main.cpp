@@ -31,9 +31,9 @@ int main() {
     motet::System second(config.set("cluster.seed-nodes", first.address()));
     spawn_locators(second, "second");
 
-    first.ask<motet::partition::PartitionShare>(here, motet::partition::SetPartitionShare{0, ""}, 60s).get();
+    here.ask<motet::partition::PartitionShare>(motet::partition::SetPartitionShare{0, ""}, 60s).get();
     for (int key = 0; key < 20; ++key) {
-        while (first.ask<Location>(here, Locate{key}, 60s).get().node != "second") {
+        while (here.ask<Location>(Locate{key}, 60s).get().node != "second") {
             std::this_thread::sleep_for(100ms);
         }
     }

@@ -40,8 +40,8 @@ int main() {
     motet::Ref here = first.spawn(props, "accounts");
     motet::Ref there = second.spawn(props, "accounts");
     for (const Payment &payment : {Payment{"Ada", 10}, Payment{"Bob", 25}}) {
-        Balance once = first.ask<Balance>(here, payment, 60s).get();
-        Balance twice = second.ask<Balance>(there, payment, 60s).get();
+        Balance once = here.ask<Balance>(payment, 60s).get();
+        Balance twice = there.ask<Balance>(payment, 60s).get();
         std::cout << payment.customer << " " << once.amount << " " << twice.amount << "\n";
     }
 }

@@ -22,5 +22,5 @@ int main() {
     auto sell = [](motet::Context &context, const Order &order) { context.reply(Receipt{order.what + ", sold"}); };
     shop.spawn(motet::actor(sell), "till");
     motet::Ref till = office.ref(shop.address() + "/user/till");
-    std::cout << office.ask<Receipt>(till, Order{"bread"}, 60s).get().text << "\n";
+    std::cout << till.ask<Receipt>(Order{"bread"}, 60s).get().text << "\n";
 }

@@ -32,6 +32,6 @@ int main() {
     motet::routing::ConsistentHashing logic{"customer"};
     motet::Ref tills = system.spawn(motet::pool(motet::actor<Till>(), logic, 3), "tills");
     for (const Order &order : {Order{"Ada", 1}, Order{"Bob", 2}, Order{"Ada", 3}}) {
-        std::cout << order.customer << " " << system.ask<Total>(tills, order, 60s).get().count << "\n";
+        std::cout << order.customer << " " << tills.ask<Total>(order, 60s).get().count << "\n";
     }
 }

@@ -64,6 +64,7 @@ class Index {
 
     // Only saves time for the next query, so the message can be lost.
     motet::Task<> receive(motet::Context &context, const Changed &) {
+        context.interleave();
         if (std::exchange(reading_, true)) {
             co_return;
         }
@@ -82,7 +83,7 @@ class Index {
             co_await add_page(context);
         }
         const Embed embed{find.text};
-        const Vector query = co_await context.ask<Vector>(models_, embed, 1min);
+        const Vector query = co_await models_.ask<Vector>(embed, 1min);
         const std::size_t count = std::min(kHits, documents_.size());
         for (const auto &[distance, position] : vectors_.searchKnnCloserFirst(query.values.data(), count)) {
             const Hit hit{documents_[position].id, documents_[position].text, 1 - distance};
@@ -97,12 +98,11 @@ class Index {
     // Returns whether the customer had further documents.
     motet::Task<bool> add_page(motet::Context &context) {
         const Read read{context.self().name(), std::ssize(documents_)};
-        const Page page =
-            co_await context.ask<Page>(context.system().entity("customers", context.self().name()), read, 1min);
+        const Page page = co_await context.system().entity("customers", context.self().name()).ask<Page>(read, 1min);
         std::vector<motet::Future<Vector>> replies;  // all at once, so that the model gets batches
         for (const Document &document : page.documents) {
             const Embed embed{document.text};
-            replies.push_back(context.ask<Vector>(models_, embed, 1min));
+            replies.push_back(models_.ask<Vector>(embed, 1min));
         }
         for (std::size_t i = 0; i < replies.size(); ++i) {
             const Vector vector = co_await std::move(replies[i]);
@@ -125,7 +125,7 @@ int main() try {
     motet::System system(motet::Config().load_environment().set("shutdown.on-sigterm", "on"));
     system.host("indexes", motet::actor<Index>(system.service("models").ref()),
                 {.passivate_after = 1h, .partitions = 20});
-    system.wait();
+    system.wait_closed();
 } catch (const std::exception &error) {
     std::cerr << error.what() << '\n';
     return 1;

@@ -32,9 +32,9 @@ int main() {
     second.cluster().wait_up(60s);
 
     motet::Ref here = open_till(first, "first");
-    std::cout << first.ask<Receipt>(here, Order{"tea"}, 60s).get().text << "\n";
+    std::cout << here.ask<Receipt>(Order{"tea"}, 60s).get().text << "\n";
     motet::Ref there = open_till(second, "second");
-    std::cout << second.ask<Receipt>(there, Order{"bread"}, 60s).get().text << "\n";
+    std::cout << there.ask<Receipt>(Order{"bread"}, 60s).get().text << "\n";
     first.close(60s);
-    std::cout << second.ask<Receipt>(there, Order{"milk"}, 60s).get().text << "\n";
+    std::cout << there.ask<Receipt>(Order{"milk"}, 60s).get().text << "\n";
 }

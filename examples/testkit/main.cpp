@@ -22,9 +22,9 @@ struct Barkeeper {
 
     void receive(motet::Context &context, const Order &order) {
         guest = context.sender();
-        context.after(5min, 1, Served{order.drink});
+        context.timer(1, 5min, Served{order.drink});
     }
-    void receive(motet::Context &context, const Served &served) { context.tell(guest, served); }
+    void receive(motet::Context &, const Served &served) { guest.tell(served); }
 };
 
 int main() {

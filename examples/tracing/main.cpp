@@ -28,5 +28,5 @@ int main() {
 
     motet::Span span = office.span("buy");
     span.set_baggage("customer", "Ada");
-    std::cout << office.ask<Receipt>(till, Order{"bread"}, 60s, span.trace()).get().text << "\n";
+    std::cout << till.ask<Receipt>(Order{"bread"}, 60s, span.trace()).get().text << "\n";
 }

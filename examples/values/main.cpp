@@ -20,6 +20,6 @@ int main() {
     motet::Ref echo = office.ref(shop.address() + "/user/echo");
 
     Payment sent{std::chrono::system_clock::now(), "3.60", {"bread", "milk"}};
-    Payment back = office.ask<Payment>(echo, sent, 60s).get();
+    Payment back = echo.ask<Payment>(sent, 60s).get();
     std::cout << back.amount << " for " << back.items.size() << " items\n";
 }

@@ -15,10 +15,10 @@ int main(int count, char **arguments) {
     if (count > 1) {  // in the worker
         auto shout = [](motet::Context &context, const Line &line) { context.reply(Line{line.text + "!"}); };
         system.register_actor("text.Shouter", motet::actor(shout));
-        system.wait();
+        system.wait_closed();
         return 0;
     }
     auto props = motet::worker_process(motet::Props::of_type("text.Shouter"), {arguments[0], "worker"});
     motet::Ref shouter = system.spawn(props, "shouter");
-    std::cout << system.ask<Line>(shouter, Line{"hello"}, 60s).get().text << "\n";
+    std::cout << shouter.ask<Line>(Line{"hello"}, 60s).get().text << "\n";
 }

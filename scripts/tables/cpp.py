@@ -45,16 +45,18 @@ def has_sender(message):
     return any("sender" in field.type for field in message.own_fields)
 
 
-def struct(name, meaning, fields, from_message=False):
+def struct(name, meaning, fields, with_sender=False):
     fields = [field for field in fields if field.type != "any"]  # a program reads it from the message
     if not fields:
         return f"{comment(meaning, fields)}\nstruct {name} {{}};\n"
     lines = [f"    {TYPES[field.type][0]} {field.name}{TYPES[field.type][1]};" for field in fields]
     keys = [field.name for field in fields if field.type not in types.OUTSIDE]
     body = "\n".join(lines) + (HAS_ROLE if "roles" in keys else "")
-    body += f"\n    static {name} from(const Message &message);" if from_message else ""
     for macro in ("MOTET_FIELDS", "MOTET_DEFAULTS") if keys else ():  # a sender may leave out any field
         body += f"\n    {macro}({', '.join(keys)})"
+    if keys and (others := [field.name for field in fields if field.name not in keys]):
+        body += f"\n    MOTET_NOT_SENT({', '.join(others)})"
+    body += from_message(name, keys) if with_sender else ""
     return f"{comment(meaning, fields)}\nstruct {name} {{\n{body}\n}};\n"
 
 
@@ -96,14 +98,16 @@ def engine_message(message):
     return wrap(arguments, "MOTET_DETAIL_MESSAGE(", " " * 21)
 
 
-def from_message(message):
-    payload = f"message.payload<{message.name}>()" if message.keys else f"{message.name}{{}}"
-    return f"""inline {message.name} {message.name}::from(const Message &message) {{
-    auto value = {payload};
-    value.ref = message.sender();
-    return value;
-}}
-"""
+def from_message(name, keys):
+    """It is a template, so that only programs that read this message compile its decoder."""
+    payload = f"message.template payload<{name}>()" if keys else "{}"
+    return f"""
+
+    template <class Received> static {name} from(const Received &message) {{
+        {name} value = {payload};
+        value.ref = message.sender();
+        return value;
+    }}"""
 
 
 def header(messages):
@@ -113,7 +117,6 @@ def header(messages):
         for message in messages
         if not message.internal and all(field.type in TYPES or field.type == "any" for field in message.fields)
     ]
-    with_sender = types.by_namespace([message for message in messages if has_sender(message)])
     return f"""// Signals and events: the messages that the engine itself sends to actors, and those that actors, \
 routers and replicated
 // maps understand. {upper_first(mark("the tables of the modules in core"))}.
@@ -141,8 +144,7 @@ routers and replicated
 
 {chr(10).join(within(namespace, declarations(own)) for namespace, own in types.by_namespace(messages).items())}
 {chr(10).join(map(engine_message, messages))}
-
-{chr(10).join(within(namespace, map(from_message, own)) for namespace, own in with_sender.items())}"""
+"""
 
 
 def outputs():

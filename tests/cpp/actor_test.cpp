@@ -29,8 +29,8 @@ class Voice {
 TEST(CppActor, ClassHandlesItsMessagesByType) {
     motet::System system(quiet());
     motet::Ref alto = system.spawn(motet::actor<Voice>("alto"), "alto");
-    EXPECT_EQ(system.ask<Text>(alto, Text{"la"}, patience).get().text, "alto: la");
-    EXPECT_EQ(system.ask<Number>(alto, Ping{}, patience).get().number, 1);
+    EXPECT_EQ(alto.ask<Text>(Text{"la"}, patience).get().text, "alto: la");
+    EXPECT_EQ(alto.ask<Number>(Ping{}, patience).get().number, 1);
     system.close(patience);
 }
 
@@ -40,9 +40,9 @@ TEST(CppActor, FunctionsShareAState) {
         [](std::int64_t &sum, motet::Context &, const Number &number) { sum += number.number; },
         [](std::int64_t &sum, motet::Context &context, const Ping &) { context.reply(Number{sum}); }));
     for (int i = 1; i <= 10; ++i) {
-        EXPECT_EQ(system.tell(counter, Number{i}), motet::Code::ok);
+        EXPECT_EQ(counter.tell(Number{i}), motet::Code::ok);
     }
-    EXPECT_EQ(system.ask<Number>(counter, Ping{}, patience).get().number, 55);
+    EXPECT_EQ(counter.ask<Number>(Ping{}, patience).get().number, 55);
     system.close(patience);
 }
 
@@ -53,13 +53,13 @@ TEST(CppActor, ExceptionBecomesTheFailureAndRestartsTheActor) {
         motet::actor<int>([](int &, motet::Context &, const Number &) { throw std::out_of_range("no bar 7"); },
                           [restarts](motet::Context &, const motet::PostRestart &restart) { restarts->put(restart); },
                           [](int &count, motet::Context &context, const Ping &) { context.reply(Number{++count}); }));
-    EXPECT_EQ(system.ask<Number>(ref, Ping{}, patience).get().number, 1);
-    EXPECT_EQ(system.ask<Number>(ref, Ping{}, patience).get().number, 2);
-    system.tell(ref, Number{7});
+    EXPECT_EQ(ref.ask<Number>(Ping{}, patience).get().number, 1);
+    EXPECT_EQ(ref.ask<Number>(Ping{}, patience).get().number, 2);
+    ref.tell(Number{7});
     auto seen = restarts->take(1);
     EXPECT_EQ(seen[0].error, "std::out_of_range: no bar 7");
     EXPECT_EQ(seen[0].code, motet::Code::failed);
-    EXPECT_EQ(system.ask<Number>(ref, Ping{}, patience).get().number, 1) << "the state is new";
+    EXPECT_EQ(ref.ask<Number>(Ping{}, patience).get().number, 1) << "the state is new";
     system.close(patience);
 }
 
@@ -70,9 +70,9 @@ TEST(CppActor, WhatIsThrownNeedNotBeAnException) {
         motet::actor([](motet::Context &, const Ping &) { throw 7; },
                      [](motet::Context &, const Text &) { throw motet::Error(motet::Code::not_found, "no score"); },
                      [restarts](motet::Context &, const motet::PostRestart &restart) { restarts->put(restart); }));
-    system.tell(ref, Ping{});
+    ref.tell(Ping{});
     EXPECT_EQ(restarts->take(1)[0].error, "int");
-    system.tell(ref, Text{});
+    ref.tell(Text{});
     auto seen = restarts->take(2);
     EXPECT_EQ(seen[1].error, "motet::Error: no score");
     EXPECT_EQ(seen[1].code, motet::Code::not_found);
@@ -99,7 +99,7 @@ TEST(CppActor, UnhandledTypeIsADeadLetter) {
     auto [letters, props] = collector<motet::DeadLetter>();
     system.events().subscribe(system.spawn(props), "dead-letters");
     motet::Ref alto = system.spawn(motet::actor<Voice>("alto"), "alto");
-    EXPECT_EQ(system.tell(alto, Unknown{}), motet::Code::ok);
+    EXPECT_EQ(alto.tell(Unknown{}), motet::Code::ok);
     auto seen = letters->take(1);
     EXPECT_EQ(seen[0].cause, motet::Code::unhandled);
     EXPECT_EQ(seen[0].type, "test.Unknown");
@@ -115,7 +115,7 @@ TEST(CppActor, ALateReplyIsADeadLetter) {
         context.reply(Number{1});
         EXPECT_EQ(context.reply(Number{2}), motet::Code::ok);
     }));
-    EXPECT_EQ(system.ask<Number>(twice, Ping{}, patience).get().number, 1);
+    EXPECT_EQ(twice.ask<Number>(Ping{}, patience).get().number, 1);
     EXPECT_EQ(letters->take(1)[0].cause, motet::Code::stopped);
     system.close(patience);
 }
@@ -133,9 +133,9 @@ TEST(CppActor, CatchAllSaysWhatItHandled) {
     auto [letters, props] = collector<motet::DeadLetter>();
     system.events().subscribe(system.spawn(props), "dead-letters");
     motet::Ref relay = system.spawn(motet::actor<Relay>());
-    EXPECT_EQ(system.ask<Number>(relay, Ping{}, patience).get().number, 1);
-    EXPECT_EQ(system.ask<Text>(relay, Text{"as it is"}, patience).get().text, "as it is");
-    system.tell(relay, Unknown{});
+    EXPECT_EQ(relay.ask<Number>(Ping{}, patience).get().number, 1);
+    EXPECT_EQ(relay.ask<Text>(Text{"as it is"}, patience).get().text, "as it is");
+    relay.tell(Unknown{});
     EXPECT_EQ(letters->take(1)[0].cause, motet::Code::unhandled);
     system.close(patience);
 }
@@ -149,21 +149,21 @@ TEST(CppActor, PayloadThatDoesNotFitIsADeadLetter) {
             all += number.number;
             context.reply(Number{all});
         }));
-    EXPECT_EQ(system.ask<Number>(sum, Number{5}, patience).get().number, 5);
+    EXPECT_EQ(sum.ask<Number>(Number{5}, patience).get().number, 5);
     // A newer program has another field. The router passes its payload on.
     const motet::Ref router = system.spawn(motet::group(motet::routing::RoundRobin{}, {sum.path()}));
     motet::router::Broadcast newer(Text{"six"});
     newer.type = "test.Number";
-    system.tell(router, newer);
+    router.tell(newer);
     EXPECT_EQ(letters->take(1)[0].cause, motet::Code::type_mismatch);
     try {
-        (void)system.ask<Number>(router, newer, patience).get();
+        (void)router.ask<Number>(newer, patience).get();
         FAIL() << "answered";
     } catch (const motet::Error &error) {
         EXPECT_EQ(error.code(), motet::Code::type_mismatch);
         EXPECT_NE(std::string(error.what()).find("test.Number"), std::string::npos) << error.what();
     }
-    EXPECT_EQ(system.ask<Number>(sum, Number{5}, patience).get().number, 10) << "it was not restarted";
+    EXPECT_EQ(sum.ask<Number>(Number{5}, patience).get().number, 10) << "it was not restarted";
     system.close(patience);
 }
 
@@ -173,18 +173,18 @@ TEST(CppActor, HandlerThatWaitsOnTheDefaultDispatcherIsRefused) {
         system.spawn(motet::actor([](motet::Context &context, const Number &number) { context.reply(number); }));
     const auto waiting = [echo] {
         return motet::actor([echo](motet::Context &context, const Number &number) {
-            context.reply(context.ask<Number>(echo, number, patience).get());
+            context.reply(echo.ask<Number>(number, patience).get());
         });
     };
     try {
-        (void)system.ask<Number>(system.spawn(waiting()), Number{7}, patience).get();
+        (void)system.spawn(waiting()).ask<Number>(Number{7}, patience).get();
         FAIL() << "answered";
     } catch (const motet::Error &error) {
         EXPECT_EQ(error.code(), motet::Code::invalid_state);
         EXPECT_NE(std::string(error.what()).find("co_await"), std::string::npos) << error.what();
     }
     motet::Ref patient = system.spawn(motet::with_dispatcher(waiting(), motet::Dispatcher::blocking));
-    EXPECT_EQ(system.ask<Number>(patient, Number{8}, patience).get().number, 8);
+    EXPECT_EQ(patient.ask<Number>(Number{8}, patience).get().number, 8);
     system.close(patience);
 }
 
@@ -206,7 +206,7 @@ TEST(CppActor, WatchTellsTheEndOfAChild) {
     motet::System system(quiet());
     auto ends = std::make_shared<Box<std::string>>();
     motet::Ref parent = system.spawn(motet::actor<Parent>(ends), "parent");
-    system.tell(parent, Ping{});
+    parent.tell(Ping{});
     EXPECT_TRUE(ends->take(1)[0].starts_with("motet://motet/user/parent/child#"));
     system.close(patience);
 }
@@ -217,10 +217,10 @@ TEST(CppActor, TimersAndForward) {
     motet::Ref target = system.spawn(props);
     motet::Ref metronome = system.spawn(motet::actor<std::int64_t>(
         [](std::int64_t &, motet::Context &context, const Ping &) {
-            context.after(1h, 1, Number{0});
-            context.every(0s, 1ms, 1, Number{4});
-            context.at_fixed_rate(1ms, 2, Number{4});
-            context.after(1h, 3, Number{0});
+            context.timer(1, 1h, Number{0});
+            context.periodic_timer(1, 0s, 1ms, Number{4});
+            context.fixed_rate_timer(2, 1ms, 1ms, Number{4});
+            context.timer(3, 1h, Number{0});
             EXPECT_TRUE(context.timer_active(3));
             context.cancel_timer(3);
             EXPECT_FALSE(context.timer_active(3));
@@ -232,7 +232,7 @@ TEST(CppActor, TimersAndForward) {
                 context.cancel_timer(2);
             }
         }));
-    system.tell(metronome, Ping{});
+    metronome.tell(Ping{});
     EXPECT_EQ(box->take(3)[2].number, 4);
     system.close(patience);
 }
@@ -245,23 +245,23 @@ TEST(CppActor, TimesThatCannotBeAreRefused) {
         auto refusal = [&](auto call) {
             try {
                 call();
-                context.tell(target, Text{"accepted"});
+                target.tell(Text{"accepted"});
             } catch (const motet::Error &error) {
                 EXPECT_EQ(error.code(), motet::Code::invalid);
-                context.tell(target, Text{error.what()});
+                target.tell(Text{error.what()});
             }
         };
-        refusal([&] { context.after(-1ms, 2, Ping{}); });
-        refusal([&] { context.every(std::chrono::hours::max(), 3, Ping{}); });
-        refusal([&] { context.at_fixed_rate(0s, 4, Ping{}); });
-        refusal([&] { context.receive_timeout(std::chrono::duration<double>(-1e300)); });
-        refusal([&] { (void)context.ask<Number>(context.self(), Ping{}, std::chrono::hours::max()); });
+        refusal([&] { context.timer(2, -1ms, Ping{}); });
+        refusal([&] { context.periodic_timer(3, std::chrono::hours::max(), std::chrono::hours::max(), Ping{}); });
+        refusal([&] { context.periodic_timer(4, 0s, 0s, Ping{}); });
+        refusal([&] { context.set_receive_timeout(std::chrono::duration<double>(-1e300)); });
+        refusal([&] { (void)context.self().ask<Number>(Ping{}, std::chrono::hours::max()); });
     }));
-    system.tell(ref, Ping{});
-    const std::string range = "; each is from 0 ns to 146 years, an interval of a fixed rate above 0";
+    ref.tell(Ping{});
+    const std::string range = "; each is from 0 ns to 146 years, and an interval above 0";
     const std::string most = "9223372036854775807";
     std::vector<Text> told = box->take(5);
-    EXPECT_EQ(told[0].text, "timer 2 with a delay of -1000000 ns and an interval of 0 ns" + range);
+    EXPECT_EQ(told[0].text, "timer 2 with a delay of -1000000 ns" + range);
     EXPECT_EQ(told[1].text, "timer 3 with a delay of " + most + " ns and an interval of " + most + " ns" + range);
     EXPECT_EQ(told[2].text, "timer 4 with a delay of 0 ns and an interval of 0 ns" + range);
     EXPECT_EQ(told[3].text, "a receive timeout of -9223372036854775808 ns; it is from 0 ns to 146 years");
@@ -274,14 +274,14 @@ TEST(CppActor, AnIdleActorIsTold) {
     auto [box, props] = collector<Number>();
     motet::Ref target = system.spawn(props);
     motet::Ref idler = system.spawn(motet::actor<std::int64_t>(
-        [](std::int64_t &, motet::Context &context, const Ping &) { context.receive_timeout(2ms); },
+        [](std::int64_t &, motet::Context &context, const Ping &) { context.set_receive_timeout(2ms); },
         [target](std::int64_t &count, motet::Context &context, const motet::ReceiveTimeout &idle) {
-            context.tell(target, Number{idle.timeout.count()});
+            target.tell(Number{idle.timeout.count()});
             if (++count == 2) {
-                context.receive_timeout(0s);
+                context.set_receive_timeout(0s);
             }
         }));
-    system.tell(idler, Ping{});
+    idler.tell(Ping{});
     EXPECT_EQ(box->take(2)[1].number, 2'000'000);
     system.close(patience);
 }
@@ -295,7 +295,7 @@ TEST(CppActor, WhatPropsHoldIsReleasedWithTheLastActor) {
             [held = std::move(held)](motet::Context &context, const Ping &) { context.reply(Number{*held}); });
         motet::Ref ref = system.spawn(props);
         { auto gone = std::move(props); }
-        EXPECT_EQ(system.ask<Number>(ref, Ping{}, patience).get().number, 7);
+        EXPECT_EQ(ref.ask<Number>(Ping{}, patience).get().number, 7);
         EXPECT_FALSE(watched.expired());
         system.close(patience);
     }
@@ -331,14 +331,14 @@ TEST(CppActor, BecomesAnotherAndStashesMeanwhile) {
                                    motet::Code::ok);
                          EXPECT_GT(context.unstash_all(), 0);
                      }));
-    system.tell(door, Text{"a"});
-    system.tell(door, Text{"b"});
-    system.tell(door, Ping{});
-    system.tell(door, Text{"c"});
+    door.tell(Text{"a"});
+    door.tell(Text{"b"});
+    door.tell(Ping{});
+    door.tell(Text{"c"});
     EXPECT_EQ(said->take(3), (std::vector<std::string>{"a", "b", "c"}));
-    system.tell(door, Ping{});
-    system.tell(door, Text{"d"});
-    system.tell(door, Ping{});
+    door.tell(Ping{});
+    door.tell(Text{"d"});
+    door.tell(Ping{});
     EXPECT_EQ(said->take(4).back(), "d") << "stashed by the first again";
     system.close(patience);
 }

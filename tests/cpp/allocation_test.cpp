@@ -52,7 +52,7 @@ TEST(CppAllocation, AMessageWithFieldsTakesNothingBeyondItsBlock) {
     for (int attempt = 0; attempt < 5; ++attempt) {
         *over = false;
         allocations::start();
-        system.tell(left, Ball{balls - 1, 1, "nobody"}, right);
+        left.tell(Ball{balls - 1, 1, "nobody"}, right);
         over->wait(false);
         least = std::min(least, allocations::stop());
     }

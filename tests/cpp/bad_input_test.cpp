@@ -57,7 +57,7 @@ TEST(CppBadInput, Durations) {
     }
     for (const auto timeout : {0ms, -1ms, std::chrono::milliseconds::min(), std::chrono::milliseconds::max()}) {
         expect_refused(motet::Code::invalid, "the timeout of an ask is above 0 ms",
-                       [&] { (void)system.ask<Text>(ref, Text{}, timeout); });
+                       [&] { (void)ref.ask<Text>(Text{}, timeout); });
     }
     expect_refused(motet::Code::invalid, "timeout_ms -1", [&] { system.close(-1ms); });
     system.close(patience);
@@ -70,13 +70,13 @@ TEST(CppBadInput, MissingAndStoppedActors) {
 
     motet::System system(quiet());
     const motet::Ref nobody;
-    EXPECT_EQ(system.tell(nobody, Text{}), motet::Code::invalid);
+    EXPECT_EQ(nobody.tell(Text{}), motet::Code::invalid);
     EXPECT_EQ(nobody.stop(), motet::Code::invalid);
     EXPECT_EQ(nobody.path(), "");
-    expect_refused(motet::Code::invalid, "target is NULL", [&] { (void)system.ask<Text>(nobody, Text{}, 1s); });
-    EXPECT_EQ(system.tell(dead, Text{}), motet::Code::stopped);
+    expect_refused(motet::Code::invalid, "the reference is empty", [&] { (void)nobody.ask<Text>(Text{}, 1s); });
+    EXPECT_EQ(dead.tell(Text{}), motet::Code::closed);
     EXPECT_EQ(dead.stop(), motet::Code::ok);
-    expect_refused(motet::Code::closed, "closed", [&] { (void)closed.ask<Text>(dead, Text{}, 1s); });
+    expect_refused(motet::Code::closed, "closed", [&] { (void)dead.ask<Text>(Text{}, 1s); });
     expect_refused(motet::Code::closed, "closed", [&] { closed.spawn(idle()); });
 
     auto told = std::make_shared<Box<std::string>>();
@@ -85,13 +85,13 @@ TEST(CppBadInput, MissingAndStoppedActors) {
             EXPECT_EQ(context.watch(motet::Ref()), motet::Code::invalid);
             EXPECT_EQ(context.unwatch(motet::Ref()), motet::Code::invalid);
             EXPECT_EQ(context.forward(motet::Ref()), motet::Code::invalid);
-            EXPECT_EQ(context.tell(motet::Ref(), Text{}), motet::Code::invalid);
+            EXPECT_EQ(motet::Ref().tell(Text{}), motet::Code::invalid);
             EXPECT_EQ(context.watch(dead), motet::Code::ok);
         },
         [told, dead](motet::Context &context, const motet::Terminated &) {
             told->put(context.sender() == dead ? "the end" : "of whom?");
         }));
-    EXPECT_EQ(system.tell(watcher, Text{}), motet::Code::ok);
+    EXPECT_EQ(watcher.tell(Text{}), motet::Code::ok);
     EXPECT_EQ(told->take(1)[0], "the end");
     system.close(patience);
 }

@@ -67,10 +67,11 @@ class Model {
     explicit Model(motet::Context &context) : silent_(context.spawn(silent())) {}
 
     motet::Task<> receive(motet::Context &context, const Work &) {
+        context.interleave();
         const Running running(done_);
         done_.nanoseconds_left = context.call().time_left().value().count();
         stops_.emplace(context.call().stop_token(), [this] { ++stop_count_; });
-        (void)co_await context.ask<Ping>(silent_, Ping{}, 24h);
+        (void)co_await silent_.ask<Ping>(Ping{}, 24h);
     }
 
     motet::Generator<Text> receive(motet::Context &, const Count &count) {
@@ -138,12 +139,11 @@ std::string read_all(motet::Stream<Text> stream) {
     return std::to_string(count) + ", " + error;
 }
 
-// A Model, and the system that calls it.
+// Calls a Model.
 struct Caller {
-    motet::SystemView system;
     motet::Ref model;
 
-    [[nodiscard]] Done done() const { return system.ask(model, GetDone{}, patience).get(); }
+    [[nodiscard]] Done done() const { return model.ask(GetDone{}, patience).get(); }
 
     // Each ask lets a test kit run, so this needs no kit.
     template <class Condition> void until(Condition condition) const {
@@ -152,7 +152,7 @@ struct Caller {
 
     void cancels() const {
         {
-            const auto future = system.ask<Ping>(model, Work{}, 1h);
+            const auto future = model.ask<Ping>(Work{}, 1h);
             until([](const Done &now) { return now.begun == 1; });
             const Done running = done();
             EXPECT_EQ(running.stops + running.ended, 0);
@@ -163,13 +163,13 @@ struct Caller {
     }
 
     void streams() const {
-        EXPECT_EQ(read_all(system.stream(model, Count{0}, patience)), "0, no error");
-        EXPECT_EQ(read_all(system.stream(model, Count{50}, patience, {.window = 4})), "50, no error");
-        EXPECT_EQ(read_all(system.stream(model, Count{3, true}, patience)), "3, FAILED: std::out_of_range: no more");
+        EXPECT_EQ(read_all(model.stream(Count{0}, patience)), "0, no error");
+        EXPECT_EQ(read_all(model.stream(Count{50}, patience, {.window = 4})), "50, no error");
+        EXPECT_EQ(read_all(model.stream(Count{3, true}, patience)), "3, FAILED: std::out_of_range: no more");
         const Done before = done();
         EXPECT_EQ(before.produced, 53);
         {
-            const auto unread = system.stream(model, Count{1'000'000}, 1h, {.window = 8});
+            const auto unread = model.stream(Count{1'000'000}, 1h, {.window = 8});
             until([](const Done &now) { return now.produced >= 53 + 8; });
             EXPECT_EQ(done().ended, before.ended);
         }
@@ -180,7 +180,7 @@ struct Caller {
     void batches() const {
         std::vector<motet::Future<Number>> squares;
         for (int i = 0; i < 10; ++i) {
-            squares.push_back(system.ask(model, Square{i == 5 ? -1 : i}, patience));
+            squares.push_back(model.ask(Square{i == 5 ? -1 : i}, patience));
         }
         for (int i = 0; motet::Future<Number> & square : squares) {
             if (i == 5) {
@@ -204,7 +204,7 @@ class CppCall : public testing::Test {
     motet::System start(int node) {
         return kit.start(motet::Config().set("log.level", "off").set("system.name", "Kit"), node);
     }
-    Caller local() { return {system, system.spawn(new_model())}; }
+    Caller local() { return {system.spawn(new_model())}; }
 
     motet::TestKit kit;
     motet::System system = start(1);
@@ -218,16 +218,14 @@ TEST_F(CppCall, LocalActor) {
 
 TEST_F(CppCall, ActorOfAnotherNode) {
     const motet::System other = start(2);
-    Caller{system, system.ref(other.spawn(new_model()).path())}.uses_all();
+    Caller{system.ref(other.spawn(new_model()).path())}.uses_all();
 }
 
-TEST_F(CppCall, Routee) {
-    Caller{system, system.spawn(motet::pool(new_model(), motet::routing::RoundRobin{}, 1))}.uses_all();
-}
+TEST_F(CppCall, Routee) { Caller{system.spawn(motet::pool(new_model(), motet::routing::RoundRobin{}, 1))}.uses_all(); }
 
 TEST_F(CppCall, Entity) {
     system.host("models", new_model(), {.partitions = 2});
-    Caller{system, system.entity("models", 1)}.uses_all();
+    Caller{system.entity("models", 1)}.uses_all();
 }
 
 // The worker is this test in another process.
@@ -235,19 +233,19 @@ TEST(CppCallWithThreads, WorkerProcess) {
     const motet::System system(motet::Config().set("log.level", "error"));
     if (std::getenv("IS_CALL_WORKER") != nullptr) {
         system.register_actor("calls.Model", new_model());
-        system.wait();
+        system.wait_closed();
         return;
     }
     const motet::Props props = motet::worker_process(
         motet::Props::of_type("calls.Model"), {"/proc/self/exe", "--gtest_filter=CppCallWithThreads.WorkerProcess"},
         {.environment = {{"IS_CALL_WORKER", "1"}}});
-    Caller{system, system.spawn(props)}.uses_all();
+    Caller{system.spawn(props)}.uses_all();
     system.close(patience);
 }
 
 TEST_F(CppCall, DeadlineEndsHandlerWithoutFailure) {
     const Caller caller = local();
-    EXPECT_EQ(code_of(system.ask<Ping>(caller.model, Work{}, 5s)), Code::timeout);
+    EXPECT_EQ(code_of(caller.model.ask<Ping>(Work{})), Code::timeout);
     kit.run();
     const Done done = caller.done();
     EXPECT_EQ(done.stops, 1);
@@ -256,8 +254,8 @@ TEST_F(CppCall, DeadlineEndsHandlerWithoutFailure) {
 
 TEST_F(CppCall, CanceledAskIsNotBegun) {
     const Caller caller = local();
-    (void)system.ask<Ping>(caller.model, Work{}, patience);
-    (void)system.stream(caller.model, Count{1}, patience);
+    (void)caller.model.ask<Ping>(Work{}, patience);
+    (void)caller.model.stream(Count{1}, patience);
     EXPECT_EQ(caller.done().begun, 0);
 }
 
@@ -269,11 +267,11 @@ TEST_F(CppCall, CallKeepsItsStateAfterTheHandler) {
         EXPECT_EQ(context.call().stop_token(), tokens.back());
         kept.push_back(context.call());
     }));
-    system.tell(keeper, Ping{});
-    auto answered = system.ask<Number>(keeper, Ping{}, patience);
-    auto late = system.ask<Number>(keeper, Ping{}, 1s);
-    auto open = system.ask<Number>(keeper, Ping{}, 1h);
-    system.tell(keeper, Ping{}, keeper);
+    keeper.tell(Ping{});
+    auto answered = keeper.ask<Number>(Ping{}, patience);
+    auto late = keeper.ask<Number>(Ping{}, 1s);
+    auto open = keeper.ask<Number>(Ping{}, 1h);
+    keeper.tell(Ping{}, keeper);
     kit.advance(2s);
     ASSERT_EQ(kept.size(), 5u);
 
@@ -306,22 +304,22 @@ TEST_F(CppCall, WithinChangesTheInheritedCall) {
     }));
     const motet::Ref outer = system.spawn(motet::actor(
         [&](motet::Context &context, const Ping &) -> motet::Task<> {
-            const auto ask = [&] { return context.ask<Ping>(inner, Ping{}, 1h); };
+            const auto ask = [&] { return inner.ask<Ping>(Ping{}, 1h); };
             auto alone = motet::within({}, ask);
             auto inheriting = ask();
             co_await std::move(alone);
             co_await std::move(inheriting);
             context.reply(Ping{});
         },
-        [&](motet::Context &context, const motet::Batch<Square> &batch) -> motet::Task<> {
-            const auto ask = [&] { return context.ask<Ping>(inner, Ping{}, 1h); };
+        [&](motet::Context &, const motet::Batch<Square> &batch) -> motet::Task<> {
+            const auto ask = [&] { return inner.ask<Ping>(Ping{}, 1h); };
             co_await ask();
             co_await ask();
             co_await motet::within(batch[0].call, ask);
             batch[0].call.reply(Number{});
         }));
-    system.ask<Ping>(outer, Ping{}, 5s).get();
-    system.ask(outer, Square{}, 7s).get();
+    outer.ask<Ping>(Ping{}).get();
+    outer.ask(Square{}, 7s).get();
     EXPECT_EQ(left, (std::vector<std::chrono::nanoseconds>{1h, 5s, 1h, 1h, 7s}));
 }
 
@@ -337,10 +335,10 @@ TEST(CppCallWithThreads, BusyHandlerSeesTheCancel) {
         },
         [](int &count, motet::Context &context, const Ping &) { context.reply(Number{count}); }));
     {
-        const auto future = system.ask<Ping>(busy, Work{}, 1h);
+        const auto future = busy.ask<Ping>(Work{}, 1h);
         begun.take(1);
     }
-    EXPECT_EQ(system.ask<Number>(busy, Ping{}, patience).get().number, 1);
+    EXPECT_EQ(busy.ask<Number>(Ping{}, patience).get().number, 1);
 }
 
 TEST(CppCallWithThreads, ThreadSendsAStream) {
@@ -356,27 +354,27 @@ TEST(CppCallWithThreads, ThreadSendsAStream) {
         EXPECT_EQ(call.finish(), Code::ok);
     };
     std::thread whole(produce, 0, 1000);
-    EXPECT_EQ(read_all(system.stream(keeper, Count{}, patience, {.window = 2})), "1000, no error");
+    EXPECT_EQ(read_all(keeper.stream(Count{}, patience, {.window = 2})), "1000, no error");
     whole.join();
 
     std::thread cut([&] { EXPECT_TRUE(error_of([&] { produce(1, 1000); }).starts_with("CANCELED")); });
-    EXPECT_EQ(system.stream(keeper, Count{}, patience, {.window = 2}).next().get(), Text{"0"});
+    EXPECT_EQ(keeper.stream(Count{}, patience, {.window = 2}).next().get(), Text{"0"});
     cut.join();
 }
 
 TEST_F(CppCall, CoroutineReadsAStreamAndPassesItOn) {
     const Caller caller = local();
     const motet::Ref relay =
-        system.spawn(motet::actor([&](motet::Context &context, const Count &count) -> motet::Generator<Text> {
-            auto items = context.stream(caller.model, count, 24h, {.window = 4});
+        system.spawn(motet::actor([&](motet::Context &, const Count &count) -> motet::Generator<Text> {
+            auto items = caller.model.stream(count, 24h, {.window = 4});
             while (const auto item = co_await items.next()) {
                 co_yield *item;
             }
         }));
-    EXPECT_EQ(read_all(system.stream(relay, Count{20'000}, patience)), "20000, no error");
-    EXPECT_TRUE(read_all(system.stream(relay, Count{2, true}, patience)).starts_with("2, FAILED"));
+    EXPECT_EQ(read_all(relay.stream(Count{20'000}, patience)), "20000, no error");
+    EXPECT_TRUE(read_all(relay.stream(Count{2, true}, patience)).starts_with("2, FAILED"));
     {
-        const auto unread = system.stream(relay, Count{1000}, patience, {.window = 2});
+        const auto unread = relay.stream(Count{1000}, patience, {.window = 2});
         kit.run();
         EXPECT_EQ(caller.done().ended, 2);
     }
@@ -387,21 +385,21 @@ TEST_F(CppCall, CoroutineReadsAStreamAndPassesItOn) {
 
 TEST_F(CppCall, GeneratorLetsOtherMessagesPass) {
     const Caller caller = local();
-    const auto stream = system.stream(caller.model, Count{100}, patience);
+    const auto stream = caller.model.stream(Count{100}, patience);
     EXPECT_EQ(caller.done().produced, 1);
 }
 
 TEST_F(CppCall, GeneratorNeedsAStream) {
     const Caller caller = local();
     motet::DeadLetterWatch letters(system);
-    EXPECT_TRUE(contains(error_of([&] { return system.ask(caller.model, Count{1}, patience).get(); }), "use stream"));
-    system.tell(caller.model, Count{1});
+    EXPECT_TRUE(contains(error_of([&] { return caller.model.ask(Count{1}, patience).get(); }), "use stream"));
+    caller.model.tell(Count{1});
     letters.expect<Count>(Code::unhandled, 1);
     EXPECT_EQ(caller.done().begun, 0);
 }
 
 TEST_F(CppCall, OrdinaryReplyIsTheOnlyItem) {
-    auto stream = system.stream(local().model, Square{3}, patience);
+    auto stream = local().model.stream(Square{3}, patience);
     EXPECT_EQ(stream.next().get().value().number, 9);
     EXPECT_FALSE(stream.next().get());
     EXPECT_FALSE(stream.next().get());
@@ -409,17 +407,17 @@ TEST_F(CppCall, OrdinaryReplyIsTheOnlyItem) {
 
 TEST_F(CppCall, StreamChecksItsUse) {
     const motet::Ref mute = system.spawn(silent());
-    EXPECT_TRUE(contains(error_of([&] { return system.stream<Text>(mute, Ping{}, 1s, {.window = 0}); }), "window"));
-    auto stream = system.stream<Text>(mute, Ping{}, 1h, {.silence = 3s});
+    EXPECT_TRUE(contains(error_of([&] { return mute.stream<Text>(Ping{}, 1s, {.window = 0}); }), "window"));
+    auto stream = mute.stream<Text>(Ping{}, 1h, {.silence = 3s});
     auto first = stream.next();
     EXPECT_TRUE(error_of([&] { return stream.next(); }).starts_with("INVALID_STATE"));
     EXPECT_TRUE(contains(error_of([&] { return first.get(); }), "no item of the stream for 3000 ms"));
-    EXPECT_EQ(code_of(system.stream<Number>(local().model, Count{1}, patience).next()), Code::type_mismatch);
+    EXPECT_EQ(code_of(local().model.stream<Number>(Count{1}, patience).next()), Code::type_mismatch);
 }
 
 TEST_F(CppCall, StopOfTheProducerFailsTheStream) {
     const Caller caller = local();
-    auto stream = system.stream(caller.model, Count{100}, 1h, {.window = 2});
+    auto stream = caller.model.stream(Count{100}, 1h, {.window = 2});
     kit.run();
     caller.model.stop();
     kit.run();
@@ -427,7 +425,7 @@ TEST_F(CppCall, StopOfTheProducerFailsTheStream) {
 }
 
 TEST_F(CppCall, CloseEndsAStreamThatIsNotRead) {
-    auto stream = system.stream(local().model, Count{100}, 1h, {.window = 2});
+    auto stream = local().model.stream(Count{100}, 1h, {.window = 2});
     kit.run();
     system.close(patience);
     EXPECT_TRUE(read_all(std::move(stream)).starts_with("2, CLOSED"));
@@ -442,10 +440,10 @@ TEST_F(CppCall, BatchLeavesOutBadAndCanceledMembers) {
                        nullptr, 0);
     };
     tell_mismatch();
-    auto first = system.ask(caller.model, Square{2}, patience);
+    auto first = caller.model.ask(Square{2}, patience);
     tell_mismatch();
-    (void)system.ask(caller.model, Square{3}, patience);
-    auto last = system.ask(caller.model, Square{4}, patience);
+    (void)caller.model.ask(Square{3}, patience);
+    auto last = caller.model.ask(Square{4}, patience);
     EXPECT_EQ(first.get().number, 4);
     EXPECT_EQ(last.get().number, 16);
     EXPECT_EQ(caller.done().batches, std::vector<std::size_t>{2});
@@ -460,6 +458,7 @@ TEST_F(CppCall, FailedBatchFailsItsAsksAndTheActorOnce) {
         throw std::runtime_error("no device");
     };
     const auto later = [&](motet::Context &context, const motet::Batch<Square> &batch) -> motet::Task<> {
+        context.interleave();
         (void)co_await context.resolve(context.self().path(), patience);
         at_once(context, batch);
     };
@@ -467,7 +466,7 @@ TEST_F(CppCall, FailedBatchFailsItsAsksAndTheActorOnce) {
         const motet::Ref failing = system.spawn(props);
         std::vector<motet::Future<Number>> squares;
         for (int i = 0; i < 3; ++i) {
-            squares.push_back(system.ask(failing, Square{i}, patience));
+            squares.push_back(failing.ask(Square{i}, patience));
         }
         kit.run();
         EXPECT_EQ(error_of([&] { return squares[0].get(); }), "FAILED: std::runtime_error: no device");

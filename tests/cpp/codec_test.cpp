@@ -1,5 +1,7 @@
 #include "support.h"
 
+#include <motet/msgpack.hpp>
+
 #include <algorithm>
 #include <array>
 #include <iterator>

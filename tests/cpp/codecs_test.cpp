@@ -67,16 +67,16 @@ template <class T> std::string payload_of(const T &message) {
 TEST(CppCodecs, ValuesComeAndGo) {
     motet::System system(quiet());
     const motet::Ref jobs = system.spawn(echo<Job>());
-    const Job job = system.ask<Job>(jobs, Job{7, jobs, 2.0, {"a", "\xc3\xa9"}}, patience).get();
+    const Job job = jobs.ask<Job>(Job{7, jobs, 2.0, {"a", "\xc3\xa9"}}, patience).get();
     EXPECT_EQ(job.id, 7);
     EXPECT_EQ(job.who, jobs);
     EXPECT_EQ(job.ratio, 2.0);
     EXPECT_EQ(job.tags, (std::vector<std::string>{"a", "\xc3\xa9"}));
-    EXPECT_EQ(system.ask<Line>(system.spawn(echo<Line>()), Line{"gr\xc3\xb6\xc3\x9f"}, patience).get().text,
+    EXPECT_EQ(system.spawn(echo<Line>()).ask<Line>(Line{"gr\xc3\xb6\xc3\x9f"}, patience).get().text,
               "gr\xc3\xb6\xc3\x9f");
     const std::vector<std::uint8_t> bytes{0, 0xff, 0xc1};
-    EXPECT_EQ(system.ask<Blob>(system.spawn(echo<Blob>()), Blob{bytes}, patience).get().data, bytes);
-    EXPECT_EQ(system.ask<Backwards>(system.spawn(echo<Backwards>()), Backwards{"abc"}, patience).get().text, "abc");
+    EXPECT_EQ(system.spawn(echo<Blob>()).ask<Blob>(Blob{bytes}, patience).get().data, bytes);
+    EXPECT_EQ(system.spawn(echo<Backwards>()).ask<Backwards>(Backwards{"abc"}, patience).get().text, "abc");
     system.close(patience);
 }
 

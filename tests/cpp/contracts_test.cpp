@@ -1,6 +1,7 @@
 // Strict readers, arrays, schemas and typed references. tests/vectors/contracts.tsv has the verdicts of all languages.
 #include "support.h"
 
+#include <motet/msgpack.hpp>
 #include <motet/testkit.hpp>
 
 #include <algorithm>
@@ -267,10 +268,10 @@ TEST(CppContracts, OtherTypesAreDeclaredAtTheirFirstUse) {
     motet::System system(bare());
     motet::Probe probe(system);
     EXPECT_FALSE(contains(system.schemas(), "contract.Paint"));
-    EXPECT_EQ(system.tell(probe.ref(), Paint{}), motet::Code::ok);
+    EXPECT_EQ(probe.ref().tell(Paint{}), motet::Code::ok);
     EXPECT_TRUE(contains(system.schemas(), "contract.Paint"));
     EXPECT_EQ(declare(system, R"({"name": "contract.Booking", "type": "text"})"), motet::Code::ok);
-    EXPECT_EQ(system.tell(probe.ref(), Booking{}), motet::Code::already_exists);
+    EXPECT_EQ(probe.ref().tell(Booking{}), motet::Code::already_exists);
 }
 
 TEST(CppContracts, UnusedTypeIsComparedBeforeTheJoin) {
@@ -287,9 +288,9 @@ TEST(CppContracts, UnusedTypeIsComparedBeforeTheJoin) {
     const motet::System without = start(motet::Config::with_messages<Transfer>(), 2);
     without.cluster().wait_up(patience);
     const motet::System with_all = start(motet::Config(), 3);
-    const std::string error = error_of([&] { with_all.wait(patience); });
+    const std::string error = error_of([&] { with_all.wait_closed(patience); });
     EXPECT_TRUE(error.starts_with("INCOMPATIBLE")) << error;
-    EXPECT_EQ(without.tell(motet::Probe(without).ref(), Paint{}), motet::Code::incompatible);
+    EXPECT_EQ(motet::Probe(without).ref().tell(Paint{}), motet::Code::incompatible);
 }
 
 TEST(CppContracts, VariantsAreToldApartByEncoding) {
@@ -385,7 +386,7 @@ TEST(CppArrays, LargeArrayArrivesAligned) {
     const motet::Ref echo =
         system.spawn(motet::actor([](motet::Context &context, const Tensor &tensor) { context.reply(tensor); }));
     const motet::Array<double> sent({1000, 100}, std::vector<double>(100'000, 0.1));
-    const motet::Array<double, 2> back(system.ask<Tensor>(echo, Tensor{sent}, patience).get().values);
+    const motet::Array<double, 2> back(echo.ask<Tensor>(Tensor{sent}, patience).get().values);
     EXPECT_TRUE(back == sent);
     EXPECT_EQ(reinterpret_cast<std::uintptr_t>(back.values().data()) % alignof(double), 0u);
 }
@@ -401,12 +402,12 @@ motet::Props teller() {
 TEST(CppContracts, TypedReferenceKnowsTheReply) {
     motet::System system(quiet());
     const motet::TypedRef<Teller> ref(system.spawn(teller()));
-    const Balance balance = system.ask(ref, Pay{5}, patience).get();
+    const Balance balance = ref.ask(Pay{5}, patience).get();
     EXPECT_EQ(balance.cents, 5);
     EXPECT_EQ((std::unordered_set<motet::TypedRef<Teller>>{ref, balance.teller.value()}).size(), 1u);
-    EXPECT_EQ(system.ask(ref.untyped(), Pay{2}, patience).get().cents, 7);
+    EXPECT_EQ(ref.untyped().ask(Pay{2}, patience).get().cents, 7);
     const motet::TypedRef<Stoppable> stoppable = ref;
-    EXPECT_EQ(system.graceful_stop(stoppable, patience, Close{}).get().ref, ref);
+    EXPECT_EQ(stoppable.graceful_stop(patience, Close{}).get().ref, ref);
 }
 
 TEST(CppContracts, FormerNamesOfATypeAreRead) {

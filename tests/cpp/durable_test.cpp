@@ -51,7 +51,7 @@ class CppDurable : public testing::Test {
                                   },
                                   [this](Context &context, const Text &text) -> motet::Task<> {
                                       context.save(Number{100});
-                                      co_await context.ask<Ping>(probe->ref(), text, patience);
+                                      co_await probe->ref().ask<Ping>(text, patience);
                                       script(context);
                                       context.reply(Ping{});
                                   }),
@@ -75,12 +75,12 @@ class CppDurable : public testing::Test {
         start();
     }
 
-    std::int64_t add(std::int64_t amount) { return system->ask<Number>(counter, Add{amount}, patience).get().number; }
+    std::int64_t add(std::int64_t amount) { return counter.ask<Number>(Add{amount}, patience).get().number; }
 
     // Returns the error of a step.
     std::string run(std::function<void(Context &)> handler) {
         script = std::move(handler);
-        return error_of([&] { system->ask<Ping>(counter, Ping{}, patience).get(); });
+        return error_of([&] { counter.ask<Ping>(Ping{}, patience).get(); });
     }
 
     // Leaves a state as another version of the program would.
@@ -115,8 +115,8 @@ TEST_F(CppDurable, MessagesWaitForTheirStep) {
     system->events().subscribe<Number>(probe->ref());
     kit.store_away(true);
     script = [&](Context &context) {
-        context.tell(probe->ref(), Number{1});
-        system->tell(probe->ref(), Number{2});
+        probe->ref().tell(Number{1});
+        probe->ref().tell(Number{2});
         context.call().reply(Number{3});
         context.publish(Number{4});
         context.forward(probe->ref());
@@ -143,7 +143,7 @@ TEST_F(CppDurable, FailedHandlerHasNoEffect) {
             context.save(Number{100});
             context.post(counter, Add{10});
             context.remind("later", Add{20}, motet::after(1s));
-            context.tell(probe->ref(), Ping{});
+            probe->ref().tell(Ping{});
             end(context);
         });
         EXPECT_NE(error, "no error");
@@ -154,8 +154,8 @@ TEST_F(CppDurable, FailedHandlerHasNoEffect) {
 
 TEST_F(CppDurable, CoroutineIsOneStep) {
     script = [](Context &context) { context.save(Number{context.state<Number>().value().number + 10}); };
-    auto first = system->ask<Ping>(counter, Text{}, patience);
-    auto second = system->ask<Number>(counter, Add{1}, patience);
+    auto first = counter.ask<Ping>(Text{}, patience);
+    auto second = counter.ask<Number>(Add{1}, patience);
     probe->expect<Text>();
     EXPECT_FALSE(second.wait_for(1s));
     kit.store_away(true);
@@ -168,7 +168,7 @@ TEST_F(CppDurable, CoroutineIsOneStep) {
 
 TEST_F(CppDurable, FailedCoroutineHasNoEffect) {
     script = [](Context &) { throw std::runtime_error("after the wait"); };
-    auto reply = system->ask<Ping>(counter, Text{}, patience);
+    auto reply = counter.ask<Ping>(Text{}, patience);
     probe->expect<Text>();
     probe->reply(Ping{});
     EXPECT_PRED2(contains, error_of([&] { reply.get(); }), "after the wait");
@@ -177,17 +177,17 @@ TEST_F(CppDurable, FailedCoroutineHasNoEffect) {
 
 TEST_F(CppDurable, CanceledCoroutineHasNoEffect) {
     {
-        const auto canceled = system->ask<Ping>(counter, Text{}, patience);
+        const auto canceled = counter.ask<Ping>(Text{}, patience);
         probe->expect<Text>();
     }
     EXPECT_EQ(add(0), 0);
-    EXPECT_PRED2(contains, error_of([&] { system->ask<Ping>(counter, Text{}, 2s).get(); }), "TIMEOUT");
+    EXPECT_PRED2(contains, error_of([&] { counter.ask<Ping>(Text{}, 2s).get(); }), "TIMEOUT");
     probe->expect<Text>();
     EXPECT_EQ(add(0), 0);
 }
 
 TEST_F(CppDurable, StoppedCoroutineHasNoEffect) {
-    system->tell(counter, Text{});
+    counter.tell(Text{});
     probe->expect<Text>();
     probe->watch(counter);
     counter.stop();
@@ -272,7 +272,7 @@ TEST_F(CppDurable, ConstructorSavesAndGeneratorOnlyReads) {
     for (int starts = 1; starts <= 2; ++starts) {
         crash_and_start();
         const motet::Ref actor = system->spawn(motet::durable(motet::actor<CountsStarts>()), "starts");
-        auto items = system->stream<Number>(actor, Ping{}, patience);
+        auto items = actor.stream<Number>(Ping{}, patience);
         EXPECT_EQ(items.next().get().value().number, starts);
         EXPECT_PRED2(contains, error_of([&] { items.next().get(); }), "a stream can only read");
     }
@@ -314,9 +314,9 @@ TEST_F(CppDurable, GracefulStopWaitsForEarlierSteps) {
     add(0);
     kit.store_away(true);
     const motet::Ref other = system->spawn(motet::actor([](Context &, const Ping &) {}));
-    script = [&](Context &context) { context.graceful_stop(other, patience).pipe_to(probe->ref()); };
-    system->tell(counter, Add{1});
-    system->tell(counter, Ping{});
+    script = [&](Context &) { other.graceful_stop(patience).pipe_to(probe->ref()); };
+    counter.tell(Add{1});
+    counter.tell(Ping{});
     probe->expect_none(1s);
     kit.store_away(false);
     probe->expect<motet::Stopped>(patience);

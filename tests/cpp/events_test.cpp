@@ -32,16 +32,16 @@ TEST(CppEvents, ActorsSubscribeAndPublish) {
                                       }
                                   },
                                   [](motet::Context &context, const Ping &) { context.reply(Text{"ready"}); }));
-    (void)system.ask<Text>(subscriber, Ping{}, patience).get();
+    (void)subscriber.ask<Text>(Ping{}, patience).get();
     motet::Ref publisher = system.spawn(motet::actor(
         [](motet::Context &context, const Number &number) { context.reply(Number{context.publish(number)}); }));
-    EXPECT_EQ(system.ask<Number>(publisher, Number{1}, patience).get().number, 1);
-    EXPECT_EQ(system.ask<Number>(publisher, Number{2}, patience).get().number, 1);
+    EXPECT_EQ(publisher.ask<Number>(Number{1}, patience).get().number, 1);
+    EXPECT_EQ(publisher.ask<Number>(Number{2}, patience).get().number, 1);
     for (const motet::Ref &sender : senders->take(2)) {
         EXPECT_EQ(sender, publisher);
     }
-    (void)system.ask<Text>(subscriber, Ping{}, patience).get();
-    EXPECT_EQ(system.ask<Number>(publisher, Number{3}, patience).get().number, 0);
+    (void)subscriber.ask<Text>(Ping{}, patience).get();
+    EXPECT_EQ(publisher.ask<Number>(Number{3}, patience).get().number, 0);
     system.close(patience);
 }
 
@@ -52,7 +52,7 @@ TEST(CppEvents, DeadLettersAreReadWithTheirHops) {
     motet::Ref gone = system.ref("/user/gone");
     motet::Ref forwarder = system.spawn(
         motet::actor([gone](motet::Context &context, const Text &) { context.forward(gone); }), "forwarder");
-    EXPECT_EQ(system.tell(forwarder, Text{"la"}), motet::Code::ok);
+    EXPECT_EQ(forwarder.tell(Text{"la"}), motet::Code::ok);
     const motet::DeadLetter told = letters->take(1)[0];
     const motet::DeadLetters all = system.dead_letters();
     EXPECT_EQ(all.total(), 1u);
@@ -76,7 +76,7 @@ TEST(CppEvents, ConfigurationMakesARouter) {
     config.set("actor.deployment.\"/all\".router.instances", "3");
     motet::System system(config);
     auto [texts, props] = collector<Text>();
-    EXPECT_EQ(system.tell(system.spawn(props, "all"), Text{"la"}), motet::Code::ok);
+    EXPECT_EQ(system.spawn(props, "all").tell(Text{"la"}), motet::Code::ok);
     EXPECT_EQ(texts->take(3).size(), 3u);
     system.close(patience);
     try {

@@ -8,7 +8,7 @@ TEST(CppFuture, IsLookedAtAndWaitedFor) {
     motet::TestKit kit;
     motet::System system = kit.start(quiet());
     motet::Probe probe(system);
-    auto future = system.ask<Number>(probe.ref(), Ping{}, 60s);
+    auto future = probe.ref().ask<Number>(Ping{}, 60s);
     EXPECT_FALSE(future.ready());
     EXPECT_FALSE(future.wait_for(0s));
     EXPECT_FALSE(future.wait_for(10s));
@@ -19,7 +19,7 @@ TEST(CppFuture, IsLookedAtAndWaitedFor) {
     EXPECT_TRUE(future.wait_for(std::chrono::hours::max()));
     EXPECT_TRUE(future.ready());
     EXPECT_EQ(future.get().number, 7);
-    auto lost = system.ask<Number>(probe.ref(), Ping{}, 5s);
+    auto lost = probe.ref().ask<Number>(Ping{});
     EXPECT_TRUE(lost.wait_for(1h));
     EXPECT_EQ(kit.now(), 15s);
     EXPECT_THROW((void)lost.get(), motet::Error);
@@ -37,30 +37,28 @@ TEST(CppFuture, IsSentToAnActor) {
     motet::Probe told(system);
     motet::Ref ref = system.spawn(motet::actor(
         [host = probe.ref()](motet::Context &context, const Ping &ping) {
-            context.ask<Number>(host, ping, 10s).pipe_to(context.self());
+            host.ask<Number>(ping, 10s).pipe_to(context.self());
         },
-        [to = told.ref()](motet::Context &context, const Number &number) {
-            context.tell(to, number, context.sender());
-        },
+        [to = told.ref()](motet::Context &context, const Number &number) { to.tell(number, context.sender()); },
         [to = told.ref()](motet::Context &context, const motet::Failure &failure) {
             EXPECT_FALSE(context.sender());
-            context.tell(to, Text{failure.error});
+            to.tell(Text{failure.error});
         }));
-    system.tell(ref, Ping{});
+    ref.tell(Ping{});
     probe.expect<Ping>(patience);
     probe.reply(Number{7});
     EXPECT_EQ(told.expect<Number>(patience).number, 7);
     EXPECT_EQ(told.sender(), probe.ref()) << "who has answered";
-    system.tell(ref, Ping{});
+    ref.tell(Ping{});
     probe.expect<Ping>(patience);
     probe.reply(motet::Failure{motet::Code::io, "no paper"});
     EXPECT_EQ(told.expect<Text>(patience).text, "no paper");
-    system.ask<Number>(probe.ref(), Ping{}, 10s).pipe_to(told.ref(), ref);
+    probe.ref().ask<Number>(Ping{}, 10s).pipe_to(told.ref(), ref);
     probe.expect<Ping>(patience);
     probe.reply(Number{8});
     EXPECT_EQ(told.expect<Number>(patience).number, 8);
     EXPECT_EQ(told.sender(), ref) << "the sender that was chosen";
-    EXPECT_THROW(system.ask<Number>(probe.ref(), Ping{}, 10s).pipe_to(motet::Ref()), motet::Error);
+    EXPECT_THROW(probe.ref().ask<Number>(Ping{}, 10s).pipe_to(motet::Ref()), motet::Error);
     system.close(patience);
 }
 
@@ -72,18 +70,18 @@ TEST(CppFuture, TellsOfTheEndOfAnActor) {
                               [](motet::Context &, const Ping &) {});
     motet::Ref ref = system.spawn(props, "a");
     try {
-        (void)system.graceful_stop(ref, 3s, Ping{}).get();
+        (void)ref.graceful_stop(3s, Ping{}).get();
         FAIL() << "stopped";
     } catch (const motet::Error &error) {
         EXPECT_EQ(error.code(), motet::Code::timeout);
         EXPECT_STREQ(error.what(), "motet://motet/user/a had not stopped 3000 ms after it was sent test.Ping");
     }
-    EXPECT_EQ(system.graceful_stop(ref, 3s, Text{"enough"}).get().ref, ref);
-    EXPECT_EQ(system.graceful_stop(ref, 3s).get().ref, ref) << "already";
+    EXPECT_EQ(ref.graceful_stop(3s, Text{"enough"}).get().ref, ref);
+    EXPECT_EQ(ref.graceful_stop(3s).get().ref, ref) << "already";
     EXPECT_EQ(kit.now(), 3s);
-    EXPECT_THROW((void)system.graceful_stop(motet::Ref(), 3s), motet::Error);
-    EXPECT_THROW((void)system.graceful_stop(ref, -3s), motet::Error);
-    EXPECT_THROW((void)system.graceful_stop(ref, std::chrono::hours::max()), motet::Error);
+    EXPECT_THROW((void)motet::Ref().graceful_stop(3s), motet::Error);
+    EXPECT_THROW((void)ref.graceful_stop(-3s), motet::Error);
+    EXPECT_THROW((void)ref.graceful_stop(std::chrono::hours::max()), motet::Error);
     system.close(patience);
 }
 
@@ -113,12 +111,12 @@ TEST(CppFuture, ChildrenAreFound) {
         context.reply(Number{static_cast<std::int64_t>(context.children().size())});
     }));
     EXPECT_TRUE(parent.children().empty());
-    EXPECT_EQ(system.ask<Number>(parent, Text{"a"}, patience).get().number, 1);
-    EXPECT_EQ(system.ask<Number>(parent, Text{"b"}, patience).get().number, 2);
+    EXPECT_EQ(parent.ask<Number>(Text{"a"}, patience).get().number, 1);
+    EXPECT_EQ(parent.ask<Number>(Text{"b"}, patience).get().number, 2);
     const motet::Ref b = parent.child("b");
     EXPECT_TRUE(b.path().starts_with(parent.path().substr(0, parent.path().find('#')) + "/b#"));
     EXPECT_EQ(parent.children().size(), 2u);
-    (void)system.graceful_stop(b, patience).get();
+    (void)b.graceful_stop(patience).get();
     ASSERT_EQ(parent.children().size(), 1u);
     EXPECT_EQ(parent.children()[0], parent.child("a"));
     EXPECT_FALSE(parent.child("b"));

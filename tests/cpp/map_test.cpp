@@ -45,7 +45,7 @@ TEST(CppMap, EntryThatDoesNotFitHidesNoOther) {
     const auto map = system.replicated_map("map");
     motet::map::PutEntry newer("a", Number{7});
     newer.type = "test.Text";
-    system.tell(map.ref(), newer);
+    map.ref().tell(newer);
     map.put("b", Text{"fits"}).get();
     const auto all = map.entries().get();
     ASSERT_EQ(all.size(), 2u);
@@ -58,7 +58,7 @@ TEST(CppMap, EntryThatDoesNotFitHidesNoOther) {
 TEST(CppMap, ValuesWithOneKeyAreSeparate) {
     motet::System system(quiet());
     const auto map = system.replicated_map("map");
-    system.tell(map.ref(), motet::map::AddToCounter{"a/below", 9, Consistency::all});
+    map.ref().tell(motet::map::AddToCounter{"a/below", 9, Consistency::all});
     map.counter("a").add(-3, Consistency::majority).get();
     map.set("a").add("tea").get();
     map.set("a").add("milk").get();
@@ -134,17 +134,16 @@ TEST(CppMap, HandlersChangeItUntilTheClose) {
     const auto visits = first.replicated_map("shop").counter("visits");
     const motet::Ref visitor = second.spawn(motet::actor(
         [](motet::Context &context, const Text &text) -> motet::Task<> {
-            const auto shop = context.system().replicated_map("shop").in(context);
+            const auto shop = context.system().replicated_map("shop");
             co_await shop.counter("visits").add(1, Consistency::all);
             co_await shop.put_ephemeral("till", text);
             const std::int64_t count = co_await shop.counter("visits").get();
             context.reply(Number{count});
         },
         [](motet::Context &context, const motet::PostStop &) {
-            context.system().tell(context.system().replicated_map("shop").ref(),
-                                  motet::map::AddToCounter{"visits", 10});
+            context.system().replicated_map("shop").ref().tell(motet::map::AddToCounter{"visits", 10});
         }));
-    EXPECT_EQ(second.ask<Number>(visitor, Text{"open"}, patience).get().number, 1);
+    EXPECT_EQ(visitor.ask<Number>(Text{"open"}, patience).get().number, 1);
     kit.advance(5s);
     EXPECT_EQ(first.replicated_map("shop").get<Text>("till").get(), Text{"open"});
     kit.block(1, 2);

@@ -42,7 +42,7 @@ TEST(CppMessage, RefsTravelAtAnyDepth) {
     motet::Ref library = system.spawn(librarian(), "library");
     motet::Ref other = system.spawn(librarian(), "other");
     Score score{"Spem in alium", {library, other}, {{"choir 1", {other}}, {"choir 2", {}}}, library, {}, {0, 255}, 0.5};
-    Score back = system.ask<Score>(library, score, patience).get();
+    Score back = library.ask<Score>(score, patience).get();
     EXPECT_EQ(back.title, score.title);
     EXPECT_EQ(back.voices, score.voices);
     EXPECT_EQ(back.sections, score.sections);
@@ -98,14 +98,14 @@ TEST(CppMessage, PayloadThatDoesNotFitIsADeadLetter) {
     system.events().subscribe(system.spawn(props), "dead-letters");
     motet::Ref ref = system.spawn(motet::actor<int>(
         [](int &count, motet::Context &context, const Text &) { context.reply(Text{std::to_string(++count)}); }));
-    EXPECT_EQ(system.ask<Text>(ref, Text{}, patience).get().text, "1");
+    EXPECT_EQ(ref.ask<Text>(Text{}, patience).get().text, "1");
     auto type = motet_system_type(system.get(), "test.Text");
     std::uint8_t seven = 7;
     EXPECT_EQ(motet_ref_tell(ref.get(), nullptr, type, &seven, 1, nullptr, 0), MOTET_OK);
     const motet::DeadLetter letter = letters->take(1)[0];
     EXPECT_EQ(letter.cause, motet::Code::type_mismatch);
     EXPECT_EQ(letter.type, "test.Text");
-    EXPECT_EQ(system.ask<Text>(ref, Text{}, patience).get().text, "2");
+    EXPECT_EQ(ref.ask<Text>(Text{}, patience).get().text, "2");
     system.close(patience);
 }
 

@@ -20,7 +20,7 @@ TEST(CppRemoting, CreatesActorsOnOtherNodes) {
                          }));
     motet::Props worker = motet::Props::of_type("test.Worker", {'h', 'i'});
     const motet::Ref ref = here.spawn(motet::on_node(std::move(worker), there.address()), "worker");
-    EXPECT_EQ(here.ask<Text>(ref, Ping{}, patience).get(), Text{"hi"});
+    EXPECT_EQ(ref.ask<Text>(Ping{}, patience).get(), Text{"hi"});
     EXPECT_EQ(ref.path().rfind(here.address() + "/user/worker", 0), 0u);
     here.close(patience);
     there.close(patience);
@@ -35,7 +35,7 @@ TEST(CppRemoting, TellsOfPeersAndWritable) {
     auto [notices, waiting] = collector<motet::Writable>();
     EXPECT_EQ(far.notify_writable(100, here.spawn(waiting)), motet::Code::ok);
     EXPECT_EQ(notices->take(1)[0].code, motet::Code::ok);
-    here.tell(far, Text{"x"});
+    far.tell(Text{"x"});
     EXPECT_EQ(texts->take(1)[0], Text{"x"});
     const std::vector<motet::PeerReport> peers = motet::peers(here.get());
     ASSERT_EQ(peers.size(), 1u);
@@ -54,7 +54,7 @@ TEST(CppRemoting, AskEndsWhenItsAnswerIsTooLarge) {
                     }),
                     "large");
         try {
-            (void)here.ask<Text>(here.ref(there.address() + "/user/large"), Ping{}, patience).get();
+            (void)here.ref(there.address() + "/user/large").ask<Text>(Ping{}, patience).get();
             FAIL() << "answered";
         } catch (const motet::Error &error) {
             EXPECT_EQ(error.code(), motet::Code::too_large) << error.what();
@@ -71,7 +71,7 @@ TEST(CppRemoting, AskEndsWhenNoNodeListens) {
     there.close(patience);
     for (const char *question : {"the first", "while it is looked for"}) {
         try {
-            (void)here.ask<Text>(here.ref(address + "/user/gone"), Text{question}, 1h).get();
+            (void)here.ref(address + "/user/gone").ask<Text>(Text{question}, 1h).get();
             FAIL() << "answered";
         } catch (const motet::Error &error) {
             EXPECT_EQ(error.code(), motet::Code::unreachable) << error.what();
@@ -92,7 +92,7 @@ TEST(CppRemoting, TellsOfEvents) {
     here.events().subscribe<motet::remoting::Associated>(here.spawn(second));
     auto [ended, third] = collector<motet::remoting::Disassociated>();
     here.events().subscribe<motet::remoting::Disassociated>(here.spawn(third));
-    here.tell(here.ref(there.address() + "/user/nobody"), Ping{});
+    here.ref(there.address() + "/user/nobody").tell(Ping{});
     EXPECT_EQ(associated->take(1)[0].remote, there.address());
     const std::string gone = there.address();
     there.close(patience);

@@ -27,15 +27,15 @@ motet::Props worker() {
     return motet::actor([](motet::Context &context, const RoutedJob &) { context.reply(Done{context.self().path()}); });
 }
 
-std::string done_by(const motet::System &system, const motet::Ref &router, const RoutedJob &job) {
-    return system.ask<Done>(router, job, patience).get().routee;
+std::string done_by(const motet::Ref &router, const RoutedJob &job) {
+    return router.ask<Done>(job, patience).get().routee;
 }
 
 TEST(CppRouter, EveryLogicAnswers) {
     motet::System system(quiet());
     auto answers = [&](const motet::Props &props) {
         motet::Ref router = system.spawn(props);
-        EXPECT_FALSE(done_by(system, router, RoutedJob{"ada"}).empty());
+        EXPECT_FALSE(done_by(router, RoutedJob{"ada"}).empty());
     };
     std::string worker_path = system.spawn(worker(), "worker").path();
     auto both = [&](const auto &logic) {
@@ -57,8 +57,8 @@ TEST(CppRouter, APoolResizesItself) {
     motet::System system(quiet());
     auto routees = [&](const motet::Props &props) {
         motet::Ref pool = system.spawn(props);
-        EXPECT_FALSE(done_by(system, pool, RoutedJob{}).empty());
-        return system.ask<motet::router::Routees>(pool, motet::router::GetRoutees{}, patience).get().routees.size();
+        EXPECT_FALSE(done_by(pool, RoutedJob{}).empty());
+        return pool.ask<motet::router::Routees>(motet::router::GetRoutees{}, patience).get().routees.size();
     };
     EXPECT_EQ(routees(motet::pool(worker(), motet::routing::Balancing{},
                                   motet::routing::Pressure{.lower_bound = 3, .upper_bound = 3, .rampup_rate = 0.25})),
@@ -70,21 +70,19 @@ TEST(CppRouter, AKeyStaysWithItsRoutee) {
     motet::System system(quiet());
     motet::Ref pool = system.spawn(motet::pool(worker(), motet::routing::ConsistentHashing{"customer"}, 5));
     auto enveloped = [&](const auto &key) {
-        return system.ask<Done>(pool, motet::router::ConsistentHashableEnvelope(key, RoutedJob{"any"}), patience)
-            .get()
-            .routee;
+        return pool.ask<Done>(motet::router::ConsistentHashableEnvelope(key, RoutedJob{"any"}), patience).get().routee;
     };
     std::set<std::string> used;
     for (std::string customer : {"ada", "grace", "edsger", "barbara", "donald", "alan", "john", "leslie"}) {
-        std::string routee = done_by(system, pool, RoutedJob{customer, 1});
-        EXPECT_EQ(done_by(system, pool, RoutedJob{customer, 2}), routee);
+        std::string routee = done_by(pool, RoutedJob{customer, 1});
+        EXPECT_EQ(done_by(pool, RoutedJob{customer, 2}), routee);
         EXPECT_EQ(enveloped(customer), routee);
         EXPECT_EQ(enveloped(customer.c_str()), routee);
         used.insert(routee);
     }
     EXPECT_GT(used.size(), 1u);
     EXPECT_EQ(enveloped(42), enveloped("42"));
-    EXPECT_EQ(system.tell(pool, Ping{}), motet::Code::invalid) << "without a key";
+    EXPECT_EQ(pool.tell(Ping{}), motet::Code::invalid) << "without a key";
     system.close(patience);
 }
 
@@ -94,27 +92,27 @@ TEST(CppRouter, IsManagedByMessages) {
     motet::Ref guest = system.spawn(props, "guest");
     motet::Ref pool = system.spawn(motet::pool(std::move(props), motet::routing::Random{}, 1), "pool");
     auto routees = [&] {
-        return system.ask<motet::router::Routees>(pool, motet::router::GetRoutees{}, patience).get().routees;
+        return pool.ask<motet::router::Routees>(motet::router::GetRoutees{}, patience).get().routees;
     };
     EXPECT_EQ(routees().size(), 1u);
-    system.tell(pool, motet::router::AdjustPoolSize{2});
-    system.tell(pool, motet::router::AddRoutee{guest});
+    pool.tell(motet::router::AdjustPoolSize{2});
+    pool.tell(motet::router::AddRoutee{guest});
     EXPECT_EQ(routees().size(), 4u);
     EXPECT_EQ(routees().back(), guest);
-    EXPECT_EQ(system.tell(pool, motet::router::Broadcast(RoutedJob{"ada", 7})), motet::Code::ok);
+    EXPECT_EQ(pool.tell(motet::router::Broadcast(RoutedJob{"ada", 7})), motet::Code::ok);
     for (const RoutedJob &job : box->take(4)) {
         EXPECT_EQ(job.number, 7);
     }
-    system.tell(pool, motet::router::RemoveRoutee{guest});
-    system.tell(pool, motet::router::AdjustPoolSize{-5});
+    pool.tell(motet::router::RemoveRoutee{guest});
+    pool.tell(motet::router::AdjustPoolSize{-5});
     EXPECT_EQ(routees().size(), 1u);
-    EXPECT_EQ(system.tell(guest, RoutedJob{}), motet::Code::ok) << "who only was a guest lives on";
+    EXPECT_EQ(guest.tell(RoutedJob{}), motet::Code::ok) << "who only was a guest lives on";
 
     auto ends = std::make_shared<Box<motet::Ref>>();
     system.spawn(
         motet::actor<int>([pool](int &, motet::Context &context, const motet::PreStart &) { context.watch(pool); },
                           [ends](motet::Context &, const motet::Terminated &end) { ends->put(end.ref); }));
-    system.tell(pool, motet::router::Broadcast(motet::PoisonPill{}));
+    pool.tell(motet::router::Broadcast(motet::PoisonPill{}));
     EXPECT_EQ(ends->take(1)[0], pool);
     system.close(patience);
 }

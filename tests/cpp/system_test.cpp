@@ -52,11 +52,11 @@ TEST(CppSystem, ConfigReadsArguments) {
 TEST(CppSystem, FutureIsWaitedForOrCallsBack) {
     motet::System system(quiet());
     motet::Ref ref = system.spawn(echo());
-    auto future = system.ask<Text>(ref, Text{"la"}, patience);
+    auto future = ref.ask<Text>(Text{"la"}, patience);
     EXPECT_EQ(future.get(), Text{"la"});
     EXPECT_EQ(future.get(), Text{"la"});
     auto answers = std::make_shared<Box<std::string>>();
-    system.ask<Text>(ref, Text{"le"}, patience).then([answers](const motet::Outcome<Text> &answer) {
+    ref.ask<Text>(Text{"le"}, patience).then([answers](const motet::Outcome<Text> &answer) {
         answers->put(answer.value().text);
     });
     EXPECT_EQ(answers->take(1)[0], "le");
@@ -67,18 +67,16 @@ TEST(CppSystem, FailedAsksThrowWhatWentWrong) {
     motet::System system(quiet());
     motet::Ref ref = system.spawn(echo(), "echo");
     try {
-        (void)system.ask<Text>(ref, Ping{}, patience).get();
+        (void)ref.ask<Text>(Ping{}, patience).get();
         FAIL() << "no failure";
     } catch (const motet::Error &error) {
         EXPECT_EQ(error.code(), motet::Code::not_found);
         EXPECT_STREQ(error.what(), "gone");
     }
-    auto wrong = system.ask<Number>(ref, Text{"la"}, patience);
+    auto wrong = ref.ask<Number>(Text{"la"}, patience);
     EXPECT_THROW((void)wrong.get(), motet::Error);
     auto outcomes = std::make_shared<Box<motet::Outcome<Text>>>();
-    system.ask<Text>(ref, Unknown{}, patience).then([outcomes](motet::Outcome<Text> outcome) {
-        outcomes->put(outcome);
-    });
+    ref.ask<Text>(Unknown{}, patience).then([outcomes](motet::Outcome<Text> outcome) { outcomes->put(outcome); });
     auto outcome = outcomes->take(1)[0];
     ASSERT_FALSE(outcome);
     EXPECT_EQ(outcome.error().code(), motet::Code::unhandled);
@@ -103,7 +101,7 @@ TEST(CppSystem, RefsAreValues) {
     moved = *&moved;
     EXPECT_EQ(moved, two);
     EXPECT_EQ(motet::Ref().path(), "");
-    EXPECT_EQ(system.tell(motet::Ref(), Ping{}), motet::Code::invalid);
+    EXPECT_EQ(motet::Ref().tell(Ping{}), motet::Code::invalid);
     EXPECT_THROW((void)system.ref("nonsense"), motet::Error);
     system.close(patience);
     EXPECT_EQ(one.path(), system.get() != nullptr ? one.path() : "");
@@ -114,7 +112,7 @@ TEST(CppSystem, ClosedSystemSaysSo) {
     motet::Ref ref = system.spawn(echo());
     system.close(patience);
     system.close(patience);
-    system.wait(0ms);
+    system.wait_closed(0ms);
     EXPECT_EQ(system.uid(), 0u);
     EXPECT_THROW(system.spawn(echo()), motet::Error);
     EXPECT_THROW((void)system.ref("/user/a"), motet::Error);
@@ -140,15 +138,15 @@ TEST(CppSystem, TracesFollowMessages) {
     motet::Ref last =
         system.spawn(motet::actor([traces](motet::Context &context, const Text &) { traces->put(context.trace()); }));
     motet::Ref hop = system.spawn(motet::actor([last](motet::Context &context, const Text &text) {
-        context.tell(last, text);
+        last.tell(text);
         motet::Span span = context.system().span("part", context.trace());
-        context.tell(last, text, span.trace());
-        context.tell(last, text, context.sender());
+        last.tell(text, span.trace());
+        last.tell(text, context.sender());
     }));
     motet::Span span = system.span("journey");
     std::string id = span.trace().format().substr(3, 32);
     span.set("voice", "alto");
-    system.tell(hop, Text{"la"}, {}, span.trace());
+    hop.tell(Text{"la"}, span.trace());
     for (const motet::Trace &trace : traces->take(3)) {
         EXPECT_TRUE(trace);
         EXPECT_EQ(trace.format().substr(3, 32), id);
@@ -167,9 +165,8 @@ TEST(CppSystem, ChildEnvelopeReachesANewChild) {
         context.spawn(motet::actor([](motet::Context &child, const Ping &) { child.reply(Text{child.self().name()}); }),
                       name.text);
     }));
-    system.tell(parent, Text{"cart"});
-    EXPECT_EQ(system.ask<Text>(parent, motet::partition::ChildEnvelope("Ada", "cart", Ping{}), patience).get().text,
-              "cart");
+    parent.tell(Text{"cart"});
+    EXPECT_EQ(parent.ask<Text>(motet::partition::ChildEnvelope("Ada", "cart", Ping{}), patience).get().text, "cart");
     system.close(patience);
 }
 
@@ -180,7 +177,7 @@ TEST(CppSystem, BaggageReachesAHandler) {
     }));
     motet::Span span = system.span("sell");
     span.add_baggage("plan=gold").set_baggage("user", "Ada L.");
-    EXPECT_EQ(system.ask<Text>(reader, Ping{}, patience, span.trace()).get().text, "Ada L.");
+    EXPECT_EQ(reader.ask<Text>(Ping{}, patience, span.trace()).get().text, "Ada L.");
     EXPECT_EQ(system.baggage_header(span.trace()), "plan=gold,user=Ada%20L.");
     system.close(patience);
 }
@@ -189,10 +186,10 @@ TEST(CppSystem, TicketFinishesItsSpanOnce) {
     motet::System system(quiet());
     const motet::ticket::FinishSpan finish{system.span("ship").hand_off(), "", {{"door", "front"}}};
     const motet::Ref tickets = system.ref("/system/tickets");
-    const auto finished = system.ask<motet::ticket::SpanFinished>(tickets, finish, patience).get();
+    const auto finished = tickets.ask<motet::ticket::SpanFinished>(finish, patience).get();
     EXPECT_GT(finished.duration + finished.uncertainty, 0ns);
     EXPECT_FALSE(finished.orphaned);
-    EXPECT_THROW((void)system.ask<motet::ticket::SpanFinished>(tickets, finish, patience).get(), motet::Error);
+    EXPECT_THROW((void)tickets.ask<motet::ticket::SpanFinished>(finish, patience).get(), motet::Error);
     system.close(patience);
 }
 
@@ -201,7 +198,7 @@ TEST(CppSystem, MessagesMayNameAnotherSender) {
     auto [box, props] = collector<Text>();
     motet::Ref listener = system.spawn(props);
     motet::Ref speaker = system.spawn(echo());
-    EXPECT_EQ(system.tell(speaker, Text{"on behalf"}, listener), motet::Code::ok);
+    EXPECT_EQ(speaker.tell(Text{"on behalf"}, listener), motet::Code::ok);
     EXPECT_EQ(box->take(1)[0].text, "on behalf");
     system.close(patience);
 }

@@ -97,7 +97,7 @@ void in_both(const std::function<void(World &)> &test) {
     system.close(patience);
 }
 
-// Guest asks for a greeting and replies with it.
+// Guest asks for a greeting and replies with it. It handles other messages meanwhile.
 class Guest {
   public:
     using Messages = motet::Messages<Visit, Ping, Text>;
@@ -105,13 +105,14 @@ class Guest {
     explicit Guest(std::shared_ptr<int> alive) : alive_(std::move(alive)) {}
 
     motet::Task<> receive(motet::Context &context, const Visit &visit) {
+        context.interleave();
         EXPECT_FALSE(std::exchange(inside_, true));
         const Alive alive(alive_);
         const motet::Ref sender = context.sender();
         inside_ = false;
         const std::vector<std::string> titles{"first", std::string(100, 'x')};
         const Greet greet{visit.name, titles};
-        Greeting greeting = co_await context.ask<Greeting>(visit.host, greet, patience);
+        Greeting greeting = co_await visit.host.ask<Greeting>(greet, patience);
         EXPECT_FALSE(std::exchange(inside_, true));
         EXPECT_EQ(context.sender(), sender);
         ++visits_;
@@ -136,12 +137,12 @@ TEST(CppTask, AHandlerWaitsForAnAnswer) {
     in_both([](World &world) {
         auto alive = std::make_shared<int>(0);
         motet::Ref guest = world.system.spawn(motet::actor<Guest>(alive));
-        auto future = world.system.ask<Text>(guest, Visit{world.host.ref(), "alto"}, patience);
+        auto future = guest.ask<Text>(Visit{world.host.ref(), "alto"}, patience);
         const Greet greet = world.answer("hello");
         EXPECT_EQ(greet.name, "alto");
         EXPECT_EQ(greet.titles[1], std::string(100, 'x'));
         EXPECT_EQ(future.get().text, "alto: hello");
-        EXPECT_EQ(world.system.ask<Number>(guest, Ping{}, patience).get().number, 1);
+        EXPECT_EQ(guest.ask<Number>(Ping{}, patience).get().number, 1);
         EXPECT_EQ(*alive, 0);
     });
 }
@@ -153,22 +154,22 @@ TEST(CppTask, ManyAreUnderWayAtOnce) {
         std::vector<motet::Future<Text>> futures;
         std::vector<motet::Ref> askers;
         for (int i = 0; i < 100; ++i) {
-            futures.push_back(world.system.ask<Text>(guest, Visit{world.host.ref(), std::to_string(i)}, patience));
+            futures.push_back(guest.ask<Text>(Visit{world.host.ref(), std::to_string(i)}, patience));
         }
         for (int i = 0; i < 100; ++i) {
             EXPECT_EQ(world.host.expect<Greet>(patience).name, std::to_string(i));
             askers.push_back(world.host.sender());
         }
         // The actor handles other messages meanwhile.
-        EXPECT_EQ(world.system.ask<Number>(guest, Ping{}, patience).get().number, 0);
+        EXPECT_EQ(guest.ask<Number>(Ping{}, patience).get().number, 0);
         EXPECT_EQ(*alive, 100);
         for (std::size_t i = 100; i-- > 0;) {
-            world.system.tell(askers[i], Greeting{"hello " + std::to_string(i)});
+            askers[i].tell(Greeting{"hello " + std::to_string(i)});
         }
         for (std::size_t i = 0; i < 100; ++i) {
             EXPECT_EQ(futures[i].get().text, std::to_string(i) + ": hello " + std::to_string(i));
         }
-        EXPECT_EQ(world.system.ask<Number>(guest, Ping{}, patience).get().number, 100);
+        EXPECT_EQ(guest.ask<Number>(Ping{}, patience).get().number, 100);
         EXPECT_EQ(*alive, 0);
     });
 }
@@ -181,7 +182,7 @@ TEST(CppTask, AnErrorIsThrownWhereItWaits) {
                 try {
                     const Greet greet{visit.name, {}};
                     const std::chrono::milliseconds within = visit.name == "hasty" ? 30ms : patience;
-                    (void)co_await context.ask<Greeting>(visit.host, greet, within);
+                    (void)co_await visit.host.ask<Greeting>(greet, within);
                 } catch (const motet::Error &error) {
                     context.reply(Text{std::string(error.name()) + ": " + error.what()});
                 }
@@ -189,13 +190,13 @@ TEST(CppTask, AnErrorIsThrownWhereItWaits) {
             [](motet::Context &context, const Ping &) -> motet::Task<> {  // refused before it waits
                 try {
                     const Greet greet{"", {}};
-                    (void)co_await context.ask<Greeting>(context.self(), greet, -1s);
+                    (void)co_await context.self().ask<Greeting>(greet, -1s);
                 } catch (const motet::Error &error) {
                     context.reply(Text{error.what()});
                 }
             }));
         auto visit = [&](const motet::Ref &host, const std::string &name = "alto") {
-            return world.system.ask<Text>(guest, Visit{host, name}, patience);
+            return guest.ask<Text>(Visit{host, name}, patience);
         };
         EXPECT_TRUE(visit(nobody).get().text.starts_with("STOPPED: ask to "));
         EXPECT_NE(visit(world.host.ref(), "hasty").get().text.find(": no answer within 30 ms"), std::string::npos);
@@ -208,7 +209,7 @@ TEST(CppTask, AnErrorIsThrownWhereItWaits) {
         (void)world.host.expect<Greet>(patience);
         world.host.reply(Number{7});
         EXPECT_EQ(wrong.get().text, "TYPE_MISMATCH: a message of type test.Number is not a test.Greeting");
-        EXPECT_EQ(world.system.ask<Text>(guest, Ping{}, patience).get().text,
+        EXPECT_EQ(guest.ask<Text>(Ping{}, patience).get().text,
                   "timeout_ms -1000: the timeout of an ask is above 0 ms and at most 146 years");
     });
 }
@@ -217,17 +218,17 @@ TEST(CppTask, WhatItThrowsIsAFailureOfItsActor) {
     in_both([](World &world) {
         motet::Probe restarts(world.system);
         motet::Ref guest = world.system.spawn(motet::actor<int>(
-            [](int &, motet::Context &context, const Visit &visit) -> motet::Task<> {
+            [](int &, motet::Context &, const Visit &visit) -> motet::Task<> {
                 const Greet greet{visit.name, {}};
-                auto greeting = co_await context.ask<Greeting>(visit.host, greet, patience);
+                auto greeting = co_await visit.host.ask<Greeting>(greet, patience);
                 throw std::out_of_range("no " + greeting.text);
             },
-            [ref = restarts.ref()](int &, motet::Context &context, const motet::PreRestart &restart) {
-                context.tell(ref, Text{restart.type + ", " + restart.error});
+            [ref = restarts.ref()](int &, motet::Context &, const motet::PreRestart &restart) {
+                ref.tell(Text{restart.type + ", " + restart.error});
             },
             [](int &count, motet::Context &context, const Ping &) { context.reply(Number{++count}); }));
-        EXPECT_EQ(world.system.ask<Number>(guest, Ping{}, patience).get().number, 1);
-        auto visit = world.system.ask<Text>(guest, Visit{world.host.ref(), "alto"}, patience);
+        EXPECT_EQ(guest.ask<Number>(Ping{}, patience).get().number, 1);
+        auto visit = guest.ask<Text>(Visit{world.host.ref(), "alto"}, patience);
         world.answer("bar");
         try {
             (void)visit.get();
@@ -237,7 +238,7 @@ TEST(CppTask, WhatItThrowsIsAFailureOfItsActor) {
             EXPECT_STREQ(error.what(), "std::out_of_range: no bar");
         }
         EXPECT_EQ(restarts.expect<Text>(patience).text, "test.Visit, std::out_of_range: no bar");
-        EXPECT_EQ(world.system.ask<Number>(guest, Ping{}, patience).get().number, 1) << "a fresh state";
+        EXPECT_EQ(guest.ask<Number>(Ping{}, patience).get().number, 1) << "a fresh state";
     });
 }
 
@@ -246,20 +247,20 @@ TEST(CppTask, ItEndsWithItsInstance) {
         auto alive = std::make_shared<int>(0);
         motet::Ref guest = world.system.spawn(motet::actor<Guest>(alive));
         for (int i = 0; i < 2; ++i) {  // ended by a restart, then by a stop
-            world.system.tell(guest, Visit{world.host.ref(), "alto"});
-            world.system.tell(guest, Visit{world.host.ref(), "tenor"});
+            guest.tell(Visit{world.host.ref(), "alto"});
+            guest.tell(Visit{world.host.ref(), "tenor"});
             (void)world.host.expect<Greet>(patience);
             const motet::Ref asker = world.host.sender();
             (void)world.host.expect<Greet>(patience);
             if (i == 0) {
-                world.system.tell(guest, Text{"fail"});
-                EXPECT_EQ(world.system.ask<Number>(guest, Ping{}, patience).get().number, 0);
+                guest.tell(Text{"fail"});
+                EXPECT_EQ(guest.ask<Number>(Ping{}, patience).get().number, 0);
             } else {
                 guest.stop();
-                (void)world.system.graceful_stop(guest, patience).get();
+                (void)guest.graceful_stop(patience).get();
             }
             EXPECT_EQ(*alive, 0);
-            EXPECT_EQ(world.system.tell(asker, Greeting{"late"}), motet::Code::stopped);
+            EXPECT_EQ(asker.tell(Greeting{"late"}), motet::Code::stopped);
             EXPECT_EQ(world.host.reply(Greeting{"late"}), motet::Code::stopped);
         }
         world.letters.expect<Greeting>(motet::Code::stopped, 4, patience);
@@ -280,11 +281,11 @@ template <class Reply> std::string failure(motet::Future<Reply> future) {
 TEST(CppTask, AnAskFailsAtOnceAtTheEndOfItsInstance) {
     in_both([](World &world) {
         motet::Ref guest = world.system.spawn(motet::actor<Guest>(std::make_shared<int>(0)), "guest");
-        auto visit = world.system.ask<Text>(guest, Visit{world.host.ref(), "alto"}, patience);
+        auto visit = guest.ask<Text>(Visit{world.host.ref(), "alto"}, patience);
         (void)world.host.expect<Greet>(patience);
-        world.system.tell(guest, Text{"fail"});
+        guest.tell(Text{"fail"});
         EXPECT_EQ(failure(std::move(visit)), "FAILED: " + guest.path() + " was restarted before it had answered");
-        visit = world.system.ask<Text>(guest, Visit{world.host.ref(), "alto"}, patience);
+        visit = guest.ask<Text>(Visit{world.host.ref(), "alto"}, patience);
         (void)world.host.expect<Greet>(patience);
         guest.stop();
         EXPECT_EQ(failure(std::move(visit)), "STOPPED: " + guest.path() + " has stopped before it had answered");
@@ -294,10 +295,10 @@ TEST(CppTask, AnAskFailsAtOnceAtTheEndOfItsInstance) {
 TEST(CppTask, APoisonPillTakesEffectAfterIt) {
     in_both([](World &world) {
         motet::Ref guest = world.system.spawn(motet::actor<Guest>(std::make_shared<int>(0)));
-        auto visit = world.system.ask<Text>(guest, Visit{world.host.ref(), "alto"}, patience);
+        auto visit = guest.ask<Text>(Visit{world.host.ref(), "alto"}, patience);
         (void)world.host.expect<Greet>(patience);
-        auto stopped = world.system.graceful_stop(guest, patience);
-        world.system.tell(guest, Ping{});
+        auto stopped = guest.graceful_stop(patience);
+        guest.tell(Ping{});
         world.letters.expect<Ping>(motet::Code::stopped, 1, patience);
         EXPECT_FALSE(stopped.ready());
         EXPECT_EQ(world.host.reply(Greeting{"hello"}), motet::Code::ok);
@@ -310,11 +311,11 @@ TEST(CppTask, APoisonPillTakesEffectAfterIt) {
 TEST(CppTask, AFailureAfterAPoisonPillStopsItsActor) {
     in_both([](World &world) {
         motet::Ref guest = world.system.spawn(motet::actor<Guest>(std::make_shared<int>(0)));
-        auto first = world.system.ask<Text>(guest, Visit{world.host.ref(), "alto"}, patience);
+        auto first = guest.ask<Text>(Visit{world.host.ref(), "alto"}, patience);
         (void)world.host.expect<Greet>(patience);
-        auto second = world.system.ask<Text>(guest, Visit{world.host.ref(), "tenor"}, patience);
+        auto second = guest.ask<Text>(Visit{world.host.ref(), "tenor"}, patience);
         (void)world.host.expect<Greet>(patience);
-        auto stopped = world.system.graceful_stop(guest, patience);
+        auto stopped = guest.graceful_stop(patience);
         world.host.reply(motet::Failure{motet::Code::not_found, "no score"});
         EXPECT_TRUE(failure(std::move(second)).ends_with("no score"));
         EXPECT_TRUE(failure(std::move(first)).starts_with("STOPPED: "));
@@ -329,9 +330,8 @@ struct Farewell {
     std::shared_ptr<std::vector<motet::Code>> codes;
 
     ~Farewell() {
-        *codes = {context.tell(to, Ping{}), context.reply(Ping{}), context.forward(to), context.stash()};
+        *codes = {context.reply(Ping{}), context.forward(to), context.stash()};
         EXPECT_FALSE(context.sender() || context.self());
-        EXPECT_THROW((void)context.ask<Text>(to, Ping{}, patience), motet::Error);
     }
 };
 
@@ -342,20 +342,20 @@ TEST(CppTask, ItsVariablesAreDestroyedWithoutAContext) {
             world.system.spawn(motet::actor([codes](motet::Context &context, const Visit &visit) -> motet::Task<> {
                 const Farewell farewell{context, visit.host, codes};
                 const Greet greet{visit.name, {}};
-                (void)co_await context.ask<Greeting>(visit.host, greet, patience);
+                (void)co_await visit.host.ask<Greeting>(greet, patience);
             }));
-        world.system.tell(guest, Visit{world.host.ref(), "alto"});
+        guest.tell(Visit{world.host.ref(), "alto"});
         (void)world.host.expect<Greet>(patience);
         guest.stop();
-        (void)world.system.graceful_stop(guest, patience).get();
-        EXPECT_EQ(*codes, std::vector<motet::Code>(4, motet::Code::invalid_state));
+        (void)guest.graceful_stop(patience).get();
+        EXPECT_EQ(*codes, std::vector<motet::Code>(3, motet::Code::invalid_state));
     });
 }
 
 // Tasks can call other tasks, which may return values, throw, and wait.
-motet::Task<std::string> greeting_of(motet::Context &context, motet::Ref host, std::string name) {
+motet::Task<std::string> greeting_of(motet::Context &, motet::Ref host, std::string name) {
     const Greet greet{name, {}};
-    auto greeting = co_await context.ask<Greeting>(host, greet, patience);
+    auto greeting = co_await host.ask<Greeting>(greet, patience);
     if (greeting.text.empty()) {
         throw std::invalid_argument(name + " is not greeted");
     }
@@ -377,11 +377,11 @@ TEST(CppTask, APartMayWaitToo) {
                 }
                 context.reply(Text{greetings.front() + ", " + greetings.back()});
             }));
-        auto visit = world.system.ask<Text>(guest, Visit{world.host.ref(), "alto"}, patience);
+        auto visit = guest.ask<Text>(Visit{world.host.ref(), "alto"}, patience);
         EXPECT_EQ(world.answer("one").name, "alto 1");
         EXPECT_EQ(world.answer("two").name, "alto 2");
         EXPECT_EQ(visit.get().text, "one, two");
-        visit = world.system.ask<Text>(guest, Visit{world.host.ref(), "tenor"}, patience);
+        visit = guest.ask<Text>(Visit{world.host.ref(), "tenor"}, patience);
         world.answer("");
         EXPECT_EQ(visit.get().text, "one, tenor 1 is not greeted");
     });
@@ -398,8 +398,8 @@ TEST(CppTask, WithoutWaitingItIsAnOrdinaryHandler) {
                 throw std::runtime_error("at once");
                 co_return;
             }));
-        EXPECT_EQ(world.system.ask<Text>(ref, Text{"la"}, patience).get().text, "la!");
-        EXPECT_THROW((void)world.system.ask<Text>(ref, Ping{}, patience).get(), motet::Error);
+        EXPECT_EQ(ref.ask<Text>(Text{"la"}, patience).get().text, "la!");
+        EXPECT_THROW((void)ref.ask<Text>(Ping{}, patience).get(), motet::Error);
     });
 }
 
@@ -410,11 +410,11 @@ TEST(CppTask, ItForwardsWithinItsTrace) {
         motet::Ref guest = world.system.spawn(
             motet::actor([ref = other.ref()](motet::Context &context, const Visit &visit) -> motet::Task<> {
                 const Greet greet{visit.name, {}};
-                (void)co_await context.ask<Greeting>(visit.host, greet, patience);
+                (void)co_await visit.host.ask<Greeting>(greet, patience);
                 context.forward(ref);
             }));
         auto trace = motet::Trace::parse(traceparent).value();
-        auto visit = world.system.ask<Text>(guest, Visit{world.host.ref(), "alto"}, patience, trace);
+        auto visit = guest.ask<Text>(Visit{world.host.ref(), "alto"}, patience, trace);
         (void)world.host.expect<Greet>(patience);
         EXPECT_EQ(world.host.message().trace().format(), traceparent);
         world.host.reply(Greeting{"hello"});
@@ -432,16 +432,17 @@ TEST(CppTask, ContinuesAfterUnbecome) {
             context.become([kept = std::string("kept by the function of the handler")](
                                motet::Context &inner, const Visit &visit) -> motet::Task<> {
                 EXPECT_EQ(inner.unbecome(), motet::Code::ok);
+                inner.interleave();
                 const Greet greet{visit.name, {}};
-                (void)co_await inner.ask<Greeting>(visit.host, greet, patience);
+                (void)co_await visit.host.ask<Greeting>(greet, patience);
                 inner.reply(Text{kept});
             });
             context.reply(Number{1});
         }));
-        EXPECT_EQ(world.system.ask<Number>(ref, Ping{}, patience).get().number, 1);
-        auto visit = world.system.ask<Text>(ref, Visit{world.host.ref(), "alto"}, patience);
+        EXPECT_EQ(ref.ask<Number>(Ping{}, patience).get().number, 1);
+        auto visit = ref.ask<Text>(Visit{world.host.ref(), "alto"}, patience);
         (void)world.host.expect<Greet>(patience);
-        EXPECT_EQ(world.system.ask<Number>(ref, Ping{}, patience).get().number, 1) << "it is what it was before";
+        EXPECT_EQ(ref.ask<Number>(Ping{}, patience).get().number, 1) << "it is what it was before";
         world.host.reply(Greeting{});
         EXPECT_EQ(visit.get().text, "kept by the function of the handler");
     });
@@ -454,7 +455,7 @@ TEST(CppTask, ItFindsAndStopsOthers) {
                 std::string said;
                 try {
                     const motet::Ref found = co_await context.resolve(path.text, patience);
-                    const motet::Stopped ended = co_await context.graceful_stop(found, patience);
+                    const motet::Stopped ended = co_await found.graceful_stop(patience);
                     said = ended.ref.path();
                 } catch (const motet::Error &error) {
                     said = error.what();
@@ -462,9 +463,7 @@ TEST(CppTask, ItFindsAndStopsOthers) {
                 context.reply(Text{said});
             }));
         motet::Ref victim = world.system.spawn(motet::actor([](motet::Context &, const Ping &) {}), "victim");
-        auto ask = [&](const std::string &path) {
-            return world.system.ask<Text>(ref, Text{path}, patience).get().text;
-        };
+        auto ask = [&](const std::string &path) { return ref.ask<Text>(Text{path}, patience).get().text; };
         EXPECT_EQ(ask("/user/vic*"), victim.path());
         EXPECT_EQ(ask("/user/vic*"), "no actor is at path \"/user/vic*\"");
         EXPECT_EQ(ask("user"), "path \"user\": a path is \"/user/name\" or \"motet.tcp://System@host:port/user/name\"");
@@ -481,14 +480,14 @@ std::string order(std::uint64_t seed) {
             motet::Probe end(world.system);
             for (int actor = 0; actor < 4; ++actor) {
                 motet::Ref guest = world.system.spawn(
-                    motet::actor([ref = end.ref()](motet::Context &context, const Visit &visit) -> motet::Task<> {
+                    motet::actor([ref = end.ref()](motet::Context &, const Visit &visit) -> motet::Task<> {
                         for (int i = 0; i < 3; ++i) {
                             const Greet greet{visit.name, {}};
-                            auto greeting = co_await context.ask<Greeting>(visit.host, greet, patience);
-                            context.tell(ref, Text{greeting.text});
+                            auto greeting = co_await visit.host.ask<Greeting>(greet, patience);
+                            ref.tell(Text{greeting.text});
                         }
                     }));
-                world.system.tell(guest, Visit{echo, std::to_string(actor)});
+                guest.tell(Visit{echo, std::to_string(actor)});
             }
             for (int i = 0; i < 12; ++i) {
                 seen += end.expect<Text>().text;

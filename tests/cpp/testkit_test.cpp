@@ -25,18 +25,18 @@ TEST(CppTestKit, ExpectationsGiveMessages) {
     motet::TestKit kit;
     motet::System system = kit.start(quiet());
     motet::Probe probe(system, "probe");
-    system.tell(probe.ref(), Text{"la"}, probe.ref());
+    probe.ref().tell(Text{"la"}, probe.ref());
     EXPECT_EQ(probe.expect<Text>(0ms), Text{"la"});
     EXPECT_EQ(probe.sender(), probe.ref());
-    system.tell(probe.ref(), Text{"le"});
+    probe.ref().tell(Text{"le"});
     probe.expect(Text{"le"}, 0ms);
-    system.tell(probe.ref(), Number{7});
+    probe.ref().tell(Number{7});
     auto either = probe.expect_any_of<Text, Number>(0ms);
     EXPECT_EQ(std::get<Number>(either).number, 7);
     for (int i = 0; i < 2; ++i) {
-        system.tell(probe.ref(), Text{"one"});
-        system.tell(probe.ref(), Number{2});
-        system.tell(probe.ref(), Text{"three"});
+        probe.ref().tell(Text{"one"});
+        probe.ref().tell(Number{2});
+        probe.ref().tell(Text{"three"});
     }
     auto [one, two, three] = probe.expect_in_order<Text, Number, Text>(0ms);
     EXPECT_EQ(one.text + std::to_string(two.number) + three.text, "one2three");
@@ -52,7 +52,7 @@ TEST(CppTestKit, UnmetExpectationsTellTheStory) {
     motet::TestKit kit;
     motet::System system = kit.start(quiet());
     motet::Probe probe(system, "probe");
-    system.tell(probe.ref(), Text{"la"});
+    probe.ref().tell(Text{"la"});
     const std::string story = thrown([&] { probe.expect<Number>(10ms); });
     EXPECT_TRUE(contains(story, "expected test.Number within 10 ms, but after 0 ms number 1 of 1 was test.Text "
                                 "{\"text\":\"la\"} from no sender; it has received 1 in all"))
@@ -76,7 +76,7 @@ TEST(CppTestKit, ProbesTakePart) {
     EXPECT_EQ(probe.forward(other.ref()), motet::Code::ok);
     EXPECT_EQ(other.expect<Text>(0ms), Text{"la"});
     EXPECT_EQ(other.sender(), actor);
-    auto future = system.ask<Number>(other.ref(), Ping{}, 5s);
+    auto future = other.ref().ask<Number>(Ping{});
     other.expect<Ping>(0ms);
     EXPECT_EQ(other.reply(Number{5}), motet::Code::ok);
     EXPECT_EQ(future.get().number, 5);
@@ -95,13 +95,13 @@ TEST(CppTestKit, AutoPilotsAnswer) {
     motet::Probe probe(system);
     probe.auto_reply([](motet::Context &context, const Text &text) { context.reply(Text{text.text + "!"}); },
                      [](motet::Context &context, const Ping &) { context.reply(Number{1}); });
-    EXPECT_EQ(system.ask<Text>(probe.ref(), Text{"la"}, 5s).get(), Text{"la!"});
-    EXPECT_EQ(system.ask<Number>(probe.ref(), Ping{}, 5s).get().number, 1);
+    EXPECT_EQ(probe.ref().ask<Text>(Text{"la"}).get(), Text{"la!"});
+    EXPECT_EQ(probe.ref().ask<Number>(Ping{}).get().number, 1);
     probe.expect_in_order<Text, Ping>(0ms);
     probe.auto_reply([](motet::Context &context, const Text &text) { context.reply(Text{text.text + "?"}); });
-    EXPECT_EQ(system.ask<Text>(probe.ref(), Text{"la"}, 5s).get(), Text{"la?"});
+    EXPECT_EQ(probe.ref().ask<Text>(Text{"la"}).get(), Text{"la?"});
     probe.auto_reply();
-    EXPECT_THROW((void)system.ask<Text>(probe.ref(), Text{"la"}, 5s).get(), motet::Error);
+    EXPECT_THROW((void)probe.ref().ask<Text>(Text{"la"}).get(), motet::Error);
     EXPECT_EQ(kit.now(), 5s);
     system.close(patience);
 }
@@ -111,8 +111,8 @@ TEST(CppTestKit, DeadLettersAreExpected) {
     motet::System system = kit.start(quiet());
     motet::Ref actor = system.spawn(echo_props());
     motet::DeadLetterWatch letters(system);
-    system.tell(actor, Ping{});
-    system.tell(actor, Number{});
+    actor.tell(Ping{});
+    actor.tell(Number{});
     letters.expect<Ping>(motet::Code::unhandled, 1, 0ms);
     EXPECT_TRUE(contains(thrown([&] { letters.expect_none(5ms); }), "test.Number of"));
     letters.expect(motet::Code::ok, 1, 0ms);
@@ -126,10 +126,10 @@ int turns(std::uint64_t seed) {
     motet::System system = kit.start(quiet());
     motet::Probe probe(system);
     for (const std::string voice : {"alto", "tenor"}) {
-        motet::Ref teller = system.spawn(motet::actor(
-            [voice, ref = probe.ref()](motet::Context &context, const Ping &) { context.tell(ref, Text{voice}); }));
+        motet::Ref teller = system.spawn(
+            motet::actor([voice, ref = probe.ref()](motet::Context &, const Ping &) { ref.tell(Text{voice}); }));
         for (int i = 0; i < 10; ++i) {
-            system.tell(teller, Ping{});
+            teller.tell(Ping{});
         }
     }
     kit.run();
@@ -161,10 +161,10 @@ TEST(CppTestKit, StepsAndTime) {
     kit.run();
     EXPECT_FALSE(kit.step());
     motet::Ref teller = system.spawn(motet::actor([ref = probe.ref()](motet::Context &context, const Ping &ping) {
-        context.tell(ref, Text{"now"});
-        context.after(90s, 1, ping);
+        ref.tell(Text{"now"});
+        context.timer(1, 90s, ping);
     }));
-    system.tell(teller, Ping{});
+    teller.tell(Ping{});
     int steps = 0;
     while (kit.step()) {
         ++steps;
@@ -175,9 +175,9 @@ TEST(CppTestKit, StepsAndTime) {
     kit.advance(1s);
     probe.expect<Text>(0ms);
     EXPECT_EQ(kit.now(), 90s);
-    motet::Ref restless = system.spawn(
-        motet::actor([](motet::Context &context, const Text &text) { context.tell(context.self(), text); }));
-    system.tell(restless, Text{"again"});
+    motet::Ref restless =
+        system.spawn(motet::actor([](motet::Context &context, const Text &text) { context.self().tell(text); }));
+    restless.tell(Text{"again"});
     EXPECT_THROW(kit.run(1000), motet::Error);
     restless.stop();
     system.close(patience);

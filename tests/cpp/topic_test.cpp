@@ -28,10 +28,10 @@ TEST(CppTopics, HandlerIsTheSenderInItsTrace) {
     }));
     const auto news = system.topic("news");
     news.subscribe(reader).get();
-    const motet::Ref publisher = system.spawn(
-        motet::actor([news](motet::Context &context, const Ping &ping) { news.in(context).publish(ping); }));
+    const motet::Ref publisher =
+        system.spawn(motet::actor([news](motet::Context &, const Ping &ping) { news.publish(ping); }));
     const motet::Span span = system.span("publish");
-    system.tell(publisher, Ping{}, {}, span.trace());
+    publisher.tell(Ping{}, span.trace());
     const auto [sender, traceparent] = origins.take(1).back();
     EXPECT_EQ(sender, publisher);
     EXPECT_TRUE(contains(traceparent, span.trace().format().substr(3, 32))) << traceparent;
@@ -48,7 +48,7 @@ TEST(CppServices, ChangesHaveItsActors) {
         system.spawn(motet::actor([](motet::Context &context, const Text &text) { context.reply(text); }));
     tills.add(till).get();
     EXPECT_EQ(listings.take(2).back(), std::vector{till});
-    EXPECT_EQ(system.ask<Text>(tills.ref(), Text{"open"}, patience).get(), Text{"open"});
+    EXPECT_EQ(tills.ref().ask<Text>(Text{"open"}, patience).get(), Text{"open"});
     tills.remove(till).get();
     EXPECT_TRUE(listings.take(3).back().empty());
     system.close(patience);
@@ -59,10 +59,9 @@ TEST(CppLoads, MetricOfTheProgramCanBeRead) {
     system.cluster().join(system.address());
     system.cluster().wait_up(patience);
     const motet::Ref load = system.ref("/system/load");
-    system.tell(load, motet::load::SetLoad{"gpu", 70});
-    EXPECT_EQ(
-        system.ask<motet::load::Loads>(load, motet::load::GetLoads{"gpu"}, patience).get().values.at(system.address()),
-        70);
+    load.tell(motet::load::SetLoad{"gpu", 70});
+    EXPECT_EQ(load.ask<motet::load::Loads>(motet::load::GetLoads{"gpu"}, patience).get().values.at(system.address()),
+              70);
     system.close(patience);
 }
 

@@ -41,8 +41,7 @@ TEST(CppPartitions, PartitionsFollowANewShare) {
     motet::Probe sender(second);
     EXPECT_EQ(handled_by(second, sender, there), 0);
     const auto share =
-        second.ask<motet::partition::PartitionShare>(there, motet::partition::SetPartitionShare{7, "0-3"}, patience)
-            .get();
+        there.ask<motet::partition::PartitionShare>(motet::partition::SetPartitionShare{7, "0-3"}, patience).get();
     EXPECT_EQ(share.weight, 7);
     EXPECT_EQ(share.preferred, "0-3");
     kit.advance(patience);
@@ -55,8 +54,8 @@ TEST(CppRouter, AdaptiveSendsLessToABusyMember) {
     motet::System busy = start_member(kit, 2);
     idle.spawn(locator(), "locator");
     busy.spawn(locator(), "locator");
-    idle.tell(idle.ref("/system/load"), motet::load::SetLoad{"gpu", 0});
-    busy.tell(busy.ref("/system/load"), motet::load::SetLoad{"gpu", 80});
+    idle.ref("/system/load").tell(motet::load::SetLoad{"gpu", 0});
+    busy.ref("/system/load").tell(motet::load::SetLoad{"gpu", 80});
     const motet::Ref router =
         idle.spawn(motet::across_cluster(motet::group(motet::routing::Adaptive{"gpu"}, {"/user/locator"})));
     motet::Probe sender(idle);

@@ -89,6 +89,11 @@ class Examples(unittest.TestCase):
                         ROOT / "examples/contracts/released.json",
                         "new.json",
                     )
+        if LANGUAGE == "cpp" and not FEATURES:
+            with self.subTest("asio"):
+                self.folder = self.scratch
+                page = (ROOT / "docs/event-loops.md").read_text()
+                self.assertIn(f"```text\n{self.cpp(ROOT / 'examples/asio')}```", page)
 
 
 if __name__ == "__main__":

@@ -78,13 +78,14 @@ class Callers {
     Callers(int actors, bool posts) : saves_(actors), posts_(posts) {}
 
     motet::Task<> receive(motet::Context &context, const Start &start) {
+        context.interleave();
         const auto own_keys = static_cast<std::int64_t>(saves_.size() / kCallers);
         const bool fills = saves_[start.caller] == 0;  // the first round saves each state once
         Count asks;
         for (; fills ? asks.count < own_keys : now() < start.end; ++asks.count) {
             const Save save{start.caller + kCallers * static_cast<int>(fills ? asks.count : random_() % own_keys),
                             posts_};
-            const Count saved = co_await context.ask<Count>(context.system().entity("accounts", save.key), save, 60s);
+            const Count saved = co_await context.system().entity("accounts", save.key).ask<Count>(save, 60s);
             if (saved.count != ++saves_[save.key]) {
                 throw std::runtime_error("a save was lost or doubled");
             }
@@ -98,12 +99,11 @@ class Callers {
     std::minstd_rand random_;
 };
 
-double rate(motet::System &system, const motet::Ref &callers, const std::atomic<std::int64_t> &open_posts,
-            double seconds) {
+double rate(const motet::Ref &callers, const std::atomic<std::int64_t> &open_posts, double seconds) {
     const double began = now();
     std::vector<motet::Future<Count>> counts;
     for (int caller = 0; caller < kCallers; ++caller) {
-        counts.push_back(system.ask<Count>(callers, Start{caller, began + seconds}, 1h));
+        counts.push_back(callers.ask<Count>(Start{caller, began + seconds}, 1h));
     }
     std::int64_t sum = 0;
     for (motet::Future<Count> &count : counts) {
@@ -117,11 +117,11 @@ double rate(motet::System &system, const motet::Ref &callers, const std::atomic<
     return static_cast<double>(sum) / (now() - began);
 }
 
-double save_microseconds(motet::System &system, const motet::Ref &entity, double seconds) {
+double save_microseconds(const motet::Ref &entity, double seconds) {
     std::vector<double> times;
     for (const double end = now() + seconds; times.empty() || now() < end;) {
         const double asked = now();
-        (void)system.ask<Count>(entity, Save{}, 60s).get();
+        (void)entity.ask<Count>(Save{}, 60s).get();
         times.push_back(now() - asked);
     }
     std::sort(times.begin(), times.end());
@@ -135,7 +135,7 @@ int main(int count, char **arguments) {
     motet::System system(
         motet::Config().load_environment().set("log.level", "error").set("store.url", count > 1 ? arguments[1] : ""));
     system.host("accounts", account(open_posts), {.partitions = 100});
-    (void)system.ask<Count>(system.entity("accounts", kScattered), Save{kScattered}, 60s).get();
+    (void)system.entity("accounts", kScattered).ask<Count>(Save{kScattered}, 60s).get();
     motet::Ref callers;  // a process runs only one scenario
     std::string scenario;
     for (double seconds = 0; std::cin >> scenario >> seconds;) {
@@ -143,8 +143,8 @@ int main(int count, char **arguments) {
             callers = system.spawn(
                 motet::actor<Callers>(scenario == "scattered" ? kScattered : kCallers, scenario == "posts"));
         }
-        std::cout << (scenario == "single" ? save_microseconds(system, system.entity("accounts", 0), seconds)
-                                           : rate(system, callers, open_posts, seconds))
+        std::cout << (scenario == "single" ? save_microseconds(system.entity("accounts", 0), seconds)
+                                           : rate(callers, open_posts, seconds))
                   << std::endl;
     }
 }

@@ -84,8 +84,7 @@ Scenario orders(motet::System &system, const motet::Ref &target, std::int64_t cu
         for (std::int64_t answered = first + 1;; ++answered, totals.pop_front()) {
             while (totals.size() < kAsksInFlight && now() < began + seconds) {
                 order.customer = "c" + std::to_string(++order.number % customers);
-                totals.push_back(
-                    system.ask<Total>(target ? target : system.entity("accounts", order.customer), order, 60s));
+                totals.push_back((target ? target : system.entity("accounts", order.customer)).ask<Total>(order, 60s));
             }
             if (totals.empty()) {
                 return static_cast<double>(order.number - first) / (now() - began);
@@ -111,9 +110,9 @@ template <class Message> class Player {
         }
         messages_ += 2;
         if (messages_ % kBatch != 0 || now() < end_) {
-            context.tell(partner_, message);
+            partner_.tell(message);
         } else {
-            context.tell(caller_, Total{message == ball_ ? messages_ : 0});
+            caller_.tell(Total{message == ball_ ? messages_ : 0});
             context.stop();
         }
     }
@@ -131,7 +130,7 @@ Scenario ping_pong(motet::System &system, const motet::Ref &partner, const Messa
     return [&system, partner, ball, trace](double seconds) {
         const double began = now();
         const motet::Ref player = system.spawn(motet::actor<Player<Message>>(partner, ball, began + seconds));
-        const Total messages = system.ask<Total>(player, ball, 1h, trace).get();
+        const Total messages = player.ask<Total>(ball, 1h, trace).get();
         if (messages.value == 0) {
             throw std::runtime_error("the ball has changed");
         }
@@ -163,7 +162,7 @@ int main(int count, char **arguments) {
     if (server == "serve") {
         std::cout << system.address() << std::endl;
     }
-    (void)system.ask<Total>(system.entity("accounts", "first"), first_order(), 60s).get();
+    (void)system.entity("accounts", "first").ask<Total>(first_order(), 60s).get();
     const motet::Ref pool = system.spawn(motet::pool(echo<Ball>(), motet::routing::RoundRobin{}, 2));
     const motet::Ref singleton = system.spawn(motet::singleton(echo<Ball>(), {}), "echo");
     system.host("echoes", echo<Ball>(), {.partitions = 1});

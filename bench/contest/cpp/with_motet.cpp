@@ -56,7 +56,7 @@ class Parent {
         if (now() < end_) {
             spawn_and_stop(context);
         } else {
-            context.tell(caller_, Count{terminated_});
+            caller_.tell(Count{terminated_});
         }
     }
 
@@ -86,10 +86,11 @@ class Asker {
     explicit Asker(motet::Ref echo) : echo_(std::move(echo)) {}
 
     motet::Task<> receive(motet::Context &context, const Start &start) {
+        context.interleave();
         const Question question;
         Count asks;
         for (const double end = now() + start.seconds; now() < end; ++asks.count) {
-            co_await context.ask<Question>(echo_, question, 5s);
+            co_await echo_.ask<Question>(question);
         }
         context.reply(asks);
     }
@@ -99,12 +100,12 @@ class Asker {
 };
 
 // Starts rounds that run at the same time, and returns the sum of their rates.
-double together(motet::System &system, const motet::Ref &actor, int rounds, double seconds) {
+double together(const motet::Ref &actor, int rounds, double seconds) {
     const double began = now();
     std::vector<motet::Future<Count>> counts;
     const Start start{seconds};
     for (int i = 0; i < rounds; ++i) {
-        counts.push_back(system.ask<Count>(actor, start, 60s));
+        counts.push_back(actor.ask<Count>(start, 60s));
     }
     std::int64_t sum = 0;
     for (motet::Future<Count> &count : counts) {
@@ -113,12 +114,12 @@ double together(motet::System &system, const motet::Ref &actor, int rounds, doub
     return static_cast<double>(sum) / (now() - began);
 }
 
-double ask_microseconds(motet::System &system, const motet::Ref &echo, double seconds) {
+double ask_microseconds(const motet::Ref &echo, double seconds) {
     const Question question;
     std::vector<double> times;
     for (const double end = now() + seconds; times.empty() || now() < end;) {
         const double asked = now();
-        (void)system.ask<Question>(echo, question, 5s).get();
+        (void)echo.ask<Question>(question).get();
         times.push_back(now() - asked);
     }
     std::sort(times.begin(), times.end());
@@ -144,9 +145,9 @@ int main(int count, char **arguments) {
     const motet::Ref asker = system.spawn(motet::actor<Asker>(echo));
     std::string scenario;
     for (double seconds = 0; std::cin >> scenario >> seconds;) {
-        std::cout << (scenario == "spawn"    ? together(system, parent, 1, seconds)
-                      : scenario == "ask.64" ? together(system, asker, kAsksInFlight, seconds)
-                                             : ask_microseconds(system, echo, seconds))
+        std::cout << (scenario == "spawn"    ? together(parent, 1, seconds)
+                      : scenario == "ask.64" ? together(asker, kAsksInFlight, seconds)
+                                             : ask_microseconds(echo, seconds))
                   << std::endl;
     }
 }

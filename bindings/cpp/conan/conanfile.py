@@ -36,7 +36,7 @@ class Motet(ConanFile):
             copy(self, archive.name, archive.parent, self.export_sources_folder)
 
     def requirements(self):
-        self.requires("msgpack-cxx/[>=4.1.3 <8]", transitive_headers=True)  # for the C++ headers
+        self.requires("msgpack-cxx/[>=4.1.3 <8]", transitive_headers=True)  # for motet/msgpack.hpp
 
     def validate(self):
         if self.settings.os != "Linux" or str(self.settings.arch) not in PROCESSORS:

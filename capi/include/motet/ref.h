@@ -26,8 +26,8 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_ref_t *motet_ref_retain(MOTET_NULLABL
 /* Ends the use of a reference by one holder. Does not stop the actor. Since 0.1. */
 MOTET_API void motet_ref_free(MOTET_TAKES MOTET_NULLABLE motet_ref_t *ref);
 
-/* Returns the system that made a reference, through which messages to it are sent; NULL for NULL. Do not free it. Since
- * 0.1. */
+/* Returns the system that made a reference; NULL for NULL. Do not free it. Valid as long as the reference, but
+ * functions return CLOSED for it after the system has closed. Since 0.1. */
 MOTET_API MOTET_BORROWED MOTET_NULLABLE motet_system_t *motet_ref_system(MOTET_NULLABLE const motet_ref_t *ref);
 
 /* Writes the full path and a NUL to buffer, such as "motet.tcp://System@host:port/user/a#17", or "rooms/a" for an

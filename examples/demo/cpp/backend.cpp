@@ -88,7 +88,7 @@ class Backend {
             return;
         }
         std::vector<motet::Ref> rest(job.route.begin() + 1, job.route.end());
-        context.tell(job.route.front(), Job{job.id, text, rest}, context.sender());
+        job.route.front().tell(Job{job.id, text, rest}, context.sender());
     }
 
     void receive(motet::Context &context, const motet::cluster::ClusterState &state) {
@@ -104,7 +104,7 @@ class Backend {
   private:
     static void register_with(motet::Context &context, const motet::cluster::Member &member) {
         if (member.has_role("frontend")) {
-            context.tell(context.system().ref(member.address + "/user/frontend"), Register{language});
+            context.system().ref(member.address + "/user/frontend").tell(Register{language});
         }
     }
 };

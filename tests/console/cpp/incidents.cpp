@@ -25,7 +25,7 @@ static motet::Props handler(motet::System &system) {
         if (job.action == "relay") {
             const motet::Ref target = system.ref("/user/" + job.key);
             for (int64_t i = 0; i < job.count; ++i) {
-                (void)context.tell(target, Do{job.key, job.other, "", 0});
+                (void)target.tell(Do{job.key, job.other, "", 0});
             }
         } else if (job.action == "reply" || job.other == "reply") {
             context.reply(job);
@@ -35,7 +35,7 @@ static motet::Props handler(motet::System &system) {
             throw std::runtime_error("no money");
         } else if (job.action == "ask") {
             const Do question{job.other, job.count > 0 ? "ask" : "none", job.key, job.count - 1};
-            (void)system.ask<Do>(system.entity("accounts", job.other), question, 600s).get();
+            (void)system.entity("accounts", job.other).ask<Do>(question, 600s).get();
         }
     });
 }
@@ -49,5 +49,5 @@ int main() {
     system.spawn(handler(system), "back");
     system.spawn(handler(system).set("mailbox.capacity", "10"), "small");
     std::cout << system.address() << std::endl;
-    system.wait();
+    system.wait_closed();
 }

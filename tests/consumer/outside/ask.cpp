@@ -17,7 +17,7 @@ int main() {
     motet::System system(motet::Config().set("remote.enabled", "off"));
     auto echo = [](motet::Context &context, const Question &question) { context.reply(question); };
     motet::Ref actor = system.spawn(motet::actor(echo), "echo");
-    Question answer = system.ask<Question>(actor, Question{"hello from outside"}, 10s).get();
+    Question answer = actor.ask<Question>(Question{"hello from outside"}, 10s).get();
     std::cout << "motet " << motet_version_string() << ": " << answer.text << "\n";
     system.close(10s);
 }

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""The compiler rejects each marked line of program.cpp with the expected text, and no other line.
+"""The compiler rejects each marked line of program.cpp with one error that has the expected text, and no other line.
 
 checker_test.py COMPILER FLAG...
 """
@@ -31,6 +31,7 @@ def main():
         *sys.argv[1:],
         "-std=c++20",
         "-fsyntax-only",
+        "-fno-diagnostics-show-caret",
         "-ftrack-macro-expansion=0",
         "-ftemplate-backtrace-limit=0",
         str(PROGRAM),
@@ -40,8 +41,8 @@ def main():
     )
     problems = [f"line {number} must compile: {found[0]}" for number, found in errors.items() if number not in expected]
     for number, text in expected.items():
-        if not any(text in error for error in errors.get(number, [])):
-            problems.append(f'line {number} needs an error with "{text}", and has {errors.get(number, "none")}')
+        if [text in error for error in errors.get(number, [])] != [True]:
+            problems.append(f'line {number} needs one error with "{text}", and has {errors.get(number, "none")}')
     print("\n".join(problems) or f"{len(expected)} mistakes were found")
     return 1 if problems or not expected else 0
 

@@ -1,5 +1,5 @@
 // A program with mistakes that the compiler must find. checker_test.py compiles it once. Each line with "error:" must
-// cause an error that contains the text after it, and all other lines must compile.
+// cause exactly one error, which contains the text after it, and all other lines must compile.
 #include <motet/testkit.hpp>
 
 #include <map>
@@ -31,37 +31,85 @@ MOTET_MESSAGE(Greet, "check.Greet");
 MOTET_MESSAGE(Stop, "check.Stop");
 MOTET_MESSAGE(Pay, "check.Pay");
 
-motet::Task<> right(motet::System &system, motet::Context &context, motet::TypedRef<Greeter> greeter) {
-    motet::Future<Greeting> future = system.ask(greeter, Greet{}, 1s);
-    future = system.ask<Greeting>(greeter, Greet{}, 1s);
-    [[maybe_unused]] Greeting greeting = co_await context.ask(greeter, Greet{}, 1s);
-    system.tell(greeter, Stop{});
-    context.tell(greeter, motet::PoisonPill{});
+motet::Task<> right(motet::Context &context, motet::TypedRef<Greeter> greeter) {
+    motet::Future<Greeting> future = greeter.ask(Greet{});
+    future = greeter.ask<Greeting>(Greet{}, 1s);
+    [[maybe_unused]] Greeting greeting = co_await greeter.ask(Greet{});
+    greeter.tell(Stop{});
+    greeter.tell(motet::PoisonPill{});
     context.watch(greeter);
-    system.tell(motet::TypedRef<Stoppable>(greeter), Stop{});
-    system.tell(greeter.untyped(), Pay{});
-    (void)system.ask<Stop>(greeter.untyped(), Greet{}, 1s);
-    (void)system.ask<motet::ActorIdentity>(greeter, motet::Identify{}, 1s);
+    motet::TypedRef<Stoppable>(greeter).tell(Stop{});
+    greeter.untyped().tell(Pay{});
+    (void)greeter.untyped().ask<Stop>(Greet{});
+    (void)greeter.ask<motet::ActorIdentity>(motet::Identify{});
+    (void)greeter.graceful_stop();
 }
 
-void wrong(motet::System &system, motet::Context &context, motet::Probe &probe, motet::TypedRef<Greeter> greeter) {
-    system.tell(greeter, Pay{});                                // error: no matching
-    system.tell(greeter, Greeting{});                           // error: no matching
-    context.tell(greeter, Pay{});                               // error: no matching
-    context.tell(greeter, Pay{}, greeter);                      // error: no matching
-    probe.tell(greeter, Pay{});                                 // error: no matching
-    system.tell(motet::TypedRef<Stoppable>(greeter), Greet{});  // error: no matching
-    (void)system.graceful_stop(greeter, 1s, Pay{});             // error: no matching
-    (void)system.ask(greeter, Pay{}, 1s);                       // error: no matching
-    (void)context.ask(greeter, Pay{}, 1s);                      // error: no matching
-    (void)system.stream(greeter, Pay{}, 1s);                    // error: no matching
-    (void)context.stream<Stop>(greeter, Greet{}, 1s);           // error: no matching
-    (void)system.ask<Greeting>(greeter, Stop{}, 1s);            // error: no matching
-    (void)system.ask<Stop>(greeter, Greet{}, 1s);               // error: no matching
-    (void)system.ask(greeter.untyped(), Stop{}, 1s);            // error: no matching
-    Stop stop = system.ask(greeter, Greet{}, 1s).get();         // error: conversion
-    motet::TypedRef<Teller> teller(greeter);                    // error: deleted
-    motet::TypedRef<Greeter> unchecked = greeter.untyped();     // error: conversion
+// The compiler reports a mistake once for each combination of types, so each line has a protocol of its own.
+template <int> struct Own : Greeter {};
+template <int number> motet::TypedRef<Own<number>> own;
+
+struct Nameless {};
+
+void wrong(motet::Probe &probe, motet::TypedRef<Greeter> greeter) {
+    own<1>.tell(Pay{});                                      // error: does not belong to the protocol
+    own<2>.tell(Greeting{});                                 // error: does not belong to the protocol
+    own<3>.tell(Pay{}, greeter);                             // error: does not belong to the protocol
+    own<4>.tell(Pay{}, motet::Trace());                      // error: does not belong to the protocol
+    motet::TypedRef<Stoppable>(greeter).tell(Greet{});       // error: does not belong to the protocol
+    (void)own<5>.graceful_stop(1s, Pay{});                   // error: does not belong to the protocol
+    (void)own<6>.ask(Pay{});                                 // error: does not belong to the protocol
+    (void)own<7>.stream(Pay{});                              // error: does not belong to the protocol
+    (void)own<8>.stream<Stop>(Greet{});                      // error: does not declare this reply
+    (void)own<9>.ask<Greeting>(Stop{});                      // error: does not declare this reply
+    (void)greeter.untyped().ask(Stop{});                     // error: the type of the reply is not known
+    greeter.untyped().tell(Nameless{});                      // error: give it a name with MOTET_MESSAGE
+    probe.tell(greeter, Pay{});                              // error: no matching
+    Stop stop = greeter.ask(Greet{}).get();                  // error: conversion
+    motet::TypedRef<Teller> teller(greeter);                 // error: deleted
+    motet::TypedRef<Greeter> unchecked = greeter.untyped();  // error: conversion
+}
+
+using motet::Context;
+
+struct ForgetsHook {
+    using Messages = motet::Messages<Stop>;
+    void receive(Context &, const Stop &) {}
+    void receive(Context &, const motet::PreStart &) {}
+};
+class ForgetsMessage final {
+  public:
+    using Messages = motet::Messages<Stop>;
+    void receive(Context &, Stop) const {}
+    Greeting receive(Context &, Greet) { return {}; }
+};
+struct ForgetsHandler {
+    using Messages = motet::Messages<Stop, Pay>;
+    void receive(Context &, const Stop &) {}
+};
+struct ForgetsList {
+    void receive(Context &, const Stop &) {}
+};
+struct TakesAll {
+    using Messages = motet::Messages<Stop, Pay>;
+    auto receive(Context &, const auto &message) { static_assert(motet::Sendable<std::decay_t<decltype(message)>>); }
+};
+struct Unnamed {};
+
+void actors() {
+    (void)motet::actor<TakesAll>();
+    (void)motet::actor<ForgetsHook>();                          // error: add the type to Messages
+    (void)motet::actor<ForgetsMessage>();                       // error: add the type to Messages
+    (void)motet::actor<ForgetsHandler>();                       // error: add a public receive
+    (void)motet::actor<ForgetsList>();                          // error: an actor class lists its messages
+    (void)motet::actor<TakesAll>("name", 2);                    // error: no public constructor
+    (void)motet::actor([](Context &, const auto &) {});         // error: write these types out
+    (void)motet::actor([](const Stop &) {});                    // error: a handler takes (motet::Context &
+    (void)motet::actor([](int &, Context &, const Stop &) {});  // error: name its type
+    (void)motet::actor([](Context &, Stop) {}, [](Context &, const Stop &) {});  // error: join them into one
+    (void)motet::actor([](Context &, const Unnamed &) {});          // error: give it a name with MOTET_MESSAGE
+    (void)motet::actor([](Context &, const Stop &) { return 7; });  // error: is its reply, but this is not a message
+    (void)motet::actor([](Context &, const Greet &) { return Stop{}; });  // error: another type than the Reply
 }
 
 template <class Value> struct Has {
@@ -91,6 +139,7 @@ struct Former {
 struct Unsent {
     int count = 0, size = 0;
     MOTET_FIELDS(count)
+    MOTET_NOT_SENT(size)
     MOTET_DEFAULTS(size)
     MOTET_NAMES(size, .name = "length")  // error: add it to MOTET_FIELDS
 };
@@ -101,6 +150,37 @@ struct Base {
 struct Demanding : Has<int> {
     MOTET_FALLBACK()
 };
+
+struct InPadding {
+    std::int64_t cents = 0;
+    std::optional<std::string> note;
+    bool paid = false, taxed = false;
+    MOTET_FIELDS(cents, note, paid)
+};
+struct Tagged : Teller {
+    int count = 0, size = 0;
+    MOTET_FIELDS(count)
+};
+struct Extended : Has<int> {
+    int count = 0;
+    MOTET_FIELDS(count)
+};
+struct Constructed {
+    Constructed();
+    int count = 0, size = 0;
+    MOTET_FIELDS(count)
+};
+struct Complete : Teller, Has<int> {
+    int count = 0;
+    char cache[3] = {};
+    MOTET_FIELDS(value, count)
+    MOTET_NOT_SENT(cache)
+};
+MOTET_MESSAGE(Complete, "check.Complete");
+MOTET_MESSAGE(InPadding, "check.InPadding");      // error: or to MOTET_NOT_SENT
+MOTET_MESSAGE(Tagged, "check.Tagged");            // error: or to MOTET_NOT_SENT
+MOTET_MESSAGE(Extended, "check.Extended");        // error: or to MOTET_NOT_SENT
+MOTET_MESSAGE(Constructed, "check.Constructed");  // error: or to MOTET_NOT_SENT
 
 // A type that cannot be sent fails with its declaration, before any use.
 MOTET_MESSAGE(Has<Plain>, "check.A");                                  // error: declare them with MOTET_ENUM

@@ -20,6 +20,6 @@ MOTET_MESSAGE(Reply, "test.Reply");
 int main(int argc, char **argv) {
     motet::System system;
     const motet::Ref worker = system.spawn(motet::Props::of_type("test.Worker").set("process.command", argv[argc - 1]));
-    std::cout << system.ask<Reply>(worker, Request{}, 60s).get().text << "\n";
+    std::cout << worker.ask<Reply>(Request{}, 60s).get().text << "\n";
     system.close(60s);
 }

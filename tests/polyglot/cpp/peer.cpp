@@ -87,8 +87,8 @@ class Active {
         requester_ = context.sender();
         target_ = run.target;
         sent_.value.ref = context.self();
-        context.after(patience, 1, TooLate{});
-        context.tell(target_, sent_);
+        context.timer(1, patience, TooLate{});
+        target_.tell(sent_);
     }
 
     void receive(motet::Context &context, const Echo &echo) {
@@ -97,11 +97,11 @@ class Active {
             return;
         }
         waiting_for_ = "the answer to ask";
-        context.ask<Echo>(target_, sent_, patience)
+        target_.ask<Echo>(sent_, patience)
             .then([system = context.system(), self = context.self(), sent = sent_](motet::Outcome<Echo> answer) {
                 bool same = answer && answer.value().value == sent.value;
                 std::string problem = answer ? "the answer to ask is not what was sent" : answer.error().what();
-                system.tell(self, Asked{same ? "" : problem});
+                self.tell(Asked{same ? "" : problem});
             });
     }
 
@@ -111,14 +111,14 @@ class Active {
             return;
         }
         waiting_for_ = "the reply to spawn";
-        context.tell(target_, Spawn{});
+        target_.tell(Spawn{});
     }
 
     void receive(motet::Context &context, const Spawned &spawned) {
         waiting_for_ = "the end of the child";
         child_ = spawned.ref;
         context.watch(child_);
-        context.tell(child_, Stop{});
+        child_.tell(Stop{});
     }
 
     void receive(motet::Context &context, const motet::Terminated &terminated) {
@@ -129,7 +129,7 @@ class Active {
 
   private:
     void report(motet::Context &context, const std::string &error) {
-        context.tell(requester_, Report{error.empty(), error});
+        requester_.tell(Report{error.empty(), error});
         context.stop();
     }
 
@@ -151,7 +151,7 @@ class Passive {
     void receive(motet::Context &context, const Run &) { context.forward(context.spawn(motet::actor<Active>())); }
     void receive(motet::Context &context, const Finish &finish) {
         const auto system = context.system();
-        system.tell(system.ref("/system/tickets"), motet::ticket::FinishSpan{finish.ticket}, context.sender());
+        system.ref("/system/tickets").tell(motet::ticket::FinishSpan{finish.ticket}, context.sender());
     }
 
     bool receive(motet::Context &context, const motet::Message &message) {

@@ -19,13 +19,13 @@ static motet::Props echo() {
     return motet::actor([](motet::Context &context, const Blob &blob) { context.reply(blob); });
 }
 
-static void ask(motet::System &system, const char *path, const motet::Ref &target, std::span<char *> sizes) {
+static void ask(const char *path, const motet::Ref &target, std::span<char *> sizes) {
     for (const char *size : sizes) {
         Blob blob{1, std::vector<unsigned char>(std::stoul(size))};
         for (size_t i = 0; i < blob.data.size(); i += 251) {
             blob.data[i] = static_cast<unsigned char>(i);
         }
-        if (system.ask<Blob>(target, blob, 120s).get().data == blob.data) {
+        if (target.ask<Blob>(blob, 120s).get().data == blob.data) {
             std::cout << path << " " << size << "\n";
         }
     }
@@ -35,7 +35,7 @@ int main(int argc, char **argv) {
     motet::System here;
     if (argc == 1) {
         here.register_actor("test.Echo", echo());
-        here.wait();
+        here.wait_closed();
         return 0;
     }
     motet::System there;
@@ -45,8 +45,8 @@ int main(int argc, char **argv) {
     }
     there.host("entities", echo());
     const std::span<char *> sizes(argv + 2, argv + argc);
-    ask(here, "local", here.spawn(echo()), sizes);
-    ask(here, "remote", here.ref(there.spawn(echo()).path()), sizes);
-    ask(here, "entity", here.entity("entities", 1), sizes);
-    ask(here, "worker", here.spawn(motet::Props::of_type("test.Echo").set("process.command", argv[1])), sizes);
+    ask("local", here.spawn(echo()), sizes);
+    ask("remote", here.ref(there.spawn(echo()).path()), sizes);
+    ask("entity", here.entity("entities", 1), sizes);
+    ask("worker", here.spawn(motet::Props::of_type("test.Echo").set("process.command", argv[1])), sizes);
 }

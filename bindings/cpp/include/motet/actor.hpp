@@ -4,7 +4,7 @@
 //       public:
 //         using Messages = motet::Messages<Add>;
 //         explicit Counter(int start) : total_(start) {}
-//         void receive(motet::Context &context, const Add &add) { context.reply(Add{total_ += add.count}); }
+//         Total receive(motet::Context &, const Add &add) { return {total_ += add.count}; } // the reply
 //
 //       private:
 //         int total_;
@@ -12,15 +12,14 @@
 //
 //     motet::Ref one = system.spawn(motet::actor<Counter>(10)); // a class, with the arguments of its constructor
 //     motet::Ref two = system.spawn(motet::actor<int>( // functions that share a state, here an int
-//         [](int &total, motet::Context &context, const Add &add) { context.reply(Add{total += add.count}); }));
+//         [](int &total, motet::Context &, const Add &add) { return Total{total += add.count}; }));
 //
 // If a handler throws an exception, the actor fails, and its supervisor decides what happens.
 #pragma once
 
 #include <motet/behavior.hpp>
+#include <motet/handlers.hpp>
 
-#include <algorithm>
-#include <functional>
 #include <memory>
 #include <tuple>
 #include <type_traits>
@@ -30,133 +29,154 @@ namespace motet {
 
 namespace detail {
 
-// The parts of a handler function: void (State &, Context &, const M &), or without State. It returns motet::Task<>
-// instead of void if it waits with co_await.
-template <class Function> struct HandlerOf {};
-template <class Function>
-requires requires { &Function::operator(); }
-struct HandlerOf<Function> : HandlerOf<decltype(&Function::operator())> {};
-template <class Class, class Result, class S, class M>
-struct HandlerOf<Result (Class::*)(S &, Context &, const M &) const> {
-    using State = S;
-    using Handled = M;
-    using Returned = Result;
-};
-template <class Class, class Result, class M> struct HandlerOf<Result (Class::*)(Context &, const M &) const> {
-    using State = void;
-    using Handled = M;
-    using Returned = Result;
-};
-
-template <class Function>
-concept Handler = requires {
-    typename HandlerOf<Function>::Handled;
-};
-
 // The state of an actor of functions that have none.
 struct NoState {};
 
-// An actor of functions: a state, and the functions that handle messages with it. All instances share the functions.
+// An actor of functions: a state, and the functions that handle messages with it. All instances share the functions,
+// except for mutable ones, whose captures are a part of the state.
 template <class State, class... Handlers> class FunctionActor {
   public:
     using Messages = motet::Messages<typename HandlerOf<Handlers>::Handled...>;
+    static constexpr bool takes_handlers = ((HandlerOf<Handlers>::is_mutable && !is_copyable<Handlers>()) || ...);
 
-    explicit FunctionActor(const std::tuple<Handlers...> *handlers) : handlers_(handlers) {}
+    explicit FunctionActor(std::tuple<Handlers...> &handlers)
+        : FunctionActor(handlers, std::index_sequence_for<Handlers...>()) {}
 
-    template <class M> auto receive(Context &context, const M &message) {
-        const auto &handler = std::get<index_for<M>()>(*handlers_);
-        if constexpr (std::is_void_v<typename HandlerOf<std::decay_t<decltype(handler)>>::State>) {
-            return handler(context, message);
+    template <class M> auto receive(Context &context, M &&message) {
+        auto &handler = std::get<index_for<std::remove_cvref_t<M>>()>(handlers_);
+        using Of = HandlerOf<std::remove_cvref_t<decltype(handler)>>;
+        using Passed = std::conditional_t<std::is_lvalue_reference_v<typename Of::Parameter>, M &, M &&>;
+        if constexpr (std::is_void_v<typename Of::State>) {
+            return handler(context, static_cast<Passed>(message));
         } else {
-            return handler(state_, context, message);
+            return handler(state_, context, static_cast<Passed>(message));
         }
     }
 
   private:
+    template <class Handler> using Own = std::conditional_t<HandlerOf<Handler>::is_mutable, Handler, const Handler &>;
+    template <class Handler>
+    using Source = std::conditional_t<HandlerOf<Handler>::is_mutable, Passed<Handler>, const Handler &>;
+
+    template <std::size_t... at>
+    FunctionActor(std::tuple<Handlers...> &handlers, std::index_sequence<at...>)
+        : handlers_(static_cast<Source<Handlers>>(std::get<at>(handlers))...) {}
+
     template <class M> static constexpr std::size_t index_for() {
-        constexpr bool found[] = {std::is_same_v<typename HandlerOf<Handlers>::Handled, M>...};
-        static_assert(std::ranges::count(found, true) == 1, "one function for each type of message");
-        return static_cast<std::size_t>(std::ranges::find(found, true) - found);
+        std::size_t index = 0;
+        (void)((std::is_same_v<typename HandlerOf<Handlers>::Handled, M> || (++index, false)) || ...);
+        return index;
     }
 
-    const std::tuple<Handlers...> *handlers_;
+    std::tuple<Own<Handlers>...> handlers_;
     State state_{};
 };
 
 template <class State, class... Handlers> Props function_actor(Handlers... handlers) {
-    return make_props<FunctionActor<State, Handlers...>>(
-        [handlers = std::tuple<Handlers...>(std::move(handlers)...)](Context &) {
-            return FunctionActor<State, Handlers...>(&handlers);
-        });
+    if constexpr (check_handlers<State, Handlers...>()) {
+        using Actor = FunctionActor<State, Handlers...>;
+        return make_props<Actor, Actor::takes_handlers>(
+            [kept = std::tuple<Handlers...>(std::move(handlers)...)](Context &) mutable { return Actor(kept); });
+    } else {
+        return Props::none();
+    }
 }
 
-// The handlers of Context::become(), and the instance that calls them.
+// It is checked in the declaration of actor(), because GCC would report the Messages of a local class as unused.
+template <class Class>
+concept ListsMessages = requires {
+    typename Class::Messages;
+};
+
+template <class Class, class... Arguments>
+concept Constructs =
+    std::is_constructible_v<Class, Context &, Arguments...> || std::is_constructible_v<Class, Arguments...>;
+
+template <class Class, class... Arguments> Class construct([[maybe_unused]] Context &context, Arguments &&...values) {
+    if constexpr (std::is_constructible_v<Class, Context &, Arguments...>) {
+        return Class(context, std::forward<Arguments>(values)...);
+    } else {
+        return Class(std::forward<Arguments>(values)...);
+    }
+}
+
+// The props lend their arguments if they can, because a restart needs them again. A container of values that cannot be
+// copied claims to have a copy constructor, so it is not possible to find out whether the class would copy it.
+template <class Class, class... Arguments> Props class_actor(Arguments... arguments) {
+    constexpr bool lends = Constructs<Class, const Arguments &...> &&
+                           ((is_copyable<Arguments>() == std::is_copy_constructible_v<Arguments>)&&...);
+    constexpr bool fits = lends || Constructs<Class, Passed<Arguments>...>;
+    static_assert(fits, "no public constructor of the actor class takes these arguments; it can take each by value or "
+                        "as a const reference, after an optional motet::Context &");
+    if constexpr (check_class<Class>(typename Class::Messages()) && fits) {
+        return make_props<Class, !lends>([... kept = std::move(arguments)](Context &context) mutable {
+            return construct<Class>(
+                context, static_cast<std::conditional_t<lends, const Arguments &, Passed<Arguments>>>(kept)...);
+        });
+    } else {
+        return Props::none();
+    }
+}
+
+// Handlers that do not come from props, such as those of Context::become(), and the instance that calls them.
 template <class... Handlers> struct Becoming {
     using Actor = FunctionActor<NoState, Handlers...>;
 
     Becoming(std::tuple<Handlers...> functions, Context &context)
-        : handlers(std::move(functions)), make([this](Context &) { return Actor(&handlers); }),
-          instance(make, context) {}
+        : handlers(std::move(functions)), instance([this](Context &) { return Actor(handlers); }, context) {}
 
     std::tuple<Handlers...> handlers;
-    std::function<Actor(Context &)> make;
     Instance<Actor, typename Actor::Messages> instance;
 };
 
 }  // namespace detail
 
 template <class... Handlers> Code Context::become(Handlers... handlers) {
-    static_assert((detail::Handler<Handlers> && ...), "each takes motet::Context & and a message");
-    using Becoming = detail::Becoming<Handlers...>;
-    // Shared, because a coroutine of these handlers can continue after other handlers have replaced them.
-    using Kept = std::shared_ptr<Becoming>;
-    auto becoming =
-        std::make_unique<Kept>(std::make_shared<Becoming>(std::tuple<Handlers...>(std::move(handlers)...), *this));
-    std::int32_t code = motet_context_become(
-        context_,
-        [](motet_context_t *raw, const motet_message_t *message, void *state) -> std::int32_t {
-            const Kept &kept = *static_cast<Kept *>(state);
-            return detail::receive(kept->instance, raw, message, kept);
-        },
-        becoming.get(), [](void *state) { delete static_cast<Kept *>(state); });
-    if (code == MOTET_OK) {
-        (void)becoming.release();
-    }
-    return static_cast<Code>(code);
-}
-
-// Creates props for an actor class: motet::actor<Worker>(arguments of its constructor...). Each instance is constructed
-// from copies of the arguments, also after a restart. If the constructor takes a Context & first, it receives one.
-template <class Class, class... Arguments>
-requires requires { typename Class::Messages; }
-Props actor(Arguments... arguments) {
-    return detail::make_props<Class>([arguments = std::make_tuple(std::move(arguments)...)](Context &context) {
-        return std::apply(
-            [&context](const auto &...argument) {
-                if constexpr (std::is_constructible_v<Class, Context &, const Arguments &...>) {
-                    return Class(context, argument...);
-                } else {
-                    (void)context;
-                    return Class(argument...);
-                }
+    if constexpr (detail::check_handlers<detail::NoState, Handlers...>()) {
+        using Becoming = detail::Becoming<Handlers...>;
+        // Shared, because a coroutine of these handlers can continue after other handlers have replaced them.
+        using Kept = std::shared_ptr<Becoming>;
+        auto becoming =
+            std::make_unique<Kept>(std::make_shared<Becoming>(std::tuple<Handlers...>(std::move(handlers)...), *this));
+        std::int32_t code = motet_context_become(
+            context_,
+            [](motet_context_t *raw, const motet_message_t *message, void *state) -> std::int32_t {
+                const Kept &kept = *static_cast<Kept *>(state);
+                return detail::receive(kept->instance, raw, message, kept);
             },
-            arguments);
-    });
+            becoming.get(), [](void *state) { delete static_cast<Kept *>(state); });
+        if (code == MOTET_OK) {
+            (void)becoming.release();
+        }
+        return static_cast<Code>(code);
+    } else {
+        return Code::invalid;
+    }
 }
 
-// Creates props for functions with a state, which is newly constructed at each restart: motet::actor<int>([](int
-// &count, motet::Context &context, const Tick &) { ++count; }, ...). Each function handles the type of its last
-// parameter.
-template <class State, detail::Handler... Handlers>
-requires(!requires { typename State::Messages; } && !detail::Handler<State> && sizeof...(Handlers) > 0) Props
-    actor(Handlers... handlers) {
-    return detail::function_actor<State>(std::move(handlers)...);
-}
-
-// Creates props for functions without a state.
-template <detail::Handler... Handlers>
-requires(sizeof...(Handlers) > 0) Props actor(Handlers... handlers) {
-    return detail::function_actor<detail::NoState>(std::move(handlers)...);
+// Creates props in one of three ways:
+//
+//     motet::actor<Worker>(arguments...)  a class with Messages, and the arguments of its constructor. If that takes a
+//                                         Context & first, it receives one
+//     motet::actor(functions...)          lambdas or functions of (Context &, const M &). Each handles the type M
+//     motet::actor<State>(functions...)   functions that take a State & first. Each instance has a new State
+//
+// Each instance gets its own copy of the arguments and of a mutable lambda, also after a restart. What cannot be
+// copied, such as a socket or a std::unique_ptr, is moved into the first instance instead. The props can then create no
+// other one, so a failure stops the actor. To keep such a value across restarts, take it as a const reference.
+template <class Class = void, class... Arguments, bool is_class = detail::ListsMessages<Class>>
+[[nodiscard]] Props actor(Arguments... arguments) {
+    if constexpr (is_class) {
+        return detail::class_actor<Class>(std::move(arguments)...);
+    } else if constexpr (std::is_void_v<Class>) {
+        return detail::function_actor<detail::NoState>(std::move(arguments)...);
+    } else if constexpr ((detail::Handler<Arguments> || ...) || (!std::is_class_v<Class> && sizeof...(Arguments) > 0)) {
+        return detail::function_actor<Class>(std::move(arguments)...);
+    } else {
+        static_assert(std::is_void_v<Class>, "an actor class lists its messages; add `using Messages = "
+                                             "motet::Messages<...>;` to its public part");
+        return Props::none();
+    }
 }
 
 }  // namespace motet

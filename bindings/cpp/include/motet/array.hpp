@@ -95,7 +95,8 @@ inline std::size_t count_bytes(DType dtype, const Shape &shape) {
 }
 
 // Why these parts are not an array; empty if they are one.
-inline std::string array_problem(DType dtype, const Shape &shape, std::span<const std::uint8_t> bytes) {
+template <class = void>
+std::string array_problem(DType dtype, const Shape &shape, std::span<const std::uint8_t> bytes) {
     if (shape.size() > max_rank) {
         return "an array of rank 32 or less is expected, not one of rank " + std::to_string(shape.size());
     }
@@ -130,10 +131,11 @@ inline std::string array_mismatch(DType dtype, std::size_t rank, DType wanted_dt
 class AnyArray {
   public:
     // An array of f64 with the shape {0}.
-    AnyArray() : AnyArray(DType::f64, {0}, {}) {}
+    template <class = void> AnyArray() : AnyArray(DType::f64, {0}, {}) {}
 
     // Copies the elements from bytes in C order, which need no alignment. Throws Code::invalid if the shape does not
     // fit the bytes, or has more than 32 axes.
+    template <class = void>
     AnyArray(DType dtype, Shape shape, std::span<const std::uint8_t> bytes)
         : AnyArray(dtype, std::move(shape), copy(bytes), bytes.size()) {}
 
@@ -163,6 +165,7 @@ class AnyArray {
   protected:
     using Data = std::shared_ptr<const void>;
 
+    template <class = void>
     AnyArray(DType dtype, Shape shape, Data data, std::size_t size)
         : content_(std::make_shared<Content>(Content{dtype, std::move(shape), std::move(data), size})) {
         throw_if(Code::invalid, detail::array_problem(dtype, content_->shape, bytes()));
@@ -176,7 +179,7 @@ class AnyArray {
         }
     }
 
-    static std::shared_ptr<void> allocate(std::size_t size) {
+    template <class = void> static std::shared_ptr<void> allocate(std::size_t size) {
         return {::operator new(size), [](void *data) { ::operator delete(data); }};
     }
 
@@ -188,7 +191,7 @@ class AnyArray {
         std::size_t size;
     };
 
-    static Data copy(std::span<const std::uint8_t> bytes) {
+    template <class = void> static Data copy(std::span<const std::uint8_t> bytes) {
         if (bytes.empty()) {
             return nullptr;
         }

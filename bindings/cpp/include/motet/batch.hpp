@@ -9,7 +9,7 @@
 //     }
 //
 // MailboxOptions::batch_size is the largest number of members; its default is 1. The actor does not wait for further
-// messages. The handler can be a coroutine (motet/task.hpp).
+// messages. The handler can be a coroutine (motet/task.hpp), and can return a std::vector with a reply for each member.
 //
 // - A message that does not fit its struct, or whose caller has given up, is left out.
 // - If the handler throws, all asks without a reply fail, and the actor fails once. So skip a member whose caller gives

@@ -16,6 +16,7 @@
 #include <motet/signals.hpp>
 
 #include <array>
+#include <atomic>
 #include <concepts>
 #include <coroutine>
 #include <cstddef>
@@ -25,13 +26,19 @@
 #include <string>
 #include <type_traits>
 #include <utility>
+#include <variant>
 
 namespace motet {
 
 // Lists the messages that an actor class handles. The class needs a function receive(motet::Context &, const M &) for
-// each message M. It returns void, or motet::Task<> if it waits with co_await (motet/task.hpp), or motet::Generator
-// if it replies with a stream (motet/generator.hpp). An entry motet::Batch<M> takes several M at once
-// (motet/batch.hpp).
+// each message M, which can also take it by value. An entry motet::Batch<M> takes several M at once (motet/batch.hpp).
+//
+// The function returns void, or its reply: a message, a std::variant of messages, or a std::optional that is empty if
+// there is no reply yet. If it waits with co_await, it returns a motet::Task of that (motet/task.hpp). To reply with a
+// stream, it returns a motet::Generator (motet/generator.hpp).
+//
+// After a restart, the new instance gets PreStart, unless PostRestart is in the list. The failed instance
+// gets PostStop, unless PreRestart is in the list.
 //
 // The last entry may be motet::Message, which stands for all other messages. Its function returns whether it handled
 // the message.
@@ -42,6 +49,63 @@ namespace detail {
 // The message of an entry of Messages.
 template <class T> struct MessageOf { using type = T; };
 template <class M> struct MessageOf<Batch<M>> { using type = M; };
+
+template <class Class, class M>
+concept Receives = requires(Class &object, Context &context, M &&message) {
+    object.receive(context, std::forward<M>(message));
+};
+
+// Calls the handler of a message. A handler that takes a batch by value gets a copy, because its calls are still
+// needed.
+template <class Class, class M> auto call_handler(Class &object, Context &context, M &message) {
+    if constexpr (Sendable<M> && Receives<Class, M>) {
+        return object.receive(context, std::move(message));
+    } else {
+        return object.receive(context, message);
+    }
+}
+template <class Class, class M>
+using ResultOf =
+    decltype(detail::call_handler(std::declval<Class &>(), std::declval<Context &>(), std::declval<M &>()));
+
+// Sends the value of a handler of M as its reply. to: a Context or a Call.
+template <class M, class To, class Value> void reply_with(To &to, const Value &value) {
+    if constexpr (is_optional<Value>) {
+        if (value) {
+            reply_with<M>(to, *value);
+        }
+    } else if constexpr (is_variant<Value>) {
+        std::visit([&to](const auto &member) { reply_with<M>(to, member); }, value);
+    } else if constexpr (Sendable<Value>) {
+        if constexpr (requires { typename M::Reply; }) {
+            static_assert(is_one_of<Value, typename M::Reply, Failure>,
+                          "a handler returns another type than the Reply of its message; change one of the two");
+        }
+        const Code code = to.reply(value);
+        if (code != Code::ok && std::is_same_v<To, Context>) {  // a Call also reports that its caller has left
+            throw Error(code, std::string("the reply ") + message_name<Value>::value + ": " + text(code));
+        }
+    } else {
+        static_assert(Sendable<Value>, "the value that a handler returns is its reply, but this is not a message; "
+                                       "return nothing, or give the type a name with MOTET_MESSAGE");
+    }
+}
+
+template <class M, class Value> void reply_to(Context &context, const M &, const Value &value) {
+    reply_with<M>(context, value);
+}
+template <class M, class Values> void reply_to(Context &, const Batch<M> &batch, const Values &values) {
+    static_assert(ListContainer<Values>, "a handler of a batch returns a std::vector with the reply to each member");
+    if constexpr (ListContainer<Values>) {
+        if (values.size() != batch.size()) {
+            throw Error(Code::invalid, "a handler has returned " + std::to_string(values.size()) +
+                                           " replies to a batch of " + std::to_string(batch.size()));
+        }
+        for (auto member = batch.begin(); const auto &value : values) {
+            reply_with<M>((member++)->call, value);
+        }
+    }
+}
 
 // Runs a handler, or a part of a coroutine.
 template <class M, class Run> void run_handler(const M &, Run run) { run(); }
@@ -63,27 +127,42 @@ template <class Object, class M> class HandlingOf final : public Handling {
     // keep: the owner of the object, if that can end before the coroutine.
     HandlingOf(Object &object, motet_context_t *context, M message, std::shared_ptr<void> keep)
         : keep_(std::move(keep)), context_(context), message_(std::move(message)),
-          task_(object.receive(context_, message_)) {}
+          task_(call_handler(object, context_, message_)) {}
 
     void begin(motet_context_t *context) { resume(context, task_.begin(*this)); }
 
   private:
     [[nodiscard]] motet_context_t *context() const override { return context_.context_; }
     [[nodiscard]] const Call &call() const override { return context_.call(); }
+    [[nodiscard]] bool interleaves() const override {
+        return is_generator<ResultOf<Object, M>> || context_.interleaves_;
+    }
 
     void resume(motet_context_t *context, std::coroutine_handle<> point) override {
+        const ContextScope scope(context);
         run_handler(message_, [&] {
             context_.context_ = context;
             point.resume();
             context_.context_ = nullptr;
-            task_.end();
+            if (task_.has_ended()) {
+                end(context);
+            }
         });
+    }
+
+    void end([[maybe_unused]] motet_context_t *context) {
+        if constexpr (std::is_void_v<decltype(task_.result())>) {
+            task_.result();
+        } else {
+            Context last(context);
+            reply_to(last, message_, task_.result());
+        }
     }
 
     std::shared_ptr<void> keep_;
     Context context_;
     M message_;
-    decltype(std::declval<Object &>().receive(context_, message_)) task_;
+    ResultOf<Object, M> task_;
 };
 
 // Why a message cannot be read as the struct that a handler takes. The message is then unhandled, and the actor does
@@ -125,7 +204,9 @@ template <class M> Batch<M> read_batch(motet_context_t *context, const Message &
 
 // Returns the argument of the handler for an entry of Messages.
 template <class T> T read_entry([[maybe_unused]] motet_context_t *context, const Message &message) {
-    if constexpr (std::is_same_v<T, typename MessageOf<T>::type>) {
+    if constexpr (is_one_of<T, PreStart, PostStop>) {
+        return {};  // the message can be a signal of a restart
+    } else if constexpr (std::is_same_v<T, typename MessageOf<T>::type>) {
         return read_message<T>(message);
     } else {
         return read_batch<typename MessageOf<T>::type>(context, message);
@@ -137,7 +218,7 @@ template <class Class, class List> class Instance;
 template <class Class, class... M> class Instance<Class, Messages<M...>> {
   public:
     template <class Make>
-    Instance(Make &make, Context &context) : types_{number<M>(context.system().get())...}, object_(make(context)) {}
+    Instance(Make &&make, Context &context) : types_{number<M>(context.system().get())...}, object_(make(context)) {}
 
     // Returns whether the message was handled. keep: the owner of this instance, if that can end before a coroutine.
     bool receive(Context &context, const Message &message, const std::shared_ptr<void> &keep = {}) {
@@ -156,6 +237,15 @@ template <class Class, class... M> class Instance<Class, Messages<M...>> {
         } else {
             using Sent = typename MessageOf<T>::type;
             return check_number(type_of<Sent>(system), message_name<Sent>::value);
+        }
+    }
+
+    // Whether a hook runs for a signal of a restart, because the class has no handler of its own for that.
+    template <class T> static constexpr bool stands_in_for([[maybe_unused]] motet_type_t type) {
+        if constexpr (std::is_same_v<T, PreStart>) {
+            return type == MOTET_TYPE_POST_RESTART && !is_one_of<PostRestart, M...>;
+        } else {
+            return std::is_same_v<T, PostStop> && type == MOTET_TYPE_PRE_RESTART && !is_one_of<PreRestart, M...>;
         }
     }
 
@@ -178,13 +268,14 @@ template <class Class, class... M> class Instance<Class, Messages<M...>> {
             object_.receive(context, T{message});
             return true;
         } else {
-            return (type == handled || is_former_type<typename MessageOf<T>::type>(message.system(), type)) &&
+            return (type == handled || stands_in_for<T>(type) ||
+                    is_former_type<typename MessageOf<T>::type>(message.system(), type)) &&
                    handle<T>(context, message, keep);
         }
     }
 
     template <class T> bool handle(Context &context, const Message &message, const std::shared_ptr<void> &keep) {
-        using Result = decltype(object_.receive(context, std::declval<T>()));
+        using Result = ResultOf<Class, T>;
         motet_context_t *raw = context.context_;
         if constexpr (is_generator<Result>) {
             static_assert(Sendable<T>, "a generator handles one message, not a batch");
@@ -194,16 +285,17 @@ template <class Class, class... M> class Instance<Class, Messages<M...>> {
                 return is_ask;
             }
         }
-        if constexpr (std::same_as<Result, Task<>> || is_generator<Result>) {
+        if constexpr (is_task<Result>) {
             std::make_shared<HandlingOf<Class, T>>(object_, raw, read_entry<T>(raw, message), keep)->begin(raw);
         } else {
-            static_assert(!is_task<Result>, "a handler that is a coroutine has no value: it returns motet::Task<>");
             T entry = read_entry<T>(raw, message);
-            if constexpr (Sendable<T>) {
-                object_.receive(context, std::move(entry));
-            } else {
-                run_handler(entry, [&] { object_.receive(context, std::as_const(entry)); });
-            }
+            run_handler(entry, [&] {
+                if constexpr (std::is_void_v<Result>) {
+                    call_handler(object_, context, entry);
+                } else {
+                    reply_to(context, entry, call_handler(object_, context, entry));
+                }
+            });
         }
         return true;
     }
@@ -217,6 +309,7 @@ template <class ThisInstance>
 std::int32_t receive(ThisInstance &instance, motet_context_t *raw, const motet_message_t *message,
                      const std::shared_ptr<void> &keep = {}) noexcept {
     try {
+        const ContextScope scope(raw);
         Context context(raw);
         Message view(motet_context_system(raw), message);
         return instance.receive(context, view, keep) ? MOTET_OK : MOTET_E_UNHANDLED;
@@ -228,8 +321,12 @@ std::int32_t receive(ThisInstance &instance, motet_context_t *raw, const motet_m
 }
 
 // Creates props from a function that creates the object of the actor. The function is kept until the last actor has
-// ended.
-template <class Class, class Make> Props make_props(Make make) {
+// ended. once: it moves values into the object, so it must not be called again.
+template <class Class, bool once, class Make> Props make_props(Make make) {
+    struct Kept {
+        Make make;
+        std::atomic<bool> is_used{false};
+    };
     using ThisInstance = Instance<Class, typename Class::Messages>;
     motet_props_t *props = motet_props_new(
         [](motet_context_t *raw, const motet_message_t *message, void *state) -> std::int32_t {
@@ -237,20 +334,27 @@ template <class Class, class Make> Props make_props(Make make) {
         },
         nullptr);
     Props owner(props);
-    auto kept = std::make_unique<Make>(std::move(make));
     motet_props_state(
         props,
         [](motet_context_t *raw, void *argument, void **state) -> std::int32_t {
             try {
+                Kept &kept = *static_cast<Kept *>(argument);
+                if (once && kept.is_used.exchange(true)) {
+                    return motet_context_fail(raw, MOTET_E_INVALID_STATE,
+                                              "its props have moved a value that cannot be copied into their first "
+                                              "instance, so they cannot create another one; take the value as a const "
+                                              "reference, or share it with std::shared_ptr");
+                }
+                const ContextScope scope(raw);
                 Context context(raw);
-                *state = new ThisInstance(*static_cast<Make *>(argument), context);
+                *state = new ThisInstance(kept.make, context);
                 return MOTET_OK;
             } catch (...) {
                 return fail_with_current_exception(raw);
             }
         },
-        [](void *state) { delete static_cast<ThisInstance *>(state); }, kept.release(),
-        [](void *argument) { delete static_cast<Make *>(argument); });
+        [](void *state) { delete static_cast<ThisInstance *>(state); }, new Kept{std::move(make)},
+        [](void *argument) { delete static_cast<Kept *>(argument); });
     return owner;
 }
 

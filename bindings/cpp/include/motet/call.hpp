@@ -87,7 +87,7 @@ class Call {
 #ifdef __cpp_lib_jthread
     // Returns a token whose stop is requested when the call ends: the caller gives up, it gets its reply, the actor
     // stops or restarts, or the system closes. A std::stop_callback of it can run on any thread, so it must not block.
-    [[nodiscard]] std::stop_token stop_token() const {
+    template <class = void> [[nodiscard]] std::stop_token stop_token() const {
         if (!token_) {
             token_ = new_token();
         }
@@ -99,7 +99,7 @@ class Call {
     template <Sendable T> Code reply(const T &message) const { return pass(motet_ref_tell, message); }
 
     // Makes the ask or stream fail with this error. The actor does not fail. Has no effect unless the caller waits.
-    void fail(Code code, const std::string &error) const {
+    template <class = void> void fail(Code code, const std::string &error) const {
         if (status() == Code::ok) {
             reply(Failure{code == Code::ok ? Code::failed : code, error});
         }
@@ -144,22 +144,22 @@ class Call {
         return code == Code::ok;
     }
 
-    [[nodiscard]] Future<std::monostate> writable() const { return wait(MOTET_CALL_WRITABLE); }
+    template <class = void> [[nodiscard]] Future<std::monostate> writable() const { return wait(MOTET_CALL_WRITABLE); }
 
-    [[nodiscard]] Future<std::monostate> wait(std::int32_t until) const {
+    template <class = void> [[nodiscard]] Future<std::monostate> wait(std::int32_t until) const {
         motet_future_t *future = nullptr;
         detail::check(motet_call_wait(sender_.get(), until, &future));
         return {system_, future, [](const Message &) { return std::monostate(); }};
     }
 
 #ifdef __cpp_lib_jthread
-    [[nodiscard]] std::stop_token new_token() const {
+    template <class Lazy = void> [[nodiscard]] std::stop_token new_token() const {
         if (!sender_) {
             return {};
         }
         std::stop_source source;
         try {
-            wait(MOTET_CALL_ENDED).then([source](const Outcome<std::monostate> &) mutable { source.request_stop(); });
+            wait<Lazy>(MOTET_CALL_ENDED).then([source](const auto &) mutable { source.request_stop(); });
         } catch (const Error &error) {
             if (error.code() == Code::closed) {
                 source.request_stop();
@@ -181,7 +181,7 @@ class Call {
 // Calls a function, and returns its result. The asks and streams that it begins inherit this call instead of that of
 // the handler. With {} they inherit none, and so go on after the caller has given up:
 //
-//     auto saved = motet::within({}, [&] { return context.ask<Saved>(store, save, 5s); });
+//     auto saved = motet::within({}, [&] { return store.ask<Saved>(save); });
 template <class Function> decltype(auto) within(const Call &call, Function &&function) {
     struct Restore {
         const motet_ref_t *outer;
@@ -194,7 +194,7 @@ template <class Function> decltype(auto) within(const Call &call, Function &&fun
 namespace detail {
 
 // Makes the present exception the failure of a call.
-inline void fail_with_current_exception(const Call &call) {
+template <class = void> void fail_with_current_exception(const Call &call) {
     call.fail(static_cast<Code>(current_exception_code()), current_exception_text());
 }
 

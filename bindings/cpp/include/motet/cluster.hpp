@@ -83,12 +83,16 @@ class Cluster {
     // Calls a function once: on_up() when wait_up() would return, on_removed() when this node was removed from its
     // cluster or its system has ended. If that has happened already, the function is called at once. Otherwise it runs
     // on a thread of the engine, so it must not block.
-    void on_up(std::function<void()> call) const { call_back(motet_cluster_on_up, std::move(call)); }
-    void on_removed(std::function<void()> call) const { call_back(motet_cluster_on_removed, std::move(call)); }
+    template <class = void> void on_up(std::function<void()> call) const {
+        call_back(motet_cluster_on_up, std::move(call));
+    }
+    template <class = void> void on_removed(std::function<void()> call) const {
+        call_back(motet_cluster_on_removed, std::move(call));
+    }
 
     // Sets the lookup of nodes for cluster.discovery.method = "custom". Replaces a previous one. It is kept until
     // another one is set, or the system has ended.
-    void set_discovery(std::shared_ptr<Discovery> discovery) const;
+    template <class = void> void set_discovery(std::shared_ptr<Discovery> discovery) const;
 
     // The quorum lease. Check it before each act that two nodes must never do at the same time.
     [[nodiscard]] QuorumLease quorum_lease() const { return QuorumLease(system_); }
@@ -96,12 +100,12 @@ class Cluster {
     // Waits until this node is up and may act (motet/quorum_lease.hpp). If the node is up but may not act yet, the call
     // waits for that too, but at most 2 s longer. Do not call it in a handler. Throws Code::timeout; join_refused with
     // the reason; or closed.
-    void wait_up(std::chrono::milliseconds timeout) const {
+    void wait_up(std::chrono::milliseconds timeout = std::chrono::seconds(20)) const {
         detail::check(motet_cluster_wait_up(system_, timeout.count()));
     }
 
     // The present state as this node sees it.
-    [[nodiscard]] cluster::ClusterState state() const { return report().state; }
+    template <class = void> [[nodiscard]] cluster::ClusterState state() const { return report().state; }
 
     // Shares a small value of this node with all members, such as the port of another service, or replaces it. See
     // motet/cluster.h for the limits. It may be called before the node joins.
@@ -115,10 +119,10 @@ class Cluster {
     }
 
     // The data of all members that have some, by address: data().at(address).at("port").
-    [[nodiscard]] std::map<std::string, MemberData> data() const;
+    template <class = void> [[nodiscard]] std::map<std::string, MemberData> data() const;
 
     // The present suspicions, with their reasons.
-    [[nodiscard]] std::vector<Suspicion> suspicions() const { return report().suspicions; }
+    template <class = void> [[nodiscard]] std::vector<Suspicion> suspicions() const { return report().suspicions; }
 
     // The present state as JSON. See motet_cluster_snapshot().
     [[nodiscard]] std::string state_json() const {
@@ -133,10 +137,12 @@ class Cluster {
         MOTET_FIELDS(state, data, suspicions)
     };
 
-    [[nodiscard]] Report report() const { return detail::read_report<Report>(system_, motet_cluster_report); }
+    template <class = void> [[nodiscard]] Report report() const {
+        return detail::read_report<Report>(system_, motet_cluster_report);
+    }
 
     using CallBack = motet_error_t *(*)(motet_system_t *, motet_cluster_fn, void *, motet_release_fn);
-    void call_back(CallBack at, std::function<void()> call) const {
+    template <class = void> void call_back(CallBack at, std::function<void()> call) const {
         using Kept = std::function<void()>;
         detail::check(at(
             system_, [](void *argument) { (*static_cast<Kept *>(argument))(); }, new Kept(std::move(call)),
@@ -154,7 +160,7 @@ inline void Cluster::join_seeds(const std::vector<std::string> &seeds) const {
     detail::check(motet_cluster_join_seeds(system_, detail::to_text(joined)));
 }
 
-inline void Cluster::set_discovery(std::shared_ptr<Discovery> discovery) const {
+template <class> void Cluster::set_discovery(std::shared_ptr<Discovery> discovery) const {
     using Kept = std::shared_ptr<Discovery>;
     auto kept = discovery == nullptr ? nullptr : std::make_unique<Kept>(std::move(discovery));
     const auto ask = [](motet_discovery_request_t *raw, void *argument) noexcept {
@@ -166,7 +172,7 @@ inline void Cluster::set_discovery(std::shared_ptr<Discovery> discovery) const {
                                       [](void *argument) { delete static_cast<Kept *>(argument); }));
 }
 
-inline std::map<std::string, MemberData> Cluster::data() const {
+template <class> std::map<std::string, MemberData> Cluster::data() const {
     std::map<std::string, MemberData> data;
     for (const auto &[address, values] : report().data) {
         for (const auto &[key, value] : values) {

@@ -6,7 +6,6 @@
 #include <motet/reader.hpp>
 #include <motet/writer.hpp>
 
-#include <bit>
 #include <cstdint>
 #include <string>
 #include <type_traits>
@@ -28,7 +27,7 @@ template <class Value, class Use> auto encode(const Value &value, const char *na
     }
     auto result = use(buffer.bytes());
     if (buffer.size() > max_kept_buffer) {
-        buffer = Buffer();
+        buffer.release_memory();
     }
     return result;
 }
@@ -55,8 +54,8 @@ template <class Value> Value decode(motet_system_t *system, Bytes payload, const
         if (!reader.at_end()) {
             refuse_payload(name, "the payload has bytes after its end");
         }
-    } catch (const msgpack::unpack_error &error) {
-        refuse_payload(name, std::string("the payload is not MessagePack: ") + error.what());
+    } catch (const Malformed &malformed) {
+        refuse_payload(name, std::string("the payload is not MessagePack: ") + malformed.reason);
     } catch (const TypeMismatch &mismatch) {
         throw Error(Code::type_mismatch, mismatch.text(name));
     }
@@ -65,73 +64,3 @@ template <class Value> Value decode(motet_system_t *system, Bytes payload, const
 
 }  // namespace detail
 }  // namespace motet
-
-// msgpack-cxx packs a float without a fraction as an integer. Other languages would read it as an integer.
-namespace msgpack {
-MSGPACK_API_VERSION_NAMESPACE(v1) {
-    template <> inline packer<motet::detail::Buffer> &packer<motet::detail::Buffer>::pack_double(double value) {
-        const auto bits = std::bit_cast<std::uint64_t>(value);
-        char bytes[9] = {static_cast<char>(0xcb)};
-        for (int i = 0; i < 8; ++i) {
-            bytes[1 + i] = static_cast<char>(bits >> (56 - 8 * i));
-        }
-        append_buffer(bytes, sizeof bytes);
-        return *this;
-    }
-
-    template <> inline packer<motet::detail::Buffer> &packer<motet::detail::Buffer>::pack_float(float value) {
-        return pack_double(static_cast<double>(value));
-    }
-
-    // All text passes through this function.
-    template <>
-    inline packer<motet::detail::Buffer> &packer<motet::detail::Buffer>::pack_str_body(const char *text,
-                                                                                       std::uint32_t size) {
-        motet::detail::expect_text({text, size});
-        append_buffer(text, size);
-        return *this;
-    }
-}
-}  // namespace msgpack
-
-namespace motet::detail {
-
-// The types that msgpack-cxx passes back to the reader and the writer, if they are inside a type with an adaptor.
-template <class Value>
-concept OwnType = (HasFields<Value> && !DefinesMsgpack<Value>) || DeclaredEnum<Value> || is_ref<Value> ||
-                  is_duration<Value> || is_array<Value>;
-
-template <class Value> struct Adaptor {
-    template <class Stream>
-    msgpack::packer<Stream> &operator()(msgpack::packer<Stream> &out, const Value &value) const {
-        Buffer buffer;
-        Writer(buffer).write(value);
-        return out.pack_bin_body(buffer.data(), static_cast<std::uint32_t>(buffer.size()));  // adds no header
-    }
-
-    const msgpack::object &operator()(const msgpack::object &object, Value &value) const {
-        Buffer buffer;
-        msgpack::pack(buffer, object);
-        Reader(decoding_system, buffer.bytes()).read(value);
-        return object;
-    }
-};
-
-}  // namespace motet::detail
-
-namespace msgpack {
-MSGPACK_API_VERSION_NAMESPACE(MSGPACK_DEFAULT_API_NS) {
-    namespace adaptor {
-
-    template <motet::detail::OwnType Value> struct pack<Value> : motet::detail::Adaptor<Value> {};
-    template <motet::detail::OwnType Value> struct convert<Value> : motet::detail::Adaptor<Value> {};
-
-    // msgpack-cxx has its own adaptors for times, which round.
-    template <class Duration>
-    struct pack<motet::detail::Moment<Duration>> : motet::detail::Adaptor<motet::detail::Moment<Duration>> {};
-    template <class Duration>
-    struct convert<motet::detail::Moment<Duration>> : motet::detail::Adaptor<motet::detail::Moment<Duration>> {};
-
-    }  // namespace adaptor
-}
-}  // namespace msgpack

@@ -10,12 +10,11 @@
 #include <motet/error.hpp>
 #include <motet/log.hpp>
 #include <motet/message.hpp>
+#include <motet/owned.hpp>
 
-#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
-#include <vector>
 
 namespace motet {
 
@@ -25,12 +24,18 @@ class Config {
   public:
     // Also declares every type that has a MOTET_MESSAGE in the program, so that the node compares them with those of a
     // cluster before it joins. Throws Code::already_exists if two different structs have the same name.
-    Config() : Config(detail::Declaration::schemas()) {}
+    Config() : Config(motet_config_new()) {
+        for (const detail::Declaration *type = nullptr; (type = detail::Declaration::after(type)) != nullptr;) {
+            declare(type->schema());
+        }
+    }
 
     // Creates settings that declare only these message types. Other types are declared when a system first uses them.
     // Use this in a test that runs two versions of a message on two nodes.
     template <Sendable... T> static Config with_messages() {
-        return Config(std::vector<detail::Declaration::MakeSchema>{&detail::schema_of<T>...});
+        Config config(motet_config_new());
+        (config.declare(detail::schema_of<T>()), ...);
+        return config;
     }
 
     // Sets one value. Throws an Error for an unknown key or an invalid value, which names them and what is accepted.
@@ -85,18 +90,16 @@ class Config {
     [[nodiscard]] const motet_config_t *get() const { return config_.get(); }
 
   private:
-    explicit Config(const std::vector<detail::Declaration::MakeSchema> &schemas)
-        : config_(motet_config_new(), motet_config_free) {
-        if (config_ == nullptr) {
+    explicit Config(motet_config_t *owned) : config_(owned) {
+        if (!config_) {
             throw std::bad_alloc();
         }
         set("system.language", "cpp");
-        for (const auto schema : schemas) {
-            detail::check(motet_config_declare(config_.get(), schema().c_str()));
-        }
     }
 
-    std::unique_ptr<motet_config_t, decltype(&motet_config_free)> config_;
+    void declare(const std::string &schema) { detail::check(motet_config_declare(config_.get(), schema.c_str())); }
+
+    detail::Owned<motet_config_t, motet_config_free> config_;
 };
 
 }  // namespace motet

@@ -2,7 +2,7 @@
 //
 //     void receive(motet::Context &context, const Job &job) {
 //         context.watch(context.sender());
-//         context.after(5s, 1, Tick{}); // a timer with the key 1
+//         context.timer(1, 5s, Tick{}); // a timer with the key 1
 //         context.reply(Done{});
 //     }
 //
@@ -32,7 +32,7 @@ template <class Object, class List> class Instance;
 // coroutine ends.
 //
 // If an actor ends before one of its coroutines, the coroutine's variables are destroyed. A context in their
-// destructors has no effect: functions return INVALID_STATE, INVALID or an empty Ref, and ask() throws.
+// destructors has no effect: functions return INVALID_STATE, INVALID or an empty Ref.
 class Context {
   public:
     explicit Context(motet_context_t *context) : context_(context) {}
@@ -41,7 +41,7 @@ class Context {
 
     [[nodiscard]] Ref self() const { return Ref::retain(motet_context_self(context_)); }
     // The arguments with which the actor was created; see Props::of_type().
-    [[nodiscard]] std::vector<std::uint8_t> arguments() const {
+    template <class = void> [[nodiscard]] std::vector<std::uint8_t> arguments() const {
         std::size_t size = 0;
         const std::uint8_t *data = motet_context_arguments(context_, &size);
         return data == nullptr ? std::vector<std::uint8_t>() : std::vector<std::uint8_t>(data, data + size);
@@ -64,28 +64,9 @@ class Context {
     // handler, or in another thread.
     [[nodiscard]] const Call &call() const { return call_ ? *call_ : call_.emplace(context_); }
 
-    // Sends a message from this actor, in the current trace. Returns Code::ok if the message was accepted; see
-    // motet_ref_tell().
-    template <Sendable T, Takes<T> Target = Ref> Code tell(const Target &target, const T &message) {
-        const Ref &ref = target;
-        return send(message, [&](motet_type_t type, Bytes bytes) {
-            return motet_context_tell(context_, ref.get(), type, bytes.data(), bytes.size());
-        });
-    }
-
-    // Does the same with another sender, which receives the replies.
-    template <Sendable T, Takes<T> Target = Ref> Code tell(const Target &target, const T &message, const Ref &sender) {
-        return system().tell(target, message, sender, trace());
-    }
-
-    // Does the same in another trace, such as that of a Span.
-    template <Sendable T, Takes<T> Target = Ref> Code tell(const Target &target, const T &message, const Trace &trace) {
-        return system().tell(target, message, self(), trace);
-    }
-
     // Replies to the sender of the current message. If the reply cannot be delivered, it becomes a dead letter, and the
-    // result is still Code::ok.
-    template <Sendable T> Code reply(const T &message) {
+    // result is still Code::ok. A handler can also return its reply.
+    template <class T> Code reply(const T &message) {
         const Code code = or_drop_step(
             [&] { return send(message, [&](motet_type_t type, Bytes bytes) { return reply(type, bytes); }); });
         if (code != Code::ok) [[unlikely]] {
@@ -113,42 +94,25 @@ class Context {
     template <class... Handlers> Code become(Handlers... handlers);
     Code unbecome() { return static_cast<Code>(motet_context_unbecome(context_)); }
 
-    // Sends a message in the current trace, and returns a future of the reply. In a coroutine, wait for it with
-    // co_await. In other handlers, use pipe_to() to send the reply to this actor, or then() to call a function.
-    template <class Reply = void, SendableArgument T, Answers<T, Reply> Target = Ref>
-    [[nodiscard]] detail::Asked<detail::ReplyTo<Reply, T>, T> ask(const Target &target, T &&message, Duration timeout) {
-        return system().template ask<Reply>(target, std::forward<T>(message), timeout, trace());
-    }
+    // Lets the actor handle other messages whenever this coroutine waits from now on. So one actor can have many asks
+    // open, but its state can change at each co_await. A durable actor never interleaves its steps.
+    void interleave() { interleaves_ = true; }
 
-    // Does the same as SystemView::stream(), in the current trace. In a coroutine, read it with co_await.
-    template <class Item = void, Sendable T, Answers<T, Item> Target = Ref>
-    Stream<detail::ReplyTo<Item, T>> stream(const Target &target, const T &message, Duration timeout,
-                                            const StreamOptions &options = {}) {
-        return system().template stream<Item>(target, message, timeout, options, trace());
-    }
-
-    // Returns a reference to the actor that exists at a path on any node: `co_await context.resolve(path, 5s)`. For a
+    // Returns a reference to the actor that exists at a path on any node: `co_await context.resolve(path)`. For a
     // pattern, it is the first actor that replies. Throws Code::not_found if there is none.
-    Task<Ref> resolve(std::string path, Duration timeout) {
-        const ActorIdentity identity = co_await ask<ActorIdentity>(system().ref(path), Identify{}, timeout);
+    template <class Identity = ActorIdentity>
+    Task<Ref> resolve(std::string path, Duration timeout = detail::usual_timeout) {
+        const Ref candidates = system().ref(path);
+        const Identity identity = co_await candidates.ask<Identity>(Identify{}, timeout);
         if (!identity.ref) {
             throw Error(Code::not_found, "no actor is at path \"" + path + "\"");
         }
         co_return identity.ref;
     }
 
-    // Does the same as SystemView::graceful_stop(), in the current trace.
-    [[nodiscard]] Future<Stopped> graceful_stop(const Ref &target, Duration timeout) {
-        return system().graceful_stop(target, timeout);
-    }
-    template <SendableArgument T, Takes<T> Target = Ref>
-    [[nodiscard]] detail::Asked<Stopped, T> graceful_stop(const Target &target, Duration timeout, T &&message) {
-        return system().graceful_stop(target, timeout, std::forward<T>(message));
-    }
-
     // The child with this name, or an empty Ref; and all present children.
     [[nodiscard]] Ref child(const std::string &name) const { return self().child(name); }
-    [[nodiscard]] std::vector<Ref> children() const { return self().children(); }
+    template <class = void> [[nodiscard]] std::vector<Ref> children() const { return self().children(); }
 
     // Creates a child of this actor. An empty name stands for a generated one.
     Ref spawn(const Props &props, const std::string &name = {}) {
@@ -194,28 +158,20 @@ class Context {
 
     // Starts a timer, which sends this actor a message after a delay. key: a number for the timer. A new timer with the
     // same key replaces the old one. All timers end with the instance of the actor. This function and the next ones
-    // throw Code::invalid if a time is negative or above 146 years.
-    template <Sendable T> void after(Duration delay, std::int64_t key, const T &message) {
-        start_timer(&motet_context_timer, key, delay.nanoseconds(), 0, message);
+    // throw Code::invalid if a time is negative or above 146 years, or if an interval is 0.
+    template <class T> void timer(std::int64_t key, Duration delay, const T &message) {
+        start_timer(&motet_context_timer, key, delay.nanoseconds(), std::nullopt, message);
     }
 
-    // Starts a timer that sends the message repeatedly. Each interval begins when the actor has taken the previous
-    // message.
-    template <Sendable T> void every(Duration interval, std::int64_t key, const T &message) {
-        every(interval, interval, key, message);
-    }
-    template <Sendable T> void every(Duration initial_delay, Duration interval, std::int64_t key, const T &message) {
-        start_timer(&motet_context_timer, key, initial_delay.nanoseconds(), interval.nanoseconds(), message);
+    // Starts a timer that sends the message after a delay, and then repeatedly. Each interval begins when the actor has
+    // taken the previous message.
+    template <class T> void periodic_timer(std::int64_t key, Duration delay, Duration interval, const T &message) {
+        start_timer(&motet_context_timer, key, delay.nanoseconds(), interval.nanoseconds(), message);
     }
 
-    // Starts a timer that sends the message at a fixed rate. If the actor was busy, it receives the missed messages
-    // afterwards.
-    template <Sendable T> void at_fixed_rate(Duration interval, std::int64_t key, const T &message) {
-        at_fixed_rate(interval, interval, key, message);
-    }
-    template <Sendable T>
-    void at_fixed_rate(Duration initial_delay, Duration interval, std::int64_t key, const T &message) {
-        start_timer(&motet_context_timer_fixed_rate, key, initial_delay.nanoseconds(), interval.nanoseconds(), message);
+    // Does the same at a fixed rate. If the actor was busy, it receives the missed messages afterwards.
+    template <class T> void fixed_rate_timer(std::int64_t key, Duration delay, Duration interval, const T &message) {
+        start_timer(&motet_context_timer_fixed_rate, key, delay.nanoseconds(), interval.nanoseconds(), message);
     }
 
     // Cancels a timer. It sends no message, even if one was already due.
@@ -226,7 +182,7 @@ class Context {
 
     // Sends this actor a ReceiveTimeout whenever it has handled no message for this time; 0: ends this. Messages of its
     // own timers do not count.
-    void receive_timeout(Duration timeout) {
+    void set_receive_timeout(Duration timeout) {
         std::int32_t code = motet_context_receive_timeout(context_, timeout.nanoseconds());
         if (code != MOTET_OK) {
             throw Error(static_cast<Code>(code), "a receive timeout of " + std::to_string(timeout.nanoseconds()) +
@@ -324,26 +280,20 @@ class Context {
     }
 
     // Encodes a message, and passes its type and payload to a function of the C interface.
-    template <Sendable T, class Pass> Code send(const T &message, Pass &&pass) {
-        if (context_ == nullptr) {
-            return Code::invalid_state;
-        }
-        motet_type_t type = detail::type_of<T>(motet_context_system(context_));
-        if (type < 0) {
-            return static_cast<Code>(type);
-        }
-        return detail::encode_message(message, [&](Bytes bytes) { return static_cast<Code>(pass(type, bytes)); });
+    template <class T, class Pass> Code send(const T &message, Pass &&pass) {
+        return context_ == nullptr ? Code::invalid_state : detail::send(motet_context_system(context_), message, pass);
     }
 
-    template <Sendable T, class Start>
-    void start_timer(Start start, std::int64_t key, std::int64_t delay, std::int64_t interval, const T &message) {
-        Code code = send(message, [&](motet_type_t type, Bytes bytes) {
-            return start(context_, key, delay, interval, type, bytes.data(), bytes.size());
+    template <class T, class Start>
+    void start_timer(Start start, std::int64_t key, std::int64_t delay, std::optional<std::int64_t> interval,
+                     const T &message) {
+        const Code code = interval == 0 ? Code::invalid : send(message, [&](motet_type_t type, Bytes bytes) {
+            return start(context_, key, delay, interval.value_or(0), type, bytes.data(), bytes.size());
         });
         if (code == Code::invalid) {
-            throw Error(code, "timer " + std::to_string(key) + " with a delay of " + std::to_string(delay) +
-                                  " ns and an interval of " + std::to_string(interval) +
-                                  " ns; each is from 0 ns to 146 years, an interval of a fixed rate above 0");
+            throw Error(code, "timer " + std::to_string(key) + " with a delay of " + std::to_string(delay) + " ns" +
+                                  (interval ? " and an interval of " + std::to_string(*interval) + " ns" : "") +
+                                  "; each is from 0 ns to 146 years, and an interval above 0");
         }
         if (code != Code::ok) {
             throw Error(code, "timer " + std::to_string(key) + ": " + text(code));
@@ -354,6 +304,7 @@ class Context {
     template <class Object, class List> friend class detail::Instance;
 
     motet_context_t *context_;
+    bool interleaves_ = false;
     mutable std::optional<Call> call_;
 };
 

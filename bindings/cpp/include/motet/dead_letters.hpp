@@ -6,9 +6,9 @@
 
 #include <motet/dead_letters.h>
 #include <motet/error.hpp>
+#include <motet/owned.hpp>
 #include <motet/signals.hpp>
 
-#include <memory>
 #include <vector>
 
 namespace motet {
@@ -16,7 +16,7 @@ namespace motet {
 // A copy of the counts and the last dead letters of a system.
 class DeadLetters {
   public:
-    explicit DeadLetters(motet_system_t *system) : system_(system), letters_(copy(system), motet_dead_letters_free) {}
+    explicit DeadLetters(motet_system_t *system) : system_(system), letters_(copy(system)) {}
 
     // The number of dead letters since the start, with this cause or with any (Code::ok).
     [[nodiscard]] std::uint64_t total(Code cause = Code::ok) const {
@@ -24,7 +24,7 @@ class DeadLetters {
     }
 
     // The last dead letters, the oldest first.
-    [[nodiscard]] std::vector<DeadLetter> recent() const {
+    template <class = void> [[nodiscard]] std::vector<DeadLetter> recent() const {
         std::vector<DeadLetter> all;
         std::vector<std::uint8_t> body;
         for (std::int64_t i = 0; i < motet_dead_letters_count(letters_.get()); ++i) {
@@ -43,7 +43,7 @@ class DeadLetters {
     }
 
     motet_system_t *system_;
-    std::unique_ptr<motet_dead_letters_t, decltype(&motet_dead_letters_free)> letters_;
+    detail::Owned<motet_dead_letters_t, motet_dead_letters_free> letters_;
 };
 
 }  // namespace motet

@@ -21,10 +21,10 @@ namespace motet {
 // without an answer, the request fails.
 class DiscoveryRequest {
   public:
-    explicit DiscoveryRequest(motet_discovery_request_t *raw) : request_(raw) {}
+    template <class = void> explicit DiscoveryRequest(motet_discovery_request_t *raw) : request_(raw) {}
 
     // Answers with the addresses of nodes. The address of this node may be one of them.
-    void found(const std::vector<std::string> &addresses) const {
+    template <class = void> void found(const std::vector<std::string> &addresses) const {
         std::string joined;
         for (const std::string &address : addresses) {
             joined += (joined.empty() ? "" : ",") + address;
@@ -33,7 +33,7 @@ class DiscoveryRequest {
     }
 
     // Answers that the lookup has failed. message: for the log.
-    void fail(Code code, const std::string &message) const { request_.answer(code, message); }
+    template <class = void> void fail(Code code, const std::string &message) const { request_.answer(code, message); }
 
   private:
     friend class Cluster;

@@ -112,7 +112,7 @@ template <Sendable T> std::optional<T> read_state(motet_system_t *system, const 
     }
     motet_bytes_t *out = nullptr;
     check(motet_step_state(actor, MOTET_STEP_CURRENT, &out));
-    const std::unique_ptr<motet_bytes_t, FreeBytes> payload(out);
+    const OwnedBytes payload(out);
     std::string reason;
     try {
         if (is_state_type<T>(system, type)) {

@@ -7,6 +7,10 @@
 
 namespace motet {
 
+namespace detail {
+inline constexpr std::chrono::seconds usual_timeout{5};  // of a request, as in the other languages
+}
+
 // Accepts any std::chrono duration: 10ms, 1.5s, hours(2). A value that does not fit into 64 bits of nanoseconds becomes
 // the longest or the most negative one. Functions reject it then; it never wraps around.
 class Duration {

@@ -57,7 +57,7 @@ struct AnyMemberEvent : Message {
                type == MOTET_TYPE_MEMBER_PREPARING_FOR_SHUTDOWN || type == MOTET_TYPE_MEMBER_READY_FOR_SHUTDOWN;
     }
 
-    [[nodiscard]] Member member() const { return payload<MemberUp>(); }
+    template <class = void> [[nodiscard]] Member member() const { return payload<MemberUp>(); }
 };
 
 }  // namespace cluster
@@ -71,7 +71,7 @@ struct AnyRemotingEvent : Message {
         return MOTET_TYPE_REMOTING_ERROR <= type && type <= MOTET_TYPE_REMOTING_SHUT_DOWN;
     }
 
-    [[nodiscard]] RemotingEvent details() const { return payload<Associated>(); }
+    template <class = void> [[nodiscard]] RemotingEvent details() const { return payload<Associated>(); }
 };
 
 }  // namespace remoting

@@ -5,12 +5,12 @@
 
 #include <motet/actor.h>
 #include <motet/error.hpp>
+#include <motet/owned.hpp>
 
 #include <cxxabi.h>
 
 #include <cstdlib>
 #include <exception>
-#include <memory>
 #include <new>
 #include <string>
 #include <typeinfo>
@@ -23,9 +23,8 @@ inline std::string current_exception_text() {
     std::string name = "unknown exception";
     if (type != nullptr) {
         int status = 0;
-        std::unique_ptr<char, decltype(&std::free)> readable(
-            abi::__cxa_demangle(type->name(), nullptr, nullptr, &status), std::free);
-        name = status == 0 ? readable.get() : type->name();
+        const Owned<void, std::free> readable(abi::__cxa_demangle(type->name(), nullptr, nullptr, &status));
+        name = status == 0 ? static_cast<const char *>(readable.get()) : type->name();
     }
     try {
         throw;

@@ -27,7 +27,7 @@
 
 // Declares the fields of a struct that are sent. Use it inside the struct: MOTET_FIELDS(id, text). The struct is
 // encoded as a map with these names, in every language. A message is rejected if it lacks one of them, unless the field
-// is optional or in MOTET_DEFAULTS.
+// is optional or in MOTET_DEFAULTS. The compiler rejects a member that is neither here nor in MOTET_NOT_SENT.
 //
 // A derived struct that adds fields declares all of them again, with their defaults and names.
 #define MOTET_FIELDS(...)                                                                                              \
@@ -37,6 +37,11 @@
     void motet_declares_fields() const {}                                                                              \
     template <class MotetUse> auto motet_use_fields(MotetUse &&motet_use) { return motet_use(__VA_ARGS__); }           \
     template <class MotetUse> auto motet_use_fields(MotetUse &&motet_use) const { return motet_use(__VA_ARGS__); }
+
+// Lists the members that are neither sent nor stored, such as a cache: MOTET_NOT_SENT(total). A reader leaves them as
+// they are in a new struct.
+#define MOTET_NOT_SENT(...)                                                                                            \
+    template <class MotetUse> auto motet_use_others(MotetUse &&motet_use) { return motet_use(__VA_ARGS__); }
 
 // Lists the fields that a message may lack: MOTET_DEFAULTS(retries). Such a field gets the value that it has in a new
 // struct. A missing optional field that is not listed is empty.
@@ -79,10 +84,6 @@
 #define MOTET_ENUM_FALLBACK(Type, member)                                                                              \
     [[maybe_unused]] constexpr Type motet_enum_fallback(Type) { return Type::member; }
 
-// Allows fields of a type with an adaptor for msgpack-cxx. Use it in the global namespace: MOTET_ADAPTED(Point). Only
-// the adaptor checks such a value, and its schema is "any". A struct with MSGPACK_DEFINE does not need this macro.
-#define MOTET_ADAPTED(...) template <> inline constexpr bool motet::detail::is_adapted<__VA_ARGS__> = true
-
 namespace motet::detail {
 
 template <class Value>
@@ -96,6 +97,9 @@ concept DefinesMsgpack = requires {
 };
 
 template <class Value> inline constexpr bool is_adapted = DefinesMsgpack<Value>;
+
+// Writes and reads a value with an adaptor. motet/msgpack.hpp defines it.
+template <class Value> struct Adapted;
 
 template <int position> struct Position {};
 
@@ -146,6 +150,47 @@ template <class Value> auto list_field_types() {
 }
 
 template <class Value> using FieldTypes = decltype(list_field_types<Value>());
+
+template <class Value> auto list_other_types() {
+    if constexpr (requires(Value & value) { value.motet_use_others(ListTypes{}); }) {
+        return decltype(std::declval<Value &>().motet_use_others(ListTypes{})){};
+    } else {
+        return Types<>{};
+    }
+}
+
+// Initializes any one member of an aggregate. It does not convert to a base class, so its members count one by one.
+template <class Value, std::size_t = 0> struct AnyMember {
+    template <class Member>
+    requires(!std::is_base_of_v<Member, Value>) operator Member() const { __builtin_unreachable(); }
+};
+
+// An empty base class needs an initializer too, but is not a member.
+template <class Value> struct AnyEmptyBase {
+    template <class Base>
+    requires std::is_base_of_v<Base, Value> && std::is_empty_v<Base>
+    operator Base() const { __builtin_unreachable(); }
+};
+
+template <class Value, std::size_t... at> constexpr bool has_members(std::index_sequence<at...>) {
+    return requires { Value{AnyMember<Value, at>{}...}; }
+    || requires { Value{AnyEmptyBase<Value>{}, AnyMember<Value, at>{}...}; };
+}
+
+// Whether a struct certainly has more members than these. The members of an aggregate can be counted by initializing
+// them. For other classes, only a size that no padding can explain gives them away.
+template <class Value, class... Field, class... Other>
+constexpr bool has_further_members(Types<Field...>, Types<Other...>) {
+    if constexpr (std::is_aggregate_v<Value>) {
+        constexpr std::size_t others = (0 + ... + (sizeof(Other) / sizeof(std::remove_all_extents_t<Other>)));
+        return has_members<Value>(std::make_index_sequence<sizeof...(Field) + others + 1>());
+    } else {
+        constexpr std::size_t unit = alignof(Value);
+        constexpr std::size_t units =
+            (0 + ... + ((sizeof(Field) + unit - 1) / unit)) + (0 + ... + ((sizeof(Other) + unit - 1) / unit));
+        return !std::is_empty_v<Value> && !std::is_polymorphic_v<Value> && sizeof(Value) > units * unit;
+    }
+}
 
 // Calls use(field) for the field at this position.
 template <class Value, class Use> void with_field(Value &value, std::size_t position, Use &&use) {

@@ -146,8 +146,12 @@ template <class Value> constexpr Form check_record() {
     static_assert(std::is_default_constructible_v<Value>,
                   "a struct in a message needs a constructor without arguments; add one");
     if constexpr (HasFields<Value>) {
-        static_assert(sizeof(Value) == sizeof(*owner_of(&Value::motet_declares_fields)),
-                      "a derived struct would lose its own fields; give it MOTET_FIELDS with all fields");
+        constexpr bool has_own_list = sizeof(Value) == sizeof(*owner_of(&Value::motet_declares_fields));
+        static_assert(has_own_list, "a derived struct would lose its own fields; give it MOTET_FIELDS with all fields");
+        constexpr bool loses_member =
+            has_own_list && has_further_members<Value>(FieldTypes<Value>{}, decltype(list_other_types<Value>()){});
+        static_assert(!loses_member, "a member of this struct would be lost; add it to MOTET_FIELDS, or to "
+                                     "MOTET_NOT_SENT if it is neither sent nor stored");
         static_assert(names_differ(fields_of<Value>),
                       "two names of fields differ only in case, _ or -; give one another name with MOTET_NAMES");
         static_assert(static_cast<int>(count_defaults<Value>()) == count_names(Value::motet_defaults(0)),
@@ -298,7 +302,7 @@ template <class Value> constexpr Form reject() {
         static_assert(allowed, "a time of this clock has no meaning on another node; use std::chrono::system_clock");
     } else {
         static_assert(allowed, "this type cannot be sent; give it MOTET_FIELDS, or an adaptor for msgpack-cxx and "
-                               "MOTET_ADAPTED, or use a type from docs/values.md");
+                               "MOTET_ADAPTED (motet/msgpack.hpp), or use a type from docs/values.md");
     }
     return Form::rejected;
 }
@@ -309,7 +313,9 @@ template <class Value> constexpr Form classify() {
     } else if constexpr (HasFields<Value>) {
         return check_record<Value>();
     } else if constexpr (is_adapted<Value>) {
-        return Form::adapted;
+        constexpr bool has_adaptors = requires { sizeof(Adapted<Value>); };
+        static_assert(has_adaptors, "a type with MSGPACK_DEFINE needs the header <motet/msgpack.hpp>; include it");
+        return has_adaptors ? Form::adapted : Form::rejected;
     } else if constexpr (std::is_same_v<Value, bool>) {
         return Form::boolean;
     } else if constexpr ((std::is_integral_v<Value> && sizeof(Value) <= 8) || is_one_of<Value, Code, std::byte>) {

@@ -1,6 +1,6 @@
 // Future: the reply to a message that was sent with ask().
 //
-//     motet::Future<Price> future = system.ask<Price>(shop, GetPrice{}, 5s);
+//     motet::Future<Price> future = shop.ask<Price>(GetPrice{});
 //     Price price = future.get(); // waits; throws an Error if there is no reply
 //
 // In a coroutine of an actor, wait with co_await (motet/task.hpp).
@@ -11,6 +11,7 @@
 #include <motet/ask.h>
 #include <motet/duration.hpp>
 #include <motet/message.hpp>
+#include <motet/owned.hpp>
 
 #include <memory>
 #include <type_traits>
@@ -56,7 +57,7 @@ template <class Reply> class Future {
     using Read = Reply (*)(const Message &);
 
     Future(motet_system_t *system, motet_future_t *owned, Read read = decode)
-        : system_(system), future_(owned, motet_future_free), read_(read) {}
+        : system_(system), future_(owned), read_(read) {}
 
     // Returns a future of the same reply, whose value a function makes. This future cannot be used afterwards.
     template <class Value> [[nodiscard]] Future<Value> read_with(Value (*read)(const Message &)) && {
@@ -89,7 +90,7 @@ template <class Reply> class Future {
     // Calls use(Outcome<Reply>) when the future is complete. The function runs on a thread of the engine, so it must
     // not block, and it must not throw. The future cannot be used afterwards.
     template <class Use> void then(Use use) && {
-        if (future_ == nullptr) {
+        if (!future_) {
             throw Error(Code::invalid, "this future was moved from, or is used already");
         }
         struct Waiting {
@@ -102,6 +103,7 @@ template <class Reply> class Future {
             future_.release(),
             [](std::int32_t code, const char *message, const motet_message_t *reply, void *argument) noexcept {
                 std::unique_ptr<Waiting> done(static_cast<Waiting *>(argument));
+                const detail::ContextScope none(nullptr);  // this can be the thread of the handler that replies
                 done->use(outcome(done->system, done->read, code, message, reply));
             },
             waiting.release());
@@ -147,7 +149,7 @@ template <class Reply> class Future {
     }
 
     motet_system_t *system_;
-    std::unique_ptr<motet_future_t, decltype(&motet_future_free)> future_;
+    detail::Owned<motet_future_t, motet_future_free> future_;
     Read read_;
 };
 

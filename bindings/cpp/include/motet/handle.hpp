@@ -1,9 +1,9 @@
 // Handle: what topics, services, replicated maps and their values share. Subscription: their changes as calls.
 //
-// A handle is a Ref and a few functions that ask. Outside of actors, call get() on their futures. In a handler, pass
-// its context, so that the requests belong to its trace:
+// A handle is a Ref and a few functions that ask. Outside of actors, call get() on their futures. In a handler, wait
+// for them with co_await:
 //
-//     co_await visits.in(context).add(1);
+//     co_await visits.add(1);
 //
 // Threads: as for a Ref. A handle can be copied, and is valid as long as its system.
 #pragma once
@@ -77,13 +77,12 @@ struct Requests {
     Requests(SystemView of, Ref receiver) : system(of), ref(std::move(receiver)) {}
 
     template <Sendable Reply, Sendable Request> [[nodiscard]] Future<Reply> ask(const Request &request) const {
-        return system.ask<Reply>(ref, request, timeout, trace);
+        return ref.ask<Reply>(request, timeout, trace);
     }
 
     SystemView system;
     Ref ref;
     Duration timeout = std::chrono::seconds(30);  // a map explains a missing majority after 10 s
-    Ref sender;
     Trace trace;
 };
 
@@ -159,17 +158,10 @@ template <class Self> class Handle {
         return copy;
     }
 
-    // Returns a copy whose messages belong to a trace, such as that of a Span.
+    // Returns a copy whose messages belong to a trace, such as that of a Span, instead of that of the handler.
     [[nodiscard]] Self in(const Trace &trace) const {
         Self copy = static_cast<const Self &>(*this);
         copy.requests_.trace = trace;
-        return copy;
-    }
-
-    // Does the same for the trace of a handler. Its actor is the sender of published messages.
-    [[nodiscard]] Self in(const Context &context) const {
-        Self copy = in(context.trace());
-        copy.requests_.sender = context.self();
         return copy;
     }
 

@@ -8,10 +8,10 @@
 
 #include <motet/error.hpp>
 #include <motet/log.h>
+#include <motet/owned.hpp>
 
 #include <chrono>
 #include <functional>
-#include <memory>
 #include <string_view>
 #include <thread>
 #include <utility>
@@ -41,8 +41,8 @@ class Log {
     using Write = std::function<void(const LogLine &line)>;
 
     // write must not throw an exception.
-    explicit Log(Write write) : log_(motet_log_new(), motet_log_free) {
-        if (log_ == nullptr) {
+    template <class = void> explicit Log(Write write) : log_(motet_log_new()) {
+        if (!log_) {
             throw std::bad_alloc();
         }
         thread_ = std::thread([log = log_.get(), write = std::move(write)] { read(log, write); });
@@ -63,7 +63,7 @@ class Log {
         motet_log_line_t *taken = nullptr;
         motet_error_t *ended = nullptr;
         while ((ended = motet_log_take(log, -1, &taken)) == nullptr) {
-            const std::unique_ptr<motet_log_line_t, decltype(&motet_log_line_free)> line(taken, motet_log_line_free);
+            const detail::Owned<motet_log_line_t, motet_log_line_free> line(taken);
             const std::chrono::nanoseconds time(motet_log_line_time(taken));
             write({static_cast<LogLevel>(motet_log_line_level(taken)),
                    std::chrono::system_clock::time_point(
@@ -73,7 +73,7 @@ class Log {
         motet_error_free(ended);
     }
 
-    std::unique_ptr<motet_log_t, decltype(&motet_log_free)> log_;
+    detail::Owned<motet_log_t, motet_log_free> log_;
     std::thread thread_;
 };
 

@@ -52,19 +52,30 @@ struct Entry {
         return detail::decode_message<T>(system, payload);
     }
 
-    static Entry from(const Message &message);
+    template <class Received> static Entry from(const Received &message) {
+        Entry entry = message.template payload<Entry>();
+        entry.system = message.system();
+        return entry;
+    }
 
     std::string key;
     std::string type;  // the type of the value; empty: there is no value
     std::vector<std::uint8_t> payload;
     motet_system_t *system = nullptr;
     MOTET_FIELDS(key, type, payload)
+    MOTET_NOT_SENT(system)
     MOTET_DEFAULTS(type, payload)
 };
 
 // Several entries, in the order of their keys.
 struct Entries {
-    static Entries from(const Message &message);
+    template <class Received> static Entries from(const Received &message) {
+        Entries all = message.template payload<Entries>();
+        for (Entry &entry : all.entries) {
+            entry.system = message.system();
+        }
+        return all;
+    }
 
     std::vector<Entry> entries;
     MOTET_FIELDS(entries)
@@ -77,21 +88,3 @@ struct Entries {
 MOTET_DETAIL_MESSAGE(motet::map::PutEntry, "motet.PutEntry", MOTET_TYPE_PUT_ENTRY);
 MOTET_DETAIL_MESSAGE(motet::map::Entry, "motet.Entry", MOTET_TYPE_ENTRY);
 MOTET_DETAIL_MESSAGE(motet::map::Entries, "motet.Entries", MOTET_TYPE_ENTRIES);
-
-namespace motet::map {
-
-inline Entry Entry::from(const Message &message) {
-    auto entry = message.payload<Entry>();
-    entry.system = message.system();
-    return entry;
-}
-
-inline Entries Entries::from(const Message &message) {
-    auto all = message.payload<Entries>();
-    for (Entry &entry : all.entries) {
-        entry.system = message.system();
-    }
-    return all;
-}
-
-}  // namespace motet::map

@@ -66,6 +66,13 @@ template <class T> struct payload_codec;
 
 namespace detail {
 
+// Returns whether T is a message, so that the caller can leave out code that would cause further errors.
+template <class T> constexpr bool check_message() {
+    static_assert(Sendable<T>, "this type is not a message; give it a name with MOTET_MESSAGE(Type, \"app.Type\"), "
+                               "outside of namespaces and before its first use");
+    return Sendable<T>;
+}
+
 template <class T> std::string schema_of() { return Schema::of<T>(); }
 
 constexpr bool has_one_codec(const MessageOptions &options) {
@@ -120,7 +127,7 @@ template <Sendable T> constexpr bool is_one_field() { return codec_of<T>() == "u
 template <class Value, class Make> Value read_report(motet_system_t *system, Make *make) {
     motet_bytes_t *out = nullptr;
     check(make(system, &out));
-    const std::unique_ptr<motet_bytes_t, FreeBytes> made(out);
+    const OwnedBytes made(out);
     return decode<Value>(system, Bytes(motet_bytes_data(out), motet_bytes_size(out)), "a report of the engine");
 }
 
@@ -128,7 +135,7 @@ template <class Value, class Make> Value read_report(motet_system_t *system, Mak
 template <class Convert, class Use> auto converted(Convert *convert, Bytes bytes, Use &&use) {
     motet_bytes_t *out = nullptr;
     check(convert(bytes.data(), bytes.size(), &out));
-    const std::unique_ptr<motet_bytes_t, FreeBytes> made(out);
+    const OwnedBytes made(out);
     return use(Bytes(motet_bytes_data(out), motet_bytes_size(out)));
 }
 
@@ -198,7 +205,7 @@ template <Sendable T> T decode_message(motet_system_t *system, Bytes payload) {
     if constexpr (codec_of<T>() == "msgpack") {
         return decode_msgpack<T>(system, payload);
     } else if constexpr (codec_of<T>() == "json") {
-        std::unique_ptr<motet_bytes_t, FreeBytes> value;
+        OwnedBytes value;
         if (!payload.empty()) {
             motet_bytes_t *out = nullptr;
             decode_with(name, [&] { check(motet_json_to_msgpack(payload.data(), payload.size(), &out)); });

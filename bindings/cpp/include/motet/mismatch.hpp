@@ -2,12 +2,8 @@
 // this header.
 #pragma once
 
-#ifndef MSGPACK_NO_BOOST
-#define MSGPACK_NO_BOOST
-#endif
-#include <msgpack.hpp>
-
 #include <cstddef>
+#include <exception>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -18,8 +14,13 @@ namespace motet::detail {
 // The number of levels of arrays, maps and structs. It is the same in every language.
 inline constexpr std::size_t max_depth = 64;
 
-// A msgpack::type_error with a reason and a place.
-class TypeMismatch : public msgpack::type_error {
+// Why bytes are not MessagePack.
+struct Malformed {
+    const char *reason;
+};
+
+// A value that does not fit its type, with a reason and a place.
+class TypeMismatch : public std::exception {
   public:
     explicit TypeMismatch(std::string why) : why_(std::move(why)) {}
 

@@ -1,5 +1,5 @@
-// Motet: actors that form a cluster. This header includes the whole C++ interface except for motet/testkit.hpp. It is
-// header-only; link the library motet.
+// Motet: actors that form a cluster. This header includes the whole C++ interface except for motet/testkit.hpp and
+// motet/msgpack.hpp. It is header-only; link the library motet.
 //
 //     struct Order {
 //         int count = 0;
@@ -9,16 +9,17 @@
 //
 //     int main() {
 //         motet::System system;
-//         motet::Ref till = system.spawn(motet::actor<int>([](int &sold, motet::Context &context, const Order &order) {
-//             sold += order.count;
-//             context.reply(Order{sold});
+//         motet::Ref till = system.spawn(motet::actor<int>([](int &sold, motet::Context &, const Order &order) {
+//             return Order{sold += order.count};
 //         }));
-//         std::cout << system.ask<Order>(till, Order{2}, 5s).get().count << "\n";
-//         system.close(10s);
+//         std::cout << till.ask<Order>(Order{2}).get().count << "\n";
 //     }
 //
 // Errors: functions throw motet::Error, which has a code (motet/code.hpp) and a message. Functions that send messages
 // return the code instead. The comments of the C headers list all codes of each function, such as motet/system.h.
+//
+// Some functions begin with `template <class = void>`. Call them as ordinary functions. They are templates only so that
+// a program that does not use them need not compile them.
 //
 //   for                   read
 //   the basics            system.hpp, actor.hpp, context.hpp, message.hpp, ref.hpp, future.hpp, task.hpp, signals.hpp
@@ -29,6 +30,7 @@
 //   distribution of work  router.hpp, topic.hpp
 //   state in a store      durable.hpp
 //   operation             shutdown.hpp, trace.hpp, dead_letters.hpp, remoting.hpp
+//   a loop of your own    event_loop.hpp
 //   tests                 testkit.hpp
 #pragma once
 
@@ -47,6 +49,7 @@
 #include <motet/durable.hpp>
 #include <motet/duration.hpp>
 #include <motet/error.hpp>
+#include <motet/event_loop.hpp>
 #include <motet/events.hpp>
 #include <motet/exception.hpp>
 #include <motet/future.hpp>

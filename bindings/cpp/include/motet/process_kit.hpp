@@ -9,9 +9,9 @@
 #pragma once
 
 #include <motet/error.hpp>
+#include <motet/owned.hpp>
 #include <motet/process_kit.h>
 
-#include <memory>
 #include <string>
 #include <vector>
 
@@ -33,7 +33,7 @@ inline int check_node(int node, int last) {
 class ProcessKit {
   public:
     // The nodes have the numbers from 1 to size. The destructor kills them.
-    explicit ProcessKit(int size) : kit_(open(size), motet_process_kit_free), size_(size) {}
+    explicit ProcessKit(int size) : kit_(open(size)), size_(size) {}
 
     // Starts the process of a node. Its program must read its settings from the environment.
     void start(int node, const std::string &command) {
@@ -71,7 +71,7 @@ class ProcessKit {
 
     int known(int node) const { return detail::check_node(node, size_); }
 
-    std::unique_ptr<motet_process_kit_t, decltype(&motet_process_kit_free)> kit_;
+    detail::Owned<motet_process_kit_t, motet_process_kit_free> kit_;
     int size_;
 };
 

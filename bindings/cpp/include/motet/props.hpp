@@ -6,22 +6,38 @@
 
 #include <motet/actor.h>
 #include <motet/error.hpp>
+#include <motet/owned.hpp>
 
 #include <cstdint>
-#include <memory>
+#include <new>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace motet {
 
+class Props;
+
+namespace detail {
+template <class Logic> Props pool(Props routee, const Logic &logic);
+}
+
 // Describes an actor. motet::actor() creates props from a class or functions. Props can be used for any number of
-// actors.
+// actors, and can be copied.
 class Props {
   public:
-    explicit Props(motet_props_t *owned) : props_(owned, motet_props_free) {
-        if (props_ == nullptr) {
+    explicit Props(motet_props_t *owned) : props_(owned) {
+        if (!props_) {
             throw std::bad_alloc();
         }
+    }
+
+    Props(const Props &other) : Props(motet_props_copy(other.get())) { kind_ = other.kind_; }
+    Props(Props &&) noexcept = default;
+    Props &operator=(Props other) noexcept {
+        props_ = std::move(other.props_);
+        kind_ = other.kind_;
+        return *this;
     }
 
     // Creates props for a type of actors that is registered by name, on this node or another one. arguments: bytes that
@@ -37,6 +53,11 @@ class Props {
     // functions of motet/options.hpp.
     Props &set(const std::string &key, const std::string &value) & {
         detail::check(motet_props_set(props_.get(), detail::to_text(key), detail::to_text(value)));
+        for (const char *kind : {"router", "singleton", "partitions"}) {
+            if (key == kind && (value != "off" || key == kind_)) {
+                kind_ = value != "off" ? kind : "";
+            }
+        }
         return *this;
     }
     Props &&set(const std::string &key, const std::string &value) && { return std::move(set(key, value)); }
@@ -44,7 +65,10 @@ class Props {
     [[nodiscard]] const motet_props_t *get() const { return props_.get(); }
 
   private:
-    std::unique_ptr<motet_props_t, decltype(&motet_props_free)> props_;
+    template <class Logic> friend Props detail::pool(Props routee, const Logic &logic);
+
+    const char *kind_ = "";  // the property that makes it more than a plain actor
+    detail::Owned<motet_props_t, motet_props_free> props_;
 };
 
 }  // namespace motet

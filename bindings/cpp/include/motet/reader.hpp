@@ -13,8 +13,6 @@
 #include <algorithm>
 #include <array>
 #include <bit>
-#include <bitset>
-#include <cmath>
 #include <cstdint>
 #include <cstring>
 #include <limits>
@@ -32,24 +30,7 @@ namespace motet {
 
 namespace detail {
 
-// The system for references in a value that msgpack-cxx converts on this thread. A reference is encoded as its path,
-// and only a system can find the actor. msgpack-cxx has no parameter for it.
-inline thread_local motet_system_t *decoding_system = nullptr;
-
-// Sets decoding_system during one conversion.
-class DecodingScope {
-  public:
-    explicit DecodingScope(motet_system_t *system) : previous_(std::exchange(decoding_system, system)) {}
-    ~DecodingScope() { decoding_system = previous_; }
-    DecodingScope(const DecodingScope &) = delete;
-    DecodingScope &operator=(const DecodingScope &) = delete;
-
-  private:
-    motet_system_t *previous_;
-};
-
-// Throws msgpack::unpack_error if the payload is not MessagePack. Throws a TypeMismatch, or another
-// msgpack::type_error, if it does not match the type.
+// Throws Malformed if the payload is not MessagePack, and a TypeMismatch if it does not match the type.
 class Reader : public Scanner {
   public:
     Reader(motet_system_t *system, Bytes payload) : Scanner(payload), system_(system) {}
@@ -142,6 +123,7 @@ class Reader : public Scanner {
     }
 
     // The position of a name; the number of names if it is not there.
+    template <class = void>
     static std::size_t find_name(std::span<const std::string_view> names, std::string_view name) {
         auto found = std::find(names.begin(), names.end(), name);
         if (found == names.end()) {
@@ -186,7 +168,8 @@ class Reader : public Scanner {
         Head head = next();
         if (head.kind == Kind::real) {
             const auto value = std::bit_cast<double>(head.value);
-            if (sizeof(Real) == 4 && std::abs(value) >= 0x1.ffffffp127 && !std::isinf(value)) {
+            const double size = value < 0 ? -value : value;
+            if (sizeof(Real) == 4 && size >= 0x1.ffffffp127 && size <= std::numeric_limits<double>::max()) {
                 refuse("a float of 32 bits", head);  // it would be rounded to infinity
             }
             return static_cast<Real>(value);
@@ -244,7 +227,7 @@ class Reader : public Scanner {
     }
 
     // The encoding of the next value.
-    Form peek() {
+    template <class = void> Form peek() {
         static constexpr Form forms[] = {Form::nil,  Form::boolean, Form::integer, Form::integer, Form::real,
                                          Form::text, Form::bytes,   Form::list,    Form::map};
         if (Reader map = *this; map.find_tag() && map.read_key() == array_tag) {
@@ -281,6 +264,7 @@ class Reader : public Scanner {
     }
 
     // The position of the member whose tag the next value has.
+    template <class = void>
     std::size_t find_tagged(std::span<const std::string_view> tags, std::size_t fallback) const {
         Reader ahead = *this;
         const bool has_tag = ahead.find_tag();
@@ -302,7 +286,7 @@ class Reader : public Scanner {
     }
 
     // The position of the member for an encoding. A float also reads an integer, and a list an array.
-    std::size_t find_member(std::span<const Form> encodings, Form found) {
+    template <class = void> std::size_t find_member(std::span<const Form> encodings, Form found) {
         for (const Form wanted : {found, found == Form::integer ? Form::real
                                          : found == Form::array ? Form::list
                                                                 : found}) {
@@ -333,11 +317,11 @@ class Reader : public Scanner {
         Bytes data;
     };
 
-    ArrayParts read_array_parts() {
+    template <class = void> ArrayParts read_array_parts() {
         static constexpr std::array<std::string_view, 4> keys{tag_key, "dtype", "shape", "data"};
         Nested nested(depth_);
         ArrayParts parts;
-        std::bitset<keys.size()> seen;
+        bool seen[keys.size()] = {};
         for (std::uint64_t left = expect(Kind::map, "an array").value; left > 0; --left) {
             const auto key = static_cast<std::size_t>(std::find(keys.begin(), keys.end(), read_key()) - keys.begin());
             if (key == keys.size()) {
@@ -357,7 +341,7 @@ class Reader : public Scanner {
         return parts;
     }
 
-    void read_array_part(ArrayParts &parts, std::size_t key) {
+    template <class = void> void read_array_part(ArrayParts &parts, std::size_t key) {
         if (key == 0) {
             if (const std::string_view tag = read_text(); tag != array_tag) {
                 refuse_name({&array_tag, 1}, tag);
@@ -489,7 +473,7 @@ class Reader : public Scanner {
         throw mismatch;
     }
 
-    template <class Seen> static void mark(Seen &seen, std::size_t position, std::string_view name) {
+    static void mark(bool *seen, std::size_t position, std::string_view name) {
         if (seen[position]) {
             refuse_field(name, "the field is there twice");
         }
@@ -548,7 +532,7 @@ class Reader : public Scanner {
         }
         Nested nested(depth_);
         const std::uint8_t *map = left_.data();
-        std::bitset<count + 1> seen;  // the last one is the tag
+        bool seen[count + 1] = {};  // the last one is the tag
         std::size_t found = 0;
         for (std::uint64_t left = expect(Kind::map, "a map").value; left > 0; --left) {
             const Head key = next();
@@ -603,18 +587,7 @@ class Reader : public Scanner {
     template <class Value> void read_adapted(Value &value) {
         Bytes from = left_;
         skip();
-        std::size_t size = from.size() - left_.size();
-        DecodingScope scope(system_);
-        msgpack::object_handle handle =
-            msgpack::unpack(reinterpret_cast<const char *>(from.data()), size, nullptr, nullptr,
-                            msgpack::unpack_limit(size, size, size, size, size, max_depth));
-        try {
-            handle.get().convert(value);
-        } catch (const TypeMismatch &) {
-            throw;
-        } catch (const msgpack::type_error &) {
-            throw TypeMismatch("the value does not fit the type of the field");
-        }
+        Adapted<Value>::read(system_, from.first(from.size() - left_.size()), value);
     }
 
     motet_system_t *system_;

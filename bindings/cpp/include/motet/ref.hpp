@@ -1,25 +1,57 @@
 // Ref: a reference to an actor on any node.
 //
-//     motet::Ref actor = system.ref("motet.tcp://shop@10.0.0.1:2551/user/till");
-//     std::cout << actor.path() << "\n";
+//     motet::Ref till = system.ref("motet.tcp://shop@10.0.0.1:2551/user/till");
+//     till.tell(Order{"tea"});
+//     Total total = till.ask<Total>(GetTotal{}).get(); // in a handler: co_await
 //
-// Threads: use one Ref object in one thread at a time. Copies of it can be used in other threads.
+// Threads: any number of threads can use a Ref, as long as none of them assigns to it.
 #pragma once
 
 #include <motet/actor.h>
+#include <motet/call.h>
 #include <motet/duration.hpp>
 #include <motet/error.hpp>
 #include <motet/ref.h>
+#include <motet/trace.hpp>
 
 #include <chrono>
 #include <concepts>
-#include <functional>
+#include <cstdint>
 #include <string>
 #include <type_traits>
 #include <utility>
 #include <vector>
 
 namespace motet {
+
+struct PoisonPill;
+
+struct StreamOptions {
+    // How many items the producer may send that were not read yet: 1 to MOTET_STREAM_MAX_WINDOW. It also waits while
+    // these have 1 MiB or more, or 64 KiB before the first one is read.
+    std::int64_t window = MOTET_STREAM_WINDOW;
+    // The stream fails with Code::timeout if all items were read, and none comes for this time. 0: no such limit.
+    std::chrono::milliseconds silence{0};
+};
+
+namespace detail {
+
+// The context of the handler that runs on this thread, from which a message gets its sender and its trace.
+[[gnu::visibility("default")]] inline thread_local motet_context_t *current_context = nullptr;
+
+// Sets current_context as long as this object exists.
+class ContextScope {
+  public:
+    explicit ContextScope(motet_context_t *context) : outer_(std::exchange(current_context, context)) {}
+    ~ContextScope() { current_context = outer_; }
+    ContextScope(const ContextScope &) = delete;
+    ContextScope &operator=(const ContextScope &) = delete;
+
+  private:
+    motet_context_t *outer_;
+};
+
+}  // namespace detail
 
 // A counted reference. It stays valid after the actor has stopped; messages then become dead letters. A
 // default-constructed Ref is empty: it refers to no actor.
@@ -64,9 +96,37 @@ class Ref {
         return name;
     }
 
+    // Sends a message, and does not wait. Returns Code::ok if the message was accepted; it can still be lost. See
+    // motet_ref_tell() for the other codes. In a handler, its actor is the sender, and the message belongs to its
+    // trace.
+    template <class T> Code tell(const T &message) const;
+
+    // Do the same with another sender, which receives the replies, or in another trace, such as that of a Span.
+    template <class T> Code tell(const T &message, const Ref &sender, const Trace &trace = {}) const;
+    template <class T> Code tell(const T &message, const Trace &trace) const;
+
+    // Sends a message and returns a Future of the reply, which is the first message that comes back. Name the type of
+    // the reply, as in ask<Price>(...), unless the message declares it with `using Reply = Price;`. Without a trace,
+    // the ask belongs to that of the handler.
+    template <class Reply = void, class T>
+    [[nodiscard]] auto ask(T &&message, Duration timeout = detail::usual_timeout, const Trace &trace = {}) const;
+
+    // Sends a message and returns the Stream of its replies. Name the type of the items as that of a reply. timeout:
+    // for the whole stream. An ordinary reply is the last item.
+    template <class Item = void, class T>
+    [[nodiscard]] auto stream(const T &message, Duration timeout = std::chrono::seconds(60),
+                              const StreamOptions &options = {}, const Trace &trace = {}) const;
+
+    // Stops the actor on any node, and returns a Future<Stopped>. message: makes the actor stop; it handles a
+    // PoisonPill after its earlier messages. If the actor does not exist, the future completes at once. If it has not
+    // stopped in time, the future fails with Code::timeout.
+    template <class T = PoisonPill>
+    [[nodiscard]] auto graceful_stop(Duration timeout = detail::usual_timeout, T &&message = {}) const;
+
     // Waits until the actor can accept a message with a payload of this size in bytes. Returns Code::ok, Code::timeout,
     // or why the actor will not accept it. See motet_ref_wait_writable(). In a handler, use notify_writable().
-    [[nodiscard]] Code wait_writable(std::size_t size, std::chrono::milliseconds timeout) const {
+    [[nodiscard]] Code wait_writable(std::size_t size,
+                                     std::chrono::milliseconds timeout = detail::usual_timeout) const {
         return static_cast<Code>(motet_ref_wait_writable(ref_, size, timeout.count()));
     }
 
@@ -101,7 +161,7 @@ class Ref {
 
     // The present children of this actor, including those that are stopping, in no particular order. The actor must be
     // on this node.
-    [[nodiscard]] std::vector<Ref> children() const {
+    template <class = void> [[nodiscard]] std::vector<Ref> children() const {
         std::vector<motet_ref_t *> raw;
         std::vector<Ref> children;
         auto count = static_cast<std::size_t>(detail::check_number(motet_ref_children(ref_, nullptr, 0), "children"));
@@ -137,7 +197,7 @@ class Ref {
 //     };
 //
 //     motet::TypedRef<Greeter> greeter(system.spawn(motet::actor<Host>()));
-//     Greeting greeting = system.ask(greeter, Greet{"world"}, 5s).get();
+//     Greeting greeting = greeter.ask(Greet{"world"}).get();
 //
 // A protocol includes the messages of its base classes. Every protocol includes PoisonPill, Kill and Identify.
 template <class P> class TypedRef : public Ref {
@@ -154,7 +214,17 @@ template <class P> class TypedRef : public Ref {
     requires(!std::derived_from<Other, P>) TypedRef(const TypedRef<Other> &other)
     = delete;
 
-    // Does the same as Ref::post(), for a message of the protocol.
+    // These do the same as the functions of Ref, for a message of the protocol.
+    template <class T> Code tell(const T &message) const;
+    template <class T> Code tell(const T &message, const Ref &sender, const Trace &trace = {}) const;
+    template <class T> Code tell(const T &message, const Trace &trace) const;
+    template <class Reply = void, class T>
+    [[nodiscard]] auto ask(T &&message, Duration timeout = detail::usual_timeout, const Trace &trace = {}) const;
+    template <class Item = void, class T>
+    [[nodiscard]] auto stream(const T &message, Duration timeout = std::chrono::seconds(60),
+                              const StreamOptions &options = {}, const Trace &trace = {}) const;
+    template <class T = PoisonPill>
+    [[nodiscard]] auto graceful_stop(Duration timeout = detail::usual_timeout, T &&message = {}) const;
     template <class T>
     [[nodiscard]] auto post(T &&message, const std::string &id, Duration timeout = std::chrono::seconds(30)) const;
 

@@ -27,7 +27,7 @@ struct PeerReport {
 };
 
 // All other nodes with which the system has exchanged data, or tried to.
-inline std::vector<PeerReport> peers(motet_system_t *system) {
+template <class = void> std::vector<PeerReport> peers(motet_system_t *system) {
     return detail::read_report<std::vector<PeerReport>>(system, motet_system_peers);
 }
 

@@ -27,7 +27,7 @@ namespace motet::detail {
 template <Sendable Request> std::function<Code(Context &)> subscribing(const Ref &copy, Request request) {
     return [copy, request = std::move(request)](Context &context) {
         context.watch(copy);
-        return context.tell(copy, request);
+        return copy.tell(request);
     };
 }
 
@@ -49,7 +49,7 @@ template <class Self, class Value> class Crdt : public Handle<Self> {
     Subscription changes(OnChange<Value> on_change) const {
         return motet::detail::ChangeReader<MergedData, Value>::spawn(
             this->requests_.system, {this->ref().path(), motet::detail::subscribing(this->ref(), SubscribeData{key_}),
-                                     Self::read, std::move(on_change)});
+                                     Self::template read<>, std::move(on_change)});
     }
 
   protected:
@@ -65,13 +65,14 @@ class Counter : public Crdt<Counter, std::int64_t> {
     using Crdt::Crdt;
 
     // Adds an amount; a negative one subtracts. Do not repeat it after a timeout, because both could count.
+    template <class = void>
     [[nodiscard]] Future<DataUpdated> add(std::int64_t amount, Consistency consistency = Consistency::local) const {
         return requests_.ask<DataUpdated>(AddToCounter{key_, amount, consistency});
     }
 
   private:
     friend Crdt;
-    static std::int64_t read(const MergedData &data) {
+    template <class = void> static std::int64_t read(const MergedData &data) {
         const auto found = data.counters.find(data.key);
         return found == data.counters.end() ? 0 : found->second;
     }
@@ -83,12 +84,14 @@ class ReplicatedSet : public Crdt<ReplicatedSet, std::set<std::string>> {
     using Crdt::Crdt;
 
     // Adds an element of up to 1,024 bytes.
+    template <class = void>
     [[nodiscard]] Future<DataUpdated> add(const std::string &element,
                                           Consistency consistency = Consistency::local) const {
         return requests_.ask<DataUpdated>(AddToSet{key_, element, consistency});
     }
 
     // Removes an element, if this copy has it.
+    template <class = void>
     [[nodiscard]] Future<DataUpdated> remove(const std::string &element,
                                              Consistency consistency = Consistency::local) const {
         return requests_.ask<DataUpdated>(RemoveFromSet{key_, element, consistency});
@@ -96,7 +99,7 @@ class ReplicatedSet : public Crdt<ReplicatedSet, std::set<std::string>> {
 
   private:
     friend Crdt;
-    static std::set<std::string> read(const MergedData &data) {
+    template <class = void> static std::set<std::string> read(const MergedData &data) {
         const auto found = data.sets.find(data.key);
         return found == data.sets.end() ? std::set<std::string>()
                                         : std::set(found->second.begin(), found->second.end());
@@ -109,13 +112,14 @@ class Flag : public Crdt<Flag, bool> {
     using Crdt::Crdt;
 
     // Switches the flag on or off.
+    template <class = void>
     [[nodiscard]] Future<DataUpdated> set(bool on, Consistency consistency = Consistency::local) const {
         return requests_.ask<DataUpdated>(SetFlag{key_, on, consistency});
     }
 
   private:
     friend Crdt;
-    static bool read(const MergedData &data) {
+    template <class = void> static bool read(const MergedData &data) {
         return std::find(data.flags.begin(), data.flags.end(), data.key) != data.flags.end();
     }
 };
@@ -126,6 +130,7 @@ class LwwRegister : public Crdt<LwwRegister, std::optional<std::string>> {
     using Crdt::Crdt;
 
     // Stores a text of up to 1 MiB.
+    template <class = void>
     [[nodiscard]] Future<DataUpdated> set(const std::string &value,
                                           Consistency consistency = Consistency::local) const {
         return requests_.ask<DataUpdated>(SetRegister{key_, value, consistency});
@@ -133,7 +138,7 @@ class LwwRegister : public Crdt<LwwRegister, std::optional<std::string>> {
 
   private:
     friend Crdt;
-    static std::optional<std::string> read(const MergedData &data) {
+    template <class = void> static std::optional<std::string> read(const MergedData &data) {
         const auto found = data.registers.find(data.key);
         return found == data.registers.end() ? std::nullopt : std::optional(found->second);
     }
@@ -145,13 +150,14 @@ class Data : public Crdt<Data, MergedData> {
     using Crdt::Crdt;
 
     // Removes those that this copy has. The keys can be used again.
+    template <class = void>
     [[nodiscard]] Future<DataUpdated> remove(Consistency consistency = Consistency::local) const {
         return requests_.ask<DataUpdated>(RemoveData{key_, consistency});
     }
 
   private:
     friend Crdt;
-    static MergedData read(const MergedData &data) { return data; }
+    template <class = void> static MergedData read(const MergedData &data) { return data; }
 };
 
 // A copy of a replicated map: SystemView::replicated_map(). It has entries, whose values are messages, and data that
@@ -174,7 +180,9 @@ class ReplicatedMap : public Handle<ReplicatedMap> {
     }
 
     // Removes an entry, if there is one. Completes when all reachable nodes have removed it.
-    [[nodiscard]] Future<Entry> remove(const std::string &key) const { return requests_.ask<Entry>(PutEntry(key)); }
+    template <class = void> [[nodiscard]] Future<Entry> remove(const std::string &key) const {
+        return requests_.ask<Entry>(PutEntry(key));
+    }
 
     // Returns the value of an entry in this copy; nothing if there is none. Fails as Entry::value() does.
     template <Sendable T> [[nodiscard]] Future<std::optional<T>> get(const std::string &key) const {
@@ -185,7 +193,7 @@ class ReplicatedMap : public Handle<ReplicatedMap> {
 
     // Returns the entries whose keys start with a prefix, in the order of their keys. Fails with Code::too_large if
     // they have more than 16 MiB.
-    [[nodiscard]] Future<std::vector<Entry>> entries(const std::string &prefix = {}) const {
+    template <class = void> [[nodiscard]] Future<std::vector<Entry>> entries(const std::string &prefix = {}) const {
         return requests_.ask<Entries>(GetEntries{prefix}).read_with(+[](const Message &reply) {
             return reply.as<Entries>().entries;
         });
@@ -193,7 +201,7 @@ class ReplicatedMap : public Handle<ReplicatedMap> {
 
     // Calls a function with the entries whose keys start with a prefix: first the present ones, then each change. A
     // removed entry has no value. The function receives an Error if the map rejects the subscription or stops.
-    Subscription changes(const std::string &prefix, OnChange<Entry> on_change) const {
+    template <class = void> Subscription changes(const std::string &prefix, OnChange<Entry> on_change) const {
         return motet::detail::ChangeReader<Entry, Entry>::spawn(
             requests_.system, {ref().path(), motet::detail::subscribing(ref(), SubscribeEntries{prefix}),
                                [](const Entry &entry) { return entry; }, std::move(on_change)});

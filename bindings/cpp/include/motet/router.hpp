@@ -3,8 +3,8 @@
 //
 //     motet::Props props = motet::pool(motet::actor<Worker>(), motet::routing::RoundRobin{}, 5);
 //     motet::Ref workers = system.spawn(props, "workers");
-//     system.tell(workers, Job{1});                                // to one of the 5 workers
-//     system.tell(workers, motet::router::Broadcast(motet::PoisonPill{})); // to all of them
+//     workers.tell(Job{1});                                        // to one of the 5 workers
+//     workers.tell(motet::router::Broadcast(motet::PoisonPill{})); // to all of them
 //
 // A pool creates its routees. A group sends to existing actors, on any node.
 #pragma once
@@ -25,6 +25,13 @@ namespace motet {
 
 namespace detail {
 template <class Logic> Props pool(Props routee, const Logic &logic) {
+    if (*routee.kind_ != '\0') {
+        throw Error(Code::bad_value,
+                    "the routee of a pool must be a plain actor, but these props have the property \"" +
+                        std::string(routee.kind_) +
+                        "\"; for more routees, raise the size of one pool; to run a pool as a singleton or in "
+                        "partitions, put the pool inside");
+    }
     routee.set("router", std::string(Logic::name) + "-pool");
     logic.describe(routee);
     return routee;

@@ -1,6 +1,6 @@
 // Scanner: reads MessagePack value by value, without a copy. Internal: programs do not need this header.
 //
-// It throws msgpack::unpack_error if the bytes are not MessagePack.
+// It throws Malformed if the bytes are not MessagePack.
 #pragma once
 
 #include <motet/mismatch.hpp>
@@ -39,7 +39,7 @@ class Scanner {
     }
 
     // Failures have their own functions, so that the compiler inlines the short rest.
-    [[noreturn, gnu::noinline]] static void refuse_end() { throw msgpack::insufficient_bytes("insufficient bytes"); }
+    [[noreturn, gnu::noinline]] static void refuse_end() { throw Malformed{"insufficient bytes"}; }
 
     Bytes take(std::uint64_t size) {
         if (size > left_.size()) {
@@ -91,7 +91,7 @@ class Scanner {
             return {Kind::nil, 0};
         }
         if (first == 0xc1) {
-            throw msgpack::parse_error("parse error");
+            throw Malformed{"parse error"};
         }
         if (first <= 0xc3) {
             return {Kind::boolean, static_cast<std::uint64_t>(first - 0xc2)};

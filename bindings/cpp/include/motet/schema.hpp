@@ -185,6 +185,7 @@ class Schema {
     }
 
     // The members with tags form one union, which is one alternative among the others.
+    template <class = void>
     MOTET_DETAIL_RARELY void variant(std::span<const Describe> members, std::span<const std::string_view> tags,
                                      std::size_t fallback) {
         const bool optional = std::find(members.begin(), members.end(), nullptr) != members.end();
@@ -214,16 +215,16 @@ class Schema {
     }
 
     MOTET_DETAIL_RARELY void record(std::string_view name, Describe describe_fields) {
-        auto found = std::find_if(records_.begin(), records_.end(),
-                                  [&](const Record &other) { return other.full_name == name; });
-        if (found == records_.end()) {
-            std::string key(simple_name(name));
-            if (std::any_of(records_.begin(), records_.end(), [&](const Record &other) { return other.key == key; })) {
-                key += "#" + std::to_string(records_.size());
-            }
-            found = records_.insert(found, {name, key, describe_fields});
+        std::string key(simple_name(name));
+        bool is_taken = false;
+        std::size_t at = 0;
+        for (; at < records_.size() && records_[at].full_name != name; ++at) {
+            is_taken = is_taken || records_[at].key == key;
         }
-        add(R"({"record":)").quoted(found->key).add("}");
+        if (at == records_.size()) {
+            records_.push_back({name, is_taken ? key + "#" + std::to_string(at) : key, describe_fields});
+        }
+        add(R"({"record":)").quoted(records_[at].key).add("}");
     }
 
     template <class Value> MOTET_DETAIL_RARELY void fields() { fields_with<Value>(FieldTypes<Value>{}); }
@@ -252,6 +253,7 @@ class Schema {
     }
 
     // A default that differs between two new structs is computed, and so is one that JSON cannot show.
+    template <class = void>
     MOTET_DETAIL_RARELY void default_value(void (*write)(Buffer &, std::size_t), std::size_t position) {
         const auto json = [&]() -> std::string {
             try {
@@ -274,35 +276,34 @@ class Schema {
     std::vector<Record> records_;
 };
 
-// A message type of this program. MOTET_MESSAGE creates one before main() begins.
+// A message type of this program. MOTET_MESSAGE creates one before main() begins. They form a list, in that order.
 class Declaration {
   public:
     using MakeSchema = std::string (*)();
 
-    MOTET_DETAIL_RARELY explicit Declaration(MakeSchema schema) : schema_(schema) {
+    MOTET_DETAIL_RARELY explicit Declaration(MakeSchema make) : schema_(make) {
         const std::lock_guard lock(all().mutex);
-        all().list.push_back(this);
+        link_to(nullptr) = this;
     }
     MOTET_DETAIL_RARELY ~Declaration() {
         const std::lock_guard lock(all().mutex);
-        std::erase(all().list, this);
+        link_to(this) = next_;
     }
     Declaration(const Declaration &) = delete;
     Declaration &operator=(const Declaration &) = delete;
 
-    static std::vector<MakeSchema> schemas() {
+    // Returns the declaration after this one, or the first one for nullptr. Returns nullptr after the last.
+    static const Declaration *after(const Declaration *previous) {
         const std::lock_guard lock(all().mutex);
-        std::vector<MakeSchema> schemas;
-        for (const Declaration *declaration : all().list) {
-            schemas.push_back(declaration->schema_);
-        }
-        return schemas;
+        return previous == nullptr ? all().first : previous->next_;
     }
+
+    [[nodiscard]] std::string schema() const { return schema_(); }
 
   private:
     struct All {
         std::mutex mutex;
-        std::vector<const Declaration *> list;
+        const Declaration *first = nullptr;
     };
 
     [[gnu::visibility("default")]] static All &all() {
@@ -310,7 +311,16 @@ class Declaration {
         return declarations;
     }
 
+    static const Declaration *&link_to(const Declaration *declaration) {
+        const Declaration **link = &all().first;
+        while (*link != declaration) {
+            link = &(*link)->next_;
+        }
+        return *link;
+    }
+
     MakeSchema schema_;
+    mutable const Declaration *next_ = nullptr;
 };
 
 // The last systems to which one type was declared. Handles of systems are never reused.
@@ -318,8 +328,10 @@ class DeclaredSystems {
   public:
     // Declares the type to a system that may lack it. Returns the code of a failure.
     MOTET_DETAIL_RARELY std::int32_t declare(motet_system_t *system, Declaration::MakeSchema schema) {
-        if (std::find(systems_.begin(), systems_.end(), system) != systems_.end()) {
-            return MOTET_OK;
+        for (const auto &known : systems_) {
+            if (known == system) {
+                return MOTET_OK;
+            }
         }
         motet_error_t *error = motet_system_declare(system, schema().c_str());
         const std::int32_t code = motet_error_code(error);

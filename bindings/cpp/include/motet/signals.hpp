@@ -65,9 +65,15 @@ struct Terminated {
     Ref ref;
     bool existence_confirmed = false;
     bool address_terminated = false;
-    static Terminated from(const Message &message);
     MOTET_FIELDS(existence_confirmed, address_terminated)
     MOTET_DEFAULTS(existence_confirmed, address_terminated)
+    MOTET_NOT_SENT(ref)
+
+    template <class Received> static Terminated from(const Received &message) {
+        Terminated value = message.template payload<Terminated>();
+        value.ref = message.sender();
+        return value;
+    }
 };
 
 // An actor has stopped. This is the reply to a graceful stop. The receiver does not need to watch the actor.
@@ -79,9 +85,15 @@ struct Stopped {
     Ref ref;
     bool existence_confirmed = false;
     bool address_terminated = false;
-    static Stopped from(const Message &message);
     MOTET_FIELDS(existence_confirmed, address_terminated)
     MOTET_DEFAULTS(existence_confirmed, address_terminated)
+    MOTET_NOT_SENT(ref)
+
+    template <class Received> static Stopped from(const Received &message) {
+        Stopped value = message.template payload<Stopped>();
+        value.ref = message.sender();
+        return value;
+    }
 };
 
 // Stops the actor that receives it, after the messages that it already has.
@@ -98,7 +110,12 @@ struct Identify {};
 //   ref  the actor; none if there is no such actor
 struct ActorIdentity {
     Ref ref;
-    static ActorIdentity from(const Message &message);
+
+    template <class Received> static ActorIdentity from(const Received &message) {
+        ActorIdentity value = {};
+        value.ref = message.sender();
+        return value;
+    }
 };
 
 // A request has failed. This reply makes the ask fail with its code and description.
@@ -121,9 +138,15 @@ struct Writable {
     Ref ref;
     Code code = Code::ok;
     std::string error;
-    static Writable from(const Message &message);
     MOTET_FIELDS(code, error)
     MOTET_DEFAULTS(code, error)
+    MOTET_NOT_SENT(ref)
+
+    template <class Received> static Writable from(const Received &message) {
+        Writable value = message.template payload<Writable>();
+        value.ref = message.sender();
+        return value;
+    }
 };
 
 // The actor has handled no message for the time of its receive timeout.
@@ -622,7 +645,12 @@ struct Unsubscribe {
 //   ref  the topic or the service
 struct Subscribed {
     Ref ref;
-    static Subscribed from(const Message &message);
+
+    template <class Received> static Subscribed from(const Received &message) {
+        Subscribed value = {};
+        value.ref = message.sender();
+        return value;
+    }
 };
 
 // All members that can be reached have removed a subscription.
@@ -630,7 +658,12 @@ struct Subscribed {
 //   ref  the topic or the service
 struct Unsubscribed {
     Ref ref;
-    static Unsubscribed from(const Message &message);
+
+    template <class Received> static Unsubscribed from(const Received &message) {
+        Unsubscribed value = {};
+        value.ref = message.sender();
+        return value;
+    }
 };
 
 // Requests the subscribers of a topic, or the actors of a service. The reply is a Listing.
@@ -857,47 +890,3 @@ MOTET_DETAIL_MESSAGE(motet::partition::SetPartitionShare, "motet.SetPartitionSha
 MOTET_DETAIL_MESSAGE(motet::partition::PartitionShare, "motet.PartitionShare", MOTET_TYPE_PARTITION_SHARE);
 MOTET_DETAIL_MESSAGE(motet::store::Posted, "motet.Posted", MOTET_TYPE_POSTED);
 MOTET_DETAIL_MESSAGE(motet::ContractMismatch, "motet.ContractMismatch", MOTET_TYPE_CONTRACT_MISMATCH);
-
-namespace motet {
-
-inline Terminated Terminated::from(const Message &message) {
-    auto value = message.payload<Terminated>();
-    value.ref = message.sender();
-    return value;
-}
-
-inline Stopped Stopped::from(const Message &message) {
-    auto value = message.payload<Stopped>();
-    value.ref = message.sender();
-    return value;
-}
-
-inline ActorIdentity ActorIdentity::from(const Message &message) {
-    auto value = ActorIdentity{};
-    value.ref = message.sender();
-    return value;
-}
-
-inline Writable Writable::from(const Message &message) {
-    auto value = message.payload<Writable>();
-    value.ref = message.sender();
-    return value;
-}
-
-}  // namespace motet
-
-namespace motet::topic {
-
-inline Subscribed Subscribed::from(const Message &message) {
-    auto value = Subscribed{};
-    value.ref = message.sender();
-    return value;
-}
-
-inline Unsubscribed Unsubscribed::from(const Message &message) {
-    auto value = Unsubscribed{};
-    value.ref = message.sender();
-    return value;
-}
-
-}  // namespace motet::topic

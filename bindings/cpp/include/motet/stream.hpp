@@ -1,6 +1,6 @@
 // Stream: reads the replies to a message that was sent with stream().
 //
-//     motet::Stream<Token> tokens = system.stream<Token>(model, Generate{"hello"}, 60s);
+//     motet::Stream<Token> tokens = model.stream<Token>(Generate{"hello"});
 //     while (auto token = tokens.next().get()) { // in a coroutine of an actor: co_await tokens.next()
 //         std::cout << token->text;
 //     }
@@ -12,26 +12,16 @@
 
 #include <motet/call.h>
 #include <motet/future.hpp>
+#include <motet/owned.hpp>
 
-#include <chrono>
-#include <cstdint>
-#include <memory>
 #include <optional>
 
 namespace motet {
 
-struct StreamOptions {
-    // How many items the producer may send that were not read yet: 1 to MOTET_STREAM_MAX_WINDOW. It also waits while
-    // these have 1 MiB or more, or 64 KiB before the first one is read.
-    std::int64_t window = MOTET_STREAM_WINDOW;
-    // The stream fails with Code::timeout if all items were read, and none comes for this time. 0: no such limit.
-    std::chrono::milliseconds silence{0};
-};
-
 // The reader of a stream. Its destructor cancels the stream unless that has ended.
 template <class Item> class [[nodiscard]] Stream {
   public:
-    Stream(motet_system_t *system, motet_stream_t *owned) : system_(system), stream_(owned, motet_stream_free) {}
+    Stream(motet_system_t *system, motet_stream_t *owned) : system_(system), stream_(owned) {}
 
     // Returns a future of the next item. Its value is empty after the last item. If the stream has failed, the items
     // that have arrived come first, and then the future fails as that of an ask does.
@@ -46,7 +36,7 @@ template <class Item> class [[nodiscard]] Stream {
 
   private:
     motet_system_t *system_;
-    std::unique_ptr<motet_stream_t, decltype(&motet_stream_free)> stream_;
+    detail::Owned<motet_stream_t, motet_stream_free> stream_;
 };
 
 }  // namespace motet

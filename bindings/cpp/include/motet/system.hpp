@@ -2,8 +2,7 @@
 //
 //     motet::System system(motet::Config().set("remote.port", "2551"));
 //     motet::Ref actor = system.spawn(motet::actor<Worker>(), "worker");
-//     system.tell(actor, Job{1});
-//     system.close(10s);
+//     actor.tell(Job{1}); // the destructor of the system lets the actor handle it
 //
 // Threads: every function may be called from any thread.
 #pragma once
@@ -17,6 +16,7 @@
 #include <motet/future.hpp>
 #include <motet/options.hpp>
 #include <motet/props.hpp>
+#include <motet/send.hpp>
 #include <motet/shutdown.hpp>
 #include <motet/signals.hpp>
 #include <motet/stream.hpp>
@@ -151,67 +151,10 @@ class SystemView {
 
     // Returns a reference to the actor that exists at a path on any node. For a pattern, it is the first actor that
     // replies. Throws Code::not_found if there is none. Waits for the reply; in a handler, use Context::resolve().
-    [[nodiscard]] Ref resolve(const std::string &path, Duration timeout) const {
+    [[nodiscard]] Ref resolve(const std::string &path, Duration timeout = detail::usual_timeout) const {
         motet_ref_t *ref = nullptr;
         detail::check(motet_system_resolve(system_, detail::to_text(path), timeout.milliseconds(), &ref));
         return Ref(ref);
-    }
-
-    // Stops an actor on any node, and returns a future that completes when it has stopped. message: makes the actor
-    // stop; default: PoisonPill, which it handles after its earlier messages. If the actor does not exist, the future
-    // completes at once. If it has not stopped in time, the future fails with Code::timeout.
-    [[nodiscard]] Future<Stopped> graceful_stop(const Ref &target, Duration timeout) const {
-        return graceful_stop(target, timeout, PoisonPill{});
-    }
-    template <SendableArgument T, Takes<T> Target = Ref>
-    [[nodiscard]] detail::Asked<Stopped, T> graceful_stop(const Target &target, Duration timeout, T &&message) const {
-        const Ref &ref = target;
-        return asking<Stopped, T>(message, [&](motet_type_t type, Bytes bytes, motet_future_t **future) {
-            return motet_ref_graceful_stop(ref.get(), type, bytes.data(), bytes.size(), timeout.milliseconds(), future);
-        });
-    }
-
-    // Sends a message from code that is not in an actor. Returns Code::ok if the message was accepted; it can still be
-    // lost. See motet_ref_tell() for the other codes.
-    template <Sendable T, Takes<T> Target = Ref>
-    Code tell(const Target &target, const T &message, const Ref &sender = {}, const Trace &trace = {}) const {
-        const Ref &ref = target;
-        motet_type_t type = detail::type_of<T>(system_);
-        if (type < 0) {
-            return static_cast<Code>(type);
-        }
-        return detail::encode_message(message, [&](Bytes bytes) {
-            return static_cast<Code>(
-                motet_ref_tell(ref.get(), sender.get(), type, bytes.data(), bytes.size(), trace.data(), trace.size()));
-        });
-    }
-
-    // Sends a message and returns a future of the reply, which is the first message that comes back. Name the type
-    // of the reply, as in ask<Price>(...), unless the message declares it with `using Reply = Price;`.
-    template <class Reply = void, SendableArgument T, Answers<T, Reply> Target = Ref>
-    [[nodiscard]] detail::Asked<detail::ReplyTo<Reply, T>, T> ask(const Target &target, T &&message, Duration timeout,
-                                                                  const Trace &trace = {}) const {
-        const Ref &ref = target;
-        return asking<detail::ReplyTo<Reply, T>, T>(
-            message, [&](motet_type_t type, Bytes bytes, motet_future_t **future) {
-                return motet_ref_ask(ref.get(), type, bytes.data(), bytes.size(), timeout.milliseconds(), trace.data(),
-                                     trace.size(), future);
-            });
-    }
-
-    // Sends a message and returns the stream of its replies. Name the type of the items as that of a reply. timeout:
-    // for the whole stream. An ordinary reply is the last item.
-    template <class Item = void, Sendable T, Answers<T, Item> Target = Ref>
-    Stream<detail::ReplyTo<Item, T>> stream(const Target &target, const T &message, Duration timeout,
-                                            const StreamOptions &options = {}, const Trace &trace = {}) const {
-        const Ref &ref = target;
-        const motet_type_t type = detail::check_number(detail::type_of<T>(system_), message_name<T>::value);
-        motet_stream_t *opened = nullptr;
-        detail::check(detail::encode_message(message, [&](Bytes bytes) {
-            return motet_ref_stream(ref.get(), type, bytes.data(), bytes.size(), timeout.milliseconds(), options.window,
-                                    options.silence.count(), trace.data(), trace.size(), &opened);
-        }));
-        return {system_, opened};
     }
 
     // Returns the topic with a name, such as "orders" or "orders/eu". Every node has all topics. It drops a message
@@ -252,32 +195,24 @@ class SystemView {
     // The shutdown of this system, and the tasks that run during it.
     [[nodiscard]] Shutdown shutdown() const { return Shutdown(system_); }
 
-    // Closes the system in order, as shutdown().run() does. Throws Code::timeout if handlers still run at the end of
-    // this time. In a handler, it only starts the close. See motet_system_close().
+    // Closes the system in order: the node leaves its cluster, and the actors handle the messages that they already
+    // have. Without a timeout, each phase of the shutdown has its own time. Throws Code::timeout if handlers still run
+    // after that. In a handler, it only starts the close. See motet_system_close().
+    void close() const { shutdown().run(ShutdownReason::actor_system_terminate); }
     void close(milliseconds timeout) const { detail::check(motet_system_close(system_, timeout.count())); }
 
     // Waits until the system has closed, at most this time. Throws Code::timeout if it has not closed yet. Throws
     // Code::unreachable, join_refused or incompatible if the cluster ended it. A service should then exit with a code
     // other than 0. See motet_system_wait().
-    void wait() const { detail::check(motet_system_wait(system_, -1)); }
-    void wait(milliseconds timeout) const { detail::check(motet_system_wait(system_, timeout.count())); }
+    void wait_closed() const { detail::check(motet_system_wait(system_, -1)); }
+    void wait_closed(milliseconds timeout) const { detail::check(motet_system_wait(system_, timeout.count())); }
 
   private:
-    // Encodes a message, and returns the future that a function of the C interface makes for it.
-    template <Sendable Reply, class T, class Call>
-    [[nodiscard]] detail::Asked<Reply, T> asking(const std::remove_cvref_t<T> &message, Call &&call) const {
-        using Sent = std::remove_cvref_t<T>;
-        const motet_type_t type = detail::check_number(detail::type_of<Sent>(system_), message_name<Sent>::value);
-        motet_future_t *future = nullptr;
-        detail::check(detail::encode_message(message, [&](Bytes bytes) { return call(type, bytes, &future); }));
-        return detail::Asked<Reply, T>(system_, future);
-    }
-
     motet_system_t *system_;
 };
 
-// Owns a running node. The destructor closes it at once, with the time 0. To give actors time to finish, call close()
-// before.
+// Owns a running node. The destructor closes it in order, as close() does. So declare what the handlers use before the
+// system. A destructor cannot throw: to learn that a handler has outlasted the close, call close() before.
 class System : public SystemView {
   public:
     System() : System(Config()) {}
@@ -286,7 +221,10 @@ class System : public SystemView {
     explicit System(motet_system_t *owned) : SystemView(owned) {}
     System(const System &) = delete;
     System &operator=(const System &) = delete;
-    ~System() { motet_system_free(get()); }
+    ~System() {
+        motet_error_free(motet_shutdown_run(get(), MOTET_SHUTDOWN_ACTOR_SYSTEM_TERMINATE, nullptr, -1));
+        motet_system_free(get());
+    }
 
   private:
     static motet_system_t *start(const motet_config_t *config) {

@@ -1,18 +1,18 @@
 // Task: a handler that waits for replies without blocking, as a coroutine.
 //
-//     motet::Task<> receive(motet::Context &context, const Visit &visit) {
+//     motet::Task<Greeting> receive(motet::Context &, const Visit &visit) {
 //         const Greet greet{visit.name};
-//         Greeting greeting = co_await context.ask<Greeting>(visit.host, greet, 5s);
-//         context.reply(greeting);
+//         co_return co_await visit.host.ask<Greeting>(greet); // the value of the handler is its reply
 //     }
 //
-// A handler that returns motet::Task<> can use co_await for a Future and for another Task. For a future, it returns the
+// A handler that returns a motet::Task can use co_await for a Future and for another Task. For a future, it returns the
 // reply or throws the Error.
 //
 // While the coroutine waits:
 //
-// - The actor handles other messages, so its state can change. The coroutine continues inside the actor, and never at
-//   the same time as another handler. A durable actor handles nothing else (motet/durable.hpp).
+// - The actor handles no other message, so its state does not change. The thread is free for other actors. After
+//   Context::interleave(), and in a generator, the actor does handle other messages. The coroutine still continues
+//   inside the actor, and never at the same time as another handler.
 // - Context and message stay valid until the coroutine ends. reply(), forward() and sender() always refer to its own
 //   message.
 // - A PoisonPill waits until the coroutine has ended.
@@ -24,7 +24,7 @@
 //
 // GCC before 13 destroys temporary aggregates twice in an expression with co_await. So the message needs a name there,
 // as `greet` above. An ask with a temporary message does not compile. Other calls in such an expression, also of tasks,
-// are not checked. Newer compilers accept `co_await context.ask<Greeting>(visit.host, Greet{visit.name}, 5s)`.
+// are not checked. Newer compilers accept `co_await visit.host.ask<Greeting>(Greet{visit.name})`.
 //
 // A lambda that is a coroutine can use its captures: the lambda lives as long as its actors.
 #pragma once
@@ -65,6 +65,9 @@ class Handling : public std::enable_shared_from_this<Handling> {
     // The context; NULL while the coroutine waits.
     [[nodiscard]] virtual motet_context_t *context() const = 0;
 
+    // Whether the actor handles other messages while the coroutine waits.
+    [[nodiscard]] virtual bool interleaves() const = 0;
+
     // The call of the message. It lives as long as this object.
     [[nodiscard]] virtual const Call &call() const = 0;
 };
@@ -79,9 +82,13 @@ template <class Reply> class Answer {
     void await_suspend(std::coroutine_handle<> point) {
         point_ = point;
         auto waiting = std::make_unique<Waiting>(Waiting{handling_.shared_from_this(), this});
-        const std::int32_t code =
-            motet_context_then(handling_.context(), future_.future_.release(), go_on, waiting.get(),
-                               [](void *state) { delete static_cast<Waiting *>(state); });
+        const auto wait = handling_.interleaves() ? motet_context_then : motet_context_await;
+        const std::int32_t code = wait(handling_.context(), future_.future_.release(), go_on, waiting.get(),
+                                       [](void *state) { delete static_cast<Waiting *>(state); });
+        if (code == MOTET_E_INVALID_STATE) {
+            throw Error(Code::invalid_state, "an actor awaits its own reply, but handles no message while it waits; "
+                                             "call the function instead, or context.interleave() before");
+        }
         if (code != MOTET_OK) {
             throw Error(static_cast<Code>(code), std::string("co_await of a future: ") + motet_code_text(code));
         }
@@ -221,16 +228,13 @@ template <class Value> class [[nodiscard]] Task {
 
     Part part_of(detail::Handling &handling) && { return {std::move(*this), handling}; }
 
-    // Functions for a task that is a handler: begins it, and throws the exception that ended it.
+    // Functions for a task that is a handler: they begin it, and return its value or throw its exception.
     std::coroutine_handle<> begin(detail::Handling &handling) {
         coroutine_.promise().begin(handling);
         return coroutine_;
     }
-    void end() {
-        if (coroutine_.done()) {
-            coroutine_.promise().result();
-        }
-    }
+    [[nodiscard]] bool has_ended() const { return coroutine_.done(); }
+    auto result() { return coroutine_.promise().result(); }
 
     std::coroutine_handle<promise_type> coroutine_;
 };

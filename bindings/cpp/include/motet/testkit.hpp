@@ -12,6 +12,7 @@
 #pragma once
 
 #include <motet/motet.hpp>
+#include <motet/owned.hpp>
 #include <motet/process_kit.hpp>
 #include <motet/testkit.h>
 
@@ -62,8 +63,8 @@ template <class Condition> void await_until(Condition condition, milliseconds wi
 // Its systems may outlive the kit.
 class TestKit {
   public:
-    explicit TestKit(std::uint64_t seed = 1) : kit_(motet_testkit_new(seed), motet_testkit_free) {
-        if (kit_ == nullptr) {
+    explicit TestKit(std::uint64_t seed = 1) : kit_(motet_testkit_new(seed)) {
+        if (!kit_) {
             throw std::bad_alloc();
         }
     }
@@ -164,7 +165,7 @@ class TestKit {
   private:
     static int known(int node) { return detail::check_node(node, 255); }
 
-    std::unique_ptr<motet_testkit_t, decltype(&motet_testkit_free)> kit_;
+    detail::Owned<motet_testkit_t, motet_testkit_free> kit_;
 };
 
 // An actor that the test controls. It works in systems of a kit and in normal ones. If an expectation is not met, it
@@ -175,7 +176,7 @@ class Probe {
     static constexpr milliseconds patience{3000};
 
     explicit Probe(const SystemView &system, const std::string &name = {})
-        : system_(system), probe_(start(system, name), motet_probe_free) {}
+        : system_(system), probe_(start(system, name)) {}
 
     [[nodiscard]] Ref ref() const { return Ref::retain(motet_probe_ref(probe_.get())); }
 
@@ -252,7 +253,7 @@ class Probe {
 
     // Sends a message. The probe is the sender, so it receives the replies.
     template <Sendable T, Takes<T> Target = Ref> Code tell(const Target &target, const T &told) {
-        return system_.tell(target, told, ref());
+        return target.tell(told, ref());
     }
 
     Code watch(const Ref &target) {
@@ -280,27 +281,25 @@ class Probe {
 
   private:
     template <class... Handlers> struct Pilot {
-        using Actor = detail::FunctionActor<detail::NoState, Handlers...>;
-
         explicit Pilot(Handlers... functions) : handlers(std::move(functions)...) {}
 
         static std::int32_t receive(motet_context_t *raw, const motet_message_t *message, void *state) {
             try {
                 auto *pilot = static_cast<Pilot *>(state);
+                const detail::ContextScope scope(raw);
                 Context context(raw);
-                if (!pilot->instance) {
-                    auto make = [pilot](Context &) { return Actor(&pilot->handlers); };
-                    pilot->instance.emplace(make, context);
+                if (!pilot->begun) {
+                    pilot->begun.emplace(std::move(pilot->handlers), context);
                 }
                 const Message view(motet_context_system(raw), message);
-                return pilot->instance->receive(context, view) ? MOTET_OK : MOTET_E_UNHANDLED;
+                return pilot->begun->instance.receive(context, view) ? MOTET_OK : MOTET_E_UNHANDLED;
             } catch (...) {
                 return detail::fail_with_current_exception(raw);
             }
         }
 
         std::tuple<Handlers...> handlers;
-        std::optional<detail::Instance<Actor, typename Actor::Messages>> instance;
+        std::optional<detail::Becoming<Handlers...>> begun;
     };
 
     static motet_probe_t *start(const SystemView &system, const std::string &name) {
@@ -332,14 +331,13 @@ class Probe {
 
     SystemView system_;
     std::shared_ptr<void> pilot_;  // declared first, so that it outlives the probe
-    std::unique_ptr<motet_probe_t, decltype(&motet_probe_free)> probe_;
+    detail::Owned<motet_probe_t, motet_probe_free> probe_;
 };
 
 // Collects the dead letters of a system as long as it exists, including unhandled messages.
 class DeadLetterWatch {
   public:
-    explicit DeadLetterWatch(const SystemView &system)
-        : system_(system), letters_(start(system), motet_dead_letter_watch_free) {}
+    explicit DeadLetterWatch(const SystemView &system) : system_(system), letters_(start(system)) {}
 
     // Expects this number of dead letters with this cause (Code::ok: any), and takes them. Fails if there are more.
     void expect(Code cause, std::int64_t count, milliseconds within = Probe::patience) {
@@ -367,7 +365,7 @@ class DeadLetterWatch {
     }
 
     SystemView system_;
-    std::unique_ptr<motet_dead_letter_watch_t, decltype(&motet_dead_letter_watch_free)> letters_;
+    detail::Owned<motet_dead_letter_watch_t, motet_dead_letter_watch_free> letters_;
 };
 
 }  // namespace motet

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <motet/mismatch.hpp>
+#include <motet/packer.hpp>
 
 #include <chrono>
 #include <cstdint>
@@ -86,25 +87,17 @@ template <class Duration> Moment<Duration> moment_of(Timestamp time) {
 }
 
 // Writes the extension in its shortest form of 4, 8 or 12 bytes.
-template <class Packer> void pack_timestamp(Packer &packer, Timestamp time) {
+inline void pack_timestamp(Packer &packer, Timestamp time) {
     const auto seconds = static_cast<std::uint64_t>(time.seconds);
-    char body[12];
-    std::uint32_t size = 0;
-    const auto put = [&](std::uint64_t number, int bytes) {
-        while (bytes-- > 0) {
-            body[size++] = static_cast<char>(number >> (8 * bytes));
-        }
-    };
     if (seconds >> 34 != 0) {
-        put(time.nanoseconds, 4);
-        put(seconds, 8);
-    } else if (time.nanoseconds != 0 || seconds >> 32 != 0) {
-        put(std::uint64_t{time.nanoseconds} << 34 | seconds, 8);
+        packer.extension(12, timestamp_extension);
+        packer.raw(time.nanoseconds, 4);
+        packer.raw(seconds, 8);
     } else {
-        put(seconds, 4);
+        const int size = time.nanoseconds != 0 || seconds >> 32 != 0 ? 8 : 4;
+        packer.extension(size, timestamp_extension);
+        packer.raw(std::uint64_t{time.nanoseconds} << 34 | seconds, size);
     }
-    packer.pack_ext(size, timestamp_extension);
-    packer.pack_ext_body(body, size);
 }
 
 inline Timestamp read_timestamp(std::string_view body) {

@@ -36,7 +36,7 @@ template <class Self> class Listed : public Handle<Self> {
         return motet::detail::ChangeReader<Listing, std::vector<Ref>>::spawn(
             this->requests_.system,
             {this->ref().path(),
-             [source = this->ref()](Context &context) { return context.tell(source, WatchListing{context.self()}); },
+             [source = this->ref()](Context &context) { return source.tell(WatchListing{context.self()}); },
              [](const Listing &listing) { return listing.actors; }, std::move(on_change)});
     }
 };
@@ -47,19 +47,18 @@ class Topic : public Listed<Topic> {
     using Listed::Listed;
 
     // Sends a message to each subscriber without a group, and to one of each group. Does not wait. The result is that
-    // of SystemView::tell().
-    template <Sendable T> Code publish(const T &message) const {
-        return requests_.system.tell(ref(), message, requests_.sender, requests_.trace);
-    }
+    // of Ref::tell().
+    template <Sendable T> Code publish(const T &message) const { return ref().tell(message, requests_.trace); }
 
     // Subscribes an actor of this node until it stops. Completes when all reachable members have stored that. group: up
     // to 255 bytes. The subscribers of one group share the messages. A second call replaces the group.
+    template <class = void>
     [[nodiscard]] Future<Subscribed> subscribe(const Ref &subscriber, std::optional<std::string> group = {}) const {
         return requests_.ask<Subscribed>(Subscribe{subscriber, std::move(group)});
     }
 
     // Ends a subscription. Completes when all reachable members have removed it.
-    [[nodiscard]] Future<Unsubscribed> unsubscribe(const Ref &subscriber) const {
+    template <class = void> [[nodiscard]] Future<Unsubscribed> unsubscribe(const Ref &subscriber) const {
         return requests_.ask<Unsubscribed>(Unsubscribe{subscriber});
     }
 };
@@ -71,12 +70,12 @@ class Service : public Listed<Service> {
     using Listed::Listed;
 
     // Adds an actor of this node until it stops. Completes when all reachable members have stored that.
-    [[nodiscard]] Future<Subscribed> add(const Ref &provider) const {
+    template <class = void> [[nodiscard]] Future<Subscribed> add(const Ref &provider) const {
         return requests_.ask<Subscribed>(Subscribe{provider, {}});
     }
 
     // Removes an actor. Completes when all reachable members have removed it.
-    [[nodiscard]] Future<Unsubscribed> remove(const Ref &provider) const {
+    template <class = void> [[nodiscard]] Future<Unsubscribed> remove(const Ref &provider) const {
         return requests_.ask<Unsubscribed>(Unsubscribe{provider});
     }
 };

@@ -1,7 +1,7 @@
 // Trace: the path of a request through the actors that handle it, on all nodes. See docs/tracing.md.
 //
 //     motet::Span span = system.span("sell");
-//     system.tell(till, Order{2}, {}, span.trace());
+//     till.tell(Order{2}, span.trace());
 //     span.end();
 //
 // Messages that a handler sends belong to the trace of the message that it handles. So a program only creates the first
@@ -9,6 +9,7 @@
 #pragma once
 
 #include <motet/error.hpp>
+#include <motet/owned.hpp>
 #include <motet/trace.h>
 
 #include <algorithm>
@@ -23,15 +24,13 @@ namespace motet {
 
 namespace detail {
 
-struct FreeBytes {
-    void operator()(motet_bytes_t *bytes) const { motet_bytes_free(bytes); }
-};
+using OwnedBytes = Owned<motet_bytes_t, motet_bytes_free>;
 
 // Calls a function of the C interface that makes bytes, and returns them as text.
 template <class Make> std::string made_text(Make &&make) {
     motet_bytes_t *out = nullptr;
     check(make(&out));
-    const std::unique_ptr<motet_bytes_t, FreeBytes> made(out);
+    const OwnedBytes made(out);
     return {reinterpret_cast<const char *>(motet_bytes_data(out)), motet_bytes_size(out)};
 }
 

@@ -4,12 +4,12 @@
 #include <motet/forms.hpp>
 #include <motet/message.h>
 #include <motet/mismatch.hpp>
+#include <motet/packer.hpp>
 #include <motet/text.hpp>
 
 #include <algorithm>
 #include <array>
 #include <cstdint>
-#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -19,38 +19,6 @@
 #include <variant>
 
 namespace motet::detail {
-
-// The buffer for encoded values. Its packer checks text and keeps floats as floats; see codec.hpp.
-class Buffer {
-  public:
-    // Adds this number of bytes. The caller fills them.
-    char *add(std::size_t size) {
-        if (size > capacity_ - size_) {
-            grow(size);
-        }
-        return bytes_.get() + std::exchange(size_, size_ + size);
-    }
-
-    void write(const char *data, std::size_t size) { std::copy_n(data, size, add(size)); }
-    void clear() { size_ = 0; }
-    [[nodiscard]] const char *data() const { return bytes_.get(); }
-    [[nodiscard]] std::size_t size() const { return size_; }
-    [[nodiscard]] std::span<const std::uint8_t> bytes() const {
-        return {reinterpret_cast<const std::uint8_t *>(data()), size_};
-    }
-
-  private:
-    [[gnu::noinline]] void grow(std::size_t size) {
-        capacity_ = std::max({std::size_t{256}, 2 * capacity_, size_ + size});
-        auto bytes = std::make_unique_for_overwrite<char[]>(capacity_);
-        std::copy_n(bytes_.get(), size_, bytes.get());
-        bytes_ = std::move(bytes);
-    }
-
-    std::unique_ptr<char[]> bytes_;
-    std::size_t size_ = 0;
-    std::size_t capacity_ = 0;
-};
 
 // Throws a TypeMismatch for a value that cannot be encoded.
 class Writer {
@@ -63,7 +31,11 @@ class Writer {
         if constexpr (form == Form::record) {
             write_fields(value);
         } else if constexpr (form == Form::integer) {
-            packer_.pack(static_cast<NumberOf<Value>>(value));
+            packer_.integer(static_cast<NumberOf<Value>>(value));
+        } else if constexpr (form == Form::boolean) {
+            packer_.boolean(value);
+        } else if constexpr (form == Form::real) {
+            packer_.real(value);
         } else if constexpr (form == Form::text) {
             write_text(value);
         } else if constexpr (form == Form::enumeration) {
@@ -73,7 +45,7 @@ class Writer {
         } else if constexpr (form == Form::time) {
             pack_timestamp(packer_, timestamp_of(value));
         } else if constexpr (form == Form::duration) {
-            packer_.pack_int64(nanoseconds_of(value).count());
+            packer_.integer(nanoseconds_of(value).count());
         } else if constexpr (form == Form::optional) {
             write_optional(value);
         } else if constexpr (form == Form::variant) {
@@ -88,8 +60,8 @@ class Writer {
             write_list(value);
         } else if constexpr (form == Form::tuple) {
             write_tuple(value);
-        } else if constexpr (form != Form::rejected) {
-            packer_.pack(value);
+        } else if constexpr (form == Form::adapted) {
+            Adapted<Value>::write(buffer_, value);
         }
     }
 
@@ -106,9 +78,7 @@ class Writer {
     }
 
     void write_text(std::string_view text) {
-        if (text.size() < 32) {
-            expect_text(text);
-        }
+        expect_text(text);
         write_name(text);
     }
 
@@ -117,9 +87,10 @@ class Writer {
         if (text.size() < 32) {
             char *bytes = buffer_.add(text.size() + 1);
             *bytes = static_cast<char>(0xa0 | text.size());
-            std::copy_n(text.data(), text.size(), bytes + 1);
+            std::char_traits<char>::copy(bytes + 1, text.data(), text.size());
         } else {
-            packer_.pack(text);
+            packer_.text(size(text));
+            buffer_.write(text.data(), text.size());
         }
     }
 
@@ -127,7 +98,7 @@ class Writer {
         if (for_json_) {
             throw TypeMismatch("JSON has no bytes; remove +json from the name of the message");
         }
-        packer_.pack_bin(size(value));
+        packer_.bytes(size(value));
         if constexpr (requires { value.data(); }) {
             buffer_.write(reinterpret_cast<const char *>(value.data()), value.size());
         } else {
@@ -145,7 +116,7 @@ class Writer {
         if constexpr (NamedEnum<Value>) {
             write_name(enum_names<Value>[position]);
         } else {
-            packer_.pack(number);
+            packer_.integer(number);
         }
     }
 
@@ -154,17 +125,17 @@ class Writer {
             throw TypeMismatch("the reference is empty; a std::optional<motet::Ref> can have no actor");
         }
         const std::string path = ref.path();
-        packer_.pack_ext(path.size(), MOTET_EXTENSION_REF);
+        packer_.extension(size(path), MOTET_EXTENSION_REF);
         buffer_.write(path.data(), path.size());
     }
 
-    void write_array(const AnyArray &array) {
+    template <class = void> void write_array(const AnyArray &array) {
         if (for_json_) {
             throw TypeMismatch("JSON has no arrays; remove +json from the name of the message");
         }
         Nested nested(depth_);
         const bool is_large = array.bytes().size() >= MOTET_LARGE_ARRAY;
-        packer_.pack_map(is_large ? 5 : 4);
+        packer_.map(is_large ? 5 : 4);
         for (const std::string_view text :
              std::array<std::string_view, 5>{tag_key, array_tag, "dtype", name_of(array.dtype()), "shape"}) {
             write_name(text);
@@ -192,7 +163,7 @@ class Writer {
             return;
         }
         if constexpr (std::is_same_v<Value, std::monostate>) {
-            packer_.pack_nil();
+            packer_.nil();
         } else if constexpr (is_record<Value>) {
             write_fields<tagged>(*value);
         } else {
@@ -202,7 +173,7 @@ class Writer {
 
     template <bool tagged = false, class Value> void write_fields(const Value &value) {
         Nested nested(depth_);
-        packer_.pack_map(size(fields_of<Value>) + (tagged ? 1 : 0));
+        packer_.map(size(fields_of<Value>) + (tagged ? 1 : 0));
         if constexpr (tagged) {
             constexpr std::string_view tag = tag_of<Value>();
             write_name(tag_key);
@@ -224,7 +195,7 @@ class Writer {
     template <class Value> void write_optional(const Value &value) {
         const std::size_t begin = buffer_.size();
         if (!value) {
-            packer_.pack_nil();
+            packer_.nil();
             return;
         }
         write(*value);
@@ -235,7 +206,7 @@ class Writer {
 
     template <class Value> void write_map(const Value &value) {
         Nested nested(depth_);
-        packer_.pack_map(size(value));
+        packer_.map(size(value));
         for (const auto &entry : value) {
             locate(
                 [&] {
@@ -248,7 +219,7 @@ class Writer {
 
     template <class Value> void write_list(const Value &value) {
         Nested nested(depth_);
-        packer_.pack_array(size(value));
+        packer_.list(size(value));
         std::size_t index = 0;
         locate(
             [&] {
@@ -262,14 +233,14 @@ class Writer {
 
     template <class Value> void write_tuple(const Value &value) {
         Nested nested(depth_);
-        packer_.pack_array(std::tuple_size_v<Value>);
+        packer_.list(std::tuple_size_v<Value>);
         std::size_t index = 0;
         locate([&] { std::apply([&](const auto &...items) { ((write(items), ++index), ...); }, value); },
                [&](TypeMismatch &mismatch) { mismatch.within_item(index); });
     }
 
     Buffer &buffer_;
-    msgpack::packer<Buffer> packer_;
+    Packer packer_;
     bool for_json_;
     std::size_t depth_ = 0;
 };

@@ -1,0 +1,150 @@
+// Send: defines the functions of Ref that send a message. Internal: motet/ref.hpp describes them.
+#pragma once
+
+#include <motet/future.hpp>
+#include <motet/message.hpp>
+#include <motet/ref.hpp>
+#include <motet/signals.hpp>
+#include <motet/stream.hpp>
+
+#include <type_traits>
+#include <utility>
+
+namespace motet {
+namespace detail {
+
+// Returns the trace that the caller has named, or else that of the handler that runs.
+inline Trace trace_or_current(const Trace &trace) {
+    return trace || current_context == nullptr ? trace : Trace(motet_context_trace(current_context));
+}
+
+// Encodes a message for a system, and passes its type and payload to a function of the C interface.
+template <class T, class Pass> Code send(motet_system_t *system, const T &message, Pass &&pass) {
+    if constexpr (check_message<T>()) {
+        const motet_type_t type = type_of<T>(system);
+        if (type < 0) {
+            return static_cast<Code>(type);
+        }
+        return encode_message(message, [&](Bytes bytes) { return static_cast<Code>(pass(type, bytes)); });
+    } else {
+        return Code::invalid;
+    }
+}
+
+// Does the same for a request to a reference, and throws the error of the function.
+template <class T, class Pass> void request(const Ref &target, const T &message, Pass &&pass) {
+    if constexpr (check_message<T>()) {
+        if (!target) {
+            throw Error(Code::invalid, std::string(message_name<T>::value) + ": the reference is empty");
+        }
+        const motet_type_t type = check_number(type_of<T>(motet_ref_system(target.get())), message_name<T>::value);
+        check(encode_message(message, [&](Bytes bytes) { return pass(type, bytes); }));
+    }
+}
+
+// The type of the reply to a T. If there is none, the compiler names the cure, and continues with any type.
+template <class Named, class T> constexpr auto find_reply() {
+    using Reply = ReplyTo<Named, T>;
+    static_assert(!std::is_void_v<Reply>, "the type of the reply is not known; name it, as in ask<Price>(message), or "
+                                          "add `using Reply = Price;` to the message");
+    if constexpr (!std::is_void_v<Reply>) {
+        check_message<Reply>();
+    }
+    return std::type_identity<std::conditional_t<Sendable<Reply>, Reply, Failure>>();
+}
+template <class Named, class T> using FoundReply = typename decltype(find_reply<Named, T>())::type;
+
+template <class Protocol, class T, class Named = void> constexpr void check_protocol() {
+    static_assert(Takes<TypedRef<Protocol>, T>, "the message does not belong to the protocol of this reference; give "
+                                                "it `using Protocol = ...;`, or send it to untyped()");
+    static_assert(!Takes<TypedRef<Protocol>, T> || std::is_void_v<Named> || Answers<TypedRef<Protocol>, T, Named>,
+                  "the message does not declare this reply; a typed reference needs `using Reply = ...;` in it");
+}
+
+}  // namespace detail
+
+template <class T> Code Ref::tell(const T &message) const {
+    return detail::send(motet_ref_system(ref_), message, [this](motet_type_t type, Bytes bytes) {
+        motet_context_t *context = detail::current_context;
+        return context != nullptr ? motet_context_tell(context, ref_, type, bytes.data(), bytes.size())
+                                  : motet_ref_tell(ref_, nullptr, type, bytes.data(), bytes.size(), nullptr, 0);
+    });
+}
+
+template <class T> Code Ref::tell(const T &message, const Ref &sender, const Trace &trace) const {
+    const Trace within = detail::trace_or_current(trace);
+    return detail::send(motet_ref_system(ref_), message, [&](motet_type_t type, Bytes bytes) {
+        return motet_ref_tell(ref_, sender.ref_, type, bytes.data(), bytes.size(), within.data(), within.size());
+    });
+}
+
+template <class T> Code Ref::tell(const T &message, const Trace &trace) const {
+    return tell(message, retain(motet_context_self(detail::current_context)), trace);
+}
+
+template <class Reply, class T> auto Ref::ask(T &&message, Duration timeout, const Trace &trace) const {
+    const Trace within = detail::trace_or_current(trace);
+    motet_future_t *future = nullptr;
+    detail::request(*this, message, [&](motet_type_t type, Bytes bytes) {
+        return motet_ref_ask(ref_, type, bytes.data(), bytes.size(), timeout.milliseconds(), within.data(),
+                             within.size(), &future);
+    });
+    return detail::Asked<detail::FoundReply<Reply, T>, T>(motet_ref_system(ref_), future);
+}
+
+template <class Item, class T>
+auto Ref::stream(const T &message, Duration timeout, const StreamOptions &options, const Trace &trace) const {
+    const Trace within = detail::trace_or_current(trace);
+    motet_stream_t *opened = nullptr;
+    detail::request(*this, message, [&](motet_type_t type, Bytes bytes) {
+        return motet_ref_stream(ref_, type, bytes.data(), bytes.size(), timeout.milliseconds(), options.window,
+                                options.silence.count(), within.data(), within.size(), &opened);
+    });
+    return Stream<detail::FoundReply<Item, T>>(motet_ref_system(ref_), opened);
+}
+
+template <class T> auto Ref::graceful_stop(Duration timeout, T &&message) const {
+    motet_future_t *future = nullptr;
+    detail::request(*this, message, [&](motet_type_t type, Bytes bytes) {
+        return motet_ref_graceful_stop(ref_, type, bytes.data(), bytes.size(), timeout.milliseconds(), &future);
+    });
+    return detail::Asked<Stopped, T>(motet_ref_system(ref_), future);
+}
+
+template <class P> template <class T> Code TypedRef<P>::tell(const T &message) const {
+    detail::check_protocol<P, T>();
+    return Ref::tell(message);
+}
+
+template <class P>
+template <class T>
+Code TypedRef<P>::tell(const T &message, const Ref &sender, const Trace &trace) const {
+    detail::check_protocol<P, T>();
+    return Ref::tell(message, sender, trace);
+}
+
+template <class P> template <class T> Code TypedRef<P>::tell(const T &message, const Trace &trace) const {
+    detail::check_protocol<P, T>();
+    return Ref::tell(message, trace);
+}
+
+template <class P>
+template <class Reply, class T>
+auto TypedRef<P>::ask(T &&message, Duration timeout, const Trace &trace) const {
+    detail::check_protocol<P, std::remove_cvref_t<T>, Reply>();
+    return Ref::ask<Reply>(std::forward<T>(message), timeout, trace);
+}
+
+template <class P>
+template <class Item, class T>
+auto TypedRef<P>::stream(const T &message, Duration timeout, const StreamOptions &options, const Trace &trace) const {
+    detail::check_protocol<P, T, Item>();
+    return Ref::stream<Item>(message, timeout, options, trace);
+}
+
+template <class P> template <class T> auto TypedRef<P>::graceful_stop(Duration timeout, T &&message) const {
+    detail::check_protocol<P, std::remove_cvref_t<T>>();
+    return Ref::graceful_stop(timeout, std::forward<T>(message));
+}
+
+}  // namespace motet
