@@ -122,6 +122,8 @@ enum motet_constants {
     MOTET_TYPE_CONTRACT_MISMATCH = 90,
     MOTET_TYPE_POST = 70,
     MOTET_TYPE_POSTED = 71,
+    MOTET_TYPE_LIST_KEYS = 82,
+    MOTET_TYPE_KEY_PAGE = 83,
     MOTET_TYPE_SET_PARTITION_SHARE = 68,
     MOTET_TYPE_PARTITION_SHARE = 126,
     MOTET_TYPE_CHILD_ENVELOPE = 125,
@@ -260,6 +262,7 @@ void motet_props_free(motet_props_t *props);
 motet_error_t *motet_system_spawn(motet_system_t *system, const motet_props_t *props, const char *name, const uint8_t *trace, size_t trace_size, motet_ref_t **out);
 motet_error_t *motet_ref_spawn(const motet_ref_t *parent, const motet_props_t *props, const char *name, const uint8_t *trace, size_t trace_size, motet_ref_t **out);
 motet_error_t *motet_ref_child(const motet_ref_t *parent, const char *name, motet_ref_t **out);
+motet_error_t *motet_ref_parent(const motet_ref_t *actor, motet_ref_t **out);
 int64_t motet_ref_children(const motet_ref_t *parent, motet_ref_t **out, size_t capacity);
 int32_t motet_ref_watch(const motet_ref_t *watcher, const motet_ref_t *target);
 int32_t motet_ref_unwatch(const motet_ref_t *watcher, const motet_ref_t *target);
@@ -486,6 +489,8 @@ motet_error_t *motet_step_publish(const motet_ref_t *actor, int64_t step, motet_
 motet_error_t *motet_step_ask_target(const motet_ref_t *actor, const motet_ref_t *target, motet_ref_t **out);
 motet_error_t *motet_event_loop_add(motet_system_t *system, const char *name, int32_t *fd);
 int64_t motet_event_loop_run(motet_system_t *system, const char *name);
+motet_error_t *motet_system_host(motet_system_t *system, const char *name, const motet_props_t *props, motet_ref_t **out);
+motet_error_t *motet_system_entity(motet_system_t *system, const char *name, const uint8_t *data, size_t size, motet_ref_t **out);
 motet_error_t *motet_keys_create(const char *secret_file);
 motet_error_t *motet_system_reload_keys(motet_system_t *system);
 typedef struct motet_quorum_lease motet_quorum_lease_t;

@@ -108,7 +108,7 @@ void add_state(CLI::App &program, StateOptions &state, ControlOptions &options) 
     with_path(add("list", "the states: path, key, type, version, size"), false);
     with_key(with_path(add("show", "one state, as JSON"), true));
     with_path(add("export", "the states with their values, one JSON object on each line"), false);
-    with_key(with_path(add("delete", "delete one state; the actors of its partition restart"), true));
+    with_key(with_path(add("delete", "delete one state and its reminders; the actors of its partition restart"), true));
     for (CLI::App *command : {add("messages", "posts and reminders: id, path, key, type, due, name, attempts, error"),
                               add("parked", "those of them that have failed too often")}) {
         with_key(with_path(command, false))->add_flag("--values", state.values, "JSON with their payloads");

@@ -30,7 +30,7 @@ type (
 	// PreStarter is called before the first message.
 	PreStarter interface{ PreStart(ctx *Context) error }
 	// PostStopper is called when the actor has stopped. The context is not canceled then, unlike that of earlier
-	// handlers.
+	// handlers. In a durable actor, it is a last step that can save and post.
 	PostStopper interface{ PostStop(ctx *Context) error }
 	// PreRestarter is called on the failed instance before a restart. If an actor does not have it, PostStop is
 	// called.
@@ -341,7 +341,7 @@ func (c *Context) FixedRateTimer(key int64, delay, interval time.Duration, messa
 }
 
 // SetReceiveTimeout sends this actor a ReceiveTimeout whenever it has handled no message for this time; 0 ends
-// this. Messages of its own timers do not count. Call it only inside a handler.
+// this. Its own timers and reminders do not count. Call it only inside a handler.
 func (c *Context) SetReceiveTimeout(timeout time.Duration) error {
 	err := c.cell.setReceiveTimeout(timeout)
 	if err == nil {

@@ -188,6 +188,10 @@ func (c *cell) decodeAndReceive(m *meter, ctx *Context, d *delivery) (Code, stri
 		m.startTiming(c)
 	}
 	err := c.receive(ctx, message)
+	if err == nil && ctx.step != nil && ctx.step.producer != nil {
+		c.beforeBlocking()
+		ctx.step.producer.run()
+	}
 	if err == ErrUnhandled && int(d.number) == raw.TYPE_TERMINATED {
 		return CodeUnhandled, fmt.Sprintf("%s does not handle the end of %s, which it watches", &c.self, message.(Terminated).Ref)
 	}

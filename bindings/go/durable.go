@@ -58,7 +58,7 @@ func (c *Context) Save(state any) error {
 	})
 }
 
-// DeleteState deletes the state of a durable actor. Its posts and reminders stay. It returns ErrTypeMismatch if the stored state
+// DeleteState deletes the state of a durable actor, and its reminders. Its posts stay. It returns ErrTypeMismatch if the stored state
 // cannot be read.
 func (c *Context) DeleteState() error {
 	return c.step.use("DeleteState", func(actor uintptr, step int64) error { return takeError(raw.Step_delete_state(actor, step)) })
@@ -132,6 +132,16 @@ func (r *Ref) Post(ctx context.Context, message any, id string) error {
 // Post is Ref.Post for a message of the protocol.
 func (r TypedRef[P]) Post(ctx context.Context, message MessageOf[P], id string) error {
 	return r.Ref.Post(ctx, message, id)
+}
+
+// StoredKeys returns a page of the keys of durable entities that have a state, on any member. The time limit and the errors
+// are those of Ask, with ErrInvalidState if the entities are not durable.
+func (s *System) StoredKeys(ctx context.Context, name string, request ListKeys) (KeyPage, error) {
+	anyEntity, err := s.Entity(name, "keys")
+	if err != nil {
+		return KeyPage{}, err
+	}
+	return Ask[KeyPage](ctx, anyEntity, request)
 }
 
 // Schedule says when a reminder is due. Its times are rounded up to milliseconds. Context.Remind checks it.

@@ -624,6 +624,25 @@ type Post struct {
 // Posted is the message of a Post is in the store, or was there before. Its receiver handles it later.
 type Posted struct{}
 
+// ListKeys asks for a page of the keys that have a stored state. Send it to any entity with the same name, which is not
+// started for that. The reply is a KeyPage.
+type ListKeys struct {
+	// Prefix is the beginning of the keys; empty: all.
+	Prefix string `msgpack:"prefix"`
+	// PageToken is the next_page_token of the previous page; empty for the first page.
+	PageToken string `msgpack:"page_token"`
+	// Limit is the largest number of keys in the page, at most 1,000; 0: that many.
+	Limit int64 `msgpack:"limit"`
+}
+
+// KeyPage is a page of the keys that have a stored state. This is the reply to a ListKeys.
+type KeyPage struct {
+	// Keys are the keys, in the order of their bytes. One that is not text has the escaped form of its path.
+	Keys []string `msgpack:"keys"`
+	// NextPageToken is the page_token of the next page; empty if this is the last one.
+	NextPageToken string `msgpack:"next_page_token"`
+}
+
 // ContractMismatch reports that this node and another one declare a message type in ways that do not match. Subscribers
 // of "contracts" receive this event. Later subscribers first receive the mismatches that still exist.
 type ContractMismatch struct {
@@ -703,6 +722,7 @@ var received = map[int]reflect.Type{
 	raw.TYPE_SPAN_FINISHED:                 reflect.TypeOf(SpanFinished{}),
 	raw.TYPE_PARTITION_SHARE:               reflect.TypeOf(PartitionShare{}),
 	raw.TYPE_POSTED:                        reflect.TypeOf(Posted{}),
+	raw.TYPE_KEY_PAGE:                      reflect.TypeOf(KeyPage{}),
 	raw.TYPE_CONTRACT_MISMATCH:             reflect.TypeOf(ContractMismatch{}),
 }
 
@@ -746,4 +766,6 @@ var sent = map[reflect.Type]int{
 	reflect.TypeOf(ChildEnvelope{}):              raw.TYPE_CHILD_ENVELOPE,
 	reflect.TypeOf(Post{}):                       raw.TYPE_POST,
 	reflect.TypeOf(Posted{}):                     raw.TYPE_POSTED,
+	reflect.TypeOf(ListKeys{}):                   raw.TYPE_LIST_KEYS,
+	reflect.TypeOf(KeyPage{}):                    raw.TYPE_KEY_PAGE,
 }

@@ -22,6 +22,8 @@ type durableStep struct {
 	attempt   int
 	// life is nil for the handlers that end an instance, which nothing cancels.
 	life *lifetime
+	// producer is set by ReplyStream.
+	producer *producer
 }
 
 // beginStep makes the handler of a context a step.
@@ -115,7 +117,7 @@ func (s *durableStep) dropIfInterrupted(ctx *Context) {
 		s.drop("this node has lost its quorum lease while the message was handled")
 	case s.watched.Load() && s.life.Err() != nil:
 		s.drop("the system has canceled the context of the handler, because it closes")
-	case ctx.called.Load() != nil:
+	case ctx.called.Load() != nil && s.producer == nil: // A stream ends when its reader leaves, and keeps what it has saved.
 		if code, _ := ctx.call.status(); code.isGivenUp() {
 			s.drop("its caller has given up")
 		}

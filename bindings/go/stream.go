@@ -229,6 +229,9 @@ func wake(channel chan struct{}) {
 // The context of produce is as that of Call, but without a sender. When the reader leaves or the actor stops or restarts,
 // it ends, and send returns an error. Use send in one goroutine at a time.
 //
+// In a durable actor, produce is a part of the step, and the actor handles nothing else until it has returned. It can use State
+// and Save with the Context of the handler, also after the reader has left. Any other error of it drops the step.
+//
 // If the caller expects a single reply, its ask fails with ErrInvalidState. If the message is not an ask, ReplyStream
 // returns ErrUnhandled. produce is called only if the result is nil.
 func (c *Context) ReplyStream(produce func(ctx context.Context, send func(item any) error) error) error {
@@ -242,12 +245,17 @@ func (c *Context) ReplyStream(produce func(ctx context.Context, send func(item a
 	case c.streams:
 		return &Error{Code: CodeInvalidState, Message: "ReplyStream was already called for this message"}
 	}
-	if c.direct || c.record.flags&uint8(raw.DELIVERY_IS_STREAM) == 0 {
+	isStream := !c.direct && c.record.flags&uint8(raw.DELIVERY_IS_STREAM) != 0
+	if !isStream {
 		raw.Call_finish(c.senderHandle()) // It fails the ask.
 		c.step.drop("its handler has replied with a stream")
 	}
 	c.streams = true
 	p := &producer{origin: c, sender: c.call.ref(), produce: produce, ctx: context.WithValue(c.Call(), actorKey{}, nil)}
+	if c.step != nil && isStream {
+		p.ctx, c.step.producer = c.Call(), p
+		return nil
+	}
 	extras := c.cell.extra()
 	extras.producers = append(extras.producers, p)
 	return nil
@@ -285,7 +293,8 @@ func (p *producer) run() {
 		}
 		p.end(failure)
 	}()
-	if code, text := failureOf(p.produce(p.ctx, p.send)); code != CodeOk {
+	if err := p.produce(p.ctx, p.send); err != nil && !p.origin.isExcused(err) {
+		code, text := failureOf(err)
 		failure = &Error{Code: code, Message: text}
 	}
 	returned = true
@@ -331,6 +340,8 @@ func (p *producer) end(failure *Error) {
 	}
 	if failure == nil {
 		raw.Call_finish(handle)
+	} else if p.origin.step != nil {
+		p.origin.step.drop(failure.Message)
 	} else {
 		p.origin.failCall(handle, failure)
 	}

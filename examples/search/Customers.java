@@ -53,7 +53,7 @@ public record Customers() implements Actor {
         } else if (message instanceof Query query) {
             Find find =
                     new Find(query.customer(), query.text(), account.documents().size());
-            context.replyStream(index(context).stream(find, Duration.ofMinutes(1), Hit.class));
+            index(context).tell(find, context.sender()); // the index streams its hits to the caller
         } else if (message instanceof Read read) {
             context.reply(new Page(
                     account.documents().stream().skip(read.start()).limit(PAGE).toList()));

@@ -255,7 +255,7 @@ TEST_F(CppDurable, RemindersOutliveACrash) {
 
 class CountsStarts {
   public:
-    using Messages = motet::Messages<Ping>;
+    using Messages = motet::Messages<Ping, Text>;
 
     explicit CountsStarts(Context &context) {
         context.save(Number{context.state<Number>().value_or(Number{}).number + 1});
@@ -264,18 +264,43 @@ class CountsStarts {
     motet::Generator<Number> receive(Context &context, const Ping &) {
         const Number starts = context.state<Number>().value();
         co_yield starts;
-        context.delete_state();
+        context.save(Number{starts.number + 10});
+    }
+
+    // Saves how far it has come. The text says how it ends.
+    motet::Generator<Number> receive(Context &context, const Text &end) {
+        context.save(Number{-1});
+        if (end.text == "failure") {
+            throw std::runtime_error("broken");
+        }
+        try {
+            for (;;) {
+                co_yield Number{0};
+            }
+        } catch (const motet::Error &) {
+            context.save(Number{500});
+            throw;
+        }
     }
 };
 
-TEST_F(CppDurable, ConstructorSavesAndGeneratorOnlyReads) {
-    for (int starts = 1; starts <= 2; ++starts) {
+TEST_F(CppDurable, ConstructorAndGeneratorSave) {
+    for (int starts = 1; starts <= 12; starts += 11) {
         crash_and_start();
         const motet::Ref actor = system->spawn(motet::durable(motet::actor<CountsStarts>()), "starts");
         auto items = actor.stream<Number>(Ping{}, patience);
         EXPECT_EQ(items.next().get().value().number, starts);
-        EXPECT_PRED2(contains, error_of([&] { items.next().get(); }), "a stream can only read");
+        EXPECT_FALSE(items.next().get());
     }
+}
+
+TEST_F(CppDurable, GeneratorSavesAfterACancelButNotAfterAFailure) {
+    const motet::Ref actor = system->spawn(motet::durable(motet::actor<CountsStarts>()), "starts");
+    const auto state = [&] { return actor.stream<Number>(Ping{}, patience).next().get().value().number; };
+    (void)actor.stream<Number>(Text{"cancel"}, patience).next().get();
+    auto failing = actor.stream<Number>(Text{"failure"}, patience);
+    EXPECT_PRED2(contains, error_of([&] { failing.next().get(); }), "broken");
+    EXPECT_EQ(state(), 500);
 }
 
 TEST_F(CppDurable, PostsCountOnceThroughFaultsAndCrashes) {
@@ -294,6 +319,7 @@ TEST_F(CppDurable, PostsCountOnceThroughFaultsAndCrashes) {
     }
     kit.advance(patience);
     EXPECT_EQ(add(0), 60);
+    EXPECT_EQ(system->stored_keys("counters", {"a", "", 0}).get().keys, std::vector<std::string>{"a"});
 }
 
 TEST_F(CppDurable, WorkQueuePostsEachResultOnce) {

@@ -23,6 +23,7 @@ TYPES = {
         ConsistentHashableEnvelope StopAfterStreams Flush Flushed singleton.Recall SetPartitionShare singleton.Question
         singleton.Answer handover.Question handover.Answer Entry Entries map.Exchange PutEntry AddToCounter AddToSet
         RemoveFromSet SetFlag SetRegister RemoveData DataUpdated MergedData map.Quorum cluster.Packet Subscribe
+        ListKeys KeyPage
         Unsubscribe Subscribed Unsubscribed WatchListing Listing topic.Update WatchLoads SetLoad Loads load.Gossip
         FinishSpan SpanFinished PartitionShare ChildEnvelope console.Question console.Answer durable.Wake
         entities.Answer""",

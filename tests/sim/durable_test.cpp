@@ -1,13 +1,16 @@
 // Durable actors on simulated nodes, whose store and network fail.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <msgpack.hpp>
+#include <set>
 
 #include "core/features/durable/durable_actor.h"
 #include "core/features/durable/durables.h"
 #include "core/features/durable/step_ref.h"
 #include "core/features/durable/store/memory_store.h"
 #include "core/features/durable/stored_message.h"
+#include "core/local/actor/actor_timers.h"
 #include "core/local/actor/ask/continuations.h"
 #include "core/local/actor/ask/future.h"
 #include "core/local/actor/context.h"
@@ -75,6 +78,7 @@ struct Turn {
         const Ptr<Future> call = Future::ask(*ref("/user/silent"), note_type(), {}, time, {}).value();
         EXPECT_EQ(context.self().continuations().add(call, context, done), Code::OK);
     }
+    void stop() { context.self().deliver_system(SystemMessage::certain({SystemKind::stop, {}})); }
     void remind(const char *name, const char *schedule) {
         EXPECT_TRUE(step().remind(name, schedule, note_type(), Note{"", name}.bytes()).ok());
     }
@@ -154,6 +158,10 @@ class Notes final : public TroubledCluster {
     Code receive(Context &context, const Envelope &envelope) {
         const bool starts = envelope.type() == types::pre_start;
         restarts += envelope.type() == types::post_restart ? 1 : 0;
+        if (envelope.type() == types::post_stop && at_stop) {
+            Turn last{context, *DurableActor::of(&context.self()), "stop"};
+            at_stop(last);
+        }
         if (!starts && envelope.type() != note_type()) {
             return Code::UNHANDLED;
         }
@@ -162,13 +170,14 @@ class Notes final : public TroubledCluster {
         if (!code && !starts && !turn.text.empty()) {
             turn.append(turn.text);
         }
-        if (envelope.sender() && turn.step().state().ok()) {
+        if (envelope.sender() && envelope.sender() != &context.self() && turn.step().state().ok()) {
             turn.send(envelope.sender(), {"", turn.state()});
         }
         return code.value_or(Code::OK);
     }
 
     Script script;
+    std::function<void(Turn &)> at_stop;
     Properties properties;
     std::function<void(uint8_t, System &)> more_actors;
     int restarts = 0;
@@ -410,6 +419,124 @@ TEST(Durable, CloseStoresTheWaitingMessages) {
     EXPECT_TRUE(notes.nodes[1]->close(60 * kSecond).ok());
     notes.restart_all();
     EXPECT_EQ(Notes::reply(notes.ask({"", ""}, "/user/plain")).size(), 300u);
+}
+
+TEST(Durable, EntityThatStopsItselfLeavesAsksAndPostsToItsSuccessor) {
+    Notes notes(1, 1, [](Turn &turn) { return turn.text == "start" ? void() : turn.stop(), std::nullopt; });
+    std::vector<Ptr<Future>> asks;
+    std::string all;
+    for (char letter = 'a'; letter <= 'z'; ++letter) {
+        all += letter;
+        asks.push_back(notes.ask({"asked", {letter}}));
+        asks.push_back(notes.post({"posted", {letter}}, "").value());
+    }
+    notes.run_for(5 * kSecond);
+    EXPECT_TRUE(std::ranges::all_of(asks, [](const Ptr<Future> &ask) { return ask->done() && ask->status().ok(); }));
+    EXPECT_EQ(notes.get("asked") + notes.get("posted"), all + all);
+}
+
+TEST(Durable, SuccessorsThatStopAtOnceAreLimited) {
+    int starts = 0;
+    int stops = 5;
+    Notes notes(1, 1, on("start", [&](Turn &turn) { ++starts <= stops ? turn.stop() : void(); }));
+    EXPECT_EQ(notes.add("a", "1"), "1");
+    stops = INT32_MAX;
+    starts = 0;
+    EXPECT_EQ(notes.add("b", "1"), "STOPPED");
+    notes.run_for(10 * kSecond);
+    EXPECT_EQ(starts, 10);
+    stops = 0;
+    EXPECT_EQ(notes.add("b", "2"), "2");
+}
+
+TEST(Durable, LastStepSavesAndPostsBeforeAPassivationAMoveAndAClose) {
+    Notes notes(1, 2, {}, {{"entities.passivate-after", "20s"}});
+    notes.at_stop = [](Turn &turn) {
+        if (turn.actor.id.key != "log") {
+            turn.append(".");
+            turn.post({"log", "."});
+        }
+    };
+    const auto add_to_all = [&](const char *text, const char *expected) {
+        for (const char *key : {"a", "b", "c", "d", "e", "f"}) {
+            EXPECT_EQ(notes.add(key, text), expected) << key;
+        }
+    };
+    add_to_all("1", "1");
+    notes.run_for(50 * kSecond);
+    add_to_all("2", "1.2");
+    for (const uint8_t node : {uint8_t{2}, uint8_t{1}}) {
+        EXPECT_TRUE(notes.nodes[node]->close(60 * kSecond).ok());
+    }
+    notes.at_stop = nullptr;
+    notes.restart_all();
+    notes.run_for(20 * kSecond);
+    size_t last_steps = 0;
+    for (const char *key : {"a", "b", "c", "d", "e", "f"}) {
+        const std::string state = notes.get(key);
+        EXPECT_TRUE(state.starts_with("1.2.")) << state;  // a post can start an entity once more
+        last_steps += state.size() - 2;
+    }
+    EXPECT_EQ(notes.get("log").size(), last_steps);
+}
+
+TEST(Durable, FailedInstanceHasNoLastStep) {
+    Notes notes(1, 1,
+                on(
+                    "fail", [](Turn &) {}, Code::FAILED),
+                {{"supervision.directive", "stop"}});
+    Code saved = Code::OK;
+    notes.at_stop = [&](Turn &turn) { saved = turn.step().save(note_type(), Note{"", "half"}.bytes()).code(); };
+    const Ptr<Future> asks[] = {notes.ask({"a", "1"}), notes.ask({"a", "fail"}), notes.ask({"a", "2"})};
+    EXPECT_EQ(Notes::reply(asks[2]), "12");
+    EXPECT_EQ(saved, Code::INVALID_STATE);
+    notes.at_stop = nullptr;
+}
+
+TEST(Durable, DeletionEndsOnlyTheEarlierReminders) {
+    Notes notes(1, 1, [](Turn &turn) {
+        if (turn.text == "begin") {
+            turn.remind("delete", "every 1s");
+            turn.remind("old", "after 5s");
+            turn.remind("new", "after 5s");
+        } else if (turn.text == "delete") {
+            turn.remind("new", "after 2s");
+            EXPECT_TRUE(turn.step().save(std::nullopt, {}).ok());
+            turn.remind("new", "after 3s");
+            return std::optional(Code::OK);
+        }
+        return std::optional<Code>();
+    });
+    EXPECT_EQ(notes.add("a", "begin"), "begin");
+    notes.run_for(20 * kSecond);
+    EXPECT_EQ(notes.get("a"), "new");
+    EXPECT_TRUE(notes.rows().empty());
+}
+
+TEST(Durable, TimersAndRemindersLeaveAnEntityIdle) {
+    std::set<std::string> stopped;
+    const auto begin = [](Turn &turn) {
+        const std::string &key = turn.actor.id.key;
+        if (turn.text == "begin" && key == "reminder") {
+            turn.remind("tick", "every 1s");
+        } else if (turn.text == "begin") {
+            const TimerPlan plan{.delay = kSecond, .interval = kSecond};
+            EXPECT_TRUE(turn.context.self().timers().start(1, plan, note_type(), Note{key, "tick"}.bytes(), {}).ok());
+        } else if (turn.text == "tick" && key == "post") {
+            turn.post({key, ""});
+        } else if (turn.text == "tick") {
+            turn.take(900 * kMillisecond);
+        }
+        return std::optional(Code::OK);
+    };
+    Notes notes(1, 1, begin, {{"entities.passivate-after", "5s"}});
+    notes.at_stop = [&](Turn &turn) { stopped.insert(turn.actor.id.key); };
+    for (const char *key : {"timer", "reminder", "post"}) {
+        (void)notes.add(key, "begin");
+    }
+    notes.run_for(20 * kSecond);
+    EXPECT_EQ(stopped, (std::set<std::string>{"reminder", "timer"}));
+    notes.at_stop = nullptr;
 }
 
 TEST(Durable, CloseNamesUnconfirmedSteps) {

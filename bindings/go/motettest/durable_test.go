@@ -142,6 +142,70 @@ func TestPostsCountOnceUnderFaults(t *testing.T) {
 	})
 }
 
+func TestStoredKeys(t *testing.T) {
+	durably(t, "one", 1, func(f *fixture) {
+		f.hosts = true
+		f.start(counter(nil))
+		f.expect(add{Amount: 1}, 1)
+		page, err := f.system.StoredKeys(f.ctx, "counter", motet.ListKeys{})
+		if err != nil || fmt.Sprint(page.Keys) != "[a]" || page.NextPageToken != "" {
+			f.Fatal(page, err)
+		}
+	})
+}
+
+func TestStreamSavesWhatItHasProduced(t *testing.T) {
+	for end, saved := range map[string]int{"complete": 3, "cancel": 2, "failure": 0} {
+		end, saved := end, saved
+		durably(t, end, 1, func(f *fixture) {
+			props := counter(func(ctx *motet.Context) error {
+				return ctx.ReplyStream(func(_ context.Context, send func(any) error) (err error) {
+					produced := 0
+					for produced < 3 && err == nil {
+						produced++
+						err = send(total{Amount: produced})
+					}
+					if _ = ctx.Save(total{Amount: produced}); end == "failure" {
+						return errors.New("broken")
+					}
+					return err
+				})
+			})
+			f.start(props)
+			items, err := motet.Stream[total](f.ctx, f.ref, custom{}, motet.StreamOptions{Window: 1})
+			f.must(err)
+			if f.kit.Advance(time.Second); end == "cancel" {
+				items.Close()
+			}
+			for items.Next() {
+			}
+			if (items.Err() == nil) != (end == "complete") {
+				f.Fatal("the stream has ended with", items.Err())
+			}
+			f.expect(add{}, saved)
+			f.start(props)
+			f.expect(add{}, saved)
+		})
+	}
+}
+
+type savesAtItsStop struct{ motet.Actor }
+
+func (savesAtItsStop) PostStop(ctx *motet.Context) error { return ctx.Save(total{Amount: 7}) }
+
+func TestPostStopIsALastStep(t *testing.T) {
+	durably(t, "stop", 1, func(f *fixture) {
+		props := counter(nil)
+		plain := props.New
+		props.New = func() motet.Actor { return savesAtItsStop{plain()} }
+		f.start(props)
+		f.expect(add{Amount: 1}, 1)
+		f.must(f.ref.GracefulStop(f.ctx, motet.PoisonPill{}))
+		f.start(counter(nil))
+		f.expect(add{}, 7)
+	})
+}
+
 func TestMessagesFindTheirStepInTheContext(t *testing.T) {
 	durably(t, "all", 1, func(f *fixture) {
 		var topic motet.Topic

@@ -398,26 +398,67 @@ def test_other_actors_have_no_steps():
     simulate(story)
 
 
-def test_a_stream_reads_the_state_from_its_start():
+@pytest.mark.parametrize("end", ["complete", "cancel at a yield", "cancel at an await", "failure"])
+def test_a_stream_saves_what_it_has_produced(end):
     async def run(context):
-        yield context.state
-        await context.self.ask(Add(1))
-        yield context.state
-        context.save(Total(100))
+        produced = 0
+        try:
+            while produced < 3:
+                produced += 1
+                yield Total(produced)
+                await asyncio.sleep(100 if end == "cancel at an await" else 0)
+            if end == "failure":
+                raise ValueError("broken")
+        finally:
+            context.save(Total(context.state.amount + produced))
 
     async def story(kit, system, _):
         counter = spawn(system, run)
-        counter.tell(Add(1))
-        items = counter.stream(Run())
-        assert [await anext(items), await anext(items)] == [Total(1)] * 2
-        with pytest.raises(motet.Error, match="has ended with its handler"):
-            await anext(items)
-        assert await counter.ask(Get()) == Total(2)
+        await counter.ask(Add(10))
+        async with counter.stream(Run(), window=1) as items:
+            if end == "complete":
+                kit.store_away()
+                assert [(await anext(items)).amount for _ in range(3)] == [1, 2, 3]
+                last = asyncio.ensure_future(anext(items, None))
+                await asyncio.sleep(5)
+                assert not last.done()
+                kit.store_away(False)
+                assert await last is None
+            elif end == "failure":
+                with pytest.raises(motet.Error, match="broken"):
+                    _ = [item async for item in items]
+            else:
+                await asyncio.sleep(1)
+        expected = Total({"complete": 13, "cancel at a yield": 12, "cancel at an await": 11, "failure": 10}[end])
+        assert await counter.ask(Get()) == expected
+        assert await spawn(await restart(kit, system)).ask(Get()) == expected
 
     simulate(story)
 
 
-def test_the_start_is_a_step_and_the_stop_reads():
+def test_a_stop_hook_that_hangs_is_abandoned():
+    refusals = []
+
+    class Hangs(Counter):
+        async def post_stop(self, context):
+            context.save(Total(100))
+            await asyncio.sleep(30)
+            with pytest.raises(motet.Error, match="has ended") as refusal:
+                context.save(Total(200))
+            refusals.append(refusal)
+
+    async def story(kit, system, _):
+        counter = system.spawn(motet.durable(Hangs), "counter")
+        await counter.ask(Add(1))
+        await counter.graceful_stop(10)
+        counter = spawn(system)
+        await await_until(lambda: refusals, 60)
+        assert await counter.ask(Get()) == Total(1)
+
+    simulate(story)
+
+
+def test_the_start_is_a_step_and_the_stop_sees_its_state():
     class Starts(Counter):
         async def pre_start(self, context):
             await asyncio.sleep(0.1)

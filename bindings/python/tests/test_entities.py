@@ -248,3 +248,49 @@ def test_a_stored_reference_outlives_all_processes():
             assert (await other.ask(Note(), 60)).number == 8
 
     simulate(story)
+
+
+def test_stored_keys_come_in_pages():
+    def keep(context, note):
+        context.save(note) if note.number else context.delete_state()
+        context.reply(note)
+
+    async def story(kit):
+        host = motet.System(QUIET)
+        host.host("rooms", motet.durable(keep), partitions=4)
+        host.host("halls", echo, partitions=4)
+        member = motet.System(MEMBER)
+        for key in "b", "a/3", "a/1", b"a/\xff", "a/ü", "a/2", "a":
+            await member.entity("rooms", key).ask(Note(1), 60)
+        await member.entity("rooms", "a/2").ask(Note(0))
+        first = await member.stored_keys("rooms", "a/", limit=3)
+        last = await member.stored_keys("rooms", "a/", first.next_page_token, 3)
+        assert (first.keys, last.keys, last.next_page_token) == (("a/1", "a/3", "a/ü"), ("a%2F%FF",), "")
+        assert len((await host.stored_keys("rooms")).keys) == 6
+        assert "not durable" in str(await failure(member.stored_keys("halls", timeout=60)))
+        assert "0 to 1000" in str(await failure(member.stored_keys("rooms", limit=1001)))
+
+    simulate(story)
+
+
+def test_an_entity_that_stops_itself_loses_no_message():
+    seen = []
+
+    def count(context, note):
+        seen.append(note.number)
+        if note.number % 500 == 0:
+            context.stop()
+        elif context.sender:
+            context.reply(note)
+
+    async def story(kit):
+        system = motet.System(QUIET)
+        system.host("rooms", count)
+        room = system.entity("rooms", "a")
+        await room.ask(Note(1), 60)
+        for number in range(2, 2001):  # more than a partition usually holds back
+            room.tell(Note(number))
+        await room.ask(Note(2001), 60)
+        assert seen == list(range(1, 2002))
+
+    simulate(story)

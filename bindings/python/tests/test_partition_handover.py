@@ -266,9 +266,9 @@ def test_busy_actor_is_not_idle():
         for _ in range(16):
             assert actors["reference"].tell(Work("reference")) is motet.Code.OK
             await asyncio.sleep(0.5)
-        return list(stopped)
+        return sorted(stopped)
 
-    assert TestKit(1).run(story()) == ["idle"]
+    assert TestKit(1).run(story()) == ["idle", "timer"]
 
 
 def test_each_new_owner_has_a_higher_fencing_token():

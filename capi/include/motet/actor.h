@@ -416,7 +416,7 @@ MOTET_API int32_t motet_context_timer_active(const motet_context_t *context, int
 /* Sends the actor a MOTET_TYPE_RECEIVE_TIMEOUT whenever it has handled no message for timeout_ns; 0: ends this. The
  * time begins now, and again after each handled message.
  *
- * Messages of the actor's own timers do not count. Messages that the engine answers itself, such as
+ * Messages of the actor's own timers and reminders do not count. Messages that the engine answers itself, such as
  * MOTET_TYPE_IDENTIFY, do not count either. To begin the time again after a timer message, call this function in its
  * handler. Returns MOTET_OK or INVALID. Since 0.1.
  */

@@ -9,11 +9,15 @@
  *         return motet_context_reply(context, done_type, NULL, 0);  // leaves after the commit
  *     }
  *
- * The creation of an instance is one step with its PreStart or PostRestart. The handlers of PreRestart, PostStop and
- * streams can only read.
+ * The creation of an instance is one step with its PreStart or PostRestart. PostStop is the last step, unless it
+ * follows a failure or an interrupted handler. Then it can only read, as PreRestart does.
  * A step includes its continuations (motet_context_then()), and the actor handles nothing else meanwhile.
  *
- * Any program can post from outside: it asks the actor with a MOTET_TYPE_POST.
+ * The handler of a stream is a step too. Its items leave at once, but the end of motet_call_finish() leaves after the
+ * commit. To store what it has produced after the reader has left, the handler saves and returns MOTET_OK.
+ *
+ * Any program can post from outside: it asks the actor with a MOTET_TYPE_POST. To list the stored keys of entities, a
+ * member asks any entity of that name with a MOTET_TYPE_LIST_KEYS.
  *
  * Each function takes the actor and the number of a step. Errors of all that use the state, the posts or the reminders:
  * INVALID, NO_MEMORY, and INVALID_STATE if the actor is not durable or the step has ended. Errors of all that store a
@@ -69,7 +73,8 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_save(const motet_
                                                                     motet_type_t type,
                                                                     MOTET_NULLABLE const uint8_t *data, size_t size);
 
-/* Deletes the state. Posts and reminders stay. Errors: TYPE_MISMATCH if the stored state cannot be read. Since 0.1. */
+/* Deletes the state, and the reminders that were set before. Posts stay. Errors: TYPE_MISMATCH if the stored state
+ * cannot be read. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_delete_state(const motet_ref_t *actor, int64_t step);
 
 /* Stores a message for a durable actor or a work queue. It counts once there, in the order of this sender.

@@ -536,6 +536,23 @@
 /* The message of a Post is in the store, or was there before. Its receiver handles it later. */
 #define MOTET_TYPE_POSTED 71
 
+/* Asks for a page of the keys that have a stored state. Send it to any entity with the same name, which is not started
+ * for that. The reply is a KeyPage.
+ *
+ *   prefix      text: the beginning of the keys; empty: all
+ *   page_token  text: the next_page_token of the previous page; empty for the first page
+ *   limit       integer: the largest number of keys in the page, at most 1,000; 0: that many
+ */
+#define MOTET_TYPE_LIST_KEYS 82
+
+/* A page of the keys that have a stored state. This is the reply to a ListKeys.
+ *
+ *   keys             list of texts: the keys, in the order of their bytes. One that is not text has the escaped form of
+ *                    its path
+ *   next_page_token  text: the page_token of the next page; empty if this is the last one
+ */
+#define MOTET_TYPE_KEY_PAGE 83
+
 /* Partitions. Programs and partitions exchange these messages. */
 
 /* Changes which partitions a node gets. The receiver is the actor that was spawned with the property partitions on that

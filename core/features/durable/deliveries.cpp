@@ -26,6 +26,7 @@ constexpr int64_t kMaxBytesOfPath = int64_t{256} << 20;
 constexpr int64_t kMaxSmall = int64_t{16} << 10;
 constexpr int64_t kBytesOfBusyKey = 1024;
 
+constexpr Nanos kFailedStartPause = kSecond / 2;
 constexpr Nanos kReadGrain = 10 * kMillisecond;
 
 // Rounds a time up, so that many messages share a read.
@@ -80,7 +81,7 @@ void Deliveries::closed(const DurableActor &actor) {
         return;
     }
     if (const std::optional<store::Message> first = actor.first_stored()) {
-        give_back(*first);
+        give_back(*first, actor.taken() > 0 && !partition_.workers ? 0 : kFailedStartPause);
     } else {
         release(actor.id.key);
     }
@@ -355,7 +356,7 @@ void Deliveries::review(Nanos now) {
             return wait == Wait::handler || (wait != Wait::commit && age >= kTurnWait);
         };
         if (busy.stage == Busy::Stage::starting && age >= kStartWait) {
-            give_back(busy.waiting.front());
+            give_back(busy.waiting.front(), kFailedStartPause);
         } else if (busy.stage <= Busy::Stage::suspect ||
                    (busy.stage == Busy::Stage::offered && age >= kSlow && is_slow(wait_of(key, busy)))) {
             hold(key, busy);
@@ -376,12 +377,13 @@ void Deliveries::set_backlog(const std::string &key, Nanos pause) {
     read_at(pause == 0 ? 0 : coarse(now.mono + pause));
 }
 
-// No actor has handled the messages of a key. They wait for a moment, because the next actor may fail to start too. The
-// first one gets back the fields with which it was read, so that a recorded start does not count against it.
-void Deliveries::give_back(const store::Message &first) {
+// An actor has left the messages of a key. If it has taken none, they wait for a moment, because the next actor may
+// fail to start too. The first one gets back the fields with which it was read, so that a recorded start does not count
+// against it.
+void Deliveries::give_back(const store::Message &first, Nanos pause) {
     const std::string key = first.actor.key;
     attempts_.push_back({store::row_of(first), store::Attempt::Then::waits, first.attempts, first.error, first.starts});
-    set_backlog(key, kSecond / 2);
+    set_backlog(key, pause);
     forget(key);
 }
 

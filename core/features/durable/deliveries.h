@@ -104,7 +104,7 @@ class Deliveries {
     void review(Nanos now);
     void hold(const std::string &key, Busy &busy);
     void set_backlog(const std::string &key, Nanos pause);
-    void give_back(const store::Message &first);
+    void give_back(const store::Message &first, Nanos pause);
     void release(const std::string &key);
     void forget(const std::string &key);
 

@@ -10,6 +10,7 @@
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
 #include "core/local/actor/next_message.h"
+#include "core/local/actor/polled/polled_dispatcher.h"
 
 namespace motet::durable {
 
@@ -55,7 +56,38 @@ void restart(Cell &actor, Code code, const std::string &why) {
         [&] { return new SystemMessage{.kind = SystemKind::restart, .subject = {}, .code = code, .text = why}; }));
 }
 
+constexpr Nanos kLastStepTime = 5 * kSecond;
+
+// The key must not wait for a hook that hangs. That hook can go on, but nothing that it does through its step counts.
+void abandon_last_step(RefCounted &object, int64_t, uint64_t) {
+    auto &actor = static_cast<Cell &>(object);
+    if (actor.polled()->dispatcher().abandon_turn(actor)) {
+        (void)if_memory_allows([&] {
+            warn_of_dropped_step(actor, "its stop hook has not ended within " +
+                                            std::to_string(kLastStepTime / kSecond) + " s");
+        });
+    }
+}
+
 }  // namespace
+
+// Takes the end of a stream in place of its reader, and makes it a message of the step that has produced the items.
+class DurableActor::EndTarget final : public ActorRef {
+  public:
+    EndTarget(Cell &producer, StepNumber step, const ActorRef &reader)
+        : producer_(&producer), step_(step), reader_(reader) {}
+
+    Code deliver(Envelope *end) override { return DurableActor::of(producer_.get())->send_in(step_, &reader_, end); }
+    void deliver_system(SystemMessage *message) override { delete message; }
+    System &system() const override { return producer_->system(); }
+    std::string path() const override { return reader_.path(); }
+    uint64_t incarnation() const override { return reader_.incarnation(); }
+
+  private:
+    const Ptr<Cell> producer_;
+    const StepNumber step_;
+    const ActorRef &reader_;  // owns this object
+};
 
 DurableActor::DurableActor(Cell &cell, WriterQueue &queue, std::shared_ptr<Partition> of, std::string key)
     : partition(std::move(of)), id{partition->id.first, std::move(key)}, cell_(cell),
@@ -122,30 +154,32 @@ bool DurableActor::has_message() const {
 // neither starves the other. A stream that waits for all steps to be stored goes before stored messages, which would
 // keep adding steps. A stored message whose type this process cannot name fails a step of its own, so that it is parked
 // in the end and blocks no others.
-Envelope *DurableActor::take_own(bool mailbox_has_one) {
+Inbox::Popped DurableActor::take_own(bool mailbox_has_one) {
     Envelope *message = nullptr;
+    bool is_reminder = false;
     {
         const std::lock_guard lock(mutex_);
         if (!ticks_.empty()) {
-            return ticks_.pop_front();
+            return {ticks_.pop_front()};
         }
         turns_.was_stored_last =
             !stored_.empty() && !next_ && !(mailbox_has_one && (turns_.was_stored_last || turns_.has_stream));
         if (!turns_.was_stored_last) {
-            return nullptr;
+            return {};
         }
         store::Message &first = stored_.front();
+        is_reminder = !first.name.empty();
         message = patiently([&] { return make_envelope(first); });
         next_ = patiently([&] { return std::make_unique<store::Message>(std::move(first)); });
         stored_.pop_front();
     }
     taken_.fetch_add(1, std::memory_order_relaxed);
     if (message->type() != 0) {
-        return message;
+        return {.envelope = message, .is_reminder = is_reminder};
     }
     begin(OwnedEnvelope(message).get());
     end(Code::UNHANDLED, "this process cannot use the name of its type");
-    return nullptr;
+    return {};
 }
 
 Inbox::Popped DurableActor::take(Cell &) {
@@ -154,8 +188,9 @@ Inbox::Popped DurableActor::take(Cell &) {
     if (inbox.set_aside_all()) {
         return kAgain;
     }
-    if (Envelope *own = take_own(!inbox.set_aside().empty() || cell_.locked_mailbox()->waiting() > 0)) {
-        return {own};
+    if (const Inbox::Popped own = take_own(!inbox.set_aside().empty() || cell_.locked_mailbox()->waiting() > 0);
+        own.envelope) {
+        return own;
     }
     Envelope *message = inbox.set_aside().empty() ? cell_.locked_mailbox()->pop() : inbox.pop().envelope;
     if (message && !admits(*message)) {
@@ -177,24 +212,39 @@ bool DurableActor::is_settled() const {
     return !is_stale() && output_.is_empty();
 }
 
-// Opens the step of a handler. Lifecycle signals open none: PreStart and PostRestart continue the step in which the
-// instance was created, and the other two can only read. The step keeps a copy of its message, because its asker must
+// Returns whether PreRestart or PostStop needs a new step. The last step saves what the instance has in its fields.
+// That is safe only if these hold no change that was dropped or lost, so in all other cases the hook can only read.
+bool DurableActor::begin_end_hook(TypeId signal) {
+    if (const std::lock_guard lock(mutex_); !open_.empty() && open_.front().step->is_last) {
+        return false;  // another language has returned the signal, and now takes it again
+    }
+    HeldSteps open = drop_open_step();  // it has waited for a continuation
+    turns_.has_failed = turns_.has_failed || !open.empty();
+    abandon(cell_, std::move(open));
+    const std::lock_guard lock(mutex_);
+    if (signal == types::post_stop && !turns_.has_failed && phase_ == Phase::started && !is_stale()) {
+        return true;
+    }
+    history_.begin();
+    return false;
+}
+
+// Opens the step of a handler. PreStart and PostRestart open none, but continue the step in which the
+// instance was created. The step keeps a copy of its message, because its asker must
 // be told if the step is lost long after the handler has returned. It also notes which load of the state it builds on.
 // An instance that has outlived a lost claim gets an outdated load, which makes its steps void.
 void DurableActor::begin(const Envelope *message) {
-    if (message && is_lifecycle_signal(message->type())) {
-        if (message->type() == types::pre_restart || message->type() == types::post_stop) {
-            abandon(cell_, drop_open_step());  // it has waited for a continuation
-            const std::lock_guard lock(mutex_);
-            history_.begin();
-        }
+    const TypeId type = message ? message->type() : 0;
+    if (type == types::pre_start || type == types::post_restart ||
+        (is_lifecycle_signal(type) && !begin_end_hook(type))) {
         return;
     }
+    turns_.has_failed = false;
     HeldSteps open = patiently([] { return HeldSteps(1); });
     HeldStep &held = open.front();
     held.step = patiently([] { return std::allocate_shared<Step>(PoolAllocator<Step>()); });
     held.bytes = sizeof(HeldStep) + sizeof(Step) + (message ? message->payload().size() : 0);
-    const std::lock_guard lock(mutex_);
+    std::unique_lock lock(mutex_);
     if (!message && phase_ != Phase::loading) {
         phase_ = Phase::started;
         was_read_ = was_read_ && rejection_.ok();
@@ -210,14 +260,23 @@ void DurableActor::begin(const Envelope *message) {
     Step &step = *held.step;
     step.number = history_.last();
     step.load = phase_ == Phase::started ? load_.load() : load_.load() - 1;
-    step.handled = std::move(next_);
+    step.is_last = type == types::post_stop;
+    step.handled = step.is_last ? nullptr : std::move(next_);
     step.starts_instance = !message;
     failure_ = {};
     drop_reason_ = {};
     if (step.handled && !step.handled->schedule.empty()) {
         failure_ = patiently([&] { return repeat_reminder(step, wall_time(cell_.system())); });
     }
+    const StepNumber number = step.number;
+    const bool holds_end = held.holds_end = held.cause && is_stream(held.cause->sender());
     open_.swap(open);
+    lock.unlock();
+    if (holds_end) {
+        Call::of(message->sender())->divert_end(patiently([&] {
+            return Ref::adopt(new EndTarget(cell_, number, *message->sender()));
+        }));
+    }
 }
 
 // A step that has succeeded changes the state in memory at once, so that the next handler does not wait for the store.
@@ -263,6 +322,7 @@ void DurableActor::conclude(HeldStep &held) {
 void DurableActor::end(Code code, std::string_view text) {
     if (code != Code::OK) {
         abort(code, text);
+        turns_.has_failed = turns_.has_failed || !is_declined(code);
     }
     HeldSteps lost;
     std::shared_ptr<const Step> step;
@@ -270,6 +330,9 @@ void DurableActor::end(Code code, std::string_view text) {
     {
         const std::lock_guard lock(mutex_);
         history_.end();
+        if (turns_.last_step_limit) {
+            cell_.system().timers().cancel(*turns_.last_step_limit);
+        }
         if (open_.empty()) {
             return;
         }
@@ -323,8 +386,14 @@ void DurableActor::note_dropped(const HeldSteps &steps) {
     }
 }
 
-StepNumber DurableActor::last_step() const {
+// The limit does not begin with the step, because that can wait long for a thread while many entities stop at once.
+StepNumber DurableActor::last_step() {
     const std::lock_guard lock(mutex_);
+    if (cell_.polled() && !open_.empty() && open_.front().step->is_last && !turns_.last_step_limit) {
+        turns_.last_step_limit = patiently([] { return std::make_unique<Timer>(); });
+        cell_.system().timers().schedule(*turns_.last_step_limit, kLastStepTime,
+                                         {abandon_last_step, Ptr<RefCounted>(&cell_)});
+    }
     return history_.last();
 }
 

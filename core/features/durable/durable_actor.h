@@ -51,7 +51,8 @@ class DurableActor final : public InputGate, public OutputGate {
     int64_t taken() const { return taken_.load(std::memory_order_relaxed); }
 
     // Returns the number of the handler that has begun last. That handler acts through a StepRef.
-    StepNumber last_step() const;
+    // A handler in another language calls it when it begins, so this starts the time limit of a last step.
+    StepNumber last_step();
 
     // ---- For the writer
 
@@ -79,11 +80,13 @@ class DurableActor final : public InputGate, public OutputGate {
   private:
     friend class StepRef;
     class AskTarget;
+    class EndTarget;
 
     bool is_ready();
-    Envelope *take_own(bool mailbox_has_one);
+    Inbox::Popped take_own(bool mailbox_has_one);
     bool admits(const Envelope &message);
     bool may_end();
+    bool begin_end_hook(TypeId signal);
 
     Code send_in(StepNumber step, const ActorRef *target, Envelope *message) MOTET_OUTWARD;
 
@@ -111,6 +114,8 @@ class DurableActor final : public InputGate, public OutputGate {
         bool has_asked_for_load = false;
         bool was_stored_last = false;  // stored messages and others take turns
         bool has_stream = false;       // which waits until all steps are stored
+        bool has_failed = false;  // its last handler has, or was cut short, so its fields may hold a dropped change
+        std::unique_ptr<Timer> last_step_limit;  // the handler sets it, so it is used under the lock
     } turns_;
 
     mutable std::mutex mutex_;

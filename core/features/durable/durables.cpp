@@ -119,6 +119,10 @@ Status Durables::with_store(std::function<Status(store::Store *)> work) {
             return state_ == State::closed ? Status(Code::CLOSED, "the system is closed")
                                            : Status(Code::INVALID_STATE, "this node runs no durable actor");
         }
+        if (constexpr size_t kMaxQueuedWork = 256; queued_work_.size() >= kMaxQueuedWork) {
+            return {Code::QUEUE_FULL,
+                    std::to_string(kMaxQueuedWork) + " listings and commands already wait for the store"};
+        }
         queued_work_.push_back(std::move(work));
     }
     notify();

@@ -37,7 +37,7 @@ class Durables final : public Extension {
     void on_open(std::function<void(const std::string &id)> call);
 
     // Runs work between two requests of the writer; see Writer::with_store(). A close drops it. Errors: INVALID_STATE
-    // (this node uses no store), CLOSED.
+    // (this node uses no store), QUEUE_FULL, CLOSED.
     Status with_store(std::function<Status(store::Store *)> work);
 
     // Takes the error of a close whose actors have not stopped. Returns OUTCOME_UNKNOWN if steps are unconfirmed.

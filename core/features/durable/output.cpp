@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/patience.h"
+#include "core/local/actor/ask/call.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/system.h"
 #include "core/local/message/signals.h"
@@ -25,6 +26,7 @@ void HeldStep::add(const ActorRef *target, OwnedEnvelope message) {
 void HeldStep::fail(const Cell &actor, Code code, std::string_view text) {
     const Code told = code == Code::FAILED && has_unfit_state ? Code::TYPE_MISMATCH : code;
     const ActorRef *asker = cause ? cause->sender() : nullptr;
+    holds_end = false;  // for ever, so that the reader gets no regular end before the failure
     sends = patiently([&] {
         decltype(sends) failures;
         const auto notify = [&](const ActorRef *ask, const Envelope &about) {
@@ -65,6 +67,9 @@ void HeldStep::lose(Cell &actor, Code code, const std::string &text) {
 }
 
 void HeldStep::release(System &system) {
+    if (std::exchange(holds_end, false)) {  // the message may go on to an actor that produces the stream
+        Call::of(cause->sender())->divert_end(nullptr);
+    }
     for (Send &send : std::exchange(sends, {})) {
         const Envelope &message = *send.message;
         const bool is_sent = if_memory_allows([&] {

@@ -27,6 +27,7 @@ struct HeldStep {
     std::vector<Send, PoolAllocator<Send>> sends;
     size_t bytes = 0;              // of all these
     bool has_unfit_state = false;  // the program cannot read the stored state, or would erase a field of it
+    bool holds_end = false;        // of the stream that its cause has asked for
 
     void add(const ActorRef *target, OwnedEnvelope message);
 

@@ -26,6 +26,7 @@ struct Step {
     bool is_excused = false;                  // the failure does not count as an attempt
     bool parks = false;
     bool starts_instance = false;
+    bool is_last = false;  // it is that of PostStop
     size_t bytes = 0;
 
     bool changes_store() const { return save || handled || !posts.empty() || !reminders.empty(); }

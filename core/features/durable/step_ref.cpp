@@ -9,7 +9,6 @@
 #include "core/features/durable/schedule.h"
 #include "core/features/durable/store/rules.h"
 #include "core/features/durable/stored_message.h"
-#include "core/local/actor/ask/call.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/entity_ref.h"
 #include "core/local/actor/path.h"
@@ -37,13 +36,11 @@ Result<Step *> StepRef::writable(size_t more) const {
     }
     if (actor_.open_.empty()) {
         return Status(Code::INVALID_STATE,
-                      name_in_text(actor_.id) + " can change its store only while it handles a message or starts");
+                      name_in_text(actor_.id) +
+                          " can change its store only in a step; a hook that follows a failure or an "
+                          "interrupted handler can only read, because the actor may know dropped changes");
     }
     HeldStep &held = actor_.open_.front();
-    if (held.cause && is_stream(held.cause->sender())) {
-        return Status(Code::INVALID_STATE,
-                      name_in_text(actor_.id) + ": the handler of a stream can only read; use an ask for a change");
-    }
     if (held.step->bytes + more > Step::kMaxBytes) {
         return Status(Code::TOO_LARGE, name_in_text(actor_.id) + ": this step would store " +
                                            std::to_string(held.step->bytes + more) +
@@ -141,6 +138,11 @@ Status StepRef::save(std::optional<TypeId> type, Bytes payload) const {
     }
     const auto earlier = actor_.open_.empty() ? nullptr : actor_.open_.front().step->save.value_or(nullptr);
     Result<Step *> step = writable(payload.size() - std::min(payload.size(), earlier ? earlier->data.size() : 0));
+    if (step.ok() && !type) {  // a reminder would bring the actor back
+        store::Reminder all{store::Reminder::Change::cancel, {}};
+        all.message.actor = actor_.id;
+        step.value()->reminders.push_back(std::move(all));
+    }
     if (step.ok()) {
         step.value()->save = std::move(next);
     }

@@ -23,7 +23,7 @@ class StepRef {
 
     Result<std::shared_ptr<const store::State>> state() const;  // nullptr: it has none
     Status reject_state(std::string_view reason) const;
-    Status save(std::optional<TypeId> type, Bytes payload) const;  // without a type, it deletes the state
+    Status save(std::optional<TypeId> type, Bytes payload) const;  // no type: deletes state and reminders
     Status post(ActorRef &target, TypeId type, Bytes payload, const TraceContext &trace) const;
     Status remind(std::string_view name, std::string_view schedule, TypeId type, Bytes payload) const;
     Status cancel_reminder(std::string_view name) const;

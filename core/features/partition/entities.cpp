@@ -2,6 +2,8 @@
 
 #include "core/base/flat_map.h"
 #include "core/features/durable/durable_actor.h"
+#include "core/features/durable/key_listing.h"
+#include "core/features/partition/false_starts.h"
 #include "core/features/router/protocol.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/ask/open_asks.h"
@@ -9,16 +11,17 @@
 #include "core/local/actor/lifecycle/handover.h"
 #include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/local/actor/path.h"
+#include "core/local/actor/stash.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
 
 namespace {
 
-// Returns how many messages an entity has ever taken, from its mailbox and from the store.
-int64_t messages_taken(const Cell &entity) {
-    const durable::DurableActor *stored = durable::DurableActor::of(&entity);
-    return MailboxLoad(entity).taken() + (stored ? stored->taken() : 0);
+// An entity without an input gate, such as a router, counts nothing.
+const Usage &usage_of(const Cell &entity) {
+    static const Usage none;
+    return entity.inbox().is_diverted() ? entity.state().cold_if_any()->usage : none;
 }
 
 class Entities final : public Behavior {
@@ -44,7 +47,11 @@ class Entities final : public Behavior {
         Nanos told_at = 0;
         int64_t told = 0;       // messages from this actor
         int64_t told_else = 0;  // other messages, at the last check
+        int64_t found = 0;      // by senders of direct messages
         bool ending = false;
+        bool is_wanted = false;  // the store has messages for its successor
+
+        bool is_leaving() const { return actor->inbox().returns_messages() || actor->stopped(); }
     };
 
     void begin(Context &context);
@@ -54,6 +61,7 @@ class Entities final : public Behavior {
     void route(Context &context, const Envelope &envelope);
     void route_by_key(Context &context, const Envelope &envelope, const std::string &name);
     bool must_wait(const std::string &name, FlatMap<Entity>::Iterator found);
+    void wait_for_successor(Context &context, const std::string &name);
     void note_use(const System &system, Entity &entity) const;
     void broadcast(Context &context, const Envelope &wrapper);
     static void forward(Context &context, Envelope *copy, Entity &entity);
@@ -68,7 +76,8 @@ class Entities final : public Behavior {
     const std::string prefix_;  // of the lasting paths, "rooms/"
     const Ptr<LocalPartition> partition_;
     const Ptr<const Props> entity_;
-    FlatMap<Entity> entities_;         // by name
+    FlatMap<Entity> entities_;  // by name
+    FalseStarts false_starts_;
     LocalPartition::Names elsewhere_;  // must end on other nodes first
     std::optional<Nanos> ends_since_;  // when the last of them began to end
     bool named_ = false;               // the log names those that do not end
@@ -116,11 +125,16 @@ void Entities::begin(Context &context) {
 }
 
 void Entities::schedule_tick(Context &context) {
-    (void)context.self().timers().start(kTick, {.delay = kOften}, types::check, {}, {});
+    if (!context.self().timers().active(kTick)) {
+        (void)context.self().timers().start(kTick, {.delay = kOften}, types::check, {}, {});
+    }
 }
 
 void Entities::tick(Context &context) {
     sweep(context);
+    if (false_starts_.resume(context.system().clock().mono()) && !ends_since_) {
+        (void)context.unstash_all();
+    }
     if (ends_since_ && !partition_->ends()) {  // the partition belongs to this node again
         ends_since_.reset();
         elsewhere_ = partition_->elsewhere();
@@ -134,7 +148,7 @@ void Entities::tick(Context &context) {
             (void)context.unstash_all();
         }
     }
-    if (ends_since_ || !elsewhere_.empty()) {
+    if (ends_since_ || !elsewhere_.empty() || false_starts_.has_pauses()) {
         schedule_tick(context);
     }
 }
@@ -142,7 +156,11 @@ void Entities::tick(Context &context) {
 // The store has messages for this key. It asks again if no entity starts.
 void Entities::start(Context &context, const std::string &key) {
     const std::string name = name_of_key(key);
-    if (ends_since_ || entities_.find(name) != entities_.end() || elsewhere_.contains(name)) {
+    if (const auto found = entities_.find(name); found != entities_.end()) {
+        found->second.is_wanted = found->second.actor->stopped();
+        return;
+    }
+    if (ends_since_ || elsewhere_.contains(name) || false_starts_.is_paused(name)) {
         return;
     }
     if (Ptr<Cell> made = make(context, name)) {
@@ -151,6 +169,9 @@ void Entities::start(Context &context, const std::string &key) {
 }
 
 void Entities::route(Context &context, const Envelope &envelope) {
+    if (envelope.type() == types::list_keys) {
+        return durable::list_keys(context, partition_->allocator->path());
+    }
     if (ends_since_) {
         return context.stash_or_drop();  // for the next owner of the partition
     }
@@ -167,7 +188,7 @@ void Entities::route(Context &context, const Envelope &envelope) {
 void Entities::route_by_key(Context &context, const Envelope &envelope, const std::string &name) {
     auto found = entities_.find(name);
     if (must_wait(name, found)) {
-        return context.stash_or_drop();  // for the next entity of this key
+        return wait_for_successor(context, name);
     }
     if (found == entities_.end()) {
         Ptr<Cell> made = make(context, name);
@@ -187,13 +208,26 @@ Ptr<Cell> Entities::receiver_of(Cell &self, std::string_view key) {
         return {};
     }
     note_use(self.system(), found->second);
+    ++found->second.found;
     return found->second.actor;
 }
 
 // Returns whether an earlier entity of this name must end first, here or on another node.
 bool Entities::must_wait(const std::string &name, FlatMap<Entity>::Iterator found) {
-    return (found != entities_.end() && (found->second.ending || found->second.actor->stopped())) ||
+    return (found == entities_.end() ? false_starts_.is_paused(name) : found->second.is_leaving()) ||
            elsewhere_.contains(name);
+}
+
+// The stash takes a whole mailbox more than usual, because an entity that stops can return that many messages.
+void Entities::wait_for_successor(Context &context, const std::string &name) {
+    if (false_starts_.refuses(name)) {
+        context.drop(Code::STOPPED, "the entity has stopped itself " + std::to_string(FalseStarts::kMost) +
+                                        " times in a row before it had handled a message");
+    } else if (const Code code =
+                   context.self().stash().push(context.envelope()->copy(), context.system().mailboxes().capacity());
+               code != Code::OK) {
+        context.drop(code);
+    }
 }
 
 // Reading the clock is a large part of a message, and only passivation needs it.
@@ -215,7 +249,7 @@ void Entities::broadcast(Context &context, const Envelope &wrapper) {
     hops.first.insert(hops.first.begin(), "");
     ++hops.all;
     for (auto &[name, entity] : entities_) {
-        if (!entity.ending) {
+        if (!entity.is_leaving()) {
             hops.first[0] = prefix_ + name;
             content->clear_hops();
             content->set_hops(hops);
@@ -254,16 +288,20 @@ Ptr<Cell> Entities::make(Context &context, const std::string &name) {
     return std::move(made.value());
 }
 
-// An entity without messages from here can have received some through its own reference or its timers, or can be
-// working.
+// An entity without messages from here can have received others, such as posts, or can be working. The messages of its
+// timers and reminders do not count.
 void Entities::sweep(Context &context) {
     if (settings_.passivate_after == 0) {
         return;
     }
     const Nanos now = context.system().clock().mono();
     for (auto &[name, entity] : entities_) {
-        const int64_t told_else = messages_taken(*entity.actor) - entity.told;
-        if (!MailboxLoad(*entity.actor).is_idle()) {
+        const Usage &usage = usage_of(*entity.actor);
+        const int64_t told_else = usage.messages.load(std::memory_order_relaxed) - entity.told;
+        const durable::DurableActor *stored = durable::DurableActor::of(entity.actor.get());
+        const bool is_busy =
+            !MailboxLoad(*entity.actor).is_idle() || (stored && stored->wait() == durable::DurableActor::Wait::handler);
+        if (is_busy && !usage.is_scheduled.load(std::memory_order_relaxed)) {
             entity.told_at = now;
         } else if (told_else != entity.told_else) {
             entity.told_else = told_else;
@@ -325,9 +363,20 @@ void Entities::leave_behind(Context &context) {
 }
 
 void Entities::ended(Context &context, const ActorRef &gone) {
-    const auto entity = entities_.find(static_cast<const Cell &>(gone).name());
-    if (entity != entities_.end() && entity->second.actor.get() == &gone) {
-        entities_.erase(entity);
+    const std::string name = static_cast<const Cell &>(gone).name();
+    if (const auto found = entities_.find(name); found != entities_.end() && found->second.actor.get() == &gone) {
+        const Entity entity = std::move(found->second);
+        entities_.erase(found);
+        const durable::DurableActor *stored = durable::DurableActor::of(entity.actor.get());
+        const int64_t given = entity.told + entity.found + (stored ? stored->taken() : 0);
+        const int64_t returned = usage_of(*entity.actor).returned;
+        false_starts_.ended(name, !entity.ending && returned > 0 && returned >= given, context.system().clock().mono());
+        if (false_starts_.has_pauses()) {
+            schedule_tick(context);
+        }
+        if (entity.is_wanted) {
+            start(context, unescape_name(name));
+        }
     }
     if (!ends_since_) {
         (void)context.unstash_all();

@@ -25,6 +25,14 @@ class Offload;
 class Stash;
 class System;
 
+// What the parent of an entity knows about the messages that the entity has taken and left.
+struct Usage {
+    // Any thread can read these two. They are kept only for an actor with an input gate.
+    std::atomic<int64_t> messages{0};       // that it has taken, apart from scheduled ones
+    std::atomic<bool> is_scheduled{false};  // its last message was that of a timer or a reminder
+    int64_t returned = 0;                   // to its parent, at its end; see handover.h
+};
+
 // What few actors need. A system can have millions of idle actors, so it is created at the first use.
 struct ColdState : Pooled {
     ColdState();
@@ -43,6 +51,9 @@ struct ColdState : Pooled {
     bool is_proxy = false;  // see Props
 
     std::atomic<bool> is_borrowed{false};  // a sender has the turn of this proxy, or tries to take it
+
+    std::atomic<bool> awaits_parent{false};  // it may not terminate yet; see hand_over_itself()
+    Usage usage;
 
     // Of the present instance.
     std::unique_ptr<HandlerObserver> handler_observer;

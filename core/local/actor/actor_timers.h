@@ -48,6 +48,9 @@ class ActorTimers {
     // Returns whether the message that the actor has taken last, and not yet handled, is from a timer.
     bool ticked() const { return ticked_; }
 
+    // Makes the message that the actor has just taken count as that of a timer.
+    void note_reminder() { ticked_ = true; }
+
     // Notes that the actor has handled a message.
     void handled();
 

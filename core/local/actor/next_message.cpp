@@ -1,6 +1,7 @@
 #include "core/local/actor/next_message.h"
 
 #include "core/local/actor/ask/continuations.h"
+#include "core/local/actor/actor_timers.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/builtin_messages.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
@@ -28,6 +29,21 @@ inline Inbox::Popped pop_message(Cell &cell) {
     const Inbox::Popped popped = cell.inbox().pop();
     return popped.envelope || popped.again || !cell.locked_mailbox() ? popped
                                                                      : Inbox::Popped{cell.locked_mailbox()->pop()};
+}
+
+// Passivation and the receive timeout have one rule: what an actor has scheduled for itself leaves it idle, and what
+// was sent to it does not. A continuation belongs to the message whose handler it continues.
+void note_usage(Cell &cell, const Inbox::Popped &popped) {
+    ColdState &cold = cell.state().cold();
+    const TypeId type = popped.envelope->type();
+    const bool is_scheduled = type == types::continuation ? cold.usage.is_scheduled.load(std::memory_order_relaxed)
+                                                          : type == types::timer_tick || popped.is_reminder;
+    cold.usage.is_scheduled.store(is_scheduled, std::memory_order_relaxed);
+    if (!is_scheduled) {
+        cold.usage.messages.fetch_add(1, std::memory_order_relaxed);
+    } else if (cold.timers && type != types::timer_tick && cell.output_gate()) {  // its handlers never overlap
+        cold.timers->note_reminder();
+    }
 }
 
 }  // namespace
@@ -86,6 +102,9 @@ Envelope *take_for_batch(Cell &cell, TypeId type) {
             inbox.put_back(next);
             break;
         }
+        if (cell.input_gate()) {
+            note_usage(cell, {next});
+        }
         if (admit(cell, next)) {
             return next;
         }
@@ -138,6 +157,9 @@ Envelope *take_next_message(Cell &cell) {
         Envelope *message = popped.envelope;
         if (!message) {
             return nullptr;
+        }
+        if (gate) {
+            note_usage(cell, popped);
         }
         if (lifecycle.state() == ActorLifecycle::State::finishing && message->type() != types::continuation) {
             discard_late_message(cell, message);

@@ -19,7 +19,8 @@ class Stash {
     int64_t size() const { return size_; }
 
     // Appends a message, and always takes it. Errors: MAILBOX_FULL, NO_MEMORY (message is nullptr).
-    Code push(Envelope *message);
+    // more: is added to the number of messages that it may hold.
+    Code push(Envelope *message, int64_t more = 0);
 
     // Takes messages and puts them before all others, also beyond the limits.
     void push_front(std::vector<Envelope *> &messages);

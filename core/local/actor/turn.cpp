@@ -99,7 +99,8 @@ void fail_with_message(Cell &cell, Envelope *message, Code code, std::string_vie
 // actor. A message that the gates own comes again if it was declined, so the actor must not make a dead letter of it.
 Code end_at_gate(Cell &cell, OutputGate &gate, Code code, std::string_view text) {
     Continuations *waiting = cell.state().cold().continuations.get();
-    if (code == Code::OK && waiting && !waiting->empty()) {
+    // No continuation runs after PostStop, so the gate must not wait for one.
+    if (code == Code::OK && waiting && !waiting->empty() && !cell.state().lifecycle().is_ending()) {
         return code;
     }
     const bool is_repeated = is_declined(code) && gate.owns_message();
@@ -209,7 +210,11 @@ int64_t collect_batch(Cell &cell, TypeId type, const std::function<Code(Context 
 
 // An actor without an instance stops without a signal, so its gate has not been asked yet.
 static bool may_terminate(Cell &cell) {
-    return cell.state().lifecycle().state() == ActorLifecycle::State::stopped &&
+    if (cell.state().lifecycle().state() != ActorLifecycle::State::stopped) {
+        return false;
+    }
+    const ColdState *cold = cell.state().cold_if_any();
+    return !(cold && cold->awaits_parent.load()) &&
            (!cell.input_gate() || cell.input_gate()->passage() != Passage::nothing);
 }
 

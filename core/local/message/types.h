@@ -91,6 +91,8 @@ constexpr TypeId flushed = 78;                        // motet.Flushed
 constexpr TypeId singleton_recall = 79;               // motet.singleton.Recall
 constexpr TypeId entities_question = 80;              // motet.entities.Question
 constexpr TypeId entities_answer = 81;                // motet.entities.Answer
+constexpr TypeId list_keys = 82;                      // motet.ListKeys
+constexpr TypeId key_page = 83;                       // motet.KeyPage
 constexpr TypeId contract_mismatch = 90;              // motet.ContractMismatch
 constexpr TypeId contract_summary = 91;               // motet.contract.Summary
 constexpr TypeId contract_request = 92;               // motet.contract.Request
@@ -213,6 +215,8 @@ constexpr EngineType kEngineTypes[] = {
     {types::singleton_recall, "motet.singleton.Recall", TypeGroup::protocol, Rights::member, Sender::peer},
     {types::entities_question, "motet.entities.Question", TypeGroup::protocol, Rights::client, Sender::peer},
     {types::entities_answer, "motet.entities.Answer", TypeGroup::protocol, Rights::member, Sender::peer},
+    {types::list_keys, "motet.ListKeys", TypeGroup::request, Rights::member, Sender::any},
+    {types::key_page, "motet.KeyPage", TypeGroup::reply, Rights::member, Sender::any},
     {types::contract_mismatch, "motet.ContractMismatch", TypeGroup::event, Rights::self, Sender::any},
     {types::contract_summary, "motet.contract.Summary", TypeGroup::protocol, Rights::client, Sender::peer},
     {types::contract_request, "motet.contract.Request", TypeGroup::protocol, Rights::client, Sender::peer},

@@ -181,7 +181,7 @@ class Context {
     [[nodiscard]] bool timer_active(std::int64_t key) const { return motet_context_timer_active(context_, key) == 1; }
 
     // Sends this actor a ReceiveTimeout whenever it has handled no message for this time; 0: ends this. Messages of its
-    // own timers do not count.
+    // own timers and reminders do not count.
     void set_receive_timeout(Duration timeout) {
         std::int32_t code = motet_context_receive_timeout(context_, timeout.nanoseconds());
         if (code != MOTET_OK) {
@@ -191,7 +191,7 @@ class Context {
     }
 
     // The following functions are for durable actors (motet/durable.hpp). In any other actor, those that read or change
-    // the store throw Code::invalid_state. Handlers of PreRestart, PostStop and streams can only read. A value that is
+    // the store throw Code::invalid_state. PostStop is a last step, and PreRestart can only read. A value that is
     // stored must have no Ref (Code::invalid), and a step stores at most 16 MiB (Code::too_large). Each error
     // drops the step, even if the handler catches it.
 
@@ -216,7 +216,7 @@ class Context {
         });
     }
 
-    // Deletes the state. Posts and reminders stay. Throws Code::type_mismatch if the stored state cannot be read.
+    // Deletes the state and the reminders. Posts stay. Throws Code::type_mismatch if the stored state cannot be read.
     void delete_state() { detail::check(motet_step_delete_state(motet_context_self(context_), MOTET_STEP_CURRENT)); }
 
     // Stores a message with this step. It counts once at its receiver, in the order of this sender. target: this actor,

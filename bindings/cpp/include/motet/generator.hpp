@@ -12,12 +12,15 @@
 // - The end of the coroutine is the end of the stream.
 // - If the reader has left, co_yield throws Code::canceled or Code::timeout.
 // - An exception that leaves the coroutine fails the stream. The actor does not fail.
+// - In a durable actor, the coroutine is one step. It can save, also when it has caught the exception of a reader that
+//   has left. Any other exception drops the step.
 // - The message must be sent with stream(). An ask fails with Code::invalid_state, and a tell is unhandled.
 //
 // With GCC before 13, an item that is an aggregate with a destructor needs a name, as the message of an ask does.
 #pragma once
 
 #include <motet/call.hpp>
+#include <motet/durable.h>
 #include <motet/task.hpp>
 
 #include <coroutine>
@@ -53,6 +56,10 @@ template <class Item> class TaskPromiseOf<Yields<Item>> : public TaskPromise {
         try {
             check();
         } catch (...) {
+            const auto code = static_cast<Code>(current_exception_code());
+            if (!call_->given_up() || (code != Code::canceled && code != Code::timeout)) {
+                motet_step_abort(call_->self_.get(), MOTET_STEP_CURRENT, current_exception_text().c_str());
+            }
             fail_with_current_exception(*call_);
             return;
         }

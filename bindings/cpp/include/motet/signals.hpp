@@ -804,6 +804,31 @@ namespace motet::store {
 // The message of a Post is in the store, or was there before. Its receiver handles it later.
 struct Posted {};
 
+// Asks for a page of the keys that have a stored state. Send it to any entity with the same name, which is not started
+// for that. The reply is a KeyPage.
+//
+//   prefix      the beginning of the keys; empty: all
+//   page_token  the next_page_token of the previous page; empty for the first page
+//   limit       the largest number of keys in the page, at most 1,000; 0: that many
+struct ListKeys {
+    std::string prefix;
+    std::string page_token;
+    std::int64_t limit = 0;
+    MOTET_FIELDS(prefix, page_token, limit)
+    MOTET_DEFAULTS(prefix, page_token, limit)
+};
+
+// A page of the keys that have a stored state. This is the reply to a ListKeys.
+//
+//   keys             the keys, in the order of their bytes. One that is not text has the escaped form of its path
+//   next_page_token  the page_token of the next page; empty if this is the last one
+struct KeyPage {
+    std::vector<std::string> keys;
+    std::string next_page_token;
+    MOTET_FIELDS(keys, next_page_token)
+    MOTET_DEFAULTS(keys, next_page_token)
+};
+
 }  // namespace motet::store
 
 MOTET_DETAIL_MESSAGE(motet::PreStart, "motet.PreStart", MOTET_TYPE_PRE_START);
@@ -889,4 +914,6 @@ MOTET_DETAIL_MESSAGE(motet::ticket::SpanFinished, "motet.SpanFinished", MOTET_TY
 MOTET_DETAIL_MESSAGE(motet::partition::SetPartitionShare, "motet.SetPartitionShare", MOTET_TYPE_SET_PARTITION_SHARE);
 MOTET_DETAIL_MESSAGE(motet::partition::PartitionShare, "motet.PartitionShare", MOTET_TYPE_PARTITION_SHARE);
 MOTET_DETAIL_MESSAGE(motet::store::Posted, "motet.Posted", MOTET_TYPE_POSTED);
+MOTET_DETAIL_MESSAGE(motet::store::ListKeys, "motet.ListKeys", MOTET_TYPE_LIST_KEYS);
+MOTET_DETAIL_MESSAGE(motet::store::KeyPage, "motet.KeyPage", MOTET_TYPE_KEY_PAGE);
 MOTET_DETAIL_MESSAGE(motet::ContractMismatch, "motet.ContractMismatch", MOTET_TYPE_CONTRACT_MISMATCH);

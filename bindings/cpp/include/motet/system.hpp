@@ -136,6 +136,13 @@ class SystemView {
         return entity(name, std::to_string(key));
     }
 
+    // Returns the future of a store::KeyPage, with the keys of durable entities that have a state. It works on any
+    // member, and fails with Code::invalid_state if the entities are not durable.
+    [[nodiscard]] Future<store::KeyPage> stored_keys(const std::string &name, const store::ListKeys &request = {},
+                                                     Duration timeout = detail::usual_timeout) const {
+        return entity(name, "keys").ask<store::KeyPage>(request, timeout);
+    }
+
     // Stops an actor as Ref::stop() does. Its end belongs to this trace.
     Code stop(const Ref &actor, const Trace &trace) const {
         return static_cast<Code>(motet_ref_stop(actor.get(), trace.data(), MOTET_TRACE_SIZE));

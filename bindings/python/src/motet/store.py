@@ -11,6 +11,8 @@ from typing import Any
 from motet.signals import Signal
 
 __all__ = [
+    "KeyPage",
+    "ListKeys",
     "Post",
     "Posted",
 ]
@@ -30,3 +32,28 @@ class Post(Signal):
 @dataclass(frozen=True, slots=True)
 class Posted(Signal):
     """The message of a Post is in the store, or was there before. Its receiver handles it later."""
+
+
+@dataclass(frozen=True, slots=True)
+class ListKeys(Signal):
+    """Asks for a page of the keys that have a stored state.
+
+    Send it to any entity with the same name, which is not started for that. The reply is a KeyPage.
+    """
+
+    #: The beginning of the keys; empty: all.
+    prefix: str
+    #: The next_page_token of the previous page; empty for the first page.
+    page_token: str = ""
+    #: The largest number of keys in the page, at most 1,000; 0: that many.
+    limit: int = 0
+
+
+@dataclass(frozen=True, slots=True)
+class KeyPage(Signal):
+    """A page of the keys that have a stored state. This is the reply to a ListKeys."""
+
+    #: The keys, in the order of their bytes. One that is not text has the escaped form of its path.
+    keys: tuple[str, ...] = ()
+    #: The page_token of the next page; empty if this is the last one.
+    next_page_token: str = ""

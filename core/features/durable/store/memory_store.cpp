@@ -177,6 +177,10 @@ class MemoryStore final : public Store {
         return request([&](Store &sql) { return sql.list_states(query); });
     }
 
+    Result<std::vector<std::string>> list_keys(const ActorId &first, int32_t most) override {
+        return request([&](Store &sql) { return sql.list_keys(first, most); });
+    }
+
     Result<bool> delete_state(const ActorId &actor) override {
         return request([&](Store &sql) { return sql.delete_state(actor); });
     }

@@ -58,8 +58,9 @@ CREATE FUNCTION motet.part_of(hash bigint, count int) RETURNS int LANGUAGE sql I
 CREATE FUNCTION motet.backlog_of(hash bigint) RETURNS bigint LANGUAGE sql IMMUTABLE AS
     'SELECT hash & 9223372036854775807 | 1';
 
+-- The labels of one actor begin with the same 32 bytes, so one range of their index has all its reminders.
 CREATE FUNCTION motet.label_of(path text, key bytea, name bytea) RETURNS bytea LANGUAGE sql STABLE AS
-    $$SELECT sha256(sha256(key) || sha256(name) || convert_to(path, 'UTF8'))$$;
+    $$SELECT sha256(sha256(key) || convert_to(path, 'UTF8')) || sha256(name)$$;
 
 CREATE FUNCTION motet.count_of(wanted text) RETURNS int LANGUAGE plpgsql STABLE AS $$
 BEGIN
@@ -245,6 +246,22 @@ END $$;
 )";
 
 constexpr const char *kPgCommit = R"(
+CREATE FUNCTION motet.cancel_all(its_path text, its_key bytea) RETURNS bigint LANGUAGE plpgsql AS $$
+DECLARE
+    lowest bytea := substr(motet.label_of(its_path, its_key, ''), 1, 32);
+    highest bytea := lowest || decode(repeat('ff', 32), 'hex');
+    gone record;
+    number bigint := 0;
+BEGIN
+    FOR gone IN DELETE FROM motet.messages WHERE label BETWEEN lowest AND highest RETURNING backlog, size LOOP
+        number := number + 1;
+        IF gone.backlog <> 0 THEN
+            PERFORM motet.resize(its_path, gone.backlog, -1, -gone.size);
+        END IF;
+    END LOOP;
+    RETURN number;
+END $$;
+
 CREATE FUNCTION motet.remind(reminders motet.reminder[], now bigint, its_nonce bigint) RETURNS void
 LANGUAGE plpgsql AS $$
 DECLARE
@@ -253,6 +270,10 @@ DECLARE
     wanted bytea;
 BEGIN
     FOREACH r IN ARRAY reminders LOOP
+        IF r.change = 'cancel all' THEN
+            PERFORM motet.cancel_all(r.path, r.key);
+            CONTINUE;
+        END IF;
         wanted := motet.label_of(r.path, r.key, r.name);
         IF r.change = 'renew' THEN
             UPDATE motet.messages SET type = r.type, data = r.data, trace = r.trace
@@ -468,6 +489,7 @@ DECLARE
     {lock alone}
     DELETE FROM motet.states WHERE (path, key) = (its_path, motet.short(its_key));
     GET DIAGNOSTICS changed = ROW_COUNT;
+    changed := changed + motet.cancel_all(its_path, its_key);
     UPDATE motet.claims SET owner = 0 WHERE changed > 0 AND path = its_path AND part = motet.part_of(hash, count);
     COMMIT;
 END $$;

@@ -200,7 +200,8 @@ class PostgresStore final : public Store {
         }
         for (const auto &[change, message] : batch.reminders) {
             using Change = Reminder::Change;
-            const PgText verb{change == Change::cancel ? "cancel" : change == Change::renew ? "renew" : "replace"};
+            const char *const cancel = message.name.empty() ? "cancel all" : "cancel";
+            const PgText verb{change == Change::cancel ? cancel : change == Change::renew ? "renew" : "replace"};
             add_message(reminders, message, message.name, message.schedule, verb);
         }
         std::map<std::string_view, int32_t> numbers;  // so that the server looks up the count of each path once
@@ -230,6 +231,15 @@ class PostgresStore final : public Store {
             {query.path, query.after.path, query.after.key, pg_bigint(query.most), pg_bigint(query.most_bytes)},
             on_row);
         return result_of(std::move(status), page);
+    }
+
+    Result<std::vector<std::string>> list_keys(const ActorId &first, int32_t most) override {
+        std::vector<std::string> keys;
+        Status status = connection_.run("SELECT coalesce(long_key, key) FROM motet.states "
+                                        "WHERE path = $1 AND key >= motet.short($2) ORDER BY key LIMIT $3",
+                                        {first.path, first.key, pg_bigint(most)},
+                                        [&](const PgRow &row) { keys.push_back(row.bytes(0)); });
+        return result_of(std::move(status), keys);
     }
 
     Result<bool> delete_state(const ActorId &actor) override {

@@ -183,6 +183,20 @@ void SqliteMessages::erase(int64_t id, Millis due) {
     }
 }
 
+bool SqliteMessages::erase_reminders(const ActorId &actor) {
+    std::vector<std::pair<int64_t, Millis>> found;
+    for (auto rows =
+             file_.query("SELECT id, due FROM messages INDEXED BY named WHERE path = ? AND key = ? AND name <> ''",
+                         actor.path, SqliteFile::Blob{actor.key});
+         rows.next();) {
+        found.emplace_back(rows.number(0), rows.number(1));
+    }
+    for (const auto &[id, due] : found) {
+        erase(id, due);
+    }
+    return !found.empty();
+}
+
 void SqliteMessages::write(const Batch &batch) {
     using Then = Attempt::Then;
     for (const MessageId &row : batch.handled) {
@@ -234,7 +248,12 @@ void SqliteMessages::insert(const Batch &batch) {
                   batch.nonce, batch.now, message.name, message.schedule, message.type, Blob{message.trace},
                   Blob{message.data});
     };
-    for (const auto &[change, message] : batch.reminders) {
+    for (const Reminder &reminder : batch.reminders) {
+        const auto &[change, message] = reminder;
+        if (reminder.cancels_all()) {
+            (void)erase_reminders(message.actor);
+            continue;
+        }
         if (change == Reminder::Change::renew && renew(message)) {
             continue;
         }

@@ -28,6 +28,7 @@ class SqliteMessages {
     };
     Due read(const Read::Partition &partition, Millis now, Budget &budget);
     void write(const Batch &batch);
+    bool erase_reminders(const ActorId &actor);  // returns whether it had any
 
     std::vector<StoredMessage> list(const MessageQuery &query);
     int64_t retry(const Selection &selection);

@@ -147,9 +147,20 @@ class SqliteStore final : public Store {
         return finish(std::move(page));
     }
 
+    Result<std::vector<std::string>> list_keys(const ActorId &first, int32_t most) override {
+        std::vector<std::string> keys;
+        for (Rows rows = file_.query("SELECT key FROM states WHERE path = ? AND key >= ? ORDER BY key LIMIT ?",
+                                     first.path, Blob{first.key}, most);
+             rows.next();) {
+            keys.push_back(rows.bytes(0));
+        }
+        return finish(std::move(keys));
+    }
+
     Result<bool> delete_state(const ActorId &actor) override {
         file_.begin_write();
-        const bool has_existed = erase_state(actor);
+        const bool had_reminders = messages_.erase_reminders(actor);
+        const bool has_existed = erase_state(actor) || had_reminders;
         if (has_existed) {
             file_.run("UPDATE claims SET owner = 0 WHERE path = ? AND part = partition_of(?, count)", actor.path,
                       Blob{actor.key});

@@ -129,12 +129,14 @@ struct Post {
 
 struct Reminder {
     enum class Change : uint8_t {
-        cancel,
+        cancel,   // without a name: all reminders of the actor
         replace,  // the row gets a new id and no attempts
         renew,    // as replace; but a row with the same schedule that is not parked only gets type, data and trace
     };
     Change change = Change::replace;
     Message message;
+
+    bool cancels_all() const { return change == Change::cancel && message.name.empty(); }
 };
 
 // One transaction, in the order of these fields. A row that is missing is not an error.
@@ -144,7 +146,7 @@ struct Batch {
     std::vector<MessageId> handled;
     std::vector<Attempt> attempts;
     std::vector<Backlog> backlogs;
-    std::vector<Reminder> reminders;  // each name of an actor at most once
+    std::vector<Reminder> reminders;  // in their order
     std::vector<Post> posts;          // ids rise in this order. Several can have the same `once`
     std::vector<Gather> gathers;
     Millis now = 0;     // the store may forget what has expired before
@@ -327,8 +329,11 @@ class Store {
     // Returns states by path and key.
     virtual Result<std::vector<StoredState>> list_states(const StateQuery &query) = 0;
 
-    // Deletes a state, and revokes the claim of its partition in the same transaction, so that the owner loads again.
-    // Returns false, and changes nothing, if there is no such state. The messages of the actor stay.
+    // Returns the first keys of a path that have a state and are not less than `first`, in the order of their bytes.
+    virtual Result<std::vector<std::string>> list_keys(const ActorId &first, int32_t most) = 0;
+
+    // Deletes the state and the reminders of an actor, and revokes the claim of its partition in the same transaction,
+    // so that the owner loads again. Returns false, and changes nothing, if it has neither. Its posts stay.
     virtual Result<bool> delete_state(const ActorId &actor) = 0;
 
     // Returns messages by path, partition, backlog, due and id.

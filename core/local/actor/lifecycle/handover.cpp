@@ -16,6 +16,19 @@ void hand_over(Cell &cell, bool now) {
     }
 }
 
+// The parent may be forwarding a message at this moment, which a closed mailbox would refuse. So the actor sends it an
+// empty return, and terminates only when the parent has taken that. Each later turn of the parent sees the flag.
+void hand_over_itself(Cell &cell) {
+    const FailedAt failed_at = cell.state().lifecycle().failed_at();
+    if (!cell.entity_group() || cell.inbox().returns_messages() || failed_at == FailedAt::start ||
+        failed_at == FailedAt::restart || cell.system().guardians().closing()) {
+        return;
+    }
+    cell.state().cold().awaits_parent.store(true);
+    cell.inbox().set_returns_messages(true);
+    cell.parent()->deliver_system(SystemMessage::certain({SystemKind::returned, hold(&cell)}));
+}
+
 // The actor keeps running while its children catch up, and may pass them more messages. So each ChildrenCaughtUp begins
 // one more round, and the actor stops only after a round in which it has passed on nothing. An ordinary pill does not
 // clear the flag, because the children have not caught up yet when it arrives.
@@ -49,6 +62,7 @@ void return_messages(Cell &cell) {
         }
     }
     if (!messages->list.empty()) {
+        cell.state().cold().usage.returned = std::ssize(messages->list);
         auto *returned = SystemMessage::certain({SystemKind::returned, hold(&cell)});
         returned->messages = std::move(messages);
         cell.parent()->deliver_system(returned);
@@ -56,6 +70,11 @@ void return_messages(Cell &cell) {
 }
 
 void take_returned_messages(Cell &parent, SystemMessage &returned) {
+    if (!returned.messages) {
+        auto &child = static_cast<Cell &>(*returned.subject);
+        child.state().cold_if_any()->awaits_parent.store(false);
+        return child.wake();
+    }
     parent.stash().push_front(returned.messages->list);
 }
 

@@ -11,6 +11,10 @@ struct SystemMessage;
 // Begins a handover, from any thread. The actor stops after its earlier messages, or (now) when its handler returns.
 void hand_over(Cell &cell, bool now);
 
+// Called when an actor begins to stop. An entity is handed over also if its parent has not asked for that, because its
+// key always has a next instance. The exception is one that has failed to start, whose callers must get the reason.
+void hand_over_itself(Cell &cell);
+
 // Called when the actor takes a poison pill. Returns true if it must not stop yet, because its children first handle
 // the messages that it has passed to them. It then gets a ChildrenCaughtUp. have_caught_up: the pill is that message.
 bool let_children_catch_up(Cell &cell, bool have_caught_up);

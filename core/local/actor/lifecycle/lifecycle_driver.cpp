@@ -6,6 +6,7 @@
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/lifecycle/failure_log.h"
+#include "core/local/actor/lifecycle/handover.h"
 #include "core/local/actor/stash.h"
 #include "core/local/actor/system.h"
 #include "core/local/message/signals.h"
@@ -161,6 +162,9 @@ void LifecycleDriver::apply(LifecycleEffects effects, const Failure *failure) {
         notify_supervisor(*failure);
     }
     if (effects.stop_children) {
+        if (lifecycle_.is_ending()) {
+            hand_over_itself(cell_);
+        }
         send_to_children(SystemKind::stop);
         child_terminated();
     }

@@ -88,6 +88,7 @@ class Inbox {
     struct Popped {
         Envelope *envelope = nullptr;
         bool again = false;
+        bool is_reminder = false;  // an input gate has kept it for this time, as a timer would
     };
     Popped pop();
 

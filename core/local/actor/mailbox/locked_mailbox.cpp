@@ -107,7 +107,6 @@ Envelope *LockedMailbox::pop_from(bool first) {
 Envelope *LockedMailbox::pop() {
     std::lock_guard lock(lock_);
     Envelope *envelope = pop_from(true);
-    taken_ += envelope ? 1 : 0;
     if (waiting_ < settings_.high_watermark / 2) {
         is_high_ = false;
     }
@@ -130,11 +129,6 @@ int64_t LockedMailbox::bytes() const {
 int64_t LockedMailbox::waiting() const {
     std::lock_guard lock(lock_);
     return waiting_;
-}
-
-int64_t LockedMailbox::taken() const {
-    std::lock_guard lock(lock_);
-    return taken_;
 }
 
 }  // namespace motet

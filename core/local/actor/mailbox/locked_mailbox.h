@@ -64,7 +64,6 @@ class LockedMailbox : public Pooled {
     int64_t waiting() const;
     bool is_writable(size_t size) const;  // for a payload of this size
     int64_t bytes() const;                // of the messages that wait
-    int64_t taken() const;                // the number that pop() has ever returned
 
   private:
     EnvelopeList &level_of(const Envelope &envelope) MOTET_REQUIRES(lock_);
@@ -78,7 +77,6 @@ class LockedMailbox : public Pooled {
     std::map<int64_t, EnvelopeList> levels_ MOTET_GUARDED_BY(lock_);  // one for each priority
     int64_t waiting_ MOTET_GUARDED_BY(lock_) = 0;
     int64_t bytes_ MOTET_GUARDED_BY(lock_) = 0;
-    int64_t taken_ MOTET_GUARDED_BY(lock_) = 0;
     bool is_high_ MOTET_GUARDED_BY(lock_) =
         false;  // the high watermark was reached, and more than half of it still waits
     bool closed_ MOTET_GUARDED_BY(lock_) = false;

@@ -29,9 +29,6 @@ class MailboxLoad {
     // Returns false while messages must wait for the start of an offload.
     bool is_available() const { return !offload() || offload()->is_available(); }
 
-    // Returns how many messages the actor has ever taken, with the ticks of its timers; 0 for a plain mailbox.
-    int64_t taken() const { return locked_ ? locked_->taken() : 0; }
-
     // Returns whether the mailbox would accept a payload of this size now.
     bool is_writable(size_t size) const;
 

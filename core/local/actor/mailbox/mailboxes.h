@@ -16,7 +16,8 @@ class Mailboxes {
     // Returns the settings for an actor of these props. Errors: BAD_VALUE (no such mailbox).
     Result<MailboxSettings> of(const Props &props) const;
 
-    // Returns the default limit of a mailbox for the bytes of its messages.
+    // Return the default limits of a mailbox, for the number and the bytes of its messages.
+    int64_t capacity() const { return capacity_; }
     int64_t size() const { return size_; }
 
     // Returns how many messages an actor can stash if its props set no limit.

@@ -33,6 +33,24 @@ bool PolledDispatcher::shut_down(Nanos) {
     return true;
 }
 
+static void end_without_handler(Cell &cell) {
+    if (OutputGate *gate = cell.output_gate()) {
+        gate->cut_off();
+    }
+    complete_checkout(cell, INT64_MAX, Code::OK, {});
+    end_turn(cell);
+}
+
+bool PolledDispatcher::abandon_turn(const Cell &cell) {
+    std::unique_lock lock(mutex_);
+    const auto found = turns_.extract(cell.polled()->number());
+    lock.unlock();
+    if (found) {
+        end_without_handler(*found.mapped().cell);
+    }
+    return !found.empty();
+}
+
 void PolledDispatcher::close() {
     PooledMap<OpenTurn> turns;
     std::vector<Ptr<Cell>> cells;
@@ -46,11 +64,7 @@ void PolledDispatcher::close() {
     }
     queue_.shut_down();
     for (auto &[number, turn] : turns) {
-        if (OutputGate *gate = turn.cell->output_gate()) {
-            gate->cut_off();
-        }
-        complete_checkout(*turn.cell, INT64_MAX, Code::OK, {});
-        end_turn(*turn.cell);
+        end_without_handler(*turn.cell);
     }
     while (Runnable *left = queue_.take(false)) {
         if (left != &replies_) {

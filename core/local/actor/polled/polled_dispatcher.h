@@ -82,6 +82,9 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
     // which of the delegated actors run. So it cancels all of them, but only the first time.
     void cancel_disallowed(bool is_first);
 
+    // Ends the open turn of an actor without its handler, whose later calls then fail. Returns false if there is none.
+    bool abandon_turn(const Cell &cell);
+
     PolledReplies &replies() { return replies_; }
     void wake() { queue_.wake(); }
     Result<int> descriptor() { return queue_.descriptor(); }

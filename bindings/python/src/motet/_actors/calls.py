@@ -1,6 +1,6 @@
 """The receiver's side of a call: interrupts a task when the caller gives up, and produces the items of a stream.
 
-Knows the states of a call. Must never know the turn of an actor: a producer runs beside its handlers.
+Knows the states of a call. Must never know the turn of an actor: a producer runs beside its handlers, or in a step.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ def is_excused(context: Context, error: BaseException) -> bool:
 
 def note_given_up(context: Context) -> None:
     """The handler now knows that its caller has given up. So it may return with only a part of its step."""
-    if context._step is not None:
+    if context._step is not None and not context._step.is_producing:
         context._step.drop("its caller has given up")
 
 
@@ -120,8 +120,10 @@ def interruptible(context: Context) -> Iterator[None]:
             task.uncancel()
 
 
-async def produce(context: Context, items: AsyncIterator[Any]) -> None:
+async def produce(context: Context, items: Any) -> None:
     """Sends the items of a stream, and then its end. An error fails the stream, and not the actor."""
+    if not hasattr(items, "__anext__"):
+        items = in_thread(items, context._cell.scheduler.simulated)
     try:
         try:
             with interruptible(context):
@@ -140,7 +142,9 @@ async def produce(context: Context, items: AsyncIterator[Any]) -> None:
                 text = error.message
             elif _native.log_admit_stack_trace(node.any_handle, text := describe(error)):
                 node.actor_log.error("a stream of %s failed: %s", context.self, text, exc_info=error)
-            if _native.call_status(context._call) == Code.OK:  # as the items, this is not a part of any step
+            if context._step is not None:
+                context._step.drop(text)
+            elif _native.call_status(context._call) == Code.OK:
                 failure = node.codec.encode(Failure(code_of(error), text))
                 _native.ref_reply(context._cell, context._call, *failure, context._trace)
 

@@ -279,8 +279,6 @@ class Cell(_native.CellBase):
         call = context._call
         if _native.call_is_stream(call):
             producers = self.extras.producers
-            if not hasattr(items, "__anext__"):
-                items = calls.in_thread(items, self.scheduler.simulated)
             task = self.node.start_task(calls.produce(context, items), variables)
             producers.add(task)
             task.add_done_callback(producers.discard)

@@ -227,7 +227,7 @@ class Context(_native.ContextBase, Generic[P_co]):
 
         None: ends this.
 
-        Messages of its own timers do not count.
+        Messages of its own timers and reminders do not count.
         """
         self._cell.extras.timers.set_receive_timeout(timeout or 0)
         self._cell.needs_resume = True
@@ -247,7 +247,7 @@ class Context(_native.ContextBase, Generic[P_co]):
         """A copy of the last saved state of a durable actor, also if this step has saved it. None if there is none.
 
         Raises motet.Error with Code.TYPE_MISMATCH if the state does not fit its class, has no registered class, or has
-        a higher version. The actor then cannot overwrite or delete it. A stream has the state from its start.
+        a higher version. The actor then cannot overwrite or delete it.
         """
         return self._durable.state(object)
 
@@ -272,7 +272,7 @@ class Context(_native.ContextBase, Generic[P_co]):
             step.call(_native.step_save, *self._cell.node.codec.encode(state))
 
     def delete_state(self) -> None:
-        """Deletes the state. Posts and reminders stay.
+        """Deletes the state and all reminders that were set before. Posts stay.
 
         Raises motet.Error with Code.TYPE_MISMATCH if it cannot be read.
         """

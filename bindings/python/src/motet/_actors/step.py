@@ -8,12 +8,13 @@ from __future__ import annotations
 
 import asyncio
 import math
-from collections.abc import Awaitable, Callable
+from collections.abc import Callable
 from datetime import datetime, timedelta
 from inspect import isawaitable
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from motet import _native
+from motet._actors import calls
 from motet._actors.results import Batch, is_stream
 from motet._base.codes import Code
 from motet._base.errors import Error, describe, make_error, sayable
@@ -23,6 +24,7 @@ from motet._refs.scope import HandlerScope, current
 
 if TYPE_CHECKING:
     from motet._actors.cell import Cell
+    from motet._actors.context import Context
 
 _T = TypeVar("_T")
 
@@ -30,25 +32,30 @@ _T = TypeVar("_T")
 class Step:
     """It can be used from any thread."""
 
-    __slots__ = ("message_id", "attempt", "_cell", "_number", "_kept")
+    __slots__ = ("message_id", "attempt", "is_producing", "_cell", "_number")
 
     def __init__(self, cell: Cell) -> None:
         self._cell = cell
         self._number = _native.step_number(cell)
         self.attempt = self.call(_native.step_attempt)
         self.message_id = self.call(_native.step_message_id) if self.attempt else ""
-        #: The state or its error, for the generator of a stream, which runs after the step.
-        self._kept: tuple[Any] | Error | None = None
+        #: Whether it sends the items of a stream. A reader that leaves then ends the step, and does not drop it.
+        self.is_producing = False
 
-    def run(self, handler: Callable[..., Any], *arguments: Any) -> Any:
-        """Calls the handler. The step ends with it, or with the awaitable that this returns."""
+    def run(self, handler: Callable[..., Any], context: Context, *arguments: Any) -> Any:
+        """Calls the handler. The step ends with it, or with the awaitable that this returns. It includes a stream."""
         shared: Any = current.get()
         current.set(HandlerScope(self._cell.node, self._cell, shared.trace, shared.call, self))
-        result = handler(*arguments)
-        return self._finish(result) if isawaitable(result) else self._end(result)
+        result = handler(context, *arguments)
+        return self._finish(context, result) if isawaitable(result) or is_stream(result) else self._end(result)
 
-    async def _finish(self, waiting: Awaitable[Any]) -> Any:
-        result = await waiting
+    async def _finish(self, context: Context, result: Any) -> Any:
+        if isawaitable(result):
+            result = await result
+        if is_stream(result) and _native.call_is_stream(context._call):
+            self.is_producing = True
+            await calls.produce(context, result)
+            result = None
         if (task := asyncio.current_task()) is not None and task.cancelling():
             self.drop("its handler was canceled")
         return self._end(result)
@@ -58,11 +65,6 @@ class Step:
             raise make_error(
                 Code.INVALID_STATE, "a durable actor handles one message in each step: remove batch= from its handler"
             )
-        if is_stream(result):
-            try:
-                self._kept = (self.state(object),)
-            except Error as error:
-                self._kept = error
         return result
 
     def call(self, function: Callable[..., _T], *arguments: Any) -> _T:
@@ -83,9 +85,7 @@ class Step:
 
     def state(self, cls: type) -> Any:
         """Returns the state, which must be of this class; None if there is none."""
-        if isinstance(self._kept, Error):
-            raise self._kept
-        state = self._read() if self._kept is None else self._kept[0]
+        state = self._read()
         if state is not None and not isinstance(state, cls):
             raise self._reject(f"{cls.__name__} is expected, not {type(state).__name__}")
         return state
@@ -103,8 +103,7 @@ class Step:
 
     def _reject(self, reason: str) -> Error:
         try:
-            if self._kept is None:
-                self.call(_native.step_reject_state, reason)
+            self.call(_native.step_reject_state, reason)
         except Error as error:
             return error
         return make_error(Code.TYPE_MISMATCH, f"the state: {reason}")

@@ -58,6 +58,7 @@ RECEIVED: dict[int, type[signals.Signal]] = {
     _native.TYPE_SPAN_FINISHED: ticket.SpanFinished,
     _native.TYPE_PARTITION_SHARE: partition.PartitionShare,
     _native.TYPE_POSTED: store.Posted,
+    _native.TYPE_KEY_PAGE: store.KeyPage,
     _native.TYPE_CONTRACT_MISMATCH: signals.ContractMismatch,
 }
 
@@ -102,6 +103,8 @@ SENT: dict[type, int] = {
     partition.ChildEnvelope: _native.TYPE_CHILD_ENVELOPE,
     store.Post: _native.TYPE_POST,
     store.Posted: _native.TYPE_POSTED,
+    store.ListKeys: _native.TYPE_LIST_KEYS,
+    store.KeyPage: _native.TYPE_KEY_PAGE,
 }
 
 #: The fields of these that are messages.

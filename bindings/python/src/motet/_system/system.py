@@ -40,6 +40,7 @@ from motet._system.watchdog import LAST_HANDLER, WATCH, Watchdog
 from motet.cluster import Cluster
 from motet.map import ReplicatedMap
 from motet.signals import ActorIdentity, Identify
+from motet.store import KeyPage, ListKeys
 from motet.topic import Service, Topic
 
 _T = TypeVar("_T")
@@ -184,6 +185,17 @@ class System(Hosting):
             raise TypeError(f"the key of an entity is a str, bytes or an int, not {type(key).__name__}")
         data = key if isinstance(key, bytes) else key.encode() if isinstance(key, str) else b"%d" % key
         return ActorRef(self._node, _native.system_entity(self._node.handle, name, data))
+
+    async def stored_keys(
+        self, name: str, prefix: str = "", page_token: str = "", limit: int = 1000, timeout: float = 5.0
+    ) -> KeyPage:
+        """Returns a page of the keys of durable entities that have a state and begin with the prefix, on any member.
+
+        page_token: the next_page_token of the previous page, which is empty after the last one. Raises the errors of
+        `ActorRef.ask`, with Code.INVALID_STATE if the entities are not durable.
+        """
+        page: KeyPage = await self.entity(name, "keys").ask(ListKeys(prefix, page_token, limit), timeout)
+        return page
 
     def register_actor(self, type_name: str, behavior: type[Actor] | Handler | Props) -> None:
         """Registers a type of actors by name.

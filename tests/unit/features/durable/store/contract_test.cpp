@@ -435,6 +435,29 @@ TEST_P(StoreContract, DeletingAStateRevokesItsClaim) {
     }
 }
 
+TEST_P(StoreContract, DeletionsEndTheRemindersOfOneActor) {
+    start();
+    Reminder other = reminder("x", 50, "o");
+    other.message.actor.key = "ab";
+    commit({.reminders = {reminder("x", 10, "1"), reminder("y", 20, "2"), other}, .posts = {post("a", "p")}});
+    commit({.attempts = {failure(due().at(0), "waits in a backlog", Attempt::Then::waits)}});
+    commit({.reminders = {reminder("", 0, "", Reminder::Change::cancel), reminder("y", 30, "3")}});
+    EXPECT_EQ(message_pages({}), "p3o|");
+    EXPECT_EQ(must(store->survey(claims, 100)).partitions.at(0).count, 3);
+    EXPECT_TRUE(must(store->delete_state({kPath, "a"})));
+    EXPECT_FALSE(must(store->delete_state({kPath, "a"})));
+    EXPECT_EQ(message_pages({}), "po|");
+}
+
+TEST_P(StoreContract, ListsTheKeysOfOnePathInTheOrderOfTheirBytes) {
+    start();
+    Save other = save("b", "");
+    other.actor.path += "2";
+    commit({.saves = {save("\xff", ""), save("b", ""), save("ba", ""), save("B", ""), other}});
+    EXPECT_EQ(must(store->list_keys({kPath, ""}, 2)), (std::vector<std::string>{"B", "b"}));
+    EXPECT_EQ(must(store->list_keys({kPath, "b"}, 9)), (std::vector<std::string>{"b", "ba", "\xff"}));
+}
+
 TEST_P(StoreContract, OnlySqliteWritesBackups) {
     start();
     EXPECT_EQ(store->backup(folder + "/copy").code(), url.starts_with("sqlite:") ? Code::OK : Code::INVALID);

@@ -22,8 +22,8 @@ public final class Entities {
     }
 
     /**
-     * Sets entities.passivate-after: an entity stops when it has handled no message for this time. 0s: never. Default:
-     * 0s.
+     * Sets entities.passivate-after: an entity stops when it has handled no message for this time, apart from its
+     * timers and reminders. 0s: never. Default: 0s.
      */
     public Entities passivateAfter(Duration passivateAfter) {
         return new Entities(PropertyText.added(settings, "entities.passivate-after", passivateAfter));

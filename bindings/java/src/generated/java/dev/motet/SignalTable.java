@@ -55,6 +55,7 @@ final class SignalTable {
             Map.entry(Motet.TYPE_SPAN_FINISHED, dev.motet.ticket.SpanFinished.class),
             Map.entry(Motet.TYPE_PARTITION_SHARE, dev.motet.partition.PartitionShare.class),
             Map.entry(Motet.TYPE_POSTED, dev.motet.store.Posted.class),
+            Map.entry(Motet.TYPE_KEY_PAGE, dev.motet.store.KeyPage.class),
             Map.entry(Motet.TYPE_CONTRACT_MISMATCH, ContractMismatch.class));
 
     /** The numbers of messages that programs send. */
@@ -97,7 +98,9 @@ final class SignalTable {
             Map.entry(dev.motet.partition.PartitionShare.class, Motet.TYPE_PARTITION_SHARE),
             Map.entry(dev.motet.partition.ChildEnvelope.class, Motet.TYPE_CHILD_ENVELOPE),
             Map.entry(dev.motet.store.Post.class, Motet.TYPE_POST),
-            Map.entry(dev.motet.store.Posted.class, Motet.TYPE_POSTED));
+            Map.entry(dev.motet.store.Posted.class, Motet.TYPE_POSTED),
+            Map.entry(dev.motet.store.ListKeys.class, Motet.TYPE_LIST_KEYS),
+            Map.entry(dev.motet.store.KeyPage.class, Motet.TYPE_KEY_PAGE));
 
     private SignalTable() {}
 }

@@ -4,6 +4,8 @@ import dev.motet.internal.Changes;
 import dev.motet.internal.Simulation;
 import dev.motet.internal.ffi.Motet;
 import dev.motet.map.ReplicatedMap;
+import dev.motet.store.KeyPage;
+import dev.motet.store.ListKeys;
 import dev.motet.topic.Service;
 import dev.motet.topic.Topic;
 import java.lang.ref.Reference;
@@ -175,6 +177,19 @@ public final class ActorSystem implements AutoCloseable {
         long[] out = new long[1];
         Motet.system_entity(handle, name, key, out);
         return new ActorRef(this, out[0]);
+    }
+
+    /**
+     * Returns a page of the keys of durable entities that have a state, on any member. It fails as an ask does, and with {@link
+     * Code#INVALID_STATE} if the entities are not durable.
+     */
+    public CompletableFuture<KeyPage> storedKeys(String name, ListKeys request, Duration timeout) {
+        return entity(name, "keys").ask(request, timeout, KeyPage.class);
+    }
+
+    /** Does the same with the usual timeout of an ask. */
+    public CompletableFuture<KeyPage> storedKeys(String name, ListKeys request) {
+        return entity(name, "keys").ask(request, KeyPage.class);
     }
 
     /**

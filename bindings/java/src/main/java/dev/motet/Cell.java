@@ -20,6 +20,7 @@ final class Cell implements Runnable {
         CONTINUE,
         SCHEDULE,
         COMPLETE,
+        COMPLETE_AFTER_STREAM,
         IDLE,
         IDLE_AFTER_FIRST
     }
@@ -373,6 +374,9 @@ final class Cell implements Runnable {
             checkStep(slice, delivery.step());
         }
         hasStopped = delivery.type() == Motet.TYPE_POST_STOP;
+        if (slice.stream != null && failed == null) {
+            return Next.COMPLETE_AFTER_STREAM;
+        }
         return continues && handled < deliveries.size() ? Next.CONTINUE : Next.COMPLETE;
     }
 
@@ -399,6 +403,10 @@ final class Cell implements Runnable {
         }
         if (next == Next.SCHEDULE) {
             schedule();
+            return true;
+        }
+        if (next == Next.COMPLETE_AFTER_STREAM) {
+            ended.stream.whenOver(() -> pauseOrSchedule(Next.COMPLETE));
             return true;
         }
         if (next == Next.COMPLETE) {

@@ -95,16 +95,29 @@ public final class Context {
      * is {@link #unhandled}.
      *
      * <p>If the publisher is the stream of another actor, the caller gets the code and message of its failure, which is not logged.
+     *
+     * <p>In a durable actor, the stream is a part of the step, so the actor handles nothing else until it has ended. Its error drops
+     * the step. To save what it has produced, use {@link #replyStream(Flow.Publisher, Runnable)} or {@link Stream#onClose}.
      */
     public void replyStream(Flow.Publisher<?> items) {
         items.subscribe(newWriter());
+    }
+
+    /** Does the same, and runs an action when the stream has ended or its reader has left. In a durable actor, that can save. */
+    public void replyStream(Flow.Publisher<?> items, Runnable atEnd) {
+        Objects.requireNonNull(atEnd, "atEnd");
+        StreamWriter writer = newWriter();
+        writer.atEnd(atEnd);
+        items.subscribe(writer);
     }
 
     /** Does the same with the elements of a stream, which may block. It takes one at a time, and closes the stream at the end. */
     public void replyStream(Stream<?> items) {
         Objects.requireNonNull(items, "items");
         StreamWriter writer = newWriter();
-        writer.onSubscribe(new PulledStream(items, writer));
+        PulledStream pulled = new PulledStream(items, writer);
+        writer.await(pulled.closed);
+        writer.onSubscribe(pulled);
     }
 
     /** Returns the deadline and the cancellation of the current message. */
@@ -302,7 +315,7 @@ public final class Context {
 
     /**
      * Sends this actor a {@link ReceiveTimeout} whenever it has handled no message for this time; {@link Duration#ZERO}
-     * ends this. Messages of its own timers do not count.
+     * ends this. Messages of its own timers and reminders do not count.
      */
     public void setReceiveTimeout(Duration timeout) {
         current();
@@ -321,7 +334,7 @@ public final class Context {
      *
      * <p>Each handler of a durable actor ({@link Props#durable}) is a step. Its save, posts and reminders are stored together
      * after it has returned, and only then do its messages leave. A handler can run twice, but its step counts once. In any other
-     * actor, the methods for these fail with {@link Code#INVALID_STATE}. postStop, preRestart and handlers of streams can only read.
+     * actor, the methods for these fail with {@link Code#INVALID_STATE}. postStop is a last step, and preRestart can only read.
      * Each error of these methods drops the step, even if the handler catches it.
      *
      * @throws MotetException with {@link Code#TYPE_MISMATCH} if the state has another type or a higher version, or does not fit. The
@@ -364,7 +377,7 @@ public final class Context {
         Motet.step_save(self.handle(), step.number(), outgoing.type(), outgoing.payload());
     }
 
-    /** Deletes the state. Posts and reminders stay. Fails with {@link Code#TYPE_MISMATCH} if the stored state cannot be read. */
+    /** Deletes the state and the reminders. Posts stay. Fails with {@link Code#TYPE_MISMATCH} if the stored state cannot be read. */
     public void deleteState() {
         Motet.step_delete_state(self.handle(), inStep().number());
     }
@@ -531,11 +544,14 @@ public final class Context {
 
     private StreamWriter newWriter() {
         ActorRef asker = current().asker();
-        StreamWriter writer = new StreamWriter(self, asker, system().trace(), cell.executor());
+        Step step = slice.current.step();
+        boolean isInStep = asker != null && step != null && Motet.call_is_stream(asker.handle()) != 0;
+        StreamWriter writer = new StreamWriter(self, asker, system().trace(), isInStep ? step : null, cell.executor());
+        slice.stream = isInStep ? writer : null;
         slice.handled &= asker != null;
         slice.afterHandler(writer::start);
-        if (asker != null && slice.current.step() != null && Motet.call_is_stream(asker.handle()) == 0) {
-            slice.current.step().abort("it replies with a stream, but was asked for one reply");
+        if (asker != null && step != null && !isInStep) {
+            step.abort("it replies with a stream, but was asked for one reply");
         }
         return writer;
     }

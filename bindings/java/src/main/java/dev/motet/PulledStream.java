@@ -1,12 +1,14 @@
 package dev.motet;
 
 import java.util.Iterator;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /** Gives the elements of a {@link Stream} to a {@link StreamWriter}, on the thread that requests them. It closes the stream. */
 final class PulledStream implements Flow.Subscription {
+    final CompletableFuture<Void> closed = new CompletableFuture<>();
     private final Stream<?> stream;
     private final Flow.Subscriber<Object> writer;
     private final AtomicLong demand = new AtomicLong(); // Above 0 while one thread uses the stream, and after its end.
@@ -23,19 +25,25 @@ final class PulledStream implements Flow.Subscription {
         if (demand.getAndAdd(count) != 0) {
             return;
         }
+        Throwable failure = null;
         try {
             if (pull()) {
                 return;
             }
         } catch (Throwable thrown) {
-            writer.onError(thrown);
-            stream.close();
-            return;
+            failure = thrown;
         }
-        stream.close();
-        if (!canceled) {
+        try {
+            stream.close();
+        } catch (Throwable thrown) {
+            failure = failure == null ? thrown : failure;
+        }
+        if (failure != null) {
+            writer.onError(failure);
+        } else if (!canceled) {
             writer.onComplete();
         }
+        closed.complete(null);
     }
 
     @Override

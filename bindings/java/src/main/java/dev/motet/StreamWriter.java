@@ -2,6 +2,7 @@ package dev.motet;
 
 import dev.motet.internal.ffi.Motet;
 import java.lang.ref.Reference;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
@@ -14,6 +15,9 @@ final class StreamWriter implements Flow.Subscriber<Object> {
     private final ActorRef asker; // Null if the message is not an ask.
     private final Asks.Origin origin;
     private final Executor executor;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>(); // No further item is sent.
+    private final CompletableFuture<Void> hasStarted = new CompletableFuture<>();
+    private CompletableFuture<Void> over = ended; // The code of the program has ended too. Only the handler changes it.
     private volatile Flow.Subscription subscription;
     private volatile boolean canceled;
     private int sent;
@@ -23,20 +27,42 @@ final class StreamWriter implements Flow.Subscriber<Object> {
     private boolean holdsItem;
     private Runnable end; // Waits behind the item that is held.
 
-    StreamWriter(ActorRef self, ActorRef asker, byte[] trace, Executor executor) {
+    /** step: null unless the stream is a part of one. */
+    StreamWriter(ActorRef self, ActorRef asker, byte[] trace, Step step, Executor executor) {
         this.self = self;
         this.asker = asker;
-        this.origin = new Asks.Origin(trace, asker, false, null);
+        this.origin = new Asks.Origin(trace, asker, false, step);
         this.executor = executor;
+    }
+
+    /** Makes the step wait for code of the program that still runs at the end of the stream. */
+    void await(CompletableFuture<Void> other) {
+        over = CompletableFuture.allOf(over, other);
+    }
+
+    /** Runs an action of the program after the handler, when the stream has ended in any way. */
+    void atEnd(Runnable action) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        CompletableFuture.allOf(over, hasStarted).thenRun(() -> {
+            guarded(() -> origin.run(self.system(), action));
+            done.complete(null);
+        });
+        over = done;
+    }
+
+    void whenOver(Runnable action) {
+        over.thenRun(action);
     }
 
     /** Called when the handler has returned. */
     void start() {
+        hasStarted.complete(null);
         if (asker == null) {
             cancel();
             return;
         }
-        asker.whenCall(Motet.CALL_ENDED).whenComplete((none, failure) -> guarded(this::cancel));
+        asker.whenCall(Motet.CALL_ENDED)
+                .whenComplete((none, failure) -> guarded(() -> origin.run(self.system(), this::cancel)));
         synchronized (this) {
             started = true;
             if (subscription == null) {
@@ -80,6 +106,7 @@ final class StreamWriter implements Flow.Subscriber<Object> {
 
     @Override
     public void onError(Throwable failure) {
+        dropStep(failure); // Now, because the item that is held may never be sent.
         endWith(() -> fail(failure));
     }
 
@@ -90,6 +117,7 @@ final class StreamWriter implements Flow.Subscriber<Object> {
             if (code == Code.NO_MEMORY) {
                 fail(MotetException.of(code, "the end of a stream cannot be sent"));
             }
+            ended.complete(null);
             Reference.reachabilityFence(this);
         });
     }
@@ -147,6 +175,7 @@ final class StreamWriter implements Flow.Subscriber<Object> {
         if (subscription != null) {
             subscription.cancel();
         }
+        ended.complete(null);
     }
 
     private void later(Runnable task) {
@@ -164,11 +193,26 @@ final class StreamWriter implements Flow.Subscriber<Object> {
         }
     }
 
+    /** A reader that has left ends the step in order. */
+    private void dropStep(Throwable thrown) {
+        if (origin.step() != null && !(Call.isGivenUp(asker) && Call.isEndOf(asker, thrown))) {
+            origin.step().abort(Handler.describe(thrown));
+        }
+    }
+
+    private void endWithFailure(Failure failure) {
+        if (origin.step() == null) { // Otherwise the dropped step fails the stream.
+            self.failCall(asker, failure, origin.trace());
+        }
+        ended.complete(null);
+    }
+
     /** The failure of another call is not a fault of the publisher, so it passes on unchanged and is not logged. */
     private void fail(Throwable thrown) {
+        dropStep(thrown);
         Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
         if (cause instanceof MotetException inner && inner.endedCall) {
-            self.failCall(asker, new Failure(Handler.codeOf(inner), inner.getMessage()), origin.trace());
+            endWithFailure(new Failure(Handler.codeOf(inner), inner.getMessage()));
             return;
         }
         Failure failure = new Failure(Handler.codeOf(thrown), Handler.describe(thrown));
@@ -180,6 +224,6 @@ final class StreamWriter implements Flow.Subscriber<Object> {
                             () -> "a stream of " + self + " failed: " + failure.error(),
                             thrown);
         }
-        self.failCall(asker, failure, origin.trace());
+        endWithFailure(failure);
     }
 }

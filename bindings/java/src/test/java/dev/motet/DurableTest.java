@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.motet.store.ListKeys;
 import dev.motet.testkit.Await;
 import dev.motet.testkit.Probe;
 import dev.motet.testkit.TestKit;
@@ -270,6 +271,50 @@ class DurableTest {
     }
 
     @Test
+    void aStreamSavesWhatItHasProduced() throws Exception {
+        inKit(() -> {
+            long[] produced = {0};
+            script = context -> context.replyStream(Stream.generate(() -> new Total(++produced[0]))
+                    .limit(3)
+                    .onClose(() -> context.save(new Total(produced[0]))));
+            assertEquals(
+                    Collector.COMPLETE, new Collector<>(counter.stream(new Run("a"), LONG, Total.class), 9).await(3));
+            crashAndStart();
+            assertEquals(3, add(0));
+
+            // The deadline cancels these two, which have no end.
+            script = context ->
+                    context.replyStream(Stream.generate(() -> new Total(0)).onClose(() -> context.save(new Total(10))));
+            new Collector<>(counter.stream(new Run("a"), SECOND, Total.class), 1).await(0);
+            assertEquals(10, add(0));
+            script = context -> context.replyStream(subscriber -> {}, () -> context.save(new Total(20)));
+            new Collector<>(counter.stream(new Run("a"), SECOND, Total.class), 1).await(0);
+            assertEquals(20, add(0));
+
+            script = context -> context.replyStream(
+                    subscriber -> subscriber.onError(new IllegalStateException("broken")),
+                    () -> context.save(new Total(30)));
+            Object failure = new Collector<>(counter.stream(new Run("a"), LONG, Total.class), 1).await(0);
+            assertTrue(failure.toString().contains("broken"), failure.toString());
+            crashAndStart();
+            assertEquals(20, add(0));
+        });
+    }
+
+    @Test
+    void storedKeysAreListed() throws Exception {
+        TestKit.run(1, made -> {
+            startMember();
+            add(1);
+            assertEquals(
+                    List.of("a"),
+                    system.storedKeys("counters", new ListKeys("", "", 0))
+                            .join()
+                            .keys());
+        });
+    }
+
+    @Test
     void hooksAndStreamsSeeTheState() throws Exception {
         inKit(() -> {
             ActorRef starts = system.spawn(
@@ -287,6 +332,7 @@ class DurableTest {
 
                                 @Override
                                 public void postStop(Context context) {
+                                    context.save(new Total(8));
                                     context.tell(
                                             probe.ref(),
                                             context.state(Total.class).orElseThrow());
@@ -298,7 +344,7 @@ class DurableTest {
             assertEquals(new Total(7), items.await(0));
             assertEquals(Collector.COMPLETE, items.await(1));
             starts.stop();
-            probe.expect(new Total(7));
+            probe.expect(new Total(8));
         });
     }
 
