@@ -124,6 +124,7 @@ enum motet_constants {
     MOTET_TYPE_POSTED = 71,
     MOTET_TYPE_LIST_KEYS = 82,
     MOTET_TYPE_KEY_PAGE = 83,
+    MOTET_TYPE_POST_FAILED = 84,
     MOTET_TYPE_SET_PARTITION_SHARE = 68,
     MOTET_TYPE_PARTITION_SHARE = 126,
     MOTET_TYPE_CHILD_ENVELOPE = 125,
@@ -487,10 +488,10 @@ int32_t motet_step_tell(const motet_ref_t *actor, int64_t step, const motet_ref_
 int32_t motet_step_reply(const motet_ref_t *actor, int64_t step, const motet_ref_t *asker, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
 motet_error_t *motet_step_publish(const motet_ref_t *actor, int64_t step, motet_system_t *system, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
 motet_error_t *motet_step_ask_target(const motet_ref_t *actor, const motet_ref_t *target, motet_ref_t **out);
-motet_error_t *motet_event_loop_add(motet_system_t *system, const char *name, int32_t *fd);
-int64_t motet_event_loop_run(motet_system_t *system, const char *name);
 motet_error_t *motet_system_host(motet_system_t *system, const char *name, const motet_props_t *props, motet_ref_t **out);
 motet_error_t *motet_system_entity(motet_system_t *system, const char *name, const uint8_t *data, size_t size, motet_ref_t **out);
+motet_error_t *motet_event_loop_add(motet_system_t *system, const char *name, int32_t *fd);
+int64_t motet_event_loop_run(motet_system_t *system, const char *name);
 motet_error_t *motet_keys_create(const char *secret_file);
 motet_error_t *motet_system_reload_keys(motet_system_t *system);
 typedef struct motet_quorum_lease motet_quorum_lease_t;

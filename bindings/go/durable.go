@@ -3,6 +3,7 @@ package motet
 import (
 	"context"
 	"fmt"
+	"reflect"
 	"time"
 
 	"motet.dev/motet/internal/raw"
@@ -65,6 +66,7 @@ func (c *Context) DeleteState() error {
 }
 
 // Post stores a message with this step. It counts once at its receiver, in the order of this sender. It has no sender there.
+// Its reply comes to this actor as a post, and a PostFailed comes if it is parked.
 //
 // target is the actor itself, or a durable actor, singleton, partitions or work queue that this node has spawned. Any other
 // is ErrNotFound. A message with a Ref, or without the key that partitions need, is ErrInvalid.
@@ -120,12 +122,13 @@ func (c *Context) Attempt() int {
 }
 
 // Post stores a message for a durable actor or a work queue, and waits until it is in the store. The receiver handles it
-// later. The time limit and the errors are those of Ask. A durable actor uses Context.Post instead.
+// later. It waits until the deadline of ctx, or for DefaultRequestTimeout, and has the errors of Ask. A durable actor uses
+// Context.Post instead.
 //
 // After an error, the message may be stored or not. So repeat the call with the same id, of at most 256 bytes: the receiver
-// stores only the first post with it. With the id "", each post counts.
+// stores only the first post with it, and refuses it for another message with ErrAlreadyExists. With the id "", each post counts.
 func (r *Ref) Post(ctx context.Context, message any, id string) error {
-	_, err := Ask[Posted](ctx, r, Post{Id: id, Message: message})
+	_, err := requestOf[Posted](ctx, r, Post{Id: id, Message: message})
 	return err
 }
 
@@ -142,6 +145,38 @@ func (s *System) StoredKeys(ctx context.Context, name string, request ListKeys) 
 		return KeyPage{}, err
 	}
 	return Ask[KeyPage](ctx, anyEntity, request)
+}
+
+// PostForReply posts a message as Ref.Post does, and returns the reply of its handler as Ask does. That is Posted if the
+// handler sends none.
+//
+// The reply is stored with the id. So the message takes effect once, and each call with this id returns the same reply. If the
+// host of the receiver is lost, Motet repeats the post until the deadline. After ErrTimeout, the message may still take effect:
+// call again with the same id.
+func PostForReply[Reply any](ctx context.Context, target *Ref, message any, id string) (Reply, error) {
+	return requestOf[Reply](ctx, target, Post{Id: id, Message: message, WantsReply: true})
+}
+
+// PostForReplyTyped is PostForReply for a request of the protocol.
+func PostForReplyTyped[R, P any, M RequestOf[P, R]](ctx context.Context, target TypedRef[P], request M, id string) (R, error) {
+	return PostForReply[R](ctx, target.Ref, request, id)
+}
+
+// decodePostFailed reads the message inside as the value of an Entry, which survives a class that no longer fits.
+func (s *System) decodePostFailed(data []byte) (failed PostFailed, err error) {
+	var inner struct {
+		Type    string `msgpack:"type"`
+		Payload []byte `msgpack:"payload"`
+	}
+	if err = s.decodePayload(data, reflect.ValueOf(&failed)); err == nil {
+		err = s.decodePayload(data, reflect.ValueOf(&inner))
+	}
+	if err != nil {
+		return failed, err
+	}
+	entry, err := s.unwrapEntry(wrappedEntry{Type: inner.Type, Payload: inner.Payload})
+	failed.Message = entry.Value
+	return failed, err
 }
 
 // Schedule says when a reminder is due. Its times are rounded up to milliseconds. Context.Remind checks it.

@@ -149,6 +149,7 @@ func (s *System) open(message any) (number int, value any, err error) {
 		fields, err := s.wrap(message.Message)
 		if err == nil {
 			fields["id"] = message.Id
+			fields["wants_reply"] = message.WantsReply
 		}
 		return raw.TYPE_POST, fields, err
 	case PutEntry:

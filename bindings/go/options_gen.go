@@ -150,7 +150,7 @@ type DurableOptions struct {
 	// Attempts: how often the handler of a post or reminder may fail or end its process, before that message is parked.
 	// Accepted: 1 to 1000000. Default: 20.
 	Attempts int
-	// RememberIds: the least time for which the idempotency key of a post is remembered. Default: 168h.
+	// RememberIds: the least time for which the idempotency key of a post is remembered, with its reply. Default: 168h.
 	RememberIds *time.Duration
 	// MaxBacklog: posts from outside are refused when the stored messages that wait for one actor or work queue have
 	// this size, such as 1GiB. Each counts with its payload and 256 bytes. Default: 256MiB.
@@ -170,8 +170,6 @@ func Durable(props Props, options DurableOptions) Props {
 
 // WorkQueueOptions are the options of WorkQueue. A field with the zero value leaves its property unchanged.
 type WorkQueueOptions struct {
-	// Results: the path of a durable actor, to which the reply to each job is posted. Without it, replies are dropped.
-	Results string
 	// JobsPerWorker: how many jobs a worker has at a time. Raise it for a pool, or for batches. Accepted: 1 to 1000.
 	// Default: 1.
 	JobsPerWorker int
@@ -185,7 +183,6 @@ type WorkQueueOptions struct {
 // added.
 func WorkQueue(service string, options WorkQueueOptions) Props {
 	return Props{}.with(property.Set{"work-queue": property.Text(service)}.
-		Put("work-queue.results", options.Results).
 		Put("work-queue.jobs-per-worker", options.JobsPerWorker).
 		Put("work-queue.timeout", options.Timeout))
 }

@@ -612,16 +612,21 @@ type ChildEnvelope struct {
 	Message any `msgpack:"-"`
 }
 
-// Post stores a message for a durable actor or a work queue. An ask gets a Posted as its reply.
+// Post stores a message for a durable actor or a work queue. An ask gets a Posted as its reply, unless it wants that of
+// the handler.
 type Post struct {
-	// Id is the idempotency key, of at most 256 bytes: the receiver stores only the first post with this id. Empty:
-	// each post counts.
+	// Id is the idempotency key, of at most 256 bytes: the receiver stores only the first post with this id, and
+	// refuses it for another message. Empty: each post counts.
 	Id string `msgpack:"id"`
 	// Message is the message.
 	Message any `msgpack:"-"`
+	// WantsReply reports whether the ask waits for the reply of the handler. It then needs an id, and is repeated until
+	// its deadline.
+	WantsReply bool `msgpack:"wants_reply"`
 }
 
-// Posted is the message of a Post is in the store, or was there before. Its receiver handles it later.
+// Posted is the message of a Post is in the store, or was there before. If the Post wants a reply, its handler has
+// succeeded without one.
 type Posted struct{}
 
 // ListKeys asks for a page of the keys that have a stored state. Send it to any entity with the same name, which is not
@@ -641,6 +646,21 @@ type KeyPage struct {
 	Keys []string `msgpack:"keys"`
 	// NextPageToken is the page_token of the next page; empty if this is the last one.
 	NextPageToken string `msgpack:"next_page_token"`
+}
+
+// PostFailed reports that a post of this durable actor was parked, or its receiver has replied with a Failure. This
+// message is a post itself.
+type PostFailed struct {
+	// Receiver is the path of the receiver, such as rooms/a for an entity.
+	Receiver string `msgpack:"receiver"`
+	// Code is the reason.
+	Code Code `msgpack:"code"`
+	// Error is a description of the last failure.
+	Error string `msgpack:"error"`
+	// Parked reports whether all attempts have failed, so that the post has had no effect on the state of its receiver.
+	Parked bool `msgpack:"parked"`
+	// Message is the message that was posted.
+	Message any `msgpack:"-"`
 }
 
 // ContractMismatch reports that this node and another one declare a message type in ways that do not match. Subscribers
@@ -723,6 +743,7 @@ var received = map[int]reflect.Type{
 	raw.TYPE_PARTITION_SHARE:               reflect.TypeOf(PartitionShare{}),
 	raw.TYPE_POSTED:                        reflect.TypeOf(Posted{}),
 	raw.TYPE_KEY_PAGE:                      reflect.TypeOf(KeyPage{}),
+	raw.TYPE_POST_FAILED:                   reflect.TypeOf(PostFailed{}),
 	raw.TYPE_CONTRACT_MISMATCH:             reflect.TypeOf(ContractMismatch{}),
 }
 

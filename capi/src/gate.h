@@ -2,6 +2,7 @@
 // Knows: the gate of this thread. Must never know: why it holds messages back.
 #pragma once
 
+#include "core/features/durable/step_ref.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/gates.h"
 
@@ -15,11 +16,12 @@ inline Code tell_through_gate(ActorRef &target, TypeId type, Bytes payload, cons
     return target.tell(type, payload, sender, trace);
 }
 
-// Does the same as Context::answer(). A stored message expects no reply, so one handler can serve asks and posts.
+// Does the same as Context::answer(). The reply to a post has no asker, and is stored with the step.
 inline Code reply_through_gate(const ActorRef &self, const ActorRef *asker, TypeId type, Bytes payload,
                                const TraceContext &trace) {
     if (OutputGate *gate = CurrentGate::get(); gate && (asker || gate->owns_message())) [[unlikely]] {
-        return asker ? gate->send(asker, Envelope::make(type, payload, &self, trace)) : Code::OK;
+        return asker ? gate->send(asker, Envelope::make(type, payload, &self, trace))
+                     : durable::StepRef::of_this_thread()->reply(nullptr, type, payload, trace);
     }
     return Context::answer(self, asker, type, payload, trace);
 }

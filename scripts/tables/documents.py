@@ -206,7 +206,7 @@ def vectors(messages, structs):
         "# The tests of every language decode them: the number and name of the message, the bytes, what they mean.",
     ]
     for message in messages:
-        if message.is_signal and message.module != "map" and message.keys:
+        if message.is_signal and message.module not in ("map", "durable") and message.keys:
             for zero in (False, True):
                 payload = {
                     field.name: sample(field, structs, zero)

@@ -78,8 +78,8 @@ def attribute(field, needed):
 
 
 def dataclass(name, base, meaning, fields):
-    if fields and fields[-1].type in ("consistency", "message"):
-        needed = fields[:-1]
+    if last := [index for index, field in enumerate(fields) if field.type in ("consistency", "message")]:
+        needed = fields[: last[-1]]
     else:
         needed = [field for field in fields[:1] if field.type in NEEDED]
     attributes = "".join(attribute(field, field in needed) for field in fields)

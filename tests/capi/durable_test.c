@@ -2,6 +2,7 @@
 #include "world.h"
 
 #include <math.h>
+#include <stdio.h>
 
 #define TEXT(text) (const uint8_t *)(text), strlen(text)
 #define NOW MOTET_STEP_CURRENT
@@ -183,6 +184,35 @@ static void stored_messages(const world_t *world) {
 }
 
 static void stored_messages_count_once_in_order(void) { in_kit(stored_messages, NULL); }
+
+static int runs;
+
+static void count_run(const world_t *world, const motet_ref_t *self) {
+    CHECK(motet_ref_system(self) == world->system);
+    ++runs;
+}
+
+static void replied_posts(const world_t *world) {
+    motet_ref_t *actor = spawn_scripted(world, "0");
+    const char *name = motet_system_type_name(world->system, world->word);
+    char post[128];
+    const int size =
+        snprintf(post, sizeof post, "\x84\xa2id\xa1x\xabwants_reply\xc3\xa4type%c%s\xa7payload\xc4\x01\x01",
+                 0xa0 + (int)strlen(name), name);
+    script = count_run;
+    for (int i = 0; i < 2; ++i) {
+        motet_future_t *future = NULL;
+        CHECK_OK(
+            motet_ref_ask(actor, MOTET_TYPE_POST, (const uint8_t *)post, (size_t)size, PATIENCE_MS, NULL, 0, &future));
+        CHECK_OK(motet_future_wait(future));
+        CHECK_CODE(world->word, motet_message_type(motet_future_reply(future)));
+        motet_future_free(future);
+    }
+    CHECK_CODE(1, runs);
+    motet_ref_free(actor);
+}
+
+static void repeated_post_gets_its_stored_reply(void) { in_kit(replied_posts, NULL); }
 
 static void do_all_and_abort(const world_t *world, const motet_ref_t *self) {
     save_first(world, self);
@@ -449,6 +479,7 @@ int main(int argc, char **argv) {
         TEST(unreadable_state_is_not_overwritten),
         TEST(field_without_a_schema_is_not_erased),
         TEST(stored_messages_count_once_in_order),
+        TEST(repeated_post_gets_its_stored_reply),
         TEST(aborted_step_has_no_effect),
         TEST(bad_input_changes_nothing),
         TEST(polled_messages_wait_for_the_store),

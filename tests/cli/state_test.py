@@ -53,7 +53,7 @@ class Entities:
         return self.system.entity(self.name, message.key).ask(message, timeout)
 
     def post(self, message, timeout):
-        return self.system.entity(self.name, message.key).post(message, timeout)
+        return self.system.entity(self.name, message.key).post(message, timeout=timeout)
 
 
 class WithNodes(Scratch, unittest.IsolatedAsyncioTestCase):
@@ -167,7 +167,7 @@ class OfEachStore:
         counter = system.spawn(self.durable, "counter")
         self.is_broken = True
         for amount in 1, 10, 100:
-            await counter.post(Add("", amount), PATIENCE)
+            await counter.post(Add("", amount), timeout=PATIENCE)
         await self.expect("\nmotet_store_messages_parked 3\n", system.metrics)
         await self.expect("has 3 parked messages", lambda: self.output("stuck", code=None))
         self.assertRegex(await self.output("top"), r"STORE .* PARKED +BACKLOG +OLDEST\n.* open .* 3 +0 *\n")
@@ -187,7 +187,7 @@ class OfEachStore:
         system = await self.start()
         counters = Entities(system, "counters", motet.durable(self.count, max_backlog="4KiB"))
         self.is_broken = True
-        await self.expect("have reached durable.max-backlog", lambda: counters.post(Add("a"), PATIENCE))
+        await self.expect("have reached durable.max-backlog", lambda: counters.post(Add("a"), timeout=PATIENCE))
         rows = await self.rows("messages", "--json")
         await self.expect(f"\nmotet_store_messages_waiting {len(rows)}\n", system.metrics)
         self.assertRegex(await self.output("top"), rf"OLDEST\n.* open .* {len(rows)} ")
@@ -195,7 +195,7 @@ class OfEachStore:
         self.assertIn("no message has the id", await self.output("state", "discard", rows[0]["id"], code=1))
         self.assertEqual(await self.output("state", "purge", "/user/counters", "a"), f"{len(rows) - 1}\n")
         self.is_broken = False
-        await self.expect("None", lambda: counters.post(Add("a", 5), PATIENCE))
+        await self.expect("None", lambda: counters.post(Add("a", 5), timeout=PATIENCE))
         await self.expect("amount=5", lambda: counters.ask(Add("a", 0), PATIENCE))
 
     async def test_states_move_to_the_path_of_the_next_release(self):
@@ -248,7 +248,7 @@ class Sqlite(OfEachStore, WithNodes):
         refs = [Entities(system, "counters", self.durable) for system in (first, second)]
         await self.expect('motet_partitions{group="/user/counters"} 2', second.metrics)
         keys = "abcdefgh"
-        await asyncio.gather(*(ref.post(Add(key), PATIENCE) for ref in refs for key in keys))
+        await asyncio.gather(*(ref.post(Add(key), timeout=PATIENCE) for ref in refs for key in keys))
         await first.close()
         for key in keys:
             await self.expect("amount=2", functools.partial(refs[1].ask, Add(key, 0), PATIENCE))

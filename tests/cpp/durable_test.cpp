@@ -322,18 +322,38 @@ TEST_F(CppDurable, PostsCountOnceThroughFaultsAndCrashes) {
     EXPECT_EQ(system->stored_keys("counters", {"a", "", 0}).get().keys, std::vector<std::string>{"a"});
 }
 
-TEST_F(CppDurable, WorkQueuePostsEachResultOnce) {
-    const auto queue = [] { return motet::work_queue("echoes", {.results = "/user/counter"}); };
-    const motet::Ref jobs = system->spawn(queue(), "jobs");
-    for (int amount = 1; amount <= 4; ++amount) {
-        jobs.post(Add{amount}, "").get();
-    }
+TEST_F(CppDurable, WorkQueueKeepsItsJobsAndTheirReplies) {
+    system->spawn(motet::work_queue("echoes"), "jobs").post(Add{4}, "job").get();
     crash_and_start();
-    system->spawn(queue(), "jobs");
+    const motet::Ref jobs = system->spawn(motet::work_queue("echoes"), "jobs");
     const motet::Ref echo = system->spawn(motet::actor([](Context &context, const Add &job) { context.reply(job); }));
     system->service("echoes").add(echo).get();
+    EXPECT_EQ(jobs.post_for_reply<Add>(Add{4}, "job").get().amount, 4);
+}
+
+TEST_F(CppDurable, PostHasOneReplyForItsId) {
+    EXPECT_EQ(counter.post_for_reply<Number>(Add{3}, "x").get().number, 3);
+    crash_and_start();
+    EXPECT_EQ(counter.post_for_reply<Number>(Add{3}, "x").get().number, 3);
+    EXPECT_NE(error_of([&] { counter.post(Add{4}, "x").get(); }).find("another message"), std::string::npos);
+}
+
+TEST_F(CppDurable, DurableSenderGetsRepliesAndFailures) {
+    std::int64_t replied = 0, failed = 0;
+    auto saga = motet::actor(
+        [&](Context &context, const Ping &) {
+            context.post(counter, Add{3});
+            context.post(context.self(), Add{7});
+        },
+        [](Context &, const Add &) { throw std::runtime_error("away"); },
+        [&](Context &, const Number &total) { replied += total.number; },
+        [&](Context &, const motet::store::PostFailed &post) {
+            EXPECT_TRUE(post.parked && post.code == motet::Code::failed && !post.message<Ping>());
+            failed += post.message<Add>().value().amount;
+        });
+    system->spawn(motet::durable(std::move(saga), {.attempts = 2}), "saga").post(Ping{}, "").get();
     kit.advance(patience);
-    EXPECT_EQ(add(0), 10);
+    EXPECT_TRUE(replied == 3 && failed == 7) << replied << " " << failed;
 }
 
 TEST_F(CppDurable, GracefulStopWaitsForEarlierSteps) {

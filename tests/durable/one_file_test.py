@@ -14,10 +14,12 @@ import subprocess
 import sys
 import tempfile
 import time
+import uuid
 
 import motet
 
 KEYS = "abcdefgh"
+POSTED = "abcd"  # their callers must see no error, whichever node is killed
 PATIENCE = 120  # seconds for each wait
 
 
@@ -42,8 +44,11 @@ async def node(folder):
 
     async def keep_adding(key):
         while True:
-            with contextlib.suppress(motet.Error):
-                total = await system.entity("counters", key).ask(Add(key), timeout=1)
+            with contextlib.nullcontext() if key in POSTED else contextlib.suppress(motet.Error):
+                if key in POSTED:
+                    total = await system.entity("counters", key).post_for_reply(Add(key), str(uuid.uuid4()), PATIENCE)
+                else:
+                    total = await system.entity("counters", key).ask(Add(key), timeout=1)
                 os.write(journal, f"{key} {total.amount} {total.owner}\n".encode())
                 if total.amount % 10 == 0:
                     with contextlib.closing(sqlite3.connect(folder / "motet.db", timeout=PATIENCE)) as own:

@@ -225,7 +225,7 @@ class Payments:
 
     async def post(self, first, message, key, name="accounts"):
         await self.through_any_node(
-            first, lambda gateway, timeout: gateway.post(message, timeout, id=key), f"{name}/{message.account}"
+            first, lambda gateway, timeout: gateway.post(message, key, timeout), f"{name}/{message.account}"
         )
 
     async def pay(self, account, to, amount):
@@ -248,7 +248,7 @@ class Payments:
                 self.addresses[number % len(self.addresses)] + f"/entities/accounts/{number % ACCOUNTS}"
             )
             with contextlib.suppress(motet.Error):
-                await gateway.post(Credit(number % ACCOUNTS, 1, 1_000_000), 0.5)
+                await gateway.post(Credit(number % ACCOUNTS, 1, 1_000_000), timeout=0.5)
                 raise AssertionError("a client has posted a harmful type")
             await asyncio.sleep(0.5)
             if self.is_ending:
@@ -495,16 +495,17 @@ class Checker:
         for amount in 5, 7:
             await self.nodes.during("the payment is confirmed", self.payments.pay(0, 1, amount))
             await self.stored_states()
-        late = f"CALL motet.commit({database.sql('SELECT arguments FROM public.commits ORDER BY id LIMIT 1')})"
+        first = database.sql("SELECT arguments FROM public.commits ORDER BY id LIMIT 1")
 
         database.sql(
-            f"DO $$ BEGIN {late}; RAISE 'the late commit was stored'; EXCEPTION WHEN SQLSTATE 'MT001' THEN END $$"
+            f"DO $$ DECLARE repeats bool; BEGIN CALL motet.commit({first}, repeats); "
+            "RAISE 'the late commit was stored'; EXCEPTION WHEN SQLSTATE 'MT001' THEN END $$"
         )
         broken = self.payments.violations(await self.stored_states())
         assert not broken, broken
 
         self.change_commit(r"RAISE [^;]* 'MT001';", "NULL;")
-        database.sql(late)
+        database.sql(f"CALL motet.commit({first}, NULL)")
         broken = self.payments.violations(await self.stored_states())
         first, second = (pay.number for pay in self.payments.sent[-2:])
         assert broken == {"sum": [12], "balance": [0, 1], "lost": [(0, -second)], "doubled": [(1, first)]}, broken

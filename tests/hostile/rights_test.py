@@ -34,7 +34,8 @@ TYPES = {
         cluster.MemberReachable cluster.LeaderChanged cluster.JoinRefused cluster.MemberPreparingForShutdown
         cluster.MemberReadyForShutdown cluster.RoleLeaderChanged cluster.ConvergenceBlocked cluster.MemberDataChanged
         cluster.ShuttingDown remote.Error remote.Associated remote.Disassociated remote.AssociationError
-        remote.Listening remote.Quarantined remote.ThisSystemQuarantined remote.ShutDown durable.Start""",
+        remote.Listening remote.Quarantined remote.ThisSystemQuarantined remote.ShutDown durable.Start
+        PostFailed""",
 }
 NEEDED = {f"motet.{name}": rights for rights, names in TYPES.items() for name in names.split()} | {
     "hostile.Question": CLIENT
@@ -76,7 +77,8 @@ class Rights(world.World):
     def test_every_wrapper_has_a_row(self):
         tables = "".join(table.read_text() for table in SOURCE.parents[1].rglob("*.def"))
         rows = re.findall(r'^MOTET_TYPE\(\d+, \w+, "([\w.]+)".*\n((?:MOTET_FIELD.*\n)*)', tables, re.MULTILINE)
-        self.assertEqual({name for name, fields in rows if re.search(r"\(\w+, message,", fields)}, WRAPPERS)
+        wrappers = {name for name, fields in rows if re.search(r"\(\w+, message,", fields)}
+        self.assertEqual({name for name in wrappers if NEEDED[name] != SELF}, WRAPPERS)  # no peer can send the others
 
     def start_world(self, first, second):
         self.node, self.other = self.start_cluster(first, second)

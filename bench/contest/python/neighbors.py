@@ -65,7 +65,7 @@ async def backlog(url):
         before, times = await rows_read(), []
         for _ in range(20):
             begun = time.monotonic()
-            await notes("other").post(Note("other"), PATIENCE)
+            await notes("other").post(Note("other"), timeout=PATIENCE)
             await handled.get()
             times.append(time.monotonic() - begun)
         return await rows_read() - before, statistics.median(times)
@@ -155,8 +155,8 @@ async def failing(kit):
 
     async with await started({}) as system:
         jobs = await queue_of(system, [worker] * 4)
-        await asyncio.gather(*(jobs.post(Note("bad"), PATIENCE) for _ in range(1200)))
-        await jobs.post(Note("good"), PATIENCE)
+        await asyncio.gather(*(jobs.post(Note("bad"), timeout=PATIENCE) for _ in range(1200)))
+        await jobs.post(Note("good"), timeout=PATIENCE)
         posted = kit.now
         await done.wait()
         print(f"figure durable.beside.failing {kit.now - posted:.2f} s")
@@ -176,7 +176,7 @@ async def broken(kit):
 
     async with await started({}) as system:
         jobs = await queue_of(system, [healthy] * 3 + [full_disk])
-        await asyncio.gather(*(jobs.post(Note(str(key)), PATIENCE) for key in range(120)))
+        await asyncio.gather(*(jobs.post(Note(str(key)), timeout=PATIENCE) for key in range(120)))
         await asyncio.sleep(120 * 30 / 3 + 200)
         print(f"figure durable.beside.broken {120 - len(done)} parked")
 

@@ -41,6 +41,9 @@ func init() {
 // counter ignores errors, because they must fail its step anyway.
 func counter(run handler, retired ...string) motet.Props {
 	return motet.Durable(motet.Func(func(ctx *motet.Context, message any) error {
+		if _, isReply := message.(total); isReply {
+			return nil
+		}
 		added, ok := message.(add)
 		if !ok {
 			return run(ctx)
@@ -354,19 +357,56 @@ func TestOldStateIsReadAndDeleted(t *testing.T) {
 	})
 }
 
-func TestWorkQueueKeepsJobsAndPostsResults(t *testing.T) {
+func TestWorkQueueKeepsJobsAndReplies(t *testing.T) {
 	durably(t, "crash", 1, func(f *fixture) {
-		queue := motet.WorkQueue("workers", motet.WorkQueueOptions{Results: "/user/counter"})
+		queue := motet.WorkQueue("workers", motet.WorkQueueOptions{})
 		f.start(counter(nil))
-		f.must(spawnWith(f, f.system, "jobs", queue).Post(f.ctx, remark{"four"}, ""))
+		f.must(spawnWith(f, f.system, "jobs", queue).Post(f.ctx, remark{"four"}, "job"))
 		f.start(counter(nil))
-		spawnWith(f, f.system, "jobs", queue)
+		jobs := spawnWith(f, f.system, "jobs", queue)
 		workers, _ := f.system.Service("workers")
 		f.must(workers.Add(f.ctx, spawn(f, f.system, "", func(ctx *motet.Context, job any) error {
 			return ctx.Reply(add{Amount: len(job.(remark).Text)})
 		})))
-		f.kit.Advance(time.Minute)
-		f.expect(add{}, 4)
+		if reply, err := motet.PostForReply[add](f.ctx, jobs, remark{"four"}, "job"); err != nil || reply.Amount != 4 {
+			f.Fatal(reply, err)
+		}
+	})
+}
+
+func TestPostHasOneReplyForItsID(t *testing.T) {
+	durably(t, "crash", 1, func(f *fixture) {
+		for range [2]int{} {
+			f.start(counter(nil))
+			if reply, err := motet.PostForReply[total](f.ctx, f.ref, add{Amount: 3}, "x"); err != nil || reply.Amount != 3 {
+				f.Fatal(reply, err)
+			}
+		}
+		if err := f.ref.Post(f.ctx, add{Amount: 4}, "x"); !errors.Is(err, motet.ErrAlreadyExists) {
+			f.Fatal(err)
+		}
+	})
+}
+
+func TestDurableSenderGetsRepliesAndFailures(t *testing.T) {
+	durably(t, "self", 1, func(f *fixture) {
+		f.start(motet.Durable(motet.Func(func(ctx *motet.Context, message any) error {
+			switch message := message.(type) {
+			case custom:
+				_ = ctx.Post(ctx.Self(), add{})
+				return ctx.Post(ctx.Self(), remark{"bad"})
+			case add:
+				return ctx.Reply(total{Amount: 1})
+			case total:
+				return f.probe.Ref().Tell(ctx, message)
+			case motet.PostFailed:
+				return f.probe.Ref().Tell(ctx, remark{fmt.Sprint(message.Message, message.Parked, message.Code == motet.CodeFailed)})
+			}
+			return errors.New("away")
+		}), motet.DurableOptions{Attempts: 2}))
+		f.probe.Tell(f.ref, custom{})
+		f.probe.ExpectMessage(total{Amount: 1})
+		f.probe.ExpectMessage(remark{"{bad} true true"})
 	})
 }
 

@@ -106,7 +106,7 @@ def test_posts_to_entities_count_once_under_faults():
     async def post(counters, number):
         while True:
             try:
-                return await counters.post(Add(1 << number, "a", "b"), 300, id=str(number))
+                return await counters.post(Add(1 << number, "a", "b"), str(number), 300)
             except motet.Error as error:  # a claim that arrives late takes the partition away
                 assert error.code in (Code.NOT_STORED, Code.OUTCOME_UNKNOWN)
 
@@ -477,17 +477,58 @@ def test_the_start_is_a_step_and_the_stop_sees_its_state():
     simulate(story)
 
 
-def test_a_work_queue_keeps_its_jobs_and_posts_the_results():
-    props = motet.work_queue("workers", results="/user/counter")
+def test_a_work_queue_keeps_its_jobs_and_their_replies():
+    props = motet.work_queue("workers")
 
     async def story(kit, system, _):
-        spawn(system)
-        await system.spawn(props, "jobs").post(Note("four"))
+        await system.spawn(props, "jobs").post(Note("four"), "job")
         system = await restart(kit, system)
-        counter = spawn(system)
-        system.spawn(props, "jobs")
+        jobs = system.spawn(props, "jobs")
         await system.service("workers").add(system.spawn(lambda context, job: context.reply(Add(len(job.text)))))
-        await await_state(counter, Get(), Total(4))
+        assert await jobs.post_for_reply(Note("four"), "job") == Add(4)
+
+    simulate(story)
+
+
+def test_a_post_has_one_reply_for_its_id():
+    def account(context, add):
+        context.save(Total((context.state or Total(0)).amount + add.amount))
+        context.reply(context.state)
+
+    async def story(kit, system, _):
+        assert await system.spawn(motet.durable(account), "account").post_for_reply(Add(1), "x") == Total(1)
+        ref = (await restart(kit, system)).spawn(motet.durable(account), "account")
+        assert await ref.post_for_reply(Add(2), "y") == Total(3)
+        assert await ref.post_for_reply(Add(1), "x") == Total(1)
+        with pytest.raises(motet.Error, match="another message") as raised:
+            await ref.post_for_reply(Add(5), "x")
+        assert raised.value.code == Code.ALREADY_EXISTS
+        with pytest.raises(TypeError, match="the timeout comes after the id"):
+            await ref.post(Add(1), 30)
+
+    simulate(story)
+
+
+def test_a_durable_sender_gets_replies_and_failures():
+    async def story(_, system, probe):
+        def saga(context, message):
+            if isinstance(message, Run):
+                context.post(context.self, Get())
+                context.post(context.self, Add(7))
+            elif isinstance(message, Get):
+                context.reply(Total(1))
+            elif isinstance(message, Add):
+                raise ConnectionError("away")
+            else:
+                probe.ref.tell(Total(message.message.amount, message.error) if told(message) else message)
+
+        def told(message):
+            return isinstance(message, motet.store.PostFailed) and message.parked and message.code is Code.FAILED
+
+        system.spawn(motet.durable(saga, attempts=2), "saga").tell(Run())
+        await probe.expect(Total(1))
+        failed = await probe.expect(Total)
+        assert failed.amount == 7 and "away" in failed.note
 
     simulate(story)
 

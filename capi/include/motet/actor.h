@@ -184,15 +184,13 @@ motet_system_register_actor(motet_system_t *system, const char *type, const mote
  *                                   field
  *   durable.attempts (20)           how often the handler of a post or reminder may fail or end its process, before
  *                                   that message is parked. Needs durable or work-queue. Accepted: 1 to 1000000
- *   durable.remember-ids (168h)     the least time for which the idempotency key of a post is remembered. Needs durable
- *                                   or work-queue. Accepted: a duration
+ *   durable.remember-ids (168h)     the least time for which the idempotency key of a post is remembered, with its
+ *                                   reply. Needs durable or work-queue. Accepted: a duration
  *   durable.max-backlog (256MiB)    posts from outside are refused when the stored messages that wait for one actor or
  *                                   work queue have this size, such as 1GiB. Each counts with its payload and 256
  *                                   bytes. Needs durable or work-queue. Accepted: a size, such as 2GiB
  *   work-queue                      the name of a service. The actor has no handler: it stores its posts as jobs, and
  *                                   asks one actor of that service with each (docs/work-queues.md). Accepted: any text
- *   work-queue.results              the path of a durable actor, to which the reply to each job is posted. Without it,
- *                                   replies are dropped. Needs work-queue. Accepted: paths of actors with commas
  *   work-queue.jobs-per-worker (1)  how many jobs a worker has at a time. Raise it for a pool, or for batches. Needs
  *                                   work-queue. Accepted: 1 to 1000
  *   work-queue.timeout (1h)         the time after which a job without a reply has failed. The loss of a worker is

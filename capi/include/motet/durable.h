@@ -16,8 +16,9 @@
  * The handler of a stream is a step too. Its items leave at once, but the end of motet_call_finish() leaves after the
  * commit. To store what it has produced after the reader has left, the handler saves and returns MOTET_OK.
  *
- * Any program can post from outside: it asks the actor with a MOTET_TYPE_POST. To list the stored keys of entities, a
- * member asks any entity of that name with a MOTET_TYPE_LIST_KEYS.
+ * Any program can post from outside: it asks the actor with a MOTET_TYPE_POST. With its field wants_reply, the ask gets
+ * the reply of the handler, which is stored with the id. The engine repeats such an ask until its deadline.
+ * To list the stored keys of entities, a member asks any entity of that name with a MOTET_TYPE_LIST_KEYS.
  *
  * Each function takes the actor and the number of a step. Errors of all that use the state, the posts or the reminders:
  * INVALID, NO_MEMORY, and INVALID_STATE if the actor is not durable or the step has ended. Errors of all that store a
@@ -77,7 +78,8 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_save(const motet_
  * cannot be read. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_delete_state(const motet_ref_t *actor, int64_t step);
 
-/* Stores a message for a durable actor or a work queue. It counts once there, in the order of this sender.
+/* Stores a message for a durable actor or a work queue. It counts once there, in the order of this sender. Its
+ * reply comes to this actor as a post, and a MOTET_TYPE_POST_FAILED comes if it is parked.
  *
  * target: the actor itself, a durable entity, or a durable actor, singleton or work queue that this node has spawned.
  * trace: MOTET_TRACE_SIZE bytes, or none.

@@ -525,15 +525,19 @@
 
 /* Durable actors. Programs and durable actors exchange these messages. */
 
-/* Stores a message for a durable actor or a work queue. An ask gets a Posted as its reply.
+/* Stores a message for a durable actor or a work queue. An ask gets a Posted as its reply, unless it wants that of the
+ * handler.
  *
  *   id             text: the idempotency key, of at most 256 bytes: the receiver stores only the first post with this
- *                  id. Empty: each post counts
+ *                  id, and refuses it for another message. Empty: each post counts
  *   type, payload  text, bytes: the message
+ *   wants_reply    boolean: whether the ask waits for the reply of the handler. It then needs an id, and is repeated
+ *                  until its deadline
  */
 #define MOTET_TYPE_POST 70
 
-/* The message of a Post is in the store, or was there before. Its receiver handles it later. */
+/* The message of a Post is in the store, or was there before. If the Post wants a reply, its handler has succeeded
+ * without one. */
 #define MOTET_TYPE_POSTED 71
 
 /* Asks for a page of the keys that have a stored state. Send it to any entity with the same name, which is not started
@@ -552,6 +556,17 @@
  *   next_page_token  text: the page_token of the next page; empty if this is the last one
  */
 #define MOTET_TYPE_KEY_PAGE 83
+
+/* A post of this durable actor was parked, or its receiver has replied with a Failure. This message is a post itself.
+ *
+ *   receiver       text: the path of the receiver, such as rooms/a for an entity
+ *   code           integer, a MOTET_E_* code: the reason
+ *   error          text: a description of the last failure
+ *   parked         boolean: whether all attempts have failed, so that the post has had no effect on the state of its
+ *                  receiver
+ *   type, payload  text, bytes: the message that was posted
+ */
+#define MOTET_TYPE_POST_FAILED 84
 
 /* Partitions. Programs and partitions exchange these messages. */
 

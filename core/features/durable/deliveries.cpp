@@ -4,6 +4,7 @@
 #include <array>
 
 #include "core/base/text.h"
+#include "core/features/durable/origin.h"
 #include "core/features/durable/queue_workers.h"
 #include "core/features/durable/store/rules.h"
 #include "core/features/durable/stored_message.h"
@@ -41,8 +42,14 @@ store::Millis due_since(const store::Message &message) {
 
 Deliveries::Deliveries(System &system, const Partition &partition, const Actors &actors, const Ptr<Cell> &parent,
                        store::Millis claimed, std::vector<store::Attempt> first_changes)
-    : system_(system), partition_(partition), actors_(actors), parent_(parent), claimed_(claimed), reads_{0},
-      attempts_(std::move(first_changes)) {}
+    : system_(system), partition_(partition), actors_(actors), parent_(parent), claimed_(claimed),
+      catches_up_until_(partition.workers ? 0 : system.clock().mono() + kSecond), reads_{0},
+      attempts_(std::move(first_changes)) {
+    for (auto each = actors.begin(); catches_up_until_ != 0 && each != actors.end(); ++each) {
+        expected_.emplace(each->first, catches_up_until_);
+        set_expected(each->first, true);
+    }
+}
 
 std::vector<store::Attempt> Deliveries::unrecord_starts() const {
     std::vector<store::Attempt> changes;
@@ -71,6 +78,10 @@ Deliveries::Busy *Deliveries::find_busy(const std::string &key) {
 }
 
 void Deliveries::opened(DurableActor &actor) {
+    if (catches_up_until_ != 0) {
+        expected_.emplace(actor.id.key, catches_up_until_);
+    }
+    actor.posts().set_expected(expected_.contains(actor.id.key));
     if (Busy *busy = find_busy(actor.id.key); busy && busy->stage == Busy::Stage::starting) {
         offer(actor.id.key, *busy);
     }
@@ -98,6 +109,10 @@ void Deliveries::confirmed(const DurableActor &actor, const Step &step, Now now)
     Busy *busy = find_busy(actor.id.key);
     if (!busy) {
         return;
+    }
+    if (step.error && busy->unstored) {  // its batch has stored it
+        busy->needs_read = true;
+        return release(actor.id.key);
     }
     if (step.error && !step.parks) {  // its batch has set the time of the backlog
         if (const Nanos pause = pause_after(step.handled->attempts); pause < kSoon * kMillisecond) {
@@ -127,21 +142,18 @@ Wait Deliveries::wait_of(const std::string &key, const Busy &busy) const {
 void Deliveries::add_load(PathLoad &load) const {
     load.bytes += bytes_ + kBytesOfBusyKey * (std::ssize(recent_) + std::ssize(held_));
     for (const auto &[key, busy] : recent_) {
-        const Wait wait = wait_of(key, busy);
+        const Wait wait = busy.unstored ? Wait::commit : wait_of(key, busy);  // or they could starve the stored ones
         load.queued += wait == Wait::start ? kStartWeight : wait == Wait::turn ? 1 : 0;
     }
 }
 
+// While more messages wait than the threads can take, it reads again only when there is room for many.
+//
 // A read must see the changes that keep a key from being delivered. The release of a key can wait, since the store
 // goes on hiding that key meanwhile.
-bool Deliveries::blocks_reads() const {
-    const auto holds = [](const store::Backlog &change) { return change.due == store::kAtClaim; };
-    return !attempts_.empty() || gather_ > 0 || std::ranges::any_of(backlogs_, holds);
-}
-
-// While more messages wait than the threads can take, it reads again only when there is room for many.
 bool Deliveries::is_due(const PathLoad &load, Nanos now) {
-    if (next_read() > now || blocks_reads()) {
+    const auto holds = [](const store::Backlog &change) { return change.due == store::kAtClaim; };
+    if (next_read() > now || !attempts_.empty() || gather_ > 0 || std::ranges::any_of(backlogs_, holds)) {
         return false;
     }
     reads_.erase(reads_.begin(), reads_.upper_bound(now));
@@ -176,7 +188,8 @@ store::Read::Partition Deliveries::begin_read(const store::Claim &claim, const P
     last_.quota = static_cast<int32_t>(quota);
     read.most_backlogs = static_cast<int32_t>(backlogs);
     read.most = last_.quota + (partition_.workers ? 0 : 1);
-    for (const auto &[key, busy] : recent_) {
+    for (auto &[key, busy] : recent_) {
+        busy.needs_read = true;
         read.busy.push_back(key);
         last_.rows_in_memory += busy.rows;
     }
@@ -195,7 +208,19 @@ void Deliveries::deliver(store::Due due, PathLoad &load, Nanos now) {
     }
     last_.gathered = gather_;
     const size_t before = recent_.size();
+    const bool has_met_post = due.strays > 0 || !due.skipped.empty() || due.messages.empty() ||
+                              std::ranges::any_of(due.messages, [](auto &each) { return each.due == store::kPost; });
+    last_.has_more = due.has_more;
     last_.has_more = !admit(due.messages, load, now) || due.has_more;
+    const bool hides_posts = (last_.has_more && has_met_post) || !backlogs_.empty();
+    has_unread_posts_ = hides_posts || due.has_backlogs;
+    catches_up_until_ = hides_posts ? catches_up_until_ : 0;
+    for (auto next = expected_.begin(); next != expected_.end();) {
+        const std::string &key = (next++)->first;
+        if (const Busy *busy = find_busy(key); busy ? busy->stage <= Busy::Stage::suspect : !hides_posts) {
+            set_expected(key, false);
+        }
+    }
     if (last_.has_more && !last_.lacks_workers && load.bytes < kMaxBytesOfPath && !system_.guardians().closing()) {
         read_at(recent_.size() > before || !due.skipped.empty() ? 0 : coarse(now));
     }
@@ -244,6 +269,7 @@ bool Deliveries::admit(std::vector<store::Message> &messages, PathLoad &load, Na
         busy.bytes += store::row_size(message);
         load.bytes += store::row_size(message);
         busy.rows += message.backlog_due == 0 ? 1 : 0;
+        busy.has_expected = message.due == store::kPost || !last_.has_more;
         busy.waiting.push_back(std::move(message));
     }
     last_.has_started_actors = last_.has_started_actors && added.empty();
@@ -271,6 +297,7 @@ void Deliveries::begin(const std::string &key, Busy &busy) {
         return message.starts > 0 || (is_early && due_since(message) <= claimed_);
     };
     if (std::ranges::any_of(busy.waiting, may_have_begun)) {
+        busy.has_expected = busy.has_expected && busy.waiting.size() == 1;
         busy.waiting.resize(1);
         bytes_ +=
             store::row_size(busy.waiting.front()) - std::exchange(busy.bytes, store::row_size(busy.waiting.front()));
@@ -302,7 +329,9 @@ void Deliveries::blame(const store::Message &message) {
                         name_in_text(message.actor) + " seems to end its process, and has failed " +
                         std::to_string(attempts) + " times; " +
                         (parks ? "it is parked until `motet state retry`" : "`motet state discard` can delete it"));
-    if (!parks) {
+    if (parks) {
+        given_up_.emplace_back(message).error = attempts_.back().error;
+    } else {
         set_backlog(key, pause_after(attempts - 1));
     }
     forget(key);
@@ -323,6 +352,9 @@ void Deliveries::offer(const std::string &key, Busy &busy) {
     busy.stage = actor ? Busy::Stage::offered : Busy::Stage::starting;
     if (actor) {
         actor->offer(std::exchange(busy.waiting, {}));
+        if (busy.has_expected) {
+            set_expected(key, false);
+        }
     } else if (parent_ && parent_->allows_handlers()) {
         (void)parent_->tell(types::durable_start, view_of(key), nullptr, {});
     }
@@ -382,6 +414,11 @@ void Deliveries::set_backlog(const std::string &key, Nanos pause) {
 // against it.
 void Deliveries::give_back(const store::Message &first, Nanos pause) {
     const std::string key = first.actor.key;
+    if (is_unstored(first)) {
+        given_up_.push_back(first);
+        find_busy(key)->needs_read = true;
+        return release(key);
+    }
     attempts_.push_back({store::row_of(first), store::Attempt::Then::waits, first.attempts, first.error, first.starts});
     set_backlog(key, pause);
     forget(key);
@@ -400,7 +437,71 @@ void Deliveries::forget(const std::string &key) {
         busy = held_.extract(key);
     }
     bytes_ -= busy.mapped().bytes;
+    if (busy.mapped().needs_read) {
+        has_unread_posts_ = true;
+        read_at(0);
+    }
+}
+
+// ---- Posts from outside
+
+void Deliveries::expect(const std::string &key, Nanos now) {
+    constexpr Nanos kPatience = 10 * kSecond;
+    has_unread_posts_ = true;
+    if (partition_.workers) {
+        return;
+    }
+    if (Busy *busy = find_busy(key)) {
+        busy->has_expected = false;
+        busy->needs_read = true;
+    }
+    expected_.emplace(key, now + kPatience);
+    set_expected(key, true);
     read_at(0);
+}
+
+// key can be a part of the entry that it erases.
+void Deliveries::set_expected(const std::string &key, bool is_expected) {
+    const auto entry = expected_.find(key);
+    if (entry == expected_.end()) {
+        return;
+    }
+    if (DurableActor *actor = find_actor(key)) {
+        actor->posts().set_expected(is_expected);
+    }
+    if (!is_expected) {
+        expected_.erase(entry);
+    }
+}
+
+void Deliveries::expire(Nanos now) {
+    catches_up_until_ = now < catches_up_until_ ? catches_up_until_ : 0;
+    for (auto next = expected_.begin(); next != expected_.end();) {
+        if (const auto &[key, until] = *next++; now >= until) {
+            set_expected(key, false);
+        }
+    }
+}
+
+bool Deliveries::is_idle(const std::string &key) const {
+    return !has_unread_posts_ && !has_changes() && !partition_.workers && !recent_.contains(key) &&
+           !held_.contains(key) && !system_.guardians().closing();
+}
+
+void Deliveries::deliver_unstored(store::Message message, store::Receipt receipt, Nanos now) {
+    auto &[key, busy] = *recent_.try_emplace(message.actor.key).first;
+    busy.since = now;
+    busy.bytes = store::row_size(message);
+    bytes_ += busy.bytes;
+    busy.needs_read = false;
+    busy.unstored = std::make_unique<store::Receipt>(std::move(receipt));
+    busy.waiting.push_back(std::move(message));
+    offer(key, busy);
+}
+
+const store::Receipt *Deliveries::find_unstored(const std::string &key) {
+    const Busy *busy = find_busy(key);
+    return busy ? busy->unstored.get() : nullptr;
 }
 
 // ---- Changes of rows
@@ -411,17 +512,25 @@ void Deliveries::add_changes(store::Batch &batch) {
     if (gather_ > 0) {
         batch.gathers.push_back({partition_.id.first, partition_.id.second, gather_});
     }
-    sent_ = {attempts_.size(), backlogs_.size()};
+    for (const store::Message &message : given_up_) {
+        if (is_unstored(message)) {
+            batch.posts.push_back(post_of(message));
+        } else {
+            add_parking(batch, message, message.error);
+        }
+    }
+    sent_ = {attempts_.size(), backlogs_.size(), given_up_.size()};
 }
 
 // A start is recorded only between two batches, so this one had them all.
 void Deliveries::confirm_changes() {
-    const auto [attempts, backlogs] = std::exchange(sent_, {});
+    const auto [attempts, backlogs, given_up] = std::exchange(sent_, {});
     if (std::exchange(gather_, 0) > 0 || backlogs > 0) {
         read_at(0);
     }
     attempts_.erase(attempts_.begin(), attempts_.begin() + static_cast<ptrdiff_t>(attempts));
     backlogs_.erase(backlogs_.begin(), backlogs_.begin() + static_cast<ptrdiff_t>(backlogs));
+    given_up_.erase(given_up_.begin(), given_up_.begin() + static_cast<ptrdiff_t>(given_up));
     for (auto each = recent_.begin(); attempts > 0 && each != recent_.end(); ++each) {
         if (auto &[key, busy] = *each; busy.stage == Busy::Stage::recording) {
             busy.since = system_.clock().mono();

@@ -7,6 +7,8 @@
 // Knows: when to read and what, and which changes of rows the next commit must make. Must never know: the store.
 #pragma once
 
+#include <array>
+
 #include "core/features/durable/durable_actor.h"
 
 namespace motet::durable {
@@ -51,9 +53,27 @@ class Deliveries {
     // Returns whether the backlog of this key has reached durable.max-backlog.
     bool is_full(const std::string &key) const { return full_.contains(key); }
 
+    // ---- Posts from outside
+
+    // Notes that a post for this key is stored, before its caller learns that. The mailbox of the actor then waits
+    // until the post has been read, so that the next ask of that caller cannot overtake it.
+    void expect(const std::string &key, Nanos now);
+
+    // Ends the waits that have taken too long, because the reads are far behind or fail.
+    void expire(Nanos now);
+
+    // Returns whether the store is known to have no earlier post from outside for this key.
+    bool is_idle(const std::string &key) const;
+
+    // Gives a post to its actor without storing it; see is_unstored(). REQUIRES: no read since is_idle().
+    void deliver_unstored(store::Message message, store::Receipt receipt, Nanos now);
+
+    // Returns the receipt that such a post of this key will get; nullptr if there is none.
+    const store::Receipt *find_unstored(const std::string &key);
+
     // ---- Changes of rows
 
-    bool has_changes() const { return !attempts_.empty() || !backlogs_.empty() || gather_ > 0; }
+    bool has_changes() const { return !attempts_.empty() || !backlogs_.empty() || !given_up_.empty() || gather_ > 0; }
     void add_changes(store::Batch &batch);
     void confirm_changes();
 
@@ -87,19 +107,22 @@ class Deliveries {
         int32_t rows = 0;                            // those among its messages that were read from no backlog
         int64_t skipped = 0;                         // the size of its further posts that reads have met
         std::unique_ptr<store::Attempt> unrecorded;  // its message as it was read, if its start has been recorded
+        std::unique_ptr<store::Receipt> unstored;    // of its only message, if that has no row
+        bool has_expected = false;                   // its messages include the posts that the actor waits for
+        bool needs_read = true;                      // when it is free, because the store can have more for it
     };
     using BusyKeys = std::map<std::string, Busy>;
 
     DurableActor *find_actor(const std::string &key) const;
     Busy *find_busy(const std::string &key);
     DurableActor::Wait wait_of(const std::string &key, const Busy &busy) const;
-    bool blocks_reads() const;
     void release_large(PathLoad &load);
     bool admit(std::vector<store::Message> &messages, PathLoad &load, Nanos now);
     void begin(const std::string &key, Busy &busy);
     void blame(const store::Message &message);
     void record_start(Busy &busy, bool is_alone);
     void offer(const std::string &key, Busy &busy);
+    void set_expected(const std::string &key, bool is_expected);
     void hold_crowding(const store::Due &due);
     void review(Nanos now);
     void hold(const std::string &key, Busy &busy);
@@ -122,6 +145,10 @@ class Deliveries {
     int64_t bytes_ = 0;
     int64_t seen_ = 0;  // see store::Read
 
+    std::map<std::string, Nanos> expected_;  // the keys whose mailboxes wait, and until when at most
+    Nanos catches_up_until_;  // the previous owner can have confirmed posts, so each actor waits for the first reads
+    bool has_unread_posts_ = true;  // or may have, for a key that is not busy
+
     std::set<Nanos> reads_;
     struct LastRead {
         Nanos time = 0;
@@ -136,8 +163,9 @@ class Deliveries {
 
     std::vector<store::Attempt> attempts_;
     std::vector<store::Backlog> backlogs_;
+    std::vector<store::Message> given_up_;  // those that blame() has parked, and unstored ones that need a row
     int32_t gather_ = 0;
-    std::pair<size_t, size_t> sent_;  // how many of the two lists the last batch has
+    std::array<size_t, 3> sent_{};  // how many of the three lists the last batch has
 };
 
 }  // namespace motet::durable

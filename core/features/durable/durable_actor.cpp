@@ -4,6 +4,7 @@
 
 #include "core/base/patience.h"
 #include "core/base/text.h"
+#include "core/features/durable/origin.h"
 #include "core/features/durable/schedule.h"
 #include "core/features/durable/stored_message.h"
 #include "core/local/actor/ask/call.h"
@@ -50,6 +51,8 @@ void warn_of_dropped_step(Cell &actor, const std::string &reason) {
         system.log().warning(actor.public_path() + " has dropped a step: " + reason + *more);
     }
 }
+
+bool has_mail(Cell &actor) { return actor.locked_mailbox()->waiting() > 0 || !actor.inbox().set_aside().empty(); }
 
 void restart(Cell &actor, Code code, const std::string &why) {
     actor.deliver_system(patiently(
@@ -125,11 +128,12 @@ bool DurableActor::is_ready() {
         if (!ticks_.empty() || !open_.empty() || phase_ != Phase::started || is_cut_off_) {
             return !ticks_.empty();
         }
+        if (posts_.is_expected() && stored_.empty() && !turns_.is_mailbox_next) {
+            return false;
+        }
     }
     if (queue_.is_full()) {
-        const bool has_work =
-            cell_.locked_mailbox()->waiting() > 0 || !cell_.inbox().set_aside().empty() || has_message();
-        if (has_work && output_.await_empty()) {
+        if ((has_mail(cell_) || has_message()) && output_.await_empty()) {
             wake_later(cell_);
         }
         return false;
@@ -154,7 +158,7 @@ bool DurableActor::has_message() const {
 // neither starves the other. A stream that waits for all steps to be stored goes before stored messages, which would
 // keep adding steps. A stored message whose type this process cannot name fails a step of its own, so that it is parked
 // in the end and blocks no others.
-Inbox::Popped DurableActor::take_own(bool mailbox_has_one) {
+Inbox::Popped DurableActor::take_own(bool yields) {
     Envelope *message = nullptr;
     bool is_reminder = false;
     {
@@ -162,9 +166,7 @@ Inbox::Popped DurableActor::take_own(bool mailbox_has_one) {
         if (!ticks_.empty()) {
             return {ticks_.pop_front()};
         }
-        turns_.was_stored_last =
-            !stored_.empty() && !next_ && !(mailbox_has_one && (turns_.was_stored_last || turns_.has_stream));
-        if (!turns_.was_stored_last) {
+        if (stored_.empty() || next_ || yields) {
             return {};
         }
         store::Message &first = stored_.front();
@@ -178,7 +180,7 @@ Inbox::Popped DurableActor::take_own(bool mailbox_has_one) {
         return {.envelope = message, .is_reminder = is_reminder};
     }
     begin(OwnedEnvelope(message).get());
-    end(Code::UNHANDLED, "this process cannot use the name of its type");
+    end(Code::FAILED, "this process cannot use the name of its type");
     return {};
 }
 
@@ -188,12 +190,13 @@ Inbox::Popped DurableActor::take(Cell &) {
     if (inbox.set_aside_all()) {
         return kAgain;
     }
-    if (const Inbox::Popped own = take_own(!inbox.set_aside().empty() || cell_.locked_mailbox()->waiting() > 0);
-        own.envelope) {
+    const bool has_turn = (turns_.is_mailbox_next || turns_.has_stream) && has_mail(cell_);
+    turns_.is_mailbox_next = false;
+    if (const Inbox::Popped own = take_own(has_turn); own.envelope) {
         return own;
     }
     Envelope *message = inbox.set_aside().empty() ? cell_.locked_mailbox()->pop() : inbox.pop().envelope;
-    if (message && !admits(*message)) {
+    if (message && !admits(*message, has_turn)) {
         inbox.put_back(message);
         return kAgain;
     }
@@ -202,7 +205,12 @@ Inbox::Popped DurableActor::take(Cell &) {
 
 // The items of a stream leave at once, so they must not show the effect of a step that can still be lost. Its handler
 // therefore begins only when all earlier steps are stored.
-bool DurableActor::admits(const Envelope &message) {
+//
+// A post can have been confirmed since the gate was asked, and this message can be the next ask of its caller.
+bool DurableActor::admits(const Envelope &message, bool has_turn) {
+    if (!has_turn && (posts_.is_expected() || has_message())) {
+        return false;
+    }
     turns_.has_stream = is_stream(message.sender()) && !is_settled();
     return !turns_.has_stream;
 }
@@ -297,16 +305,21 @@ void DurableActor::conclude(HeldStep &held) {
         step.save.reset();
         step.posts.clear();
         step.reminders.clear();
+        step.reply.reset();
+        step.ignores_reply = step.handled && failure_.code() == Code::UNHANDLED &&
+                             patiently([&] { return Origin::of(*step.handled).kind; }) == Origin::Kind::reply;
         if (step.starts_instance && !stored_.empty()) {  // otherwise it would start the actor again without end
             const store::Message &first = stored_.front();
             step.handled = patiently([&] { return std::make_unique<store::Message>(first); });
         }
-        if (step.handled) {
+        if (step.handled && !step.ignores_reply) {
             step.error = patiently([&] { return printable(text.substr(0, kMaxError)); });
             step.parks = !step.is_excused && step.handled->attempts + 1 >= partition->layout->settings.attempts;
             if (step.parks && !step.handled->schedule.empty()) {  // only this time is given up
                 (void)patiently([&] { return repeat_reminder(step, wall_time(cell_.system())); });
             }
+            step.bytes += step.handled->data.size();  // its batch can have a copy
+            posts_.set_paused(!step.parks);
             stored_.clear();  // the writer reads them again after a pause
         }
     }
@@ -319,6 +332,9 @@ void DurableActor::conclude(HeldStep &held) {
 // Moves the open step behind the earlier ones, and gives it to the writer if it changes the store. A step that only
 // reads still waits in the output, because its reply can show what an unconfirmed step has saved. If the claim was lost
 // while the handler ran, the step builds on a state that no longer counts, so it is lost and the actor restarts.
+//
+// After a stored message, one that has waited in the mailbox meanwhile gets its turn. But a reminder is not a reason
+// for an ask to overtake a confirmed post.
 void DurableActor::end(Code code, std::string_view text) {
     if (code != Code::OK) {
         abort(code, text);
@@ -327,6 +343,7 @@ void DurableActor::end(Code code, std::string_view text) {
     HeldSteps lost;
     std::shared_ptr<const Step> step;
     std::string unreported;
+    const bool is_mail_waiting = has_mail(cell_);
     {
         const std::lock_guard lock(mutex_);
         history_.end();
@@ -348,6 +365,9 @@ void DurableActor::end(Code code, std::string_view text) {
             }
             conclude(open_.front());
             step = open_.front().step;
+            const bool is_post_next = posts_.is_expected() || (!stored_.empty() && stored_.back().due == store::kPost);
+            turns_.is_mailbox_next =
+                is_mail_waiting && step && step->handled && (step->handled->due == store::kPost || !is_post_next);
             output_.append(open_);
         }
     }
@@ -530,6 +550,7 @@ void DurableActor::offer(std::list<store::Message> messages) {
             apply_reminders(*step, messages);
         }
         stored_.swap(messages);
+        posts_.set_paused(false);
     }
     cell_.wake();
 }

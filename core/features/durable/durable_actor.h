@@ -83,8 +83,8 @@ class DurableActor final : public InputGate, public OutputGate {
     class EndTarget;
 
     bool is_ready();
-    Inbox::Popped take_own(bool mailbox_has_one);
-    bool admits(const Envelope &message);
+    Inbox::Popped take_own(bool yields);
+    bool admits(const Envelope &message, bool has_turn);
     bool may_end();
     bool begin_end_hook(TypeId signal);
 
@@ -112,7 +112,7 @@ class DurableActor final : public InputGate, public OutputGate {
 
     struct OfTurns {  // only these use it
         bool has_asked_for_load = false;
-        bool was_stored_last = false;  // stored messages and others take turns
+        bool is_mailbox_next = false;  // stored messages and others take turns
         bool has_stream = false;       // which waits until all steps are stored
         bool has_failed = false;  // its last handler has, or was cut short, so its fields may hold a dropped change
         std::unique_ptr<Timer> last_step_limit;  // the handler sets it, so it is used under the lock

@@ -3,23 +3,25 @@
 // Knows: what the partition adds to a batch beside the steps. Must never know: the store, other partitions.
 #pragma once
 
+#include "core/features/durable/awaited_replies.h"
 #include "core/features/durable/deliveries.h"
 
 namespace motet::durable {
 
 class HostedPartition {
   public:
-    explicit HostedPartition(std::shared_ptr<Partition> of) : partition(std::move(of)) {}
+    HostedPartition(std::shared_ptr<Partition> of, WriterQueue &queue) : partition(std::move(of)), replies(queue) {}
     HostedPartition(const HostedPartition &) = delete;
 
     const std::shared_ptr<Partition> partition;
     std::optional<store::Claim> claim;
     std::optional<Deliveries> deliveries;  // while it has the claim
-    Nanos claim_at = 0;                    // the earliest time for the next one
-    Ptr<Cell> parent;                      // see Request::Kind::host
-    std::deque<Ptr<Cell>> unloaded;        // actors that wait for their states
-    std::deque<Ptr<Cell>> posting;         // actors with IncomingPosts
-    int64_t queue_size = 0;                // of a work queue: its last survey, and the changes that are known since
+    AwaitedReplies replies;
+    Nanos claim_at = 0;              // the earliest time for the next one
+    Ptr<Cell> parent;                // see Request::Kind::host
+    std::deque<Ptr<Cell>> unloaded;  // actors that wait for their states
+    std::deque<Ptr<Cell>> posting;   // actors with IncomingPosts
+    int64_t queue_size = 0;          // of a work queue: its last survey, and the changes that are known since
 
     void open(const Ptr<Cell> &actor);
     void close(const Cell &actor);
@@ -43,32 +45,48 @@ class HostedPartition {
     bool has_changes() const { return deliveries && (!posting.empty() || deliveries->has_changes()); }
 
     // Adds its changes, with posts of about this size. Returns false if there were none after all. The batch then ends
-    // with confirm_changes(), with lose(), or with undo_changes() if it is not stored.
-    bool add_changes(System &system, store::Batch &batch, int64_t bytes);
-    void confirm_changes();
+    // with confirm_changes(), with lose(), or with undo_changes() if it is not stored. seed: see Origin.
+    bool add_changes(System &system, store::Batch &batch, int64_t bytes, uint64_t seed);
+    void confirm_changes(bool has_repeats, Nanos now);
     void undo_changes();
 
-    // Answers the posts that have found their receiver full. One that repeats a stored post must still succeed, or its
-    // caller would take that for refused. remembers: as Store::remembers() for its path.
-    bool has_refused() const { return !refused_.empty(); }
-    Status answer_refused(const std::function<Result<std::vector<bool>>(std::span<const std::string>)> &remembers);
+    // ---- The posts whose answers depend on what the store remembers of their ids
+
+    bool has_unsettled() const { return !unsettled_.empty(); }
+    void add_unsettled(store::Recall &recall) const;
+
+    // Takes the receipts of the first ones from the front of the span.
+    void settle(std::span<std::optional<store::Receipt>> &receipts, Nanos now);
+
+    // Follows a recall that has failed. The next batch must not take later posts before those that are not stored.
+    void put_back_unstored();
 
     // Notes a step that is stored.
     void confirmed(Cell &actor, const Step &step, Now now);
 
   private:
-    int64_t add_post(System &system, const Ptr<Cell> &cell, OwnedEnvelope &post, store::Batch &batch);
+    struct Taken {
+        enum class Kind : uint8_t {
+            stored,    // unless it repeats an earlier post
+            refused,   // its receiver is full. A repetition must still succeed, or its caller would take it for refused
+            unstored,  // its handler runs at once, unless it repeats an earlier post
+        };
+        Kind kind = Kind::stored;
+        Ptr<Cell> actor;
+        OwnedEnvelope post;
+        bool wants_reply = false;
+        store::Receipt receipt;                   // that it would get
+        std::unique_ptr<store::Message> message;  // of an unstored one
+    };
+
+    int64_t add_post(System &system, const Ptr<Cell> &cell, OwnedEnvelope &post, store::Batch &batch, uint64_t seed,
+                     bool is_first);
+    void answer(Taken &taken, const store::Receipt &known, bool is_stored, Nanos now);
 
     Deliveries::Actors actors_;
     std::vector<store::Attempt> unrecorded_;  // from the loss of a claim until the next one
-
-    struct Taken {
-        Ptr<Cell> actor;
-        OwnedEnvelope post;
-        std::string once;  // of one that is refused
-    };
-    std::list<Taken> posts_;  // of the open batch
-    std::list<Taken> refused_;
+    std::list<Taken> posts_;                  // of the open batch
+    std::list<Taken> unsettled_;
 };
 
 }  // namespace motet::durable

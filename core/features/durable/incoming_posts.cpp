@@ -55,6 +55,18 @@ bool IncomingPosts::is_empty() const {
     return taken_ == 0 && waiting_.empty();
 }
 
+void IncomingPosts::set_expected(bool is_expected) {
+    if (is_expected_.exchange(is_expected) && !is_expected) {
+        actor_.wake();
+    }
+}
+
+bool IncomingPosts::has_more() {
+    const std::lock_guard lock(mutex_);
+    is_announced_ = !waiting_.empty();
+    return is_announced_;
+}
+
 OwnedEnvelope IncomingPosts::take() {
     const std::lock_guard lock(mutex_);
     OwnedEnvelope post(state_ < State::finished ? waiting_.pop_front() : nullptr);
@@ -80,8 +92,10 @@ void IncomingPosts::confirm(OwnedEnvelope post) {
             hold(post->sender())->deliver(Envelope::certain(types::posted, kNoFields, &actor_, post->trace()));
         });
     }
-    end_taken(size_of(*post));
+    release(std::move(post));
 }
+
+void IncomingPosts::release(OwnedEnvelope post) { end_taken(size_of(*post)); }
 
 // A dead letter says that the post has no effect, so a caller must not get one for a post that may be stored.
 void IncomingPosts::refuse(OwnedEnvelope post, Code code, std::string_view why) {

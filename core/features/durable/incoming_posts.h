@@ -28,12 +28,23 @@ class IncomingPosts {
 
     bool is_empty() const;
 
-    // ---- For the writer, which gives each post that it has taken to one of the last three functions
+    // Returns whether the mailbox must wait, because a confirmed post is on its way from the store. It does not wait
+    // for posts that are held up by a failed message.
+    bool is_expected() const { return is_expected_.load() && !is_paused_.load(); }
+    void set_paused(bool is_paused) { is_paused_.store(is_paused); }
+
+    // ---- For the writer, which gives each post that it has taken to one of the last four functions
+
+    void set_expected(bool is_expected) MOTET_OUTWARD;
+
+    // Returns whether a post waits. After false, the next one causes a Request::Kind::posts.
+    bool has_more();
 
     // Returns the oldest post. After nullptr, the next post causes a Request::Kind::posts.
     OwnedEnvelope take();
 
     void confirm(OwnedEnvelope post) MOTET_OUTWARD;
+    void release(OwnedEnvelope post) MOTET_OUTWARD;  // it gets its answer from elsewhere
     void refuse(OwnedEnvelope post, Code code, std::string_view why) MOTET_OUTWARD;
     void put_back(OwnedEnvelope post) MOTET_OUTWARD;
 
@@ -43,6 +54,8 @@ class IncomingPosts {
 
     Cell &actor_;
     WriterQueue &queue_;
+    std::atomic<bool> is_expected_{false};
+    std::atomic<bool> is_paused_{false};
 
     mutable std::mutex mutex_;
     EnvelopeList waiting_ MOTET_GUARDED_BY(mutex_);

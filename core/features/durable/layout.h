@@ -28,7 +28,6 @@ struct Durability {
     int64_t max_backlog = int64_t{256} << 20;
 
     std::string workers;  // empty unless it is a work queue
-    std::string results;
     int32_t jobs_per_worker = 1;
     Nanos job_timeout = 3600 * kSecond;
 

@@ -95,10 +95,6 @@ Status prepare_spawn(const Cell &parent, const Props &props, const ActorName &na
         if (const Result<Ref> service = system.resolve(path_of_service(settings.workers)); !service.ok()) {
             return {service.status().code(), actor + "work-queue: " + service.status().message()};
         }
-        if (can_run && !settings.results.empty() && !Durables::of(system).queue().find_layout(settings.results)) {
-            return {Code::BAD_VALUE, actor + "work-queue.results is " + settings.results +
-                                         ", but this node has no durable actor with that path; spawn it first"};
-        }
     }
     return can_run ? Durables::of(system).open() : Status();
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/patience.h"
+#include "core/features/durable/origin.h"
 #include "core/features/durable/store/rules.h"
 
 namespace motet::durable {
@@ -36,21 +37,35 @@ void BatchBuilder::add(const store::ActorId &actor, int32_t partition, const Ste
         }
         batch_.saves[found->second].state = *step.save;
     }
-    if (step.handled && !step.error) {
-        batch_.handled.push_back(store::row_of(*step.handled));
-    } else if (step.handled) {
-        using Then = store::Attempt::Then;
-        const int32_t earlier = step.handled->attempts;
-        batch_.attempts.push_back({store::row_of(*step.handled), step.parks ? Then::parks : Then::waits,
-                                   earlier + (step.is_excused ? 0 : 1), *step.error});
-        if (!step.parks) {
-            batch_.backlogs.push_back({actor, partition, batch_.now + pause_after(earlier) / kMillisecond});
-        }
-    }
     for (const store::Reminder &change : step.reminders) {
         add_reminder(actor, change);
     }
     batch_.posts.insert(batch_.posts.end(), step.posts.begin(), step.posts.end());
+    if (step.handled) {
+        add_handled(actor, partition, step);
+    }
+}
+
+void BatchBuilder::add_handled(const store::ActorId &actor, int32_t partition, const Step &step) {
+    using Then = store::Attempt::Then;
+    const store::Message &message = *step.handled;
+    const int32_t attempts = message.attempts + (step.is_excused ? 0 : 1);
+    if (!step.error) {
+        if (!is_unstored(message)) {
+            batch_.handled.push_back(store::row_of(message));
+        }
+        add_success(batch_, message, step.reply.get());
+    } else if (is_unstored(message)) {
+        store::Message &row = batch_.posts.emplace_back(post_of(message)).message;
+        row.attempts = attempts;
+        row.error = *step.error;
+    } else if (step.parks) {
+        batch_.attempts.push_back({store::row_of(message), Then::parks, attempts, *step.error});
+        add_parking(batch_, message, *step.error);
+    } else {
+        batch_.attempts.push_back({store::row_of(message), Then::waits, attempts, *step.error});
+        batch_.backlogs.push_back({actor, partition, batch_.now + pause_after(message.attempts) / kMillisecond});
+    }
 }
 
 void BatchBuilder::add_reminder(const store::ActorId &actor, const store::Reminder &change) {

@@ -21,10 +21,12 @@ struct Step {
     std::vector<store::Post> posts;
     std::vector<store::Reminder> reminders;   // in their order
     std::unique_ptr<store::Message> handled;  // the stored message that caused it
+    std::unique_ptr<store::Message> reply;    // to that message; see make_reply()
     std::optional<std::string> error;         // with which that message has failed
     std::string message_id;                   // of that message, once its handler has asked for it
     bool is_excused = false;                  // the failure does not count as an attempt
     bool parks = false;
+    bool ignores_reply = false;  // its message is the reply to a post, and the actor does not handle that
     bool starts_instance = false;
     bool is_last = false;  // it is that of PostStop
     size_t bytes = 0;
@@ -52,6 +54,7 @@ class BatchBuilder {
     void add(const store::ActorId &actor, int32_t partition, const Step &step);
 
   private:
+    void add_handled(const store::ActorId &actor, int32_t partition, const Step &step);
     void add_reminder(const store::ActorId &actor, const store::Reminder &change);
 
     store::Batch batch_;

@@ -6,8 +6,8 @@
 #include "core/base/text.h"
 #include "core/features/contract/contracts.h"
 #include "core/features/durable/erased_fields.h"
+#include "core/features/durable/origin.h"
 #include "core/features/durable/schedule.h"
-#include "core/features/durable/store/rules.h"
 #include "core/features/durable/stored_message.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/entity_ref.h"
@@ -191,6 +191,9 @@ Status StepRef::post(ActorRef &target, TypeId type, Bytes payload, const TraceCo
     if (!row.ok()) {
         return std::move(row.status());
     }
+    row.value().origin = Origin{Origin::Kind::actor, actor_.id.key, actor_.id.path, actor_.partition->layout->count,
+                                layout->has_entities()}
+                             .encode();
     const std::lock_guard lock(actor_.mutex_);
     Result<Step *> step = writable(size_of(row.value()));
     if (step.ok()) {
@@ -246,7 +249,7 @@ const char *StepRef::message_id() const {
     const std::lock_guard lock(actor_.mutex_);
     Step *step = open_step();
     if (step && step->handled && step->message_id.empty()) {
-        step->message_id = patiently([&] { return store::public_id(*step->handled); });
+        step->message_id = patiently([&] { return message_id_of(*step->handled); });
     }
     return step ? step->message_id.c_str() : "";
 }
@@ -270,12 +273,26 @@ Code StepRef::tell(ActorRef &target, Envelope *message) const {
                                                               : actor_.send_in(number_, &target, message);
 }
 
-// A stored message expects no reply, so that one handler can serve asks and posts.
+// The reply to a post is a part of its step. As with an ask, only the first one counts.
 Code StepRef::reply(const ActorRef *asker, TypeId type, Bytes payload, const TraceContext &trace) const {
     if (asker) {
         return actor_.send_in(number_, asker, Envelope::make(type, payload, &actor_.cell_, trace));
     }
-    return stored_message().attempt != 0 ? Code::OK : Context::answer(actor_.cell_, nullptr, type, payload, trace);
+    std::unique_lock lock(actor_.mutex_);
+    Step *step = open_step();
+    if (!step || !step->handled) {
+        lock.unlock();
+        return Context::answer(actor_.cell_, nullptr, type, payload, trace);
+    }
+    Result<store::Message> row = step->reply ? store::Message() : make_reply(*step->handled, type, payload, trace);
+    if (!row.ok()) {
+        lock.unlock();
+        drop("its reply cannot be stored: " + row.status().message());
+    } else if (!row.value().type.empty()) {
+        step->bytes += size_of(row.value());
+        step->reply = std::make_unique<store::Message>(std::move(row.value()));
+    }
+    return row.status().code();
 }
 
 void StepRef::drop(std::string_view reason, bool has_unfit_state) const {

@@ -1,15 +1,18 @@
 #include "core/features/durable/stored_message.h"
 
+#include <algorithm>
+
 #include "core/base/text.h"
 #include "core/features/contract/contracts.h"
+#include "core/features/durable/origin.h"
 #include "core/features/durable/step.h"
+#include "core/local/actor/ask/call.h"
 #include "core/local/actor/path.h"
 #include "core/local/message/fields.h"
+#include "core/local/message/post.h"
 #include "core/local/message/wrapper.h"
 
 namespace motet::durable {
-
-namespace {
 
 TypeId learn_type(std::string_view name) {
     TypeTable &table = TypeTable::of_process();
@@ -19,6 +22,16 @@ TypeId learn_type(std::string_view name) {
     }
     return type.ok() ? type.value() : 0;
 }
+
+std::string stored_trace(const TraceContext &trace) {
+    std::string bytes(trace.none() ? 0 : TraceContext::kSize, '\0');
+    if (!trace.none()) {
+        trace.to_bytes(reinterpret_cast<uint8_t *>(bytes.data()));
+    }
+    return bytes;
+}
+
+namespace {
 
 // Replaces a wrapper by the message inside. Returns false if it has none.
 bool open_wrapper(TypeId &type, Bytes &payload) {
@@ -71,37 +84,52 @@ Result<store::Message> make_post(System &system, const Layout &layout, std::opti
     if (row.ok()) {
         row.value().actor = {layout.path, std::move(key).value_or("")};
         row.value().count = layout.count;
-        if (!trace.none()) {
-            row.value().trace.resize(TraceContext::kSize);
-            trace.to_bytes(reinterpret_cast<uint8_t *>(row.value().trace.data()));
-        }
+        row.value().trace = stored_trace(trace);
     }
     return row;
 }
 
-Result<store::Post> open_post(System &system, const Layout &layout, const std::string &key, const Envelope &post) {
-    TypeId type = post.type();
-    Bytes payload = post.payload();
-    const Field id = find_folded_field(payload, "id");
-    if (!id.is_optional(Field::Kind::text) || id.bytes.size() > kMaxStoredNameSize || !open_wrapper(type, payload)) {
+// An ask that wants a reply repeats its post until its deadline, so the id must last at least that long.
+Result<OpenedPost> open_post(System &system, const Layout &layout, const std::string &key, const Envelope &post,
+                             uint64_t seed) {
+    const std::optional<PostFields> fields = decode<PostFields>(post.payload());
+    if (!fields || fields->id.size() > kMaxStoredNameSize) {
         return Status(Code::MALFORMED,
                       "a Post needs a message, and an id of at most " + std::to_string(kMaxStoredNameSize) + " bytes");
     }
-    Result<store::Message> row = make_post(system, layout, key, type, payload, post.trace());
+    const Call *call = fields->wants_reply ? Call::of(post.sender()) : nullptr;
+    if (call && (fields->id.empty() || call->is_stream())) {
+        return Status(Code::INVALID, call->is_stream() ? "a post has one reply, and not a stream of them"
+                                                       : "a post that wants a reply needs an id that is not empty");
+    }
+    Result<store::Message> row =
+        make_post(system, layout, key, learn_type(fields->type), fields->payload, post.trace());
     Status fits =
         row.ok() ? Contracts::of(system).check(row.value().type, view_of(row.value().data)) : std::move(row.status());
     if (!fits.ok()) {
         return fits;
     }
-    return store::Post{std::move(row.value()),
-                       id.bytes.empty() ? "" : std::to_string(key.size()) + ":" + key + std::string(id.bytes),
-                       wall_time(system) + layout.settings.remember_ids / kMillisecond};
+    if (fields->id.empty()) {
+        return OpenedPost{{std::move(row.value()), "", 0}};
+    }
+    const Nanos lasts = std::max(layout.settings.remember_ids, call ? call->time_left() : 0);
+    Origin origin{.kind = Origin::Kind::caller,
+                  .key = std::to_string(key.size()) + ":" + key + std::string(fields->id),
+                  .expires = wall_time(system) + lasts / kMillisecond,
+                  .digest = digest_of(row.value()),
+                  .client = static_cast<int64_t>(fields->client),
+                  .seed = call ? seed | 1 : 0};
+    row.value().origin = origin.encode();
+    return OpenedPost{{std::move(row.value()), std::move(origin.key), origin.expires, origin.digest, origin.client},
+                      call != nullptr,
+                      fields->is_repeated};
 }
 
 Envelope *make_envelope(const store::Message &message) {
     const Bytes trace = view_of(message.trace);
-    return Envelope::certain(is_engines(message.type) ? 0 : learn_type(message.type), view_of(message.data), nullptr,
-                             TraceContext::from_bytes(trace.data(), trace.size()));
+    const TypeId type = learn_type(message.type);
+    return Envelope::certain(is_engines(message.type) && type != types::post_failed ? 0 : type, view_of(message.data),
+                             nullptr, TraceContext::from_bytes(trace.data(), trace.size()));
 }
 
 }  // namespace motet::durable

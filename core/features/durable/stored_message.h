@@ -19,7 +19,7 @@ std::string name_in_text(const store::ActorId &actor);
 
 // Returns about how much memory a stored message takes.
 inline size_t size_of(const store::Message &message) {
-    return sizeof message + message.actor.key.size() + message.data.size();
+    return sizeof message + message.actor.key.size() + message.data.size() + message.origin.size();
 }
 
 // Returns a row with only a type and data. Errors: INVALID, TOO_LARGE.
@@ -30,8 +30,20 @@ Result<store::Message> make_row(TypeId type, Bytes payload);
 Result<store::Message> make_post(System &system, const Layout &layout, std::optional<std::string> key, TypeId type,
                                  Bytes payload, const TraceContext &trace);
 
-// Returns what a motet.Post stores for its receiver. Errors: those of make_post(), MALFORMED, TYPE_MISMATCH.
-Result<store::Post> open_post(System &system, const Layout &layout, const std::string &key, const Envelope &post);
+// Returns what a motet.Post stores for its receiver. seed: see Origin. Errors: those of make_post(), MALFORMED,
+// TYPE_MISMATCH.
+struct OpenedPost {
+    store::Post stored;
+    bool wants_reply = false;
+    bool is_repeated = false;
+};
+Result<OpenedPost> open_post(System &system, const Layout &layout, const std::string &key, const Envelope &post,
+                             uint64_t seed);
+
+std::string stored_trace(const TraceContext &trace);
+
+// Returns the number of a type; 0 if this process can learn no further names.
+TypeId learn_type(std::string_view name);
 
 // Returns the message of a row, without a sender. Its type is 0 if this process can learn no further names. Throws
 // std::bad_alloc.

@@ -42,7 +42,6 @@ class JobResult final : public Continuation {
     explicit JobResult(QueueWorkers::Assignment assignment) : assignment_(std::move(assignment)) {}
 
     Code run(Context &context, const Future &future) override {
-        const std::string &results = settings_of(context).results;
         const Envelope *reply = future.reply();
         const StepRef step(*DurableActor::of(&context.self()));
         workers_of(context).note_outcome(*assignment_.worker, future.status().ok(), context.system().clock().mono());
@@ -50,13 +49,10 @@ class JobResult final : public Continuation {
         if (assignment_.is_doubted && !future.status().ok()) {
             step.excuse_failure();
         }
-        if (!future.status().ok() || results.empty()) {
-            return end_job(context, future.status());
+        if (future.status().ok()) {
+            (void)step.reply(nullptr, reply->type(), reply->payload(), reply->trace());  // an error drops the step
         }
-        Result<Ref> target = context.system().resolve(results);
-        return end_job(context, target.ok()
-                                    ? step.post(*target.value(), reply->type(), reply->payload(), reply->trace())
-                                    : std::move(target.status()));
+        return end_job(context, future.status());
     }
 
   private:

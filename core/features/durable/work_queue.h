@@ -1,5 +1,5 @@
 // A work queue is a durable actor whose posts are jobs. Each job has a key of its own, and so a durable child of the
-// queue. That child asks a worker in its step, which therefore removes the job and posts its result at once.
+// queue. That child asks a worker in its step, which therefore removes the job and stores its reply at once.
 // Knows: the workers of a service, and their jobs. Must never know: the store, where the queue runs.
 #pragma once
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/hash.h"
 #include "core/base/patience.h"
 #include "core/base/text.h"
 #include "core/features/durable/store/rules.h"
@@ -9,6 +10,8 @@
 #include "core/features/durable/waiting_messages.h"
 
 namespace motet::durable {
+
+constexpr const char *kHasLeft = "its receiver has stopped or moved before it had handled the post";
 
 Writer::Writer(System &system, WriterQueue &queue, store::Store &store)
     : system_(system), queue_(queue), store_(store),
@@ -106,9 +109,10 @@ void Writer::take(Request &request) {
 // A partition that comes back to this node needs a new claim. All its earlier actors have ended by then.
 HostedPartition &Writer::host(const std::shared_ptr<Partition> &partition) {
     if (const auto old = hosted_.find(partition->id); old != hosted_.end() && old->second.partition != partition) {
+        old->second.replies.fail_all(kHasLeft);
         hosted_.erase(old);
     }
-    return hosted_.try_emplace(partition->id, partition).first->second;
+    return hosted_.try_emplace(partition->id, partition, queue_).first->second;
 }
 
 HostedPartition *Writer::find(const Cell &actor) {
@@ -119,9 +123,20 @@ HostedPartition *Writer::find(const Cell &actor) {
 
 // The read of each second finds reminders, posts whose wake-up was lost, and claims that are lost.
 void Writer::tick() {
-    std::erase_if(hosted_, [](const auto &entry) { return entry.second.is_over(); });
+    for (auto each = hosted_.begin(); each != hosted_.end();) {
+        if (each->second.is_over()) {
+            each->second.replies.fail_all(kHasLeft);
+            each = hosted_.erase(each);
+        } else {
+            ++each;
+        }
+    }
     for (auto &[id, hosted] : hosted_) {
         hosted.wake();
+        hosted.replies.sweep();
+        if (hosted.deliveries) {
+            hosted.deliveries->expire(now_);
+        }
         if (failures_ > 0) {
             hosted.release_unloaded();
         }
@@ -134,9 +149,9 @@ void Writer::tick() {
 Nanos Writer::partitions_due() const {
     Nanos next = INT64_MAX;
     for (const auto &[id, hosted] : hosted_) {
-        next = std::min(next, !hosted.claim          ? hosted.claim_at
-                              : hosted.has_changes() ? now_
-                                                     : hosted.deliveries->next_read());
+        next = std::min(next, !hosted.claim                                    ? hosted.claim_at
+                              : hosted.has_changes() || hosted.has_unsettled() ? now_
+                                                                               : hosted.deliveries->next_read());
         if (hosted.claim && !hosted.unloaded.empty()) {
             next = std::min(next, std::max(now_, load_limit_.next_time()));
         }
@@ -148,8 +163,8 @@ Nanos Writer::partitions_due() const {
 Status Writer::make_requests() {
     report_.busy_since = now_;
     queue_.set_report(report_);
-    for (const auto request :
-         {&Writer::open, &Writer::commit, &Writer::watch_paths, &Writer::serve_partitions, &Writer::survey}) {
+    for (const auto request : {&Writer::open, &Writer::commit, &Writer::recall, &Writer::watch_paths,
+                               &Writer::serve_partitions, &Writer::survey}) {
         if (Status status = (this->*request)(); !status.ok()) {
             return status;
         }
@@ -162,7 +177,7 @@ Status Writer::serve_partitions() {
     if (now_ < partitions_at_) {
         return {};
     }
-    for (const auto request : {&Writer::answer_refused, &Writer::claim, &Writer::load, &Writer::read}) {
+    for (const auto request : {&Writer::claim, &Writer::load, &Writer::read}) {
         if (Status status = (this->*request)(); !status.ok()) {
             return status;
         }
@@ -215,15 +230,35 @@ Status Writer::open() {
     return {};
 }
 
-Status Writer::answer_refused() {
-    for (auto &entry : hosted_) {
-        const auto remembers = [&](auto values) { return store_.remembers(entry.first.first, values); };
-        if (Status status = entry.second.has_refused() ? entry.second.answer_refused(remembers) : Status();
-            !status.ok()) {
-            return status;
+// It directly follows the commit, so that no batch or read comes between the choice of an unstored post and its
+// delivery. Like a load, it presents the claims: an outdated copy would let a handler run for the second time.
+Status Writer::recall() {
+    Status status;
+    while (now_ >= partitions_at_ && status.ok()) {
+        store::Recall request{{}, {}, wall_time(system_)};
+        std::vector<HostedPartition *> waiting;
+        for (auto &[id, hosted] : hosted_) {
+            if (hosted.has_unsettled()) {
+                hosted.add_unsettled(request);
+                waiting.push_back(&hosted);
+            }
+        }
+        if (waiting.empty()) {
+            return {};
+        }
+        auto found = store_.recall(request);
+        if (!found.ok() || found.value().empty()) {
+            status = found.ok() ? recheck(request.claims) : std::move(found.status());
+        }
+        std::span<std::optional<store::Receipt>> receipts;
+        if (status.ok()) {
+            receipts = found.value();
+        }
+        for (HostedPartition *hosted : waiting) {
+            status.ok() ? hosted->settle(receipts, now_) : hosted->put_back_unstored();
         }
     }
-    return {};
+    return status;
 }
 
 Status Writer::watch_paths() {
@@ -456,7 +491,8 @@ Status Writer::commit() {
         return {};
     }
     batch_->nonce = static_cast<int64_t>(system_.secret_number());  // an earlier request may have used the same ids
-    Result<bool> stored = store_.commit(*batch_);
+    bool has_repeats = false;
+    Result<bool> stored = store_.commit(*batch_, has_repeats);
     if (!stored.ok()) {
         is_in_doubt_ = true;
         return std::move(stored.status());
@@ -464,7 +500,7 @@ Status Writer::commit() {
     if (!stored.value()) {
         return settle();
     }
-    confirm();
+    confirm(has_repeats);
     return {};
 }
 
@@ -478,7 +514,7 @@ std::set<const HostedPartition *> Writer::add_changes(store::Batch &batch, int64
     }
     std::set<const HostedPartition *> touched;
     for (HostedPartition *hosted : changed) {
-        if (hosted->add_changes(system_, batch, bytes / std::ssize(changed) + 1)) {
+        if (hosted->add_changes(system_, batch, bytes / std::ssize(changed) + 1, stable_hash(report_.id))) {
             touched.insert(hosted);
         }
     }
@@ -538,7 +574,7 @@ Status Writer::settle() {
         is_known = is_known || is_stored || has(i, 0);
     }
     if (is_stored) {
-        confirm();
+        confirm(true);  // the answer that would have told is lost
     }
     batch_.reset();
     for (size_t i = 0; i < own.size(); ++i) {
@@ -551,7 +587,7 @@ Status Writer::settle() {
     return {};
 }
 
-void Writer::confirm() {
+void Writer::confirm(bool has_repeats) {
     const Now now = system_.clock().now();
     ++report_.commits;
     report_.steps += batch_size_;
@@ -563,7 +599,8 @@ void Writer::confirm() {
         if (const auto found = hosted_.find({claim.path, claim.partition});
             found != hosted_.end() && found->second.claim) {
             ++found->second.claim->version;
-            found->second.confirm_changes();
+            found->second.confirm_changes(has_repeats, now.mono);
+            partitions_at_ = found->second.has_unsettled() ? 0 : partitions_at_;
         }
     }
     for (; batch_size_ > 0; --batch_size_, steps_.pop_front()) {
@@ -576,6 +613,11 @@ void Writer::confirm() {
         if (HostedPartition *hosted = step.handled || !step.reminders.empty() ? find(cell) : nullptr) {
             hosted->confirmed(cell, step, now);
             partitions_at_ = 0;
+        }
+    }
+    for (const store::Receipt &receipt : batch_->receipts) {
+        if (const auto found = hosted_.find({receipt.path, receipt.partition}); found != hosted_.end()) {
+            found->second.replies.answer(receipt);
         }
     }
     std::set<std::pair<int32_t, std::string_view>> receivers;

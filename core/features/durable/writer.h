@@ -41,7 +41,7 @@ class Writer {
     Status serve_partitions();
     void note_result(const Status &status);
     Status open();
-    Status answer_refused();
+    Status recall();
     Status watch_paths();
     Status claim();
     Status load();
@@ -54,7 +54,7 @@ class Writer {
     std::set<const HostedPartition *> add_changes(store::Batch &batch, int64_t bytes);
     void build_batch();
     Status settle();
-    void confirm();
+    void confirm(bool has_repeats);
     void lose(const store::Claim &own, const store::Claim &found, Code code);
 
     System &system_;

@@ -55,6 +55,9 @@ class WriterQueue {
     // Counts the bytes of all IncomingPosts, and returns their sum.
     int64_t add_incoming(int64_t bytes) { return incoming_.fetch_add(bytes, std::memory_order_relaxed) + bytes; }
 
+    // Counts the asks of all AwaitedReplies, and returns their number. Only the writer calls it.
+    int64_t add_awaited(int64_t count) { return awaited_ += count; }
+
     StoreReport report() const;
     void set_report(const StoreReport &report);
 
@@ -62,6 +65,7 @@ class WriterQueue {
     const std::function<void()> notify_;
     std::atomic<int64_t> unconfirmed_{0};
     std::atomic<int64_t> incoming_{0};
+    int64_t awaited_ = 0;
 
     mutable std::mutex mutex_;
     bool is_closed_ MOTET_GUARDED_BY(mutex_) = false;

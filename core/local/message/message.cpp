@@ -109,8 +109,11 @@ Envelope *Envelope::share(Message &message, const ActorRef *sender, const TraceC
     return new (block) SharingEnvelope(message, sender, trace);
 }
 
-Envelope *Envelope::copy() const {
-    Envelope *same = share(*message_, sender_, trace_);
+Envelope *Envelope::copy() const { return give_hops_to(share(*message_, sender_, trace_)); }
+
+Envelope *Envelope::copy_with(Bytes payload) const { return give_hops_to(make(type(), payload, sender_, trace_)); }
+
+Envelope *Envelope::give_hops_to(Envelope *same) const {
     if (same && hops_) {
         RefBank::retain(*hops_);
         same->hops_ = hops_;

@@ -99,6 +99,7 @@ class Envelope : public QueueNode {
     // Returns another envelope of the same message, with the same sender, trace and hops; nullptr if there is no
     // memory.
     Envelope *copy() const;
+    Envelope *copy_with(Bytes payload) const;  // the same, with another payload
 
     // Destroys the envelope. Other holders keep the message.
     void destroy();
@@ -143,6 +144,7 @@ class Envelope : public QueueNode {
 
   private:
     bool contains_message() const;
+    Envelope *give_hops_to(Envelope *same) const;
 
     Message *message_;
     const ActorRef *sender_;

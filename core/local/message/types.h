@@ -93,6 +93,7 @@ constexpr TypeId entities_question = 80;              // motet.entities.Question
 constexpr TypeId entities_answer = 81;                // motet.entities.Answer
 constexpr TypeId list_keys = 82;                      // motet.ListKeys
 constexpr TypeId key_page = 83;                       // motet.KeyPage
+constexpr TypeId post_failed = 84;                    // motet.PostFailed
 constexpr TypeId contract_mismatch = 90;              // motet.ContractMismatch
 constexpr TypeId contract_summary = 91;               // motet.contract.Summary
 constexpr TypeId contract_request = 92;               // motet.contract.Request
@@ -217,6 +218,7 @@ constexpr EngineType kEngineTypes[] = {
     {types::entities_answer, "motet.entities.Answer", TypeGroup::protocol, Rights::member, Sender::peer},
     {types::list_keys, "motet.ListKeys", TypeGroup::request, Rights::member, Sender::any},
     {types::key_page, "motet.KeyPage", TypeGroup::reply, Rights::member, Sender::any},
+    {types::post_failed, "motet.PostFailed", TypeGroup::signal, Rights::self, Sender::any},
     {types::contract_mismatch, "motet.ContractMismatch", TypeGroup::event, Rights::self, Sender::any},
     {types::contract_summary, "motet.contract.Summary", TypeGroup::protocol, Rights::client, Sender::peer},
     {types::contract_request, "motet.contract.Request", TypeGroup::protocol, Rights::client, Sender::peer},
@@ -359,6 +361,10 @@ struct DataUpdated {
 
 struct MergedData {
     static constexpr std::string_view names[] = {"key", "counters", "sets", "flags", "registers"};
+};
+
+struct PostFailed {
+    static constexpr std::string_view names[] = {"receiver", "code", "error", "parked", "type", "payload"};
 };
 
 struct ContractMismatch {

@@ -5,6 +5,8 @@
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/selection.h"
+#include "core/local/message/decode.h"
+#include "core/local/message/post.h"
 #include "core/remote/lane/shared_payload.h"
 #include "core/remote/peer/hold_requests.h"
 #include "core/remote/peer/remoting_node.h"
@@ -270,6 +272,8 @@ void FrameReader::deliver(Envelope *envelope, const Ref &target, const std::stri
         }
     } else if (const Status charged = is_limited(*envelope) ? charge_client(*envelope) : Status(); !charged.ok()) {
         node_.system.dead_letters().take(envelope, charged.code(), node_.text + path, 0, charged.message());
+    } else if (const Status marked = rights_ == Rights::client ? sign_post(envelope) : Status(); !marked.ok()) {
+        node_.system.dead_letters().take(envelope, marked.code(), node_.text + path, 0, marked.message());
     } else {
         if (lane != nullptr && lane->has_waiting_baggage() && !envelope->trace().none()) [[unlikely]] {
             envelope->set_trace(lane->store_baggage(node_.system.recorder().baggage()));
@@ -330,6 +334,25 @@ Status FrameReader::charge_client(const Envelope &envelope) {
     return node_.post_quota.charge(client_, envelope.payload().size(), node_.system.clock().mono());
 }
 
+// Writes the client into its post, so that no other client can read the reply by guessing the id. In the payload, that
+// outlives each forward. Clients with a login count as one, because they must get their replies after a restart too.
+Status FrameReader::sign_post(Envelope *&post) const {
+    if (post->type() != types::post) {
+        return {};
+    }
+    std::optional<PostFields> fields = decode<PostFields>(post->payload());
+    if (!fields) {
+        return {Code::MALFORMED, "a Post needs a message, and its id is a text"};
+    }
+    fields->client = node_.transport->is_self_published(key_) ? client_with_key({}) : client_;
+    Envelope *made = post->copy_with(encode_post(*fields));
+    if (made == nullptr) {
+        return Status(Code::NO_MEMORY);
+    }
+    std::exchange(post, made)->destroy();
+    return {};
+}
+
 // The frame that defined a number of this message was lost.
 void FrameReader::drop_unknown(wire::Lane lane, const wire::Envelope &envelope) {
     if (Envelope *lost = Envelope::make(0, envelope.payload, nullptr, {})) {
@@ -349,6 +372,7 @@ void FrameReader::request_tables(wire::Lane lane) {
 void FrameReader::set_rights(Rights rights, std::string_view key) {
     rights_ = rights;
     client_ = client_with_key(key);
+    key_ = key;
     for (InboundLane &lane : lanes_) {
         lane.set_client(rights == Rights::client);
     }

@@ -161,6 +161,7 @@ class FrameReader {
     bool deliver_to_stream(Envelope *envelope, const ActorRef &target);
     std::string_view why_untrusted(const Envelope &envelope, const Ref &target, const std::string &path) const;
     Status charge_client(const Envelope &envelope);
+    Status sign_post(Envelope *&post) const;
     void drop_unknown(wire::Lane lane, const wire::Envelope &envelope);
     void request_tables(wire::Lane lane);
 
@@ -174,6 +175,7 @@ class FrameReader {
     LargeReceiver large_;
     Rights rights_ = Rights::client;
     ClientId client_ = client_with_key({});  // used only with the rights of a client
+    std::string key_;                        // that it has proved
 };
 
 }  // namespace motet

@@ -75,6 +75,9 @@ class ZmqCurve {
     std::optional<Rights> rights(const CurveKey &key, const Address &peer) const;
 
     bool was_removed(const CurveKey &key) const { return posted_.is_removed(key); }
+    bool is_self_published(const CurveKey &key) const {
+        return posted_.is_client(key) && !authorized_.keys().contains(key);
+    }
 
     // See Transport::share_identity().
     void share(const Address &peer, bool shared);

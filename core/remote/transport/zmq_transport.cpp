@@ -162,6 +162,11 @@ bool ZmqTransport::was_removed(const std::string &identity) const {
     return curve_ && key && curve_->was_removed(*key);
 }
 
+bool ZmqTransport::is_self_published(const std::string &identity) const {
+    const std::optional<CurveKey> key = parse_key(identity);
+    return curve_ && key && curve_->is_self_published(*key);
+}
+
 void ZmqTransport::share_identity(const Address &peer, bool shared) {
     if (curve_) {
         curve_->share(peer, shared);

@@ -222,6 +222,7 @@ class Context {
     // Stores a message with this step. It counts once at its receiver, in the order of this sender. target: this actor,
     // or a durable actor, singleton, partitions or work queue that this node has spawned. Throws Code::not_found for
     // any other, and Code::invalid if a message for entities has no key.
+    // Its reply comes to this actor as a post, and a store::PostFailed comes if it is parked.
     template <Sendable T, Takes<T> Target = Ref> void post(const Target &target, const T &message) {
         const Ref &ref = target;
         const Trace current = trace();

@@ -64,31 +64,80 @@ struct Post {
 
     Post() = default;
     template <Sendable T>
-    Post(std::string key, const T &message)
+    Post(std::string key, const T &message, bool with_reply = false)
         : id(std::move(key)), type(message_name<T>::value),
-          payload(
-              detail::encode_message(message, [](Bytes bytes) { return std::vector(bytes.begin(), bytes.end()); })) {}
+          payload(detail::encode_message(message, [](Bytes bytes) { return std::vector(bytes.begin(), bytes.end()); })),
+          wants_reply(with_reply) {}
 
     std::string id;
     std::string type;
     std::vector<std::uint8_t> payload;
-    MOTET_FIELDS(id, type, payload)
+    bool wants_reply = false;
+    MOTET_FIELDS(id, type, payload, wants_reply)
+    MOTET_DEFAULTS(wants_reply)
+};
+
+// A post of this durable actor was parked, or its receiver has replied with a Failure. This message is a post itself.
+struct PostFailed {
+    // The message that was posted; nothing if it has another type.
+    template <Sendable T> [[nodiscard]] std::optional<T> message() const {
+        return detail::has_name<T>(type) ? std::optional(detail::decode_message<T>(system, payload)) : std::nullopt;
+    }
+
+    static PostFailed from(const Message &received);
+
+    std::string receiver;  // its path, such as rooms/a for an entity
+    Code code = Code::failed;
+    std::string error;
+    bool parked = false;  // all attempts have failed, so the post has had no effect on the state of its receiver
+    std::string type;
+    std::vector<std::uint8_t> payload;
+    motet_system_t *system = nullptr;
+    MOTET_FIELDS(receiver, code, error, parked, type, payload)
+    MOTET_NOT_SENT(system)
 };
 
 }  // namespace store
 }  // namespace motet
 
 MOTET_DETAIL_MESSAGE(motet::store::Post, "motet.Post", MOTET_TYPE_POST);
+MOTET_DETAIL_MESSAGE(motet::store::PostFailed, "motet.PostFailed", MOTET_TYPE_POST_FAILED);
 
 namespace motet {
 
-template <class T> auto Ref::post(T &&message, const std::string &id, Duration timeout) const {
+inline store::PostFailed store::PostFailed::from(const Message &received) {
+    auto failed = received.payload<PostFailed>();
+    failed.system = received.system();
+    return failed;
+}
+
+namespace detail {
+
+template <class Reply, class T> auto send_post(const Ref &target, const store::Post &post, Duration timeout) {
     motet_future_t *future = nullptr;
-    detail::check(detail::encode_message(store::Post(id, message), [&](Bytes bytes) {
-        return motet_ref_ask(ref_, MOTET_TYPE_POST, bytes.data(), bytes.size(), timeout.milliseconds(), nullptr, 0,
-                             &future);
+    check(encode_message(post, [&](Bytes bytes) {
+        return motet_ref_ask(target.get(), MOTET_TYPE_POST, bytes.data(), bytes.size(), timeout.milliseconds(), nullptr,
+                             0, &future);
     }));
-    return detail::Asked<store::Posted, T>(nullptr, future);  // a Posted is read without a system
+    return Asked<Reply, T>(motet_ref_system(target.get()), future);
+}
+
+}  // namespace detail
+
+template <class T> auto Ref::post(T &&message, const std::string &id, Duration timeout) const {
+    return detail::send_post<store::Posted, T>(*this, store::Post(id, message), timeout);
+}
+
+template <class Reply, class T> auto Ref::post_for_reply(T &&message, const std::string &id, Duration timeout) const {
+    return detail::send_post<detail::ReplyTo<Reply, T>, T>(*this, store::Post(id, message, true), timeout);
+}
+
+template <class P>
+template <class Reply, class T>
+auto TypedRef<P>::post_for_reply(T &&message, const std::string &id, Duration timeout) const {
+    static_assert(Answers<TypedRef, T, Reply>,
+                  "the message does not belong to the protocol, or declares another reply");
+    return Ref::post_for_reply<Reply>(std::forward<T>(message), id, timeout);
 }
 
 template <class P>

@@ -128,7 +128,7 @@ struct DurableOptions {
     // How often the handler of a post or reminder may fail or end its process, before that message is parked. Accepted:
     // 1 to 1000000. Default: 20.
     std::optional<int> attempts = {};
-    // The least time for which the idempotency key of a post is remembered. Default: 168h.
+    // The least time for which the idempotency key of a post is remembered, with its reply. Default: 168h.
     std::optional<Duration> remember_ids = {};
     // Posts from outside are refused when the stored messages that wait for one actor or work queue have this size,
     // such as 1GiB. Each counts with its payload and 256 bytes. Default: 256MiB.
@@ -150,8 +150,6 @@ template <std::derived_from<Props> P>
 
 // The options of work_queue(). An empty one leaves its property unchanged.
 struct WorkQueueOptions {
-    // The path of a durable actor, to which the reply to each job is posted. Without it, replies are dropped.
-    std::string results = {};
     // How many jobs a worker has at a time. Raise it for a pool, or for batches. Accepted: 1 to 1000. Default: 1.
     std::optional<int> jobs_per_worker = {};
     // The time after which a job without a reply has failed. The loss of a worker is noticed without it. Default: 1h.
@@ -165,7 +163,6 @@ struct WorkQueueOptions {
 [[nodiscard]] inline Props work_queue(const std::string &service, const WorkQueueOptions &options = {}) {
     Props props = Props::none();
     props.set("work-queue", detail::property_text(service));
-    detail::set_if_given(props, "work-queue.results", options.results);
     detail::set_if_given(props, "work-queue.jobs-per-worker", options.jobs_per_worker);
     detail::set_if_given(props, "work-queue.timeout", options.timeout);
     return props;

@@ -140,9 +140,20 @@ class Ref {
     // which completes when the message is in the store. If it fails, post the message again with the same id. A durable
     // actor uses Context::post() instead. Needs motet/durable.hpp.
     //
-    // id: the idempotency key, of at most 256 bytes. Only the first post with this id counts. Empty: each post counts.
+    // id: the idempotency key, of at most 256 bytes. Only the first post with this id counts, and another message with
+    // it fails with Code::already_exists. Empty: each post counts.
     template <class T>
     [[nodiscard]] auto post(T &&message, const std::string &id, Duration timeout = std::chrono::seconds(30)) const;
+
+    // Posts a message, and returns a Future of the reply of its handler; that is a store::Posted if it sends none. Name
+    // the type of the reply as for an ask.
+    //
+    // The reply is stored with the id. So the message takes effect once, and each call with this id returns the same
+    // reply. If the host of the receiver is lost, Motet repeats the post until the timeout. After Code::timeout, the
+    // message may still take effect: call again with the same id.
+    template <class Reply = void, class T>
+    [[nodiscard]] auto post_for_reply(T &&message, const std::string &id,
+                                      Duration timeout = std::chrono::seconds(30)) const;
 
     // Stops the actor after its current message. It must be on this node.
     Code stop() const { return static_cast<Code>(motet_ref_stop(ref_, nullptr, 0)); }
@@ -227,6 +238,9 @@ template <class P> class TypedRef : public Ref {
     [[nodiscard]] auto graceful_stop(Duration timeout = detail::usual_timeout, T &&message = {}) const;
     template <class T>
     [[nodiscard]] auto post(T &&message, const std::string &id, Duration timeout = std::chrono::seconds(30)) const;
+    template <class Reply = void, class T>
+    [[nodiscard]] auto post_for_reply(T &&message, const std::string &id,
+                                      Duration timeout = std::chrono::seconds(30)) const;
 
     // The same reference, which takes every message.
     [[nodiscard]] Ref untyped() const { return *this; }

@@ -801,7 +801,8 @@ struct PartitionShare {
 
 namespace motet::store {
 
-// The message of a Post is in the store, or was there before. Its receiver handles it later.
+// The message of a Post is in the store, or was there before. If the Post wants a reply, its handler has succeeded
+// without one.
 struct Posted {};
 
 // Asks for a page of the keys that have a stored state. Send it to any entity with the same name, which is not started

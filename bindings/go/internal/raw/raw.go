@@ -1178,6 +1178,7 @@ const TYPE_POST int = 70
 const TYPE_POSTED int = 71
 const TYPE_LIST_KEYS int = 82
 const TYPE_KEY_PAGE int = 83
+const TYPE_POST_FAILED int = 84
 const TYPE_SET_PARTITION_SHARE int = 68
 const TYPE_PARTITION_SHARE int = 126
 const TYPE_CHILD_ENVELOPE int = 125

@@ -8,30 +8,40 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any
 
+from motet._base.codes import Code
 from motet.signals import Signal
 
 __all__ = [
     "KeyPage",
     "ListKeys",
     "Post",
+    "PostFailed",
     "Posted",
 ]
 
 
 @dataclass(frozen=True, slots=True)
 class Post(Signal):
-    """Stores a message for a durable actor or a work queue. An ask gets a Posted as its reply."""
+    """Stores a message for a durable actor or a work queue.
 
-    #: The idempotency key, of at most 256 bytes: the receiver stores only the first post with this id. Empty: each post
-    #: counts.
+    An ask gets a Posted as its reply, unless it wants that of the handler.
+    """
+
+    #: The idempotency key, of at most 256 bytes: the receiver stores only the first post with this id, and refuses it
+    #: for another message. Empty: each post counts.
     id: str
     #: The message.
     message: Any
+    #: Whether the ask waits for the reply of the handler. It then needs an id, and is repeated until its deadline.
+    wants_reply: bool = False
 
 
 @dataclass(frozen=True, slots=True)
 class Posted(Signal):
-    """The message of a Post is in the store, or was there before. Its receiver handles it later."""
+    """The message of a Post is in the store, or was there before.
+
+    If the Post wants a reply, its handler has succeeded without one.
+    """
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,3 +67,22 @@ class KeyPage(Signal):
     keys: tuple[str, ...] = ()
     #: The page_token of the next page; empty if this is the last one.
     next_page_token: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class PostFailed(Signal):
+    """A post of this durable actor was parked, or its receiver has replied with a Failure.
+
+    This message is a post itself.
+    """
+
+    #: The path of the receiver, such as rooms/a for an entity.
+    receiver: str
+    #: The reason.
+    code: Code
+    #: A description of the last failure.
+    error: str
+    #: Whether all attempts have failed, so that the post has had no effect on the state of its receiver.
+    parked: bool
+    #: The message that was posted.
+    message: Any

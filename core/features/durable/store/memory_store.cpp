@@ -97,6 +97,13 @@ Result<std::vector<std::shared_ptr<const State>>> MemoryDatabase::load(Load load
     return states;
 }
 
+Result<std::vector<std::optional<Receipt>>> MemoryDatabase::recall(Recall recall) {
+    if (!checks_claims_) {
+        recall.claims.clear();
+    }
+    return (standby_ ? *standby_ : sql()).recall(recall);
+}
+
 // To ignore claims, each request presents the claims that are stored, even those of another node.
 Result<std::vector<Due>> MemoryDatabase::read(const Read &read) {
     if (checks_claims_) {
@@ -111,15 +118,15 @@ Result<std::vector<Due>> MemoryDatabase::read(const Read &read) {
     return sql().read(unchecked);
 }
 
-Result<bool> MemoryDatabase::commit(const Batch &batch) {
+Result<bool> MemoryDatabase::commit(const Batch &batch, bool &has_repeats) {
     if (checks_claims_) {
-        return sql().commit(batch);
+        return sql().commit(batch, has_repeats);
     }
     Batch unchecked = batch;
     if (Result<std::vector<Claim>> stored = sql().check(batch.claims); stored.ok()) {
         unchecked.claims = std::move(stored.value());
     }
-    return sql().commit(unchecked);
+    return sql().commit(unchecked, has_repeats);
 }
 
 class MemoryStore final : public Store {
@@ -166,11 +173,14 @@ class MemoryStore final : public Store {
         return request([&](Store &) { return database_->read(read); });
     }
 
-    Result<bool> commit(const Batch &batch) override {
+    Result<bool> commit(const Batch &batch, bool &has_repeats) override {
         const auto unanswered = [&] {
-            write_unanswered([batch](MemoryDatabase &database) { (void)database.commit(batch); });
+            write_unanswered([batch](MemoryDatabase &database) {
+                bool ignored = false;
+                (void)database.commit(batch, ignored);
+            });
         };
-        return request([&](Store &) { return database_->commit(batch); }, unanswered);
+        return request([&](Store &) { return database_->commit(batch, has_repeats); }, unanswered);
     }
 
     Result<std::vector<StoredState>> list_states(const StateQuery &query) override {
@@ -189,8 +199,8 @@ class MemoryStore final : public Store {
         return request([&](Store &sql) { return sql.list_messages(query); });
     }
 
-    Result<std::vector<bool>> remembers(const std::string &path, std::span<const std::string> values) override {
-        return request([&](Store &sql) { return sql.remembers(path, values); });
+    Result<std::vector<std::optional<Receipt>>> recall(const Recall &recall) override {
+        return request([&](Store &) { return database_->recall(recall); });
     }
 
     Result<int64_t> retry(const Selection &selection) override {

@@ -20,7 +20,8 @@ CREATE TABLE motet.states (path text COLLATE "C", key bytea, type bytea, version
 CREATE TABLE motet.messages (path text COLLATE "C", part int, due bigint, id bigserial, key bytea, count int,
     name bytea, schedule bytea, attempts int DEFAULT 0, error bytea, type bytea, data bytea, trace bytea, hash bigint,
     nonce bigint, stored bigint, backlog bigint DEFAULT 0, size int, starts int DEFAULT 0, is_alone bool DEFAULT false,
-    label bytea, PRIMARY KEY (path, part, backlog, due, id)) WITH (toast_tuple_target = 8160, vacuum_truncate = off);
+    label bytea, origin bytea, PRIMARY KEY (path, part, backlog, due, id))
+    WITH (toast_tuple_target = 8160, vacuum_truncate = off);
 CREATE UNIQUE INDEX named ON motet.messages (label) WHERE label IS NOT NULL;
 CREATE INDEX parked ON motet.messages (path, part, backlog, due, id) WHERE due = {parked};
 -- The conditions keep the planner from taking these two indexes to find one backlog.
@@ -30,7 +31,8 @@ CREATE INDEX due_backlogs ON motet.backlogs (path, part, due) WHERE due > 0;
 CREATE INDEX large_backlogs ON motet.backlogs (path, part, size) WHERE size > 0;
 CREATE TABLE motet.floors (path text COLLATE "C", part int, id bigint, next_id bigint, next_xid xid8,
     PRIMARY KEY (path, part)) WITH (fillfactor = 20);
-CREATE TABLE motet.once (path text COLLATE "C", value bytea, expires bigint, PRIMARY KEY (path, value));
+CREATE TABLE motet.once (path text COLLATE "C", value bytea, expires bigint, digest bigint, client bigint, type bytea,
+    data bytea, PRIMARY KEY (path, value)) WITH (fillfactor = 70);
 CREATE INDEX expiring ON motet.once (expires);
 
 CREATE TYPE motet.actor AS (path text, key bytea);
@@ -43,7 +45,10 @@ CREATE TYPE motet.gather AS (path text, part int, most int);
 CREATE TYPE motet.reminder AS (path text, key bytea, hash bigint, count int, due bigint, type bytea, data bytea,
     trace bytea, name bytea, schedule bytea, change text);
 CREATE TYPE motet.post AS (path text, key bytea, hash bigint, count int, due bigint, type bytea, data bytea,
-    trace bytea, once bytea, expires bigint, path_number int);
+    trace bytea, once bytea, expires bigint, digest bigint, client bigint, origin bytea, attempts int, error bytea,
+    path_number int);
+CREATE TYPE motet.receipt AS (path text, once bytea, expires bigint, digest bigint, client bigint, type bytea,
+    data bytea);
 CREATE TYPE motet.reader AS (path text, part int, owner bigint, version bigint, most int, most_backlogs int,
     most_ahead bigint, full_at bigint, seen bigint, busy bytea[]);
 
@@ -293,31 +298,34 @@ BEGIN
     END LOOP;
 END $$;
 
-CREATE FUNCTION motet.send(posts motet.post[], paths text[], now bigint, its_nonce bigint, purge_limit bigint)
-RETURNS void LANGUAGE plpgsql AS $$
+-- Returns whether it has left out a post. The values of once are sorted, so that two batches cannot deadlock.
+CREATE FUNCTION motet.send(posts motet.post[], paths text[], now bigint, its_nonce bigint) RETURNS bool
+LANGUAGE plpgsql AS $$
 DECLARE
     counts int[] := ARRAY(SELECT motet.count_of(path) FROM unnest(paths) path);
     is_new bool[] := array_fill(true, ARRAY[cardinality(posts)]);
     o record;
 BEGIN
-    IF purge_limit > 0 THEN  -- a post has a value of once. They are sorted, so that two batches cannot deadlock
-        FOR o IN SELECT path, once, expires, ordinality FROM unnest(posts) WITH ORDINALITY WHERE once <> ''
-                ORDER BY path COLLATE "C", once, ordinality LOOP
-            INSERT INTO motet.once VALUES (o.path, motet.short(o.once), o.expires) ON CONFLICT DO NOTHING;
-            is_new[o.ordinality] := FOUND;
-        END LOOP;
-        DELETE FROM motet.once WHERE ctid = ANY (ARRAY(
-            SELECT ctid FROM motet.once WHERE expires < now ORDER BY expires LIMIT purge_limit FOR UPDATE SKIP LOCKED));
-    END IF;
-    INSERT INTO motet.messages (path, part, due, key, count, type, data, trace, hash, nonce, stored, size)
+    FOR o IN SELECT path, once, expires, digest, client, ordinality FROM unnest(posts) WITH ORDINALITY WHERE once <> ''
+            ORDER BY path COLLATE "C", once, ordinality LOOP
+        INSERT INTO motet.once AS own VALUES (o.path, motet.short(o.once), o.expires, o.digest, o.client)
+            ON CONFLICT (path, value) DO UPDATE SET expires = o.expires, digest = o.digest, client = o.client,
+                type = NULL, data = NULL WHERE own.expires < now;
+        is_new[o.ordinality] := FOUND;
+    END LOOP;
+    INSERT INTO motet.messages (path, part, due, key, count, type, data, trace, hash, nonce, stored, size, origin,
+            attempts, error)
         SELECT path, motet.part_of(hash, coalesce(counts[path_number], count)), due, key,
-            coalesce(counts[path_number], count), type, data, trace, hash, its_nonce, now, {row size} + length(data)
+            coalesce(counts[path_number], count), type, data, trace, hash, its_nonce, now, {row size} + length(data),
+            origin, attempts, error
         FROM unnest(posts) WITH ORDINALITY WHERE is_new[ordinality] ORDER BY ordinality;
+    RETURN false = ANY (is_new);
 END $$;
 
 CREATE PROCEDURE motet.commit(held motet.claims[], saves motet.save[], deletions motet.actor[], handled motet.handled[],
     attempts motet.attempt[], backlogs motet.backlog[], reminders motet.reminder[], posts motet.post[], paths text[],
-    gathers motet.gather[], now bigint, nonce bigint, purge_limit bigint) LANGUAGE plpgsql AS $$
+    receipts motet.receipt[], gathers motet.gather[], now bigint, nonce bigint, purge_limit bigint,
+    OUT has_repeats bool) LANGUAGE plpgsql AS $$
 DECLARE
     c motet.claims;
     a motet.actor;
@@ -350,8 +358,20 @@ DECLARE
     IF cardinality(reminders) > 0 THEN
         PERFORM motet.remind(reminders, now, nonce);
     END IF;
+    IF cardinality(receipts) > 0 THEN
+        INSERT INTO motet.once AS own SELECT DISTINCT ON (path COLLATE "C", once)
+                path, motet.short(once), expires, digest, client, type, data
+            FROM unnest(receipts) ORDER BY path COLLATE "C", once, expires DESC
+            ON CONFLICT (path, value) DO UPDATE SET expires = excluded.expires, digest = excluded.digest,
+                client = excluded.client, type = excluded.type, data = excluded.data
+            WHERE own.expires <= excluded.expires;
+    END IF;
     IF cardinality(posts) > 0 THEN
-        PERFORM motet.send(posts, paths, now, nonce, purge_limit);
+        has_repeats := motet.send(posts, paths, now, nonce);
+    END IF;
+    IF purge_limit > 0 THEN  -- it comes last, so that no batch waits for another one while it holds these rows
+        DELETE FROM motet.once WHERE ctid = ANY (ARRAY(
+            SELECT ctid FROM motet.once WHERE expires < now ORDER BY expires LIMIT purge_limit FOR UPDATE SKIP LOCKED));
     END IF;
     FOREACH g IN ARRAY gathers LOOP
         PERFORM motet.move_strays(g, greatest(now, {overdue}), last_id);
@@ -368,8 +388,7 @@ CREATE FUNCTION motet.load(held motet.claims[], actors motet.actor[], bytes bigi
 DECLARE
     s motet.states;
 BEGIN
-    IF EXISTS (SELECT FROM unnest(held) h WHERE (SELECT owner = h.owner AND version = h.version FROM motet.claims
-            WHERE (path, part) = (h.path, h.part)) IS NOT TRUE) THEN
+    IF {is outdated} THEN
         RETURN;
     END IF;
     FOR s IN SELECT stored.* FROM unnest(actors) WITH ORDINALITY a LEFT JOIN LATERAL
@@ -398,11 +417,16 @@ BEGIN
     FOREACH m.part IN ARRAY array_positions(has_backlogs, NULL) LOOP
         RETURN NEXT m;
     END LOOP;
+    m.backlog := {has backlogs};
+    FOREACH m.part IN ARRAY array_positions(has_backlogs, true) LOOP
+        RETURN NEXT m;
+    END LOOP;
     FOR m IN SELECT NULL::text, r.ordinality::int, d.due, d.id, d.key, d.count, d.name, d.schedule, d.attempts, d.error,
             d.type, d.data, d.trace, NULL::bigint, d.nonce, d.stored, CASE
                 WHEN has_backlogs[r.ordinality] AND
                     (SELECT true FROM motet.backlogs WHERE (id, path) = (motet.backlog_of(d.hash), r.path)) THEN {stray}
-                WHEN d.key = ANY (r.busy) THEN {skipped} ELSE d.backlog END, d.size, d.starts, d.is_alone, NULL::bytea
+                WHEN d.key = ANY (r.busy) THEN {skipped} ELSE d.backlog END, d.size, d.starts, d.is_alone, NULL::bytea,
+            d.origin
         FROM unnest(readers) WITH ORDINALITY r, LATERAL (
             (SELECT * FROM motet.messages WHERE (path, part, backlog) = (r.path, r.part, 0)
                 AND due BETWEEN {overdue} AND last_due AND key <> ALL (r.busy) ORDER BY due, id LIMIT r.most)
@@ -452,6 +476,24 @@ BEGIN
     END LOOP;
 END $$;
 
+-- Returns a row for each of the first ids, with NULL if it has no receipt. The key of an actor stands for the id.
+CREATE FUNCTION motet.recall(held motet.claims[], ids motet.actor[], now bigint, bytes bigint)
+RETURNS SETOF motet.once {read settings} AS $$
+DECLARE
+    o motet.once;
+BEGIN
+    IF {is outdated} THEN
+        RETURN;
+    END IF;
+    FOR o IN SELECT stored.* FROM unnest(ids) WITH ORDINALITY a LEFT JOIN LATERAL
+            (SELECT * FROM motet.once WHERE (path, value) = (a.path, motet.short(a.key)) LIMIT 1) stored
+            ON stored.expires >= now ORDER BY a.ordinality LOOP
+        RETURN NEXT o;
+        bytes := bytes - coalesce(length(o.data), 0);
+        EXIT WHEN bytes <= 0;
+    END LOOP;
+END $$;
+
 -- Returns one row for each partition, and then one with the number of parked messages.
 CREATE FUNCTION motet.survey(wanted motet.claims[], last_due bigint)
 RETURNS TABLE (number bigint, bytes bigint, since bigint, its_key bytea, its_error bytea, cost bigint)
@@ -476,6 +518,9 @@ BEGIN
     RETURN NEXT;
 END $$;
 )";
+
+constexpr const char *kPgIsOutdated = R"(EXISTS (SELECT FROM unnest(held) h WHERE (
+    SELECT owner = h.owner AND version = h.version FROM motet.claims WHERE (path, part) = (h.path, h.part)) IS NOT TRUE))";
 
 constexpr const char *kPgSelected = R"((only_parked = 0 OR due = {parked})
     AND (its_id IS NULL OR (id, nonce) = (its_id, its_nonce)) AND (its_path = '' OR path = its_path)
@@ -600,7 +645,8 @@ DECLARE
         GET DIAGNOSTICS moved_messages = ROW_COUNT;
     END IF;
     IF moved_states + moved_messages > 0 THEN
-        INSERT INTO motet.once SELECT target, value, expires FROM motet.once WHERE path = source ON CONFLICT DO NOTHING;
+        INSERT INTO motet.once SELECT target, value, expires, digest, client, type, data FROM motet.once
+            WHERE path = source ON CONFLICT DO NOTHING;
         INSERT INTO motet.claims VALUES (target, 0, parts, 0, 0, '') ON CONFLICT DO NOTHING;
         UPDATE motet.claims SET owner = 0 WHERE path IN (source, target);
     END IF;
@@ -644,6 +690,7 @@ std::string postgres_schema(const std::string &id, const std::string &system) {
         {"{contents}",
          std::string(kPgTables) + kPgClaims + kPgBacklogs + kPgCommit + kPgReads + kPgOperators + kPgPaths},
         {"{begin}", kPgBegin},
+        {"{is outdated}", kPgIsOutdated},
         {"{selected}", kPgSelected},
         {"{row size}", std::to_string(kRowSize)},
         {"{most of backlog}", std::to_string(kMaxOfBacklog)},
@@ -651,6 +698,7 @@ std::string postgres_schema(const std::string &id, const std::string &system) {
         {"{lost claim}", std::to_string(kPgLostClaim)},
         {"{stray}", std::to_string(kPgStray)},
         {"{skipped}", std::to_string(kPgSkipped)},
+        {"{has backlogs}", std::to_string(kPgHasBacklogs)},
         {"{full}", std::to_string(kPgFull)},
         {"{read settings}", kPgReadSettings},
         {"{lock alone}", "ignored := pg_advisory_xact_lock({lock});"},

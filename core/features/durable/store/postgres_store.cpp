@@ -45,6 +45,7 @@ Message pg_message(const PgRow &row, std::string path) {
             .type = row.bytes(10),
             .data = row.bytes(11),
             .trace = row.bytes(12),
+            .origin = row.bytes(21),
             .nonce = row.number(14),
             .stored = row.number(15),
             .starts = row.small(18),
@@ -66,6 +67,8 @@ class PgReadResult {
         const int64_t finding = row.number(16), backlog_due = std::max<int64_t>(finding, 0), size = row.number(17);
         if (finding == kPgLostClaim) {
             due.is_claimed = false;
+        } else if (finding == kPgHasBacklogs) {
+            due.has_backlogs = true;
         } else if (finding == kPgFull) {
             due.full.push_back(row.bytes(4));
         } else if (backlog_due != 0) {
@@ -175,8 +178,8 @@ class PostgresStore final : public Store {
         return result_of(std::move(status), result.finish());
     }
 
-    Result<bool> commit(const Batch &batch) override {
-        PgArray saves, deletions, handled, attempts, backlogs, reminders, posts, paths(PgType::text), gathers;
+    Result<bool> commit(const Batch &batch, bool &has_repeats) override {
+        PgArray saves, deletions, handled, attempts, backlogs, reminders, posts, paths(PgType::text), receipts, gathers;
         for (const auto &[actor, state] : batch.saves) {
             if (state) {
                 saves.add_row(PgText{actor.path}, actor.key, state->type, state->version, state->data);
@@ -205,18 +208,23 @@ class PostgresStore final : public Store {
             add_message(reminders, message, message.name, message.schedule, verb);
         }
         std::map<std::string_view, int32_t> numbers;  // so that the server looks up the count of each path once
-        for (const auto &[message, once, expires] : batch.posts) {
+        for (const auto &[message, once, expires, digest, client] : batch.posts) {
             const auto [path, is_new] =
                 numbers.try_emplace(message.actor.path, static_cast<int32_t>(numbers.size() + 1));
             if (is_new) {
                 paths.add(path->first);
             }
-            add_message(posts, message, once, expires, path->second);
+            add_message(posts, message, once, expires, digest, client, message.origin, message.attempts, message.error,
+                        path->second);
         }
-        Status status = connection_.run("CALL motet.commit($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13)",
-                                        {array_of(batch.claims), saves, deletions, handled, attempts, backlogs,
-                                         reminders, posts, paths, gathers, pg_bigint(batch.now), pg_bigint(batch.nonce),
-                                         pg_bigint(purge_limit(batch))});
+        for (const auto &[path, once, expires, digest, client, type, data, partition] : batch.receipts) {
+            receipts.add_row(PgText{path}, once, expires, digest, client, type, data);
+        }
+        Status status = connection_.run(
+            "CALL motet.commit($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, NULL)",
+            {array_of(batch.claims), saves, deletions, handled, attempts, backlogs, reminders, posts, paths, receipts,
+             gathers, pg_bigint(batch.now), pg_bigint(batch.nonce), pg_bigint(purge_limit(batch))},
+            [&](const PgRow &row) { has_repeats = row.number(0) != 0; });
         if (status.ok() || status.code() == Code::REFUSED) {
             return status.ok();
         }
@@ -264,17 +272,22 @@ class PostgresStore final : public Store {
         return result_of(std::move(status), page);
     }
 
-    Result<std::vector<bool>> remembers(const std::string &path, std::span<const std::string> values) override {
-        PgArray wanted(PgType::bytea);
-        for (const std::string &value : values) {
-            wanted.add(value);
+    Result<std::vector<std::optional<Receipt>>> recall(const Recall &recall) override {
+        PgArray wanted;
+        for (const auto &[path, once] : recall.ids) {
+            wanted.add_row(PgText{path}, once);
         }
-        std::vector<bool> known;
-        Status status =
-            connection_.run("SELECT (SELECT true FROM motet.once WHERE (path, value) = ($1, motet.short(v))) "
-                            "FROM unnest($2::bytea[]) v",
-                            {path, wanted}, [&](const PgRow &row) { known.push_back(row.number(0) != 0); });
-        return result_of(std::move(status), known, values.size());
+        std::vector<std::optional<Receipt>> receipts;
+        const auto on_row = [&](const PgRow &row) {
+            if (std::optional<Receipt> &found = receipts.emplace_back(); !row.view(0).empty()) {
+                found = {{}, {}, row.number(2), row.number(3), row.number(4), row.bytes(5), row.bytes(6)};
+            }
+        };
+        return result_of(
+            connection_.run("SELECT * FROM motet.recall($1, $2, $3, $4)",
+                            {array_of(recall.claims), wanted, pg_bigint(recall.now), pg_bigint(recall.most_bytes)},
+                            on_row),
+            receipts);
     }
 
     Result<int64_t> retry(const Selection &selection) override {

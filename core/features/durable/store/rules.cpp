@@ -10,7 +10,8 @@
 namespace motet::store {
 
 int64_t purge_limit(const Batch &batch) {
-    const int64_t added = std::ranges::count_if(batch.posts, [](const Post &post) { return !post.once.empty(); });
+    const int64_t added = std::ssize(batch.receipts) +
+                          std::ranges::count_if(batch.posts, [](const Post &post) { return !post.once.empty(); });
     return added == 0 ? 0 : 2 * added + 100;
 }
 

@@ -45,7 +45,7 @@ inline Millis last_due(Millis now) { return std::clamp(now, kOverdue, kAtClaim -
 std::string public_id(const Message &message);
 std::optional<std::pair<int64_t, int64_t>> parse_public_id(std::string_view text);
 
-// Returns how many expired values of `once` a batch deletes at most. That is more than it adds, so they cannot pile up.
+// Returns how many expired receipts a batch deletes at most. That is more than it adds, so they cannot pile up.
 int64_t purge_limit(const Batch &batch);
 
 std::string store_id_of(uint64_t random);

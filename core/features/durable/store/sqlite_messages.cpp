@@ -17,11 +17,12 @@ namespace {
 constexpr const char *kSqliteMessageTables = R"(
     CREATE TABLE messages (path TEXT, key BLOB, count INTEGER, id INTEGER PRIMARY KEY, due INTEGER, part INTEGER,
         backlog INTEGER, size INTEGER, nonce INTEGER, stored INTEGER, starts INTEGER, is_alone INTEGER,
-        name TEXT, schedule TEXT, attempts INTEGER, error TEXT, type TEXT, trace BLOB, data BLOB);
+        name TEXT, schedule TEXT, attempts INTEGER, error TEXT, type TEXT, trace BLOB, origin BLOB, data BLOB);
     CREATE INDEX due ON messages (path, part, backlog, due);
     CREATE INDEX parked ON messages (path, part, backlog, due) WHERE due = 9223372036854775807;
     CREATE UNIQUE INDEX named ON messages (path, key, name) WHERE name <> '';
-    CREATE TABLE once (path TEXT, value BLOB, expires INTEGER, PRIMARY KEY (path, value)) WITHOUT ROWID;
+    CREATE TABLE once (path TEXT, value BLOB, expires INTEGER, digest INTEGER, client INTEGER, type TEXT, data BLOB,
+        PRIMARY KEY (path, value));
     CREATE INDEX expiring ON once (expires);
 
     CREATE TABLE backlogs (path TEXT, id INTEGER, part INTEGER, due INTEGER, count INTEGER, size INTEGER, key BLOB,
@@ -55,8 +56,9 @@ Message sqlite_message(const SqliteFile::Rows &row, ActorId actor) {
             .attempts = row.small(14),
             .error = row.bytes(15),
             .type = row.bytes(16),
-            .data = row.bytes(18),
+            .data = row.bytes(19),
             .trace = row.bytes(17),
+            .origin = due == kPost || due == kParked ? row.bytes(18) : "",
             .nonce = row.number(8),
             .stored = row.number(9),
             .starts = row.small(10),
@@ -113,7 +115,7 @@ Due SqliteMessages::read(const Read::Partition &partition, Millis now, Budget &b
     const Claim &claim = partition.claim;
     const std::unordered_set<std::string_view> busy(partition.busy.begin(), partition.busy.end());
     const bool has_any = has_backlogs(claim);
-    Due due{.is_claimed = true};
+    Due due{.is_claimed = true, .has_backlogs = has_any};
     for (const auto &[first, last] : due_ranges(now)) {
         int32_t left = partition.most;
         for (auto rows = rows_of(claim.path, claim.partition, 0, first, last);
@@ -197,7 +199,7 @@ bool SqliteMessages::erase_reminders(const ActorId &actor) {
     return !found.empty();
 }
 
-void SqliteMessages::write(const Batch &batch) {
+bool SqliteMessages::write(const Batch &batch) {
     using Then = Attempt::Then;
     for (const MessageId &row : batch.handled) {
         erase(row.id, row.due);
@@ -216,12 +218,35 @@ void SqliteMessages::write(const Batch &batch) {
                       SqliteFile::Blob{actor.key});
         }
     }
-    if (!batch.reminders.empty() || !batch.posts.empty()) {
-        insert(batch);
+    for (const auto &[path, once, expires, digest, client, type, data, partition] : batch.receipts) {
+        file_.run("INSERT INTO once VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7) ON CONFLICT DO UPDATE "
+                  "SET expires = ?3, digest = ?4, client = ?5, type = ?6, data = ?7 WHERE expires <= ?3",
+                  path, SqliteFile::Blob{once}, expires, digest, client, type, SqliteFile::Blob{data});
+    }
+    const bool has_repeats = (!batch.reminders.empty() || !batch.posts.empty()) && insert(batch);
+    if (const int64_t most = purge_limit(batch); most > 0) {
+        file_.run("DELETE FROM once WHERE rowid IN (SELECT rowid FROM once WHERE expires < ? ORDER BY expires LIMIT ?)",
+                  batch.now, most);
     }
     for (const Gather &each : batch.gathers) {
         gather(each, batch.now);
     }
+    return has_repeats;
+}
+
+std::vector<std::optional<Receipt>> SqliteMessages::recall(const Recall &recall) {
+    std::vector<std::optional<Receipt>> receipts;
+    int64_t bytes = 0;
+    for (auto id = recall.ids.begin(); id != recall.ids.end() && bytes < recall.most_bytes; ++id) {
+        std::optional<Receipt> &found = receipts.emplace_back();
+        if (auto row =
+                file_.query("SELECT * FROM once WHERE path = ? AND value = ?", id->first, SqliteFile::Blob{id->second});
+            row.next() && row.number(2) >= recall.now) {
+            found = {{}, {}, row.number(2), row.number(3), row.number(4), row.bytes(5), row.bytes(6)};
+            bytes += std::ssize(found->data);
+        }
+    }
+    return receipts;
 }
 
 bool SqliteMessages::renew(const Message &message) {
@@ -232,7 +257,7 @@ bool SqliteMessages::renew(const Message &message) {
                      message.name, message.schedule, kParked) > 0;
 }
 
-void SqliteMessages::insert(const Batch &batch) {
+bool SqliteMessages::insert(const Batch &batch) {
     using Blob = SqliteFile::Blob;
     int64_t last_id = file_.number("SELECT last_message FROM store");
     std::map<std::string_view, int32_t> counts;
@@ -243,10 +268,10 @@ void SqliteMessages::insert(const Batch &batch) {
             known->second = count_of(actor.path);
         }
         const int32_t count = known->second > 0 ? known->second : message.count;
-        file_.run("INSERT INTO messages VALUES (?, ?, ?, ?, ?, ?, 0, ?, ?, ?, 0, 0, ?, ?, 0, '', ?, ?, ?)", actor.path,
-                  Blob{actor.key}, count, ++last_id, message.due, partition_of_key(actor.key, count), row_size(message),
-                  batch.nonce, batch.now, message.name, message.schedule, message.type, Blob{message.trace},
-                  Blob{message.data});
+        file_.run("INSERT INTO messages VALUES (?, ?, ?, ?, ?, ?, 0, ?, ?, ?, 0, 0, ?, ?, ?, ?, ?, ?, ?, ?)",
+                  actor.path, Blob{actor.key}, count, ++last_id, message.due, partition_of_key(actor.key, count),
+                  row_size(message), batch.nonce, batch.now, message.name, message.schedule, message.attempts,
+                  message.error, message.type, Blob{message.trace}, Blob{message.origin}, Blob{message.data});
     };
     for (const Reminder &reminder : batch.reminders) {
         const auto &[change, message] = reminder;
@@ -271,18 +296,18 @@ void SqliteMessages::insert(const Batch &batch) {
             add(message);
         }
     }
-    for (const auto &[message, once, expires] : batch.posts) {
-        if (once.empty() ||
-            file_.run("INSERT OR IGNORE INTO once VALUES (?, ?, ?)", message.actor.path, Blob{once}, expires) > 0) {
+    bool has_repeats = false;
+    for (const auto &[message, once, expires, digest, client] : batch.posts) {
+        if (once.empty() || file_.run("INSERT INTO once VALUES (?1, ?2, ?3, ?4, ?5, '', '') ON CONFLICT DO UPDATE SET "
+                                      "expires = ?3, digest = ?4, client = ?5, type = '', data = '' WHERE expires < ?6",
+                                      message.actor.path, Blob{once}, expires, digest, client, batch.now) > 0) {
             add(message);
+        } else {
+            has_repeats = true;
         }
     }
     file_.run("UPDATE store SET last_message = ?", last_id);
-    if (const int64_t most = purge_limit(batch); most > 0) {
-        file_.run("DELETE FROM once WHERE (path, value) IN "
-                  "(SELECT path, value FROM once WHERE expires < ? ORDER BY expires LIMIT ?)",
-                  batch.now, most);
-    }
+    return has_repeats;
 }
 
 // An update writes the data of its row again, so the size is limited too.

@@ -27,7 +27,8 @@ class SqliteMessages {
         int64_t of_backlogs = 0;
     };
     Due read(const Read::Partition &partition, Millis now, Budget &budget);
-    void write(const Batch &batch);
+    bool write(const Batch &batch);  // returns whether it has left out a post
+    std::vector<std::optional<Receipt>> recall(const Recall &recall);
     bool erase_reminders(const ActorId &actor);  // returns whether it had any
 
     std::vector<StoredMessage> list(const MessageQuery &query);
@@ -43,7 +44,7 @@ class SqliteMessages {
     void note_oldest(const Claim &claim, int64_t backlog, Millis now, Waiting &waiting);
     void erase(int64_t id, Millis due);
     bool renew(const Message &message);
-    void insert(const Batch &batch);
+    bool insert(const Batch &batch);
     void gather(const Gather &gather, Millis now);
     std::vector<int64_t> select(const Selection &selection);
 

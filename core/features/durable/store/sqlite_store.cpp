@@ -1,5 +1,6 @@
 #include "core/features/durable/store/sqlite_store.h"
 
+#include <algorithm>
 #include <iterator>
 #include <string_view>
 #include <utility>
@@ -79,11 +80,8 @@ class SqliteStore final : public Store {
     Result<std::vector<std::shared_ptr<const State>>> load(const Load &load) override {
         file_.run("BEGIN");
         std::vector<std::shared_ptr<const State>> states;
-        for (const Claim &claim : load.claims) {
-            if (const Claim stored = stored_claim(claim);
-                stored.owner != claim.owner || stored.version != claim.version) {
-                return finish(std::move(states));
-            }
+        if (!are_current(load.claims)) {
+            return finish(std::move(states));
         }
         int64_t bytes = 0;
         for (const ActorId &actor : load.actors) {
@@ -109,7 +107,7 @@ class SqliteStore final : public Store {
         return finish(std::move(all));
     }
 
-    Result<bool> commit(const Batch &batch) override {
+    Result<bool> commit(const Batch &batch, bool &has_repeats) override {
         file_.begin_write();
         for (const Claim &claim : batch.claims) {
             if (file_.run(
@@ -128,7 +126,7 @@ class SqliteStore final : public Store {
                 erase_state(actor);
             }
         }
-        messages_.write(batch);
+        has_repeats = messages_.write(batch);
         return finish(true);
     }
 
@@ -172,13 +170,9 @@ class SqliteStore final : public Store {
         return finish(messages_.list(query));
     }
 
-    Result<std::vector<bool>> remembers(const std::string &path, std::span<const std::string> values) override {
+    Result<std::vector<std::optional<Receipt>>> recall(const Recall &recall) override {
         file_.run("BEGIN");
-        std::vector<bool> known;
-        for (const std::string &value : values) {
-            known.push_back(file_.number("SELECT 1 FROM once WHERE path = ? AND value = ?", path, Blob{value}) != 0);
-        }
-        return finish(std::move(known));
+        return finish(are_current(recall.claims) ? messages_.recall(recall) : std::vector<std::optional<Receipt>>());
     }
 
     Result<int64_t> retry(const Selection &selection) override {
@@ -310,8 +304,9 @@ class SqliteStore final : public Store {
                   "AND NOT EXISTS (SELECT 1 FROM states WHERE path = ?1 AND key = messages.key)",
                   move.from);
         if (moved.states + moved.messages > 0) {
-            file_.run("INSERT OR IGNORE INTO once SELECT ?, value, expires FROM once WHERE path = ?", move.to,
-                      move.from);
+            file_.run("INSERT OR IGNORE INTO once SELECT ?, value, expires, digest, client, type, data FROM once "
+                      "WHERE path = ?",
+                      move.to, move.from);
             file_.run("INSERT OR IGNORE INTO claims VALUES (?, 0, ?, 0, 0, '')", move.to, count);
             file_.run("UPDATE claims SET owner = 0 WHERE path IN (?, ?)", move.from, move.to);
         }
@@ -323,6 +318,13 @@ class SqliteStore final : public Store {
             return {claim.path, claim.partition, claim.count};
         }
         return {claim.path, claim.partition, row.small(2), row.number(3), row.number(4), row.bytes(5)};
+    }
+
+    bool are_current(std::span<const Claim> claims) {
+        return std::ranges::all_of(claims, [&](const Claim &claim) {
+            const Claim stored = stored_claim(claim);
+            return stored.owner == claim.owner && stored.version == claim.version;
+        });
     }
 
     bool erase_state(const ActorId &actor) {

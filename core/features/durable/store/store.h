@@ -64,7 +64,8 @@ struct Message {
     std::string error;     // of the last one
     std::string type;
     std::string data;
-    std::string trace;  // any bytes
+    std::string trace;        // any bytes
+    std::string origin = {};  // any bytes, which say where the reply to a post goes
 
     int64_t nonce = 0;       // Batch::nonce of its commit. With the id, it is unique for ever
     Millis stored = 0;       // Batch::now of its commit
@@ -124,7 +125,28 @@ struct Gather {
 struct Post {
     Message message;
     std::string once;    // any bytes. Unless empty, the post is left out if its path has had one with this value
-    Millis expires = 0;  // the store remembers `once` at least until then
+    Millis expires = 0;  // the store remembers `once` until then, in a Receipt with these fields
+    int64_t digest = 0;
+    int64_t client = 0;
+};
+
+// What the store remembers of a post with an idempotency key.
+struct Receipt {
+    std::string path;
+    std::string once;
+    Millis expires = 0;
+    int64_t digest = 0;     // of its message
+    int64_t client = 0;     // that has sent it
+    std::string type = {};  // of its reply; empty: it has not been handled yet
+    std::string data = {};
+    int32_t partition = 0;  // of its receiver, which the store does not keep
+};
+
+struct Recall {
+    std::vector<Claim> claims;                             // as in Load
+    std::vector<std::pair<std::string, std::string>> ids;  // the path, and the value of Post::once
+    Millis now = 0;
+    int64_t most_bytes = 4 << 20;  // no further receipt is added when the data of all has reached this size
 };
 
 struct Reminder {
@@ -147,6 +169,7 @@ struct Batch {
     std::vector<Attempt> attempts;
     std::vector<Backlog> backlogs;
     std::vector<Reminder> reminders;  // in their order
+    std::vector<Receipt> receipts;    // each replaces the stored one, unless that expires later
     std::vector<Post> posts;          // ids rise in this order. Several can have the same `once`
     std::vector<Gather> gathers;
     Millis now = 0;     // the store may forget what has expired before
@@ -190,6 +213,7 @@ struct Due {
     int32_t strays = 0;                  // those whose keys have a backlog; see Gather
     std::vector<std::string> full = {};  // keys
     bool has_more = false;               // it has reached a limit
+    bool has_backlogs = false;           // also if none of them is due
 };
 
 // The due messages of one partition, with those in its backlogs.
@@ -320,11 +344,16 @@ class Store {
     virtual Result<std::vector<Due>> read(const Read &read) = 0;
 
     // Returns true when the batch is durable. Returns false, and changes nothing, if a claim has another owner or
-    // version.
-    virtual Result<bool> commit(const Batch &batch) = 0;
+    // version. has_repeats: is set if a post was left out because of its `once`.
+    virtual Result<bool> commit(const Batch &batch, bool &has_repeats) = 0;
+    Result<bool> commit(const Batch &batch) {
+        bool ignored = false;
+        return commit(batch, ignored);
+    }
 
-    // Returns for each value of Post::once whether this path has had it.
-    virtual Result<std::vector<bool>> remembers(const std::string &path, std::span<const std::string> values) = 0;
+    // Returns the receipts of the first ids, at least one, without their paths and ids. An id has none if it is
+    // unknown, or has expired. Like load(), it returns nothing if a claim has another owner or version.
+    virtual Result<std::vector<std::optional<Receipt>>> recall(const Recall &recall) = 0;
 
     // Returns states by path and key.
     virtual Result<std::vector<StoredState>> list_states(const StateQuery &query) = 0;
@@ -363,7 +392,7 @@ class Store {
     // Returns the rival whose heartbeat lasts longest.
     virtual Result<Rival> find_rival(const RivalQuery &query) = 0;
 
-    // Moves the states, messages and values of `once` of a path that is not hosted, and revokes the claims of both
+    // Moves the states, messages and receipts of a path that is not hosted, and revokes the claims of both
     // paths in the same transaction. It never replaces a state. Of two reminders with one name, that of Move::to
     // remains.
     virtual Result<Moved> move_path(const Move &move) = 0;

@@ -9,6 +9,7 @@
 #include "core/local/actor/name.h"
 #include "core/local/actor/path.h"
 #include "core/local/actor/proxy.h"
+#include "core/local/message/post.h"
 #include "core/local/message/signals.h"
 
 namespace motet {
@@ -171,8 +172,14 @@ Result<Ptr<Ask>> Ask::post(Ptr<Ask> ask, const AskOptions &options, Envelope *qu
         return Status(Code::NO_MEMORY, "memory for an ask of " + ask->target_->public_path());
     }
     std::unique_ptr<Envelope, void (*)(Envelope *)> held(question, [](Envelope *left) { left->destroy(); });
+    if (question->type() == types::post && ask->kind_ == Kind::question && !ask->is_stream()) [[unlikely]] {
+        ask->repeater_ = PostRepeater::of(*ask->target_, *question, ask->deadline() - ask->start());
+    }
     if (Status refused = ask->open(options); !refused.ok()) {
         return refused;
+    }
+    if (ask->repeater_) [[unlikely]] {
+        ask->repeater_->start(ask, [own = ask.get()] { return !own->holders().empty(); });
     }
     Ref target = ask->target_;
     if (ask->kind_ == Kind::stop) {
@@ -191,7 +198,9 @@ Result<Ptr<Ask>> Ask::post(Ptr<Ask> ask, const AskOptions &options, Envelope *qu
     if (sent != Code::OK) {
         std::string text;
         (void)if_memory_allows([&] { text = "ask to " + target->public_path() + ": " + code_text(sent); });
-        ask->close(kReplied, Status(sent, std::move(text)), nullptr);
+        if (Status error(sent, std::move(text)); !ask->repeater_ || !ask->repeater_->overcomes(error)) {
+            ask->close(kReplied, std::move(error), nullptr);
+        }
     }
     return ask;
 }
@@ -216,6 +225,9 @@ AskDone Ask::take_done(Code state) {
     lock.unlock();
     if (kind_ == Kind::question) {
         answered();
+    }
+    if (repeater_) [[unlikely]] {
+        repeater_->stop();
     }
     if (is_given_up(state) && !holders.empty()) {
         system_->asks().note_given_up(incarnation_, is_stream(), system_->clock().mono());
@@ -275,15 +287,19 @@ Ptr<SharedIo> Ask::input() {
 
 void Ask::node_lost(const RefCounted &node, uint64_t time, const std::string &reason) {
     size_t holders = 0;
+    size_t lost = 0;
     bool is_over = false;
     {
         std::lock_guard lock(mutex_);
-        std::erase_if(sent_, [&](const Sent &sent) {
+        lost = std::erase_if(sent_, [&](const Sent &sent) {
             const bool is_lost = sent.node.get() == &node && sent.time <= time;
             holders += is_lost && sent.role == Sent::Role::holder ? 1 : 0;
             is_over = is_over || (is_lost && sent.role == Sent::Role::producer);
             return is_lost;
         });
+    }
+    if (repeater_ && lost > 0 && repeater_->overcomes(patiently([&] { return Status(Code::UNREACHABLE, reason); }))) {
+        return;
     }
     if (is_over && holders > 0) {  // the parent of a worker process ends its streams, and knows the cause
         const CallPlace::Seen last = place().seen();
@@ -325,6 +341,11 @@ void Ask::end_outer() {
 Code Ask::deliver(Envelope *envelope) {
     if (is_stream() && envelope->type() != types::failure) {
         return end_stream(envelope);
+    }
+    if (repeater_ && envelope->type() == types::failure && !is_stored_failure(envelope->payload()) &&
+        repeater_->overcomes(patiently([&] { return decode_failure(envelope->payload()); }))) {
+        envelope->destroy();
+        return Code::OK;
     }
     // If a later actor has skipped the message, it was too late for those that have passed it on.
     const bool is_late = envelope->type() == types::failure &&
@@ -559,7 +580,7 @@ Status Ask::time_out(std::string_view what, Nanos time) {
             text = target + " had not stopped " + duration + " after it was sent " + message;
         } else {
             text = "ask of " + message + " to " + target + ": " + std::string(what) + " " + duration;
-            text += WaitGraph::of(*system_).explain(*this, target);
+            text += WaitGraph::of(*system_).explain(*this, target) + (repeater_ ? repeater_->explain() : "");
         }
     });
     return Status(Code::TIMEOUT, std::move(text));

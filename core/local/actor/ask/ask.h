@@ -12,6 +12,7 @@
 
 #include "core/base/lock_check.h"
 #include "core/local/actor/ask/call.h"
+#include "core/local/actor/ask/post_repeater.h"
 #include "core/local/actor/ask/stream_window.h"
 #include "core/local/actor/system.h"
 #include "core/local/dispatch/shared_io.h"
@@ -184,6 +185,7 @@ class Ask final : public ActorRef, public Call, public Pooled {
     bool is_counted_ = false;  // its timeout
     const TypeId type_;
     const Ref target_;
+    Ptr<PostRepeater> repeater_;  // of a post that wants a reply; constant once the ask is open
     mutable std::mutex mutex_;
     AskDone done_ MOTET_GUARDED_BY(mutex_);  // empty once it has ended
     Ref within_ MOTET_GUARDED_BY(mutex_);    // the call that it follows, until then

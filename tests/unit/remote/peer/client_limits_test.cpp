@@ -7,6 +7,8 @@
 #include <unistd.h>
 #include <vector>
 
+#include "core/local/message/decode.h"
+#include "core/local/message/post.h"
 #include "tests/unit/remote/keys/key_files.h"
 #include "tests/unit/remote/peer/loopback_node.h"
 
@@ -93,6 +95,24 @@ class ClientLimits : public testing::Test {
     std::mutex mutex;
     std::vector<Ref> streams;
 };
+
+TEST_F(ClientLimits, PostNamesItsClientWhateverThatClaims) {
+    write_keys();
+    LoopbackNode node("S", 0, limited(files.settings("node")));
+    node.spawn("door", [&node](Context &, const Envelope &envelope) {
+        if (envelope.type() == types::post) {
+            node.journal.add(std::to_string(decode<PostFields>(envelope.payload()).value().client));
+        }
+        return Code::OK;
+    });
+    std::vector<std::string> seen;
+    for (const char *key : {"web", "web", "shop"}) {
+        LoopbackNode client("S", 0, files.settings(key));
+        send(client, node, types::post, encode_post({.type = "test.Word", .client = 2}), 600 * kSecond);
+        seen = node.journal.wait_for(seen.size() + 1);
+    }
+    EXPECT_TRUE(seen.at(0) == seen.at(1) && seen.at(0) != seen.at(2) && seen.at(0) != "0" && seen.at(0) != "2");
+}
 
 TEST_F(ClientLimits, FollowTheKeyAndNotTheAddress) {
     write_keys();

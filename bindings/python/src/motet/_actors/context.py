@@ -285,6 +285,8 @@ class Context(_native.ContextBase, Generic[P_co]):
     def post(self, target: ActorRef, message: Any) -> None:
         """Stores a message with this step. It counts once at its receiver, in the order of this sender.
 
+        Its reply comes to this actor as a post, and a motet.store.PostFailed comes if it is parked.
+
         target: the actor itself, or a durable actor, singleton, partitions or work queue that this node has spawned.
         Raises motet.Error with Code.NOT_FOUND for any other, and a ValueError for a message with a reference, or
         without the key that partitions need.

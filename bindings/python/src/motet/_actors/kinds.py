@@ -74,8 +74,8 @@ def durable(
         any other field is refused.
     attempts: how often the handler of a post or reminder may fail or end its process, before that message is parked.
         Accepted: 1 to 1000000. Default: 20.
-    remember_ids: the least time for which the idempotency key of a post is remembered. Default: 168h. A number means
-        seconds.
+    remember_ids: the least time for which the idempotency key of a post is remembered, with its reply. Default: 168h. A
+        number means seconds.
     max_backlog: posts from outside are refused when the stored messages that wait for one actor or work queue have this
         size, such as 1GiB. Each counts with its payload and 256 bytes. Default: 256MiB.
     """
@@ -93,7 +93,6 @@ def durable(
 def work_queue(
     service: str,
     *,
-    results: str | None = None,
     jobs_per_worker: int | None = None,
     timeout: float | timedelta | None = None,
 ) -> Props[Any]:
@@ -102,7 +101,6 @@ def work_queue(
     In a cluster, make it a singleton (docs/work-queues.md).
 
     service: the name of the service to which the workers are added.
-    results: the path of a durable actor, to which the reply to each job is posted. Without it, replies are dropped.
     jobs_per_worker: how many jobs a worker has at a time. Raise it for a pool, or for batches. Accepted: 1 to 1000.
         Default: 1.
     timeout: the time after which a job without a reply has failed. The loss of a worker is noticed without it. Default:
@@ -110,7 +108,6 @@ def work_queue(
     """
     properties = {
         "work-queue": service,
-        "work-queue.results": results,
         "work-queue.jobs-per-worker": jobs_per_worker,
         "work-queue.timeout": _properties.duration(timeout),
     }

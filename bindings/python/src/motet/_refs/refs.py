@@ -139,24 +139,38 @@ class ActorRef(_native.RefBase, Generic[P_co]):
 
     @overload
     async def post(
-        self, message: Command[P_co] | ConsistentHashableEnvelope, timeout: float = 5.0, *, id: str | None = None
+        self, message: Command[P_co] | ConsistentHashableEnvelope, id: str | None = None, timeout: float = 30.0
     ) -> None: ...
     @overload
     async def post(
-        self: ActorRef[NoProtocol], message: object, timeout: float = 5.0, *, id: str | None = None
+        self: ActorRef[NoProtocol], message: object, id: str | None = None, timeout: float = 30.0
     ) -> None: ...
-    async def post(self, message: Any, timeout: float = 5.0, *, id: str | None = None) -> None:
+    async def post(self, message: Any, id: str | None = None, timeout: float = 30.0) -> None:
         """Stores a message for a durable actor or a work queue, and waits until it is in the store.
 
-        The receiver handles it later. Timeout and errors are those of `ask`. A durable actor uses `Context.post`
-        instead.
+        The receiver handles it later. The errors are those of `ask`. A durable actor uses `Context.post` instead.
 
         id: the idempotency key, of at most 256 bytes. After an error, the message may be stored or not. So repeat the
-        call with the same id: the receiver stores only the first post with it. None: each post counts.
+        call with the same id: the receiver stores only the first post with it, and refuses it for another message with
+        Code.ALREADY_EXISTS. None: each post counts.
         """
-        if message is None:
-            raise TypeError("None is not a message")
-        await self._node.post(self, message, timeout, id)
+        await self._node.post(self, message, "" if id is None else id, timeout, wants_reply=False)
+
+    @overload
+    async def post_for_reply(self, message: Request[P_co, _R], id: str, timeout: float = 30.0) -> _R: ...
+    @overload
+    async def post_for_reply(self: ActorRef[NoProtocol], message: object, id: str, timeout: float = 30.0) -> Any: ...
+    async def post_for_reply(self, message: Any, id: str, timeout: float = 30.0) -> Any:
+        """Posts a message, and returns the reply of its handler; motet.store.Posted if that sends none.
+
+        The reply is stored with the id. So the message takes effect once, and each call with this id returns the same
+        reply. If the host of the receiver is lost, Motet repeats the post until the timeout. After motet.TimeoutError,
+        the message may still take effect: call again with the same id.
+        """
+        reply = await self._node.post(self, message, id, timeout, wants_reply=True)
+        if isinstance(message, Request):
+            self._node.codec.check_reply(message, reply)
+        return reply
 
     async def wait_writable(self, message: Any, timeout: float = 5.0) -> Code:
         """Waits until the actor can accept this message, at most timeout seconds.

@@ -139,9 +139,13 @@ class Node:
             baggage = ""
         return self.bridge.enter(_native.trace_format(trace), baggage)
 
-    async def post(self, target: ActorRef, message: Any, timeout: float, id: str | None) -> None:
+    async def post(self, target: ActorRef, message: Any, id: str, timeout: float, *, wants_reply: bool) -> Any:
         """Stores a message for a durable actor. It is here because the messages of the engine depend on ActorRef."""
-        await target.ask(Post("" if id is None else id, message), timeout)
+        if message is None:
+            raise TypeError("None is not a message")
+        if not isinstance(id, str):
+            raise TypeError(f"the id of a post is a str, and not {id!r}; the timeout comes after the id")
+        return await target.ask(Post(id, message, wants_reply), timeout)
 
     async def graceful_stop(self, target: Any, message: Any, timeout: float) -> None:
         """Stops an actor. Its end is reported like the reply to an ask."""

@@ -59,6 +59,7 @@ RECEIVED: dict[int, type[signals.Signal]] = {
     _native.TYPE_PARTITION_SHARE: partition.PartitionShare,
     _native.TYPE_POSTED: store.Posted,
     _native.TYPE_KEY_PAGE: store.KeyPage,
+    _native.TYPE_POST_FAILED: store.PostFailed,
     _native.TYPE_CONTRACT_MISMATCH: signals.ContractMismatch,
 }
 

@@ -246,8 +246,35 @@ TEST_P(StoreContract, PostCountsOnceForItsPathUntilItExpires) {
     reopen();
     commit({.posts = {post("a", "6", "x")}, .now = 1000});
     EXPECT_EQ(message_pages({}), "1245|");
-    EXPECT_EQ(must(store->remembers("/user/b", std::vector<std::string>{"y", "x", ""})),
-              (std::vector{false, true, false}));
+    const auto found = must(store->recall({claims, {{"/user/b", "y"}, {"/user/b", "x"}, {"/user/b", ""}}, 1000}));
+    EXPECT_TRUE(found.size() == 3 && !found[0] && found[1] && !found[2]);
+    EXPECT_FALSE(must(store->recall({claims, {{"/user/b", "x"}}, 1001})).at(0));
+    commit({.posts = {post("a", "7", "x")}, .now = 1001});
+    EXPECT_EQ(message_pages({}), "12475|");
+}
+
+TEST_P(StoreContract, ReceiptGetsTheReplyOfItsPost) {
+    start();
+    Post first = post("a", "1", "x");
+    first.digest = -5;
+    first.client = 6;
+    first.message.origin = std::string("o\0", 2);
+    first.message.attempts = 1;
+    for (const bool is_repeat : {false, true}) {
+        bool has_repeats = !is_repeat;
+        EXPECT_TRUE(must(store->commit({.posts = {first}}, has_repeats)));
+        EXPECT_EQ(has_repeats, is_repeat);
+    }
+    EXPECT_TRUE(due().at(0).origin == first.message.origin && due().at(0).attempts == 1);
+    const Receipt open = must(store->recall({claims, {{kPath, "x"}}})).at(0).value();
+    EXPECT_TRUE(open.digest == -5 && open.client == 6 && open.type.empty());
+    const std::vector<Claim> outdated = claims;
+    commit({.receipts = {{kPath, "x", 1000, -5, 6, "Sum", "12"}, {kPath, "y", 1000, 1, 0, "Sum", "34"}}});
+    commit({.receipts = {{kPath, "x", 999, -5, 6, "Sum", "of an earlier post with this id"}}});
+    const auto found = must(store->recall({claims, {{kPath, "x"}, {kPath, "y"}, {kPath, "x"}}, 0, 3}));
+    ASSERT_EQ(found.size(), 2u);
+    EXPECT_EQ(found[0].value().type + found[0].value().data + found[1].value().data, "Sum1234");
+    EXPECT_TRUE(must(store->recall({outdated, {{kPath, "x"}}})).empty());
 }
 
 TEST_P(StoreContract, ExpiredValuesArePurgedInPieces) {

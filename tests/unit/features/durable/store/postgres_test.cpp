@@ -168,9 +168,10 @@ TEST_F(PostgresFaults, StoppedClientHoldsNoLock) {
     ASSERT_EQ(PQenterPipelineMode(stopped.get()), 1);
     const std::string held = psql("SELECT array_agg(claims) FROM motet.claims");
     const char *value = held.c_str();
-    PQsendQueryParams(stopped.get(),
-                      "CALL motet.commit($1, '{}', '{}', '{}', '{}', '{}', '{}', '{}', '{}', '{}', 0, 0, 0)", 1,
-                      nullptr, &value, nullptr, nullptr, 0);
+    PQsendQueryParams(
+        stopped.get(),
+        "CALL motet.commit($1, '{}', '{}', '{}', '{}', '{}', '{}', '{}', '{}', '{}', '{}', 0, 0, 0, NULL)", 1, nullptr,
+        &value, nullptr, nullptr, 0);
     PQsendFlushRequest(stopped.get());
     PQclear(PQgetResult(stopped.get()));
     start(2);

@@ -47,7 +47,8 @@ public final class Durable {
     }
 
     /**
-     * Sets durable.remember-ids: the least time for which the idempotency key of a post is remembered. Default: 168h.
+     * Sets durable.remember-ids: the least time for which the idempotency key of a post is remembered, with its reply.
+     * Default: 168h.
      */
     public Durable rememberIds(Duration rememberIds) {
         return new Durable(PropertyText.added(settings, "durable.remember-ids", rememberIds));

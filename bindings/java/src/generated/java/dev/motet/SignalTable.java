@@ -56,6 +56,7 @@ final class SignalTable {
             Map.entry(Motet.TYPE_PARTITION_SHARE, dev.motet.partition.PartitionShare.class),
             Map.entry(Motet.TYPE_POSTED, dev.motet.store.Posted.class),
             Map.entry(Motet.TYPE_KEY_PAGE, dev.motet.store.KeyPage.class),
+            Map.entry(Motet.TYPE_POST_FAILED, dev.motet.store.PostFailed.class),
             Map.entry(Motet.TYPE_CONTRACT_MISMATCH, ContractMismatch.class));
 
     /** The numbers of messages that programs send. */

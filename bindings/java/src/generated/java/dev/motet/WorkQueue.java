@@ -22,14 +22,6 @@ public final class WorkQueue {
     }
 
     /**
-     * Sets work-queue.results: the path of a durable actor, to which the reply to each job is posted. Without it,
-     * replies are dropped.
-     */
-    public WorkQueue results(String results) {
-        return new WorkQueue(PropertyText.added(settings, "work-queue.results", results));
-    }
-
-    /**
      * Sets work-queue.jobs-per-worker: how many jobs a worker has at a time. Raise it for a pool, or for batches.
      * Accepted: 1 to 1000. Default: 1.
      */

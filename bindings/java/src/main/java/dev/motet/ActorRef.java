@@ -19,7 +19,7 @@ public final class ActorRef {
     static final Duration STREAM_TIMEOUT = Duration.ofSeconds(60);
 
     private static final Object ELSEWHERE = new Object();
-    private static final Duration POST_TIMEOUT = Duration.ofSeconds(30);
+    static final Duration POST_TIMEOUT = Duration.ofSeconds(30);
 
     private final ActorSystem system;
     private final long handle; // 0 for a direct ask.
@@ -103,7 +103,8 @@ public final class ActorRef {
      * the store. It fails as that of an ask does, at the latest after 30 s. Then post it again with the same id. A durable actor
      * uses {@link Context#post} instead.
      *
-     * @param id the idempotency key, of at most 256 bytes: only the first post with this id counts. Empty: each post counts
+     * @param id the idempotency key, of at most 256 bytes: only the first post with this id counts, and another
+     *     message with it fails with {@link Code#ALREADY_EXISTS}. Empty: each post counts
      */
     public CompletableFuture<Void> post(Object message, String id) {
         return post(message, id, POST_TIMEOUT);
@@ -112,6 +113,22 @@ public final class ActorRef {
     /** Does the same with another timeout. */
     public CompletableFuture<Void> post(Object message, String id, Duration timeout) {
         return ask(new Post(id, message), timeout, Posted.class).thenApply(posted -> null);
+    }
+
+    /**
+     * Posts a message, and returns a future of the reply of its handler. That is a {@link Posted} if the handler sends none.
+     *
+     * <p>The reply is stored with the id. So the message takes effect once, and each call with this id returns the same reply. If
+     * the host of the receiver is lost, Motet repeats the post for up to 30 s. After a {@link MotetException.Timeout}, the message
+     * may still take effect: call again with the same id.
+     */
+    public <T> CompletableFuture<T> postForReply(Object message, String id, Class<T> answer) {
+        return postForReply(message, id, POST_TIMEOUT, answer);
+    }
+
+    /** Does the same with another timeout. */
+    public <T> CompletableFuture<T> postForReply(Object message, String id, Duration timeout, Class<T> answer) {
+        return ask(new Post(id, message, true), timeout, answer);
     }
 
     /** Returns a stream of replies with the usual options, and 60 s for the whole stream. */

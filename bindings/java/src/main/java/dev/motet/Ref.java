@@ -52,6 +52,17 @@ public final class Ref<P> {
         return untyped.post(message, id, timeout);
     }
 
+    /** Posts a request and returns a future of its reply, as {@link ActorRef#postForReply(Object, String, Class)} does. */
+    public <R> CompletableFuture<R> postForReply(Request<? super P, R> request, String id) {
+        return postForReply(request, id, ActorRef.POST_TIMEOUT);
+    }
+
+    /** Does the same with another timeout. */
+    @SuppressWarnings("unchecked")
+    public <R> CompletableFuture<R> postForReply(Request<? super P, R> request, String id, Duration timeout) {
+        return untyped.postForReply(request, id, timeout, (Class<R>) Declarations.replyOf(request.getClass()));
+    }
+
     /** Returns a stream whose items are replies of a request, as {@link ActorRef#stream(Object, Duration, Class)} does. */
     public <R> Flow.Publisher<R> stream(Request<? super P, R> request, Duration timeout) {
         return stream(request, StreamOptions.of(timeout));

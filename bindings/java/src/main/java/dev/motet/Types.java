@@ -9,6 +9,7 @@ import dev.motet.partition.ChildEnvelope;
 import dev.motet.router.Broadcast;
 import dev.motet.router.ConsistentHashableEnvelope;
 import dev.motet.store.Post;
+import dev.motet.store.PostFailed;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -174,6 +175,7 @@ final class Types {
         if (message instanceof Post post) {
             Map<String, Object> fields = wrapped(post.message());
             fields.put("id", Objects.requireNonNull(post.id(), "the id of a post; use an empty one for none"));
+            fields.put("wants_reply", post.wantsReply());
             return Encoder.encode(fields);
         }
         if (message instanceof PutEntry put) {
@@ -207,15 +209,17 @@ final class Types {
 
     private Entry entry(Object encoded) {
         String key = field(encoded, "key", String.class);
-        if (!((Map<?, ?>) encoded).containsKey("type")) {
-            return new Entry(key, null);
-        }
+        return new Entry(key, ((Map<?, ?>) encoded).containsKey("type") ? unwrapped(encoded) : null);
+    }
+
+    /** Returns the message inside another. */
+    private Object unwrapped(Object encoded) {
         String type = field(encoded, "type", String.class);
         byte[] payload = field(encoded, "payload", byte[].class);
         try {
-            return new Entry(key, incoming(number(type), payload, null));
-        } catch (MotetException unreadable) { // One such entry must not hide the others.
-            return new Entry(key, new Message(type, untyped(type, payload)));
+            return incoming(number(type), payload, null);
+        } catch (MotetException unreadable) { // It must not hide what is around it, such as the other entries.
+            return new Message(type, untyped(type, payload));
         }
     }
 
@@ -228,7 +232,19 @@ final class Types {
         }
     }
 
+    private PostFailed postFailed(Object encoded) {
+        return new PostFailed(
+                field(encoded, "receiver", String.class),
+                Code.of(field(encoded, "code", Number.class).intValue()),
+                field(encoded, "error", String.class),
+                field(encoded, "parked", Boolean.class),
+                unwrapped(encoded));
+    }
+
     Object incoming(int type, byte[] payload, ActorRef sender) {
+        if (type == Motet.TYPE_POST_FAILED) {
+            return postFailed(Decoder.decode(payload, Object.class, refs));
+        }
         if (type == Motet.TYPE_ENTRY || type == Motet.TYPE_ENTRIES) {
             Object encoded = Decoder.decode(payload, Object.class, refs);
             if (type == Motet.TYPE_ENTRY) {

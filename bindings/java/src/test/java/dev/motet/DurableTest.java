@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.motet.store.ListKeys;
+import dev.motet.store.PostFailed;
 import dev.motet.testkit.Await;
 import dev.motet.testkit.Probe;
 import dev.motet.testkit.TestKit;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
@@ -372,22 +374,52 @@ class DurableTest {
     }
 
     @Test
-    void aWorkQueuePostsEachResultOnce() throws Exception {
+    void aWorkQueueKeepsItsJobsAndTheirReplies() throws Exception {
         TestKit.run(1, made -> {
             startMember();
-            system.spawn(counter(), "results");
-            Props queue =
-                    Props.singleton(Props.workQueue(WorkQueue.of("echoes").results("/user/results")), Singleton.of());
-            ActorRef jobs = system.spawn(queue, "jobs");
-            IntStream.rangeClosed(1, 4)
-                    .forEach(amount -> jobs.post(new Add("a", amount), "").join());
+            Props queue = Props.singleton(Props.workQueue(WorkQueue.of("echoes")), Singleton.of());
+            Add job = new Add("a", 4);
+            system.spawn(queue, "jobs").post(job, "job").join();
             made.crash(1);
             startMember();
-            counter = system.spawn(counter(), "results");
-            system.spawn(queue, "jobs");
+            ActorRef jobs = system.spawn(queue, "jobs");
             system.service("echoes").add(system.spawn(Props.of(() -> Context::reply)));
-            made.advance(Duration.ofMinutes(1));
-            assertEquals(10, add(0));
+            assertEquals(job, jobs.postForReply(job, "job", LONG, Add.class).join());
+        });
+    }
+
+    @Test
+    void aPostHasOneReplyForItsId() throws Exception {
+        inKit(() -> {
+            for (int starts = 0; starts < 2; starts++) {
+                assertEquals(
+                        new Total(3),
+                        counter.postForReply(new Add("a", 3), "x", Total.class).join());
+                crashAndStart();
+            }
+            assertTrue(failureOf(counter.post(new Add("a", 4), "x")).contains("another message"));
+        });
+    }
+
+    @Test
+    void aDurableSenderGetsRepliesAndFailures() throws Exception {
+        inKit(() -> {
+            Props saga = Props.of(() -> (context, message) -> {
+                if (message instanceof Run) {
+                    context.post(counter, new Add("a", 3));
+                    context.post(context.self(), new Note("bad"));
+                } else if (message instanceof Total) {
+                    probe.ref().tell(message);
+                } else if (message instanceof PostFailed failed && failed.parked() && failed.code() == Code.FAILED) {
+                    probe.ref().tell(failed.message());
+                } else {
+                    throw new IllegalStateException("away");
+                }
+            });
+            system.spawn(Props.durable(saga, Durable.of().attempts(2)), "saga").tell(new Run("a"));
+            assertEquals(
+                    Set.of(new Total(3), new Note("bad")),
+                    Set.of(probe.expect(Object.class), probe.expect(Object.class)));
         });
     }
 

@@ -1,0 +1,48 @@
+#include "core/local/message/post.h"
+
+#include <msgpack.hpp>
+
+#include <bit>
+
+#include "core/base/hash.h"
+#include "core/local/message/body.h"
+#include "core/local/message/decode.h"
+
+namespace motet {
+
+namespace {
+
+struct StoredFailureKeys {
+    static constexpr std::string_view names[] = {"code", "error", "stored"};
+};
+
+uint64_t hash_of_value(Scanner &scanner, size_t depth) {
+    const Field value = scanner.next();
+    uint64_t hash = Random::mix(stable_hash(value.bytes) ^ value.integer ^ std::bit_cast<uint64_t>(value.real));
+    hash = Random::mix(hash + (static_cast<uint64_t>(value.kind) << 16 | static_cast<uint8_t>(value.extension) << 8 |
+                               (value.negative ? 1u : 0u)));
+    for (uint32_t left = value.count; left > 0 && depth < kMaxValueDepth && !scanner.failed(); --left) {
+        const uint64_t first = hash_of_value(scanner, depth + 1);
+        hash = value.is(Field::Kind::map) ? hash + Random::mix(Random::mix(first) + hash_of_value(scanner, depth + 1))
+                                          : Random::mix(hash) + first;
+    }
+    return Random::mix(hash);
+}
+
+}  // namespace
+
+std::optional<uint64_t> hash_of_content(Bytes value) {
+    Scanner scanner(value);
+    const uint64_t hash = hash_of_value(scanner, 0);
+    return !scanner.failed() && scanner.at_end() ? std::optional(hash) : std::nullopt;
+}
+
+ByteVector encode_post(const PostFields &post) { return encode_fields(post); }
+
+ByteVector encode_stored_failure(Code code, std::string_view text) {
+    return encode_body<StoredFailureKeys>(code, text, true);
+}
+
+bool is_stored_failure(Bytes body) { return decode_field<bool>(body, "stored").value_or(false); }
+
+}  // namespace motet

@@ -1,0 +1,35 @@
+// The payload of a motet.Post. A program writes the first four fields, and the nodes on its way add the others.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+#include "core/local/message/signals.h"
+
+namespace motet {
+
+struct PostFields {
+    std::string_view type;
+    Bytes payload = {};
+    std::string_view id = {};
+    bool wants_reply = false;
+    bool is_repeated = false;  // its ask has sent it before
+    uint64_t client = 0;       // that has sent it; 0: a member has
+
+    static constexpr std::string_view names[] = {"type", "payload", "id", "wants_reply", "repeated", "client"};
+    static constexpr size_t kRequired = 2;
+    auto fields(auto use) { return use(type, payload, id, wants_reply, is_repeated, client); }
+};
+
+ByteVector encode_post(const PostFields &post);
+
+// Returns a hash that depends neither on the order of the entries of maps, nor on how a number is encoded. Returns
+// nothing unless the bytes are one value of MessagePack.
+std::optional<uint64_t> hash_of_content(Bytes value);
+
+// A stored failure is the outcome of its post, so a repetition would only get it again, whatever its code suggests.
+ByteVector encode_stored_failure(Code code, std::string_view text);
+bool is_stored_failure(Bytes body);
+
+}  // namespace motet
