@@ -10,7 +10,7 @@ import tempfile
 from . import console, contests, programs
 
 LEAST_TURN = 1  # seconds, so that a turn has many commits
-UNITS = {"saves": "saves/s", "scattered": "saves/s", "posts": "steps/s", "single": "us"}
+UNITS = {"saves": "saves/s", "scattered": "saves/s", "posts": "steps/s", "replies": "replies/s", "single": "us"}
 
 motet_cpp = functools.partial(programs.motet_cpp, path="cpp/durable.cpp")
 motet_java = functools.partial(programs.motet_java, path="java/DurableSaves.java")
@@ -88,6 +88,12 @@ FIGURES = {
         (
             "durable.post",
             contests.Contest("posts", "motet", motet_cpp, "no-post", motet_cpp, "saves"),
+            sqlite,
+            postgres,
+        ),
+        (
+            "durable.reply",
+            contests.Contest("replies", "motet", motet_cpp, "asks", motet_cpp, "saves"),
             sqlite,
             postgres,
         ),

@@ -75,7 +75,9 @@ class Callers {
   public:
     using Messages = motet::Messages<Start>;
 
-    Callers(int actors, bool posts) : saves_(actors), posts_(posts) {}
+    explicit Callers(const std::string &scenario)
+        : saves_(scenario == "scattered" ? kScattered : kCallers), posts_(scenario == "posts"),
+          has_ids_(scenario == "replies") {}
 
     motet::Task<> receive(motet::Context &context, const Start &start) {
         context.interleave();
@@ -85,7 +87,12 @@ class Callers {
         for (; fills ? asks.count < own_keys : now() < start.end; ++asks.count) {
             const Save save{start.caller + kCallers * static_cast<int>(fills ? asks.count : random_() % own_keys),
                             posts_};
-            const Count saved = co_await context.system().entity("accounts", save.key).ask<Count>(save, 60s);
+            const motet::Ref receiver = context.system().entity("accounts", save.key);
+            motet::Future<Count> reply =
+                has_ids_ ? receiver.post_for_reply<Count>(
+                               save, std::to_string(random_()) + "-" + std::to_string(saves_[save.key]), 60s)
+                         : receiver.ask<Count>(save, 60s);
+            const Count saved = co_await std::move(reply);
             if (saved.count != ++saves_[save.key]) {
                 throw std::runtime_error("a save was lost or doubled");
             }
@@ -96,6 +103,7 @@ class Callers {
   private:
     std::vector<std::int64_t> saves_;
     bool posts_;
+    bool has_ids_;
     std::minstd_rand random_;
 };
 
@@ -140,8 +148,7 @@ int main(int count, char **arguments) {
     std::string scenario;
     for (double seconds = 0; std::cin >> scenario >> seconds;) {
         if (!callers) {
-            callers = system.spawn(
-                motet::actor<Callers>(scenario == "scattered" ? kScattered : kCallers, scenario == "posts"));
+            callers = system.spawn(motet::actor<Callers>(scenario));
         }
         std::cout << (scenario == "single" ? save_microseconds(system.entity("accounts", 0), seconds)
                                            : rate(callers, open_posts, seconds))
