@@ -171,6 +171,10 @@ func (t *messageType) schemaWith(reply *messageType) string {
 	if reply != nil {
 		schema["reply"] = reply.name
 	}
+	typed, ok := reflect.New(t.content).Interface().(interface{ protocolType() reflect.Type })
+	if ok && typed.protocolType().Name() != "" {
+		schema["protocol"] = typed.protocolType().Name()
+	}
 	text, _ := json.Marshal(schema)
 	return string(text)
 }

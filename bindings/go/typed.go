@@ -9,7 +9,8 @@ import (
 // usually an empty struct. Command adds nothing to the payload.
 type Command[P any] struct{}
 
-func (Command[P]) protocol(P) {}
+func (Command[P]) protocol(P)                 {}
+func (Command[P]) protocolType() reflect.Type { return typeFor[P]() }
 
 // Request is embedded in a message of the protocol P whose reply has the type R. It adds nothing to the payload, but the schema of
 // the message names the reply.
@@ -20,9 +21,10 @@ func (Command[P]) protocol(P) {}
 //	}
 type Request[P, R any] struct{}
 
-func (Request[P, R]) protocol(P)              {}
-func (Request[P, R]) reply(R)                 {}
-func (Request[P, R]) replyType() reflect.Type { return typeFor[R]() }
+func (Request[P, R]) protocol(P)                 {}
+func (Request[P, R]) protocolType() reflect.Type { return typeFor[P]() }
+func (Request[P, R]) reply(R)                    {}
+func (Request[P, R]) replyType() reflect.Type    { return typeFor[R]() }
 
 // Reply is Context.Reply for a reply of the right type.
 func (Request[P, R]) Reply(ctx *Context, reply R) error { return ctx.Reply(reply) }

@@ -141,7 +141,7 @@ class SchemaParser {
     Schema parse(std::string_view text) {
         check_size(text);
         const Json root = parse_json(text);
-        check_keys(root, {"name", "was", "reply", "language", "receive-only", "type", "records"});
+        check_keys(root, {"name", "was", "reply", "protocol", "language", "receive-only", "type", "records"});
         schema_.name = type_name(required(root, "name"));
         place_ = schema_.name;
         for (const Json &former : list(root, "was")) {
@@ -149,6 +149,9 @@ class SchemaParser {
         }
         std::sort(schema_.was.begin(), schema_.was.end());
         schema_.reply = root.contains("reply") ? name(root["reply"]) : "";
+        if (root.contains("protocol")) {
+            name(root["protocol"]);  // only generated classes use it
+        }
         schema_.language = root.contains("language") ? name(root["language"]) : "";
         schema_.receive_only = flag(root, "receive-only");
         read_records(root.value("records", Json::object()));

@@ -32,6 +32,9 @@ class Schema {
             static_assert(Sendable<typename T::Reply>, "a Reply is a message; give it a name with MOTET_MESSAGE");
             schema.add(R"(,"reply":)").quoted(message_name<typename T::Reply>::value);
         }
+        if constexpr (requires { typename T::Protocol; }) {
+            schema.add(R"(,"protocol":)").quoted(simple_name(full_name<typename T::Protocol>()));
+        }
         schema.add(R"(,"type":)");
         if constexpr (codec == "msgpack" || codec == "json") {
             schema.type<T>();

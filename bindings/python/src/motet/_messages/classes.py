@@ -109,6 +109,8 @@ def _of_dataclass(cls: Any) -> Iterator[Declared]:
         default = field.default
         if default is dataclasses.MISSING:
             default = REQUIRED if field.init and field.default_factory is dataclasses.MISSING else COMPUTED
+        if field.default_factory in (list, dict, set):  # the only way to write this constant in a dataclass
+            default = field.default_factory()
         yield Declared(field.name, field.name, field.name if field.init else None, default)
 
 

@@ -17,7 +17,7 @@ from typing import Any, Protocol, TypeVar
 
 from motet import _native
 from motet._base.errors import InvalidError
-from motet._base.protocols import Request
+from motet._base.protocols import Command, Request
 from motet._messages.classes import is_of_library, is_typed_dict
 from motet._messages.codecs import BUILT_IN, codec_of
 from motet._messages.fields import names_of
@@ -83,6 +83,7 @@ class MessageType:
             self.replies = self._replies(hints)
         reply = self.name if self.replies == (self.cls,) else getattr(_types.get(self.replies[0]), "name", None)
         extras = {"was": self.was, "receive-only": self._receive_only, "reply": len(self.replies) == 1 and reply}
+        extras["protocol"] = issubclass(self.cls, Command) and self._protocol()
         schema = json.dumps(described | {key: value for key, value in extras.items() if value})
         try:
             _native.schema_verify(schema)
@@ -92,6 +93,13 @@ class MessageType:
 
     def _tag_of(self, cls: type) -> str:
         return self.name.partition("+")[0] if cls is self.cls else _tag_of(cls)
+
+    def _protocol(self) -> str:
+        """Returns the name of its protocol, which need not be defined yet; empty if it belongs to all."""
+        hint, *_ = bound_variables(self.cls, ())[Command].values() or [Any]
+        if isinstance(hint, typing.ForwardRef):
+            return hint.__forward_arg__
+        return hint.__name__ if isinstance(hint, type) and hint not in (Any, object) else ""
 
     def _replies(self, hints: Hints) -> tuple[type, ...]:
         *_, hint = bound_variables(self.cls, ())[Request].values() or [Any]

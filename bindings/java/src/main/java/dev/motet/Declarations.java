@@ -27,7 +27,7 @@ final class Declarations {
     private static final ClassValue<Class<?>> REPLIES = new ClassValue<>() {
         @Override
         protected Class<?> computeValue(Class<?> type) {
-            Type reply = findReply(type, Map.of());
+            Type reply = findArgument(type, Request.class, 1, Map.of());
             return reply == null ? Object.class : Forms.erase(reply);
         }
     };
@@ -125,20 +125,21 @@ final class Declarations {
         return REPLIES.get(message);
     }
 
-    private static Type findReply(Type type, Map<Type, Type> outer) {
+    /** Returns the type argument at this position that a type gives to one of its interfaces; null if it gives none. */
+    private static Type findArgument(Type type, Class<?> wanted, int position, Map<Type, Type> outer) {
         Class<?> raw = Forms.erase(type);
         Map<Type, Type> variables = new HashMap<>();
         Type[] arguments = type instanceof ParameterizedType generic ? generic.getActualTypeArguments() : new Type[0];
         for (int i = 0; i < arguments.length; i++) {
             variables.put(raw.getTypeParameters()[i], outer.getOrDefault(arguments[i], arguments[i]));
         }
-        if (raw == Request.class) {
-            return variables.get(raw.getTypeParameters()[1]);
+        if (raw == wanted) {
+            return variables.get(raw.getTypeParameters()[position]);
         }
         return Stream.concat(Stream.of(raw.getGenericInterfaces()), Stream.ofNullable(raw.getGenericSuperclass()))
-                .filter(parent -> Request.class.isAssignableFrom(Forms.erase(parent)))
+                .filter(parent -> wanted.isAssignableFrom(Forms.erase(parent)))
                 .findFirst()
-                .map(parent -> findReply(parent, variables))
+                .map(parent -> findArgument(parent, wanted, position, variables))
                 .orElse(null);
     }
 
@@ -182,6 +183,10 @@ final class Declarations {
         schema.put("was", was);
         if (reply != null) {
             schema.put("reply", reply.name);
+        }
+        Type protocol = findArgument(type, Command.class, 0, Map.of());
+        if (protocol != null && Forms.erase(protocol) != Object.class) {
+            schema.put("protocol", Forms.erase(protocol).getSimpleName());
         }
         schema.put("language", "java");
         schema.put("receive-only", annotation != null && annotation.receiveOnly());
