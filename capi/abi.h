@@ -458,6 +458,7 @@ motet_error_t *motet_schema_check(const char *schema, const uint8_t *data, size_
 motet_error_t *motet_config_declare(motet_config_t *config, const char *schema);
 motet_error_t *motet_system_declare(motet_system_t *system, const char *schema);
 motet_error_t *motet_system_schemas(motet_system_t *system, motet_bytes_t **out);
+motet_error_t *motet_system_schemas_of(motet_system_t *system, const char *address, int64_t timeout_ms, motet_bytes_t **out);
 motet_error_t *motet_schemas_compare(const char *older, const char *newer, motet_bytes_t **out);
 typedef struct motet_control_reply motet_control_reply_t;
 motet_error_t *motet_control_call(const char *socket, const char *command, int64_t timeout_ms, motet_control_reply_t **out);

@@ -50,6 +50,7 @@
 %rename("$ignore", regextarget=1, %$isfunction) "^motet_cluster_state";
 %ignore motet_utf8_valid;
 %ignore motet_schemas_compare;
+%ignore motet_system_schemas_of;
 #ifndef SWIGPYTHON /* its decoder does not make all these checks */
 %ignore motet_msgpack_check;
 #endif

@@ -5,6 +5,7 @@
 #include "core/features/contract/contracts.h"
 #include "core/features/contract/mismatch.h"
 #include "core/features/contract/payload_check.h"
+#include "core/features/contract/schemas_of.h"
 
 using motet::Contracts;
 using motet::Node;
@@ -86,6 +87,29 @@ motet_error_t *motet_system_schemas(motet_system_t *system, motet_bytes_t **out)
             return std::move(node.status());
         }
         *out = new motet_bytes{Contracts::of(node.value()->system()).catalog().json()};
+        return {};
+    });
+}
+
+motet_error_t *motet_system_schemas_of(motet_system_t *system, const char *address, int64_t timeout_ms,
+                                       motet_bytes_t **out) {
+    return guard([&]() -> Status {
+        if (out == nullptr || address == nullptr) {
+            return null_argument(out == nullptr ? "out" : "address");
+        }
+        *out = nullptr;
+        if (timeout_ms <= 0) {
+            return {motet::Code::INVALID,
+                    "timeout_ms " + std::to_string(timeout_ms) + ": a time above 0 ms is expected"};
+        }
+        Result<Ptr<Node>> node = find_node(system);
+        Result<std::string> file = node.ok() ? motet::contract::schemas_of(node.value()->system(), address,
+                                                                           motet::capi::from_milliseconds(timeout_ms))
+                                             : std::move(node.status());
+        if (!file.ok()) {
+            return std::move(file.status());
+        }
+        *out = new motet_bytes{std::move(file.value())};
         return {};
     });
 }

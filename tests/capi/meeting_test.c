@@ -204,6 +204,31 @@ SEEDED(node_can_hide_its_schemas_from_clients) {
     CHECK(mismatches(0) == 1 && mismatches(1) == 0);
 }
 
+SEEDED(client_reads_the_schemas_of_a_node) {
+    motet_system_t *node = start("warn", numbered, "remote.untrusted-mode", "on", NULL);
+    for (int number = 0; number < 1000; ++number) { /* more than one page */
+        char schema[64];
+        snprintf(schema, sizeof schema, "{\"name\":\"shop.Type%d\",\"type\":\"any\"}", number);
+        CHECK_OK(motet_system_declare(node, schema));
+    }
+    motet_system_t *client = start("warn", NULL, NULL);
+    motet_bytes_t *own = NULL, *read = NULL;
+    CHECK_OK(motet_system_schemas(node, &own));
+    CHECK_OK(motet_system_schemas_of(client, first_address, PATIENCE_MS, &read));
+    CHECK_TEXT((const char *)motet_bytes_data(own), (const char *)motet_bytes_data(read));
+    motet_bytes_free(own);
+    motet_bytes_free(read);
+    CHECK_ERROR(MOTET_E_INVALID, "above 0 ms", motet_system_schemas_of(client, first_address, 0, &read));
+}
+
+SEEDED(node_without_contracts_shares_no_schemas) {
+    start("off", numbered, NULL);
+    motet_bytes_t *read = NULL;
+    CHECK_OK(motet_system_schemas_of(start("warn", NULL, NULL), first_address, PATIENCE_MS, &read));
+    CHECK_TEXT("{\"types\": [\n]}\n", (const char *)motet_bytes_data(read));
+    motet_bytes_free(read);
+}
+
 static void releases_are_compared(void) {
     motet_bytes_t *lines = NULL;
     const char *older = "{\"types\":[" ORDER("go", COUNT("i32", "")) "]}";
@@ -229,6 +254,8 @@ int main(int argc, char **argv) {
         TEST(nodes_without_a_cluster_compare),
         TEST(client_compares_with_its_contact),
         TEST(node_can_hide_its_schemas_from_clients),
+        TEST(client_reads_the_schemas_of_a_node),
+        TEST(node_without_contracts_shares_no_schemas),
         TEST(releases_are_compared),
     };
     return run_tests(tests, sizeof tests / sizeof *tests, argc, argv);

@@ -55,6 +55,16 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_declare(motet_s
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_schemas(motet_system_t *system,
                                                                          MOTET_OWNED motet_bytes_t **out);
 
+/* Returns the same for the node at an address, such as "motet.tcp://shop@10.0.0.1:2551". It is for tools that send
+ * messages without classes of their own, as `motet ask` does. A client may call it too. A node with messages.contracts
+ * = off reports no schemas. Waits for at most timeout_ms, which is above 0.
+ *
+ * Free the result with motet_bytes_free(). Errors: INVALID, CLOSED, MALFORMED, and those of motet_future_wait(). Since
+ * 0.1. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_schemas_of(motet_system_t *system, const char *address,
+                                                                            int64_t timeout_ms,
+                                                                            MOTET_OWNED motet_bytes_t **out);
+
 /* Compares two results of motet_system_schemas(), of an older and a newer release, in both directions. Returns a line
  * for each difference that matters, the worst first: "incompatible", "suspect" or "narrower", a tab, and a description.
  * Free the result with motet_bytes_free(). Errors: INVALID (the message names the file and the reason). Since 0.1. */

@@ -43,6 +43,22 @@ ByteVector encode_report(const contract::Report &report) {
                                      report.description);
 }
 
+// Answers the ask of contract::schemas_of(). Unlike another node, it does not know the number of schemas, so an empty
+// page tells it that it has all.
+Code answer_tool(Context &context, const Envelope &envelope) {
+    System &system = context.self().system();
+    const bool is_shared = contract_mode(system.config()) != contract::Mode::off;
+    if (const std::optional<contract::Request> request = contract::decode_request(envelope.payload())) {
+        const size_t size = std::min<size_t>(contract::kPageSize, system.config().size("remote.max-message-size") / 2);
+        const std::string lines = is_shared ? contract::lines_for(Contracts::of(system).catalog(), *request, size) : "";
+        (void)context.reply(types::contract_page,
+                            contract::encode(contract::Page{system.uid(), request->first, lines}));
+    } else {
+        context.drop(Code::MALFORMED);
+    }
+    return Code::OK;
+}
+
 }  // namespace
 
 class Contracts::Actor final : public Behavior {
@@ -217,6 +233,9 @@ Code Contracts::receive(Context &context, const Envelope &envelope) {
     const std::optional<Address> node = of_node ? other_node_of(envelope) : std::nullopt;
     if (of_node ? !node : type != types::check && !is_event(type)) {
         return Code::UNHANDLED;
+    }
+    if (type == types::contract_request && !envelope.sender()->path().starts_with(node->text() + "/system/contracts")) {
+        return answer_tool(context, envelope);
     }
     const Ptr<Cluster> membership = cluster();
     const auto members = membership ? membership->inspect(member_types) : std::vector<contract::MemberTypes>();
