@@ -1,5 +1,5 @@
 # The command `motet`. It uses the C interface, like every other program.
-file(GLOB sources CONFIGURE_DEPENDS *.cpp)
+file(GLOB sources CONFIGURE_DEPENDS *.cpp generate/*.cpp)
 add_executable(motet-command ${sources})
 motet_unity(motet-command)
 target_include_directories(motet-command SYSTEM PRIVATE ${CLI11_INCLUDE_DIR})

@@ -10,16 +10,37 @@
 
 namespace motet::cli {
 
-ExitCode report(motet_error_t *error, bool json, ExitCode exit_code) {
-    const int32_t code = motet_error_code(error);
-    if (json) {
-        std::cout << R"({"error":{"code":)" << code << R"(,"name":)" << json_string(motet_code_name(code))
-                  << R"(,"message":)" << json_string(motet_error_message(error)) << "}}\n";
-    } else {
-        std::cerr << "motet: " << motet_error_message(error) << '\n';
-    }
+static Failure take_error(motet_error_t *error, const std::string &before) {
+    Failure failure(motet_error_code(error), before + motet_error_message(error));
     motet_error_free(error);
+    return failure;
+}
+
+ExitCode report(motet_error_t *error, bool json, ExitCode exit_code) {
+    return report(take_error(error, ""), json, exit_code);
+}
+
+ExitCode report(const Failure &failure, bool json, ExitCode exit_code) {
+    if (json) {
+        std::cout << R"({"error":{"code":)" << failure.code << R"(,"name":)"
+                  << json_string(motet_code_name(failure.code)) << R"(,"message":)" << json_string(failure.what())
+                  << "}}\n";
+    } else {
+        std::cerr << "motet: " << failure.what() << '\n';
+    }
     return exit_code;
+}
+
+void throw_if(motet_error_t *error, const std::string &before) {
+    if (error != nullptr) {
+        throw take_error(error, before);
+    }
+}
+
+std::string take_bytes(motet_bytes_t *bytes) {
+    std::string taken(reinterpret_cast<const char *>(motet_bytes_data(bytes)), motet_bytes_size(bytes));
+    motet_bytes_free(bytes);
+    return taken;
 }
 
 std::string json_string(std::string_view text) {

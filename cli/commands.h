@@ -3,6 +3,8 @@
 // Knows: the values of the arguments. Must never know: how they are written.
 #pragma once
 
+#include <motet/codec.h>
+#include <motet/config.h>
 #include <motet/error.h>
 
 #include <stdexcept>
@@ -18,6 +20,12 @@ struct UsageError : std::runtime_error {
     using std::runtime_error::runtime_error;
 };
 
+// An error with a code of the engine.
+struct Failure : std::runtime_error {
+    Failure(int32_t its_code, const std::string &message) : std::runtime_error(message), code(its_code) {}
+    int32_t code;
+};
+
 struct NodeOptions {
     std::string config;
     std::vector<std::string> settings;  // KEY=VALUE
@@ -26,6 +34,21 @@ struct NodeOptions {
     bool json = false;
 };
 ExitCode run_node(const NodeOptions &options);
+
+// Applies the values of --set.
+motet_error_t *set_all(const std::vector<std::string> &settings, motet_config_t *config);
+
+struct AskOptions {
+    std::string target;
+    std::string type;
+    std::string value = "{}";  // JSON; "-": standard input
+    std::string cluster;       // a URL, or addresses of members
+    NodeOptions node;          // of the client
+    int timeout = 10;          // seconds
+    bool unchecked = false;    // the type needs no schema
+};
+// Sends a request as a client of a cluster, and prints the reply.
+ExitCode ask_actor(const AskOptions &options);
 
 struct ControlOptions {
     std::string argument;  // of the command, if any
@@ -74,6 +97,14 @@ struct CheckOptions {
 // Compares files with message types, and prints the differences.
 ExitCode check_types(const CheckOptions &options, bool json);
 
+struct GenerateOptions {
+    std::string language;
+    std::vector<std::string> files;  // none: the types of a running node
+    std::string name;                // of the package, namespace or class
+};
+// Prints source code with a class for each message type.
+ExitCode generate_types(const GenerateOptions &options, ControlOptions control);
+
 struct KeygenOptions {
     std::string authorized_keys;
     std::vector<std::string> names;    // with authorized_keys: NAME=ADDRESS of nodes. Otherwise one file
@@ -89,6 +120,13 @@ ExitCode print_frames(const WireOptions &options);
 
 // Prints an error and frees it. Returns exit_code.
 ExitCode report(motet_error_t *error, bool json, ExitCode exit_code);
+ExitCode report(const Failure &failure, bool json, ExitCode exit_code);
+
+// Throws an error as a Failure, with a text before its message, and frees it. Does nothing for nullptr.
+void throw_if(motet_error_t *error, const std::string &before = "");
+
+// Returns the bytes, and frees them.
+std::string take_bytes(motet_bytes_t *bytes);
 
 // Returns a text as a string of JSON.
 std::string json_string(std::string_view text);

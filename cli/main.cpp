@@ -30,7 +30,7 @@ constexpr ControlCommand kControlCommands[] = {
     {"alive", Address::none, "whether the node works"},
     {"ready", Address::none, "whether the node can receive work"},
     {"metrics", Address::none, "the metrics of a node, for Prometheus"},
-    {"types", Address::none, "the message types of a node; with --json as a file for --check"},
+    {"types", Address::none, "the message types of a node; with --json as a file for --check and --generate"},
     {"join", Address::required, "the node joins through the seeds ADDRESS[,...]; its own address starts a cluster"},
     {"leave", Address::optional, "a member leaves, by default the node itself"},
     {"down", Address::required, "declare a member down"},
@@ -53,11 +53,37 @@ CLI::Option *add_option(CLI::App *command, const char *name, const char *kind, V
     return option->get_positional() ? option : option->allow_extra_args(false);
 }
 
-void add_node(CLI::App &program, NodeOptions &options) {
-    CLI::App *command = program.add_subcommand("node", "run a member without actors, until SIGTERM or until it leaves");
+void add_settings(CLI::App *command, NodeOptions &options) {
     add_option(command, "--config", "FILE", options.config, "settings, in TOML");
     add_option(command, "--set", "KEY=VALUE", options.settings,
                "a setting; overrides the file and the variables MOTET_*; can be repeated");
+}
+
+void add_timeout(CLI::App *command, int &seconds) {
+    command->add_option("--timeout", seconds, "how long to wait for the answer; default: 10")
+        ->type_name("SECONDS")
+        ->check(CLI::Range(1, 3600));
+}
+
+void add_ask(CLI::App &program, AskOptions &options) {
+    CLI::App *command =
+        program.add_subcommand("ask", "send a request to an entity or an actor, and print its reply as JSON");
+    add_option(command, "TARGET", "", options.target,
+               "an entity such as customers/ada, a path such as /user/till, or an address with a path")
+        ->required();
+    add_option(command, "TYPE", "", options.type, "the name of the message type, such as shop.Order")->required();
+    add_option(command, "JSON", "", options.value, "the message; - reads it from standard input; default: {}");
+    add_option(command, "--cluster", "URL", options.cluster,
+               "the cluster.url of the members, or the addresses of some");
+    add_settings(command, options.node);
+    add_timeout(command, options.timeout);
+    command->add_flag("--unchecked", options.unchecked, "send a type that has no schema");
+    command->add_flag("--json", options.node.json, "print the type of the reply too, and errors as JSON");
+}
+
+void add_node(CLI::App &program, NodeOptions &options) {
+    CLI::App *command = program.add_subcommand("node", "run a member without actors, until SIGTERM or until it leaves");
+    add_settings(command, options);
     add_option(command, "--socket", "PATH", options.socket,
                "local socket for the other commands (setting control.socket)");
     command->add_flag("--events", options.events, "also print the events of the cluster, one per line");
@@ -71,9 +97,7 @@ void add_access(CLI::App *command, ControlOptions &options) {
         add_option(command, "--node", "HOST:PORT", options.node, "instead, the control.port of a node on any machine");
     node->needs(add_option(command, "--key", "FILE", options.key, "your secret key")->needs(node));
     node->needs(add_option(command, "--node-key", "FILE", options.node_key, "the public key of the node")->needs(node));
-    command->add_option("--timeout", options.timeout, "how long to wait for the answer; default: 10")
-        ->type_name("SECONDS")
-        ->check(CLI::Range(1, 3600));
+    add_timeout(command, options.timeout);
     command->add_flag("--json", options.json, kJson);
 }
 
@@ -146,6 +170,18 @@ void add_check(CLI::App &command, CheckOptions &options) {
     command.add_flag("--strict", options.strict, "also fail if a type is suspect")->needs(check);
 }
 
+void add_generate(CLI::App *command, GenerateOptions &options) {
+    CLI::Option *language = add_option(command, "--generate", "LANGUAGE", options.language,
+                                       "instead, print classes for the types: in cpp, go, java or python")
+                                ->excludes("--check");
+    add_option(command, "FILE", "", options.files, "for --generate: files with types, instead of a node")
+        ->needs(language);
+    add_option(command, "--name", "NAME", options.name,
+               "the namespace in C++, the package in Go, or the class in Java with its package;\n"
+               "default: messages or Messages")
+        ->needs(language);
+}
+
 void add_keygen(CLI::App &program, KeygenOptions &options) {
     CLI::App *command =
         program.add_subcommand("keygen", "create keys for remote.curve, and the list of authorized keys");
@@ -191,7 +227,9 @@ std::string version() {
 ExitCode run(CLI::App &program, int argc, char **argv) {
     NodeOptions node;
     ControlOptions control;
+    AskOptions ask;
     CheckOptions check;
+    GenerateOptions generate;
     StateOptions state;
     KeygenOptions keygen;
     WireOptions wire;
@@ -206,6 +244,8 @@ ExitCode run(CLI::App &program, int argc, char **argv) {
     }
     add_top(*program.get_subcommand("top"), control, once);
     add_check(*program.get_subcommand("types"), check);
+    add_generate(program.get_subcommand("types"), generate);
+    add_ask(program, ask);
     add_state(program, state, control);
     add_keygen(program, keygen);
     add_wire(program, wire);
@@ -218,14 +258,16 @@ ExitCode run(CLI::App &program, int argc, char **argv) {
     const CLI::App &chosen = *program.get_subcommands().front();
     const std::string &command = chosen.get_name();
     const ExitCode code = command == "node"     ? run_node(node)
+                          : command == "ask"    ? ask_actor(ask)
                           : command == "keygen" ? make_keys(keygen)
                           : command == "wire"   ? print_frames(wire)
                           : command == "state"
                               ? control_state(chosen.get_subcommands().front()->get_name(), state, control)
-                          : command == "top"     ? show_console(once ? View::once : View::live, control)
-                          : command == "stuck"   ? show_console(View::problems, control)
-                          : !check.files.empty() ? check_types(check, control.json)
-                                                 : control_node(command, control);
+                          : command == "top"           ? show_console(once ? View::once : View::live, control)
+                          : command == "stuck"         ? show_console(View::problems, control)
+                          : !generate.language.empty() ? generate_types(generate, control)
+                          : !check.files.empty()       ? check_types(check, control.json)
+                                                       : control_node(command, control);
     if (!std::cout.flush()) {
         throw std::runtime_error("the command has run, but standard output cannot be written");
     }

@@ -18,10 +18,8 @@ motet_error_t *read_settings(const NodeOptions &options, motet_config_t *config)
     if (error == nullptr) {
         error = motet_config_load_environment(config);
     }
-    for (const std::string &setting : options.settings) {
-        if (const size_t equals = setting.find('='); error == nullptr) {
-            error = motet_config_set(config, setting.substr(0, equals).c_str(), setting.c_str() + equals + 1);
-        }
+    if (error == nullptr) {
+        error = set_all(options.settings, config);
     }
     if (error == nullptr && !options.socket.empty()) {
         error = motet_config_set(config, "control.socket", options.socket.c_str());
@@ -81,12 +79,21 @@ ExitCode exit_code_of(int32_t error) {
 
 }  // namespace
 
-ExitCode run_node(const NodeOptions &options) {
-    for (const std::string &setting : options.settings) {
-        if (const size_t equals = setting.find('='); equals == 0 || equals == std::string::npos) {
+motet_error_t *set_all(const std::vector<std::string> &settings, motet_config_t *config) {
+    for (const std::string &setting : settings) {
+        const size_t equals = setting.find('=');
+        if (equals == 0 || equals == std::string::npos) {
             throw UsageError("--set: expected KEY=VALUE and not " + quote_argument(setting));
         }
+        if (motet_error_t *error =
+                motet_config_set(config, setting.substr(0, equals).c_str(), setting.c_str() + equals + 1)) {
+            return error;
+        }
     }
+    return nullptr;
+}
+
+ExitCode run_node(const NodeOptions &options) {
     motet_config_t *config = motet_config_new();
     motet_system_t *system = nullptr;
     motet_error_t *error = read_settings(options, config);

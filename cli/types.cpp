@@ -1,12 +1,71 @@
-// The command that compares the message types of releases.
+// The commands that compare the message types of releases, and write classes for them.
 #include <motet/contract.h>
 
 #include <iostream>
+#include <map>
+#include <memory>
 #include <sstream>
 
 #include "commands.h"
+#include "generate/model.h"
 
 namespace motet::cli {
+namespace {
+
+// Returns the schemas of several files, sorted by name. A configuration of the engine checks each of them, and rejects
+// two different ones with the same name.
+std::vector<generate::Json> merged_schemas(const std::map<std::string, std::string> &files) {
+    const std::unique_ptr<motet_config_t, void (*)(motet_config_t *)> config(motet_config_new(), motet_config_free);
+    std::map<std::string, generate::Json> by_name;
+    for (const auto &[name, text] : files) {
+        const generate::Json file = generate::Json::parse(text, nullptr, false);
+        if (!file.contains("types") || !file["types"].is_array()) {
+            throw std::runtime_error(name + ": the JSON of `motet types --json` is expected, with the list \"types\"");
+        }
+        for (const generate::Json &schema : file["types"]) {
+            throw_if(motet_config_declare(config.get(), schema.dump().c_str()), name + ": ");
+            by_name.emplace(schema["name"].get<std::string>(), schema);
+        }
+    }
+    std::vector<generate::Json> schemas;
+    for (auto &[name, schema] : by_name) {
+        schemas.push_back(std::move(schema));
+    }
+    return schemas;
+}
+
+}  // namespace
+
+ExitCode generate_types(const GenerateOptions &options, ControlOptions control) {
+    const std::map<std::string, const generate::Language *> languages = {
+        {"cpp", &generate::kCpp}, {"go", &generate::kGo}, {"java", &generate::kJava}, {"python", &generate::kPython}};
+    if (!languages.contains(options.language)) {
+        throw UsageError("--generate: expected cpp, go, java or python, and not " + quote_argument(options.language));
+    }
+    std::map<std::string, std::string> files;
+    for (const std::string &file : options.files) {
+        files[file] = read_file(file);
+    }
+    if (files.empty()) {
+        if (control.socket.empty() && control.node.empty()) {
+            throw UsageError(
+                "the types are missing: a FILE from `motet types --json`, or --socket PATH of a running node");
+        }
+        control.json = true;
+        Reply reply;
+        if (motet_error_t *error = call_node("types", control, reply); error != nullptr || !reply.done) {
+            return print_reply(error, reply, false);
+        }
+        files["the node"] = reply.text;
+    }
+    const generate::Language &language = *languages.at(options.language);
+    const generate::Model model = generate::make_model(merged_schemas(files), language);
+    std::cout << language.write(model, options.name);
+    for (const std::string &sentence : model.left_out) {
+        std::cerr << "motet: " << sentence << '\n';
+    }
+    return kDone;
+}
 
 ExitCode check_types(const CheckOptions &options, bool json) {
     const std::string newer = read_file(options.files.back());

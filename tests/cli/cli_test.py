@@ -42,6 +42,10 @@ class Usage(Scratch):
             (["status", "--config", "f"], "--config"),
             (["node", "--set", "nonsense"], "KEY=VALUE"),
             (["status", "--events"], "--events"),
+            (["types", "--generate", "rust", "f"], "cpp, go, java or python"),
+            (["types", "--generate", "go"], "a FILE"),
+            (["types", "f"], "--generate"),
+            (["ask", "rooms/a"], "TYPE is required"),
         ):
             done = self.run_motet(*wrong)
             self.assertEqual((done.returncode, done.stdout), (2, ""), wrong)
@@ -87,6 +91,22 @@ class Usage(Scratch):
         ):
             done = self.run_motet("types", "--check", *arguments)
             self.assertEqual((done.returncode, done.stdout), (code, ""))
+            self.assertIn(named, done.stderr)
+
+    def test_classes_are_generated_only_from_schemas_that_agree(self):
+        for name, types in {
+            "a": {"t.A+utf8": "text", "t.B+mine": "opaque"},
+            "b": {"t.A+utf8": "bytes"},
+            "c": {"t.C": "?"},
+        }.items():
+            (self.folder / name).write_text(json.dumps({"types": [{"name": n, "type": t} for n, t in types.items()]}))
+        (self.folder / "empty").write_text("")
+        done = self.run_motet("types", "--generate", "go", "a")
+        self.assertEqual((done.returncode, "type A string" in done.stdout), (0, True))
+        self.assertIn("t.B+mine has no class", done.stderr)
+        for files, named in (["a", "b"], "another schema"), (["c"], "c: the schema of t.C"), (["empty"], "empty: "):
+            done = self.run_motet("types", "--generate", "go", *files)
+            self.assertEqual((done.returncode, done.stdout), (1, ""))
             self.assertIn(named, done.stderr)
 
     def test_without_a_node_it_says_so(self):

@@ -1,0 +1,414 @@
+#include "model.h"
+
+#include <algorithm>
+#include <map>
+
+#include "text.h"
+
+namespace motet::cli::generate {
+namespace {
+
+Texts former_names(const Json &described) { return described.value("was", Texts()); }
+
+std::string without_codec(const std::string &message) { return message.substr(0, message.find('+')); }
+
+// Returns the name of a class from the key of its record, which the bindings make in different ways:
+// "shop.Shop$Page<shop.Item>" and "Page[main.Item]#2" both become "PageItem". Empty if the key has no name.
+std::string class_name(const std::string &key) {
+    std::string name;
+    std::string piece;
+    for (const char letter : key.substr(0, key.find('#')) + ',') {
+        if (std::string_view(".$:/").find(letter) != std::string_view::npos) {
+            piece.clear();
+        } else if (std::string_view("<>[], ").find(letter) == std::string_view::npos) {
+            piece += letter;
+        } else if (!piece.empty()) {
+            // A name such as HTTPRequest stays as it is. One in capitals alone could be a macro of C++.
+            const std::string pascal = styled(piece, Style::pascal);
+            const bool is_fine = piece[0] == pascal[0] && piece.size() == pascal.size() &&
+                                 folded(piece) == folded(pascal) &&
+                                 piece.find_first_of("abcdefghijklmnopqrstuvwxyz") != std::string::npos;
+            name += is_fine ? piece : pascal;
+            piece.clear();
+        }
+    }
+    return name;
+}
+
+// Replaces the keys of records in a type by their positions in a list, to which it adds the new ones.
+void number_records(Json &type, Texts &keys) {
+    if (type.is_object() && type.contains("record") && type["record"].is_string()) {
+        const auto position = static_cast<size_t>(std::find(keys.begin(), keys.end(), type["record"]) - keys.begin());
+        if (position == keys.size()) {
+            keys.push_back(type["record"]);
+        }
+        type["record"] = position;
+    } else if (type.is_structured()) {
+        for (Json &part : type) {
+            number_records(part, keys);
+        }
+    }
+}
+
+// Returns a text that is equal for records with the same name and content, in whichever schemas they are.
+std::string signature_of(const Json &schema, const std::string &key) {
+    Texts keys{key};
+    Json all;
+    for (size_t next = 0; next < keys.size(); ++next) {
+        all.push_back(class_name(keys[next]));
+        for (Json field : schema["records"][keys[next]]) {
+            number_records(field["type"], keys);
+            field["name"] = folded(field["name"].get<std::string>());
+            field["was"] = former_names(field);
+            all.push_back(std::move(field));
+        }
+    }
+    return all.dump();
+}
+
+void collect_records(const Type &type, bool only_by_value, std::vector<size_t> &found) {
+    if (type.kind == "record") {
+        found.push_back(type.index);
+    } else if (!only_by_value || !has_word("list set map optional", type.kind)) {
+        for (const Type &part : type.parts) {
+            collect_records(part, only_by_value, found);
+        }
+    }
+}
+
+// Returns the records in a depth-first order, each after those that it uses. In a cycle, one must come first. With
+// only_needed, the uses that can precede a definition do not count.
+std::vector<size_t> sorted_by_use(const Model &model, const std::vector<size_t> &starts, bool only_needed) {
+    std::vector<size_t> order;
+    std::set<size_t> seen;
+    const auto visit = [&](const auto &again, size_t index) -> void {
+        if (!seen.insert(index).second) {
+            return;
+        }
+        const Record &record = model.records[index];
+        std::vector<size_t> used;
+        for (const Field &field : record.fields) {
+            collect_records(field.type, only_needed && (!field.preset || field.preset->empty()), used);
+        }
+        if (record.reply && !only_needed) {
+            used.push_back(*record.reply);
+        }
+        for (const size_t other : used) {
+            again(again, other);
+        }
+        order.push_back(index);
+    };
+    for (const size_t index : starts) {
+        visit(visit, index);
+    }
+    return order;
+}
+
+class ModelMaker {
+  public:
+    explicit ModelMaker(const Language &language) : language_(language) {}
+
+    Model make(const std::vector<Json> &schemas) {
+        std::map<std::string, size_t> messages;
+        for (const Json &schema : schemas) {  // first, so that a message inside another one finds its class
+            if (add_message(schema)) {
+                messages[schema["name"]] = model_.records.size() - 1;
+            }
+        }
+        std::vector<size_t> all;
+        for (size_t index = 0; index < model_.records.size(); ++index) {  // the fields add further records
+            add_fields(index);
+            all.push_back(index);
+        }
+        for (const auto &[name, index] : messages) {
+            const std::string reply = sources_[index].schema->value("reply", "");
+            if (messages.contains(reply)) {
+                model_.records[index].reply = messages[reply];
+            } else if (!reply.empty()) {
+                model_.records[index].notes.push_back("Its reply " + reply + " has no class here.");
+            }
+        }
+        choose_names();
+        model_.order = sorted_by_use(model_, sorted_by_use(model_, all, false), true);
+        return std::move(model_);
+    }
+
+  private:
+    struct Source {
+        const Json *schema;
+        std::string key;
+    };
+
+    // A name that a class would like to have, and the one that it takes if that is ambiguous.
+    struct Wish {
+        std::string *name;
+        std::string longer;
+    };
+
+    bool add_message(const Json &schema) {
+        const std::string name = schema["name"];
+        const std::string codec = name.substr(without_codec(name).size());
+        const std::string kind = kind_of(schema["type"]);
+        const bool is_plain = (codec == "+utf8" && kind == "text") || (codec == "+raw" && kind == "bytes");
+        if (is_plain) {
+            sources_.push_back({&schema, ""});
+            model_.records.emplace_back().fields.push_back({kind == "text" ? "text" : "data", {}, {kind}, {}});
+        } else if (kind == "record" && (codec.empty() || codec == "+json" || codec == "+msgpack")) {
+            add_record(schema, schema["type"]["record"]);
+        } else {
+            model_.left_out.push_back(name + " has no class, because its schema has no fields.");
+            return false;
+        }
+        Record &record = model_.records.back();
+        record.name = record.name.empty() ? class_name(without_codec(name)) : record.name;
+        record.message = name;
+        record.was = former_names(schema);
+        record.is_plain = is_plain;
+        if (schema.contains("protocol")) {
+            Texts &all = model_.protocols;
+            const std::string protocol = class_name(schema["protocol"]);
+            record.protocol = static_cast<size_t>(std::find(all.begin(), all.end(), protocol) - all.begin());
+            if (record.protocol == all.size()) {
+                all.push_back(protocol);
+            }
+        }
+        return true;
+    }
+
+    size_t add_record(const Json &schema, const std::string &key) {
+        by_signature_[signature_of(schema, key)].push_back(model_.records.size());
+        sources_.push_back({&schema, key});
+        model_.records.emplace_back().name = class_name(key);
+        return model_.records.size() - 1;
+    }
+
+    // In C++ and Java, the tag and the role of the fallback belong to the class. So a record that unions use in
+    // different ways needs a class for each.
+    size_t find_record(const Json &schema, const std::string &key, const std::string &tag = "",
+                       bool is_fallback = false) {
+        const std::vector<size_t> &equal = by_signature_[signature_of(schema, key)];
+        const auto found = std::find_if(equal.begin(), equal.end(), [&](size_t index) {
+            const Record &known = model_.records[index];
+            return tag.empty() || known.tag.empty() || (known.tag == tag && known.is_fallback == is_fallback);
+        });
+        const size_t index = found != equal.end() ? *found : add_record(schema, key);
+        if (!tag.empty()) {
+            model_.records[index].tag = tag;
+            model_.records[index].is_fallback = is_fallback;
+        }
+        return index;
+    }
+
+    void add_fields(size_t index) {
+        if (model_.records[index].is_plain) {
+            return;
+        }
+        const Source source = sources_[index];
+        for (const Json &described : (*source.schema)["records"][source.key]) {
+            const std::string name = described["name"];
+            const Json near = nearest(described["type"]);
+            Field field{name, former_names(described), resolve(near, index, name), {}};
+            Record &record = model_.records[index];
+            if (near != described["type"]) {
+                record.notes.push_back("In the schema, " + name + " has the type " + described["type"].dump() + '.');
+            }
+            if (described.contains("default") && !(field.type.kind == "optional" && described["default"].is_null())) {
+                field.preset = described["default"];
+            } else if (described.value("computed-default", false)) {
+                record.notes.push_back(note_on_default(name));
+                if (record.is_fallback && field.type.kind != "optional") {
+                    continue;  // a fallback cannot require a field
+                }
+            }
+            record.fields.push_back(std::move(field));
+        }
+    }
+
+    Json nearest(Json type) const {
+        const std::string kind = kind_of(type);
+        if (has_word("list set optional", kind)) {
+            type[kind] = nearest(type[kind]);
+        } else if (has_word("tuple map either", kind)) {
+            for (Json &part : type[kind]) {
+                part = nearest(part);
+            }
+        }
+        if (kind == "opaque" || (kind == "either" && std::count(type[kind].begin(), type[kind].end(), "any") > 0)) {
+            return "any";
+        }
+        if (kind == "either" && type[kind].size() == 1) {
+            return type[kind][0];
+        }
+        return kind == "optional" && kind_of(type[kind]) == kind ? type[kind] : language_.nearest(type);
+    }
+
+    Type resolve(const Json &described, size_t owner, const std::string &field) {
+        const Json &schema = *sources_[owner].schema;
+        Type type{kind_of(described)};
+        if (type.kind == "record") {
+            type.index = find_record(schema, described["record"]);
+        } else if (type.kind == "array") {
+            type.dtype = described["array"] == "any" ? "" : described["array"].get<std::string>();
+            type.rank = described.value("rank", -1);
+        } else if (has_word("list set optional", type.kind)) {
+            type.parts.push_back(resolve(described[type.kind], owner, field));
+        } else if (has_word("tuple map either", type.kind)) {
+            for (const Json &part : described[type.kind]) {
+                type.parts.push_back(resolve(part, owner, field));
+            }
+        } else if (type.kind == "enum" || type.kind == "union") {
+            Choice choice{styled(field, Style::pascal), described.value("enum", Json::array()), {}, {}};
+            const Json members = described.value("union", Json::object());
+            for (const auto &[tag, member] : members.items()) {
+                choice.members.push_back(tag);
+                choice.records.push_back(
+                    find_record(schema, member["record"], tag, described.value("fallback", "") == tag));
+                type.parts.push_back({"record", {}, choice.records.back()});
+            }
+            if (described.contains("fallback")) {
+                choice.fallback = member_for(choice, described["fallback"]);
+            }
+            type.index = find_choice(std::move(choice), owner);
+        }
+        return type;
+    }
+
+    // A schema has no names for enums and unions. Equal ones are one type, which is named after its first field.
+    size_t find_choice(Choice choice, size_t owner) {
+        const auto found = std::find_if(model_.choices.begin(), model_.choices.end(), [&](const Choice &known) {
+            return known.members == choice.members && known.records == choice.records &&
+                   known.fallback == choice.fallback;
+        });
+        const auto index = static_cast<size_t>(found - model_.choices.begin());
+        if (index == model_.choices.size()) {
+            model_.choices.push_back(std::move(choice));
+            owners_.push_back(owner);
+        }
+        return index;
+    }
+
+    // The names that the program has chosen come before those that are invented here.
+    void choose_names() {
+        std::vector<Wish> messages, protocols, parts, choices;
+        for (size_t index = 0; index < model_.records.size(); ++index) {
+            Record &record = model_.records[index];
+            const std::string outer = without_codec((*sources_[index].schema)["name"]);
+            if (record.message.empty()) {
+                parts.push_back({&record.name, class_name(outer) + (record.name.empty() ? "Part" : record.name)});
+            } else {
+                messages.push_back({&record.name, styled(outer, Style::pascal)});
+            }
+        }
+        for (std::string &protocol : model_.protocols) {
+            protocols.push_back({&protocol, protocol + "Protocol"});
+        }
+        for (const std::vector<Wish> *wishes : {&messages, &protocols, &parts}) {
+            grant(*wishes);
+        }
+        for (size_t index = 0; index < model_.choices.size(); ++index) {
+            std::string &name = model_.choices[index].name;
+            choices.push_back({&name, model_.records[owners_[index]].name + name});
+        }
+        grant(choices);
+    }
+
+    // If two want the same name, neither gets it. Otherwise a new type could take over the name of another one.
+    void grant(const std::vector<Wish> &wishes) {
+        std::map<std::string, int> counts;
+        for (const Wish &wish : wishes) {
+            ++counts[*wish.name];
+        }
+        const auto is_free = [&](const std::string &name) {
+            return !name.empty() && !has_word(language_.reserved, name) && model_.used.insert(name).second;
+        };
+        std::vector<const Wish *> denied;
+        for (const Wish &wish : wishes) {
+            if (counts[*wish.name] > 1 || !is_free(*wish.name)) {
+                denied.push_back(&wish);
+            }
+        }
+        for (const Wish *wish : denied) {
+            *wish->name = wish->longer;
+            for (int number = 2; !is_free(*wish->name); ++number) {
+                *wish->name = wish->longer + std::to_string(number);
+            }
+        }
+    }
+
+    const Language &language_;
+    Model model_;
+    std::vector<Source> sources_;  // of the records
+    std::vector<size_t> owners_;   // of the choices: the first record with a field of that type
+    std::map<std::string, std::vector<size_t>> by_signature_;
+};
+
+}  // namespace
+
+Model make_model(const std::vector<Json> &schemas, const Language &language) {
+    return ModelMaker(language).make(schemas);
+}
+
+std::string kind_of(const Json &type) {
+    if (type.is_string()) {
+        return type;
+    }
+    for (const auto &entry : type.items()) {
+        if (entry.key() != "fallback" && entry.key() != "rank") {
+            return entry.key();
+        }
+    }
+    return "";
+}
+
+bool is_scalar(const Json &type) {
+    return type.is_string() ? !has_word("any bytes ref", kind_of(type)) : kind_of(type) == "enum";
+}
+
+std::string note_on_default(const std::string &field) {
+    return "The default of " + field + " is missing here, because the schema has no constant for it in this language.";
+}
+
+size_t member_for(const Choice &choice, const Json &value) {
+    const Json wanted = value.is_object() ? value.value("$type", Json()) : value;
+    for (size_t index = 0; index < choice.members.size(); ++index) {
+        const Json &member = choice.members[index];
+        if (choice.records.empty() && member.is_string() && wanted.is_string()
+                ? folded(member.get<std::string>()) == folded(wanted.get<std::string>())
+                : member == wanted) {
+            return index;
+        }
+    }
+    throw NoLiteral();
+}
+
+const Type &alternative_for(const Type &either, const Json &value) {
+    const char *kinds = value.is_boolean()          ? "bool"
+                        : value.is_number_integer() ? "int i8 i16 i32 i64 u8 u16 u32 u64"
+                        : value.is_number()         ? "f32 f64"
+                        : value.is_string()         ? "text"
+                        : value.is_array()          ? "list set tuple"
+                                                    : "map record union";
+    for (const Type &part : either.parts) {
+        if (has_word(kinds, part.kind)) {
+            return part;
+        }
+    }
+    throw NoLiteral();
+}
+
+std::vector<Json> values_for(const Record &record, const Json &value) {
+    std::map<std::string, Json> given;
+    for (const auto &[name, item] : value.items()) {
+        given[folded(name)] = item;
+    }
+    std::vector<Json> values;
+    for (const Field &field : record.fields) {
+        if (!given.contains(folded(field.name))) {
+            throw NoLiteral();  // the class would have a default with all fields, which nodes report as another one
+        }
+        values.push_back(given[folded(field.name)]);
+    }
+    return values;
+}
+
+}  // namespace motet::cli::generate
