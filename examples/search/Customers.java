@@ -4,11 +4,18 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** One durable entity for each customer. It keeps the documents and the bill, and enforces the quota. */
-public record Customers() implements Actor {
+public class Customers implements Actor {
     static final int QUOTA = 500; // documents
     static final int MAX_ID = 200; // characters
     static final int MAX_TEXT = 2000; // characters
     static final int PAGE = 16; // documents
+
+    // The other programs get these protocols and messages from `make types`.
+    interface Customer {}
+
+    interface Indexer {}
+
+    interface Embedder {}
 
     record Document(String id, String text) {}
 
@@ -17,31 +24,37 @@ public record Customers() implements Actor {
     record Account(List<Document> documents, long cents) {}
 
     @MessageType("search.Upload")
-    record Upload(String customer, String id, String text) {}
+    record Upload(String id, String text) implements Request<Customer, Bill> {}
 
     @MessageType("search.GetBill")
-    record GetBill(String customer) {}
+    record GetBill() implements Request<Customer, Bill> {}
 
     @MessageType("search.Bill")
     record Bill(long documents, long quota, long cents) {}
 
     @MessageType("search.Query")
-    record Query(String customer, String text) {}
+    record Query(String text) implements Request<Customer, Hit> {}
 
     @MessageType("search.Find")
-    record Find(String customer, String text, long documents) {}
+    record Find(String text, long documents) implements Request<Indexer, Hit> {}
 
     @MessageType("search.Hit")
     record Hit(String id, String text, double score) {}
 
     @MessageType("search.Changed")
-    record Changed(String customer) {}
+    record Changed() implements Command<Indexer> {}
 
     @MessageType("search.Read")
-    record Read(String customer, long start) {}
+    record Read(long start) implements Request<Customer, Page> {}
 
     @MessageType("search.Page")
     record Page(List<Document> documents) {}
+
+    @MessageType("search.Embed")
+    record Embed(String text) implements Request<Embedder, Vector> {}
+
+    @MessageType("search.Vector")
+    record Vector(List<Float> values) {}
 
     @Override
     public void receive(Context context, Object message) {
@@ -51,9 +64,8 @@ public record Customers() implements Actor {
         } else if (message instanceof GetBill) {
             context.reply(bill(account));
         } else if (message instanceof Query query) {
-            Find find =
-                    new Find(query.customer(), query.text(), account.documents().size());
-            index(context).tell(find, context.sender()); // the index streams its hits to the caller
+            // The index streams its hits to the caller.
+            index(context).tell(new Find(query.text(), account.documents().size()), context.sender());
         } else if (message instanceof Read read) {
             context.reply(new Page(
                     account.documents().stream().skip(read.start()).limit(PAGE).toList()));
@@ -84,25 +96,29 @@ public record Customers() implements Actor {
         Account next = new Account(
                 Stream.concat(account.documents().stream(), Stream.of(document)).toList(), cents);
         context.save(next);
-        context.tell(index(context), new Changed(upload.customer())); // leaves after the commit, as the reply does
+        context.tell(index(context), new Changed()); // leaves after the commit, as the reply does
         return bill(next);
-    }
-
-    private static Bill bill(Account account) {
-        return new Bill(account.documents().size(), QUOTA, account.cents());
     }
 
     private static ActorRef index(Context context) {
         return context.system().entity("indexes", context.self().name());
     }
 
+    private static Bill bill(Account account) {
+        return new Bill(account.documents().size(), QUOTA, account.cents());
+    }
+
     public static void main(String[] arguments) {
         ActorSystem system = ActorSystem.start(new Config()
                 .loadEnvironment()
-                .register(Account.class, Upload.class, GetBill.class, Bill.class, Query.class)
-                .register(Find.class, Hit.class, Changed.class, Read.class, Page.class));
-        Props customer = Props.durable(Props.of(Customers::new), Durable.of());
-        system.host("customers", customer, Entities.of().partitions(20).passivateAfter(Duration.ofHours(1)));
+                .register(Account.class, Upload.class, GetBill.class, Query.class, Read.class)
+                .register(Find.class, Changed.class, Embed.class));
+        if (List.of(arguments).contains("--types")) {
+            System.out.print(system.schemas());
+            System.exit(0);
+        }
+        Entities options = Entities.of().passivateAfter(Duration.ofHours(1)).openToClients();
+        system.host("customers", Props.durable(Props.of(Customers::new), Durable.of()), options);
         system.waitClosed();
     }
 }

@@ -5,15 +5,23 @@ export PKG_CONFIG_PATH = $(MOTET)/pkgconfig
 
 all: index web Customers.class python/requirements.txt
 
-index: index.cpp $(wildcard $(ROOT)/bindings/cpp/include/motet/* $(ROOT)/capi/include/motet/*)
+index: index.cpp messages.hpp $(wildcard $(ROOT)/bindings/cpp/include/motet/* $(ROOT)/capi/include/motet/*)
 	$(CXX) -std=c++20 -Wall $(CXXFLAGS) $< -o $@ $$(pkg-config --cflags --libs motet) -Wl,-rpath,$(MOTET)/capi
 
-web: web.go page.html $(wildcard $(ROOT)/bindings/go/*.go)
+web: web.go messages.go page.html $(wildcard $(ROOT)/bindings/go/*.go)
 	printf 'go 1.19\n\nuse $(ROOT)/bindings/go\n' >go.work
-	GOWORK=$(CURDIR)/go.work CGO_LDFLAGS="-g -O2 -Wl,-rpath,$(MOTET)/capi" go build -o $@ $<
+	GOWORK=$(CURDIR)/go.work CGO_LDFLAGS="-g -O2 -Wl,-rpath,$(MOTET)/capi" go build -o $@ $< $(VPATH)/messages.go
 
 Customers.class: Customers.java $(wildcard $(MOTET)/java/lib/*)
 	javac -cp "$(MOTET)/java/lib/*" -d . $<
+
+# Writes the messages of Customers.java in the other languages. TYPES is their folder.
+TYPES = $(VPATH)
+types: Customers.class
+	MOTET_REMOTE__ENABLED=off java -cp "$(MOTET)/java/lib/*:." Customers --types >types.json
+	$(MOTET)/cli/motet types --generate cpp types.json >$(TYPES)/messages.hpp
+	$(MOTET)/cli/motet types --generate go types.json --name main >$(TYPES)/messages.go
+	$(MOTET)/cli/motet types --generate python types.json >$(TYPES)/messages.py
 
 python/requirements.txt: requirements.txt
 	rm -rf python

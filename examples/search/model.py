@@ -8,18 +8,9 @@ import numpy
 import onnxruntime
 import tokenizers
 from huggingface_hub import hf_hub_download
+from messages import Embed, Vector
 
 import motet
-
-
-@motet.message("search.Embed")
-class Embed:
-    text: str
-
-
-@motet.message("search.Vector")
-class Vector:
-    values: list[motet.Float32]
 
 
 class Model(motet.Actor):

@@ -16,27 +16,19 @@ import (
 	"motet.dev/motet"
 )
 
-type Upload struct{ Customer, ID, Text string }
-type GetBill struct{ Customer string }
-type Bill struct{ Documents, Quota, Cents int64 }
-type Query struct{ Customer, Text string }
-type Hit struct {
-	ID, Text string
-	Score    float64
-}
-
 //go:embed page.html
 var page []byte
 
 // After each other error, the client can repeat its request.
 var refusals = map[motet.Code]int{
 	motet.CodeInvalid:       http.StatusBadRequest,
+	motet.CodeBadName:       http.StatusBadRequest,
 	motet.CodeAlreadyExists: http.StatusConflict,
 	motet.CodeTooLarge:      http.StatusForbidden,
 }
 
-// handle gives each request a deadline and a span. The response has one line of JSON for each value that is sent.
-func handle(system *motet.System, path string, serve func(context.Context, *http.Request, func(any) error) error) {
+// handle gives each request a deadline, a span and its customer. The response has a line of JSON for each value that is sent.
+func handle(system *motet.System, path string, serve func(context.Context, *motet.Ref, *http.Request, func(any) error) error) {
 	http.HandleFunc(path, func(w http.ResponseWriter, r *http.Request) {
 		ctx, cancel := context.WithTimeout(r.Context(), time.Minute)
 		defer cancel()
@@ -47,7 +39,10 @@ func handle(system *motet.System, path string, serve func(context.Context, *http
 		}
 		ctx, span, err := system.StartSpan(ctx, path)
 		if err == nil {
-			err = serve(ctx, r, send)
+			var customer *motet.Ref
+			if customer, err = system.Entity("customers", r.FormValue("customer")); err == nil {
+				err = serve(ctx, customer, r, send)
+			}
 			span.End(err)
 		}
 		if err != nil {
@@ -68,23 +63,14 @@ func check(err error) {
 }
 
 func main() {
-	motet.Register[Upload]("search.Upload")
-	motet.Register[GetBill]("search.GetBill")
-	motet.Register[Bill]("search.Bill")
-	motet.Register[Query]("search.Query")
-	motet.Register[Hit]("search.Hit")
 	system, err := motet.Start(context.Background(), motet.Config{Environment: true})
 	check(err)
 
 	http.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { _, _ = w.Write(page) })
-	handle(system, "/account", func(ctx context.Context, r *http.Request, send func(any) error) error {
-		var request any = GetBill{r.FormValue("customer")}
+	handle(system, "/account", func(ctx context.Context, customer *motet.Ref, r *http.Request, send func(any) error) error {
+		var request any = GetBill{}
 		if r.Method == http.MethodPost {
-			request = Upload{r.FormValue("customer"), r.FormValue("id"), r.FormValue("text")}
-		}
-		customer, err := system.Entity("customers", r.FormValue("customer"))
-		if err != nil {
-			return err
+			request = Upload{ID: r.FormValue("id"), Text: r.FormValue("text")}
 		}
 		bill, err := motet.Ask[Bill](ctx, customer, request)
 		if err != nil {
@@ -92,12 +78,8 @@ func main() {
 		}
 		return send(bill)
 	})
-	handle(system, "/search", func(ctx context.Context, r *http.Request, send func(any) error) error {
-		customer, err := system.Entity("customers", r.FormValue("customer"))
-		if err != nil {
-			return err
-		}
-		hits, err := motet.Stream[Hit](ctx, customer, Query{r.FormValue("customer"), r.FormValue("text")}, motet.StreamOptions{})
+	handle(system, "/search", func(ctx context.Context, customer *motet.Ref, r *http.Request, send func(any) error) error {
+		hits, err := motet.Stream[Hit](ctx, customer, Query{Text: r.FormValue("text")}, motet.StreamOptions{})
 		if err != nil {
 			return err
 		}
