@@ -268,7 +268,7 @@ class Cluster(Browser):
         bank.stdin.write("hot c42\nstuck c17\nlose\n")
         node = self.see(".problem", rf"(?i)^hot accounts/c42 .* Python ({one}|{other})")[1]
         self.see(".problem", r"(?i)^stuck accounts/c17 .*bank.Audit")
-        self.see("#busiest tbody tr", "/user/accounts c42")
+        self.see("#busiest tbody tr", "accounts/c42")
         self.see("#lost tbody tr", "/user/receipts bank.Pay .* Python .* 12 ")
         self.press("/", "c42", Keys.ENTER)
         self.see(".places li", rf"/user/accounts c42 is in partition \d+, on Python {node}")

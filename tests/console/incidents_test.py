@@ -148,9 +148,8 @@ def metric_values(snapshot, group, field):
 async def healthy_load(cluster):
     async def is_spread():
         nodes = (await cluster.first.snapshot())["nodes"]
-        return sorted(
-            len(each["here"]) for node in nodes for each in node.get("partitions", ()) if each["count"] == 10
-        ) == [0, 5, 5]
+        shares = [len(each["here"]) for node in nodes for each in node.get("partitions", ()) if each["count"] == 10]
+        return [share for share in shares if share] == [5, 5]
 
     await until("the partitions are spread", is_spread)
     load = asyncio.ensure_future(cluster.ask_all(Do(f"c{number}", "reply", "", 0) for number in range(ENTITIES)))

@@ -466,7 +466,8 @@ TEST(CppTask, ItFindsAndStopsOthers) {
         auto ask = [&](const std::string &path) { return ref.ask<Text>(Text{path}, patience).get().text; };
         EXPECT_EQ(ask("/user/vic*"), victim.path());
         EXPECT_EQ(ask("/user/vic*"), "no actor is at path \"/user/vic*\"");
-        EXPECT_EQ(ask("user"), "path \"user\": a path is \"/user/name\" or \"motet.tcp://System@host:port/user/name\"");
+        EXPECT_EQ(ask("user"), "path \"user\": a path is \"/user/name\" or \"motet.tcp://System@host:port/user/name\", "
+                               "or \"name/key\" for an entity");
     });
 }
 

@@ -37,7 +37,7 @@ async def repeated(request, message, **options):
     """A request can reach the account while that stops."""
     while True:
         try:
-            return await request(message, PATIENCE, **options)
+            return await request(message, timeout=PATIENCE, **options)
         except motet.Error as error:
             if error.code != motet.Code.STOPPED:
                 raise

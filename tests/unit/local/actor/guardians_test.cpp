@@ -12,13 +12,15 @@ using GuardiansTest = ActorTest;
 TEST_F(GuardiansTest, LateCloseNamesTheBusyActor) {
     std::promise<void> running;
     std::promise<void> released;
-    const Ptr<Cell> actor = spawn([&](Context &, const Envelope &envelope) {
+    const Ptr<Props> busy = props([&](Context &, const Envelope &envelope) {
         if (envelope.type() == word) {
             running.set_value();
             released.get_future().wait();
         }
         return Code::OK;
     });
+    busy->metering.is_metered = true;  // as the actors of programs are
+    const Ptr<Cell> actor = spawn(busy);
     tell(actor, "work");
     running.get_future().wait();
     const Status stopped = system->guardians().stop_users(0);

@@ -95,7 +95,7 @@ TEST(TypeTable, ProtocolTypesAreMarked) {
             type == types::map_exchange || type == types::map_quorum || type == types::cluster_packet ||
             type == types::ticket_question || type == types::ticket_answer || type == types::topic_update ||
             type == types::load_gossip || type == types::console_question || type == types::console_answer ||
-            type == types::durable_wake || type == types::singleton_recall ||
+            type == types::durable_wake || (type >= types::singleton_recall && type <= types::entities_answer) ||
             (type >= types::singleton_question && type <= types::client_answer) ||
             (type >= types::contract_summary && type <= types::contract_page);
         EXPECT_EQ(is_protocol(type), expected) << type;
