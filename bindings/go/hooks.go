@@ -3,6 +3,7 @@ package motet
 import (
 	"fmt"
 	"reflect"
+	"strings"
 	"sync"
 )
 
@@ -32,9 +33,11 @@ func checkHooks(actor Actor) error {
 			continue
 		}
 		wanted := hook.Method(0)
-		if _, has := goType.MethodByName(wanted.Name); has {
-			return &Error{Code: CodeInvalid, Message: fmt.Sprintf(
-				"%s of %v would never be called: give it the signature %v", wanted.Name, goType, wanted.Type)}
+		for i := 0; i < goType.NumMethod(); i++ {
+			if name := goType.Method(i).Name; strings.EqualFold(name, wanted.Name) {
+				return &Error{Code: CodeInvalid, Message: fmt.Sprintf(
+					"%s of %v would never be called: give it the name %s and the signature %v", name, goType, wanted.Name, wanted.Type)}
+			}
 		}
 		if _, has := reflect.PointerTo(goType).MethodByName(wanted.Name); has {
 			return &Error{Code: CodeInvalid, Message: fmt.Sprintf(

@@ -17,11 +17,16 @@ type hookOfPointer struct{ replying }
 
 func (*hookOfPointer) PostStop(*Context) error { return nil }
 
+type misspelledHook struct{ replying }
+
+func (misspelledHook) Poststop(*Context) error { return nil }
+
 func TestAHookThatWouldNeverBeCalledFailsTheStart(t *testing.T) {
 	system, ctx := local(t), within(t)
 	for cure, actor := range map[string]Actor{
 		"the signature func(*motet.Context) error": hookWithoutResult{},
 		"return a *motet.hookOfPointer":            hookOfPointer{},
+		"the name PostStop":                        misspelledHook{},
 	} {
 		if err := checkHooks(actor); err == nil || !strings.Contains(err.Error(), cure) {
 			t.Errorf("%T: %v", actor, err)

@@ -279,7 +279,12 @@ func (r *Ref) StopContext(ctx context.Context) error {
 		return err
 	}
 	defer r.release()
-	return codeError(raw.Ref_stop(handle, r.system.traceOf(ctx).bytes()), func() string { return fmt.Sprintf("stopping %s", r) })
+	code := raw.Ref_stop(handle, r.system.traceOf(ctx).bytes())
+	if Code(code) == CodeInvalid {
+		return &Error{Code: CodeInvalid, Message: fmt.Sprintf(
+			"%s is not an actor of this program: use GracefulStop for one of another node, and let an entity stop itself", r)}
+	}
+	return codeError(code, func() string { return fmt.Sprintf("stopping %s", r) })
 }
 
 // readText returns a text of any length that a function of the C interface writes to a buffer.

@@ -69,7 +69,8 @@ def function(of):
     lines = [f"def {of.function}(", *(f"    {parameter}," for parameter in parameters), f") -> {result}:"]
     lines += ["\n\n".join(text), '    """', "    properties = {", *(f"        {line}," for line in entries), "    }"]
     props = f"{start}._with(properties)"
-    lines.append(f"    return self.spawn({props}, name)" if of.is_hosted else f"    return {props}")
+    hosts = [f"    host: {result} = self.spawn({props}, name)", "    return host"]
+    lines += hosts if of.is_hosted else [f"    return {props}"]
     indent = "    " if is_method else ""
     return "".join(f"{indent}{line}\n" if line else "\n" for line in "\n".join(lines).split("\n"))
 

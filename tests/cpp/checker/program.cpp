@@ -95,21 +95,38 @@ struct TakesAll {
     auto receive(Context &, const auto &message) { static_assert(motet::Sendable<std::decay_t<decltype(message)>>); }
 };
 struct Unnamed {};
+struct AwaitsAtItsEnd {
+    using Messages = motet::Messages<motet::PostStop>;
+    motet::Task<> receive(Context &, const motet::PostStop &) { co_return; }
+};
+struct HasHookMethod {
+    using Messages = motet::Messages<Stop>;
+    void receive(Context &, const Stop &) {}
+    void post_stop(Context &) {}
+};
 
 void actors() {
     (void)motet::actor<TakesAll>();
-    (void)motet::actor<ForgetsHook>();                          // error: add the type to Messages
-    (void)motet::actor<ForgetsMessage>();                       // error: add the type to Messages
-    (void)motet::actor<ForgetsHandler>();                       // error: add a public receive
-    (void)motet::actor<ForgetsList>();                          // error: an actor class lists its messages
-    (void)motet::actor<TakesAll>("name", 2);                    // error: no public constructor
-    (void)motet::actor([](Context &, const auto &) {});         // error: write these types out
-    (void)motet::actor([](const Stop &) {});                    // error: a handler takes (motet::Context &
-    (void)motet::actor([](int &, Context &, const Stop &) {});  // error: name its type
+    (void)motet::actor<ForgetsHook>();                                      // error: add the type to Messages
+    (void)motet::actor<ForgetsMessage>();                                   // error: add the type to Messages
+    (void)motet::actor<ForgetsHandler>();                                   // error: add a public receive
+    (void)motet::actor<AwaitsAtItsEnd>();                                   // error: instead of co_await
+    (void)motet::actor<HasHookMethod>();                                    // error: list motet::PostStop in Messages
+    (void)motet::actor([](Context &, motet::PreStart) { return Stop{}; });  // error: have no sender
+    (void)motet::actor<ForgetsList>();                                      // error: an actor class lists its messages
+    (void)motet::actor<TakesAll>("name", 2);                                // error: no public constructor
+    (void)motet::actor([](Context &, const auto &) {});                     // error: write these types out
+    (void)motet::actor([](const Stop &) {});                                // error: a handler takes (motet::Context &
+    (void)motet::actor([](int &, Context &, const Stop &) {});              // error: name its type
     (void)motet::actor([](Context &, Stop) {}, [](Context &, const Stop &) {});  // error: join them into one
     (void)motet::actor([](Context &, const Unnamed &) {});          // error: give it a name with MOTET_MESSAGE
     (void)motet::actor([](Context &, const Stop &) { return 7; });  // error: is its reply, but this is not a message
     (void)motet::actor([](Context &, const Greet &) { return Stop{}; });  // error: another type than the Reply
+}
+
+struct Unsaved {};
+void saves(Context &context) {
+    context.save(Unsaved{});  // error: give it a name with MOTET_MESSAGE
 }
 
 template <class Value> struct Has {

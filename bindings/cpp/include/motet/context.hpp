@@ -191,9 +191,9 @@ class Context {
     }
 
     // The following functions are for durable actors (motet/durable.hpp). In any other actor, those that read or change
-    // the store throw Code::invalid_state. PostStop is a last step, and PreRestart can only read. A value that is
-    // stored must have no Ref (Code::invalid), and a step stores at most 16 MiB (Code::too_large). Each error
-    // drops the step, even if the handler catches it.
+    // the store throw Code::invalid_state. PostStop is a last step, and PreRestart can only read. A stored value can
+    // have the Ref of an entity, but no other (Code::invalid). A step stores at most 16 MiB (Code::too_large). Each
+    // error drops the step, even if the handler catches it.
 
     // Returns a copy of the last save, also of one in this step; empty if there is no state. Throws Code::type_mismatch
     // if the state has another type or a higher version, or does not fit. The actor then cannot overwrite or delete it.
@@ -210,18 +210,21 @@ class Context {
 
     // Replaces the state. Does not wait. Throws Code::type_mismatch if the stored state cannot be read, has another
     // type and was never read, or has a field that its struct lacks and that is not in DurableOptions::retired_fields.
-    template <Sendable T> void save(const T &value) {
-        add_to_step(value, [&](motet_type_t type, Bytes bytes) {
-            return motet_step_save(motet_context_self(context_), MOTET_STEP_CURRENT, type, bytes.data(), bytes.size());
-        });
+    template <class T> void save(const T &value) {
+        if constexpr (detail::check_message<T>()) {
+            add_to_step(value, [&](motet_type_t type, Bytes bytes) {
+                return motet_step_save(motet_context_self(context_), MOTET_STEP_CURRENT, type, bytes.data(),
+                                       bytes.size());
+            });
+        }
     }
 
     // Deletes the state and the reminders. Posts stay. Throws Code::type_mismatch if the stored state cannot be read.
     void delete_state() { detail::check(motet_step_delete_state(motet_context_self(context_), MOTET_STEP_CURRENT)); }
 
     // Stores a message with this step. It counts once at its receiver, in the order of this sender. target: this actor,
-    // or a durable actor, singleton, partitions or work queue that this node has spawned. Throws Code::not_found for
-    // any other, and Code::invalid if a message for entities has no key.
+    // a durable entity, or a durable actor, singleton or work queue that this node has spawned. Throws Code::not_found
+    // for any other. A post to entities that no member hosts yet waits in the store.
     // Its reply comes to this actor as a post, and a store::PostFailed comes if it is parked.
     template <Sendable T, Takes<T> Target = Ref> void post(const Target &target, const T &message) {
         const Ref &ref = target;

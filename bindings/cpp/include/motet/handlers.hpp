@@ -5,6 +5,7 @@
 #pragma once
 
 #include <motet/behavior.hpp>
+#include <motet/signals.hpp>
 
 #include <type_traits>
 #include <utility>
@@ -63,6 +64,15 @@ template <class T> constexpr bool check_entry() {
     }
 }
 
+template <class M, class Result> constexpr bool check_hook() {
+    constexpr bool can_end = std::is_void_v<Result> || !(std::is_same_v<M, PostStop> || std::is_same_v<M, PreRestart>);
+    static_assert(can_end, "nothing continues after PostStop or PreRestart, so their handlers return void; send with "
+                           "tell() or post() instead of co_await");
+    constexpr bool can_start = !Sendable<Result> || !(std::is_same_v<M, PreStart> || std::is_same_v<M, PostRestart>);
+    static_assert(can_start, "PreStart and PostRestart have no sender to reply to; return void or motet::Task<>");
+    return can_end && can_start;
+}
+
 template <class M, class... All> inline constexpr bool is_there_once = (int{std::is_same_v<M, All>} + ...) == 1;
 
 template <class State, class... Handlers> constexpr bool check_handlers() {
@@ -77,7 +87,8 @@ template <class State, class... Handlers> constexpr bool check_handlers() {
         constexpr bool differ =
             (is_there_once<typename HandlerOf<Handlers>::Handled, typename HandlerOf<Handlers>::Handled...> && ...);
         static_assert(differ, "two handlers take the same type of message; join them into one");
-        return have_state && differ && (check_entry<typename HandlerOf<Handlers>::Handled>() && ...);
+        return have_state && differ && (check_entry<typename HandlerOf<Handlers>::Handled>() && ...) &&
+               (check_hook<typename HandlerOf<Handlers>::Handled, typename HandlerOf<Handlers>::Returned>() && ...);
     } else {
         return false;
     }
@@ -86,8 +97,21 @@ template <class State, class... Handlers> constexpr bool check_handlers() {
 template <class Class, class M> constexpr bool check_receive() {
     constexpr bool has_receive = Receives<Class, M> || Receives<Class, M &>;
     static_assert(has_receive, "a type in Messages has no handler; add a public receive(motet::Context &, const M &)");
-    return has_receive;
+    if constexpr (has_receive) {
+        return check_hook<M, ResultOf<Class, M>>();
+    } else {
+        return false;
+    }
 }
+
+// The hooks are methods in the other languages, but messages here.
+template <class Class>
+concept HasHookMethod = requires {
+    &Class::pre_start;
+}
+|| requires { &Class::post_stop; }
+|| requires { &Class::pre_restart; }
+|| requires { &Class::post_restart; };
 
 // The overloads of a function cannot be listed. But to choose among them, the compiler tries to convert the argument
 // to the parameter of each, and so it instantiates Listed for each type that a receive() takes.
@@ -111,6 +135,9 @@ concept ReceivesWithoutTemplates = requires {
 };
 
 template <class Class, class... M> constexpr bool check_class(Messages<M...>) {
+    static_assert(!HasHookMethod<Class> || (std::is_same_v<M, PreStart> || ...) || (std::is_same_v<M, PostStop> || ...),
+                  "a method such as post_stop() is never called; list motet::PostStop in Messages, and add "
+                  "receive(motet::Context &, const motet::PostStop &)");
     if constexpr (!(check_entry<M>() && ...)) {
         return false;
     } else if constexpr (((ReceivesWithoutTemplates<Class, const M &> || ReceivesWithoutTemplates<Class, M> ||

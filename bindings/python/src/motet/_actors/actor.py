@@ -47,6 +47,9 @@ def handles(*types: type | str, batch: int | None = None) -> Callable[[_Function
     return mark
 
 
+_HOOKS = {name.replace("_", ""): name for name in ("pre_start", "post_stop", "pre_restart", "post_restart")}
+
+
 class Actor(Generic[P_co]):
     """The base class of actors. Methods can be plain or `async def`. All run on the event loop of the system.
 
@@ -75,6 +78,9 @@ class Actor(Generic[P_co]):
         super().__init_subclass__(**kwargs)
         own: dict[type | str, str] = {}
         for name, value in list(vars(cls).items()):
+            hook = _HOOKS.get(name.replace("_", "").lower(), name) if not name.startswith("_") else name
+            if hook != name and getattr(cls, hook) is getattr(Actor, hook):
+                raise TypeError(f"{cls.__name__}.{name} would never be called: name it {hook}")
             handler = name
             if size := getattr(value, "__motet_batch__", None):
                 handler = f"_start_batch_of_{name}"

@@ -198,7 +198,14 @@ class ActorRef(_native.RefBase, Generic[P_co]):
 
     def stop(self) -> None:
         """Stops an actor of this node after its current message: first its children, then the actor itself."""
-        refusal(_native.ref_stop(self._handle, self._node.trace()))
+        code = _native.ref_stop(self._handle, self._node.trace())
+        if code == Code.INVALID:
+            raise make_error(
+                code,
+                f"{self.path} is not an actor of this program: use graceful_stop() for one of another node, "
+                "and let an entity stop itself",
+            )
+        refusal(code)
 
     async def graceful_stop(self, timeout: float = 5.0, message: Any = None) -> None:
         """Stops an actor on any node, and waits until it has stopped, at most timeout seconds.

@@ -66,4 +66,5 @@ class Hosting:
             "entities.weight": weight,
             "entities.preferred": _properties.numbers(preferred),
         }
-        return self.spawn(props_of(actor)._with(properties), name)
+        host: ActorRef[Any] = self.spawn(props_of(actor)._with(properties), name)
+        return host

@@ -207,7 +207,14 @@ public final class ActorRef {
 
     /** Stops the actor after its current message. It must be on this node. */
     public void stop() {
-        check(Motet.ref_stop(handle(), system.trace()), "stop");
+        int code = Motet.ref_stop(handle(), system.trace());
+        if (code == Code.INVALID.number()) {
+            throw MotetException.of(
+                    Code.INVALID,
+                    this
+                            + " is not an actor of this program: use gracefulStop for one of another node, and let an entity stop itself");
+        }
+        check(code, "stop");
     }
 
     /**

@@ -3,14 +3,15 @@ package dev.motet;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 
-/** Finds a lifecycle hook with the wrong parameters. Without {@code @Override} it compiles, and is never called. */
+/** Finds a lifecycle hook with the wrong spelling or parameters. Without {@code @Override} it is never called. */
 final class Hooks {
     private static final ClassValue<String> MISTAKES = new ClassValue<>() {
         @Override
         protected String computeValue(Class<?> type) {
             for (Method hook : Actor.class.getMethods()) {
                 if (hook.isDefault() && isOnlyOverloaded(type, hook)) {
-                    return hook.getName() + " of " + type.getName() + " would never be called: give it the parameters "
+                    return hook.getName() + " of " + type.getName()
+                            + " would never be called: give it this exact name and the parameters "
                             + Arrays.stream(hook.getParameterTypes())
                                     .map(Class::getSimpleName)
                                     .toList()
@@ -34,8 +35,9 @@ final class Hooks {
         boolean hasName = false;
         for (Class<?> each = type; each != null; each = each.getSuperclass()) {
             for (Method method : each.getDeclaredMethods()) {
-                if (method.getName().equals(hook.getName())) {
-                    if (Arrays.equals(method.getParameterTypes(), hook.getParameterTypes())) {
+                if (method.getName().replace("_", "").equalsIgnoreCase(hook.getName())) {
+                    if (method.getName().equals(hook.getName())
+                            && Arrays.equals(method.getParameterTypes(), hook.getParameterTypes())) {
                         return false;
                     }
                     hasName = true;

@@ -94,8 +94,17 @@ class LogTest {
                 ActorSystem.start(new Config().set("remote.enabled", "off").setLogger(logger))) {
             system.spawn(Props.of(Clerk::new));
             String line = logger.lines.poll(60, TimeUnit.SECONDS);
-            assertTrue(line.contains("give it the parameters [Context]"), line);
+            assertTrue(line.contains("the parameters [Context]"), line);
         }
+        class Teller implements Actor {
+            void poststop(Context context) {}
+
+            @Override
+            public void receive(Context context, Object message) {}
+        }
+        String error = assertThrows(MotetException.class, () -> Hooks.check(new Teller()))
+                .getMessage();
+        assertTrue(error.contains("postStop of"), error);
     }
 
     /** Lets one handler fail in each of several systems. The message of the exception has the settings. */
