@@ -8,6 +8,7 @@ import dev.motet.map.PutEntry;
 import dev.motet.partition.ChildEnvelope;
 import dev.motet.router.Broadcast;
 import dev.motet.router.ConsistentHashableEnvelope;
+import dev.motet.store.ListKeys;
 import dev.motet.store.Post;
 import dev.motet.store.PostFailed;
 import java.util.HashMap;
@@ -177,6 +178,10 @@ final class Types {
             fields.put("id", Objects.requireNonNull(post.id(), "the id of a post; use an empty one for none"));
             fields.put("wants_reply", post.wantsReply());
             return Encoder.encode(fields);
+        }
+        if (message instanceof ListKeys list) { // unlike a program, the engine reads a key only in its own spelling
+            return Encoder.encode(
+                    Map.of("prefix", list.prefix(), "page_token", list.pageToken(), "limit", list.limit()));
         }
         if (message instanceof PutEntry put) {
             Map<String, Object> fields = put.value() == null ? new HashMap<>() : wrapped(put.value());
