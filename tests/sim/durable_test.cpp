@@ -1212,6 +1212,16 @@ TEST(PostReplies, RepetitionsDuringTheHandlerWaitForItsReply) {
     EXPECT_EQ(runs, 4);
 }
 
+TEST(PostReplies, CallsThatWaitForOneIdAreLimited) {
+    Notes notes(1, 1, on("slow", [&](Turn &turn) { turn.reply("done"), turn.take(2 * kSecond); }));
+    (void)notes.get("a");
+    std::vector<Ptr<Future>> calls;
+    for (int call = 0; call < 257; ++call) {
+        calls.push_back(notes.begin_request({"a", "slow"}, "x").value());
+    }
+    EXPECT_EQ(Notes::reply(calls[255]) + " " + Notes::reply(calls[256]), "done QUEUE_FULL");
+}
+
 TEST(PostReplies, OutdatedCopyOfTheStoreRunsNoHandlerAgain) {
     Notes notes(1, 1, append_and_reply);
     EXPECT_EQ(notes.request({"a", "1"}, "x"), "1");
@@ -1305,11 +1315,16 @@ TEST(PostReplies, DurableSenderGetsRepliesAndFailuresAsPosts) {
     EXPECT_EQ(notes.rows().size(), 1u);
 }
 
-TEST(PostReplies, DigestIgnoresTheOrderOfFields) {
+TEST(PostReplies, DigestIsTheSameForEachLanguageAndRelease) {
     const auto digest = [](const char *data) { return durable::digest_of({.type = "T", .data = data}); };
     EXPECT_EQ(digest("\x82\xa1x\x01\xa1y\x02"), digest("\x82\xa1y\xcc\x02\xa1x\x01"));
     EXPECT_NE(digest("\x82\xa1x\x01\xa1y\x02"), digest("\x82\xa1x\x02\xa1y\x01"));
-    EXPECT_NE(digest("\x92\x01\x02"), digest("\x92\x02\x01"));
+    EXPECT_EQ(digest("\x81\xa3x_y\x01"), digest("\x81\xa2XY\x01"));
+    EXPECT_EQ(digest("\x81\xa1x\x01"), digest("\x83\xa1x\x01\xa1y\xc0\xa1z\x90"));  // new, optional fields
+    EXPECT_EQ(digest("\x92\x01\x02"), digest("\x92\x02\x01"));                      // a set
+    EXPECT_NE(digest("\x92\x01\x02"), digest("\x92\x01\x03"));
+    EXPECT_NE(digest("\x91\xc0"), digest("\x90"));
+    EXPECT_NE(digest("\x81\xa1x\xa1y"), digest("\x81\xa1x\xa1Y"));
 }
 
 // The store fails often between the commit of a post and its read. A reminder and a new host come between them too.

@@ -500,7 +500,7 @@ def test_a_post_has_one_reply_for_its_id():
         ref = (await restart(kit, system)).spawn(motet.durable(account), "account")
         assert await ref.post_for_reply(Add(2), "y") == Total(3)
         assert await ref.post_for_reply(Add(1), "x") == Total(1)
-        with pytest.raises(motet.Error, match="another message") as raised:
+        with pytest.raises(motet.Error, match="other content") as raised:
             await ref.post_for_reply(Add(5), "x")
         assert raised.value.code == Code.ALREADY_EXISTS
         with pytest.raises(TypeError, match="the timeout comes after the id"):

@@ -16,7 +16,19 @@ static const store::Receipt &confirmation() {
     return posted;
 }
 
-bool AwaitedReplies::is_full() const { return queue_.add_awaited(0) >= kMaxAwaitedOfNode; }
+// Clients can take only half of the room, so that they cannot lock out the members.
+Status AwaitedReplies::check_room(const store::Post &post) {
+    constexpr size_t kMaxOfId = 256;  // add() looks at each of them
+    if (const int64_t limit = kMaxAwaitedOfNode / (post.client != 0 ? 2 : 1); queue_.add_awaited(0) >= limit) {
+        return {Code::QUEUE_FULL,
+                std::to_string(limit) + " posts already wait for their replies on its node; repeat it later"};
+    }
+    if (waiters_.count(post.once) >= kMaxOfId) {
+        return {Code::QUEUE_FULL,
+                std::to_string(kMaxOfId) + " calls already wait for the post with this id; repeat it later"};
+    }
+    return {};
+}
 
 // An ask repeats its post when it has waited for long, and must not get two replies for that.
 void AwaitedReplies::add(const std::string &once, const Envelope &post, Cell &receiver, bool wants_reply) {

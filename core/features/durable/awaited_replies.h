@@ -13,8 +13,8 @@ class AwaitedReplies {
   public:
     explicit AwaitedReplies(WriterQueue &queue) : queue_(queue) {}
 
-    // Returns whether the node has no room for further asks.
-    bool is_full() const;
+    // Returns QUEUE_FULL if there is no room for a further ask that waits for this post.
+    Status check_room(const store::Post &post);
 
     // Notes the sender of a post. wants_reply: otherwise it gets a Posted.
     void add(const std::string &once, const Envelope &post, Cell &receiver, bool wants_reply);

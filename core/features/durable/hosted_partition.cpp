@@ -131,8 +131,10 @@ int64_t HostedPartition::add_post(System &system, const Ptr<Cell> &cell, OwnedEn
     const Layout &layout = *partition->layout;
     DurableActor &actor = *DurableActor::of(cell.get());
     Result<OpenedPost> opened = open_post(system, layout, actor.id.key, *post, seed);
-    if (opened.ok() && opened.value().wants_reply && replies.is_full()) {
-        opened = Status(Code::QUEUE_FULL, "262,144 posts already wait for their replies on its node; repeat it later");
+    if (opened.ok() && opened.value().wants_reply) {
+        if (Status room = replies.check_room(opened.value().stored); !room.ok()) {
+            opened = std::move(room);
+        }
     }
     if (!opened.ok()) {
         actor.posts().refuse(std::move(post), opened.status().code(), opened.status().message());
@@ -182,7 +184,8 @@ void HostedPartition::answer(Taken &taken, const store::Receipt &known, bool is_
     }
     if (taken.receipt.digest != known.digest) {
         return incoming.refuse(std::move(taken.post), Code::ALREADY_EXISTS,
-                               "this id belongs to an earlier post with another message; give each message its own id");
+                               "an earlier post with this id and other content was accepted, and counts; use a new id "
+                               "only if this is a new request");
     }
     if (is_stored && known.type.empty()) {
         deliveries->expect(actor.id.key, now);

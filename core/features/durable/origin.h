@@ -38,7 +38,7 @@ struct Origin {
 // A post that its receiver gets at once, without a row. Its step stores only its receipt, or the post if it fails.
 inline bool is_unstored(const store::Message &message) { return message.id == 0; }
 
-// Returns a hash that is the same for equal messages, in whichever order a language writes the entries of its maps.
+// Returns a hash that is the same for equal messages; see hash_of_content().
 int64_t digest_of(const store::Message &message);
 
 // Returns the id that the handler of a post or reminder sees.

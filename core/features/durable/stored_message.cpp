@@ -112,7 +112,11 @@ Result<OpenedPost> open_post(System &system, const Layout &layout, const std::st
     if (fields->id.empty()) {
         return OpenedPost{{std::move(row.value()), "", 0}};
     }
-    const Nanos lasts = std::max(layout.settings.remember_ids, call ? call->time_left() : 0);
+    // The id must outlast the repetitions of its call. But a client must not decide how long the store keeps a reply.
+    constexpr Nanos kLongestOfClient = 3600 * kSecond;
+    const Nanos repeats = call ? call->time_left() : 0;
+    const Nanos lasts =
+        std::max(layout.settings.remember_ids, fields->client != 0 ? std::min(repeats, kLongestOfClient) : repeats);
     Origin origin{.kind = Origin::Kind::caller,
                   .key = std::to_string(key.size()) + ":" + key + std::string(fields->id),
                   .expires = wall_time(system) + lasts / kMillisecond,

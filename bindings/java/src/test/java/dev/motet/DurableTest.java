@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.motet.store.KeyPage;
 import dev.motet.store.ListKeys;
 import dev.motet.store.PostFailed;
 import dev.motet.testkit.Await;
@@ -308,11 +309,13 @@ class DurableTest {
         TestKit.run(1, made -> {
             startMember();
             add(1);
-            assertEquals(
-                    List.of("a"),
-                    system.storedKeys("counters", new ListKeys("", "", 0))
-                            .join()
-                            .keys());
+            counter = system.entity("counters", "b");
+            add(1);
+            KeyPage first =
+                    system.storedKeys("counters", new ListKeys("", "", 1)).join();
+            KeyPage second = system.storedKeys("counters", new ListKeys("", first.nextPageToken(), 1))
+                    .join();
+            assertEquals(List.of(List.of("a"), List.of("b")), List.of(first.keys(), second.keys()));
         });
     }
 
@@ -397,7 +400,7 @@ class DurableTest {
                         counter.postForReply(new Add("a", 3), "x", Total.class).join());
                 crashAndStart();
             }
-            assertTrue(failureOf(counter.post(new Add("a", 4), "x")).contains("another message"));
+            assertTrue(failureOf(counter.post(new Add("a", 4), "x")).contains("other content"));
         });
     }
 
