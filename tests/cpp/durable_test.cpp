@@ -322,6 +322,23 @@ TEST_F(CppDurable, PostsCountOnceThroughFaultsAndCrashes) {
     EXPECT_EQ(system->stored_keys("counters", {"a", "", 0}).get().keys, std::vector<std::string>{"a"});
 }
 
+TEST_F(CppDurable, EntityThatPoisonsItselfDuringACoroutineLosesNoMessage) {
+    crash();
+    system.reset(new motet::System(kit.start(motet::Config().set("log.level", "off"))));
+    probe.emplace(*system);
+    const auto wait = [this](Context &context, const Text &text) -> motet::Task<> {
+        context.interleave();
+        context.self().tell(motet::PoisonPill{});
+        co_await probe->ref().ask<Ping>(text, std::chrono::seconds(5));
+    };
+    system->host("rooms", motet::actor(wait, [](Context &, const Ping &ping) { return ping; }), {.partitions = 1});
+    const motet::Ref room = system->entity("rooms", "a");
+    (void)room.ask<Ping>(Ping{}, patience).get();
+    room.tell(Text{"wait"});
+    kit.run();
+    EXPECT_EQ(error_of([&] { room.ask<Ping>(Ping{}, patience).get(); }), "no error");
+}
+
 TEST_F(CppDurable, WorkQueueKeepsItsJobsAndTheirReplies) {
     system->spawn(motet::work_queue("echoes"), "jobs").post(Add{4}, "job").get();
     crash_and_start();
@@ -335,7 +352,7 @@ TEST_F(CppDurable, PostHasOneReplyForItsId) {
     EXPECT_EQ(counter.post_for_reply<Number>(Add{3}, "x").get().number, 3);
     crash_and_start();
     EXPECT_EQ(counter.post_for_reply<Number>(Add{3}, "x").get().number, 3);
-    EXPECT_NE(error_of([&] { counter.post(Add{4}, "x").get(); }).find("another message"), std::string::npos);
+    EXPECT_NE(error_of([&] { counter.post(Add{4}, "x").get(); }).find("other content"), std::string::npos);
 }
 
 TEST_F(CppDurable, DurableSenderGetsRepliesAndFailures) {

@@ -3,7 +3,7 @@
   ledger_test.py BUILD simulated|processes FIRST_SEED COUNT
 
 Runs one cluster for each seed. Its nodes send to actors, topics, a service, partitions, entities and a singleton, and
-change a replicated map. Some of these messages are asks, and some are direct.
+change a replicated map. Some of these messages are asks, and some are direct. Entities often stop themselves.
 For each sender and target, these rules must hold:
 
   sum      each sent message was handled once or became a dead letter

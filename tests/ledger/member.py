@@ -160,6 +160,8 @@ class Member:
         self.notes.direct += self._entries.get(value["number"]) is message
         if value["asks"]:
             context.reply(Receipt(value["number"]))
+        if message.type_name.endswith(".entities") and value["number"] % 3 == 0:
+            context.stop()  # its waiting messages go to the next instance
         if self._is_member:
             self._count()
 

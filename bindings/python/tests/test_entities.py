@@ -228,7 +228,8 @@ def test_a_stored_reference_outlives_all_processes():
             context.save(note)
         elif note.number:
             context.post(context.state.ref, Note(note.number, context.self))
-        context.reply(context.state)
+        if context.sender:  # the reply to a post would be saved by its sender
+            context.reply(context.state)
 
     async def story(kit):
         async with motet.System(QUIET) as system:
@@ -292,5 +293,75 @@ def test_an_entity_that_stops_itself_loses_no_message():
             room.tell(Note(number))
         await room.ask(Note(2001), 60)
         assert seen == list(range(1, 2002))
+
+    simulate(story)
+
+
+@pytest.mark.parametrize("moves", [False, True])
+def test_an_entity_that_stops_after_each_message_handles_a_long_backlog(moves):
+    """Each instance returns the messages that it has not handled, so giving it all of them would take minutes."""
+    seen = []
+
+    async def once(context, note):
+        seen.append(note.number)
+        if note.number == 0:
+            await asyncio.sleep(10)
+        if context.sender:
+            context.reply(note)
+        context.stop()
+
+    async def story(kit):
+        first = motet.System(QUIET)
+        first.host("rooms", once)
+        second = motet.System({**QUIET, "cluster.seed-nodes": first.address})
+        await second.cluster.wait_up(60)
+        room = second.entity("rooms", "a")
+        for number in range(3000):
+            (room if number else first.entity("rooms", "a")).tell(Note(number))
+            if number % 100 == 0:
+                await asyncio.sleep(0.1)
+        if moves:
+            second.host("rooms", once)
+            await first.close(60)
+        await room.ask(Note(3000), 600)
+        assert seen == list(range(3001))
+
+    simulate(story)
+
+
+@pytest.mark.parametrize("wrap", [motet.Props, motet.durable])
+def test_a_close_lets_entities_handle_what_was_sent_before_they_could_start(wrap):
+    seen = set()
+
+    async def story(kit):
+        async with motet.System(QUIET) as system:
+            system.host("rooms", wrap(lambda context, note: seen.add(note.number)))
+            for number in range(20):
+                system.entity("rooms", number).tell(Note(number))
+
+    simulate(story)
+    assert seen == set(range(20))
+
+
+def test_a_misspelled_hook_and_the_stop_of_an_entity_name_their_cures():
+    with pytest.raises(TypeError, match="name it post_stop"):
+        type("Room", (motet.Actor,), {"postStop": lambda self, context: None})
+
+    async def story(kit):
+        with pytest.raises(motet.Error, match="let an entity stop itself"):
+            motet.System(QUIET).entity("rooms", "a").stop()
+
+    simulate(story)
+
+
+def test_a_name_without_a_host_does_not_block_the_others():
+    async def story(kit):
+        host = motet.System(QUIET)
+        host.host("rooms", echo)
+        sender = motet.System({**QUIET, "cluster.seed-nodes": host.address, "actor.mailbox-size": "1MiB"})
+        await sender.cluster.wait_up(60)
+        for number in range(5000):
+            sender.entity("rums", "a").tell(Note(number))
+        assert (await sender.entity("rooms", "a").ask(Note(1), 60)).number == 1
 
     simulate(story)

@@ -4,6 +4,7 @@
 #include "core/features/durable/durable_actor.h"
 #include "core/features/durable/key_listing.h"
 #include "core/features/partition/false_starts.h"
+#include "core/features/partition/waiting_keys.h"
 #include "core/features/router/protocol.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/ask/open_asks.h"
@@ -21,7 +22,14 @@ namespace {
 // An entity without an input gate, such as a router, counts nothing.
 const Usage &usage_of(const Cell &entity) {
     static const Usage none;
-    return entity.inbox().is_diverted() ? entity.state().cold_if_any()->usage : none;
+    return entity.inbox().is_diverted() ? entity.state().cold_if_any()->entity.usage : none;
+}
+
+Envelope *traced(const Context &context, Envelope *copy) {
+    if (copy) {
+        copy->set_trace(context.trace());
+    }
+    return copy;
 }
 
 class Entities final : public Behavior {
@@ -38,6 +46,8 @@ class Entities final : public Behavior {
   private:
     static constexpr int64_t kSweep = 1;  // timers
     static constexpr int64_t kTick = 2;
+    static constexpr int64_t kPortion = 3;
+    static constexpr Nanos kPortionPause = 2 * kMillisecond;
     static constexpr Nanos kOften = 250 * kMillisecond;
     static constexpr Nanos kPatience = 5 * kSecond;  // for actors that must end, before the others move without them
     static constexpr size_t kMaxLeft = 100;          // if more actors remain, the whole partition waits for them
@@ -62,6 +72,7 @@ class Entities final : public Behavior {
     void route_by_key(Context &context, const Envelope &envelope, const std::string &name);
     bool must_wait(const std::string &name, FlatMap<Entity>::Iterator found);
     void wait_for_successor(Context &context, const std::string &name);
+    void resume(Context &context, const std::string &name);
     void note_use(const System &system, Entity &entity) const;
     void broadcast(Context &context, const Envelope &wrapper);
     static void forward(Context &context, Envelope *copy, Entity &entity);
@@ -78,6 +89,7 @@ class Entities final : public Behavior {
     const Ptr<const Props> entity_;
     FlatMap<Entity> entities_;  // by name
     FalseStarts false_starts_;
+    WaitingKeys waiting_;              // empty while the partition ends: all messages are then in the stash
     LocalPartition::Names elsewhere_;  // must end on other nodes first
     std::optional<Nanos> ends_since_;  // when the last of them began to end
     bool named_ = false;               // the log names those that do not end
@@ -88,6 +100,10 @@ Code Entities::receive(Context &context, const Envelope &envelope) {
     case types::pre_start:
     case types::post_restart:
         begin(context);
+        return Code::OK;
+    case types::pre_restart:
+    case types::post_stop:
+        waiting_.give_up(context.self());
         return Code::OK;
     case types::check:
         tick(context);
@@ -132,9 +148,7 @@ void Entities::schedule_tick(Context &context) {
 
 void Entities::tick(Context &context) {
     sweep(context);
-    if (false_starts_.resume(context.system().clock().mono()) && !ends_since_) {
-        (void)context.unstash_all();
-    }
+    false_starts_.resume(context.system().clock().mono());
     if (ends_since_ && !partition_->ends()) {  // the partition belongs to this node again
         ends_since_.reset();
         elsewhere_ = partition_->elsewhere();
@@ -142,11 +156,10 @@ void Entities::tick(Context &context) {
     } else if (ends_since_) {
         leave_behind(context);
     } else if (!elsewhere_.empty() && partition_->is_free()) {
-        LocalPartition::Names still = partition_->elsewhere();
-        if (still != elsewhere_) {
-            elsewhere_ = std::move(still);
-            (void)context.unstash_all();
-        }
+        elsewhere_ = partition_->elsewhere();
+    }
+    for (const std::string &name : waiting_.names()) {
+        resume(context, name);
     }
     if (ends_since_ || !elsewhere_.empty() || false_starts_.has_pauses()) {
         schedule_tick(context);
@@ -187,7 +200,7 @@ void Entities::route(Context &context, const Envelope &envelope) {
 // name: the key, as it is in the path of the entity.
 void Entities::route_by_key(Context &context, const Envelope &envelope, const std::string &name) {
     auto found = entities_.find(name);
-    if (must_wait(name, found)) {
+    if (must_wait(name, found) || waiting_.has(name)) {
         return wait_for_successor(context, name);
     }
     if (found == entities_.end()) {
@@ -198,13 +211,13 @@ void Entities::route_by_key(Context &context, const Envelope &envelope, const st
         found = entities_.add(name, Entity{std::move(made)});
     }
     note_use(context.system(), found->second);
-    forward(context, envelope.copy(), found->second);
+    forward(context, traced(context, envelope.copy()), found->second);
 }
 
 Ptr<Cell> Entities::receiver_of(Cell &self, std::string_view key) {
     const std::string name(key);
     const auto found = entities_.find(name);
-    if (found == entities_.end() || must_wait(name, found)) {
+    if (found == entities_.end() || must_wait(name, found) || waiting_.has(name)) {
         return {};
     }
     note_use(self.system(), found->second);
@@ -218,16 +231,31 @@ bool Entities::must_wait(const std::string &name, FlatMap<Entity>::Iterator foun
            elsewhere_.contains(name);
 }
 
-// The stash takes a whole mailbox more than usual, because an entity that stops can return that many messages.
 void Entities::wait_for_successor(Context &context, const std::string &name) {
     if (false_starts_.refuses(name)) {
         context.drop(Code::STOPPED, "the entity has stopped itself " + std::to_string(FalseStarts::kMost) +
                                         " times in a row before it had handled a message");
-    } else if (const Code code =
-                   context.self().stash().push(context.envelope()->copy(), context.system().mailboxes().capacity());
-               code != Code::OK) {
+    } else if (const Code code = waiting_.add(context.self(), name, context.envelope()->copy()); code != Code::OK) {
         context.drop(code);
     }
+}
+
+// Passes on the waiting messages of a key, or their next portion, if it can have an instance now.
+void Entities::resume(Context &context, const std::string &name) {
+    const bool is_refused = false_starts_.refuses(name);
+    if (!waiting_.has(name) || (must_wait(name, entities_.find(name)) && !is_refused)) {
+        return;
+    }
+    if (!is_refused && waiting_.exceeds_portion(name)) {
+        start(context, unescape_name(name));
+        if (const auto found = entities_.find(name); found != entities_.end()) {
+            note_use(context.system(), found->second);
+            waiting_.take_portion(name, [&](Envelope *message) { forward(context, message, found->second); });
+            (void)context.self().timers().start(kPortion, {.delay = kPortionPause}, types::check, {}, {});
+            return;
+        }
+    }
+    waiting_.release(name);  // they are routed again, before all others
 }
 
 // Reading the clock is a large part of a message, and only passivation needs it.
@@ -253,7 +281,7 @@ void Entities::broadcast(Context &context, const Envelope &wrapper) {
             hops.first[0] = prefix_ + name;
             content->clear_hops();
             content->set_hops(hops);
-            forward(context, content->copy(), entity);
+            forward(context, traced(context, content->copy()), entity);
         }
     }
 }
@@ -264,7 +292,6 @@ void Entities::forward(Context &context, Envelope *copy, Entity &entity) {
         return context.system().dead_letters().count(Code::NO_MEMORY, 1);
     }
     ++entity.told;
-    copy->set_trace(context.trace());
     patiently([&] { copy->pass(context.self().hop()); });
     (void)deliver_to_instance(*entity.actor, copy);
 }
@@ -328,6 +355,7 @@ void Entities::end_all(Context &context) {
     ends_since_ = context.system().clock().mono();
     named_ = false;
     partition_->begin_to_end();
+    waiting_.give_up(context.self());
     for (auto &[name, entity] : entities_) {
         end(entity);
     }
@@ -364,6 +392,9 @@ void Entities::leave_behind(Context &context) {
 
 void Entities::ended(Context &context, const ActorRef &gone) {
     const std::string name = static_cast<const Cell &>(gone).name();
+    if (!ends_since_) {
+        waiting_.take_returned(context.self());
+    }
     if (const auto found = entities_.find(name); found != entities_.end() && found->second.actor.get() == &gone) {
         const Entity entity = std::move(found->second);
         entities_.erase(found);
@@ -371,6 +402,7 @@ void Entities::ended(Context &context, const ActorRef &gone) {
         const int64_t given = entity.told + entity.found + (stored ? stored->taken() : 0);
         const int64_t returned = usage_of(*entity.actor).returned;
         false_starts_.ended(name, !entity.ending && returned > 0 && returned >= given, context.system().clock().mono());
+        waiting_.begin_portions(name, given - returned);
         if (false_starts_.has_pauses()) {
             schedule_tick(context);
         }
@@ -379,7 +411,7 @@ void Entities::ended(Context &context, const ActorRef &gone) {
         }
     }
     if (!ends_since_) {
-        (void)context.unstash_all();
+        resume(context, name);
     } else if (entities_.empty()) {
         context.self().deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
     }

@@ -184,11 +184,14 @@ std::string EntityDirectory::explain_wait(const std::string &path) {
 
 // A program may send and close at once. The actor limits the wait.
 void EntityDirectory::drain(std::shared_ptr<void> hold) {
-    if (shared_.waiting.load() == 0 || shared_.system->guardians().closing()) {
+    if (shared_.system->guardians().closing()) {
         return;
     }
     {
         const std::lock_guard lock(mutex_);
+        if (!has_spawned_) {
+            return;
+        }
         drain_.swap(hold);
     }
     wake();

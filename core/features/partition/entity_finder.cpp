@@ -7,6 +7,7 @@
 #include "core/features/partition/singleton_actor.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/context.h"
+#include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/local/actor/path.h"
 #include "core/local/actor/system.h"
 #include "core/local/message/body.h"
@@ -96,6 +97,7 @@ class EntityFinder final : public Behavior {
     static bool end_retirement(Search &search);
     void warn_if_late(const EntityRoute &route, Search &search, Nanos now);
     void follow_drain(const std::vector<std::string> &missing, Nanos now);
+    bool has_unsent(const Entry &entry) const;
     void ask_members(const std::vector<std::string> &missing);
     std::vector<Address> members_to_ask(const std::vector<std::string> &missing) const;
     std::optional<uint32_t> layout_in_cluster(const std::string &name) const;
@@ -139,6 +141,7 @@ Code EntityFinder::receive(Context &context, const Envelope &envelope) {
 }
 
 void EntityFinder::follow() {
+    constexpr Nanos kWhileClosing = 10 * kMillisecond;
     const Nanos now = system_.clock().mono();
     std::vector<std::string> missing;
     Nanos next = 0;
@@ -167,6 +170,9 @@ void EntityFinder::follow() {
         ask_members(missing);
     }
     follow_drain(missing, now);
+    if (directory_.is_draining()) {
+        next = next > 0 ? std::min(next, kWhileClosing) : kWhileClosing;
+    }
     if (next > 0) {
         const Nanos delay = missing.empty() ? next : std::min(next, next_question_ - now);
         (void)self_.timers().start(kTick, {.delay = delay}, types::check, {}, {});
@@ -219,7 +225,8 @@ void EntityFinder::warn_if_late(const EntityRoute &route, Search &search, Nanos 
     }
 }
 
-// A closing node waits a short time for a host, unless it is a member and sees that there is none.
+// A closing node waits a short time for a host, unless it is a member and sees that there is none. It also waits for
+// partitions that are about to start, since none starts on a node that leaves.
 void EntityFinder::follow_drain(const std::vector<std::string> &missing, Nanos now) {
     constexpr Nanos kLongest = 3 * kSecond;
     if (!directory_.is_draining()) {
@@ -229,12 +236,22 @@ void EntityFinder::follow_drain(const std::vector<std::string> &missing, Nanos n
     const bool has_hope = std::ranges::any_of(missing, [this](const std::string &name) {
         return !singletons_ || nodes_.peers().standing == Standing::joining || layout_in_cluster(name);
     });
-    const auto is_flushing = [](const Entry &entry) {
-        return entry.route->has_waiting() && !entry.route->way().is_empty();
-    };
+    const auto is_flushing = [this](const Entry &entry) { return has_unsent(entry); };
     if (now >= *drain_until_ || (!has_hope && std::ranges::none_of(directory_.take_entries(), is_flushing))) {
         directory_.end_drain();
     }
+}
+
+// Returns whether messages have a way, but have not left it yet.
+bool EntityFinder::has_unsent(const Entry &entry) const {
+    const Way way = entry.route->way();
+    if (entry.route->has_waiting()) {
+        return !way.is_empty();
+    }
+    const Standing standing = nodes_.peers().standing;
+    const auto has_mail = [](const Ptr<Cell> &part) { return !part->stopped() && !MailboxLoad(*part).is_idle(); };
+    return way.router && (standing == Standing::joining || standing == Standing::up) &&
+           (std::ranges::any_of(way.parts, has_mail) || singletons_->has_backlog("/user/" + entry.route->name()));
 }
 
 void EntityFinder::ask_members(const std::vector<std::string> &missing) {

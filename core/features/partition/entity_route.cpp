@@ -46,8 +46,9 @@ Code EntityRoute::deliver(Envelope *envelope, uint64_t hash) {
             return refuse(envelope, Code::STOPPED);
         }
         // Like a proxy whose stash is full, this accepts the message: a sender could not wait for room here.
-        if (shared_.waiting.load() >= system.mailboxes().size()) {
+        if (is_full()) {
             lock.unlock();
+            look_up();
             (void)refuse(envelope, Code::MAILBOX_FULL,
                          "the messages that wait for hosts of entities on this node fill actor.mailbox-size");
             return Code::OK;
@@ -55,7 +56,7 @@ Code EntityRoute::deliver(Envelope *envelope, uint64_t hash) {
         is_open_.store(false);
         const bool is_first = waiting_.empty();
         hold_ask(*envelope);
-        shared_.waiting += waiting_size(*envelope);
+        count(waiting_size(*envelope));
         waiting_.push_back(envelope);
         lock.unlock();
         if (is_first) {
@@ -63,6 +64,17 @@ Code EntityRoute::deliver(Envelope *envelope, uint64_t hash) {
         }
         return Code::OK;
     }
+}
+
+// A name without a host can fill the limit of the node. The others then still have a reserve, to find their ways.
+bool EntityRoute::is_full() const {
+    const int64_t limit = shared_.system->mailboxes().size();
+    return shared_.waiting.load() >= (bytes_ < limit / 16 ? limit + limit / 2 : limit);
+}
+
+void EntityRoute::count(int64_t bytes) {
+    bytes_ += bytes;
+    shared_.waiting += bytes;
 }
 
 Code EntityRoute::send(const Way &way, Envelope *envelope, uint64_t hash) {
@@ -108,7 +120,7 @@ void EntityRoute::take_back(std::vector<Envelope *> &messages) {
     const std::lock_guard lock(mutex_);
     for (; !messages.empty() && !is_closed_; messages.pop_back()) {
         is_open_.store(false);
-        shared_.waiting += waiting_size(*messages.back());
+        count(waiting_size(*messages.back()));
         waiting_.push_front(messages.back());
     }
 }
@@ -136,7 +148,7 @@ bool EntityRoute::open_if_idle() {
 
 Envelope *EntityRoute::pop() {
     Envelope *first = waiting_.pop_front();
-    shared_.waiting -= first ? waiting_size(*first) : 0;
+    count(first ? -waiting_size(*first) : 0);
     return first;
 }
 

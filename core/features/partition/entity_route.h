@@ -82,6 +82,8 @@ class EntityRoute final : public EntityGroup {
     Code send(const Way &way, Envelope *envelope, uint64_t hash) MOTET_OUTWARD;
     Code refuse(Envelope *envelope, Code cause, std::string_view why = {}) MOTET_OUTWARD;
     Envelope *pop() MOTET_REQUIRES(mutex_);
+    bool is_full() const MOTET_REQUIRES(mutex_);
+    void count(int64_t bytes) MOTET_REQUIRES(mutex_);
 
     Shared &shared_;
     Snapshot<Way> way_;
@@ -89,6 +91,7 @@ class EntityRoute final : public EntityGroup {
     std::atomic<Nanos> look_up_until_{0};
     mutable std::mutex mutex_;
     EnvelopeList waiting_ MOTET_GUARDED_BY(mutex_);
+    int64_t bytes_ MOTET_GUARDED_BY(mutex_) = 0;  // of these
     bool is_closed_ MOTET_GUARDED_BY(mutex_) = false;
 };
 

@@ -35,16 +35,14 @@ class FalseStarts {
     bool is_paused(const std::string &name) const { return paused_.contains(name); }
     bool refuses(const std::string &name) const { return is_paused(name) && counts_.at(name) >= kMost; }
 
-    // Ends the pauses whose time is over. Returns whether there was one.
-    bool resume(Nanos now) {
-        const size_t before = paused_.size();
+    // Ends the pauses whose time is over.
+    void resume(Nanos now) {
         for (auto each = paused_.begin(); each != paused_.end();) {
             if (each->second <= now && refuses(each->first)) {
                 counts_.erase(each->first);
             }
             each = each->second <= now ? paused_.erase(each) : std::next(each);
         }
-        return paused_.size() < before;
     }
 
   private:

@@ -64,11 +64,12 @@ class SingletonActor final : public Behavior {
 
     Ptr<Cell> actor_;
     Senders senders_;
-    Ref remote_;                  // the receiver of a route to another node, from its first message on
-    PeerSession session_;         // with the owner of entities, from its confirmation on
-    ReturnedMessages inherited_;  // the start of the backlog; the stash has the rest
-    uint64_t handed_over_ = 0;    // messages
-    uint64_t followed_ = 0;       // the digest of the last assignment, if follow() has read it
+    Ref remote_;                   // the receiver of a route to another node, from its first message on
+    PeerSession session_;          // with the owner of entities, from its confirmation on
+    ReturnedMessages inherited_;   // the start of the backlog; the stash has the rest
+    int64_t inherited_bytes_ = 0;  // that have come from other nodes since it was last empty
+    uint64_t handed_over_ = 0;     // messages
+    uint64_t followed_ = 0;        // the digest of the last assignment, if follow() has read it
 
     // See SingletonMachine::Holds.
     std::unique_ptr<Singletons::HeldPartition> actor_hold_;
@@ -253,7 +254,10 @@ void SingletonActor::route(Context &context, const Envelope &envelope) {
 void SingletonActor::add_to_backlog(Context &context, const Envelope &envelope) {
     const Machine::Backlog before = backlog(context);
     const auto capacity = static_cast<size_t>(context.self().props().stash_capacity);
-    if (Envelope *copy = context.has_forwarded() && inherited_.list.size() < capacity ? envelope.copy() : nullptr) {
+    inherited_bytes_ = inherited_.list.empty() ? 0 : inherited_bytes_;
+    const bool has_room = inherited_.list.size() < capacity && inherited_bytes_ < context.system().mailboxes().size();
+    if (Envelope *copy = context.has_forwarded() && has_room ? envelope.copy() : nullptr) {
+        inherited_bytes_ += std::ssize(envelope.payload());
         inherited_.list.push_back(copy);
     } else {
         context.stash_or_drop();
@@ -465,7 +469,7 @@ Ptr<const Props> singleton_props(Ptr<Singletons> all, Ptr<Cluster> cluster, Ptr<
                                  const Props &maker, std::shared_ptr<const Starter> starter) {
     Ptr<Props> props = maker.for_maker();
     props->is_proxy = true;
-    props->stash_capacity = starter->most_waiting();
+    props->stash_capacity = starter->most_waiting;
     props->make_behavior = [all = std::move(all), cluster = std::move(cluster), local = std::move(local),
                             starter = std::move(starter)](Context &) -> Result<std::unique_ptr<Behavior>> {
         return std::unique_ptr<Behavior>(std::make_unique<SingletonActor>(all, cluster, local, starter));

@@ -67,7 +67,8 @@ Result<Ptr<Cell>> Singletons::spawn(const PartitionSettings &layout, Cell &paren
     if (const Status wrong = has_family ? families_.check(path, layout) : Status(); !wrong.ok()) {
         return Status(wrong.code(), "actor \"" + name.text() + "\": " + wrong.message());
     }
-    const std::shared_ptr<const Starter> starter = make_starter(layout, one, cluster, allocator, std::move(route));
+    const std::shared_ptr<const Starter> starter =
+        make_starter(system, layout, one, cluster, allocator, std::move(route));
     if (starter->layout && !parent.children().find(name.text())) {  // first, because an entity can post at once
         durable::Durables::of(system).queue().add_layout(starter->layout);
     }
@@ -223,6 +224,22 @@ std::optional<Handover::Kept> Singletons::still_has(std::string_view path, std::
     }
     kept.token = cluster->quorum_lease().last_token();  // last, so that no actor that has ended had a higher one
     return kept;
+}
+
+bool Singletons::has_backlog(const std::string &path) {
+    std::vector<Ptr<LocalPartition>> partitions;
+    {
+        const std::lock_guard lock(mutex_);
+        for (const HeldPartition *held : waiting_) {
+            if (held->partition().waiting > 0 && held->partition().allocator->path() == path) {
+                partitions.emplace_back(&held->partition());
+            }
+        }
+    }
+    return std::ranges::any_of(partitions, [](const Ptr<LocalPartition> &each) {
+        const Assignment now = each->assignment();
+        return !now.owner || now.reachable;
+    });
 }
 
 std::string Singletons::mismatch() {

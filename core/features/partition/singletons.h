@@ -67,6 +67,9 @@ class Singletons final : public Extension {
     // Returns whether leave() was called with now = true.
     bool hurries() const { return hurries_.load(std::memory_order_relaxed); }
 
+    // Returns whether messages wait on this node for one of these partitions to start, unless its owner is unreachable.
+    bool has_backlog(const std::string &path);
+
     // Returns why this node has no share of some partitions; see Handover.
     std::string mismatch();
 

@@ -7,9 +7,11 @@
 
 namespace motet {
 
-int64_t Starter::most_waiting() const {
+// An entity that stops itself returns its whole mailbox, which must fit wherever its key moves.
+static int64_t most_waiting_in(const PartitionSettings &settings, const System &system) {
     constexpr int64_t kOfAll = 100'000;
-    return std::max<int64_t>(kOfAll / std::max(settings.count, 1), 1000);
+    const int64_t share = std::max<int64_t>(kOfAll / std::max(settings.count, 1), 1000);
+    return settings.entities ? share + system.mailboxes().capacity() : share;
 }
 
 Result<Ptr<Cell>> Starter::start(Cell &parent, const Ptr<LocalPartition> &local, ActorName name) const {
@@ -21,7 +23,7 @@ Result<Ptr<Cell>> Starter::start(Cell &parent, const Ptr<LocalPartition> &local,
         props = durable::props_for(system, *actor, partition);
     }
     if (settings.entities) {
-        props = entities_props(settings, route, local, props, most_waiting());
+        props = entities_props(settings, route, local, props, most_waiting);
     }
     Result<Ptr<Cell>> made = system.spawner().spawn_from(SpawnStage::composition, parent, props, std::move(name));
     if (made.ok() && partition && settings.entities) {
@@ -30,9 +32,9 @@ Result<Ptr<Cell>> Starter::start(Cell &parent, const Ptr<LocalPartition> &local,
     return made;
 }
 
-std::shared_ptr<const Starter> make_starter(const PartitionSettings &settings, Ptr<const Props> actor,
-                                            const Ptr<Cluster> &cluster, const Ptr<Allocator> &allocator,
-                                            Ptr<EntityRoute> route) {
+std::shared_ptr<const Starter> make_starter(const System &system, const PartitionSettings &settings,
+                                            Ptr<const Props> actor, const Ptr<Cluster> &cluster,
+                                            const Ptr<Allocator> &allocator, Ptr<EntityRoute> route) {
     std::shared_ptr<durable::Layout> layout;
     const durable::Durability any;  // a sender needs none of these settings, and check_post refuses other targets
     if (const durable::Durability *durability = settings.is_automatic ? &any : durable::find_durability(*actor)) {
@@ -52,7 +54,8 @@ std::shared_ptr<const Starter> make_starter(const PartitionSettings &settings, P
                    allocator->assignment_of(static_cast<size_t>(number)).is_owned_by(cluster->self());
         };
     }
-    return std::make_shared<const Starter>(Starter{settings, std::move(actor), std::move(layout), std::move(route)});
+    return std::make_shared<const Starter>(
+        Starter{settings, std::move(actor), std::move(layout), std::move(route), most_waiting_in(settings, system)});
 }
 
 }  // namespace motet

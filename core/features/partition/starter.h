@@ -13,16 +13,14 @@ struct Starter {
     Ptr<const Props> actor;                         // the singleton, each partition, or each entity
     std::shared_ptr<const durable::Layout> layout;  // nullptr unless that is durable
     Ptr<EntityRoute> route;                         // nullptr unless they are entities
-
-    // Returns how many messages can wait for one partition while no node runs it.
-    int64_t most_waiting() const;
+    int64_t most_waiting = 0;                       // messages for one partition, while no node runs it
 
     // Errors: those of Spawner::spawn_from().
     Result<Ptr<Cell>> start(Cell &parent, const Ptr<LocalPartition> &local, ActorName name) const;
 };
 
-std::shared_ptr<const Starter> make_starter(const PartitionSettings &settings, Ptr<const Props> actor,
-                                            const Ptr<Cluster> &cluster, const Ptr<Allocator> &allocator,
-                                            Ptr<EntityRoute> route);
+std::shared_ptr<const Starter> make_starter(const System &system, const PartitionSettings &settings,
+                                            Ptr<const Props> actor, const Ptr<Cluster> &cluster,
+                                            const Ptr<Allocator> &allocator, Ptr<EntityRoute> route);
 
 }  // namespace motet

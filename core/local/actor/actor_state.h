@@ -33,6 +33,14 @@ struct Usage {
     int64_t returned = 0;                   // to its parent, at its end; see handover.h
 };
 
+// Of an entity, and of the parent of entities.
+struct EntityState {
+    Ptr<EntityGroup> group;  // these two are constant
+    bool is_entity = false;
+    std::atomic<bool> awaits_parent{false};  // it may not terminate yet; see hand_over_itself()
+    Usage usage;
+};
+
 // What few actors need. A system can have millions of idle actors, so it is created at the first use.
 struct ColdState : Pooled {
     ColdState();
@@ -46,14 +54,11 @@ struct ColdState : Pooled {
     std::unique_ptr<LockedMailbox> locked_mailbox;  // of an actor whose mailbox is not plain
     Gates gates;                                    // an actor with a gate has a locked mailbox
     Offload *offload = nullptr;                     // its input gate, if that is one
-    Ptr<EntityGroup> entities;                      // of an entity, and of its parent
-    bool is_entity = false;
-    bool is_proxy = false;  // see Props
+    bool is_proxy = false;                          // see Props
 
     std::atomic<bool> is_borrowed{false};  // a sender has the turn of this proxy, or tries to take it
 
-    std::atomic<bool> awaits_parent{false};  // it may not terminate yet; see hand_over_itself()
-    Usage usage;
+    EntityState entity;
 
     // Of the present instance.
     std::unique_ptr<HandlerObserver> handler_observer;

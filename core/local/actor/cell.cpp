@@ -168,8 +168,8 @@ Cell::Cell(System &system, Cell *parent, ActorName name, const Props &props, Dis
         cold->offload = dynamic_cast<Offload *>(props.input_gate.get());
         cold->is_proxy = props.is_proxy;
         const ColdState *above = parent && parent->inbox().is_diverted() ? parent->state().cold_if_any() : nullptr;
-        cold->is_entity = above && above->entities && !above->is_entity;
-        cold->entities = cold->is_entity ? above->entities : props.entities;
+        cold->entity.is_entity = above && above->entity.group && !above->entity.is_entity;
+        cold->entity.group = cold->entity.is_entity ? above->entity.group : props.entities;
         cold->locked_mailbox =
             mailbox.plain(system.mailboxes().size()) ? nullptr : std::make_unique<LockedMailbox>(mailbox);
         state_.set_cold(std::move(cold));

@@ -96,7 +96,8 @@ class Cell final : public ActorRef, public Runnable, public Pooled {
 
     // Returns nullptr unless it is the instance of an entity.
     EntityGroup *entity_group() const {
-        return inbox_.is_diverted() && state_.cold_if_any()->is_entity ? state_.cold_if_any()->entities.get() : nullptr;
+        const ColdState *cold = inbox_.is_diverted() ? state_.cold_if_any() : nullptr;
+        return cold && cold->entity.is_entity ? cold->entity.group.get() : nullptr;
     }
 
     bool stopped() const { return inbox_.mailbox().closed(); }

@@ -1,13 +1,14 @@
 #include "core/local/actor/next_message.h"
 
-#include "core/local/actor/ask/continuations.h"
 #include "core/local/actor/actor_timers.h"
+#include "core/local/actor/ask/continuations.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/builtin_messages.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
 #include "core/local/actor/lifecycle/system_messages.h"
 #include "core/local/actor/lifecycle/terminate.h"
 #include "core/local/actor/polled/checkout.h"
+#include "core/local/actor/stash.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -36,13 +37,23 @@ inline Inbox::Popped pop_message(Cell &cell) {
 void note_usage(Cell &cell, const Inbox::Popped &popped) {
     ColdState &cold = cell.state().cold();
     const TypeId type = popped.envelope->type();
-    const bool is_scheduled = type == types::continuation ? cold.usage.is_scheduled.load(std::memory_order_relaxed)
-                                                          : type == types::timer_tick || popped.is_reminder;
-    cold.usage.is_scheduled.store(is_scheduled, std::memory_order_relaxed);
+    const bool is_scheduled = type == types::continuation
+                                  ? cold.entity.usage.is_scheduled.load(std::memory_order_relaxed)
+                                  : type == types::timer_tick || popped.is_reminder;
+    cold.entity.usage.is_scheduled.store(is_scheduled, std::memory_order_relaxed);
     if (!is_scheduled) {
-        cold.usage.messages.fetch_add(1, std::memory_order_relaxed);
+        cold.entity.usage.messages.fetch_add(1, std::memory_order_relaxed);
     } else if (cold.timers && type != types::timer_tick && cell.output_gate()) {  // its handlers never overlap
         cold.timers->note_reminder();
+    }
+}
+
+// For a message that comes after a poison pill, while the last coroutines run.
+void keep_or_discard(Cell &cell, Envelope *message) {
+    if (cell.inbox().returns_messages() && !is_signal(message->type())) {
+        patiently([&] { return &cell.stash(); })->keep(message);
+    } else {
+        discard_late_message(cell, message);
     }
 }
 
@@ -162,7 +173,7 @@ Envelope *take_next_message(Cell &cell) {
             note_usage(cell, popped);
         }
         if (lifecycle.state() == ActorLifecycle::State::finishing && message->type() != types::continuation) {
-            discard_late_message(cell, message);
+            keep_or_discard(cell, message);
             continue;
         }
         if (is_builtin(message->type())) {

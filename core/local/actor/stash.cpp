@@ -24,7 +24,7 @@ static int64_t stash_limit(Cell &owner, const Envelope &message, int64_t stashed
     return is_exempt ? INT64_MAX : limits.is_filled(1) ? INT64_MIN : limits.size();
 }
 
-Code Stash::push(Envelope *message, int64_t more) {
+Code Stash::push(Envelope *message) {
     if (!message) {
         return Code::NO_MEMORY;
     }
@@ -33,7 +33,7 @@ Code Stash::push(Envelope *message, int64_t more) {
         return Code::INVALID_STATE;
     }
     const int64_t own_capacity = owner_.props().stash_capacity;
-    if (size_ - more >= (own_capacity > 0 ? own_capacity : owner_.system().mailboxes().stash_capacity()) ||
+    if (size_ >= (own_capacity > 0 ? own_capacity : owner_.system().mailboxes().stash_capacity()) ||
         !owner_.inbox().weigh(*message, stash_limit(owner_, *message, size_))) {
         message->destroy();
         return Code::MAILBOX_FULL;
@@ -43,6 +43,13 @@ Code Stash::push(Envelope *message, int64_t more) {
     messages_.push_back(message);
     ++size_;
     return Code::OK;
+}
+
+void Stash::keep(Envelope *message) {
+    message->counted = false;
+    message->weighed = false;
+    messages_.push_back(message);
+    ++size_;
 }
 
 void Stash::push_front(std::vector<Envelope *> &messages) {

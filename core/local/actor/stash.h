@@ -19,8 +19,10 @@ class Stash {
     int64_t size() const { return size_; }
 
     // Appends a message, and always takes it. Errors: MAILBOX_FULL, NO_MEMORY (message is nullptr).
-    // more: is added to the number of messages that it may hold.
-    Code push(Envelope *message, int64_t more = 0);
+    Code push(Envelope *message);
+
+    // Appends a message that has waited in the mailbox, also beyond the limits.
+    void keep(Envelope *message);
 
     // Takes messages and puts them before all others, also beyond the limits.
     void push_front(std::vector<Envelope *> &messages);

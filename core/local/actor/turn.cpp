@@ -214,7 +214,7 @@ static bool may_terminate(Cell &cell) {
         return false;
     }
     const ColdState *cold = cell.state().cold_if_any();
-    return !(cold && cold->awaits_parent.load()) &&
+    return !(cold && cold->entity.awaits_parent.load()) &&
            (!cell.input_gate() || cell.input_gate()->passage() != Passage::nothing);
 }
 

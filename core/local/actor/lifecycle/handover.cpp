@@ -1,5 +1,6 @@
 #include "core/local/actor/lifecycle/handover.h"
 
+#include "core/local/actor/entity_ref.h"
 #include "core/local/actor/lifecycle/catch_up.h"
 #include "core/local/actor/lifecycle/terminate.h"
 #include "core/local/actor/stash.h"
@@ -24,7 +25,7 @@ void hand_over_itself(Cell &cell) {
         failed_at == FailedAt::restart || cell.system().guardians().closing()) {
         return;
     }
-    cell.state().cold().awaits_parent.store(true);
+    cell.state().cold().entity.awaits_parent.store(true);
     cell.inbox().set_returns_messages(true);
     cell.parent()->deliver_system(SystemMessage::certain({SystemKind::returned, hold(&cell)}));
 }
@@ -47,6 +48,13 @@ bool let_children_catch_up(Cell &cell, bool have_caught_up) {
     return true;
 }
 
+// A message keeps only its first hops, and after two moves the parent is not among them. But the very first is the
+// entity for which it is.
+static bool has_come_from_parent(const Cell &cell, const Envelope &message) {
+    return is_among_hops(*cell.parent(), message) ||
+           (cell.entity_group() && addressed_entity(message) == patiently([&] { return cell.lasting_path(); }));
+}
+
 void return_messages(Cell &cell) {
     if (!cell.inbox().returns_messages() || cell.inbox().set_aside().empty()) {
         return;
@@ -55,14 +63,14 @@ void return_messages(Cell &cell) {
     while (Envelope *left = cell.inbox().set_aside().pop_front()) {
         if (is_poison(left->type())) {
             left->destroy();  // the actor has ended without it
-        } else if (is_signal(left->type()) || !is_among_hops(*cell.parent(), *left)) {
+        } else if (is_signal(left->type()) || !has_come_from_parent(cell, *left)) {
             discard_late_message(cell, left);
         } else {
             patiently([&] { messages->list.push_back(left); });
         }
     }
     if (!messages->list.empty()) {
-        cell.state().cold().usage.returned = std::ssize(messages->list);
+        cell.state().cold().entity.usage.returned = std::ssize(messages->list);
         auto *returned = SystemMessage::certain({SystemKind::returned, hold(&cell)});
         returned->messages = std::move(messages);
         cell.parent()->deliver_system(returned);
@@ -72,7 +80,7 @@ void return_messages(Cell &cell) {
 void take_returned_messages(Cell &parent, SystemMessage &returned) {
     if (!returned.messages) {
         auto &child = static_cast<Cell &>(*returned.subject);
-        child.state().cold_if_any()->awaits_parent.store(false);
+        child.state().cold_if_any()->entity.awaits_parent.store(false);
         return child.wake();
     }
     parent.stash().push_front(returned.messages->list);

@@ -95,6 +95,7 @@ void LifecycleDriver::poison(const TraceContext &cause) {
     const ColdState *cold = state_.cold_if_any();
     if (cold && cold->continuations && !cold->continuations->empty()) {
         state_.set_cause(cause);
+        hand_over_itself(cell_);
         lifecycle_.finish();
     } else {
         stop(cause);
