@@ -83,15 +83,8 @@ class Asker {
         if (!options_.target.starts_with('/')) {
             return ask(options_.target, payload);
         }
-        for (const std::string &node : nodes) {
-            try {
-                return ask(node + options_.target, payload);
-            } catch (const Failure &failure) {
-                if (&node == &nodes.back() || !is_undelivered(failure, node)) {
-                    throw;
-                }
-            }
-        }
+        const auto has_target = [this](const std::string &node) { return exists(node + options_.target); };
+        ask(*std::find_if(nodes.begin(), nodes.end() - 1, has_target) + options_.target, payload);
     }
 
   private:
@@ -101,18 +94,11 @@ class Asker {
         return std::max<int64_t>(1, std::chrono::ceil<std::chrono::milliseconds>(deadline_ - Clock::now()).count());
     }
 
-    // A handler can reply with these codes too, and its request must not run twice. So this checks that no actor is
-    // there.
-    bool is_undelivered(const Failure &failure, const std::string &node) {
-        if (failure.code != MOTET_E_NOT_FOUND && failure.code != MOTET_E_UNTRUSTED) {
-            return false;
-        }
+    // The error of an ask does not always tell whether its handler has run, so only one member is asked.
+    bool exists(const std::string &path) {
         motet_ref_t *found = nullptr;
-        motet_error_t *error = motet_system_resolve(system_.get(), (node + options_.target).c_str(), left_ms(), &found);
-        const int32_t code = motet_error_code(error);
-        motet_error_free(error);
-        motet_ref_free(found);
-        return code == MOTET_E_NOT_FOUND || code == MOTET_E_UNTRUSTED;
+        motet_error_free(motet_system_resolve(system_.get(), path.c_str(), (left_ms() + 2) / 3, &found));
+        return Owned<motet_ref_t>(found, motet_ref_free) != nullptr;
     }
 
     static int32_t on_state(motet_context_t *, const motet_message_t *message, void *asker) {

@@ -114,10 +114,17 @@ class Ask(Scratch):
         self.assertEqual((done.returncode in (1, 4), done.stdout), (True, ""))
 
     def test_members_are_found_by_an_address(self):
-        first = self.enterContext(motet.System(OPEN | {"system.name": "shop", "messages.contracts": "off"}))
+        settings = {"system.name": "shop", "messages.contracts": "off", "control.socket": str(self.folder / "first")}
+        first = self.enterContext(motet.System(OPEN | settings))  # it has no echo, and the lower address
         first.cluster.join(first.address)
-        self.start(**{"cluster.seed-nodes": first.address, "control.socket": str(self.folder / "s")})
-        self.wait_up("s", 2)
+        self.start(
+            **{
+                "cluster.seed-nodes": first.address,
+                "control.socket": str(self.folder / "s"),
+                "remote.host": "127.0.0.2",
+            }
+        )
+        self.wait_up("first", 2)
         self.assertEqual(self.reply("/user/echo", "shop.Line+utf8", '"a"', "--cluster", first.address), "a")
         self.assertIn("type Order struct", self.run_motet("types", "--generate", "go", "--socket", "s").stdout)
 
