@@ -14,6 +14,12 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "scripts/si
 from pages import EXAMPLE, ROOT
 
 BUILD, LANGUAGE, FEATURES = pathlib.Path(sys.argv[1]).resolve(), sys.argv[2], sys.argv[3:]
+# Programs in one language, and the pages that show what they print.
+APPLICATIONS = {
+    "asio": ("cpp", "docs/event-loops.md"),
+    "game": ("cpp", "examples/README.md"),
+    "saga": ("java", "examples/README.md"),
+}
 JAVA = ["java", "-XX:TieredStopAtLevel=1"]
 
 
@@ -72,7 +78,8 @@ class Examples(unittest.TestCase):
 
     def test_programs_print_what_their_pages_show(self):
         shown = {page.stem: example for page in ROOT.glob("docs/*.md") if (example := EXAMPLE.search(page.read_text()))}
-        self.assertEqual(set(shown), {program.parent.name for program in ROOT.glob("examples/*/Main.java")})
+        folders = {program.parent.name for program in ROOT.glob("examples/*/Main.java")}
+        self.assertEqual(set(shown), folders - set(APPLICATIONS))
         self.assertTrue(shown)
         self.features = FEATURES or sorted(shown)
         for feature in self.features:
@@ -89,11 +96,14 @@ class Examples(unittest.TestCase):
                         ROOT / "examples/contracts/released.json",
                         "new.json",
                     )
-        if LANGUAGE == "cpp" and not FEATURES:
-            with self.subTest("asio"):
-                self.folder = self.scratch
-                page = (ROOT / "docs/event-loops.md").read_text()
-                self.assertIn(f"```text\n{self.cpp(ROOT / 'examples/asio')}```", page)
+
+    def test_applications_print_what_their_pages_show(self):
+        self.features = [name for name, (language, _) in APPLICATIONS.items() if language == LANGUAGE]
+        self.folder = self.scratch
+        for name in self.features if not FEATURES else ():
+            with self.subTest(name):
+                output = getattr(self, LANGUAGE)(ROOT / "examples" / name)
+                self.assertIn(f"```text\n{output}```", (ROOT / APPLICATIONS[name][1]).read_text())
 
 
 if __name__ == "__main__":

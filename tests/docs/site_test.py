@@ -20,7 +20,8 @@ class Site(unittest.TestCase):
         subprocess.run([ROOT / "scripts/site/make", sys.argv[1], "build", "--strict"], check=True)
 
     def test_feature_pages_have_four_tabs(self):
-        for feature in (program.parent.name for program in ROOT.glob("examples/*/Main.java")):
+        folders = (program.parent for program in ROOT.glob("examples/*/Main.java"))
+        for feature in (folder.name for folder in folders if (folder / "main.py").exists()):
             tabs = re.findall(r'<label for="__tabbed_1_\d">(.*?)<', (SITE / f"{feature}.html").read_text())
             self.assertEqual(tabs, ["C++", "Python", "Java", "Go"], feature)
 
