@@ -105,6 +105,9 @@ if(NOT MOTET_SANITIZE)
         get_filename_component(name ${test} NAME_WE)
         add_test(NAME scripts/${name} COMMAND /usr/bin/python3 ${test})
         set_tests_properties(scripts/${name} PROPERTIES COST 10)
+        if(name MATCHES "^(check_|configure)")  # they test tools that rarely change, and the gate runs the tools themselves
+            set_tests_properties(scripts/${name} PROPERTIES LABELS extended)
+        endif()
     endforeach()
     add_test(NAME scripts/verdict_test COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/demo/verdict_test.py)
 

@@ -15,7 +15,7 @@ add_executable(parent_cpp cpp/parent.cpp)
 target_link_libraries(parent_cpp PRIVATE motet_cpp motet_warnings)
 if(MOTET_BINDINGS)
     add_test(NAME polyglot/workers COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/workers_test.py ${PROJECT_BINARY_DIR})
-    set_tests_properties(polyglot/workers PROPERTIES TIMEOUT 600 COST 100)
+    set_tests_properties(polyglot/workers PROPERTIES TIMEOUT 600 COST 100 LABELS extended)
     foreach(class Local Processes Crashes Health)
         add_test(NAME polyglot/worker-pools/${class}
             COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/worker_pools_test.py ${PROJECT_BINARY_DIR} ${class})
