@@ -129,8 +129,10 @@ class UnixSocket(world.World):
         return file
 
     def test_only_a_valid_offer_of_a_local_peer_is_taken(self):
-        node = self.start("node")
-        peer = self.peer_of(node)
+        # The node connects back to its peer. If that fails, it drops a message of which it has only some pieces.
+        silent = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        node = self.start("node", **{"remote.handshake-timeout": "1h"})
+        peer = self.peer_of(node, own=f"motet.tcp://motet@127.0.0.1:{silent.getsockname()[1]}")
         self.assertEqual(peer.hello(LARGE), WELCOME)
         pipe = os.pipe()
         for end in pipe:
