@@ -1235,7 +1235,8 @@ TEST(PostReplies, OutdatedCopyOfTheStoreRunsNoHandlerAgain) {
 
 TEST(PostReplies, ClientGetsOnlyItsOwnReplies) {
     Notes notes(1, 1, append_and_reply);
-    EXPECT_EQ(notes.request({"a", "1"}, "x", 7) + notes.request({"a", "2"}, "y"), "112");
+    EXPECT_EQ(notes.request({"a", "1"}, "x", 7), "1");
+    EXPECT_EQ(notes.request({"a", "2"}, "y"), "12");
     EXPECT_EQ(notes.request({"a", "1"}, "x", 9), "UNTRUSTED");
     EXPECT_EQ(notes.request({"a", "2"}, "y", 7), "UNTRUSTED");
     EXPECT_EQ(notes.request({"a", "1"}, "x", 7) + notes.request({"a", "1"}, "x"), "11");
@@ -1261,7 +1262,8 @@ TEST(PostReplies, FailuresAreOutcomesToo) {
                 },
                 {{"durable.attempts", "6"}});
     EXPECT_EQ(notes.request({"a", "no"}, "1") + notes.request({"a", "no"}, "1"), "UNREACHABLEUNREACHABLE");
-    EXPECT_EQ(notes.request({"a", "large"}, "2") + notes.get("a"), "TOO_LARGElarge");
+    EXPECT_EQ(notes.request({"a", "large"}, "2"), "TOO_LARGE");
+    EXPECT_EQ(notes.get("a"), "large");
     const Status late = notes.begin_request({"a", "bad"}, "3", 1, kSecond).value()->wait();
     EXPECT_NE(late.message().find("its handler has failed"), std::string::npos) << late.message();
     EXPECT_EQ(notes.request({"a", "bad"}, "3") + notes.request({"a", "bad"}, "3"), "FAILEDFAILED");
