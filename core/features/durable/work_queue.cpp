@@ -12,6 +12,7 @@
 #include "core/local/actor/context.h"
 #include "core/local/actor/path.h"
 #include "core/local/message/body.h"
+#include "core/local/message/scanner.h"
 
 namespace motet::durable {
 
