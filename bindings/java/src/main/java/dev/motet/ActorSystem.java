@@ -44,6 +44,7 @@ public final class ActorSystem implements AutoCloseable {
     private final ActorRunner runner;
     private final Threads threads; // null: the executor of the program
     private final Shutdown shutdown = new Shutdown(this);
+    private final EntityRefs entityRefs = new EntityRefs();
     private final Thread atExit;
     private final ReentrantLock ending = new ReentrantLock();
     private volatile boolean closed; // written under ending
@@ -164,7 +165,7 @@ public final class ActorSystem implements AutoCloseable {
      * until a member hosts the name. Fails with {@link Code#BAD_NAME} for an empty or too long key.
      */
     public ActorRef entity(String name, String key) {
-        return entity(name, key.getBytes(StandardCharsets.UTF_8));
+        return entityRefs.get(name, key, () -> entity(name, key.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Does the same for a number, which stands for its decimal digits. */

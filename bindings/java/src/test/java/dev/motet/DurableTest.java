@@ -305,6 +305,20 @@ class DurableTest {
     }
 
     @Test
+    void aReferenceIsReusedUntilManyOthersHaveFollowed() throws Exception {
+        inKit(() -> {
+            ActorRef first = system.entity("counters", "a");
+            assertTrue(first == system.entity("counters", "a"));
+            assertEquals("others/a", system.entity("others", "a").path());
+            for (int key = 0; key < 20_000; key++) {
+                system.entity("counters", key);
+            }
+            ActorRef later = system.entity("counters", "a");
+            assertTrue(first != later && first.equals(later));
+        });
+    }
+
+    @Test
     void storedKeysAreListed() throws Exception {
         TestKit.run(1, made -> {
             startMember();
