@@ -90,6 +90,8 @@ enum motet_constants {
     MOTET_TYPE_ADJUST_POOL_SIZE = 52,
     MOTET_TYPE_BROADCAST = 53,
     MOTET_TYPE_CONSISTENT_HASHABLE_ENVELOPE = 54,
+    MOTET_TYPE_REPLACE_WORKERS = 85,
+    MOTET_TYPE_WORKERS_REPLACED = 86,
     MOTET_TYPE_PUT_ENTRY = 61,
     MOTET_TYPE_GET_ENTRY = 62,
     MOTET_TYPE_GET_ENTRIES = 64,
@@ -429,6 +431,7 @@ void motet_log_free(motet_log_t *log);
 void motet_log_add(motet_log_t *log, int32_t level, const char *system, const char *category, const char *text, int64_t tag);
 int64_t motet_log_line_tag(const motet_log_line_t *line);
 int32_t motet_log_admit_stack_trace(const motet_system_t *system, const char *error);
+int32_t motet_system_is_worker(const motet_system_t *system);
 const char *motet_type_codec(const char *type_name);
 int64_t motet_payload_arrays(const uint8_t *data, size_t size, uint64_t *extents, size_t capacity);
 typedef struct motet_cluster_picture motet_cluster_state_t;

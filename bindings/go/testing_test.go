@@ -43,7 +43,8 @@ func local(t *testing.T) *System {
 
 func start(t *testing.T, settings map[string]string) *System {
 	t.Helper()
-	values := map[string]string{"log.level": "off"}
+	// Some tests leave asks unanswered on purpose, for which each close would wait.
+	values := map[string]string{"log.level": "off", "actor.grace-period": "0s"}
 	for key, value := range settings {
 		values[key] = value
 	}

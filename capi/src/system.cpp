@@ -1,3 +1,4 @@
+#include <motet/binding/support.h>
 #include <motet/system.h>
 
 #include <atomic>
@@ -9,6 +10,7 @@
 #include "capi/src/objects.h"
 #include "capi/src/plugins.h"
 #include "capi/src/send.h"
+#include "core/features/worker/worker_processes.h"
 
 using motet::Code;
 using motet::Node;
@@ -204,6 +206,14 @@ uint64_t motet_system_uid(const motet_system_t *system) {
     return guard_or(uint64_t{0}, [&] {
         Result<Ptr<Node>> node = find_node(system);
         return node.ok() ? node.value()->system().uid() : 0;
+    });
+}
+
+int32_t motet_system_is_worker(const motet_system_t *system) {
+    return guard_or(int32_t{0}, [&] {
+        Result<Ptr<Node>> node = find_node(system);
+        const auto *workers = node.ok() ? node.value()->system().extensions().find<motet::WorkerProcesses>() : nullptr;
+        return workers && workers->has_parent() ? 1 : 0;
     });
 }
 

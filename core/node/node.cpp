@@ -17,6 +17,7 @@
 #include "core/features/durable/store/members.h"
 #include "core/features/map/maps.h"
 #include "core/features/worker/worker_processes.h"
+#include "core/local/actor/lifecycle/grace_period.h"
 #include "core/local/shutdown/coordinated_shutdown.h"
 #include "core/node/manage/metrics.h"
 #include "core/node/manage/node_store.h"
@@ -120,8 +121,11 @@ Result<Ptr<Node>> Node::start(const Config &config, Seams seams, std::unique_ptr
     node->shutdown_ = make_counted<CoordinatedShutdown>(
         std::move(phases.value()), node->system_->timers(), node->system_->log(),
         [self](Status outcome, Nanos deadline) { self->phases_done(std::move(outcome), deadline); });
-    node->system_->guardians().on_close_request(
-        [self] { (void)self->shutdown_->run(ShutdownReason::actor_system_terminate); });
+    // After a failure at the root, no actor can finish a call. The parent of a worker has waited for them already.
+    node->system_->guardians().on_close_request([self, grace = &node->system_->extensions().get<GracePeriod>()] {
+        grace->waive();
+        (void)self->shutdown_->run(ShutdownReason::actor_system_terminate);
+    });
     node->add_terminate_tasks();
     Status begun = node->begin(std::move(transport));
     for (size_t next = 0; begun.ok() && next < extensions.size(); ++next) {
@@ -532,6 +536,17 @@ void Node::add_terminate_tasks() {
         add_task(phase, "send the messages that wait for the cluster",
                  [system](const Done &done) { system->extensions().drain(done); });
     }
+    // A node that was declared down gets no answers from the others, and should be started again soon.
+    add_task(phases::calls_done, "let the asks and streams under way end", [this, system](const Done &done) {
+        if (shutdown_->reason() == ShutdownReason::cluster_downing) {
+            return done();
+        }
+        system->extensions().get<GracePeriod>().await_node(*system, done);
+    });
+    add_task(phases::cluster_exiting_done, "cancel the streams that remain", [system](const Done &done) {
+        GracePeriod::cancel_all_streams(*system);
+        done();
+    });
     add_task(phases::actor_system_terminate, "stop the actors", [system](const Done &done) {
         system->guardians().begin_stop_users([system, done] {
             if (!if_memory_allows([&] { system->extensions().drain(done); })) {

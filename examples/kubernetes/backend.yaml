@@ -23,7 +23,7 @@ spec:
     metadata:
       labels: {app: backend}
     spec:
-      terminationGracePeriodSeconds: 90 # Longer than all phases of a shutdown together. It usually takes a second.
+      terminationGracePeriodSeconds: 120 # Longer than all phases of a shutdown together. It usually takes a second.
       shareProcessNamespace: true # Otherwise the program ignores a SIGTERM that arrives while it starts.
       enableServiceLinks: false # Services named motet-... would add variables MOTET_..., which are not settings.
       automountServiceAccountToken: false

@@ -72,6 +72,7 @@ motet_system_t *start_system(const char *key, ...) {
     motet_config_t *config = motet_config_new();
     CHECK_OK(motet_config_set(config, "remote.enabled", "off"));
     CHECK_OK(motet_config_set(config, "log.level", "error"));
+    CHECK_OK(motet_config_set(config, "actor.grace-period", "0s")); /* some tests leave asks unanswered */
     va_list settings;
     va_start(settings, key);
     for (const char *next = key; next != NULL; next = va_arg(settings, const char *)) {

@@ -20,10 +20,10 @@ TYPES = {
         SubscribeEntries GetData SubscribeData GetListing GetLoads ticket.Question ticket.Answer contract.Summary
         contract.Request contract.Page Post Posted entities.Question""",
     MEMBER: """PoisonPill Kill Stopped GetRoutees Routees AddRoutee RemoveRoutee AdjustPoolSize Broadcast
-        ConsistentHashableEnvelope StopAfterStreams Flush Flushed singleton.Recall SetPartitionShare singleton.Question
+        ConsistentHashableEnvelope StopAfterCalls Flush Flushed singleton.Recall SetPartitionShare singleton.Question
         singleton.Answer handover.Question handover.Answer Entry Entries map.Exchange PutEntry AddToCounter AddToSet
         RemoveFromSet SetFlag SetRegister RemoveData DataUpdated MergedData map.Quorum cluster.Packet Subscribe
-        ListKeys KeyPage
+        ListKeys KeyPage WorkersReplaced
         Unsubscribe Subscribed Unsubscribed WatchListing Listing topic.Update WatchLoads SetLoad Loads load.Gossip
         FinishSpan SpanFinished PartitionShare ChildEnvelope console.Question console.Answer durable.Wake
         entities.Answer""",
@@ -35,7 +35,7 @@ TYPES = {
         cluster.MemberReadyForShutdown cluster.RoleLeaderChanged cluster.ConvergenceBlocked cluster.MemberDataChanged
         cluster.ShuttingDown remote.Error remote.Associated remote.Disassociated remote.AssociationError
         remote.Listening remote.Quarantined remote.ThisSystemQuarantined remote.ShutDown durable.Start
-        PostFailed""",
+        PostFailed ReplaceWorkers""",
 }
 NEEDED = {f"motet.{name}": rights for rights, names in TYPES.items() for name in names.split()} | {
     "hostile.Question": CLIENT

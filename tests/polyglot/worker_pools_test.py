@@ -177,15 +177,15 @@ class Alike:
         self.assertEqual([await count(stream) for stream in streams], [1, 1])
         await until(stopped.is_set)
 
-    async def test_close_does_not_wait_for_streams(self):
-        system = self.start()
+    async def test_close_cuts_streams_after_the_grace_period(self):
+        system = self.start({"actor.grace-period": "50ms"})
         pool, _ = await self.pool(routing.RoundRobin(), system=system)
         opened = [await open_stream(routee) for routee in await routees(pool)]
         pool.tell(motet.router.AdjustPoolSize(-1))
         await routees(pool)
         await system.close()
         self.assertLessEqual(set(await codes([count(stream) for stream, _ in opened])), {Code.STOPPED, Code.CLOSED})
-        self.assertEqual(self.log.problems(), [])
+        self.assertEqual(["phase calls-done is over" in line for line in self.log.problems()], [True])
 
     async def test_smallest_mailbox_avoids_a_long_queue(self):
         pool, first = await self.pool(routing.SmallestMailbox())

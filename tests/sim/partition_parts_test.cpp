@@ -160,8 +160,8 @@ TEST(PartitionParts, SecondPoisonPillWaitsForTheChildrenToo) {
     cluster.handled = 0;
     cluster.items_wait = true;
     (void)cart->tell(types::child_envelope, CartCluster::envelope(1, "items"), nullptr, {});
-    hand_over(*cart, false);
-    hand_over(*cart, false);
+    hand_over(*cart, StopAfter::messages);
+    hand_over(*cart, StopAfter::messages);
     cluster.run_for(kSecond);
     EXPECT_FALSE(cart->stopped());
     cluster.items_wait = false;

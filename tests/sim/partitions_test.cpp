@@ -738,7 +738,7 @@ TEST(Partitions, EndWithWhatTheyWereTold) {
     bool ends = false;
     const Ptr<Props> passes_on = props([&](Context &context, const Envelope &envelope) {
         if (ends) {
-            hand_over(*partition, false);
+            hand_over(*partition, StopAfter::messages);
         }
         return envelope.type() == payment ? context.forward(*partition) : Code::OK;
     });

@@ -14,7 +14,8 @@ import (
 
 func node(t testing.TB, ctx context.Context, settings map[string]string) *motet.System {
 	t.Helper()
-	values := map[string]string{"log.level": "off"}
+	// Some tests leave asks unanswered on purpose, for which each close would wait.
+	values := map[string]string{"log.level": "off", "actor.grace-period": "0s"}
 	for key, value := range settings {
 		values[key] = value
 	}

@@ -160,10 +160,10 @@ def test_canceled_asks_are_interrupted_or_not_begun(path):
 
 
 @pytest.mark.parametrize("waits", [False, True])
-def test_a_close_cancels_the_asks_that_no_shutdown_task_waits_for(waits):
+def test_a_close_cancels_the_asks_that_outlast_its_tasks_and_its_grace_period(waits):
     async def story(system, ref):
         held = await occupy(system, ref)
-        async with motet.System(QUIET) as caller:
+        async with motet.System({**QUIET, "actor.grace-period": "10ms"}) as caller:
             ask = await start(caller.ref(ref.path).ask(Job("work", 1), PATIENCE))
             caller.ref(ref.path).tell(Job("work", 2))
             if waits:

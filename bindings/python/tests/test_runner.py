@@ -11,6 +11,8 @@ import motet
 from motet import Code
 from motet.testkit import TestKit
 
+#: One scenario leaves an ask unanswered, for which the close would wait.
+NO_GRACE = {"actor.grace-period": "0s"}
 FILE = pathlib.Path(__file__).parents[3] / "tests/vectors/actor-runner.tsv"
 MEMBER = {"log.level": "off", "cluster.seed-nodes": "motet.tcp://motet@10.0.0.1:2551"}
 #: Only a direct message arrives with one of these objects.
@@ -179,7 +181,9 @@ class Run:
 
     def start_node(self):
         settings = {key: value for key, value in self.options.items() if "." in key}
-        self.systems.append(motet.System({**(LOCAL if self.kind in ("plain", "kit") else MEMBER), **settings}))
+        self.systems.append(
+            motet.System({**(LOCAL if self.kind in ("plain", "kit") else MEMBER), **NO_GRACE, **settings})
+        )
         props = motet.Props(Subject, self)
         if "stash" in self.options:
             props = props.with_mailbox(stash_capacity=int(self.options["stash"]))

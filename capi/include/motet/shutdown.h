@@ -28,6 +28,7 @@
  *   partitions-shutdown            10 s
  *   cluster-leave                  5 s   the node leaves the cluster
  *   cluster-exiting                10 s  the node waits until the other members know this
+ *   calls-done                     30 s  the asks and streams under way end; the time is actor.grace-period
  *   cluster-exiting-done           5 s   the other members can continue without this node
  *   cluster-shutdown               5 s   the membership ends
  *   before-actor-system-terminate  5 s

@@ -85,7 +85,7 @@ void HostedPartition::release_unloaded() {
     std::erase_if(posting, [](const Ptr<Cell> &cell) { return cell->stopped(); });
     for (const Ptr<Cell> &cell : unloaded) {
         if (cell->inbox().returns_messages()) {
-            hand_over(*cell, true);
+            hand_over(*cell, StopAfter::handler);
         }
     }
 }

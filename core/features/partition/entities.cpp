@@ -1,5 +1,8 @@
 #include "core/features/partition/entities.h"
 
+#include <atomic>
+#include <memory>
+
 #include "core/base/flat_map.h"
 #include "core/features/durable/durable_actor.h"
 #include "core/features/durable/key_listing.h"
@@ -9,6 +12,7 @@
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/context.h"
+#include "core/local/actor/lifecycle/grace_period.h"
 #include "core/local/actor/lifecycle/handover.h"
 #include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/local/actor/path.h"
@@ -49,7 +53,8 @@ class Entities final : public Behavior {
     static constexpr int64_t kPortion = 3;
     static constexpr Nanos kPortionPause = 2 * kMillisecond;
     static constexpr Nanos kOften = 250 * kMillisecond;
-    static constexpr Nanos kPatience = 5 * kSecond;  // for actors that must end, before the others move without them
+    static constexpr Nanos kTogether = kSecond;      // for actors that must end, before the others move without them
+    static constexpr Nanos kPatience = 5 * kSecond;  // before the log names them
     static constexpr size_t kMaxLeft = 100;          // if more actors remain, the whole partition waits for them
 
     struct Entity {
@@ -78,9 +83,10 @@ class Entities final : public Behavior {
     static void forward(Context &context, Envelope *copy, Entity &entity);
     Ptr<Cell> make(Context &context, const std::string &name);
     void sweep(Context &context);
-    void end(Entity &entity);
+    static void end(Entity &entity, StopAfter what);
     void end_all(Context &context);
     void leave_behind(Context &context);
+    bool may_lose_claim(Context &context, Nanos now);
     void ended(Context &context, const ActorRef &gone);
 
     const PartitionSettings settings_;
@@ -91,8 +97,9 @@ class Entities final : public Behavior {
     FalseStarts false_starts_;
     WaitingKeys waiting_;              // empty while the partition ends: all messages are then in the stash
     LocalPartition::Names elsewhere_;  // must end on other nodes first
-    std::optional<Nanos> ends_since_;  // when the last of them began to end
-    bool named_ = false;               // the log names those that do not end
+    std::shared_ptr<std::atomic<Nanos>> calls_end_;  // when the calls of durable ones were over; see may_lose_claim()
+    std::optional<Nanos> ends_since_;                // when the last of them began to end
+    bool named_ = false;                             // the log names those that do not end
 };
 
 Code Entities::receive(Context &context, const Envelope &envelope) {
@@ -115,7 +122,7 @@ Code Entities::receive(Context &context, const Envelope &envelope) {
         start(context, {envelope.payload().begin(), envelope.payload().end()});
         return Code::OK;
     case types::poison_pill:
-    case types::stop_after_streams:
+    case types::stop_after_calls:
         end_all(context);
         return Code::OK;
     default:
@@ -339,25 +346,25 @@ void Entities::sweep(Context &context) {
             entity.actor->deliver_unbounded(
                 patiently([] { return Envelope::certain(types::catch_up_mark, {}, nullptr, {}); }));
         } else if (now - entity.told_at >= settings_.passivate_after) {
-            end(entity);
+            end(entity, StopAfter::messages);
         }
     }
 }
 
-// Stops an entity after the messages that it already has.
-void Entities::end(Entity &entity) {
+void Entities::end(Entity &entity, StopAfter what) {
     if (!std::exchange(entity.ending, true)) {
-        hand_over(*entity.actor, false);
+        hand_over(*entity.actor, what);
     }
 }
 
 void Entities::end_all(Context &context) {
     ends_since_ = context.system().clock().mono();
     named_ = false;
+    calls_end_ = nullptr;
     partition_->begin_to_end();
     waiting_.give_up(context.self());
     for (auto &[name, entity] : entities_) {
-        end(entity);
+        end(entity, StopAfter::calls);
     }
     if (entities_.empty()) {
         context.self().deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
@@ -366,17 +373,18 @@ void Entities::end_all(Context &context) {
     }
 }
 
-// The partition does not wait for actors that do not end. They keep only their own keys.
+// The partition does not wait for actors that take long to end, for example because they finish a stream. They keep
+// only their own keys, so that the asks to all other keys are answered in time.
 void Entities::leave_behind(Context &context) {
     const Nanos now = context.system().clock().mono();
-    if (now - *ends_since_ < kPatience) {
+    if (now - *ends_since_ < kTogether || !may_lose_claim(context, now)) {
         return;
     }
-    const bool named = std::exchange(named_, true);
+    const bool is_quiet = now - *ends_since_ < kPatience || std::exchange(named_, true);
     LocalPartition::Names names;
     for (const auto &[name, entity] : entities_) {
         names.insert(name);
-        if (named) {
+        if (is_quiet) {
             continue;
         }
         if (const std::optional<std::string> more = context.system().log().admit("actors that do not end", now)) {
@@ -388,6 +396,21 @@ void Entities::leave_behind(Context &context) {
     if (names.size() <= kMaxLeft) {
         partition_->leave(std::move(names));
     }
+}
+
+// The next owner claims the whole partition in the store, after which an entity that is left here cannot commit. So
+// durable entities keep their partition until their calls are over, and then get some time for their last steps.
+bool Entities::may_lose_claim(Context &context, Nanos now) {
+    if (entities_.empty() || !durable::DurableActor::of(entities_.begin()->second.actor.get())) {
+        return true;
+    }
+    if (System &system = context.system(); !calls_end_) {
+        calls_end_ = std::make_shared<std::atomic<Nanos>>(INT64_MAX);
+        system.extensions().get<GracePeriod>().await_actor(
+            context.self(), *ends_since_ + system.config().duration("actor.grace-period") - now,
+            [end = calls_end_, &system] { end->store(system.clock().mono()); });
+    }
+    return now - (kPatience - kTogether) >= calls_end_->load();
 }
 
 void Entities::ended(Context &context, const ActorRef &gone) {

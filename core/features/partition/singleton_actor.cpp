@@ -116,7 +116,7 @@ Code SingletonActor::receive(Context &context, const Envelope &envelope) {
     case types::flushed:
         on_flushed(context, envelope);
         return Code::OK;
-    case types::stop_after_streams:
+    case types::stop_after_calls:
     case types::poison_pill:
         if (actor_) {  // it ends after the messages that it already has
             (void)context.forward(*actor_);
@@ -332,7 +332,7 @@ bool SingletonActor::carry_out(Context &context, Machine::Effect effect) {
         break;
     case Machine::Effect::stop:
     case Machine::Effect::abort:
-        motet::hand_over(*actor_, effect == Machine::Effect::abort);
+        motet::hand_over(*actor_, effect == Machine::Effect::abort ? StopAfter::handler : StopAfter::calls);
         break;
     case Machine::Effect::report_slow:
         if (machine_.state() == Machine::State::draining) {

@@ -226,7 +226,7 @@ void RouterActor::end(const std::vector<Routee> &taken) {
     for (const Routee &routee : taken) {
         if (!routee.own) {
             self_.unwatch(*routee.ref);
-        } else if (Envelope *pill = Envelope::make(types::stop_after_streams, {}, &self_, {})) {
+        } else if (Envelope *pill = Envelope::make(types::stop_after_calls, {}, &self_, {})) {
             routee.ref->deliver(pill);
         }
     }

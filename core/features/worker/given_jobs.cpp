@@ -129,6 +129,21 @@ GivenJobs::Streams GivenJobs::streams() const {
     return {producing, producing + unfinished_streams_};
 }
 
+void GivenJobs::list_asks(std::vector<Ref> &asks) const {
+    const std::lock_guard lock(mutex_);
+    asks.reserve(asks.size() + unfinished_.size() + kept_.size());
+    for (const auto &[number, job] : unfinished_) {
+        if (is_waiting_ask(job.message->sender())) {
+            asks.push_back(hold(job.message->sender()));
+        }
+    }
+    for (const auto &[number, ask] : kept_) {
+        if (is_waiting_ask(ask.get())) {
+            asks.push_back(ask);
+        }
+    }
+}
+
 bool GivenJobs::is_awaited() const {
     const auto waits = [](const ActorRef *sender) { return Ask::from(sender) && sender->awaits_answer(); };
     const std::lock_guard lock(mutex_);

@@ -9,6 +9,7 @@
 #include <mutex>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "core/base/lock_check.h"
 #include "core/features/worker/report_ring.h"
@@ -47,6 +48,9 @@ class GivenJobs {
         int64_t all;        // also the unfinished jobs that request one
     };
     Streams streams() const;
+
+    // Adds the senders of the asks that the process has not answered.
+    void list_asks(std::vector<Ref> &asks) const;
 
     // Returns whether an ask of this node waits for a reply of the process, which may be under way.
     bool is_awaited() const;

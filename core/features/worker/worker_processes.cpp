@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 
 #include "core/features/worker/worker_problems.h"
+#include "core/local/actor/ask/ask.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -40,6 +42,30 @@ void WorkerProcesses::add_problems(std::vector<Problem> &problems) const {
     for (Problem &problem : all) {
         if (++named[{problem.kind, problem.actor.group}] <= kMaxWorkerProblems) {
             problems.push_back(std::move(problem));
+        }
+    }
+}
+
+// For its table, a call has left this node when it is passed to a process. But the process ends with its proxy, which
+// is still the place of the call, so the call counts as one that the proxy has begun.
+void WorkerProcesses::list_calls(std::vector<OpenCall> &calls) {
+    std::vector<Ref> asks;
+    {
+        const std::lock_guard lock(mutex_);
+        for (const auto &[process, hold] : running_) {
+            process->jobs().list_asks(asks);
+        }
+    }
+    for (const Ref &sender : asks) {
+        Ask *const own = Ask::from(sender.get());
+        Call *const call = Call::of(sender.get());
+        std::optional<OpenCall> open = own ? own->as_open_call() : std::nullopt;
+        if (!own && call) {
+            open.emplace(*call);
+        }
+        if (open) {
+            open->place.stage = CallPlace::Stage::unanswered;
+            calls.push_back(std::move(*open));
         }
     }
 }

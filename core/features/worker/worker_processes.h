@@ -27,9 +27,13 @@ class WorkerProcesses final : public Extension {
 
     // Extension
     Status start(System &system) override;
+    void list_calls(std::vector<OpenCall> &calls) override;
     void drain(std::shared_ptr<void> hold) override;
     std::string hindrance() const override;
     void close(Nanos most) override;
+
+    // Returns whether this process is itself a worker, and this system is the one that its parent uses.
+    bool has_parent() const { return parent_ != nullptr; }
 
     // Starts a thread for WorkerProcess::run(). Errors: NO_THREAD, NO_MEMORY, CLOSED.
     Status run(const Ptr<WorkerProcess> &process, Cell &proxy, const std::function<void()> &changed);

@@ -22,8 +22,8 @@ class WorkerProxy final : public Behavior {
             worker_->attach(self_);
             return Code::OK;
         case types::poison_pill:
-        case types::stop_after_streams:
-            worker_->poison(envelope.type() == types::stop_after_streams);
+        case types::stop_after_calls:
+            worker_->poison(envelope.type() == types::stop_after_calls);
             return Code::OK;
         default:
             if (is_lifecycle_signal(envelope.type()) || !is_sendable(envelope.type())) {

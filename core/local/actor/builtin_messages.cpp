@@ -3,6 +3,7 @@
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/inner_message.h"
+#include "core/local/actor/lifecycle/grace_period.h"
 #include "core/local/actor/lifecycle/handover.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
 #include "core/local/actor/polled/checkout.h"
@@ -49,8 +50,8 @@ Envelope *receive_builtin(Cell &cell, Envelope *message) {
         cell.state().set_cause(message->trace());
         LifecycleDriver(cell).fail(Code::FAILED, "killed", FailedAt::kill);
         break;
-    case types::stop_after_streams:
-        if (delay_stop_for_stream(cell)) {
+    case types::stop_after_calls:
+        if (delay_stop_for_calls(cell)) {
             break;
         }
         [[fallthrough]];

@@ -37,6 +37,12 @@ std::string Extensions::explain_wait(const std::string &path) const {
     return {};
 }
 
+void Extensions::list_calls(std::vector<OpenCall> &calls) const {
+    for (const Ptr<Extension> &extension : all()) {
+        extension->list_calls(calls);
+    }
+}
+
 void Extensions::drain(std::function<void()> done) const {
     const std::shared_ptr<void> hold(nullptr, [done = std::move(done)](void *) { done(); });
     for (const Ptr<Extension> &extension : all()) {

@@ -18,6 +18,7 @@ namespace motet {
 
 class EntityProvider;
 class System;
+struct OpenCall;
 
 class Extension : public RefCounted {
   public:
@@ -34,6 +35,9 @@ class Extension : public RefCounted {
     // Returns why messages wait at the proxy with a local path, or for the entity with a lasting path; empty: it does
     // not know. Any thread can call it.
     virtual std::string explain_wait(const std::string & /*path*/) { return {}; }
+
+    // Adds the open calls that only this extension knows of; see GracePeriod. Any thread can call it.
+    virtual void list_calls(std::vector<OpenCall> & /*calls*/) {}
 
     // Called before the membership ends, and before and after the actors of users stop. The shutdown continues
     // when the extension releases the hold. It keeps it while it has accepted messages that it has not passed on.
@@ -73,6 +77,8 @@ class Extensions {
 
     // Returns the first result of Extension::explain_wait() that is not empty.
     std::string explain_wait(const std::string &path) const;
+
+    void list_calls(std::vector<OpenCall> &calls) const;
 
     // Calls done when all are drained.
     void drain(std::function<void()> done) const;

@@ -2,6 +2,8 @@
 // Knows: addresses and refs. Must never know: transports.
 #pragma once
 
+#include <functional>
+
 #include "core/local/actor/extensions.h"
 #include "core/local/actor/path.h"
 #include "core/local/message/actor_ref.h"
@@ -19,6 +21,9 @@ class RemoteProvider : public Extension {
     // Returns the ref of an actor or selection on another node. REQUIRES: path has the address of another node. Errors:
     // BAD_ADDRESS.
     virtual Result<Ref> ref(const ActorPath &path) = 0;
+
+    // Ends some calls of other nodes with CANCELED, for their receivers here. chosen: is called under a lock.
+    virtual void cancel_calls(const std::function<bool(const Call &)> & /*chosen*/) {}
 };
 
 }  // namespace motet

@@ -10,6 +10,7 @@
 #include "core/local/actor/ask/wait_graph.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/entity_ref.h"
+#include "core/local/actor/lifecycle/grace_period.h"
 #include "core/local/actor/path_provider.h"
 #include "core/local/actor/selection.h"
 #include "core/local/dispatch/event_loop.h"
@@ -201,6 +202,9 @@ Status System::shut_down(Nanos timeout) {
         timer_thread_->stop();
     }
     monitor_.close();
+    if (auto *grace = extensions_.find<GracePeriod>()) {
+        grace->abandon();
+    }
     const Nanos deadline = std::max(begun + timeout, system_clock_.now().mono + kLeastForThreads);
     if (!dispatchers_.shut_down(system_clock_, deadline)) {
         cut_off_.store(true);

@@ -47,7 +47,7 @@ constexpr bool is_owed(TypeId type) {
 
 // Returns whether a type stops its receiver after the messages that it already has.
 constexpr bool is_poison(TypeId type) {
-    return type == types::poison_pill || type == types::stop_after_streams || type == types::children_caught_up;
+    return type == types::poison_pill || type == types::stop_after_calls || type == types::children_caught_up;
 }
 
 // Returns whether a type is an event for subscribers. It does not become a dead letter if a subscriber has ended
@@ -57,9 +57,12 @@ constexpr bool is_event(TypeId type) { return group_of(type) == TypeGroup::event
 // Returns the rights that the sender of this type needs on this node.
 Rights rights_needed(TypeId type);
 
-// Returns whether users and other nodes may send this type: types of programs, and those that every actor or an
-// actor of the engine understands.
-inline bool is_sendable(TypeId type) { return type >= types::first_user || rights_needed(type) != Rights::self; }
+// Returns whether other nodes may send this type: types of programs, and those that every actor or an actor of the
+// engine understands.
+inline bool may_cross_nodes(TypeId type) { return type >= types::first_user || rights_needed(type) != Rights::self; }
+
+// Returns whether the program of this node may send this type. Some requests are only for that program.
+inline bool is_sendable(TypeId type) { return may_cross_nodes(type) || group_of(type) == TypeGroup::request; }
 
 // Returns whether a type belongs to a protocol between nodes. There, each node can send messages only in its own name.
 bool is_protocol(TypeId type);

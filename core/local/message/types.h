@@ -83,7 +83,7 @@ constexpr TypeId post = 70;                           // motet.Post
 constexpr TypeId posted = 71;                         // motet.Posted
 constexpr TypeId durable_wake = 72;                   // motet.durable.Wake
 constexpr TypeId durable_start = 73;                  // motet.durable.Start
-constexpr TypeId stop_after_streams = 74;             // motet.StopAfterStreams
+constexpr TypeId stop_after_calls = 74;               // motet.StopAfterCalls
 constexpr TypeId catch_up_mark = 75;                  // motet.CatchUpMark
 constexpr TypeId children_caught_up = 76;             // motet.ChildrenCaughtUp
 constexpr TypeId flush = 77;                          // motet.Flush
@@ -94,6 +94,8 @@ constexpr TypeId entities_answer = 81;                // motet.entities.Answer
 constexpr TypeId list_keys = 82;                      // motet.ListKeys
 constexpr TypeId key_page = 83;                       // motet.KeyPage
 constexpr TypeId post_failed = 84;                    // motet.PostFailed
+constexpr TypeId replace_workers = 85;                // motet.ReplaceWorkers
+constexpr TypeId workers_replaced = 86;               // motet.WorkersReplaced
 constexpr TypeId contract_mismatch = 90;              // motet.ContractMismatch
 constexpr TypeId contract_summary = 91;               // motet.contract.Summary
 constexpr TypeId contract_request = 92;               // motet.contract.Request
@@ -208,7 +210,7 @@ constexpr EngineType kEngineTypes[] = {
     {types::posted, "motet.Posted", TypeGroup::reply, Rights::client, Sender::any},
     {types::durable_wake, "motet.durable.Wake", TypeGroup::protocol, Rights::member, Sender::peer},
     {types::durable_start, "motet.durable.Start", TypeGroup::protocol, Rights::self, Sender::any},
-    {types::stop_after_streams, "motet.StopAfterStreams", TypeGroup::signal, Rights::member, Sender::any},
+    {types::stop_after_calls, "motet.StopAfterCalls", TypeGroup::signal, Rights::member, Sender::any},
     {types::catch_up_mark, "motet.CatchUpMark", TypeGroup::signal, Rights::self, Sender::any},
     {types::children_caught_up, "motet.ChildrenCaughtUp", TypeGroup::signal, Rights::self, Sender::any},
     {types::flush, "motet.Flush", TypeGroup::signal, Rights::member, Sender::any},
@@ -219,6 +221,8 @@ constexpr EngineType kEngineTypes[] = {
     {types::list_keys, "motet.ListKeys", TypeGroup::request, Rights::member, Sender::any},
     {types::key_page, "motet.KeyPage", TypeGroup::reply, Rights::member, Sender::any},
     {types::post_failed, "motet.PostFailed", TypeGroup::signal, Rights::self, Sender::any},
+    {types::replace_workers, "motet.ReplaceWorkers", TypeGroup::request, Rights::self, Sender::any},
+    {types::workers_replaced, "motet.WorkersReplaced", TypeGroup::reply, Rights::member, Sender::any},
     {types::contract_mismatch, "motet.ContractMismatch", TypeGroup::event, Rights::self, Sender::any},
     {types::contract_summary, "motet.contract.Summary", TypeGroup::protocol, Rights::client, Sender::peer},
     {types::contract_request, "motet.contract.Request", TypeGroup::protocol, Rights::client, Sender::peer},

@@ -24,6 +24,7 @@ constexpr Standard kStandard[] = {
     {"partitions-shutdown", 10 * kSecond},
     {phases::cluster_leave, 0, 1 * kSecond},
     {phases::cluster_exiting, 10 * kSecond, 3 * kSecond},
+    {phases::calls_done, 0},
     {phases::cluster_exiting_done, 0, 1 * kSecond},
     {phases::cluster_shutdown, 0, 1 * kSecond},
     {phases::before_actor_system_terminate, 0},
@@ -142,9 +143,10 @@ Result<std::vector<Phase>> phases_from(const Config &config) {
         const Standard *own = standard(name);
         phase.least = own ? own->least : 0;
         phase.takes_rest = phase.timeout == 0 && name == phases::actor_system_terminate;
-        phase.timeout = phase.timeout > 0         ? phase.timeout
-                        : own && own->timeout > 0 ? own->timeout
-                                                  : config.duration("shutdown.phase-timeout");
+        phase.timeout = phase.timeout > 0            ? phase.timeout
+                        : own && own->timeout > 0    ? own->timeout
+                        : name == phases::calls_done ? config.duration("actor.grace-period")
+                                                     : config.duration("shutdown.phase-timeout");
         phases.push_back(std::move(phase));
     }
     if (!phases.back().enabled) {

@@ -17,6 +17,7 @@ namespace phases {
 constexpr std::string_view before_cluster_shutdown = "before-cluster-shutdown";
 constexpr std::string_view cluster_leave = "cluster-leave";
 constexpr std::string_view cluster_exiting = "cluster-exiting";
+constexpr std::string_view calls_done = "calls-done";
 constexpr std::string_view cluster_exiting_done = "cluster-exiting-done";
 constexpr std::string_view cluster_shutdown = "cluster-shutdown";
 constexpr std::string_view before_actor_system_terminate = "before-actor-system-terminate";

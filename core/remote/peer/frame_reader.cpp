@@ -261,7 +261,7 @@ void FrameReader::deliver(Envelope *envelope, const Ref &target, const std::stri
     // Only this thread writes the counter. An atomic addition would wait until the envelope has reached the cache.
     std::atomic<uint64_t> &count = node_.counters.envelopes_in;
     count.store(count.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
-    if (!target || !is_sendable(envelope->type())) {
+    if (!target || !may_cross_nodes(envelope->type())) {
         node_.system.dead_letters().take(envelope, Code::MALFORMED, node_.text + path);
     } else if (const std::string_view why = why_untrusted(*envelope, target, path); !why.empty()) {
         const bool for_members = is_protocol(envelope->type()) && rights_needed(envelope->type()) > rights_;
@@ -327,6 +327,10 @@ std::string_view FrameReader::why_untrusted(const Envelope &envelope, const Ref 
 // has forwarded it, because the first node does not learn when it ends.
 Status FrameReader::charge_client(const Envelope &envelope) {
     Call *call = Call::of(envelope.sender());
+    if (Status open = call && call->is_stream() ? node_.system.asks().admit_stream(call->start()) : Status();
+        !open.ok()) {
+        return open;
+    }
     Status admitted = call ? node_.calls.admit(*call) : Status();
     if (!admitted.ok() || rights_ != Rights::client || envelope.type() != types::post) {
         return admitted;

@@ -150,6 +150,38 @@ ClientId RemoteCalls::pass_on(Call &call) {
     return stream->client();
 }
 
+// The refs of places are released only after the lock, because the end of an actor can destroy calls.
+void RemoteCalls::list(std::vector<OpenCall> &open) {
+    const auto first = std::ssize(open);
+    {
+        const std::lock_guard lock(mutex_);
+        open.reserve(open.size() + calls_.size());
+        for (const auto &[key, call] : calls_) {
+            if (call->is_open_here(call->status())) {
+                open.emplace_back(*call);
+            }
+        }
+    }
+    const auto has_gone_on = [](const OpenCall &call) { return call.place.stage == CallPlace::Stage::sent; };
+    open.erase(std::remove_if(open.begin() + first, open.end(), has_gone_on), open.end());
+}
+
+void RemoteCalls::cancel(const std::function<bool(const Call &)> &chosen) {
+    std::vector<Call::Due> due;
+    {
+        const std::lock_guard lock(mutex_);
+        for (const auto &[key, call] : calls_) {
+            if (chosen(*call)) {
+                patiently([&] { due.emplace_back(); });
+                due.back() = call->end(Code::CANCELED);
+            }
+        }
+    }
+    for (const Call::Due &each : due) {
+        each.notify();
+    }
+}
+
 // A program can keep the sender of a stream long after its end, for example until a garbage collection, so the count
 // cannot rely on destructors. A stream whose deadline has passed is ended here: only its reader would do that
 // otherwise, and a hostile one could leave the producer waiting while it opens the next.

@@ -5,10 +5,12 @@
 #pragma once
 
 #include <array>
+#include <functional>
 #include <map>
 #include <mutex>
 #include <set>
 #include <tuple>
+#include <vector>
 
 #include "core/base/lock_check.h"
 #include "core/base/pool_allocator.h"
@@ -23,6 +25,7 @@ namespace motet {
 
 class Call;
 class Peer;
+struct OpenCall;
 struct ActorPath;
 
 class RemoteCalls {
@@ -33,6 +36,12 @@ class RemoteCalls {
     // Any thread. Notes that a call goes on to another node. The stream of a client counts there from now on, because
     // this node will not see its end. Returns that client; 0 for other calls.
     static ClientId pass_on(Call &call);
+
+    // Any thread. Adds the open calls, except those that have gone on to another node: this one will not see their end.
+    void list(std::vector<OpenCall> &open);
+
+    // Any thread. See RemoteProvider::cancel_calls().
+    void cancel(const std::function<bool(const Call &)> &chosen) MOTET_OUTWARD;
 
     // Thread of the transport.
 

@@ -39,7 +39,7 @@ class ChildProxy final : public Behavior {
             }
             return Code::OK;
         case types::poison_pill:
-        case types::stop_after_streams:
+        case types::stop_after_calls:
             // Repeated until the child has stopped, because a message can be lost.
             (void)context.self().timers().start(kPoison, {.delay = kPoisonAgain}, types::poison_pill, {}, {});
             child_->poisoned = true;

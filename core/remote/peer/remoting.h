@@ -54,6 +54,8 @@ class Remoting final : public RemoteProvider {
     const Address &address() const override { return node_.address; }
     bool is_own(const Address &address) const override;
     Result<Ref> ref(const ActorPath &path) override;
+    void list_calls(std::vector<OpenCall> &calls) override { node_.calls.list(calls); }
+    void cancel_calls(const std::function<bool(const Call &)> &chosen) override { node_.calls.cancel(chosen); }
 
     // See RemoteDeployment::spawn().
     Result<Ptr<Cell>> spawn(const Address &node, Cell &parent, const Props &props, ActorName name);

@@ -3333,6 +3333,19 @@ intgo _wrap_log_admit_stack_trace_raw(motet_system_t *_swig_go_0, _gostring_ _sw
 }
 
 
+intgo _wrap_system_is_worker_raw(motet_system_t *_swig_go_0) {
+  motet_system_t *arg1 = (motet_system_t *) 0 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_system_t **)&_swig_go_0; 
+  
+  result = (int32_t)motet_system_is_worker((struct motet_system const *)arg1);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
 _gostring_ _wrap_type_codec_raw(_gostring_ _swig_go_0) {
   char *arg1 = (char *) 0 ;
   char *result = 0 ;

@@ -457,6 +457,7 @@ extern void _wrap_meter_backlog_raw(uintptr_t arg1, swig_type_197 arg2);
 extern void _wrap_log_add_raw(uintptr_t arg1, swig_intgo arg2, swig_type_198 arg3, swig_type_199 arg4, swig_type_200 arg5, swig_type_201 arg6);
 extern swig_type_202 _wrap_log_line_tag_raw(uintptr_t arg1);
 extern swig_intgo _wrap_log_admit_stack_trace_raw(uintptr_t arg1, swig_type_203 arg2);
+extern swig_intgo _wrap_system_is_worker_raw(uintptr_t arg1);
 extern swig_type_204 _wrap_type_codec_raw(swig_type_205 arg1);
 extern swig_type_206 _wrap_console_snapshot_raw(uintptr_t arg1, swig_type_207 arg2, swig_type_208 arg3);
 extern swig_intgo _wrap_shutdown_cancel_raw(uintptr_t arg1, swig_type_209 arg2);
@@ -1144,6 +1145,8 @@ const TYPE_REMOVE_ROUTEE int = 51
 const TYPE_ADJUST_POOL_SIZE int = 52
 const TYPE_BROADCAST int = 53
 const TYPE_CONSISTENT_HASHABLE_ENVELOPE int = 54
+const TYPE_REPLACE_WORKERS int = 85
+const TYPE_WORKERS_REPLACED int = 86
 const TYPE_PUT_ENTRY int = 61
 const TYPE_GET_ENTRY int = 62
 const TYPE_GET_ENTRIES int = 64
@@ -2441,6 +2444,13 @@ func Log_admit_stack_trace(arg1 uintptr, arg2 string) (_swig_ret int) {
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
+	return swig_r
+}
+
+func System_is_worker(arg1 uintptr) (_swig_ret int) {
+	var swig_r int
+	_swig_i_0 := arg1
+	swig_r = (int)(C._wrap_system_is_worker_raw(C.uintptr_t(_swig_i_0)))
 	return swig_r
 }
 

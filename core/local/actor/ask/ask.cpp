@@ -14,6 +14,11 @@
 
 namespace motet {
 
+// Starts or ends the watch of an actor that must stop.
+static void change_watch(ActorRef &target, Ask &watcher, SystemKind change, const TraceContext &trace = {}) {
+    target.deliver_system(SystemMessage::certain({.kind = change, .subject = hold(&watcher), .trace = trace}));
+}
+
 Ask::Ask(System &system, Kind kind, const ActorRef &target, TypeId type, Nanos start, Nanos deadline, Credit credit)
     : Call(*this, system.clock(), start, deadline, credit, &target), system_(&system),
       incarnation_(system.secret_number()), name_(system.asks().next_name()), kind_(kind), type_(type),
@@ -178,12 +183,18 @@ Result<Ptr<Ask>> Ask::post(Ptr<Ask> ask, const AskOptions &options, Envelope *qu
     if (Status refused = ask->open(options); !refused.ok()) {
         return refused;
     }
+    if (ask->is_stream() && !Call::of(options.within)) {  // a call that is under way may still need one
+        if (Status refused = ask->system_->asks().admit_stream(ask->start()); !refused.ok()) {
+            ask->close(kReplied, std::move(refused), nullptr);
+            return ask;
+        }
+    }
     if (ask->repeater_) [[unlikely]] {
         ask->repeater_->start(ask, [own = ask.get()] { return !own->holders().empty(); });
     }
     Ref target = ask->target_;
     if (ask->kind_ == Kind::stop) {
-        ask->watch(SystemKind::watch, question->trace());
+        change_watch(*target, *ask, SystemKind::watch, question->trace());
     } else if (options.within) {
         ask->follow(Until::ended);
     }
@@ -244,16 +255,11 @@ AskDone Ask::take_done(Code state) {
     return done;
 }
 
-// Starts or ends the watch of the actor that must stop.
-void Ask::watch(SystemKind change, const TraceContext &trace) {
-    target_->deliver_system(SystemMessage::certain({.kind = change, .subject = hold(this), .trace = trace}));
-}
-
 void Ask::close(Code state, Status status, Envelope *envelope) {
     AskDone done = take_done(state);
     if (done) {
         if (kind_ == Kind::stop && !envelope) {
-            watch(SystemKind::unwatch);
+            change_watch(*target_, *this, SystemKind::unwatch);
         }
         if (is_counted_ && state == Code::TIMEOUT) {
             system_->asks().count_timeout();
@@ -393,6 +399,20 @@ void Ask::deliver_system(SystemMessage *message) {
         patiently([&] { forget(key_of_watcher(*message->subject)); });
     }
     delete message;
+}
+
+std::optional<OpenCall> Ask::as_open_call() {
+    constexpr Nanos kLongestPause = 2 * kSecond;  // of a reader that still counts as reading
+    const bool is_of_program =
+        type_ >= types::first_user || type_ == types::consistent_hashable_envelope || type_ == types::child_envelope;
+    if (kind_ != Kind::question || !is_of_program || status() != Code::OK) {
+        return std::nullopt;
+    }
+    OpenCall call(*this);
+    const Nanos now = system_->clock().mono();
+    const std::lock_guard lock(mutex_);
+    call.is_unread = reader_ && !reader_->window.is_empty() && now - reader_->active_at >= kLongestPause;
+    return call;
 }
 
 std::string Ask::local_path() const { return "/temp/" + generated_name(name_); }

@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <typeinfo>
 #include <vector>
@@ -120,6 +121,9 @@ class Ask final : public ActorRef, public Call, public Pooled {
     // Takes a message of another node for a stream: an item or the end.
     void receive(Envelope *envelope, AskHolder &node, uint64_t time, SharedIo *input) MOTET_OUTWARD;
 
+    // Returns nothing unless it is an open ask or stream with a message of the program.
+    std::optional<OpenCall> as_open_call();
+
     // Notes that the reader of a stream has taken some items, and sends credit for them.
     void read(uint64_t count) MOTET_OUTWARD;
 
@@ -162,7 +166,6 @@ class Ask final : public ActorRef, public Call, public Pooled {
     Status open(const AskOptions &options);
     void follow(Until until);
     void close(Code state, Status status, Envelope *envelope) MOTET_OUTWARD;
-    void watch(SystemKind change, const TraceContext &trace = {});
     void end_outer() MOTET_OUTWARD;
     bool ended();
     AskDone take_done(Code state) MOTET_OUTWARD;

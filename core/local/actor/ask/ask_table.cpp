@@ -29,6 +29,12 @@ Ref AskTable::find(uint64_t incarnation) const {
     return found == asks_.end() ? Ref() : found->second;
 }
 
+Status AskTable::admit_stream(Nanos start) const {
+    return start <= cutoff() ? Status()
+                             : Status(Code::NOT_BEGUN, "the stream was not begun, because its node is closing; try "
+                                                       "again on another node");
+}
+
 void AskTable::note_given_up(uint64_t incarnation, bool is_stream, Nanos now) {
     (void)if_memory_allows([&] {
         const std::lock_guard lock(mutex_);

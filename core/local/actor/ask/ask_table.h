@@ -22,6 +22,14 @@ class AskTable {
     Ref find(uint64_t incarnation) const;
     void node_lost(const RefCounted &node, uint64_t time, const std::string &reason) const;  // see Ask
     std::vector<Ref> close();  // returns the waiting asks, and refuses further ones
+    std::vector<Ref> all() const;
+
+    // From this time on, the node begins no further streams, because it closes; see GracePeriod.
+    Nanos cutoff() const { return cutoff_.load(); }
+    void set_cutoff(Nanos time) { cutoff_.store(time); }
+
+    // Returns why a stream that begins at this time is refused. Errors: NOT_BEGUN.
+    Status admit_stream(Nanos start) const;
 
     // Returns a number for the name of a new ask. It is predictable, so a name alone does not reach an ask.
     uint64_t next_name() { return last_name_.fetch_add(1, std::memory_order_relaxed); }
@@ -39,12 +47,11 @@ class AskTable {
     LoadShedder &shedder(uint64_t what) { return shedders_[(what ^ what >> 32) % shedders_.size()]; }
 
   private:
-    std::vector<Ref> all() const;
-
     mutable std::mutex mutex_;
     PooledMap<Ref> asks_ MOTET_GUARDED_BY(mutex_);
     bool closed_ MOTET_GUARDED_BY(mutex_) = false;
     RecentSet<std::pair<uint64_t, bool>> given_up_ MOTET_GUARDED_BY(mutex_);
+    std::atomic<Nanos> cutoff_{INT64_MAX};
     std::atomic<uint64_t> last_name_{0};
     std::atomic<uint64_t> timeouts_{0};
     std::array<LoadShedder, 256> shedders_;

@@ -42,6 +42,7 @@ class Call {
     bool is_stream() const { return is_stream_; }
     Credit credit() const;
     CallPlace &place() { return place_; }
+    Nanos start() const { return start_; }  // on this node
 
     // Calls notify once, on any thread: with OK when an item can be sent, or with the status at the end. The end by the
     // deadline may come late, or never. key: unique among its waiters.
@@ -83,7 +84,6 @@ class Call {
           credit_(credit) {}
     ~Call() = default;
 
-    Nanos start() const { return start_; }
     Nanos deadline() const { return deadline_; }
 
     // Takes an item. Any result but OK means that the stream has failed.
@@ -108,7 +108,7 @@ class Call {
 
     ActorRef &ref_;  // of which it is a part
     const Clock &clock_;
-    const Nanos start_;  // on this node
+    const Nanos start_;
     const Nanos deadline_;
     CallPlace place_;
     const bool is_stream_;
@@ -121,6 +121,18 @@ class Call {
     std::map<uint64_t, Waiter> waiters_ MOTET_GUARDED_BY(mutex_);
     LoadShedder *shedder_ MOTET_GUARDED_BY(mutex_) = nullptr;  // of the actor that has begun it after a wait
     LoadShedder::Attempt attempt_ MOTET_GUARDED_BY(mutex_);
+};
+
+// A call whose caller still waits, as it was at one moment.
+struct OpenCall {
+    explicit OpenCall(Call &call)
+        : id(&call), place(call.place().seen()), start(call.start()), is_stream(call.is_stream()) {}
+
+    const Call *id;  // is only compared, because the call may have been destroyed since
+    CallPlace::Seen place;
+    Nanos start;
+    bool is_stream;
+    bool is_unread = false;  // a stream of this node, whose reader has left its items alone for a while
 };
 
 // Returns whether the sender of a message reads a stream.

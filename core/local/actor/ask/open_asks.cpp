@@ -88,21 +88,6 @@ void release_handled(Cell &cell, Envelope *message) {
     message->destroy();
 }
 
-bool delay_stop_for_stream(Cell &cell) {
-    const auto ended = [self = Ptr<Cell>(&cell)](const Status &, Envelope *) {
-        if (!self->stopped()) {
-            self->deliver_unbounded(
-                patiently([] { return Envelope::certain(types::stop_after_streams, {}, nullptr, {}); }));
-        }
-    };
-    return patiently([&] {
-        return std::ranges::any_of(cell.state().cold().open_asks, [&](const Ref &ask) {
-            return is_stream(ask.get()) && ask->call()->status() == Code::OK &&
-                   Ask::wait_for(*ask, Call::Until::ended, ended).ok();
-        });
-    });
-}
-
 void fail_open_asks(Cell &cell) {
     for (const Ref &ask : std::exchange(cell.state().cold().open_asks, {})) {
         if (ask->remove_holder() == 0) {

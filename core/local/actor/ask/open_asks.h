@@ -44,9 +44,6 @@ void release_handled(Cell &cell, Envelope *message);
 // Does the same for a direct message, which has no envelope.
 void release_ask(Cell &cell, const ActorRef &ask);
 
-// Returns true if the actor has an open stream. It then gets a StopAfterStreams again when that has ended.
-bool delay_stop_for_stream(Cell &cell);
-
 // Fails the asks that the instance has not answered, because it ends.
 void fail_open_asks(Cell &cell);
 

@@ -2,18 +2,28 @@
 
 #include "core/local/actor/entity_ref.h"
 #include "core/local/actor/lifecycle/catch_up.h"
+#include "core/local/actor/lifecycle/grace_period.h"
 #include "core/local/actor/lifecycle/terminate.h"
 #include "core/local/actor/stash.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
 
-void hand_over(Cell &cell, bool now) {
+// A durable actor takes its pill only after its stream, so the grace period must also run outside of the actor. That of
+// a parent covers all its entities.
+void hand_over(Cell &cell, StopAfter what) {
     cell.inbox().set_returns_messages(true);
-    if (now) {
+    if (System &system = cell.system(); what == StopAfter::calls && !cell.entity_group()) {
+        patiently([&] {
+            system.extensions().get<GracePeriod>().await_actor(cell, system.config().duration("actor.grace-period"),
+                                                               [] {});
+        });
+    }
+    if (what == StopAfter::handler) {
         cell.deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
     } else {
-        cell.deliver_unbounded(patiently([] { return Envelope::certain(types::poison_pill, {}, nullptr, {}); }));
+        const TypeId pill = what == StopAfter::calls ? types::stop_after_calls : types::poison_pill;
+        cell.deliver_unbounded(patiently([&] { return Envelope::certain(pill, {}, nullptr, {}); }));
     }
 }
 

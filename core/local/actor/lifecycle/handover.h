@@ -8,8 +8,14 @@ namespace motet {
 class Cell;
 struct SystemMessage;
 
-// Begins a handover, from any thread. The actor stops after its earlier messages, or (now) when its handler returns.
-void hand_over(Cell &cell, bool now);
+enum class StopAfter {
+    handler,   // the one that runs
+    messages,  // those that it already has
+    calls,     // also the asks and streams that it has begun; see GracePeriod
+};
+
+// Begins a handover, from any thread.
+void hand_over(Cell &cell, StopAfter what);
 
 // Called when an actor begins to stop. An entity is handed over also if its parent has not asked for that, because its
 // key always has a next instance. The exception is one that has failed to start, whose callers must get the reason.

@@ -42,6 +42,7 @@ TEST(ShutdownPhases, StandardPhasesHaveOrderAndTimeouts) {
                                          {"partitions-shutdown", 10 * kSecond},
                                          {"cluster-leave", 5 * kSecond, true, true, 1 * kSecond},
                                          {"cluster-exiting", 10 * kSecond, true, true, 3 * kSecond},
+                                         {"calls-done", 30 * kSecond},
                                          {"cluster-exiting-done", 5 * kSecond, true, true, 1 * kSecond},
                                          {"cluster-shutdown", 5 * kSecond, true, true, 1 * kSecond},
                                          {"before-actor-system-terminate", 5 * kSecond},
@@ -69,11 +70,11 @@ TEST(ShutdownPhases, UserPhasesRunAsEarlyAsPossible) {
     const std::vector<std::string> names = order({{"shutdown.phase.flush.depends-on", "service-stop"},
                                                   {"shutdown.phase.say.timeout", "1s"},
                                                   {"shutdown.phase.archive.depends-on", "flush, cluster-leave"}});
-    EXPECT_EQ(names, (std::vector<std::string>{"say", "before-service-unbind", "service-unbind",
-                                               "service-requests-done", "service-stop", "flush",
-                                               "before-cluster-shutdown", "partitions-shutdown", "cluster-leave",
-                                               "archive", "cluster-exiting", "cluster-exiting-done", "cluster-shutdown",
-                                               "before-actor-system-terminate", "actor-system-terminate"}));
+    EXPECT_EQ(names, (std::vector<std::string>{
+                         "say", "before-service-unbind", "service-unbind", "service-requests-done", "service-stop",
+                         "flush", "before-cluster-shutdown", "partitions-shutdown", "cluster-leave", "archive",
+                         "cluster-exiting", "calls-done", "cluster-exiting-done", "cluster-shutdown",
+                         "before-actor-system-terminate", "actor-system-terminate"}));
 }
 
 TEST(ShutdownPhases, StandardPhaseCanDependOnUserPhase) {

@@ -24,12 +24,10 @@ import java.util.function.Function;
  * also from virtual threads.
  *
  * <p>Its threads are daemons, so a program that only serves must wait in {@link #waitClosed()}. If the JVM ends while
- * the system is open, also after SIGTERM or {@code System.exit}, the system closes first, within ten seconds. See
+ * the system is open, also after SIGTERM or {@code System.exit}, the system closes first, as by {@link #close()}. See
  * {@link Config#setCloseAtExit}.
  */
 public final class ActorSystem implements AutoCloseable {
-    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
-
     static {
         Changes.setAtEnd((system, call) -> system.runner.atEnd(call));
     }
@@ -443,7 +441,7 @@ public final class ActorSystem implements AutoCloseable {
         try {
             log.beforeExit();
             runner.endExiting();
-            shutDown(ShutdownReason.PROCESS_EXIT, null, EXIT_TIMEOUT.toMillis());
+            shutDown(ShutdownReason.PROCESS_EXIT, null, -1);
         } catch (MotetException failed) {
             systemLog.write(
                     System.Logger.Level.WARNING,

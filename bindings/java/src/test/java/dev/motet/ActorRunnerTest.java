@@ -240,6 +240,7 @@ class ActorRunnerTest {
 
         ActorSystem startSystem() {
             Config config = new Config().set("log.level", "off").register(Word.class, Pointer.class);
+            config.set("actor.grace-period", "0s");
             if (isLocal()) {
                 config.set("remote.enabled", "off");
             } else {

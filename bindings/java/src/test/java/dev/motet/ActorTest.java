@@ -58,7 +58,10 @@ class ActorTest {
     }
 
     static ActorSystem newSystem() {
-        return ActorSystem.start(new Config().set("remote.enabled", "off").set("log.level", "off"))
+        return ActorSystem.start(new Config()
+                        .set("remote.enabled", "off")
+                        .set("log.level", "off")
+                        .set("actor.grace-period", "0s"))
                 .register(Text.class, Number.class, Refs.class);
     }
 

@@ -196,8 +196,8 @@ class LifeTest {
     @Test
     void anAskEndsWithTheSystemThoughItsExecutorHasEndedBefore() throws InterruptedException {
         ExecutorService executor = Executors.newSingleThreadExecutor();
-        ActorSystem other =
-                ActorSystem.start(new Config().set("remote.enabled", "off").set("log.level", "off"), executor);
+        Config config = new Config().set("remote.enabled", "off").set("log.level", "off");
+        ActorSystem other = ActorSystem.start(config.set("actor.grace-period", "0s"), executor);
         other.register(ActorTest.Text.class);
         CountDownLatch handled = new CountDownLatch(1);
         ActorRef silent = other.spawn(Props.of(() -> (context, message) -> handled.countDown()));

@@ -101,6 +101,7 @@ final class Model implements Actor {
     static ActorSystem start(boolean remote) {
         return ActorSystem.start(new Config()
                 .set("log.level", "off")
+                .set("actor.grace-period", "0s") // some tests leave streams open
                 .set("remote.enabled", remote ? "on" : "off")
                 .register(Job.class, Embed.class, Generate.class, Note.class));
     }
