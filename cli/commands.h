@@ -72,6 +72,18 @@ struct Reply {
 motet_error_t *call_node(const std::string &command, const ControlOptions &options, Reply &out);
 ExitCode print_reply(motet_error_t *error, const Reply &reply, bool json);
 
+// Returns " NAME=VALUE" in the form of motet/control.h; nothing for an empty value.
+std::string command_argument(const char *name, const std::string &value);
+
+struct ReplaceOptions {
+    std::string path;
+    std::vector<std::string> command;    // empty: the same as before
+    std::vector<std::string> variables;  // NAME=VALUE
+    bool one_at_a_time = false;
+};
+// Replaces the worker processes of a pool, and prints the progress until that has ended.
+ExitCode replace_workers(const ReplaceOptions &replace, const ControlOptions &options);
+
 struct StateOptions {
     std::string path;
     std::string target;  // the path to which it moves

@@ -1,11 +1,24 @@
 // The commands that inspect and control a running node.
 #include <motet/control.h>
 
+#include <chrono>
+#include <cstdio>
 #include <iostream>
+#include <thread>
 
 #include "commands.h"
 
 namespace motet::cli {
+
+std::string command_argument(const char *name, const std::string &value) {
+    std::string text;
+    for (const char byte : value) {
+        char escaped[sizeof "%00"];
+        std::snprintf(escaped, sizeof escaped, "%%%02x", static_cast<unsigned char>(byte));
+        text += byte > ' ' && byte < 0x7f && byte != '%' ? std::string(1, byte) : escaped;
+    }
+    return text.empty() ? text : std::string(" ") + name + "=" + text;
+}
 
 motet_error_t *call_node(const std::string &command, const ControlOptions &options, Reply &out) {
     constexpr size_t kLongestCommand = 4095;
@@ -48,6 +61,33 @@ ExitCode control_node(const std::string &command, const ControlOptions &options)
     Reply reply;
     motet_error_t *error = call_node(command, options, reply);
     return print_reply(error, reply, options.json);
+}
+
+// The node only begins the replacement, so that its socket stays free for probes. This waits for the end.
+ExitCode replace_workers(const ReplaceOptions &replace, const ControlOptions &options) {
+    const std::string path = command_argument("path", replace.path);
+    std::string command = "replace" + path + (replace.one_at_a_time ? " one-at-a-time=on" : "");
+    for (const std::string &word : replace.command) {
+        command += word.empty() ? " word=" : command_argument("word", word);
+    }
+    for (const std::string &variable : replace.variables) {
+        if (variable.find('=') == std::string::npos) {
+            throw UsageError("--env " + quote_argument(variable) + ": expected NAME=VALUE");
+        }
+        command += command_argument("variable", variable);
+    }
+    for (std::string shown;; command = "replacement" + path) {
+        Reply reply;
+        motet_error_t *error = call_node(command, options, reply);
+        if (error != nullptr || !reply.done || reply.text.find("done") != std::string::npos) {
+            return print_reply(error, reply, options.json);
+        }
+        if (!options.json && reply.text != shown) {
+            shown = reply.text;
+            std::cout << shown << std::flush;
+        }
+        std::this_thread::sleep_for(std::chrono::milliseconds(200));
+    }
 }
 
 }  // namespace motet::cli

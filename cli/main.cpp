@@ -157,6 +157,17 @@ void add_state(CLI::App &program, StateOptions &state, ControlOptions &options) 
         ->required();
 }
 
+void add_replace(CLI::App &program, ReplaceOptions &replace, ControlOptions &options) {
+    CLI::App *command =
+        program.add_subcommand("replace", "replace the worker processes of a pool, without a failed request");
+    add_option(command, "PATH", "", replace.path, "of the pool, such as /user/models")->required();
+    command->add_option("COMMAND", replace.command, "after --, a new program and its arguments; default: as before");
+    add_option(command, "--env", "NAME=VALUE", replace.variables, "a variable for the new processes; can be repeated");
+    command->add_flag("--one-at-a-time", replace.one_at_a_time,
+                      "each process exits before its successor starts, for models that do not fit twice");
+    add_access(command, options);
+}
+
 void add_top(CLI::App &command, ControlOptions &options, bool &once) {
     add_option(&command, "KEY", "", options.argument, "also show the partition and the node of this key");
     command.add_flag("--once", once, "print the screen once; so does --json, and output that is not a terminal");
@@ -231,6 +242,7 @@ ExitCode run(CLI::App &program, int argc, char **argv) {
     CheckOptions check;
     GenerateOptions generate;
     StateOptions state;
+    ReplaceOptions replace;
     KeygenOptions keygen;
     WireOptions wire;
     bool once = false;
@@ -247,6 +259,7 @@ ExitCode run(CLI::App &program, int argc, char **argv) {
     add_generate(program.get_subcommand("types"), generate);
     add_ask(program, ask);
     add_state(program, state, control);
+    add_replace(program, replace, control);
     add_keygen(program, keygen);
     add_wire(program, wire);
 
@@ -263,6 +276,7 @@ ExitCode run(CLI::App &program, int argc, char **argv) {
                           : command == "wire"   ? print_frames(wire)
                           : command == "state"
                               ? control_state(chosen.get_subcommands().front()->get_name(), state, control)
+                          : command == "replace"       ? replace_workers(replace, control)
                           : command == "top"           ? show_console(once ? View::once : View::live, control)
                           : command == "stuck"         ? show_console(View::problems, control)
                           : !generate.language.empty() ? generate_types(generate, control)

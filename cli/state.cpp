@@ -1,7 +1,6 @@
 // The command `motet state`: reads and changes the store of durable actors.
 #include <algorithm>
 #include <chrono>
-#include <cstdio>
 #include <filesystem>
 #include <iostream>
 #include <thread>
@@ -10,17 +9,6 @@
 
 namespace motet::cli {
 namespace {
-
-// Returns " NAME=VALUE" in the form of motet/control.h; nothing for an empty value.
-std::string state_argument(const char *name, const std::string &value) {
-    std::string text;
-    for (const char byte : value) {
-        char escaped[sizeof "%00"];
-        std::snprintf(escaped, sizeof escaped, "%%%02x", static_cast<unsigned char>(byte));
-        text += byte > ' ' && byte < 0x7f && byte != '%' ? std::string(1, byte) : escaped;
-    }
-    return text.empty() ? text : std::string(" ") + name + "=" + text;
-}
 
 std::string key_of_digits(const std::string &digits) {
     if (digits.size() % 2 != 0 || digits.find_first_not_of("0123456789abcdefABCDEF") != std::string::npos) {
@@ -58,11 +46,11 @@ ExitCode control_state(const std::string &verb, const StateOptions &state, Contr
     }
     // The node can have another working directory.
     const std::string file = state.file.empty() ? "" : std::filesystem::absolute(state.file).string();
-    const std::string command = "state " + verb + state_argument("path", state.path) +
-                                state_argument("key", state.hex ? key_of_digits(state.key) : state.key) +
-                                state_argument("id", state.id) + state_argument("file", file) +
-                                state_argument("system", state.system) + (state.values ? " values=on" : "") +
-                                state_argument("to", state.target) + (state.skips_existing ? " skip-existing=on" : "");
+    const std::string command =
+        "state " + verb + command_argument("path", state.path) +
+        command_argument("key", state.hex ? key_of_digits(state.key) : state.key) + command_argument("id", state.id) +
+        command_argument("file", file) + command_argument("system", state.system) + (state.values ? " values=on" : "") +
+        command_argument("to", state.target) + (state.skips_existing ? " skip-existing=on" : "");
     if (verb == "move") {
         return move_when_unhosted(command, options);
     }

@@ -22,6 +22,7 @@
 #include "core/node/manage/metrics.h"
 #include "core/node/manage/node_store.h"
 #include "core/node/manage/prometheus.h"
+#include "core/node/manage/replace_command.h"
 #include "core/node/modules.h"
 #include "core/remote/peer/remoting.h"
 #include "core/remote/transport/listen_plan.h"
@@ -222,7 +223,8 @@ Status Node::begin(std::unique_ptr<Transport> transport) {
     return control_.open(config, system_->log(), cluster_, *health_,
                          {[this] { return metrics(); }, [this] { return Contracts::of(*system_).catalog(); },
                           [this](std::string_view key) { return console_->snapshot(key); },
-                          [this](const StateCommand &command) { return run_on_node(command, *system_); }});
+                          [this](const StateCommand &command) { return run_on_node(command, *system_); },
+                          [this](const ReplaceCommand &command) { return command.run(*system_); }});
 }
 
 // Without remoting, all processes of a service have the same address.

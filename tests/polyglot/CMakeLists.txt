@@ -22,6 +22,11 @@ if(MOTET_BINDINGS)
         set_tests_properties(polyglot/worker-pools/${class} PROPERTIES TIMEOUT 600 COST 60)
     endforeach()
     set_tests_properties(polyglot/worker-pools/Processes polyglot/worker-pools/Health PROPERTIES LABELS extended)
+    set(rollouts /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/rollouts_test.py ${PROJECT_BINARY_DIR})
+    add_test(NAME polyglot/rollouts COMMAND ${rollouts} Replacing Closing)
+    add_test(NAME polyglot/rollouts/failures COMMAND ${rollouts} Recovering)
+    set_tests_properties(polyglot/rollouts polyglot/rollouts/failures PROPERTIES TIMEOUT 600 COST 20)
+    set_tests_properties(polyglot/rollouts/failures PROPERTIES LABELS extended)
 endif()
 
 # A rolling update over three releases.

@@ -130,8 +130,9 @@ class Fixture(unittest.IsolatedAsyncioTestCase):
         return self.log.find(pattern)
 
 
-class Languages(unittest.TestCase):
-    def test_each_language_is_a_parent(self):
+class Languages(Fixture):
+    @classmethod
+    def setUpClass(cls):
         environment = {
             **os.environ,
             "PKG_CONFIG_PATH": f"{BUILD}/pkgconfig",
@@ -140,6 +141,17 @@ class Languages(unittest.TestCase):
         subprocess.run(
             ["/usr/bin/go", "build", "-o", PROGRAMS["go"][0], "./worker"], cwd=HERE / "go", env=environment, check=True
         )
+
+    async def test_a_worker_in_each_language_leaves_signals_to_its_parent(self):
+        for language in "go", "java":  # rollouts_test.py has Python
+            with self.subTest(language):
+                worker = self.spawn(command(language=language))
+                first = await ask(worker)
+                for number in signal.SIGTERM, signal.SIGINT, signal.SIGHUP:
+                    os.kill(first.pid, number)
+                    self.assertEqual(await ask(worker), first)
+
+    def test_each_language_is_a_parent(self):
         text = "two words, \"both\" 'quotes'"
         for parent, worker in ("c", "go"), ("cpp", "python"), ("python", "java"), ("java", "go"), ("go", "python"):
             with self.subTest(f"{parent} starts {worker}"):
@@ -209,7 +221,7 @@ class Failures(Fixture):
         for end, text in (
             (lambda: os.kill(pids[-1], signal.SIGKILL), r"was ended by signal 9 \(Killed\)"),
             (lambda: worker.tell(Request("exit")), "exited with code 7"),
-            (lambda: os.kill(pids[-1], signal.SIGTERM), "exited with code 0"),
+            (lambda: worker.tell(Request("close")), "exited with code 0"),
         ):
             end()
             await self.logged(rf"worker process {pids[-1]} \(/usr/bin/python3\) {text}")

@@ -11,6 +11,7 @@
 #include "core/base/config/value.h"
 #include "core/base/fork.h"
 #include "core/features/worker/child_process.h"
+#include "core/features/worker/stop_signals.h"
 #include "core/features/worker/worker_problems.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/context.h"
@@ -181,6 +182,7 @@ Status ParentLink::start(System &system) {
     if (!agent.ok()) {
         return std::move(agent.status());
     }
+    ignore_stop_signals();
     (void)reports_->channel().send({"listening", system.address().text()});
     return system.run_elsewhere("motet-parent", [link, agent = agent.value()] {
         link->beat_until_end(agent->system());

@@ -3,6 +3,7 @@
 #include <set>
 
 #include "core/base/config/keys.h"
+#include "core/features/worker/rollouts.h"
 #include "core/features/worker/worker.h"
 #include "core/features/worker/worker_processes.h"
 #include "core/features/worker/worker_proxy.h"
@@ -56,16 +57,6 @@ int free_index(const Cell &parent) {
     return index;
 }
 
-void set_index(WorkerSettings &settings, int index) {
-    constexpr std::string_view kPlaceholder = "{index}";
-    settings.index = index;
-    for (auto &[name, value] : settings.command.environment) {
-        for (size_t at; (at = value.find(kPlaceholder)) != std::string::npos;) {
-            value.replace(at, kPlaceholder.size(), std::to_string(index));
-        }
-    }
-}
-
 class ProcessStrategy final : public SpawnStrategy {
   public:
     bool applies(const System &) const override { return !worker.command.words.empty(); }
@@ -105,10 +96,11 @@ Result<Ptr<Cell>> ProcessStrategy::spawn(Cell &parent, const Props &props, Actor
         return Status(idle.code(), "actor \"" + name.text() + "\": " + idle.message());
     }
     WorkerSettings settings = worker;
-    set_index(settings, free_index(parent));
+    settings.index = free_index(parent);
+    settings.grace_period = system.config().duration("actor.grace-period");
     Status valid = check_worker(system, props);
     if (valid.ok()) {
-        valid = settings.command.resolve();
+        valid = system.extensions().get<Rollouts>().changes_of(parent).apply(settings);
     }
     if (!valid.ok()) {
         return Status(valid.code(), "actor \"" + name.text() + "\": process.command: " + valid.message());
@@ -122,6 +114,9 @@ Result<Ptr<Cell>> ProcessStrategy::spawn(Cell &parent, const Props &props, Actor
     }
     const auto offload = std::make_shared<Worker>(std::move(settings));
     Result<Ptr<Cell>> proxy = system.spawner().create(parent, worker_proxy_props(props, offload), std::move(name));
+    if (proxy.ok()) {
+        offload->set_owner(*proxy.value());
+    }
     if (proxy.ok() && worker.affects_readiness) {
         system.extensions().find<WorkerProcesses>()->add_proxy(*proxy.value(),
                                                                [offload] { return offload->problem(); });

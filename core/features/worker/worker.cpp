@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/random.h"
+#include "core/features/worker/rollouts.h"
 #include "core/features/worker/worker_processes.h"
 #include "core/local/actor/system.h"
 #include "core/remote/peer/remote_ref.h"
@@ -19,13 +20,63 @@ void Worker::catch_up() {
     {
         const std::lock_guard lock(mutex_);
         catching_up_at_ = catching_up_at_ > 0 ? catching_up_at_ : clock_.mono();
+        patiently([&]() MOTET_REQUIRES(mutex_) { fail_replacement("the actor stops"); });
     }
     update();
+}
+
+// The request cannot wait in the mailbox, which is closed while the process fails. A new one may be the cure for that.
+bool Worker::intercept(Envelope *message) {
+    Cell *const proxy = message->type() == types::replace_workers ? owner_.load() : nullptr;
+    if (proxy) {
+        replace_workers(*proxy, *message);
+        message->destroy();
+    }
+    return proxy != nullptr;
 }
 
 std::string Worker::problem() const {
     const std::lock_guard lock(mutex_);
     return is_available() ? "" : failure_.empty() ? "it is starting" : failure_;
+}
+
+std::shared_ptr<const WorkerSettings> Worker::launch_settings() const {
+    const std::lock_guard lock(mutex_);
+    return launch_;
+}
+
+bool Worker::replace(std::shared_ptr<const WorkerSettings> settings, bool exits_first) {
+    const std::lock_guard lock(mutex_);
+    if (replacement_.is_under_way()) {
+        return false;
+    }
+    replacement_ = {.progress = {Stage::waiting}, .settings = std::move(settings), .exits_first = exits_first};
+    return true;
+}
+
+Worker::Progress Worker::follow_replacement(bool may_take_over) {
+    {
+        const std::lock_guard lock(mutex_);
+        if (may_take_over && replacement_.is(Stage::ready) && !std::exchange(replacement_.may_take_over, true)) {
+            replacement_.since = clock_.mono();
+        }
+    }
+    update();
+    const std::lock_guard lock(mutex_);
+    return replacement_.progress;
+}
+
+void Worker::cancel_replacement() {
+    {
+        const std::lock_guard lock(mutex_);
+        patiently([&]() MOTET_REQUIRES(mutex_) {
+            if (replacement_.is_on_trial()) {
+                retire(current_, 0);
+            }
+            fail_replacement("it was canceled");
+        });
+    }
+    update();
 }
 
 void Worker::attach(Cell &proxy) {
@@ -49,11 +100,11 @@ void Worker::detach() {
     });
 }
 
-void Worker::poison(bool awaits_streams) {
+void Worker::poison(bool awaits_calls) {
     {
         const std::lock_guard lock(mutex_);
         phase_ = Phase::poisoned;
-        awaits_streams_ = awaits_streams;
+        awaits_calls_ = awaits_calls;
     }
     update();
 }
@@ -152,9 +203,12 @@ Worker::Effects Worker::decide() {
     Effects effects;
     const Nanos now = clock_.mono();
     remove_ended(effects, now);
-    if (phase_ == Phase::active && current_) {
+    if (replacement_.is_under_way()) {
+        continue_replacement(effects, now);
+    } else if (phase_ == Phase::active && current_) {
         recycle(effects, current_->state(), now);
     }
+    stop_retired(now);
     publish(effects, now);
     end_if_unneeded(effects, now);
     if (phase_ == Phase::active && !current_ && former_.empty()) {
@@ -172,6 +226,12 @@ void Worker::remove_ended(Effects &effects, Nanos now) {
         }
         return state.ended;
     });
+    Ptr<WorkerProcess> &tried = replacement_.is_on_trial() ? current_ : successor_;
+    if ((replacement_.is_on_trial() || replacement_.has_successor()) && tried && tried->state().ended) {
+        const std::string failure = tried->state().failure;
+        tried = nullptr;
+        fail_replacement(failure.empty() ? "its actor has stopped" : failure);
+    }
     if (successor_ && successor_->state().ended) {
         effects.log.emplace_back(LogLevel::warning,
                                  "the worker process is not recycled yet, because its successor has ended: " +
@@ -195,27 +255,134 @@ void Worker::remove_ended(Effects &effects, Nanos now) {
     phase_ = Phase::poisoned;
 }
 
-// The successor gets its first job when the worn process has finished its last one, so that jobs stay in order.
+// A successor gets its first job when the old process has finished its last one, so that jobs stay in order.
+bool Worker::is_between_jobs() { return !holds_message_ && current_->jobs().unfinished() == 0; }
+
 void Worker::recycle(Effects &effects, const WorkerProcess::State &current, Nanos now) {
-    if (successor_ && successor_->state().intake && !holds_message_ && current_->jobs().unfinished() == 0) {
-        former_.push_back(current_);
+    if (successor_ && successor_->state().intake && is_between_jobs()) {
+        retire(current_, now + kLongestRetirement);
         current_ = std::exchange(successor_, nullptr);
-        retired_at_ = now;
     } else if (!successor_ && former_.empty() && current.intake && !current.wear.empty() && now >= recycle_at_ &&
                catching_up_at_ == 0) {
         effects.log.emplace_back(LogLevel::info, "the worker process is recycled: " + current.wear);
         successor_ = create(effects, now);
     }
-    if (retired_at_ > 0 && !former_.empty() &&
-        (!former_[0]->jobs().has_open_asks() || now - retired_at_ > kLongestRetirement)) {
-        former_[0]->stop();
-        retired_at_ = 0;
+}
+
+static bool takes_jobs(const Ptr<WorkerProcess> &process) {
+    const WorkerProcess::State state = process ? process->state() : WorkerProcess::State();
+    return state.intake && state.failing.empty();
+}
+
+// A process that does not run has no work that its successor could overlap with. A dormant worker starts one too,
+// because only that shows whether the new settings work.
+void Worker::begin_replacement(Effects &effects, Nanos now) {
+    if (phase_ == Phase::dormant && failure_.empty()) {
+        phase_ = Phase::active;
+    }
+    if (phase_ != Phase::active) {
+        return;
+    }
+    drop_successor();  // one for recycling has the old settings
+    if (!takes_jobs(current_)) {
+        retire(current_, now + settings_->grace_period);
+        replacement_.exits_first = true;
+        replacement_.progress.stage = Stage::starting;
+    } else if (replacement_.exits_first) {
+        replacement_.progress.stage = Stage::draining;
+        replacement_.since = now;
+        replacement_.last_job = INT64_MAX;
+    } else if (former_.empty()) {
+        replacement_.progress.stage = Stage::starting;
+        successor_ = create(effects, now);
+    }
+}
+
+void Worker::continue_replacement(Effects &effects, Nanos now) {
+    Stage &stage = replacement_.progress.stage;
+    if (phase_ == Phase::poisoned && replacement_.is_undecided()) {
+        drop_successor();
+        stage = Stage::needless;
+    } else if (stage == Stage::waiting) {
+        begin_replacement(effects, now);
+    } else if (stage == Stage::draining && has_drained(now)) {
+        retire(current_, now + kLongestRetirement);
+        stage = Stage::starting;
+    } else if (replacement_.is_on_trial() && takes_jobs(current_)) {
+        launch_ = replacement_.settings;
+        stage = Stage::done;
+    } else if (stage == Stage::starting && takes_jobs(successor_)) {
+        stage = Stage::ready;
+    } else if (stage == Stage::ready && replacement_.may_take_over &&
+               (is_between_jobs() || now - replacement_.since >= settings_->grace_period)) {  // a handler can hang
+        retire(current_, now + kLongestRetirement);
+        current_ = std::exchange(successor_, nullptr);
+        launch_ = replacement_.settings;
+        stage = Stage::retiring;
+    } else if (stage == Stage::retiring && former_.empty()) {
+        stage = Stage::done;
+    }
+}
+
+// A message that is left in the mailbox would wait until the next model has loaded. A router may have chosen this
+// routee just before it became unavailable, so the mailbox counts only after a moment. Messages that come even later
+// are from senders without a choice, and must not delay the replacement for ever.
+bool Worker::has_drained(Nanos now) {
+    constexpr Nanos kForRouters = 100 * kMillisecond;
+    if (now - replacement_.since < kForRouters) {
+        return false;
+    }
+    const int64_t given = current_->jobs().given();
+    const bool is_idle = proxy_->inbox().mailbox().is_idle();  // otherwise it may have taken a message
+    const int64_t waiting = proxy_->locked_mailbox()->waiting() + (holds_message_ || !is_idle ? 1 : 0);
+    replacement_.last_job = std::min(replacement_.last_job, given + waiting);
+    return given >= replacement_.last_job || now - replacement_.since >= settings_->grace_period;
+}
+
+void Worker::fail_replacement(std::string failure) {
+    if (replacement_.is_undecided()) {
+        drop_successor();
+        replacement_.progress = {Stage::failed, std::move(failure)};
+    }
+}
+
+// Retires the process at once, because it is sick. A new one starts when it has exited.
+void Worker::eject(Effects &effects, const std::string &reason, Nanos now) {
+    if (phase_ == Phase::active && takes_jobs(current_)) {
+        effects.log.emplace_back(LogLevel::warning, "the worker process gets no more work, and is replaced: " + reason);
+        drop_successor();
+        retire(current_, now + settings_->grace_period);
+    }
+}
+
+void Worker::retire(Ptr<WorkerProcess> &process, Nanos deadline) {
+    if (process) {
+        former_.push_back(process);
+        process = nullptr;
+        retire_by_ = deadline;
+    }
+}
+
+void Worker::stop_retired(Nanos now) {
+    for (const Ptr<WorkerProcess> &process : former_) {
+        if (now >= retire_by_ || (process->jobs().unfinished() == 0 && !process->jobs().has_open_asks())) {
+            process->stop();
+        }
+    }
+}
+
+// A replacement that has not been decided yet begins again, with whichever process runs then.
+void Worker::drop_successor() {
+    retire(successor_, retire_by_);
+    if (replacement_.is_undecided()) {
+        replacement_.progress.stage = Stage::waiting;
+        replacement_.may_take_over = false;
     }
 }
 
 void Worker::end_if_unneeded(Effects &effects, Nanos now) {
     const bool runs = state() == State::running;
-    if (!runs || unfinished() > 0 || !former_.empty() ||
+    if (!runs || unfinished() > 0 || !former_.empty() || replacement_.is_under_way() ||
         (settings_->idle_timeout > 0 && current_->jobs().has_open_asks())) {
         busy_at_ = now;
     }
@@ -226,7 +393,7 @@ void Worker::end_if_unneeded(Effects &effects, Nanos now) {
     const bool is_too_late = catching_up_at_ > 0 && !is_available() &&
                              (state() == State::failed || now - catching_up_at_ > settings_->stop_timeout);
     if (phase_ == Phase::poisoned && (!current_ || current_->jobs().unfinished() == 0) &&
-        !(awaits_streams_ && open_streams() > 0)) {
+        !(awaits_calls_ && (open_streams() > 0 || (current_ && current_->jobs().has_open_asks())))) {
         stop_all();
     }
     if (proxy_ && (is_too_late || (phase_ == Phase::poisoned && !current_ && former_.empty()))) {
@@ -252,8 +419,8 @@ void Worker::publish(Effects &effects, Nanos now) {
         !(accepting && settings_->is_plain)) {  // a pool compares the work of its routees
         current_->watch_jobs();
     }
-    const State next = runs                       ? State::running
-                       : !failure_.empty()        ? State::failed
+    const State next = runs                ? (replacement_.is(Stage::draining) ? State::starting : State::running)
+                       : !failure_.empty() ? State::failed
                        : phase_ == Phase::dormant ? State::dormant
                                                   : State::starting;
     const bool has_changed = state_.exchange(next) != next;
@@ -266,7 +433,8 @@ void Worker::publish(Effects &effects, Nanos now) {
 
 // Returns how many unfinished jobs the current process may have.
 int64_t Worker::capacity(const WorkerProcess::State &current, Nanos now) {
-    if (catching_up_at_ > 0 || (successor_ && successor_->state().intake)) {
+    const bool may_take_over = !replacement_.has_successor() || replacement_.may_take_over;
+    if (catching_up_at_ > 0 || (successor_ && successor_->state().intake && may_take_over)) {
         return 1;
     }
     if (settings_->max_in_flight > 0) {
@@ -289,21 +457,17 @@ int64_t Worker::open_streams() {
 
 Ptr<WorkerProcess> Worker::create(Effects &effects, Nanos now) {
     const double chance = Random::keyed(proxy_->incarnation(), static_cast<uint64_t>(now)).unit();
-    effects.start = make_counted<WorkerProcess>(settings_, chance);
+    effects.start =
+        make_counted<WorkerProcess>(replacement_.is(Stage::starting) ? replacement_.settings : launch_, chance);
     return effects.start;
 }
 
 void Worker::stop_all() {
-    former_.reserve(former_.size() + 2);
-    for (Ptr<WorkerProcess> *process : {&current_, &successor_}) {
-        if (*process) {
-            former_.push_back(std::exchange(*process, nullptr));
-        }
-    }
+    drop_successor();
+    retire(current_, 0);
     for (const Ptr<WorkerProcess> &process : former_) {
         process->stop();
     }
-    retired_at_ = 0;
 }
 
 }  // namespace motet

@@ -1,5 +1,9 @@
 // Worker is the Offload of one proxy, and outlasts its instances. It decides which process runs, and gives it jobs
-// while it has capacity. It ends an idle process, and replaces a worn one when the successor is ready.
+// while it has capacity. It ends an idle process, and replaces one that is worn, sick or outdated.
+//
+// A process is replaced in one of two orders. Its successor can start beside it, and take over when it is ready. Or it
+// exits first, because only one model fits on its device. Either way it is retired: it gets no further job, and is
+// asked to exit when it has answered those that it has.
 //
 // A proxy takes no message while its worker accepts none. So the threads of the processes make these decisions, and
 // reach the proxy with system messages.
@@ -25,8 +29,27 @@ namespace motet {
 
 class Worker final : public Offload, public std::enable_shared_from_this<Worker> {
   public:
-    explicit Worker(WorkerSettings settings) : settings_(std::make_shared<const WorkerSettings>(std::move(settings))) {}
+    // The progress of replace().
+    enum class Stage {
+        none,
+        waiting,   // until the proxy may start a process
+        draining,  // routers avoid the old process, which still takes the messages that wait for the proxy
+        starting,
+        ready,     // the successor runs beside the old process
+        retiring,  // the old process finishes its work
+        done,
+        failed,    // the worker continues with its earlier settings
+        needless,  // the proxy stops
+    };
+    struct Progress {
+        Stage stage = Stage::none;
+        std::string failure = {};
+    };
 
+    explicit Worker(WorkerSettings settings)
+        : settings_(std::make_shared<const WorkerSettings>(std::move(settings))), launch_(settings_) {}
+
+    // Returns those of its first process. A replacement changes only the command; see launch_settings().
     const WorkerSettings &settings() const { return *settings_; }
 
     // Offload
@@ -35,9 +58,27 @@ class Worker final : public Offload, public std::enable_shared_from_this<Worker>
     bool accepts() const override { return accepts_.load(); }
     void on_accepting(std::function<void()> listener) override;
     void catch_up() override;
+    bool intercept(Envelope *message) override;
+
+    // Called once, after the creation of the proxy.
+    void set_owner(Cell &proxy) { owner_.store(&proxy); }
 
     // Returns why no process runs; empty: one does, or none is needed now.
     std::string problem() const;
+
+    // ---- For a Rollout
+
+    // Returns the settings with which the next process would start.
+    std::shared_ptr<const WorkerSettings> launch_settings() const;
+
+    // Begins to replace the process by one with these settings. Returns false if another replacement is under way.
+    bool replace(std::shared_ptr<const WorkerSettings> settings, bool exits_first);
+
+    // Must be called often until the replacement has ended. may_take_over: a successor that is ready gets the jobs.
+    Progress follow_replacement(bool may_take_over);
+
+    // Has no effect once the successor has taken over.
+    void cancel_replacement();
 
     // ---- In a turn of the proxy
 
@@ -50,9 +91,9 @@ class Worker final : public Offload, public std::enable_shared_from_this<Worker>
     // Sends the present message as a job. Returns false if it must wait until the worker accepts it.
     bool give(Context &context);
 
-    // Ends the process when it has finished its jobs, and then stops the proxy. awaits_streams: its streams can end
-    // first.
-    void poison(bool awaits_streams);
+    // Ends the process when it has finished its jobs, and then stops the proxy. awaits_calls: its open asks and streams
+    // can end first.
+    void poison(bool awaits_calls);
 
   private:
     static constexpr Nanos kSuccessorPause = 30 * kSecond;      // after one has failed
@@ -63,6 +104,21 @@ class Worker final : public Offload, public std::enable_shared_from_this<Worker>
         dormant,   // no process is needed until the next message
         active,
         poisoned,
+    };
+
+    struct Replacement {
+        Progress progress = {};
+        std::shared_ptr<const WorkerSettings> settings = {};
+        bool exits_first = false;
+        bool may_take_over = false;
+        Nanos since = 0;               // the begin of the stage draining, or of may_take_over
+        int64_t last_job = INT64_MAX;  // that the old process takes while it drains
+
+        bool is(Stage stage) const { return progress.stage == stage; }
+        bool is_undecided() const { return progress.stage >= Stage::waiting && progress.stage <= Stage::ready; }
+        bool is_under_way() const { return is_undecided() || is(Stage::retiring); }
+        bool has_successor() const { return !exits_first && (is(Stage::starting) || is(Stage::ready)); }
+        bool is_on_trial() const { return exits_first && is(Stage::starting); }  // the current process is the new one
     };
 
     // What must be done after the lock is released.
@@ -79,6 +135,15 @@ class Worker final : public Offload, public std::enable_shared_from_this<Worker>
     Effects decide() MOTET_REQUIRES(mutex_);
     void remove_ended(Effects &effects, Nanos now) MOTET_REQUIRES(mutex_);
     void recycle(Effects &effects, const WorkerProcess::State &current, Nanos now) MOTET_REQUIRES(mutex_);
+    void begin_replacement(Effects &effects, Nanos now) MOTET_REQUIRES(mutex_);
+    void continue_replacement(Effects &effects, Nanos now) MOTET_REQUIRES(mutex_);
+    bool has_drained(Nanos now) MOTET_REQUIRES(mutex_);
+    void fail_replacement(std::string failure) MOTET_REQUIRES(mutex_);
+    void eject(Effects &effects, const std::string &reason, Nanos now) MOTET_REQUIRES(mutex_);
+    bool is_between_jobs() MOTET_REQUIRES(mutex_);
+    void retire(Ptr<WorkerProcess> &process, Nanos deadline) MOTET_REQUIRES(mutex_);
+    void stop_retired(Nanos now) MOTET_REQUIRES(mutex_);
+    void drop_successor() MOTET_REQUIRES(mutex_);
     void end_if_unneeded(Effects &effects, Nanos now) MOTET_REQUIRES(mutex_);
     void publish(Effects &effects, Nanos now) MOTET_REQUIRES(mutex_);
     int64_t capacity(const WorkerProcess::State &current, Nanos now) MOTET_REQUIRES(mutex_);
@@ -89,6 +154,7 @@ class Worker final : public Offload, public std::enable_shared_from_this<Worker>
 
     const std::shared_ptr<const WorkerSettings> settings_;
     const SystemClock clock_{};
+    std::atomic<Cell *> owner_{nullptr};  // the proxy, which owns this object
     std::atomic<State> state_{State::starting};
     std::atomic<int64_t> unfinished_{0};
     std::atomic<bool> accepts_{false};
@@ -98,17 +164,19 @@ class Worker final : public Offload, public std::enable_shared_from_this<Worker>
     Ptr<Cell> proxy_ MOTET_GUARDED_BY(mutex_);  // while it has an instance
     std::shared_ptr<const std::function<void()>> listener_ MOTET_GUARDED_BY(mutex_);
     Phase phase_ MOTET_GUARDED_BY(mutex_) = Phase::detached;
+    std::shared_ptr<const WorkerSettings> launch_ MOTET_GUARDED_BY(mutex_);  // of new processes
+    Replacement replacement_ MOTET_GUARDED_BY(mutex_);
     Ptr<WorkerProcess> current_ MOTET_GUARDED_BY(mutex_);              // gets the jobs
     Ptr<WorkerProcess> successor_ MOTET_GUARDED_BY(mutex_);            // starts meanwhile
     std::vector<Ptr<WorkerProcess>> former_ MOTET_GUARDED_BY(mutex_);  // these have not exited yet
     Pace pace_ MOTET_GUARDED_BY(mutex_);                               // of current_
     std::string failure_ MOTET_GUARDED_BY(mutex_);                     // the last one, until a process runs again
     bool holds_message_ MOTET_GUARDED_BY(mutex_) = false;              // give() has refused one
-    bool awaits_streams_ MOTET_GUARDED_BY(mutex_) = false;             // while it is poisoned
+    bool awaits_calls_ MOTET_GUARDED_BY(mutex_) = false;               // while it is poisoned
     Nanos busy_at_ MOTET_GUARDED_BY(mutex_) = 0;                       // the last time with work
     Nanos recycle_at_ MOTET_GUARDED_BY(mutex_) = 0;                    // the earliest start of a successor
-    Nanos retired_at_ MOTET_GUARDED_BY(mutex_) = 0;      // the last replacement; 0: that process was asked to exit
-    Nanos catching_up_at_ MOTET_GUARDED_BY(mutex_) = 0;  // 0: catch_up() was not called
+    Nanos retire_by_ MOTET_GUARDED_BY(mutex_) = 0;                     // former_ is then stopped, whatever work it has
+    Nanos catching_up_at_ MOTET_GUARDED_BY(mutex_) = 0;                // 0: catch_up() was not called
 };
 
 }  // namespace motet

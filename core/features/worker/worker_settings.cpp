@@ -16,6 +16,27 @@ Nanos WorkerSettings::heartbeat_interval() const {
     return std::max(interval, 10 * kMillisecond);
 }
 
+void WorkerChanges::add(const WorkerChanges &later) {
+    command = later.command.empty() ? command : later.command;
+    for (const auto &[name, value] : later.environment) {
+        environment[name] = value;
+    }
+}
+
+Status WorkerChanges::apply(WorkerSettings &settings) const {
+    constexpr std::string_view kPlaceholder = "{index}";
+    WorkerChanges all{settings.command.words, settings.command.environment};
+    all.add(*this);
+    for (auto &[name, value] : all.environment) {
+        for (size_t at; (at = value.find(kPlaceholder)) != std::string::npos;) {
+            value.replace(at, kPlaceholder.size(), std::to_string(settings.index));
+        }
+    }
+    settings.command.words = std::move(all.command);
+    settings.command.environment = std::move(all.environment);
+    return settings.command.resolve();
+}
+
 std::vector<std::string> configuration_for_worker(const Config &parent) {
     std::map<std::string, std::string> values = {{"system.name", parent.text("system.name")},
                                                  {"remote.port", "0"},
@@ -26,7 +47,8 @@ std::vector<std::string> configuration_for_worker(const Config &parent) {
                                                  {"cluster.enabled", "off"},
                                                  {"control.socket", ""},
                                                  {"control.operators-file", ""},
-                                                 {"http.enabled", "off"}};
+                                                 {"http.enabled", "off"},
+                                                 {"shutdown.on-sigterm", "off"}};
     for (const Setting &setting : kSettings) {
         if (setting.key.starts_with("remote.")) {
             values.emplace(setting.key, parent.get(setting.key).value());

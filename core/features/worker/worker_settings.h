@@ -2,6 +2,7 @@
 // Knows: which settings a worker takes from its parent. Must never know: running processes.
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -16,6 +17,7 @@ struct WorkerSettings {
     Nanos start_timeout = 60 * kSecond;  // 0: no limit
     Nanos idle_timeout = 0;              // 0: never
     Nanos stop_timeout = 5 * kSecond;
+    Nanos grace_period = 30 * kSecond;       // of its parent's system
     Nanos heartbeat_timeout = 10 * kSecond;  // 0 for this and the next three: no limit
     Nanos handler_timeout = 0;
     int64_t max_messages = 0;
@@ -31,6 +33,18 @@ struct WorkerSettings {
 
     // Returns the time between two heartbeats, and between two checks of the limits.
     Nanos heartbeat_interval() const;
+};
+
+// What a rollout changes in the settings of workers.
+struct WorkerChanges {
+    std::vector<std::string> command;  // empty: it stays
+    std::map<std::string, std::string> environment;
+
+    bool empty() const { return command.empty() && environment.empty(); }
+    void add(const WorkerChanges &later);
+
+    // Also inserts the index, and finds the program. Errors: those of Command::resolve().
+    Status apply(WorkerSettings &settings) const;
 };
 
 // Returns keys and values, in turn, that replace those of the worker's own configuration. The worker has the name,

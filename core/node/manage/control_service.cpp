@@ -8,6 +8,7 @@
 #include "core/base/json.h"
 #include "core/base/text.h"
 #include "core/cluster/state/snapshot_json.h"
+#include "core/node/manage/replace_command.h"
 #include "core/node/manage/state_command.h"
 
 namespace motet {
@@ -160,12 +161,17 @@ ControlReply ControlService::answer_at_store(std::string_view line, const std::s
 
 bool ControlService::needs_local_user(std::string_view line) {
     const Result<StateCommand> command = state_command_of(line);
+    const std::string_view first = take_word(line);
+    if ((first == "json" ? take_word(line) : first) == "replace") {
+        const Result<ReplaceCommand> replace = ReplaceCommand::parse("replace", line, false);
+        return replace.ok() && replace.value().needs_local_user();
+    }
     return command.ok() && command.value().needs_local_user();
 }
 
 bool ControlService::only_reads(std::string_view line) {
-    constexpr std::string_view kReading[] = {"status", "members", "leader",  "unreachable", "is-singleton",
-                                             "alive",  "ready",   "metrics", "types",       "snapshot"};
+    constexpr std::string_view kReading[] = {"status", "members", "leader", "unreachable", "is-singleton", "alive",
+                                             "ready",  "metrics", "types",  "snapshot",    "replacement"};
     const std::string_view first = take_word(line);
     return std::count(std::begin(kReading), std::end(kReading), first == "json" ? take_word(line) : first) > 0;
 }
@@ -189,6 +195,10 @@ Result<std::string> ControlService::carry_out(std::string_view command, const st
         Result<StateCommand> state = StateCommand::parse(argument, json);
         return state.ok() ? sources_.state(state.value()) : std::move(state.status());
     }
+    if (command == "replace" || command == "replacement") {
+        Result<ReplaceCommand> replace = ReplaceCommand::parse(command, argument, json);
+        return replace.ok() ? sources_.replace(replace.value()) : std::move(replace.status());
+    }
     if ((command == "alive" || command == "ready") && argument.empty()) {
         return confirmation(command == "alive" ? health_.alive() : health_.ready(), json);
     }
@@ -196,7 +206,7 @@ Result<std::string> ControlService::carry_out(std::string_view command, const st
         return Status(Code::INVALID_STATE,
                       "command " + excerpt(command) +
                           ": this node cannot be a member, because cluster.enabled or remote.enabled is off or it is a "
-                          "client; expected alive, ready, metrics, types, snapshot or state");
+                          "client; expected alive, ready, metrics, types, snapshot, state or replace");
     }
     return carry_out_in_cluster(command, argument, json);
 }
@@ -239,7 +249,7 @@ Result<std::string> ControlService::carry_out_in_cluster(std::string_view comman
         return Status(Code::INVALID,
                       "command \"" + std::string(command.substr(0, 64)) +
                           "\": expected status, members, leader, unreachable, is-singleton, alive, ready, metrics, "
-                          "types, snapshot, state, join, leave, down, dead or prepare-for-full-shutdown");
+                          "types, snapshot, state, replace, join, leave, down, dead or prepare-for-full-shutdown");
     }
     return confirmation(std::move(status), json);
 }

@@ -12,6 +12,7 @@
 
 namespace motet {
 
+struct ReplaceCommand;
 struct StateCommand;
 
 // The longest command, with its line feed.
@@ -32,6 +33,7 @@ class ControlService {
         std::function<contract::Catalog()> types;
         std::function<Result<std::string>(std::string_view key)> snapshot = {};
         std::function<Result<std::string>(const StateCommand &)> state = {};
+        std::function<Result<std::string>(const ReplaceCommand &)> replace = {};
     };
 
     // cluster: nullptr if the node cannot be a member.

@@ -52,24 +52,6 @@ std::string escape_argument(std::string_view bytes) {
     return text;
 }
 
-std::optional<std::string> unescape_argument(std::string_view text) {
-    std::string bytes;
-    for (; !text.empty(); text.remove_prefix(text[0] == '%' ? 3 : 1)) {
-        auto byte = static_cast<uint8_t>(text[0]);
-        if (byte == '%' && (text.size() < 3 || std::from_chars(&text[1], &text[1] + 2, byte, 16).ptr != &text[1] + 2)) {
-            return std::nullopt;
-        }
-        bytes += static_cast<char>(byte);
-    }
-    return bytes;
-}
-
-std::string_view take_state_word(std::string_view &words) {
-    const std::string_view word = words.substr(0, words.find(' '));
-    words = trim(words.substr(word.size()));
-    return word;
-}
-
 std::string text_member(const std::string &name, std::string_view text) {
     std::string out = '"' + name + "\":";
     put_json_text(out, text);
@@ -224,8 +206,26 @@ Result<std::string> count_of_messages(const StateCommand &command, int64_t count
 
 }  // namespace
 
+std::optional<std::string> unescape_argument(std::string_view text) {
+    std::string bytes;
+    for (; !text.empty(); text.remove_prefix(text[0] == '%' ? 3 : 1)) {
+        auto byte = static_cast<uint8_t>(text[0]);
+        if (byte == '%' && (text.size() < 3 || std::from_chars(&text[1], &text[1] + 2, byte, 16).ptr != &text[1] + 2)) {
+            return std::nullopt;
+        }
+        bytes += static_cast<char>(byte);
+    }
+    return bytes;
+}
+
+std::string_view take_command_word(std::string_view &words) {
+    const std::string_view word = words.substr(0, words.find(' '));
+    words = trim(words.substr(word.size()));
+    return word;
+}
+
 Result<StateCommand> StateCommand::parse(std::string_view words, bool as_json) {
-    const std::string_view first = take_state_word(words);
+    const std::string_view first = take_command_word(words);
     const auto invalid = [first](const std::string &expected) {
         return Status(Code::INVALID, "state " + excerpt(first) + ": expected " + expected);
     };
@@ -236,7 +236,7 @@ Result<StateCommand> StateCommand::parse(std::string_view words, bool as_json) {
     const auto &[needed, accepted] = kStateArguments[*position];
     std::map<std::string_view, std::string> values;
     while (!words.empty()) {
-        const std::string_view word = take_state_word(words), argument = word.substr(0, word.find('='));
+        const std::string_view word = take_command_word(words), argument = word.substr(0, word.find('='));
         const auto value = argument == word ? std::nullopt : unescape_argument(word.substr(argument.size() + 1));
         if (!value || !find_choice(accepted, argument) ||
             (!argument.ends_with("key") && value->find('\0') != value->npos)) {

@@ -12,6 +12,12 @@
 
 namespace motet {
 
+// Takes the next word of a command, up to a space.
+std::string_view take_command_word(std::string_view &words);
+
+// Decodes the value of an argument, in which % and two hexadecimal digits stand for a byte; nothing if it is malformed.
+std::optional<std::string> unescape_argument(std::string_view text);
+
 struct StateCommand {
     enum class Verb {
         list,

@@ -40,6 +40,8 @@ class Worker(motet.Actor):
             os._exit(7)
         elif request.action == "raise":
             raise RuntimeError("the handler fails")
+        elif request.action == "close":
+            await context.system.close()
         elif request.action == "stop":
             context.stop()
         context.reply(Reply(f"python {self.text}", os.getpid()))

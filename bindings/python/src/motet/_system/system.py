@@ -341,7 +341,7 @@ class System(Hosting):
         """Waits until the system has closed, or the process receives SIGTERM or SIGINT. Then closes the system.
 
         Call it in the main thread, on any event loop. If the system was created outside of a coroutine, use
-        `asyncio.run(system.run_until_terminated())`.
+        `asyncio.run(system.run_until_terminated())`. A worker process ignores the signals, because its parent ends it.
 
         Raises motet.Error if the cluster declared this node down, or no cluster admitted it. The program should then
         end with an exit code other than 0, so that it is started again. A handler that still blocks the main thread 2 s
