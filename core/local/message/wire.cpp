@@ -484,8 +484,8 @@ Problem read_call(Bytes body, CallUpdate &update) {
     if (reader.failed() || !reader.at_end()) {
         return "call: not 25 bytes";
     }
-    return update.action >= CallAction::cancel && update.action <= CallAction::held ? nullptr
-                                                                                    : "call: with an unknown action";
+    return update.action >= CallAction::cancel && update.action <= CallAction::ended ? nullptr
+                                                                                     : "call: with an unknown action";
 }
 
 void write_place(ByteBuffer &out, const AskPlace &place) {

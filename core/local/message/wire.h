@@ -14,6 +14,7 @@
 
 #include "core/base/byte_buffer.h"
 #include "core/base/segment.h"
+#include "core/base/status.h"
 #include "core/base/trace/context.h"
 
 namespace motet::wire {
@@ -141,20 +142,30 @@ struct CallTerms {
     uint64_t client = 0;  // of a stream that a member forwards: the client whose limit it counts against; 0: none
 };
 
-// A record about an open ask. The asking node sends all actions but the last.
+// A record about an open ask. The node that has its message sends held and watch, and the asking node the others.
 enum class CallAction : uint8_t {
     cancel = 1,
     timeout = 2,
     credit = 3,
-    held = 4,  // a third node has forwarded the ask to the sender of this record
+    held = 4,   // a third node has forwarded the ask to the sender of this record
+    watch = 5,  // the sender of this record forwards the ask, and needs to know when it ends
+    ended = 6,  // the answer to that
 };
 
 struct CallUpdate {
     CallAction action = CallAction::cancel;
     uint64_t ask = 0;    // its incarnation
-    uint64_t items = 0;  // for credit
+    uint64_t items = 0;  // for credit; for ended, the code of the result without its sign
     uint64_t bytes = 0;
 };
+
+inline CallUpdate call_ended(uint64_t ask, Code result) {
+    return {CallAction::ended, ask, static_cast<uint64_t>(-static_cast<int64_t>(result))};
+}
+
+inline Code result_of(const CallUpdate &ended) {
+    return ended.items <= INT8_MAX ? static_cast<Code>(-static_cast<int>(ended.items)) : Code::FAILED;
+}
 
 // Where the message of an open ask is. The asking node sends it without a text, and the other node answers with one.
 struct AskPlace {

@@ -51,6 +51,8 @@ std::string call_text(const CallUpdate &update) {
            (update.action == CallAction::credit    ? credit_text(update.items, update.bytes)
             : update.action == CallAction::cancel  ? "cancel"
             : update.action == CallAction::timeout ? "timeout"
+            : update.action == CallAction::watch   ? "watch"
+            : update.action == CallAction::ended   ? "ended with -" + std::to_string(update.items)
                                                    : "held");
 }
 

@@ -8,6 +8,7 @@
 
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/ask/wait_graph.h"
+#include "core/local/message/signals.h"
 #include "core/remote/peer/remote_ref.h"
 
 namespace motet {
@@ -64,18 +65,22 @@ class RemoteCalls::RemoteCall final : public RemoteRef, public Call {
         if (is_stream()) {
             return ActorRef::tell(type, payload, sender, trace);
         }
-        end(kReplied).notify();
-        return RemoteRef::tell(type, payload, sender, trace);
+        const Due due = end_by(type, payload);
+        const Code code = RemoteRef::tell(type, payload, sender, trace);
+        due.notify();
+        return code;
     }
 
     // The caller takes each message for an item, so an ordinary reply needs an end behind it.
     Code deliver(Envelope *envelope) override {
         if (!is_stream()) {
-            end(kReplied).notify();
-            return RemoteRef::deliver(envelope);
+            const Due due = end_by(envelope->type(), envelope->payload());
+            const Code code = RemoteRef::deliver(envelope);
+            due.notify();
+            return code;
         }
         ++unsent_ends_;  // before the end, so that the stream counts as open without a gap
-        const Due due = end(kReplied);
+        const Due due = end_by(envelope->type(), envelope->payload());
         const auto last = patiently([] { return std::make_shared<ReturnedMessages>(); });
         patiently([&] { last->list.reserve(2); });
         last->list.push_back(envelope);
@@ -100,6 +105,13 @@ class RemoteCalls::RemoteCall final : public RemoteRef, public Call {
     }
 
   private:
+    Due end_by(TypeId type, Bytes reply) {
+        if (type == types::failure) {
+            note_error(patiently([&] { return decode_failure(reply); }).code());
+        }
+        return end(kReplied);
+    }
+
     // After a large item, all messages use its lane, which keeps their order.
     Code deliver_item(Envelope *item) override {
         bool in_pieces = in_pieces_.load();
@@ -142,6 +154,9 @@ Ref RemoteCalls::open(Peer &caller, const Peer &from, const ActorPath &path, con
 }
 
 ClientId RemoteCalls::pass_on(Call &call) {
+    if (auto *remote = call.take_wants_end() ? dynamic_cast<RemoteCall *>(&call) : nullptr) {
+        (void)if_memory_allows([&] { remote->peer().update_call({wire::CallAction::watch, remote->incarnation()}); });
+    }
     RemoteCall *stream = RemoteCall::of_client(call);
     if (!stream) {
         return 0;
@@ -249,6 +264,16 @@ void RemoteCalls::on_update(Peer &peer, const wire::CallUpdate &update) {
             peer.system->asks().was_given_up(update.ask, false, now)) {
             peer.update_call({wire::CallAction::cancel, update.ask});
         }
+    } else if (update.action == wire::CallAction::watch) {
+        const Ref ask = peer.system->asks().find(update.ask);
+        if (!(ask && Ask::from(ask.get())->held_by(peer, peer.times_lost, true))) {
+            peer.update_call(wire::call_ended(update.ask, Code::CANCELED));  // its result is no longer known
+        }
+    } else if (update.action == wire::CallAction::ended) {
+        change(peer, update.ask, update.ask, [&](RemoteCall &call) {
+            call.note_error(wire::result_of(update));
+            return call.give_up(Call::kReplied);
+        });
     } else {
         const Code state = update.action == wire::CallAction::timeout ? Code::TIMEOUT : Code::CANCELED;
         if (!change(peer, update.ask, update.ask, [state](RemoteCall &call) { return call.give_up(state); })) {

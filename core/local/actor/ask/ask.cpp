@@ -247,6 +247,11 @@ AskDone Ask::take_done(Code state) {
             (void)if_memory_allows([&] { holder.node->update_call({action, incarnation_}); });
         }
     }
+    for (const Sent &holder : holders) {
+        if (holder.wants_end && !is_given_up(state)) {
+            (void)if_memory_allows([&] { holder.node->update_call(wire::call_ended(incarnation_, result())); });
+        }
+    }
     system_->asks().remove(*this);
     if (outer) {
         outer->call()->forget(incarnation_);
@@ -256,6 +261,7 @@ AskDone Ask::take_done(Code state) {
 }
 
 void Ask::close(Code state, Status status, Envelope *envelope) {
+    note_error(status.code());
     AskDone done = take_done(state);
     if (done) {
         if (kind_ == Kind::stop && !envelope) {
@@ -277,11 +283,14 @@ void Ask::sent_to(AskHolder &node, uint64_t time, SharedIo *input) {
     }
 }
 
-bool Ask::held_by(AskHolder &node, uint64_t time) {
+bool Ask::held_by(AskHolder &node, uint64_t time, bool wants_end) {
     std::lock_guard lock(mutex_);
     if (done_ && std::ranges::none_of(sent_, [&](const Sent &sent) { return sent.node.get() == &node; })) {
         sent_.push_back(
             {Ptr<AskHolder>(&node), time, sent_.empty() ? nullptr : sent_.back().input, Sent::Role::forward});
+    }
+    for (Sent &sent : sent_) {
+        sent.wants_end = sent.wants_end || (wants_end && sent.node.get() == &node);
     }
     return done_ != nullptr;
 }
@@ -353,9 +362,11 @@ Code Ask::deliver(Envelope *envelope) {
         envelope->destroy();
         return Code::OK;
     }
+    const bool has_failed = envelope->type() == types::failure;
+    Status failure = has_failed ? patiently([&] { return decode_failure(envelope->payload()); }) : Status();
+    note_error(failure.code());
     // If a later actor has skipped the message, it was too late for those that have passed it on.
-    const bool is_late = envelope->type() == types::failure &&
-                         was_too_late(patiently([&] { return decode_failure(envelope->payload()); }));
+    const bool is_late = has_failed && was_too_late(failure);
     if (is_late && inherits_deadline_) {
         end_outer();
     }
@@ -363,8 +374,7 @@ Code Ask::deliver(Envelope *envelope) {
     if (!done) {
         return system_->dead_letters().take(envelope, Code::STOPPED, *this);
     }
-    if (envelope->type() == types::failure) {
-        Status failure = patiently([&] { return decode_failure(envelope->payload()); });
+    if (has_failed) {
         if (failure.code() == Code::STOPPED && system_->guardians().closing()) {
             failure = patiently(closed);
         } else if (failure.code() == Code::TIMEOUT) {

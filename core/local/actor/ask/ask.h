@@ -93,8 +93,9 @@ class Ask final : public ActorRef, public Call, public Pooled {
     // before. input: on which its answer arrives, valid as long as node; may be nullptr.
     void sent_to(AskHolder &node, uint64_t time, SharedIo *input);
 
-    // Notes that another node has forwarded the message to this one. Returns false if the ask has ended.
-    bool held_by(AskHolder &node, uint64_t time);
+    // Notes that another node has forwarded the message to this one. Returns false if the ask has ended. wants_end: the
+    // node must be told of the end.
+    bool held_by(AskHolder &node, uint64_t time, bool wants_end = false);
 
     // The nodes that have received the message, each once, the latest last.
     struct Holder {
@@ -150,6 +151,7 @@ class Ask final : public ActorRef, public Call, public Pooled {
         SharedIo *input;
         Role role;
         std::string place = {};  // see Holder
+        bool wants_end = false;
     };
 
     struct Reader {

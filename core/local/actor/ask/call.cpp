@@ -17,6 +17,20 @@ Code Call::status() const {
 
 Nanos Call::time_left() const { return status_.load() == Code::OK ? std::max<Nanos>(deadline_ - clock_.mono(), 0) : 0; }
 
+Code Call::result() const {
+    if (const Code error = error_.load(); error != Code::OK) {
+        return error;
+    }
+    const Code ended = status();
+    return ended == kReplied ? Code::OK : ended;
+}
+
+void Call::note_error(Code code) {
+    if (code != Code::OK && status_.load() == Code::OK) {
+        error_.store(code);
+    }
+}
+
 Credit Call::credit() const {
     if (!is_stream_) {
         return {};

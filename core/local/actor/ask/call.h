@@ -40,6 +40,16 @@ class Call {
     Code status() const;
     Nanos time_left() const;  // 0 unless status() is OK
     bool is_stream() const { return is_stream_; }
+
+    // Returns how a call has ended for its caller: OK, or the code of the error. An error is noted before end().
+    Code result() const;
+    void note_error(Code code);
+
+    // A reply goes straight to the caller, so a node that forwards the ask of another node does not see it. After
+    // want_end(), it requests the end from the caller. take_wants_end() returns true once for that.
+    void want_end() { wants_end_.store(true); }
+    bool take_wants_end() { return wants_end_.load(std::memory_order_relaxed) && wants_end_.exchange(false); }
+
     Credit credit() const;
     CallPlace &place() { return place_; }
     Nanos start() const { return start_; }  // on this node
@@ -112,7 +122,9 @@ class Call {
     const Nanos deadline_;
     CallPlace place_;
     const bool is_stream_;
+    std::atomic<bool> wants_end_{false};
     std::atomic<Code> status_{Code::OK};  // changed under the lock
+    std::atomic<Code> error_{Code::OK};
     mutable std::mutex mutex_;
     bool congested_ MOTET_GUARDED_BY(mutex_) = false;
     Credit credit_ MOTET_GUARDED_BY(mutex_);
