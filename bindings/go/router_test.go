@@ -300,6 +300,7 @@ func TestTheEngineAcceptsEveryLogicAndAResizer(t *testing.T) {
 		routing.ScatterGather{Within: patience},
 		routing.TailChopping{Within: patience, Interval: time.Millisecond},
 		routing.ConsistentHashing{HashKey: "name", VirtualNodesFactor: 50},
+		routing.Affinity{HashKey: "name"},
 	} {
 		askEach(t, spawnRouter(t, system, Pool(all.props(), logic, routing.Instances(2)), ""), 1)
 		askEach(t, spawnRouter(t, system, Group(logic, "/user/member"), ""), 1)

@@ -333,8 +333,8 @@ type Broadcast struct {
 	Message any `msgpack:"-"`
 }
 
-// ConsistentHashableEnvelope contains a message for the routee that is responsible for a key. Other logics than
-// consistent-hashing ignore the key.
+// ConsistentHashableEnvelope contains a message for the routee that is responsible for a key. Logics that do not choose
+// by keys ignore the key.
 type ConsistentHashableEnvelope struct {
 	// Key is the key: text, bytes or an integer.
 	Key any `msgpack:"key"`

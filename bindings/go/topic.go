@@ -13,8 +13,9 @@ import (
 // errors of Ask. An actor that must not wait can tell Subscribe and the other messages to Ref.
 type Topic struct{ listed }
 
-// Service sends each message to one of its actors, to each in turn. System.Service returns it. Send to its Ref with
-// Tell or Ask. Without actors, a message is a dead letter with the cause CodeStopped.
+// Service sends each message to one of its actors. System.Service returns it. Send to its Ref with Tell or Ask. An ask
+// goes to the actor with the fewest open ones, and a tell to each in turn. Without actors, a message is a
+// dead letter with the cause CodeStopped.
 type Service struct{ listed }
 
 // Topic returns the topic with a name, such as "orders/eu" or "General Chat". Every node has all topics. It drops a message

@@ -15,7 +15,7 @@ OWNERS = {
     "kClusterPool": "pools with router.cluster = on",
     "kRace": "scatter-gather and tail-chopping",
     "kTailChopping": "tail-chopping",
-    "kHashing": "consistent-hashing",
+    "kHashing": "consistent-hashing and affinity",
     "kAdaptive": "adaptive",
     "kResizing": "pools with a resizer",
 }

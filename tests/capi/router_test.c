@@ -144,8 +144,8 @@ static void a_round_robin_pool_deals_in_turn(void) {
 }
 
 static void every_logic_does_its_work(void) {
-    static const char *const logics[] = {"round-robin",    "random",        "smallest-mailbox",  "broadcast",
-                                         "scatter-gather", "tail-chopping", "consistent-hashing"};
+    static const char *const logics[] = {"round-robin",    "random",        "smallest-mailbox",   "broadcast",
+                                         "scatter-gather", "tail-chopping", "consistent-hashing", "affinity"};
     motet_system_t *system = start_system(NULL);
     motet_type_t job = motet_system_type(system, "test.Job");
     motet_ref_t *worker = spawn(system, "worker", work, NULL);
@@ -158,7 +158,7 @@ static void every_logic_does_its_work(void) {
         motet_ref_t *group =
             ROUTER(system, group_name, NULL, "router", group_name, "router.paths", "/user/worker, /user/worker");
         probe_t *asker = probe_new(system);
-        if (strcmp(logics[i], "consistent-hashing") == 0) {
+        if (strcmp(logics[i], "consistent-hashing") == 0 || strcmp(logics[i], "affinity") == 0) {
             wrap(pool, asker->ref, MOTET_TYPE_CONSISTENT_HASHABLE_ENVELOPE, "ada", "test.Job", "la");
             wrap(group, asker->ref, MOTET_TYPE_CONSISTENT_HASHABLE_ENVELOPE, "ada", "test.Job", "la");
         } else {

@@ -49,6 +49,7 @@ TEST(CppRouter, EveryLogicAnswers) {
     both(motet::routing::ScatterGather{.within = 10s});
     both(motet::routing::TailChopping{.interval = 1ms});
     both(motet::routing::ConsistentHashing{.hash_key = "customer"});
+    both(motet::routing::Affinity{.hash_key = "customer"});
     answers(motet::pool(worker(), motet::routing::Balancing{}, 2));
     system.close(patience);
 }

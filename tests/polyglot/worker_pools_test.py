@@ -19,7 +19,7 @@ from workers_test import BUILD, HERE, PATIENCE, Fixture, exists, in_process, unt
 
 # isort: split
 # The import above has put these modules on the path.
-from model import Job, Model
+from model import Done, Job, Model
 
 import motet
 from motet import Code, routing
@@ -490,6 +490,135 @@ class Health(Models):
     async def test_progress_is_logged_before_its_line_ends(self):
         await ask(self.start().spawn(self.props()), "progress")
         await self.logged(r"\]: loading: 20%$")
+
+
+class Sickness(Models):
+    """Each routee has the device with its index."""
+
+    async def devices(self, logic, size=4, system=None):
+        return await self.pool(logic, size, {"process.environment.DEVICE": "{index}"}, system)
+
+    async def failures(self, pool, action="", callers=8):
+        """Returns how many of 1,000 requests fail."""
+        numbers = iter(range(1000))
+
+        async def stream(number):
+            await count(pool.stream(Job(action, number), PATIENCE))
+
+        async def call():
+            requests = (stream(number) if action else ask(pool, "", number) for number in numbers)
+            return [(await codes([request]))[0] for request in requests]
+
+        return sum(code != Code.OK for each in await asyncio.gather(*(call() for _ in range(callers))) for code in each)
+
+
+class Ejection(Sickness):
+    async def test_only_a_broken_worker_is_replaced_and_named(self):
+        pool, first = await self.devices(routing.Balancing(), system=self.start_with_console())
+        self.assertEqual(set(await codes(await send(pool, "fail", range(40)))), {Code.FAILED})
+        self.assertEqual(await self.failures(pool), 0)
+        self.assertEqual(self.loads(), 4)
+        (self.folder / "broken.2").touch()
+        self.assertLess(await self.failures(pool), 50)
+        (sick,) = await self.problems("sick")
+        self.assertRegex(sick["text"], "with the index 2, was taken out: it has failed")
+        await until(lambda: self.loads() == 5)
+        self.assertEqual([exists(reply.pid) for reply in first], [True, True, False, True])
+
+
+class Sicknesses(Sickness):
+    async def test_broken_worker_fails_few_requests_with_each_logic(self):
+        self.release()
+        for logic, action, callers in (
+            (routing.Balancing(), "stream", 16),
+            (routing.RoundRobin(), "", 1000),
+            (routing.ConsistentHashing("number"), "", 8),
+            (routing.Affinity("number"), "", 8),
+        ):
+            with self.subTest(logic):
+                system = self.start()
+                pool, first = await self.devices(logic, system=system)
+                (self.folder / "broken.1").touch()
+                self.assertLess(await self.failures(pool, action, callers), 50)
+                (self.folder / "broken.1").unlink()
+                await system.close()
+
+    async def test_one_bad_key_ejects_no_worker(self):
+        pool, first = await self.devices(routing.ConsistentHashing("number"), 2)
+        bad = await ask(pool, "", 0)
+        good = [number for number in range(1, 100) if (await ask(pool, "", number)).pid != bad.pid]
+        for number in good * 4:
+            self.assertEqual(await codes([ask(pool, "fail", 0), ask(pool, "", number)]), [Code.FAILED, Code.OK])
+        self.assertEqual((await ask(pool, "", 0)).pid, bad.pid)
+
+    async def test_worker_that_reports_a_problem_gets_no_work_and_is_replaced(self):
+        pool, first = await self.devices(routing.Balancing(), 2, self.start_with_console())
+        routee = (await routees(pool))[0]
+        await ask(routee, "report")
+        (sick,) = await self.problems("sick")
+        self.assertRegex(sick["text"], f"worker process {first[0].pid} .* it reports device: is not usable")
+        self.assertNotIn(first[0].pid, {reply.pid for reply in await asyncio.gather(*await send(pool, "", range(20)))})
+        successor = await ask(routee)
+        self.assertEqual((successor.device, exists(first[0].pid)), ("0", False))
+
+    async def test_worker_that_recovers_at_once_stays(self):
+        system = self.start()
+        worker = system.spawn(self.props())
+        pid = (await ask(worker, "report")).pid
+        await until(lambda: "it reports device: is not usable" in problem(system))
+        self.release()
+        self.assertEqual((await ask(worker)).pid, pid)
+
+    async def test_start_lasts_while_the_worker_reports_a_problem(self):
+        (self.folder / "warming").touch()
+        worker = self.start_with_console().spawn(self.props())
+        tasks = await send(worker)
+        await self.problems("sick", lambda found: found and found[0]["age"] > 6)  # longer than the time to recover
+        self.assertEqual(self.begun(), [])
+        (self.folder / "warming").unlink()
+        self.assertEqual((await codes(tasks), self.loads()), ([Code.OK], 1))
+
+
+class Room(Models):
+    async def test_keys_of_a_lost_process_go_to_another_one_and_return(self):
+        for logic in routing.ConsistentHashing("number"), routing.Affinity("number"):
+            with self.subTest(logic):
+                pool, first = await self.pool(logic)
+                owners = [(await ask(pool, "", number)).pid for number in range(40)]
+                (self.folder / "release").unlink(missing_ok=True)
+                key = 1000 + self.loads()
+                lost = (await ask(pool, "", key)).pid
+                (self.folder / "begun").unlink()
+                fatal, waiting = await self.hold(pool, "hold", key), await send(pool, "", [key] * 3)
+                (self.folder / "slow").touch()
+                os.kill(lost, signal.SIGKILL)
+                self.assertEqual(await codes([fatal, *waiting]), [Code.FAILED] + [Code.OK] * 3)
+                self.assertEqual(set(await codes(await send(pool, "", range(40)))), {Code.OK})
+                self.release()
+                await asyncio.gather(*map(ask, await routees(pool)))
+                now = [(await ask(pool, "", number)).pid for number in range(40)]
+                self.assertEqual([pid not in owners for pid in now], [pid == lost for pid in owners])
+
+    def batcher(self, settings=None):
+        return in_process(COMMAND, settings, motet.Props.of_type("test.Batcher", str(self.folder)))
+
+    async def test_process_gets_no_more_than_its_mailbox_accepts(self):
+        self.release()
+        system = self.start()
+        for limit in {"actor.mailbox-size": "256KiB"}, {"actor.mailbox-capacity": 3}:
+            props = self.batcher({"process.environment.SETTINGS": json.dumps(limit)})
+            pool = system.spawn(motet.pool(props, routing.Balancing(), 1))
+            asks = [pool.ask(Job(padding=bytes(100_000)), PATIENCE) for _ in range(30)]
+            self.assertEqual(set(await codes(asks)), {Code.OK})
+
+    async def test_jobs_of_two_types_form_full_batches_in_a_process(self):
+        self.release()
+        system = self.start()
+        for props in self.batcher(), motet.pool(self.batcher(), routing.Balancing(), 1):
+            target = system.spawn(props)
+            jobs = [Job(), Done("", 0, 0, "")] * 160
+            sizes = [reply.number for reply in await asyncio.gather(*(target.ask(job, PATIENCE) for job in jobs))]
+            self.assertGreater(sizes.count(8), 240)
 
 
 if __name__ == "__main__":

@@ -20,15 +20,15 @@ type Random struct{ plain }
 // Name is "random".
 func (Random) Name() string { return "random" }
 
-// SmallestMailbox chooses the routee with the fewest waiting messages. Routees on other nodes come last, because their
-// number is not known.
+// SmallestMailbox chooses the routee with the least work: the fewest waiting messages, or asks of this router that are
+// still open. For a tell, routees on other nodes come last, because their mailboxes are not known.
 type SmallestMailbox struct{ plain }
 
 // Name is "smallest-mailbox".
 func (SmallestMailbox) Name() string { return "smallest-mailbox" }
 
-// Adaptive chooses each routee in turn, but those on members with more load less often. Needs router.cluster and
-// cluster.load.interval.
+// Adaptive chooses each routee in turn, but those on members with more load less often. An ask passes over a routee
+// with too many open asks. Needs router.cluster and cluster.load.interval.
 type Adaptive struct {
 	// Metrics is the metrics of the load that count, with commas between them: cpu, memory, waiting, or those of the
 	// program. Without it, they are cpu and waiting.
@@ -113,6 +113,27 @@ func (c ConsistentHashing) Settings() map[string]string {
 	return property.Set{}.
 		Put("router.hash-key", c.HashKey).
 		Put("router.virtual-nodes-factor", c.VirtualNodesFactor)
+}
+
+// Affinity chooses the routee of the key, as with consistent hashing, but the next one while that is loading, failing
+// or overloaded. For routees that only cache what they know about a key.
+type Affinity struct {
+	// HashKey is the field of a message that is its key: text, bytes or an integer. A message without a key is a dead
+	// letter with the cause INVALID, unless it is in a ConsistentHashableEnvelope.
+	HashKey string
+	// VirtualNodesFactor is the number of places of each routee on the hash ring. More places distribute the keys more
+	// evenly. Default: 10.
+	VirtualNodesFactor int
+}
+
+// Name is "affinity".
+func (Affinity) Name() string { return "affinity" }
+
+// Settings returns the properties that describe it.
+func (a Affinity) Settings() map[string]string {
+	return property.Set{}.
+		Put("router.hash-key", a.HashKey).
+		Put("router.virtual-nodes-factor", a.VirtualNodesFactor)
 }
 
 // Pressure adds routees when all are busy, and removes some when few are.

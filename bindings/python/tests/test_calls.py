@@ -591,7 +591,7 @@ def test_a_batch_answers_each_member(path):
         messages = [Embed(1), Embed(-2), mismatch, Embed(4), Embed(5), Embed(6), Embed(7), Job("work", 8), Embed(9)]
         results = await batch_behind_a_handler(system, ref, messages, canceled=[5])
         assert results == [2, Code.FAILED, Code.TYPE_MISMATCH, 8, 10, asyncio.CancelledError, 14, 8, 18]
-        assert (await log_of(ref))[1:] == ["batch [1, -2, 4]", "batch [5, 7]", "work 8", "batch [9]"]
+        assert (await log_of(ref))[1:] == ["batch [1, -2, 4]", "batch [5, 7, 9]", "work 8"]
 
     run_on(path, story, Batcher)
 

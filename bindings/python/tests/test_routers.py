@@ -177,6 +177,7 @@ async def test_the_engine_accepts_every_logic_and_a_resizer(system):
         routing.ScatterGather(within=60),
         routing.TailChopping(within=60, interval=0.001),
         routing.ConsistentHashing(hash_key="name", virtual_nodes_factor=50),
+        routing.Affinity("name"),
     ):
         for props in (pool_of(logic=logic), motet.group(logic, ["/user/member"])):
             assert (await system.spawn(props).ask(Job("x"), PATIENCE)).name == "x"

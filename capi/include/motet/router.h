@@ -16,10 +16,10 @@
  *
  *   round-robin         Each routee in turn
  *   random              A random routee
- *   smallest-mailbox    The routee with the fewest waiting messages. Routees on other nodes come last, because their
- *                       number is not known
- *   adaptive            Each routee in turn, but those on members with more load less often. Needs router.cluster and
- *                       cluster.load.interval
+ *   smallest-mailbox    The routee with the least work: the fewest waiting messages, or asks of this router that are
+ *                       still open. For a tell, routees on other nodes come last, because their mailboxes are not known
+ *   adaptive            Each routee in turn, but those on members with more load less often. An ask passes over a
+ *                       routee with too many open asks. Needs router.cluster and cluster.load.interval
  *   balancing           The first routee that is idle: all routees share one mailbox, with the limit of their props.
  *                       Only for pools
  *   broadcast           All routees
@@ -28,6 +28,8 @@
  *                       the first reply
  *   consistent-hashing  The routee that is responsible for the key of the message. When routees are added or removed,
  *                       most keys stay where they are
+ *   affinity            The routee of the key, as with consistent hashing, but the next one while that is loading,
+ *                       failing or overloaded. For routees that only cache what they know about a key
  *
  * Properties, with their defaults in parentheses:
  *
@@ -69,7 +71,7 @@
  *   router.interval (10ms)  the time before the next routee gets the message. If a routee fails, the next one gets it
  *                           at once
  *
- * For consistent-hashing:
+ * For consistent-hashing and affinity:
  *
  *   router.hash-key                   the field of a message that is its key: text, bytes or an integer. A message
  *                                     without a key is a dead letter with the cause INVALID, unless it is in a

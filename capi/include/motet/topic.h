@@ -4,8 +4,8 @@
  *   /topics/NAME           A message goes to each subscriber without a group, and to one subscriber of each group.
  *                          Without subscribers it is dropped, and an ask fails with STOPPED.
  *   /topics/NAME;required  The same topic, but a message without subscribers is a dead letter with the cause STOPPED.
- *   /services/NAME         A message goes to one of the subscribers, to each in turn. Without subscribers it is a dead
- *                          letter with the cause STOPPED.
+ *   /services/NAME         A message goes to one of the subscribers: an ask to that with the fewest open ones, and a
+ * tell to each in turn. Without subscribers it is a dead letter with the cause STOPPED.
  *
  *     motet_ref_t *news = NULL;
  *     motet_error_t *error = motet_system_topic(system, "news", 0, &news);

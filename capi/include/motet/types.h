@@ -283,7 +283,7 @@
  */
 #define MOTET_TYPE_BROADCAST 53
 
-/* Contains a message for the routee that is responsible for a key. Other logics than consistent-hashing ignore the key.
+/* Contains a message for the routee that is responsible for a key. Logics that do not choose by keys ignore the key.
  *
  *   key            text, bytes or integer: the key: text, bytes or an integer
  *   type, payload  text, bytes: the message

@@ -20,11 +20,11 @@ HashRing::HashRing(const std::vector<std::string> &names, int places_for_each) {
     });
 }
 
-size_t HashRing::owner(uint64_t hash) const {
+size_t HashRing::place_of(uint64_t hash) const {
     auto place =
         std::lower_bound(virtual_nodes_.begin(), virtual_nodes_.end(), hash,
                          [](const VirtualNode &candidate, uint64_t wanted) { return candidate.hash < wanted; });
-    return place == virtual_nodes_.end() ? virtual_nodes_.front().name : place->name;
+    return place == virtual_nodes_.end() ? 0 : static_cast<size_t>(place - virtual_nodes_.begin());
 }
 
 }  // namespace motet

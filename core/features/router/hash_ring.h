@@ -19,9 +19,22 @@ class HashRing {
     HashRing(const std::vector<std::string> &names, int places_for_each);
 
     // Returns the index of the name for a hash. REQUIRES: there is a name.
-    size_t owner(uint64_t hash) const;
+    size_t owner(uint64_t hash) const { return virtual_nodes_[place_of(hash)].name; }
+
+    // Returns the first name from there on that is accepted, or the owner if none is.
+    size_t owner(uint64_t hash, const auto &accepts) const {
+        const size_t first = place_of(hash);
+        for (size_t step = 0; step < virtual_nodes_.size(); ++step) {
+            if (const size_t name = virtual_nodes_[(first + step) % virtual_nodes_.size()].name; accepts(name)) {
+                return name;
+            }
+        }
+        return virtual_nodes_[first].name;
+    }
 
   private:
+    size_t place_of(uint64_t hash) const;
+
     struct VirtualNode {
         uint64_t hash;
         uint32_t name;

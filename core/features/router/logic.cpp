@@ -6,7 +6,6 @@
 
 #include "core/base/random.h"
 #include "core/features/router/hash_key.h"
-#include "core/local/actor/mailbox/mailbox_load.h"
 
 namespace motet {
 
@@ -21,17 +20,32 @@ class Turn {
     std::atomic<uint64_t> turn_{0};
 };
 
+// Returns a routee that needs the next message as a sample; see OutlierDetector. Pools of other actors pay one look.
+std::optional<size_t> sampled(const Routees &routees) {
+    for (size_t index = 0; index < routees.size(); ++index) {
+        const Offload *offload = routees[index].actor ? offload_of(*routees[index].actor) : nullptr;
+        if (!offload) {
+            break;
+        }
+        if (offload->preference() == Preference::next && offload->is_available() && offload->accepts()) {
+            return index;
+        }
+    }
+    return std::nullopt;
+}
+
 // Replaces a routee that is not available. The others take its messages in turn.
 class Substitution {
   public:
     Choice choose(size_t index, const Routees &routees) {
-        if (routees[index].is_available()) [[likely]] {
+        index = sampled(routees).value_or(index);
+        if (routees[index].wants_work()) [[likely]] {
             return {Choice::Who::one, index};
         }
-        const auto available = static_cast<uint64_t>(std::ranges::count_if(routees, &Routee::is_available));
+        const auto available = static_cast<uint64_t>(std::ranges::count_if(routees, &Routee::wants_work));
         uint64_t skipped = available > 0 ? turn_.next() % available : 0;
         for (size_t other = 0; other < routees.size(); ++other) {
-            if (routees[other].is_available() && skipped-- == 0) {
+            if (routees[other].wants_work() && skipped-- == 0) {
                 return {Choice::Who::one, other};
             }
         }
@@ -44,7 +58,7 @@ class Substitution {
 
 class RoundRobin final : public RoutingLogic {
   public:
-    Choice choose(const Message &, std::optional<uint64_t>, const Routees &routees) override {
+    Choice choose(const RoutedMessage &, const Routees &routees) override {
         return substitution_.choose(turn_.next() % routees.size(), routees);
     }
 
@@ -57,7 +71,7 @@ class RandomLogic final : public RoutingLogic {
   public:
     explicit RandomLogic(uint64_t seed) : seed_(seed) {}
 
-    Choice choose(const Message &, std::optional<uint64_t>, const Routees &routees) override {
+    Choice choose(const RoutedMessage &, const Routees &routees) override {
         return substitution_.choose(Random::keyed(seed_, turn_.next()).below(routees.size()), routees);
     }
 
@@ -67,48 +81,47 @@ class RandomLogic final : public RoutingLogic {
     Substitution substitution_;
 };
 
-// Chooses the routee with the fewest waiting messages. Each search begins at another routee, so that equal ones get
-// turns. The number is unknown for routees on other nodes, so they come last.
+// Returns the least busy routee, or the first idle one from start on.
+size_t least_busy(size_t start, size_t count, const auto &busyness_of) {
+    size_t best = start;
+    Busyness least = busyness_of(start);
+    for (size_t step = 1; step < count && !least.is_idle(); ++step) {
+        const size_t index = start + step < count ? start + step : start + step - count;
+        if (const Busyness its = busyness_of(index); its.is_below(least)) {
+            least = its;
+            best = index;
+        }
+    }
+    return best;
+}
+
+// Chooses the routee with the least work. Each search begins at another routee, so that equal ones get turns. The end
+// of a tell on another node is never seen here, so such routees come last for tells.
 class SmallestMailbox final : public RoutingLogic {
   public:
-    Choice choose(const Message &, std::optional<uint64_t>, const Routees &routees) override {
-        const size_t start = turn_.next() % routees.size();
-        size_t best = start;
-        int64_t least = kUnknown + 2;
-        for (size_t step = 0; step < routees.size() && least > 0; ++step) {
-            const size_t index = start + step < routees.size() ? start + step : start + step - routees.size();
-            const int64_t load = this->load(routees[index]);
-            if (load < least) {
-                least = load;
-                best = index;
-            }
+    bool counts_asks() const override { return true; }
+
+    Choice choose(const RoutedMessage &routed, const Routees &routees) override {
+        if (const std::optional<size_t> index = sampled(routees)) {
+            return {Choice::Who::one, *index};
         }
-        return {Choice::Who::one, best};
+        const auto busyness_of = [&](size_t index) {
+            const bool is_known = routees[index].actor || routed.asked_at;
+            return is_known ? routees[index].busyness(routed.asked_at) : Busyness{Busyness::Rank::unknown};
+        };
+        return {Choice::Who::one, least_busy(turn_.next() % routees.size(), routees.size(), busyness_of)};
     }
 
   private:
-    static constexpr int64_t kUnknown = INT64_MAX - 2;
-    static constexpr int64_t kUnavailable = INT64_MAX / 2;
-
-    static int64_t load(const Routee &routee) {
-        if (!routee.actor) {
-            return kUnknown;
-        }
-        const MailboxLoad load(*routee.actor);
-        if (routee.actor->stopped()) {
-            return kUnknown + 1;
-        }
-        const Offload *offload = offload_of(*routee.actor);
-        const bool is_dormant = offload && offload->state() == Offload::State::dormant;
-        return load.queued() + (load.is_idle() && !is_dormant ? 0 : 1) + (load.is_available() ? 0 : kUnavailable);
-    }
-
     Turn turn_;
 };
 
-// Gives each routee a share of the messages that falls with the load of its member.
+// Gives each routee a share of the messages that falls with the load of its member. That load is some intervals old, so
+// an ask passes over a routee that has more open asks for its share than another one.
 class Adaptive final : public RoutingLogic {
   public:
+    bool counts_asks() const override { return true; }
+
     void arrange(Routees &routees) const override {
         std::vector<double> weights(routees.size(), 1);
         for (const auto &[metric, values] : routees.loads) {
@@ -119,15 +132,25 @@ class Adaptive final : public RoutingLogic {
     }
 
     // The multiples of the golden ratio cover the range evenly, so even a few messages follow the weights.
-    Choice choose(const Message &, std::optional<uint64_t>, const Routees &routees) override {
+    Choice choose(const RoutedMessage &routed, const Routees &routees) override {
         const double unit = static_cast<double>(turn_.next() * 0x9e3779b97f4a7c15u >> 11) * 0x1.0p-53;
         const std::vector<double> &sums = routees.weights;
-        const auto chosen = std::upper_bound(sums.begin(), sums.end() - 1, unit * sums.back());
-        return {Choice::Who::one, static_cast<size_t>(chosen - sums.begin())};
+        const auto due =
+            static_cast<size_t>(std::upper_bound(sums.begin(), sums.end() - 1, unit * sums.back()) - sums.begin());
+        const auto busyness_of = [&](size_t index) {
+            Busyness its = routees[index].busyness(routed.asked_at);
+            const double weight = std::max(sums[index] - (index > 0 ? sums[index - 1] : 0), kLeastWeight);
+            its.work = routed.asked_at ? (its.work + 1) / weight : 0;
+            return its;
+        };
+        // A routee that is due and has nothing to do keeps its turn, whatever its share.
+        const bool is_idle = routees[due].busyness(routed.asked_at).is_idle();
+        return {Choice::Who::one, is_idle ? due : least_busy(due, routees.size(), busyness_of)};
     }
 
   private:
     static constexpr double kHalving = 10;  // the value of a metric that halves a weight
+    static constexpr double kLeastWeight = 1e-12;
 
     // A member without a value counts as the average of the others.
     static void weigh(const Routees &routees, const std::map<std::string, int64_t> &values,
@@ -151,16 +174,12 @@ class Always final : public RoutingLogic {
   public:
     explicit Always(Choice::Who who) : who_(who) {}
 
-    Choice choose(const Message &, std::optional<uint64_t>, const Routees &) override { return {who_}; }
+    Choice choose(const RoutedMessage &, const Routees &) override { return {who_}; }
+    bool avoids(const Routee &) const override { return false; }
 
   private:
     const Choice::Who who_;
 };
-
-// Returns the key in a message.
-std::optional<uint64_t> find_key(const Message &message, const std::string &configured) {
-    return hash_of_key(find_key_field(message.type(), message.payload(), configured));
-}
 
 // Chooses by the key of a message: one of its fields, or the key in its envelope.
 class ByKey : public RoutingLogic {
@@ -174,10 +193,18 @@ class ByKey : public RoutingLogic {
     }
 
   protected:
+    std::optional<uint64_t> key_of(const RoutedMessage &routed) const {
+        return routed.key ? routed.key
+                          : hash_of_key(find_key_field(routed.message.type(), routed.message.payload(), field_));
+    }
+
+  private:
     const std::string field_;
 };
 
-class ConsistentHashing final : public ByKey {
+// A routee can have state for its keys, so they stay with it however long they wait. They go on to the next routee only
+// when that state is lost anyway.
+class ConsistentHashing : public ByKey {
   public:
     ConsistentHashing(int virtual_nodes_factor, std::string field)
         : ByKey(std::move(field)), virtual_nodes_factor_(virtual_nodes_factor) {}
@@ -190,13 +217,57 @@ class ConsistentHashing final : public ByKey {
         routees.ring = HashRing(paths, virtual_nodes_factor_);
     }
 
-    Choice choose(const Message &message, std::optional<uint64_t> key, const Routees &routees) override {
-        key = key ? key : find_key(message, field_);
-        return key ? Choice{Choice::Who::one, routees.ring.owner(*key)} : Choice{Choice::Who::none};
+    bool avoids(const Routee &routee) const override { return routee.has_failed(); }
+
+    Choice choose(const RoutedMessage &routed, const Routees &routees) final {
+        const std::optional<uint64_t> key = key_of(routed);
+        return key ? Choice{Choice::Who::one, owner(*key, routed, routees), key} : Choice{Choice::Who::none};
     }
 
   private:
+    virtual size_t owner(uint64_t key, const RoutedMessage &, const Routees &routees) const {
+        return routees.ring.owner(key, [&](size_t index) { return !routees[index].has_failed(); });
+    }
+
     const int virtual_nodes_factor_;
+};
+
+// Consistent hashing with bounded loads: a key goes to the first routee on the ring that is not far above the average.
+// The bound has one message more than in the source, so that a short coincidence does not cost a key its cache.
+// Source: V. Mirrokni, M. Thorup, M. Zadimoghaddam, "Consistent Hashing with Bounded Loads", 2018.
+class Affinity final : public ConsistentHashing {
+  public:
+    using ConsistentHashing::ConsistentHashing;
+
+    bool counts_asks() const override { return true; }
+    bool avoids(const Routee &routee) const override { return !routee.wants_work(); }
+
+  private:
+    static constexpr double kLoadFactor = 1.25;
+
+    size_t owner(uint64_t key, const RoutedMessage &routed, const Routees &routees) const override {
+        const size_t first = routees.ring.owner(key);
+        const Busyness of_first = routees[first].busyness(routed.asked_at);
+        if (of_first.rank == Busyness::Rank::working && of_first.work <= 1) {
+            return first;
+        }
+        Busyness best{.rank = Busyness::Rank::stopped};  // with the work of all routees of that rank
+        double count = 0;
+        for (const Routee &routee : routees) {
+            const Busyness its = routee.busyness(routed.asked_at);
+            if (its.rank < best.rank) {
+                best = its;
+                count = 1;
+            } else if (its.rank == best.rank) {
+                best.work += its.work;
+                ++count;
+            }
+        }
+        return routees.ring.owner(key, [&](size_t index) {
+            const Busyness its = routees[index].busyness(routed.asked_at);
+            return its.rank <= best.rank && its.work < kLoadFactor * best.work / count + 1;
+        });
+    }
 };
 
 class Partitioning final : public ByKey {
@@ -205,8 +276,10 @@ class Partitioning final : public ByKey {
 
     bool keeps_wrappers() const override { return keeps_wrappers_; }
 
-    Choice choose(const Message &message, std::optional<uint64_t> key, const Routees &routees) override {
-        key = key ? key : find_key(message, field_);
+    bool avoids(const Routee &) const override { return false; }
+
+    Choice choose(const RoutedMessage &routed, const Routees &routees) override {
+        const std::optional<uint64_t> key = key_of(routed);
         return key ? Choice{Choice::Who::one, *key % routees.size()} : Choice{Choice::Who::none};
     }
 
@@ -237,6 +310,8 @@ std::unique_ptr<RoutingLogic> make_logic(const RouterSettings &settings, uint64_
         return std::make_unique<Always>(Choice::Who::first_answer);
     case Logic::consistent_hashing:
         return std::make_unique<ConsistentHashing>(settings.virtual_nodes_factor, settings.hash_key);
+    case Logic::affinity:
+        return std::make_unique<Affinity>(settings.virtual_nodes_factor, settings.hash_key);
     default:
         return std::make_unique<RoundRobin>();
     }

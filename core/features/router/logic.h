@@ -21,6 +21,13 @@ struct Choice {
     };
     Who who;
     size_t index = 0;
+    std::optional<uint64_t> key = {};  // its hash, if the ring has chosen by it
+};
+
+struct RoutedMessage {
+    const Message &message;
+    std::optional<uint64_t> key = {};    // the hash of the key in its envelope
+    std::optional<Nanos> asked_at = {};  // now, if it is an ask and the logic counts asks
 };
 
 class RoutingLogic {
@@ -30,9 +37,14 @@ class RoutingLogic {
     // Prepares a new list before it is used.
     virtual void arrange(Routees &) const {}
 
-    // Selects routees for a message. key: the hash of the key in its envelope. Can be called from any thread. REQUIRES:
-    // there are routees.
-    virtual Choice choose(const Message &message, std::optional<uint64_t> key, const Routees &routees) = 0;
+    // Selects routees for a message. Can be called from any thread. REQUIRES: there are routees.
+    virtual Choice choose(const RoutedMessage &routed, const Routees &routees) = 0;
+
+    // Returns whether it needs Routee::asks.
+    virtual bool counts_asks() const { return false; }
+
+    // Returns whether it chooses one routee for a message, and would now choose another one than this.
+    virtual bool avoids(const Routee &routee) const { return !routee.wants_work(); }
 
     // Returns whether the routees get a Broadcast or ConsistentHashableEnvelope as it is, because they route it
     // further.

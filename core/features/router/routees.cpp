@@ -1,5 +1,7 @@
 #include "core/features/router/routees.h"
 
+#include <algorithm>
+
 #include "core/local/actor/path.h"
 #include "core/local/actor/selection.h"
 #include "core/local/actor/system.h"
@@ -24,6 +26,28 @@ Result<Routee> Routee::find(System &system, std::string_view path) {
         routee.ref = make_counted<Selection>(system, std::move(parsed.value().elements), 0);
     }
     return routee;
+}
+
+bool Routee::has_failed() const {
+    const Offload *offload = actor ? offload_of(*actor) : nullptr;
+    return offload && offload->state() == Offload::State::failed;
+}
+
+Busyness Routee::busyness(std::optional<Nanos> asked_at) const {
+    using Rank = Busyness::Rank;
+    Busyness seen = asks && asked_at ? asks->busyness(*asked_at) : Busyness();
+    if (!actor) {
+        seen.rank = by_path ? Rank::unknown : ref->is_cut_off() ? Rank::unavailable : seen.rank;
+        return seen;
+    }
+    const MailboxLoad load(*actor);
+    const Offload *offload = offload_of(*actor);
+    const bool is_dormant = offload && offload->state() == Offload::State::dormant;
+    const int64_t shared = actor->routing() ? actor->routing()->waiting() : 0;
+    seen.work =
+        std::max(seen.work, static_cast<double>(load.queued() + shared + (load.is_idle() && !is_dormant ? 0 : 1)));
+    seen.rank = actor->stopped() ? Rank::stopped : load.wants_work() ? seen.rank : Rank::unavailable;
+    return seen;
 }
 
 bool Routee::refresh() {

@@ -2,11 +2,13 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "core/features/router/hash_ring.h"
+#include "core/local/actor/ask/ask_load.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/local/message/actor_ref.h"
@@ -15,10 +17,11 @@ namespace motet {
 
 struct Routee {
     Ref ref;
-    Ptr<Cell> actor;        // the actor itself, if it is on this node and existed
-    bool own = false;       // the router has created it, and stops it
-    bool by_path = false;   // the present actor at the path, on this node; actor is the last known one
-    std::string node = {};  // the address of its member, for a router in a cluster
+    Ptr<Cell> actor;         // the actor itself, if it is on this node and existed
+    bool own = false;        // the router has created it, and stops it
+    bool by_path = false;    // the present actor at the path, on this node; actor is the last known one
+    std::string node = {};   // the address of its member, for a router in a cluster
+    Ptr<AskLoad> asks = {};  // for the logics that choose by them
 
     // Returns the routee for a path. Without an incarnation, it is always the present actor there. Errors: BAD_NAME,
     // BAD_ADDRESS.
@@ -30,8 +33,15 @@ struct Routee {
     // Returns whether ref must search for the actor with each message, because there was none or it has stopped.
     bool stale() const { return by_path && (!actor || actor->stopped()); }
 
-    // Returns false while its messages would wait for the start of a worker process.
-    bool is_available() const { return !actor || MailboxLoad(*actor).is_available(); }
+    // Returns false while its worker process starts, is sick, or is suspected of that.
+    bool wants_work() const { return !actor || MailboxLoad(*actor).wants_work(); }
+
+    // Returns whether its worker process is lost or sick, and with it what the routee has known about its keys.
+    bool has_failed() const;
+
+    // Combines what this node sees of the actor with the open asks. asked_at: now, for an ask. Other messages do not
+    // depend on asks.
+    Busyness busyness(std::optional<Nanos> asked_at) const;
 
     // Returns the present receiver.
     ActorRef &target() const { return by_path && !stale() ? static_cast<ActorRef &>(*actor) : *ref; }
@@ -39,7 +49,7 @@ struct Routee {
 
 struct Routees {
     std::vector<Routee> list;
-    HashRing ring;           // of the paths; only for consistent hashing
+    HashRing ring;           // of the paths; only for consistent hashing and affinity
     std::string last_error;  // of a routee that failed in its start
 
     // Only for the logic adaptive.

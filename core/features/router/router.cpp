@@ -32,8 +32,8 @@ thread_local int Depth::depth_ = 0;
 
 Router::Router(const RouterSettings &settings, std::unique_ptr<RoutingLogic> logic, std::string path,
                std::shared_ptr<SharedMailbox> mailbox, uint64_t seed)
-    : settings_(settings), hop_(make_counted<Hop>(std::move(path))), seed_(seed), logic_(std::move(logic)),
-      mailbox_(std::move(mailbox)) {}
+    : settings_(settings), hop_(make_counted<Hop>(path)), hop_of_all_(make_counted<Hop>(std::move(path))), seed_(seed),
+      logic_(std::move(logic)), counts_asks_(logic_->counts_asks()), mailbox_(std::move(mailbox)) {}
 
 bool Router::routes(TypeId type) const {
     return type >= types::first_user || type == types::broadcast || type == types::consistent_hashable_envelope ||
@@ -53,7 +53,10 @@ void Router::add(const std::vector<Routee> &routees) {
         if (closed_) {
             return;
         }
-        all.list.insert(all.list.end(), routees.begin(), routees.end());
+        for (Routee routee : routees) {
+            routee.asks = counts_asks_ ? make_counted<AskLoad>() : nullptr;
+            all.list.push_back(std::move(routee));
+        }
         all.last_error.clear();
         logic_->arrange(all);
     });
@@ -164,7 +167,15 @@ Code Router::choose_and_send(Envelope *envelope, std::optional<uint64_t> key, bo
         if (routees->empty()) {
             return refuse(envelope, router);
         }
-        const Choice choice = to_all ? Choice{Choice::Who::all} : logic_->choose(envelope->message(), key, *routees);
+        // Such a logic passes over a path without an actor, so send() would never notice that one is there again.
+        if (counts_asks_ && settings_.group && (*routees)[messages_++ % routees->size()].stale()) {
+            ask_for_check(router);
+        }
+        RoutedMessage routed{envelope->message(), key};
+        if (counts_asks_ && Call::of(envelope->sender())) {
+            routed.asked_at = router.system().clock().mono();
+        }
+        const Choice choice = to_all ? Choice{Choice::Who::all} : logic_->choose(routed, *routees);
         if ((choice.who == Choice::Who::all || choice.who == Choice::Who::first_answer) &&
             is_stream(envelope->sender())) {
             return router.system().dead_letters().take(
@@ -172,12 +183,12 @@ Code Router::choose_and_send(Envelope *envelope, std::optional<uint64_t> key, bo
                 "a stream has one producer, but this router sends the message to several routees: use a logic that "
                 "chooses one, such as balancing");
         }
-        if (choice.who != Choice::Who::none) {
-            envelope->pass(hop_);
+        if (choice.who != Choice::Who::none && choice.who != Choice::Who::one) {
+            envelope->pass(hop_of_all_);
         }
         switch (choice.who) {
         case Choice::Who::one:
-            return send(envelope, (*routees)[choice.index], router);
+            return send_to_one(envelope, (*routees)[choice.index], choice.key, router);
         case Choice::Who::all:
             return send_to_all(envelope, *routees, router);
         case Choice::Who::first_idle:
@@ -202,6 +213,32 @@ Code Router::choose_and_send(Envelope *envelope, std::optional<uint64_t> key, bo
         }
     }
     return Race::start(envelope, std::move(racers), settings_.within, in_turn ? settings_.interval : 0, hold(&router));
+}
+
+Code Router::send_to_one(Envelope *envelope, const Routee &routee, std::optional<uint64_t> key, Cell &router) {
+    if (key && routee.actor && offload_of(*routee.actor)) {
+        envelope->pass_own(patiently([&] { return make_counted<KeyedHop>(hop_, *envelope, *key); }));
+    } else {
+        envelope->pass(hop_);
+    }
+    if (routee.asks) {
+        routee.asks->count(envelope->sender());
+    }
+    return send(envelope, routee, router);
+}
+
+void Router::take_back(Cell &routee, Cell &router) {
+    {
+        const Snapshot<Routees>::Reading routees = this->routees();
+        const auto is_avoided = [&](const Routee &each) { return each.actor.get() == &routee && logic_->avoids(each); };
+        if (std::ranges::none_of(*routees, is_avoided) || std::ranges::none_of(*routees, &Routee::wants_work)) {
+            return;
+        }
+    }
+    EnvelopeList waiting = routee.locked_mailbox()->pop_passed_by(*hop_);
+    while (Envelope *envelope = waiting.pop_front()) {
+        (void)choose_and_send(envelope, KeyedHop::key_of(*envelope), false, router);
+    }
 }
 
 Code Router::send(Envelope *envelope, const Routee &routee, Cell &router) {

@@ -107,8 +107,9 @@ constexpr Owner kRace{"a scatter-gather or tail-chopping router", [](const Setti
                       }};
 constexpr Owner kTailChopping{"a tail-chopping router",
                               [](const Settings &s) { return s.logic == Logic::tail_chopping; }};
-constexpr Owner kHashing{"a consistent-hashing router",
-                         [](const Settings &s) { return s.logic == Logic::consistent_hashing; }};
+constexpr Owner kHashing{"a consistent-hashing or affinity router", [](const Settings &s) {
+                             return s.logic == Logic::consistent_hashing || s.logic == Logic::affinity;
+                         }};
 constexpr Owner kAdaptive{"an adaptive router", [](const Settings &s) { return s.logic == Logic::adaptive; }};
 constexpr Owner kResizing{"a pool with a resizer",
                           [](const Settings &s) { return !s.group && s.resizer.kind != ResizerKind::off; }};

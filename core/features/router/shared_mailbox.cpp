@@ -55,9 +55,9 @@ class SharedMailbox::Taker final : public HandlerObserver {
         }
     }
 
-    Envelope *take_shared() override {
+    Envelope *take_shared(TypeId type) override {
         const std::lock_guard lock(mailbox_->lock_);
-        return slot_->left ? nullptr : mailbox_->queue_.pop();
+        return slot_->left ? nullptr : mailbox_->queue_.pop_for_batch(type, slot_->cell->props().batch_size);
     }
 
   private:
@@ -151,7 +151,8 @@ std::shared_ptr<SharedMailbox::RouteeSlot> SharedMailbox::take_free() {
     if (!free_.empty() && free_.back()->offload) {
         const auto work = [](const std::shared_ptr<RouteeSlot> &slot) {
             const bool runs = slot->offload->state() == Offload::State::running;
-            return !slot->accepts() ? INT64_MAX : runs ? slot->offload->unfinished() : INT64_MAX - 1;
+            const int64_t its = slot->offload->preference() == Preference::next ? -1 : slot->offload->unfinished();
+            return !slot->accepts() ? INT64_MAX : runs ? its : INT64_MAX - 1;
         };
         best = std::ranges::min_element(free_.rbegin(), free_.rend(), {}, work);
         if (!(*best)->accepts() || queue_.waiting() > 0) {  // older messages come first, and offer() will follow
@@ -185,7 +186,10 @@ void SharedMailbox::take_next(const std::shared_ptr<RouteeSlot> &slot, bool has_
         if (slot->left) {
             return;
         }
-        next = slot->accepts() ? queue_.pop() : nullptr;
+        if (slot->accepts()) {
+            next = slot->offload ? slot->offload->continue_batch(queue_) : nullptr;
+            next = next ? next : queue_.pop();
+        }
         if (!next) {
             free_.insert(has_new_stream ? free_.begin() : free_.end(), slot);
             return;

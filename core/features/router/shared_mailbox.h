@@ -47,7 +47,7 @@ class SharedMailbox : public std::enable_shared_from_this<SharedMailbox> {
     // One instance of a routee, in any language.
     struct RouteeSlot {
         explicit RouteeSlot(Cell &routee) : cell(&routee), offload(offload_of(routee)) {}
-        bool accepts() const { return !offload || (offload->is_available() && offload->accepts()); }
+        bool accepts() const { return !offload || (offload->wants_work() && offload->accepts()); }
 
         Cell *const cell;                              // owns the instance
         Offload *const offload;                        // of the cell, or nullptr

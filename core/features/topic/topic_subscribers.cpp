@@ -3,6 +3,7 @@
 #include "core/features/topic/first_reply.h"
 #include "core/features/topic/topic_path.h"
 #include "core/local/actor/cell.h"
+#include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -11,6 +12,15 @@ namespace motet {
 static bool has_stopped(const Ref &subscriber) {
     const Cell *actor = Cell::from(subscriber.get());
     return actor && actor->stopped();
+}
+
+static Busyness busyness_of(ActorRef &subscriber, const AskLoad &load, Nanos now) {
+    Busyness busyness = load.busyness(now);
+    const Cell *actor = Cell::from(&subscriber);
+    if (actor && !MailboxLoad(*actor).wants_work()) {
+        busyness.rank = Busyness::Rank::unavailable;
+    }
+    return busyness;
 }
 
 // All actors of a service are in one group.
@@ -36,6 +46,9 @@ std::optional<Code> Receivers::send(const Envelope &message) const {
         if (asked.size() > 1) {
             FirstReply::ask(message, asked, hop);
             return Code::OK;
+        }
+        if (load) {
+            load->count(message.sender());
         }
     }
     std::optional<Code> result;
@@ -99,36 +112,60 @@ void TopicSubscribers::remove(const Directory::Change &change, std::vector<Ref> 
     }
 }
 
-Receivers TopicSubscribers::select() {
+Receivers TopicSubscribers::select(std::optional<Nanos> asked_at) {
     Receivers receivers{hop_, here_.list(), nodes_.list()};
     receivers.chosen.reserve(groups_.size());
     for (auto &[name, group] : groups_) {
-        if (ActorRef *subscriber = group.next()) {
-            receivers.chosen.emplace_back(subscriber);
-        }
+        group.choose(asked_at, receivers);
     }
     return receivers;
 }
 
+// A tell goes to the subscriber whose turn it is. An ask goes to the least busy one from there on. The search holds the
+// lock of all topics, so it looks only at a few, which balances nearly as well as a look at all of them.
+//
 // A crashed node is still a member for some seconds. Its subscribers get a message only if there is no other.
-ActorRef *TopicSubscribers::Group::next() {
+void TopicSubscribers::Group::choose(std::optional<Nanos> asked_at, Receivers &receivers) {
+    constexpr int kCandidates = 16;
     const uint64_t first = turn++;
     ActorRef *last_resort = unreachable.empty() ? nullptr : unreachable.refs()[first % unreachable.refs().size()].get();
     const std::vector<Ref> &subscribers = reachable.refs();
-    for (size_t step = 0; step < subscribers.size(); ++step) {
-        const Ref &subscriber = subscribers[(first + step) % subscribers.size()];
-        if (subscriber->is_cut_off()) {
-            last_resort = subscriber.get();
-        } else if (!has_stopped(subscriber)) {
-            return subscriber.get();
+    std::optional<size_t> best;
+    Busyness least;
+    int candidates = 0;
+    for (size_t step = 0; step < subscribers.size() && candidates < kCandidates && !(best && least.is_idle()); ++step) {
+        const size_t place = (first + step) % subscribers.size();
+        if (subscribers[place]->is_cut_off()) {
+            last_resort = subscribers[place].get();
+        } else if (!has_stopped(subscribers[place])) {
+            ++candidates;
+            const Busyness its =
+                asked_at ? busyness_of(*subscribers[place], reachable.load(place), *asked_at) : Busyness();
+            if (!best || its.is_below(least)) {
+                best = place;
+                least = its;
+            }
         }
     }
-    return last_resort;
+    if (best) {
+        receivers.chosen.push_back(subscribers[*best]);
+        receivers.load = asked_at ? Ptr<AskLoad>(&reachable.load(*best)) : nullptr;
+    } else if (last_resort) {
+        receivers.chosen.emplace_back(last_resort);
+    }
 }
 
 const std::vector<Ref> &TopicSubscribers::Roster::refs() const {
     static const std::vector<Ref> none;
     return list_ ? list_->refs : none;
+}
+
+AskLoad &TopicSubscribers::Roster::load(size_t place) {
+    Ptr<AskLoad> &of_place = paths_[place]->second.load;
+    if (!of_place) {
+        of_place = make_counted<AskLoad>();
+    }
+    return *of_place;
 }
 
 // Senders get the list only under the owner's lock, so a list with one reference has no reader.
@@ -151,7 +188,7 @@ void TopicSubscribers::Roster::add(const std::string &path, const Ref &ref) {
         all.reserve(2 * all.size() + 1);
         paths_.reserve(2 * all.size() + 1);
     }
-    paths_.push_back(places_.emplace(path, all.size()).first);
+    paths_.push_back(places_.emplace(path, Place{all.size()}).first);
     all.push_back(ref);
 }
 
@@ -162,10 +199,10 @@ void TopicSubscribers::Roster::remove(const std::string &path, std::vector<Ref> 
         return;
     }
     std::vector<Ref> &all = own_refs();
-    const size_t place = found->second;
+    const size_t place = found->second.index;
     std::swap(all[place], all.back());
     paths_[place] = paths_.back();
-    paths_[place]->second = place;
+    paths_[place]->second.index = place;
     released.push_back(std::move(all.back()));
     all.pop_back();
     paths_.pop_back();

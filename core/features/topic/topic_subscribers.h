@@ -6,11 +6,13 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "core/features/topic/directory.h"
+#include "core/local/actor/ask/ask_load.h"
 #include "core/local/message/actor_ref.h"
 
 namespace motet {
@@ -25,6 +27,7 @@ struct Receivers {
     Ptr<const RefList> here = {};   // the subscribers without a group
     Ptr<const RefList> nodes = {};  // the topic on each other node with such subscribers
     std::vector<Ref> chosen = {};   // one of each group
+    Ptr<AskLoad> load = {};         // of the one that was last chosen for an ask
 
     // Sends each one a copy. Returns OK if one has accepted it, and nothing if there is none. A refused copy is a dead
     // letter.
@@ -47,8 +50,8 @@ class TopicSubscribers {
 
     bool empty() const { return here_.empty() && nodes_.empty() && groups_.empty(); }
 
-    // Return the receivers of the next message: all, or those of this node without a group.
-    Receivers select();
+    // Return the receivers of the next message: all, or those of this node without a group. asked_at: now, for an ask.
+    Receivers select(std::optional<Nanos> asked_at);
     Receivers select_here() const { return {hop_, here_.list()}; }
 
   private:
@@ -58,11 +61,16 @@ class TopicSubscribers {
         bool empty() const { return places_.empty(); }
         Ptr<const RefList> list() const { return list_; }  // nullptr if it has always been empty
         const std::vector<Ref> &refs() const;
+        AskLoad &load(size_t place);
         void add(const std::string &path, const Ref &ref);
         void remove(const std::string &path, std::vector<Ref> &released);
 
       private:
-        using Places = std::map<std::string, size_t>;
+        struct Place {
+            size_t index;
+            Ptr<AskLoad> load = {};  // from its first ask on
+        };
+        using Places = std::map<std::string, Place>;
         std::vector<Ref> &own_refs();
 
         Ptr<RefList> list_;
@@ -75,7 +83,7 @@ class TopicSubscribers {
         Roster reachable = {};
         Roster unreachable = {};
 
-        ActorRef *next();  // nullptr: all have stopped
+        void choose(std::optional<Nanos> asked_at, Receivers &receivers);  // adds none if all have stopped
     };
 
     void remove(const Directory::Change &change, std::vector<Ref> &released);

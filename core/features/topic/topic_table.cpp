@@ -39,6 +39,8 @@ bool TopicTable::is_open(System &system) const {
 
 Code TopicTable::publish(System &system, const TopicPath &topic, OwnedEnvelope envelope) {
     const bool is_local = topic.option == TopicPath::Option::local;
+    const bool is_ask = envelope->sender() && envelope->sender()->awaits_answer();
+    const std::optional<Nanos> asked_at = is_ask ? std::optional(system.clock().mono()) : std::nullopt;
     Receivers receivers;
     std::string relay;
     std::set<Address> unknown;
@@ -50,7 +52,7 @@ Code TopicTable::publish(System &system, const TopicPath &topic, OwnedEnvelope e
         if (!is_local && !relay_.empty()) {
             relay = relay_;
         } else if (const auto found = subscribers_.find(topic.name); found != subscribers_.end()) {
-            receivers = is_local ? found->second.select_here() : found->second.select();
+            receivers = is_local ? found->second.select_here() : found->second.select(asked_at);
         }
         if (!is_local) {  // the copies for other nodes are local there, and must not count again
             ++(!relay.empty() || receivers.hop ? sent_ : unheard_);
@@ -67,7 +69,6 @@ Code TopicTable::publish(System &system, const TopicPath &topic, OwnedEnvelope e
     if (const std::optional<Code> sent = receivers.send(*envelope)) {
         return *sent;
     }
-    const bool is_ask = envelope->sender() && envelope->sender()->awaits_answer();
     if (topic.option == TopicPath::Option::none && !is_service(topic.name) && !is_ask) {
         return Code::OK;
     }

@@ -7,8 +7,10 @@
 //   to the parent  refresh    nothing: the worker misses a key there
 //   to the parent  listening  the address of the worker
 //   to the worker  create     the type, the arguments and the batch size of the actor
-//   to the parent  ready      the path for jobs and the batch size, when the actor has started
+//   to the parent  ready      when the actor has started: the path for jobs, the batch size, and how many messages and
+//                             bytes its mailbox accepts
 //   to the parent  failing    why an instance of the actor could not start; empty: one has started
+//   to the parent  health     the problem that the program reports; empty: none
 //   to the parent  reports    nothing: the ReportRing is full, or the parent has requested a signal
 //   to the parent  alive      the fields of a WorkerHeartbeat
 //   to the parent  problems   those that its handlers have now; see pack_problems()

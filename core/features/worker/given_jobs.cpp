@@ -1,9 +1,11 @@
 #include "core/features/worker/given_jobs.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/ask/call.h"
+#include "core/local/actor/offload.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -12,6 +14,9 @@ bool is_waiting_ask(const ActorRef *sender) {
     const Call *call = Call::of(sender);
     return sender && sender->awaits_answer() && (!call || call->status() == Code::OK);
 }
+
+// A mailbox rounds the size of a message up.
+static int64_t bytes_in_mailbox(const Envelope &message) { return static_cast<int64_t>(message.payload().size()) + 64; }
 
 // The job stays a holder of its ask. So the loss of the connection does not end the ask before close() knows the
 // reason.
@@ -23,6 +28,10 @@ bool GivenJobs::add(const Envelope &message) {
         return false;
     }
     ++given_;
+    unfinished_bytes_ += bytes_in_mailbox(message);
+    if (const std::optional<uint64_t> key = KeyedHop::key_of(message); key && keys_.size() < kMaxKept) {
+        (void)if_memory_allows([&]() MOTET_REQUIRES(mutex_) { keys_.emplace(given_, *key); });
+    }
     unfinished_streams_ += is_stream(message.sender()) ? 1 : 0;
     if (message.sender()) {
         message.sender()->add_holder();
@@ -32,8 +41,10 @@ bool GivenJobs::add(const Envelope &message) {
 
 void GivenJobs::withdraw() {
     const std::lock_guard lock(mutex_);
-    if (const auto job = unfinished_.extract(given_--); job && is_stream(job.mapped().message->sender())) {
-        --unfinished_streams_;
+    keys_.erase(given_);
+    if (const auto job = unfinished_.extract(given_--)) {
+        unfinished_streams_ -= is_stream(job.mapped().message->sender()) ? 1 : 0;
+        unfinished_bytes_ -= bytes_in_mailbox(*job.mapped().message);
     }
 }
 
@@ -65,7 +76,7 @@ void GivenJobs::on_report(JobReport report) {
         if (auto ask = kept_.extract(report.number)) {
             note_answered(std::move(ask.mapped()));
         }
-        return;
+        return note_outcome(report);
     }
     const auto found = unfinished_.find(report.number);
     if (found == unfinished_.end()) {
@@ -77,6 +88,10 @@ void GivenJobs::on_report(JobReport report) {
     }
     const auto job = unfinished_.extract(found);
     const ActorRef *ask = job.mapped().message->sender();
+    unfinished_bytes_ -= bytes_in_mailbox(*job.mapped().message);
+    if (report.kind == JobReport::Kind::ended) {
+        (void)if_memory_allows([&]() MOTET_REQUIRES(mutex_) { note_outcome(report); });
+    }
     if (is_stream(ask)) {
         --unfinished_streams_;
         if (report.kind == JobReport::Kind::kept && producing_.size() < kMaxKept) {
@@ -91,6 +106,24 @@ void GivenJobs::on_report(JobReport report) {
     } else if (kept_.size() < kMaxKept) {
         kept_.emplace(report.number, hold(ask));
     }
+}
+
+// The outcomes of a process that has been replaced are never taken.
+void GivenJobs::note_outcome(const JobReport &report) {
+    const auto key = keys_.extract(report.number);
+    if (outcomes_.size() < ReportRing::kCapacity) {
+        outcomes_.push_back({report.number, report.outcome, key ? std::optional(key.mapped()) : std::nullopt});
+    }
+}
+
+std::vector<JobOutcome> GivenJobs::take_outcomes() {
+    const std::lock_guard lock(mutex_);
+    return std::exchange(outcomes_, {});
+}
+
+int64_t GivenJobs::unfinished_bytes() const {
+    const std::lock_guard lock(mutex_);
+    return unfinished_bytes_;
 }
 
 void GivenJobs::note_answered(Ref ask) {
@@ -163,6 +196,7 @@ void GivenJobs::close(const ActorRef &proxy, const std::string &reason, bool was
     answered_.clear();
     producing_.clear();
     unfinished_streams_ = 0;
+    unfinished_bytes_ = 0;
     lock.unlock();
     const std::string text = "ask to " + proxy.path() + ": " + reason;
     const auto fail = [&](const ActorRef *ask, const TraceContext &trace, Code code) {

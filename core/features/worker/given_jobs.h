@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "core/base/lock_check.h"
+#include "core/features/worker/outlier_detector.h"
 #include "core/features/worker/report_ring.h"
 #include "core/local/message/actor_ref.h"
 
@@ -41,7 +42,11 @@ class GivenJobs {
     int64_t given() const;     // since the start
     int64_t finished() const;  // the same
     int64_t unfinished() const;
+    int64_t unfinished_bytes() const;  // at least what they count for in a mailbox
     bool has_open_asks();
+
+    // Returns how jobs have ended since the last call.
+    std::vector<JobOutcome> take_outcomes();
 
     struct Streams {
         int64_t producing;  // their handlers have returned
@@ -73,6 +78,7 @@ class GivenJobs {
     };
 
     void on_report(JobReport report) MOTET_REQUIRES(mutex_);
+    void note_outcome(const JobReport &report) MOTET_REQUIRES(mutex_);
     void note_answered(Ref ask) MOTET_REQUIRES(mutex_);
 
     mutable std::mutex mutex_;
@@ -84,6 +90,9 @@ class GivenJobs {
     std::deque<Ref> answered_ MOTET_GUARDED_BY(mutex_);
     std::set<int64_t> producing_ MOTET_GUARDED_BY(mutex_);
     int64_t unfinished_streams_ MOTET_GUARDED_BY(mutex_) = 0;
+    int64_t unfinished_bytes_ MOTET_GUARDED_BY(mutex_) = 0;
+    std::map<int64_t, uint64_t> keys_ MOTET_GUARDED_BY(mutex_);  // of the jobs without an outcome; see KeyedHop
+    std::vector<JobOutcome> outcomes_ MOTET_GUARDED_BY(mutex_);
 };
 
 }  // namespace motet

@@ -21,6 +21,11 @@ static bool is_open_here(const ActorRef *sender) {
            !(is_stream(sender) && sender->call()->place().seen().stage == CallPlace::Stage::sent);
 }
 
+// An ask that is still open has been forwarded, and one that has timed out may only have waited for too long.
+static CallOutcome outcome_of_ask(const Call &call) {
+    return call.status() == Call::kReplied ? outcome_of(call.result()) : CallOutcome::neutral;
+}
+
 // A job travels with its envelope as a hop. So it notices every way in which the engine drops the message.
 class JobReports::Job final : public Hop {
   public:
@@ -45,9 +50,9 @@ class JobReports::Job final : public Hop {
     }
 
     void begin() const { reports_->send(JobReport::Kind::begun, number_); }
-    void end(const Envelope &message) const {
+    void end(const Envelope &message, Code code) const {
         if (!has_ended_.exchange(true)) {
-            reports_->report_end(number_, message);
+            reports_->report_end(number_, message, code);
         }
     }
 
@@ -99,7 +104,7 @@ class JobReports::Observer final : public HandlerObserver {
         }
         const bool is_start = envelope.type() == types::pre_start || envelope.type() == types::post_restart;
         if (const Job *job = Job::of(envelope)) {
-            job->end(envelope);
+            job->end(envelope, code);
         } else if (is_start && (code == Code::OK || is_declined(code))) {
             patiently([&] { (void)reports_->channel_.send({"failing", ""}); });
         }
@@ -168,10 +173,10 @@ Ptr<const Props> JobReports::intake_props(Cell &actor) {
 }
 
 // The parent needs to know of a begin only after a crash, so that causes no signal.
-void JobReports::send(JobReport::Kind kind, int64_t number) {
+void JobReports::send(JobReport::Kind kind, int64_t number, CallOutcome outcome) {
     const auto signal = [this] { return patiently([&] { return channel_.send({"reports"}); }); };
     const std::lock_guard lock(ring_mutex_);
-    while (!ring_.write({kind, number}) && signal()) {
+    while (!ring_.write({kind, number, outcome}) && signal()) {
         std::this_thread::sleep_for(std::chrono::milliseconds(1));
     }
     if (kind != JobReport::Kind::begun && ring_.take_request()) {
@@ -179,9 +184,11 @@ void JobReports::send(JobReport::Kind kind, int64_t number) {
     }
 }
 
-void JobReports::report_end(int64_t number, const Envelope &message) {
+// code: of the handler. It is the outcome of a tell.
+void JobReports::report_end(int64_t number, const Envelope &message, Code code) {
+    const Call *call = Call::of(message.sender());
     if (!is_open_here(message.sender())) {
-        return send(JobReport::Kind::ended, number);
+        return send(JobReport::Kind::ended, number, call ? outcome_of_ask(*call) : outcome_of(code));
     }
     send(JobReport::Kind::kept, number);  // first, because a heartbeat can report the answer at once
     std::unique_lock lock(mutex_);
@@ -191,7 +198,7 @@ void JobReports::report_end(int64_t number, const Envelope &message) {
     }
     patiently([&]() MOTET_REQUIRES(mutex_) { kept_.emplace(number, hold(message.sender())); });
     lock.unlock();
-    if (is_stream(message.sender())) {  // it counts as work, so its end cannot wait for a heartbeat
+    if (call) {  // a stream counts as work, and a failure as a sign of sickness, so neither can wait for a heartbeat
         const auto ended = [self = Ptr<JobReports>(this), number](Code) { self->report_answer(number); };
         patiently([&] { message.sender()->call()->wait(static_cast<uint64_t>(number), Call::Until::ended, ended); });
     }
@@ -207,7 +214,8 @@ void JobReports::report_answer(int64_t number) {
     }
     lock.unlock();
     if (ask) {
-        send(JobReport::Kind::answered, number);
+        const Call *call = ask.mapped()->call();
+        send(JobReport::Kind::answered, number, call ? outcome_of_ask(*call) : CallOutcome::neutral);
     }
 }
 

@@ -61,8 +61,8 @@ class JobReports final : public RefCounted {
 
     static constexpr size_t kMaxKept = 100'000;  // further asks count as answered
 
-    void send(JobReport::Kind kind, int64_t number);
-    void report_end(int64_t number, const Envelope &message);
+    void send(JobReport::Kind kind, int64_t number, CallOutcome outcome = CallOutcome::neutral);
+    void report_end(int64_t number, const Envelope &message, Code code);
     void report_answer(int64_t number);
     Nanos longest_standstill() MOTET_REQUIRES(mutex_);
 

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <poll.h>
 
+#include <algorithm>
 #include <atomic>
 #include <csignal>
 #include <cstdlib>
@@ -90,7 +91,15 @@ class ParentAgent final : public Behavior {
             (void)channel_.send({"stopped", intake.status().message()});
             return;
         }
-        ready_ = {"ready", intake.value()->full_path(), std::to_string(props->batch_size)};
+        // The replies need memory too, so jobs may take only half of that for all mailboxes.
+        const Result<MailboxSettings> mailbox = system.mailboxes().of(*props);
+        if (!mailbox.ok()) {
+            (void)channel_.send({"stopped", mailbox.status().message()});
+            return;
+        }
+        ready_ = {"ready", intake.value()->full_path(), std::to_string(props->batch_size),
+                  std::to_string(mailbox.value().capacity),
+                  std::to_string(std::min(mailbox.value().size, system.mailboxes().size_of_all() / 2))};
         context.self().watch(*made.value());
         (void)context.tell(*made.value(), types::identify, {});  // it answers when it has started
     }
@@ -130,7 +139,9 @@ Result<Ptr<ParentLink>> ParentLink::acquire(Config &config) {
     ReportRing ring;
     Status applied = parent.ok() ? ring.map(shared) : std::move(parent.status());
     for (size_t key = 4; applied.ok() && key + 1 < settings.size(); key += 2) {
-        applied = config.set(settings[key], settings[key + 1]);
+        const bool has_own = settings[key] == "actor.mailbox-size" &&
+                             config.size("actor.mailbox-size") != Config().size("actor.mailbox-size");
+        applied = has_own ? Status() : config.set(settings[key], settings[key + 1]);
     }
     if (applied.ok() && config.text("log.level") == "info") {  // the parent logs standard error as warnings
         applied = config.set("log.level", "warning");
@@ -192,6 +203,10 @@ Status ParentLink::start(System &system) {
         std::this_thread::sleep_for(std::chrono::seconds(1));
         kill(0, SIGKILL);  // the group that the parent has created
     });
+}
+
+void ParentLink::report_health(const std::string &problem) const {
+    (void)reports_->channel().send({"health", problem});
 }
 
 void ParentLink::beat_until_end(System &system) const {

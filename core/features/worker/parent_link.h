@@ -4,6 +4,8 @@
 // When the parent ends the channel or dies, the system closes. If the process does not exit then, it kills itself.
 #pragma once
 
+#include <string>
+
 #include "core/base/clock.h"
 #include "core/base/config/config.h"
 #include "core/base/ref_counted.h"
@@ -26,6 +28,9 @@ class ParentLink final : public RefCounted {
 
     // Errors: NO_THREAD, and those of Spawner::spawn().
     Status start(System &system);
+
+    // problem: why the program cannot work; empty: it can again.
+    void report_health(const std::string &problem) const;
 
   private:
     Status receive_keys();

@@ -57,6 +57,19 @@ int free_index(const Cell &parent) {
     return index;
 }
 
+// Returns nullptr outside of a pool.
+std::shared_ptr<PoolHealth> health_of_pool(const Cell &parent) {
+    if (!parent.routing()) {
+        return nullptr;
+    }
+    for (const Ptr<Cell> &routee : parent.children().all()) {
+        if (const auto *worker = dynamic_cast<const Worker *>(offload_of(*routee))) {
+            return worker->pool_health();
+        }
+    }
+    return std::make_shared<PoolHealth>();
+}
+
 class ProcessStrategy final : public SpawnStrategy {
   public:
     bool applies(const System &) const override { return !worker.command.words.empty(); }
@@ -112,7 +125,7 @@ Result<Ptr<Cell>> ProcessStrategy::spawn(Cell &parent, const Props &props, Actor
     if (props.arguments) {
         settings.arguments.assign(props.arguments->begin(), props.arguments->end());
     }
-    const auto offload = std::make_shared<Worker>(std::move(settings));
+    const auto offload = std::make_shared<Worker>(std::move(settings), health_of_pool(parent));
     Result<Ptr<Cell>> proxy = system.spawner().create(parent, worker_proxy_props(props, offload), std::move(name));
     if (proxy.ok()) {
         offload->set_owner(*proxy.value());

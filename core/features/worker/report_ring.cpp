@@ -13,7 +13,9 @@
 namespace motet {
 
 struct ReportRing::Shared {
-    static constexpr int kKindBits = 2;
+    // A report is one word: the number, and below it two bits for the outcome and three for the kind.
+    static constexpr int kOutcomeShift = 3;
+    static constexpr int kNumberShift = 5;
 
     alignas(64) std::atomic<uint64_t> written;
     alignas(64) std::atomic<uint64_t> read;
@@ -53,8 +55,9 @@ bool ReportRing::write(JobReport report) {
     if (position_ - shared_->read.load(std::memory_order_acquire) >= kCapacity) {
         return false;
     }
-    const uint64_t word =
-        static_cast<uint64_t>(report.number) << Shared::kKindBits | static_cast<uint64_t>(report.kind);
+    const uint64_t word = static_cast<uint64_t>(report.number) << Shared::kNumberShift |
+                          static_cast<uint64_t>(report.outcome) << Shared::kOutcomeShift |
+                          static_cast<uint64_t>(report.kind);
     shared_->reports[position_ % kCapacity].store(word, std::memory_order_relaxed);
     shared_->written.store(++position_);
     return true;
@@ -68,8 +71,8 @@ std::optional<JobReport> ReportRing::read() {
     }
     const uint64_t word = shared_->reports[position_ % kCapacity].load(std::memory_order_relaxed);
     shared_->read.store(++position_, std::memory_order_release);
-    return JobReport{static_cast<JobReport::Kind>(word % (1 << Shared::kKindBits)),
-                     static_cast<int64_t>(word >> Shared::kKindBits)};
+    return JobReport{static_cast<JobReport::Kind>(word % 8), static_cast<int64_t>(word >> Shared::kNumberShift),
+                     static_cast<CallOutcome>((word >> Shared::kOutcomeShift) % 4)};
 }
 
 bool ReportRing::request_signal() {

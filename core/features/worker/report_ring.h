@@ -11,6 +11,7 @@
 
 #include "core/base/descriptor.h"
 #include "core/base/status.h"
+#include "core/local/actor/ask/call_outcome.h"
 
 namespace motet {
 
@@ -22,7 +23,8 @@ struct JobReport {
         answered,  // such an ask has ended
     };
     Kind kind;
-    int64_t number;  // jobs count from 1, in the order of their arrival
+    int64_t number;                              // jobs count from 1, in the order of their arrival
+    CallOutcome outcome = CallOutcome::neutral;  // for ended and answered
 
     friend bool operator==(const JobReport &, const JobReport &) = default;
 };

@@ -109,14 +109,24 @@ void Worker::poison(bool awaits_calls) {
     update();
 }
 
+Inbox::Popped Worker::take(Cell &cell) {
+    Envelope *next = cell.inbox().set_aside().empty() ? continue_batch(*cell.locked_mailbox()) : nullptr;
+    return next ? Inbox::Popped{next} : Offload::take(cell);
+}
+
 bool Worker::give(Context &context) {
     const Envelope &message = *context.envelope();
     Ptr<WorkerProcess> process;
     Ref intake;
+    int64_t batch_size = 1;
     {
         const std::lock_guard lock(mutex_);
         process = phase_ == Phase::active && accepts() ? current_ : nullptr;
-        intake = process ? process->state().intake : nullptr;
+        if (process) {
+            WorkerProcess::State state = process->state();
+            intake = std::move(state.intake);
+            batch_size = state.batch_size;
+        }
         phase_ = phase_ == Phase::dormant ? Phase::active : phase_;
         holds_message_ = true;  // so that the process does not end meanwhile
     }
@@ -127,6 +137,9 @@ bool Worker::give(Context &context) {
     const bool is_taken = intake && !wait_if_full(*intake, message.payload().size()) && process->jobs().add(message);
     if (is_taken && context.forward(*intake) != Code::OK) {
         process->jobs().withdraw();  // it is a dead letter
+    }
+    if (is_taken && batch_size > 1) {
+        run_.note_given(message.type(), batch_size);
     }
     if (process) {
         process->jobs().read_reports();
@@ -178,6 +191,12 @@ void Worker::update() {
                                          .text = effects.fail};
             }));
         }
+        if (!effects.finding.sickness.empty()) {
+            (void)if_memory_allows([&] { report_sickness(effects.finding, *proxy); });
+        }
+        if (Routing *routing = effects.gives_back ? proxy->parent()->routing() : nullptr) {
+            routing->take_back(*proxy, *proxy->parent());
+        }
         if (effects.resume) {
             if (listener) {
                 (*listener)();
@@ -210,6 +229,7 @@ Worker::Effects Worker::decide() {
     }
     stop_retired(now);
     publish(effects, now);
+    check_health(effects, now);
     end_if_unneeded(effects, now);
     if (phase_ == Phase::active && !current_ && former_.empty()) {
         current_ = create(effects, now);
@@ -402,17 +422,46 @@ void Worker::end_if_unneeded(Effects &effects, Nanos now) {
     }
 }
 
+// While the system closes, a message that went to another routee could arrive there too late.
+void Worker::check_health(Effects &effects, Nanos now) {
+    const bool was_avoided = is_avoided();
+    const bool has_waiting = proxy_ && (holds_message_ || proxy_->locked_mailbox()->waiting() > 0);
+    effects.finding = health_.update(current_, accepts() && is_available(), has_waiting, now);
+    effects.resume |= was_avoided && !is_avoided() && accepts();
+    effects.gives_back = has_waiting && catching_up_at_ == 0 &&
+                         (state() == State::failed || !effects.finding.sickness.empty() || is_avoided());
+    if (effects.finding.is_due && phase_ == Phase::active && catching_up_at_ == 0) {
+        failure_ = effects.finding.sickness;  // until the next process runs
+        eject(effects, failure_, now);
+    }
+}
+
+// A replacement can be over before an operator has looked, so the problem stays for a while after it.
+void Worker::report_sickness(const SicknessCheck::Finding &finding, const Cell &proxy) const {
+    const ActorId id = ActorMonitor::id_of(proxy);
+    const std::string text = "worker process " + std::to_string(finding.pid) + " of " + id.text() +
+                             ", with the index " + std::to_string(settings_->index) +
+                             ", was taken out: " + finding.sickness;
+    proxy.system().extensions().find<WorkerProcesses>()->note_sickness({"sick", text, id, finding.age},
+                                                                       finding.is_due ? 30 * kSecond : 3 * kSecond);
+}
+
 void Worker::publish(Effects &effects, Nanos now) {
     const WorkerProcess::State current = current_ ? current_->state() : WorkerProcess::State();
-    const bool runs = current.intake && current.failing.empty();
+    const std::string sickness = current.intake ? health_.sickness(current_.get(), current) : "";
+    const bool runs = current.intake && current.failing.empty() && sickness.empty();
     if (runs || !current.failing.empty()) {
         failure_ = current.failing;
+    } else if (!sickness.empty()) {
+        failure_ = sickness;
     }
     const int64_t jobs = current_ ? current_->jobs().unfinished() : 0;
     const int64_t streams = open_streams();
     const int64_t most_streams =
         settings_->max_streams > 0 && catching_up_at_ == 0 ? settings_->max_streams : INT64_MAX;
-    const bool has_space = current_ && jobs < capacity(current, now) && current_->jobs().streams().all < most_streams;
+    const bool has_space = current_ && jobs < capacity(current, now) && current_->jobs().streams().all < most_streams &&
+                           (current.most_jobs == 0 || jobs < current.most_jobs) &&
+                           current_->jobs().unfinished_bytes() < current.most_bytes;
     const bool accepting =
         phase_ == Phase::dormant || (phase_ == Phase::active && runs && has_space && !is_queue_full_.load());
     if (current_ && jobs + streams > 0 &&

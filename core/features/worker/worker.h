@@ -20,7 +20,9 @@
 
 #include "core/base/lock_check.h"
 #include "core/base/log.h"
+#include "core/features/worker/batch_run.h"
 #include "core/features/worker/pace.h"
+#include "core/features/worker/sickness_check.h"
 #include "core/features/worker/worker_process.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/offload.h"
@@ -46,16 +48,22 @@ class Worker final : public Offload, public std::enable_shared_from_this<Worker>
         std::string failure = {};
     };
 
-    explicit Worker(WorkerSettings settings)
-        : settings_(std::make_shared<const WorkerSettings>(std::move(settings))), launch_(settings_) {}
+    // pool: see SicknessCheck.
+    Worker(WorkerSettings settings, std::shared_ptr<PoolHealth> pool)
+        : settings_(std::make_shared<const WorkerSettings>(std::move(settings))), health_(std::move(pool)),
+          launch_(settings_) {}
 
     // Returns those of its first process. A replacement changes only the command; see launch_settings().
     const WorkerSettings &settings() const { return *settings_; }
+    const std::shared_ptr<PoolHealth> &pool_health() const { return health_.pool(); }
 
     // Offload
     State state() const override { return state_.load(); }
     int64_t unfinished() const override { return unfinished_.load(); }
     bool accepts() const override { return accepts_.load(); }
+    Preference preference() const override { return health_.preference(); }
+    Envelope *continue_batch(LockedMailbox &queue) const override { return run_.take_next(queue); }
+    Inbox::Popped take(Cell &cell) override;
     void on_accepting(std::function<void()> listener) override;
     void catch_up() override;
     bool intercept(Envelope *message) override;
@@ -128,6 +136,8 @@ class Worker final : public Offload, public std::enable_shared_from_this<Worker>
         bool stop = false;    // the proxy
         bool resume = false;  // the worker has begun to accept messages
         bool has_held_message = false;
+        bool gives_back = false;  // the messages that wait, to the router
+        SicknessCheck::Finding finding;
         std::vector<std::pair<LogLevel, std::string>> log;
     };
 
@@ -145,6 +155,8 @@ class Worker final : public Offload, public std::enable_shared_from_this<Worker>
     void stop_retired(Nanos now) MOTET_REQUIRES(mutex_);
     void drop_successor() MOTET_REQUIRES(mutex_);
     void end_if_unneeded(Effects &effects, Nanos now) MOTET_REQUIRES(mutex_);
+    void check_health(Effects &effects, Nanos now) MOTET_REQUIRES(mutex_);
+    void report_sickness(const SicknessCheck::Finding &finding, const Cell &proxy) const;
     void publish(Effects &effects, Nanos now) MOTET_REQUIRES(mutex_);
     int64_t capacity(const WorkerProcess::State &current, Nanos now) MOTET_REQUIRES(mutex_);
     int64_t open_streams() MOTET_REQUIRES(mutex_);
@@ -158,6 +170,8 @@ class Worker final : public Offload, public std::enable_shared_from_this<Worker>
     std::atomic<State> state_{State::starting};
     std::atomic<int64_t> unfinished_{0};
     std::atomic<bool> accepts_{false};
+    SicknessCheck health_;  // changed under the lock
+    BatchRun run_;
     std::atomic<bool> is_queue_full_{false};  // that of remoting to the process
 
     mutable std::mutex mutex_;

@@ -1,11 +1,11 @@
 #include "core/features/worker/worker_process.h"
 
 #include <poll.h>
-#include <sys/eventfd.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <csignal>
+#include <utility>
 
 #include "core/base/config/value.h"
 #include "core/features/worker/worker_problems.h"
@@ -15,7 +15,7 @@
 namespace motet {
 
 WorkerProcess::WorkerProcess(std::shared_ptr<const WorkerSettings> settings, double chance)
-    : settings_(std::move(settings)), wake_(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)), health_(*settings_, chance) {}
+    : settings_(std::move(settings)), health_(*settings_, chance) {}
 
 WorkerProcess::State WorkerProcess::state() const {
     const std::lock_guard lock(mutex_);
@@ -37,7 +37,7 @@ void WorkerProcess::stop(Nanos most) {
         }
         kill_at_ = kill_at;
     }
-    (void)eventfd_write(wake_.get(), 1);
+    wake_.ring();
 }
 
 // A process that has crashed is cut off a moment before its exit is seen. Its exit code is the better reason.
@@ -50,7 +50,7 @@ void WorkerProcess::disconnect() {
 
 void WorkerProcess::watch_jobs() {
     if (!jobs_.request_signal()) {
-        (void)eventfd_write(wake_.get(), 1);
+        wake_.ring();
     }
 }
 
@@ -119,8 +119,8 @@ std::string WorkerProcess::supervise(const std::function<void()> &changed) {
 Status WorkerProcess::start() {
     System &system = proxy_->system();
     Channel of_worker;
-    Status started = wake_.get() < 0 ? io_error("cannot create a descriptor for the process", EMFILE)
-                                     : Channel::open(channel_, of_worker);
+    Status started = wake_.descriptor() < 0 ? io_error("cannot create a descriptor for the process", EMFILE)
+                                            : Channel::open(channel_, of_worker);
     const Result<Descriptor> reports =
         started.ok() ? ReportRing::create_file() : Result<Descriptor>(std::move(started));
     started = reports.ok() ? jobs_.open(reports.value()) : Status(reports.status().code(), reports.status().message());
@@ -141,6 +141,7 @@ Status WorkerProcess::start() {
     command.environment.emplace("PYTHONUNBUFFERED", "1");  // otherwise Python holds back lines that it writes to a pipe
     started = child_.start(command, of_worker.descriptor());
     name_ = proxy_->path().substr(system.address().text().size()) + " [" + std::to_string(child_.id()) + "]: ";
+    publish([&](State &state) { state.pid = child_.id(); });
     if (settings_->start_timeout > 0) {
         ready_by_ = clock_.mono() + std::min(settings_->start_timeout, kNever / 2);
     }
@@ -153,16 +154,14 @@ void WorkerProcess::read_input(Nanos deadline) {
     const bool is_busy = std::exchange(finished_, finished) != finished || !jobs_.request_signal();
     const Nanos longest = std::min({settings_->heartbeat_interval(), is_busy ? kReportDelay : kNever,
                                     child_.exit_descriptor() < 0 ? 50 * kMillisecond : kNever});
-    const Nanos timeout = std::clamp<Nanos>(deadline - clock_.mono(), 0, longest);
-    pollfd inputs[] = {{wake_.get(), POLLIN, 0},
+    const Nanos timeout = std::clamp<Nanos>(std::min(deadline, wake_.due()) - clock_.mono(), 0, longest);
+    pollfd inputs[] = {{wake_.descriptor(), POLLIN, 0},
                        {channel_.descriptor(), POLLIN, 0},
                        {child_.outputs()[0].get(), POLLIN, 0},
                        {child_.outputs()[1].get(), POLLIN, 0},
                        {child_.exit_descriptor(), POLLIN, 0}};
     (void)::poll(inputs, std::size(inputs), static_cast<int>(timeout / kMillisecond) + 1);
-    if (eventfd_t ignored = 0; inputs[0].revents != 0) {
-        (void)eventfd_read(wake_.get(), &ignored);
-    }
+    wake_.reset(inputs[0].revents != 0, clock_.mono());
     if (address_) {
         health_.advance(clock_.mono());
     }
@@ -210,16 +209,21 @@ void WorkerProcess::on_report(const Channel::Packet &packet) {
             board_->set_worker(*address_, true);
         }
         (void)channel_.send({"create", settings_->type, settings_->arguments, std::to_string(settings_->batch_size)});
-    } else if (is_packet(packet, "ready", 2)) {
+    } else if (is_packet(packet, "ready", 4)) {
         Result<Ref> intake = system.resolve(packet[1]);
         if (!intake.ok()) {
             return end_with(intake.status().message());
         }
-        ready_by_ = kNever;
         publish([&](State &state) {
-            state.intake = std::move(intake.value());
+            state.withheld = std::move(intake.value());
             state.batch_size = parse_integer(packet[2]).value_or(1);
+            state.most_jobs = parse_integer(packet[3]).value_or(0);
+            state.most_bytes = parse_integer(packet[4]).value_or(0);
         });
+        end_start();
+    } else if (is_packet(packet, "health", 1)) {
+        publish([&](State &state) { state.report = packet[1]; });
+        end_start();
     } else if (is_packet(packet, "failing", 1)) {
         publish([&](State &state) { state.failing = packet[1]; });
     } else if (packet[0] == "problems") {
@@ -230,6 +234,14 @@ void WorkerProcess::on_report(const Channel::Packet &packet) {
         end_with(packet[1]);
     } else if (is_packet(packet, "closing", 0)) {
         end_with(std::nullopt);
+    }
+}
+
+// A program can report a problem until it has loaded what it needs. Its start lasts until then.
+void WorkerProcess::end_start() {
+    if (const State now = state(); now.withheld && now.report.empty()) {
+        ready_by_ = kNever;
+        publish([](State &state) { state.intake = std::exchange(state.withheld, nullptr); });
     }
 }
 
@@ -254,7 +266,7 @@ void WorkerProcess::log_output(size_t stream) {
 // Returns the next deadline.
 Nanos WorkerProcess::enforce_deadlines() {
     if (clock_.mono() >= ready_by_) {
-        const std::string failing = state().failing;
+        const std::string failing = state().report.empty() ? state().failing : "it reports " + state().report;
         end_with("it has not " +
                  (address_ ? "registered and started the actor type \"" + settings_->type + "\"" : "started a system") +
                  " within process.start-timeout, " + std::to_string(settings_->start_timeout / kMillisecond) + " ms" +

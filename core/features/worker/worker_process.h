@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "core/base/lock_check.h"
+#include "core/features/worker/alarm.h"
 #include "core/features/worker/channel.h"
 #include "core/features/worker/child_process.h"
 #include "core/features/worker/given_jobs.h"
@@ -30,10 +31,15 @@ class WorkerProcess final : public RefCounted {
     struct State {
         Ref intake;              // while it can receive jobs
         int64_t batch_size = 1;  // of its actor
-        std::string failing;     // why its actor does not start; empty after it has
-        std::string wear;        // why it should be recycled; empty: it can stay
-        bool ended = false;      // the process has exited, or could not start
-        std::string failure;     // then: what went wrong; empty after stop(), or if the actor has stopped normally
+        int64_t most_jobs = 0;   // that its mailbox accepts; 0: any number
+        int64_t most_bytes = 0;  // of those
+        int pid = 0;
+        Ref withheld;         // the intake, until the program takes back a report that it has made during its start
+        std::string report;   // the problem that its program reports; empty: none
+        std::string failing;  // why its actor does not start; empty after it has
+        std::string wear;     // why it should be recycled; empty: it can stay
+        bool ended = false;   // the process has exited, or could not start
+        std::string failure;  // then: what went wrong; empty after stop(), or if the actor has stopped normally
     };
 
     // chance: see WorkerHealth.
@@ -54,6 +60,9 @@ class WorkerProcess final : public RefCounted {
     // Makes run() notice the end of the next job at once. Otherwise that can take kReportDelay.
     void watch_jobs();
 
+    // Makes run() call changed at this time at the latest.
+    void wake_at(Nanos time) { wake_.ring_at(time); }
+
     // Remoting refuses messages to the process. It gets no more jobs, and is replaced if it does not exit by itself.
     void disconnect();
 
@@ -69,6 +78,7 @@ class WorkerProcess final : public RefCounted {
     void read_input(Nanos deadline);
     void read_reports(int most);
     void on_report(const Channel::Packet &packet);
+    void end_start();
     void log_output(size_t stream);
     Nanos enforce_deadlines();
     void end_with(std::optional<std::string> outcome);
@@ -79,7 +89,7 @@ class WorkerProcess final : public RefCounted {
 
     const std::shared_ptr<const WorkerSettings> settings_;
     const SystemClock clock_{};
-    const Descriptor wake_;  // an eventfd for stop()
+    Alarm wake_;  // of run()
 
     mutable std::mutex mutex_;
     State state_ MOTET_GUARDED_BY(mutex_);

@@ -59,6 +59,9 @@ std::vector<std::string> configuration_for_worker(const Config &parent) {
     if (parent.duration("actor.slow-handler-after") != Config().duration("actor.slow-handler-after")) {
         values.emplace("actor.slow-handler-after", parent.get("actor.slow-handler-after").value());
     }
+    if (parent.size("actor.mailbox-size") > Config().size("actor.mailbox-size")) {  // for batches of large messages
+        values.emplace("actor.mailbox-size", parent.get("actor.mailbox-size").value());
+    }
     for (const char *key : {"remote.curve.key-file", "remote.curve.authorized-keys-file", "remote.curve.authority-file",
                             "remote.ipc.directory"}) {
         if (std::string &path = values[key]; !path.empty()) {

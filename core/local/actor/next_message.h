@@ -16,7 +16,8 @@ HandlerObserver *handler_observer_of(const Cell &cell);
 // Takes the next message for the behavior, in a turn of the actor. Returns nullptr if there is none now.
 Envelope *take_next_message(Cell &cell);
 
-// Takes the next message if it has this type, and the actor takes batches. Otherwise returns nullptr.
+// Takes a further message for a batch of this type; see LockedMailbox::pop_for_batch(). Returns nullptr if there is
+// none, or if the actor takes no batches.
 Envelope *take_for_batch(Cell &cell, TypeId type);
 
 // Returns whether a message that has left the mailbox is begun. If not, it has become a dead letter.

@@ -63,7 +63,7 @@ class HandlerObserver : public Pooled {
     virtual void await_ended(Code /*code*/) {}
 
     // Returns a further message for a batch, from a queue that the actor shares with others; nullptr if none waits.
-    virtual Envelope *take_shared() { return nullptr; }
+    virtual Envelope *take_shared(TypeId /*type*/) { return nullptr; }
 };
 
 // Receives messages instead of the mailbox of an actor, on the threads of the senders. core/features/router implements
@@ -84,6 +84,9 @@ class Routing {
 
     // Returns about how many messages it holds that no routee has taken yet.
     virtual int64_t waiting() const = 0;
+
+    // A routee has become unavailable. The messages that wait for it go to other routees, if the logic allows that.
+    virtual void take_back(Cell & /*routee*/, Cell & /*router*/) {}
 
     // The actor has stopped: releases the routees.
     virtual void close(Cell &router) = 0;

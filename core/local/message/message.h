@@ -200,6 +200,20 @@ class EnvelopeList {
         return first;
     }
 
+    // Removes the first envelope that is wanted, if all before it are passed. Returns nullptr otherwise.
+    Envelope *pop_first(const auto &is_wanted, const auto &is_passed) {
+        for (Envelope *before = last_; before;) {
+            Envelope *const each = after(before);
+            if (is_wanted(*each)) {
+                link(before, after(each));
+                last_ = each != last_ ? last_ : each == before ? nullptr : before;
+                return each;
+            }
+            before = each != last_ && is_passed(*each) ? each : nullptr;
+        }
+        return nullptr;
+    }
+
     EnvelopeList() = default;
     EnvelopeList(EnvelopeList &&other) noexcept : last_(std::exchange(other.last_, nullptr)) {}
     EnvelopeList &operator=(EnvelopeList &&other) noexcept {

@@ -73,9 +73,9 @@ std::string fit(const Json &part, size_t largest) {
 
 // Orders problems, the most serious kind first, and keeps so many.
 void keep_most_serious(std::vector<Json> &problems, size_t most) {
-    constexpr std::array<std::string_view, 15> kKinds = {"unreachable", "silent",  "store",    "cycle",    "stuck",
-                                                         "partition",   "full",    "failures", "unhosted", "parked",
-                                                         "hot",         "backlog", "lost",     "paused",   "unready"};
+    constexpr std::array<std::string_view, 16> kKinds = {
+        "unreachable", "silent",   "store",  "cycle", "stuck",   "partition", "sick",   "full",
+        "failures",    "unhosted", "parked", "hot",   "backlog", "lost",      "paused", "unready"};
     const auto rank = [&kKinds](const Json &problem) {
         return std::find(kKinds.begin(), kKinds.end(), problem["kind"].get_ref<const std::string &>());
     };

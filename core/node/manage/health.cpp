@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "core/features/worker/worker_processes.h"
+
 namespace motet {
 
 namespace {
@@ -68,11 +70,11 @@ Status Health::ready() const {
         return {Code::INVALID_STATE, std::move(hindrance)};
     }
     const std::lock_guard lock(mutex_);
-    if (!problems_.empty()) {
-        const auto &[part, problem] = *problems_.begin();
-        return {Code::INVALID_STATE, part + ": " + problem};
-    }
-    return {};
+    return problems_.empty() ? Status() : Status(Code::INVALID_STATE, first_problem());
+}
+
+std::string Health::first_problem() const {
+    return problems_.empty() ? "" : problems_.begin()->first + ": " + problems_.begin()->second;
 }
 
 Status Health::report(const std::string &part, const std::string &problem) {
@@ -80,7 +82,9 @@ Status Health::report(const std::string &part, const std::string &problem) {
         return {Code::INVALID, "health: a part is named in one line of 1 to " + std::to_string(kMaxPart) +
                                    " bytes, and its problem is one of up to " + std::to_string(kMaxProblem)};
     }
+    const WorkerProcesses *processes = system_.extensions().find<WorkerProcesses>();
     const std::lock_guard lock(mutex_);
+    const std::string before = first_problem();
     if (problem.empty()) {
         problems_.erase(part);
     } else if (problems_.size() < kMaxProblems || problems_.contains(part)) {
@@ -88,6 +92,9 @@ Status Health::report(const std::string &part, const std::string &problem) {
     } else {
         return {Code::QUEUE_FULL,
                 "health: " + std::to_string(kMaxProblems) + " parts have a problem already; no more are kept"};
+    }
+    if (const std::string after = first_problem(); processes && after != before) {
+        processes->report_health(after);  // under the lock, so that the parent gets the changes in their order
     }
     return {};
 }

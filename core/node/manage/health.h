@@ -31,10 +31,13 @@ class Health {
     // processes or its store, or has a problem.
     Status ready() const;
 
-    // Stores a problem of a part of the program; empty: removes it. Errors: INVALID, QUEUE_FULL.
+    // Stores a problem of a part of the program; empty: removes it. A worker process tells its parent. Errors: INVALID,
+    // QUEUE_FULL.
     Status report(const std::string &part, const std::string &problem);
 
   private:
+    std::string first_problem() const MOTET_REQUIRES(mutex_);
+
     System &system_;
     const CoordinatedShutdown &shutdown_;
     const Part part_;

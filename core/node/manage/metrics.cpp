@@ -210,8 +210,8 @@ void measure_node(MetricList &list, const MetricSources &sources, const std::vec
         .add(in_seconds(sources.started));
     list.gauge("motet.ready", "Whether the node can receive work: 1 or 0.").add(sources.health.ready().ok());
     std::map<std::string, int> counts;
-    for (const char *const kind : {"store", "unhosted", "parked", "cycle", "stuck", "partition", "full", "failures",
-                                   "hot", "backlog", "lost", "paused"}) {
+    for (const char *const kind : {"store", "unhosted", "parked", "cycle", "stuck", "partition", "sick", "full",
+                                   "failures", "hot", "backlog", "lost", "paused"}) {
         counts.try_emplace(kind);
     }
     for (const Problem &problem : problems) {

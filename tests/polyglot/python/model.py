@@ -1,6 +1,7 @@
 """The actor of worker_pools_test.py. As a program, it is a worker process. Files in its folder control it."""
 
 import asyncio
+import json
 import os
 import pathlib
 import signal
@@ -16,8 +17,10 @@ import motet
 class Job:
     #: "hold" waits for the file "release". "crash" kills the process after that. "keep" replies at the next "answer".
     #: Streams: "stream" has an item before the file "release", and one after it. "block" then blocks the event loop.
+    #: "report" reports a problem of the process, and takes that back after the file "release".
     action: str = ""
     number: int = 0
+    padding: bytes = b""
 
 
 @motet.message("test.Done")
@@ -44,11 +47,22 @@ class Model(motet.Actor):
             raise FileNotFoundError("model.onnx")
         (self.folder / f"loads.{os.getpid()}").touch()
         await until_exists(self.folder / "slow", False)
+        if (self.folder / "warming").exists():
+            self.report(context.system, "warming", False)
+
+    def report(self, system: motet.System, file: str, exists: bool) -> None:
+        system.report_health("device", "is not usable")
+        self.recovery = asyncio.create_task(until_exists(self.folder / file, exists))
+        self.recovery.add_done_callback(lambda task: task.cancelled() or system.report_health("device", None))
 
     async def receive(self, context: motet.Context, job: Job) -> AsyncIterator[Done] | None:
         with open(self.folder / "begun", "a") as begun:
             print(job.number, file=begun)
         done = Done(self.instance, os.getpid(), job.number, os.environ.get("DEVICE", ""))
+        if job.action == "report":
+            self.report(context.system, "release", True)
+        if (self.folder / f"broken.{done.device}").exists() and job.action != "stream":
+            raise RuntimeError("the device is lost")
         if job.action in ("stream", "block"):
             return self.produce(job, done)
         if job.action == "forward":
@@ -73,6 +87,8 @@ class Model(motet.Actor):
         return None
 
     async def produce(self, job: Job, done: Done) -> AsyncIterator[Done]:
+        if (self.folder / f"broken.{done.device}").exists():
+            raise RuntimeError("the device is lost")
         yield done
         if job.action == "block":
             (self.folder / "blocks").touch()
@@ -81,8 +97,29 @@ class Model(motet.Actor):
         yield done
 
 
+class Batcher(motet.Actor):
+    """Replies with the size of the batch, after the file "release"."""
+
+    def __init__(self, folder: str) -> None:
+        self.folder = pathlib.Path(folder)
+
+    async def run(self, jobs: list[Job] | list[Done]) -> list[Job]:
+        await until_exists(self.folder / "release")
+        await asyncio.sleep(0.05)  # the next batch arrives meanwhile
+        return [Job(number=len(jobs))] * len(jobs)
+
+    @motet.handles(Job, batch=8)
+    async def jobs(self, context: motet.Context, jobs: list[Job]) -> list[Job]:
+        return await self.run(jobs)
+
+    @motet.handles(Done, batch=8)
+    async def others(self, context: motet.Context, jobs: list[Done]) -> list[Job]:
+        return await self.run(jobs)
+
+
 async def main() -> None:
-    async with motet.System() as system:
+    async with motet.System(json.loads(os.environ.get("SETTINGS", "{}"))) as system:
+        system.register_actor("test.Batcher", Batcher)
         system.register_actor("test.Model", motet.Props(Model).with_setting("batch-size", os.environ.get("BATCH", "1")))
         await system.run_until_terminated()
 

@@ -28,14 +28,16 @@ struct Random {
     void describe(Props &) const {}
 };
 
-// The routee with the fewest waiting messages. Routees on other nodes come last, because their number is not known.
+// The routee with the least work: the fewest waiting messages, or asks of this router that are still open. For a tell,
+// routees on other nodes come last, because their mailboxes are not known.
 struct SmallestMailbox {
     static constexpr const char *name = "smallest-mailbox";
 
     void describe(Props &) const {}
 };
 
-// Each routee in turn, but those on members with more load less often. Needs router.cluster and cluster.load.interval.
+// Each routee in turn, but those on members with more load less often. An ask passes over a routee with too many open
+// asks. Needs router.cluster and cluster.load.interval.
 //
 //   metrics  the metrics of the load that count, with commas between them: cpu, memory, waiting, or those of the
 //            program. Without it, they are cpu and waiting
@@ -104,6 +106,25 @@ struct ConsistentHashing {
     int virtual_nodes_factor = 10;
 
     static constexpr const char *name = "consistent-hashing";
+
+    void describe(Props &props) const {
+        detail::set_if_given(props, "router.hash-key", hash_key);
+        detail::set_if_given(props, "router.virtual-nodes-factor", virtual_nodes_factor);
+    }
+};
+
+// The routee of the key, as with consistent hashing, but the next one while that is loading, failing or overloaded. For
+// routees that only cache what they know about a key.
+//
+//   hash_key              the field of a message that is its key: text, bytes or an integer. A message without a key is
+//                         a dead letter with the cause INVALID, unless it is in a ConsistentHashableEnvelope
+//   virtual_nodes_factor  the number of places of each routee on the hash ring. More places distribute the keys more
+//                         evenly
+struct Affinity {
+    std::string hash_key = {};
+    int virtual_nodes_factor = 10;
+
+    static constexpr const char *name = "affinity";
 
     void describe(Props &props) const {
         detail::set_if_given(props, "router.hash-key", hash_key);

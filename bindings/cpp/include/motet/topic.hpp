@@ -63,8 +63,9 @@ class Topic : public Listed<Topic> {
     }
 };
 
-// Sends each message to one of its actors, to each in turn: SystemView::service(). Tell or ask its ref(). Without
-// actors, a message is a dead letter with the cause Code::stopped.
+// Sends each message to one of its actors: SystemView::service(). Tell or ask its ref(). An ask goes to the actor with
+// the fewest open ones, and a tell to each in turn. Without actors, a message is a dead letter with the cause
+// Code::stopped.
 class Service : public Listed<Service> {
   public:
     using Listed::Listed;

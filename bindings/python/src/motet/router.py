@@ -73,7 +73,7 @@ class Broadcast(Signal):
 class ConsistentHashableEnvelope(Signal):
     """Contains a message for the routee that is responsible for a key.
 
-    Other logics than consistent-hashing ignore the key.
+    Logics that do not choose by keys ignore the key.
     """
 
     #: The key: text, bytes or an integer.

@@ -11,6 +11,7 @@ from motet._actors.routing import Logic, Resizer
 
 __all__ = [
     "Adaptive",
+    "Affinity",
     "Balancing",
     "Broadcasting",
     "ConsistentHashing",
@@ -41,9 +42,9 @@ class Random(Logic):
 
 @dataclass(frozen=True, slots=True)
 class SmallestMailbox(Logic):
-    """The routee with the fewest waiting messages.
+    """The routee with the least work: the fewest waiting messages, or asks of this router that are still open.
 
-    Routees on other nodes come last, because their number is not known.
+    For a tell, routees on other nodes come last, because their mailboxes are not known.
     """
 
     name = "smallest-mailbox"
@@ -53,7 +54,7 @@ class SmallestMailbox(Logic):
 class Adaptive(Logic):
     """Each routee in turn, but those on members with more load less often.
 
-    Needs router.cluster and cluster.load.interval.
+    An ask passes over a routee with too many open asks. Needs router.cluster and cluster.load.interval.
     """
 
     name = "adaptive"
@@ -104,6 +105,21 @@ class ConsistentHashing(Logic):
     """
 
     name = "consistent-hashing"
+    #: The field of a message that is its key: text, bytes or an integer. A message without a key is a dead letter with
+    #: the cause INVALID, unless it is in a ConsistentHashableEnvelope.
+    hash_key: str | None = None
+    #: The number of places of each routee on the hash ring. More places distribute the keys more evenly.
+    virtual_nodes_factor: int = 10
+
+
+@dataclass(frozen=True, slots=True)
+class Affinity(Logic):
+    """The routee of the key, as with consistent hashing, but the next one while that is loading, failing or overloaded.
+
+    For routees that only cache what they know about a key.
+    """
+
+    name = "affinity"
     #: The field of a message that is its key: text, bytes or an integer. A message without a key is a dead letter with
     #: the cause INVALID, unless it is in a ConsistentHashableEnvelope.
     hash_key: str | None = None

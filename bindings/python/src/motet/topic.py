@@ -66,10 +66,10 @@ class Topic(_Listed):
 
 
 class Service(_Listed):
-    """Sends each message to one of its actors, to each in turn: `system.service(name)`.
+    """Sends each message to one of its actors: `system.service(name)`.
 
-    Send with `service.ref.tell` or `service.ref.ask`. Without actors, a message is a dead letter with the cause
-    STOPPED.
+    Send with `service.ref.tell` or `service.ref.ask`. An ask goes to the actor with the fewest open ones, and a tell to
+    each in turn. Without actors, a message is a dead letter with the cause STOPPED.
     """
 
     async def add(self, actor: ActorRef) -> None:

@@ -1,6 +1,8 @@
 #include "core/local/actor/mailbox/locked_mailbox.h"
 
+#include <algorithm>
 #include <mutex>
+#include <utility>
 
 #include "core/local/message/type_table.h"
 
@@ -94,9 +96,7 @@ Envelope *LockedMailbox::pop_from(bool first) {
     auto step = [this](auto begin, auto end) MOTET_REQUIRES(lock_) -> Envelope * {
         for (auto level = begin; level != end; ++level) {
             if (Envelope *envelope = level->second.pop_front()) {
-                --waiting_;
-                bytes_ -= bytes_of(*envelope);
-                return envelope;
+                return count_taken(envelope);
             }
         }
         return nullptr;
@@ -111,6 +111,47 @@ Envelope *LockedMailbox::pop() {
         is_high_ = false;
     }
     return envelope;
+}
+
+Envelope *LockedMailbox::count_taken(Envelope *envelope) {
+    if (envelope) {
+        --waiting_;
+        bytes_ -= bytes_of(*envelope);
+    }
+    return envelope;
+}
+
+// The search holds the lock, so it has a limit. That is far enough for full batches of several types.
+Envelope *LockedMailbox::pop_for_batch(TypeId type, int64_t batch_size) {
+    const int64_t reach = std::clamp<int64_t>(batch_size, 32, 512) * 8;
+    const auto is_ask = [](const Envelope &each) { return each.question && each.type() >= types::first_user; };
+    int64_t passed = 0;
+    const auto is_wanted = [&](const Envelope &each) { return each.type() == type && (passed == 0 || is_ask(each)); };
+    const auto is_passed = [&](const Envelope &each) { return is_ask(each) && ++passed < reach; };
+    const std::lock_guard lock(lock_);
+    for (auto &[priority, level] : levels_) {
+        if (!level.empty()) {
+            return count_taken(level.pop_first(is_wanted, is_passed));
+        }
+    }
+    return nullptr;
+}
+
+EnvelopeList LockedMailbox::pop_passed_by(const Hop &hop) {
+    EnvelopeList taken;
+    const std::lock_guard lock(lock_);
+    for (auto &[priority, level] : levels_) {
+        EnvelopeList staying;
+        while (Envelope *each = level.pop_front()) {
+            if (each->last_hop() && &each->last_hop()->who() == &hop.who()) {
+                taken.push_back(count_taken(each));
+            } else {
+                staying.push_back(each);
+            }
+        }
+        level = std::move(staying);
+    }
+    return taken;
 }
 
 void LockedMailbox::close(EnvelopeList &left) {

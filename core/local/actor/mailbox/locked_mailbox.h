@@ -58,6 +58,14 @@ class LockedMailbox : public Pooled {
 
     Envelope *pop();
 
+    // Takes the next message for a batch of this type and size; nullptr if there is none. It is the first message, or
+    // an ask that only asks of other types are waiting before. Each ask is a sender of its own, so the messages of one
+    // sender stay in order, and nothing overtakes a tell.
+    Envelope *pop_for_batch(TypeId type, int64_t batch_size);
+
+    // Takes all messages whose last hop has the name of this one, as the same object.
+    EnvelopeList pop_passed_by(const Hop &hop);
+
     // Refuses further messages, and appends the remaining ones to the list.
     void close(EnvelopeList &left);
 
@@ -71,6 +79,7 @@ class LockedMailbox : public Pooled {
     bool fits(size_t size) const MOTET_REQUIRES(lock_);
     void put(Envelope *envelope) MOTET_REQUIRES(lock_);
     Envelope *pop_from(bool first) MOTET_REQUIRES(lock_);
+    Envelope *count_taken(Envelope *envelope) MOTET_REQUIRES(lock_);
 
     const MailboxSettings settings_;
     mutable SpinLock lock_;

@@ -29,6 +29,9 @@ class MailboxLoad {
     // Returns false while messages must wait for the start of an offload.
     bool is_available() const { return !offload() || offload()->is_available(); }
 
+    // Returns false while a router should prefer other routees.
+    bool wants_work() const { return !offload() || offload()->wants_work(); }
+
     // Returns whether the mailbox would accept a payload of this size now.
     bool is_writable(size_t size) const;
 

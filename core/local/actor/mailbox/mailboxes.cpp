@@ -26,7 +26,7 @@ Overflow overflow_named(const std::string &name) {
 }
 
 // Without a setting, it is a share of the memory of the process.
-size_t size_of_all(const Config &config) {
+size_t configured_size_of_all(const Config &config) {
     constexpr size_t kShare = 4;
     const auto size = static_cast<size_t>(config.size("actor.total-mailbox-size"));
     return size > 0 ? size : memory_limit() / kShare;
@@ -36,7 +36,7 @@ size_t size_of_all(const Config &config) {
 
 Mailboxes::Mailboxes(const Config &config, TypeTable &types)
     : config_(config), types_(types), capacity_(config.integer("actor.mailbox-capacity")),
-      size_(config.size("actor.mailbox-size")), size_of_all_(size_of_all(config)),
+      size_(config.size("actor.mailbox-size")), size_of_all_(configured_size_of_all(config)),
       stash_capacity_(config.integer("actor.stash-capacity")) {}
 
 bool Mailboxes::is_filled_without(const Envelope &message) const {

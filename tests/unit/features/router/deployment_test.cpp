@@ -125,7 +125,7 @@ TEST_F(RouterDeploymentTest, InvalidDeploymentFailsAtStart) {
         {{{"\"/a\".router", "random-group"}}, Code::BAD_VALUE, {"random-group", "set router.paths"}},
         {{{"\"/a\".router", "random-pool"}, {"\"/a\".router.hash-key", "k"}},
          Code::BAD_VALUE,
-         {"router.hash-key", "a consistent-hashing router"}},
+         {"router.hash-key", "a consistent-hashing or affinity router"}},
         {{{"\"/a\".router.speed", "9"}}, Code::UNKNOWN_KEY, {"router.speed", "router.instances"}},
         {{{"\"/a\".colour", "red"}}, Code::UNKNOWN_KEY, {"colour", "dispatcher, mailbox"}},
         {{{"\"/a\".supervision.directive", "ignore"}},

@@ -28,7 +28,7 @@ class LogicTest : public RouteTest {
     }
 
     size_t choose(RoutingLogic &logic, const Routees &routees, std::optional<uint64_t> key = {}) {
-        const Choice choice = logic.choose(*message_, key, routees);
+        const Choice choice = logic.choose({*message_, key}, routees);
         EXPECT_EQ(choice.who, Choice::Who::one);
         return choice.index;
     }
@@ -128,9 +128,9 @@ TEST_F(LogicTest, SmallestMailboxLetsEqualsTakeTurns) {
 
 TEST_F(LogicTest, BroadcastIsForAllAndOthersForTheFirstAnswer) {
     const Routees routees = absent(paths_);
-    EXPECT_EQ(logic("broadcast-pool")->choose(*message_, {}, routees).who, Choice::Who::all);
-    EXPECT_EQ(logic("scatter-gather-pool")->choose(*message_, {}, routees).who, Choice::Who::first_answer);
-    EXPECT_EQ(logic("tail-chopping-pool")->choose(*message_, {}, routees).who, Choice::Who::first_answer);
+    EXPECT_EQ(logic("broadcast-pool")->choose({*message_}, routees).who, Choice::Who::all);
+    EXPECT_EQ(logic("scatter-gather-pool")->choose({*message_}, routees).who, Choice::Who::first_answer);
+    EXPECT_EQ(logic("tail-chopping-pool")->choose({*message_}, routees).who, Choice::Who::first_answer);
 }
 
 TEST_F(LogicTest, ConsistentHashingKeepsAKeyWithItsRoutee) {
@@ -150,7 +150,7 @@ TEST_F(LogicTest, ConsistentHashingKeepsAKeyWithItsRoutee) {
         }
     }
     EXPECT_EQ(used.size(), 3u);
-    EXPECT_EQ(hashing->choose(*message_, {}, routees).who, Choice::Who::none) << "without a key";
+    EXPECT_EQ(hashing->choose({*message_}, routees).who, Choice::Who::none) << "without a key";
 }
 
 TEST_F(LogicTest, ConsistentHashingFindsTheKeyInTheMessage) {
@@ -164,11 +164,11 @@ TEST_F(LogicTest, ConsistentHashingFindsTheKeyInTheMessage) {
     const ByteVector without = body("name", "x");
     Message *keyed = Message::make(word, with);
     Message *keyless = Message::make(word, without);
-    EXPECT_EQ(hashing->choose(*keyed, {}, routees).index, choose(*hashing, routees, stable_hash("42")));
-    EXPECT_EQ(hashing->choose(*keyless, {}, routees).who, Choice::Who::none);
-    EXPECT_EQ(hashing->choose(*message_, {}, routees).who, Choice::Who::none) << "no map";
+    EXPECT_EQ(hashing->choose({*keyed}, routees).index, choose(*hashing, routees, stable_hash("42")));
+    EXPECT_EQ(hashing->choose({*keyless}, routees).who, Choice::Who::none);
+    EXPECT_EQ(hashing->choose({*message_}, routees).who, Choice::Who::none) << "no map";
     const uint64_t given = stable_hash("another");
-    EXPECT_EQ(hashing->choose(*keyed, given, routees).index, choose(*hashing, routees, given)) << "a given key wins";
+    EXPECT_EQ(hashing->choose({*keyed, given}, routees).index, choose(*hashing, routees, given)) << "a given key wins";
     keyed->release();
     keyless->release();
 }

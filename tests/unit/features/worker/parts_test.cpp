@@ -146,7 +146,9 @@ struct ReportRingTest : testing::Test {
 };
 
 TEST_F(ReportRingTest, KeepsTheOrderAndOverwritesNothing) {
-    const auto report = [](int64_t number) { return JobReport{static_cast<JobReport::Kind>(number % 4), number}; };
+    const auto report = [](int64_t number) {
+        return JobReport{static_cast<JobReport::Kind>(number % 4), number, static_cast<CallOutcome>(number % 3)};
+    };
     int64_t written = 0;
     while (worker.write(report(written))) {
         ++written;

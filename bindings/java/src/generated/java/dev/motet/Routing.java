@@ -24,7 +24,8 @@ public final class Routing {
                     Broadcasting,
                     ScatterGather,
                     TailChopping,
-                    ConsistentHashing {
+                    ConsistentHashing,
+                    Affinity {
         /** Returns the value of the property "router", without "-pool" or "-group". */
         String name();
 
@@ -58,7 +59,8 @@ public final class Routing {
     }
 
     /**
-     * The routee with the fewest waiting messages. Routees on other nodes come last, because their number is not known.
+     * The routee with the least work: the fewest waiting messages, or asks of this router that are still open. For a
+     * tell, routees on other nodes come last, because their mailboxes are not known.
      */
     public record SmallestMailbox() implements Logic {
         @Override
@@ -68,8 +70,8 @@ public final class Routing {
     }
 
     /**
-     * Each routee in turn, but those on members with more load less often. Needs router.cluster and
-     * cluster.load.interval.
+     * Each routee in turn, but those on members with more load less often. An ask passes over a routee with too many
+     * open asks. Needs router.cluster and cluster.load.interval.
      *
      * @param metrics the metrics of the load that count, with commas between them: cpu, memory, waiting, or those of
      * the program. Without it, they are cpu and waiting
@@ -184,6 +186,39 @@ public final class Routing {
         @Override
         public String name() {
             return "consistent-hashing";
+        }
+
+        @Override
+        public Map<String, String> settings() {
+            return present(
+                    "router.hash-key", hashKey,
+                    "router.virtual-nodes-factor", virtualNodesFactor);
+        }
+    }
+
+    /**
+     * The routee of the key, as with consistent hashing, but the next one while that is loading, failing or overloaded.
+     * For routees that only cache what they know about a key.
+     *
+     * @param hashKey the field of a message that is its key: text, bytes or an integer. A message without a key is a
+     * dead letter with the cause INVALID, unless it is in a ConsistentHashableEnvelope
+     * @param virtualNodesFactor the number of places of each routee on the hash ring. More places distribute the keys
+     * more evenly (default: 10)
+     */
+    public record Affinity(String hashKey, int virtualNodesFactor) implements Logic {
+        /** All components have their defaults. */
+        public Affinity() {
+            this(null, 10);
+        }
+
+        /** The other components have their defaults. */
+        public Affinity(String hashKey) {
+            this(hashKey, 10);
+        }
+
+        @Override
+        public String name() {
+            return "affinity";
         }
 
         @Override

@@ -232,6 +232,7 @@ class RouterTest {
                 new Routing.Broadcasting(),
                 new Routing.ScatterGather(LONG),
                 new Routing.TailChopping(LONG, Duration.ofMillis(1)),
+                new Routing.Affinity("name"),
                 new Routing.ConsistentHashing("name", 50))) {
             askEach(system.spawn(Props.pool(worker(), logic, 2)), 1);
             askEach(system.spawn(Props.group(logic, List.of("/user/member"))), 1);

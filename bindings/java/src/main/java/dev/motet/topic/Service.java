@@ -7,8 +7,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Sends each message to one of its actors, to each in turn: {@link ActorSystem#service}. Tell or ask its {@link #ref}.
- * Without actors, a message is a dead letter with the cause STOPPED.
+ * Sends each message to one of its actors: {@link ActorSystem#service}. Tell or ask its {@link #ref}. An ask goes to
+ * the actor with the fewest open ones, and a tell to each in turn. Without actors, a message is a dead letter with the
+ * cause STOPPED.
  *
  * <p>It is immutable, and can be used in any thread and in handlers. Its futures are those of {@link ActorRef#ask}.
  */

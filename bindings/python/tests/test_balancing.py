@@ -1,0 +1,155 @@
+"""Work goes where there is room: to the node with the fewest open asks, and into full batches. Time is simulated."""
+
+import asyncio
+import collections
+import contextlib
+import random
+
+import pytest
+
+import motet
+from motet import routing
+from motet.testkit import TestKit
+
+SEED = "motet.tcp://motet@10.0.0.1:2551"
+MEMBER = {"log.level": "off", "cluster.seed-nodes": SEED, "cluster.load.interval": "1s"}
+LOGICS = {"smallest": routing.SmallestMailbox(), "adaptive": routing.Adaptive(), "affinity": routing.Affinity("key")}
+
+
+@motet.message("balancing.Text")
+class Text:
+    key: int = 0
+
+
+@motet.message("balancing.Image")
+class Image:
+    key: int = 0
+
+
+class Model(motet.Actor):
+    """Replies with its number. Without a time, it is broken."""
+
+    def __init__(self, number, seconds):
+        self.number, self.seconds = number, seconds
+
+    async def receive(self, context, job):
+        if self.seconds is None:
+            context.reply(motet.Failure(motet.Code.IO, "the device is lost"))
+        else:
+            await asyncio.sleep(self.seconds)
+            context.reply(Text(self.number))
+
+
+@contextlib.asynccontextmanager
+async def models(way, *times):
+    """Starts a member with a pool for each time. Yields the ref through which a further node reaches them."""
+    async with contextlib.AsyncExitStack() as nodes:
+        web = await nodes.enter_async_context(motet.System(MEMBER))
+        for number, seconds in enumerate(times):
+            node = await nodes.enter_async_context(motet.System(MEMBER))
+            await node.cluster.wait_up(60)
+            pool = motet.pool(motet.Props(Model, number, seconds), routing.Balancing(), 1)
+            await node.service("models").add(node.spawn(pool, "models"))
+        if way == "client":
+            client = motet.System({"log.level": "off", "cluster.client.initial-contacts": SEED})
+            web = await nodes.enter_async_context(client)
+        if way in LOGICS:
+            group = motet.group(LOGICS[way], ["/user/models"]).across_cluster()
+            ref = web.spawn(group)  # its own node has no actor at that path
+        else:
+            ref = web.service("models").ref
+        await asyncio.sleep(10)
+        yield ref
+
+
+async def outcomes(ref, jobs, interval, timeout=3):
+    """Counts the numbers of the models that have replied, and the codes of the errors."""
+    asks = []
+    for job in jobs:
+        asks.append(asyncio.create_task(ref.ask(job, timeout)))
+        await asyncio.sleep(interval)
+    ends = await asyncio.gather(*asks, return_exceptions=True)
+    return collections.Counter(end.code if isinstance(end, motet.Error) else end.key for end in ends)
+
+
+@pytest.mark.parametrize("way", ["service", "client", *LOGICS])
+def test_no_ask_times_out_beside_a_slow_node(way):
+    async def story():
+        async with models(way, 0.1, 0.5) as ref:
+            return await outcomes(ref, map(Text, range(120)), 1 / 8)
+
+    assert set(TestKit(1).run(story())) == {0, 1}
+
+
+@pytest.mark.parametrize("way", ["service", "client", "smallest"])
+def test_a_node_that_fails_at_once_does_not_attract_the_asks(way):
+    async def story():
+        async with models(way, 0.02, 0.02, None) as ref:
+            return await outcomes(ref, map(Text, range(300)), 1 / 60)
+
+    assert 0 < TestKit(1).run(story())[motet.Code.IO] < 15
+
+
+def test_affinity_keeps_a_key_with_its_routee_until_that_is_overloaded():
+    async def story():
+        async with models("affinity", 0.1, 0.1, 0.1) as ref:
+            return [await outcomes(ref, [Text(7)] * 60, interval, 1) for interval in (0.2, 0.05, 0.2)]
+
+    before, overloaded, after = TestKit(1).run(story())
+    assert len(before) == 1 and after == before
+    assert len(overloaded) > 1 and set(overloaded) <= {0, 1, 2}
+
+
+class Batcher(motet.Actor):
+    def __init__(self, log):
+        self.log = log
+
+    async def run(self, jobs):
+        self.log.append([job.key for job in jobs])
+        await asyncio.sleep(0.1)
+        return jobs
+
+    @motet.handles(Text, batch=4)
+    async def texts(self, context, jobs):
+        return await self.run(jobs)
+
+    @motet.handles(Image, batch=4)
+    async def images(self, context, jobs):
+        return await self.run(jobs)
+
+
+def batches(send, is_pooled):
+    """Returns the batches of the messages that wait behind a first one."""
+
+    async def story():
+        async with motet.System({"log.level": "off"}) as system:
+            log = []
+            props = motet.Props(Batcher, log)
+            ref = system.spawn(motet.pool(props, routing.Balancing(), 1) if is_pooled else props)
+            first = asyncio.create_task(ref.ask(Text(), 60))
+            await asyncio.sleep(0.05)
+            await asyncio.gather(first, *send(ref))
+            return log[1:]
+
+    return TestKit(1).run(story())
+
+
+@pytest.mark.parametrize("is_pooled", [False, True])
+def test_asks_of_two_types_form_full_batches(is_pooled):
+    kinds = [Text, Image] * 12
+    random.Random(1).shuffle(kinds)
+    log = batches(lambda ref: [ref.ask(kind(number), 60) for number, kind in enumerate(kinds)], is_pooled)
+    assert [len(batch) for batch in log] == [4] * 6
+    assert log == sorted(map(sorted, log)), "the oldest ask begins each batch"
+
+
+@pytest.mark.parametrize("is_pooled", [False, True])
+def test_a_tell_neither_overtakes_nor_is_overtaken(is_pooled):
+    async def tell(ref, job):
+        ref.tell(job)
+
+    def send(ref):
+        first = [ref.ask(Text(1), 60), ref.ask(Image(2), 60), tell(ref, Text(3))]
+        return [*first, tell(ref, Image(4)), ref.ask(Text(5), 60)]
+
+    assert batches(send, is_pooled) == [[1], [2], [3], [4], [5]]
