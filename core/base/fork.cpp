@@ -19,9 +19,12 @@ constinit std::atomic<uint32_t> forks{0};
 
 namespace {
 
-// The signal number in the owner settings of a file. It is only sent with O_ASYNC, which no file of the engine has. No
+// The signal number in the owner settings of a file. It is only sent with O_ASYNC, which these files do not have. No
 // program uses it.
 constexpr int kMark = SIGSTKFLT;
+
+// The pipes of kill_at_hangup() need their signal number. Their mark is O_APPEND, which has no effect on a pipe.
+constexpr int kKillingFlags = O_ASYNC | O_APPEND;
 
 std::array<std::atomic<std::mutex *>, 16> held_mutexes{};
 
@@ -44,7 +47,8 @@ void unlock_all() {
 bool is_marked(int descriptor) {
     int timeout = 0;
     socklen_t size = sizeof timeout;
-    return fcntl(descriptor, F_GETSIG) == kMark ||
+    const int number = fcntl(descriptor, F_GETSIG);
+    return number == kMark || (number == SIGKILL && (fcntl(descriptor, F_GETFL) & kKillingFlags) == kKillingFlags) ||
            (getsockopt(descriptor, IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout, &size) == 0 && timeout == kTcpMark);
 }
 
@@ -97,5 +101,13 @@ void hold_at_fork(std::mutex &mutex) {
 }
 
 void close_in_child(int descriptor) { (void)fcntl(descriptor, F_SETSIG, kMark); }
+
+// This is signal-driven I/O; see F_SETOWN in fcntl(2). The kernel keeps the group itself, and not its id, so the signal
+// never reaches a later group with the same id.
+void kill_at_hangup(int descriptor, pid_t group) {
+    if (fcntl(descriptor, F_SETSIG, SIGKILL) == 0 && fcntl(descriptor, F_SETOWN, -group) == 0) {
+        (void)fcntl(descriptor, F_SETFL, kKillingFlags);
+    }
+}
 
 }  // namespace motet

@@ -2,6 +2,8 @@
 // there, but the child can start its own.
 #pragma once
 
+#include <sys/types.h>
+
 #include <atomic>
 #include <cstdint>
 #include <mutex>
@@ -21,6 +23,9 @@ void hold_at_fork(std::mutex &mutex);
 // Marks a file or socket that a forked child must close. Otherwise the child would keep the name, lock or port after
 // the parent has ended. The mark ends with the file.
 void close_in_child(int descriptor);
+
+// Makes the kernel kill a process group when the other end of this pipe is closed. A forked child closes this end.
+void kill_at_hangup(int descriptor, pid_t group);
 
 // The mark of TCP connections, which ZeroMQ opens itself: their TCP_USER_TIMEOUT has this value, in milliseconds. An
 // accepted connection inherits the value of its listener.

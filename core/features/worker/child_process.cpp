@@ -146,6 +146,11 @@ Status ChildProcess::start(const Command &command, int inherited) {
         (void)finish();
         return io_error(failed, error);
     }
+    if (!groups_.add(id_)) {
+        error = errno;
+        (void)finish();
+        return io_error(failed, error);
+    }
     exit_ = Descriptor(static_cast<int>(syscall(kPidfdOpen, id_, 0)));
     return {};
 }
@@ -162,11 +167,18 @@ void ChildProcess::signal(int number) const {
     }
 }
 
+void ChildProcess::follow_descendants() {
+    if (id_ != 0) {
+        groups_.look_for_groups(id_);
+    }
+}
+
 std::string ChildProcess::finish() {
     if (id_ == 0) {
         return {};
     }
     signal(SIGKILL);
+    groups_.clear();
     if (!has_exited()) {
         kill(id_, SIGKILL);  // it can have left its group
     }

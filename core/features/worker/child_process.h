@@ -2,7 +2,7 @@
 //
 // The child has default signal handlers and an empty signal mask. Its only descriptors are /dev/null as standard input,
 // two pipes for its output, and kInherited. The kernel kills it when the thread that started it ends, so that thread
-// must own this object.
+// must own this object. Its descendants end with it; see ProcessGroups.
 #pragma once
 
 #include <sys/types.h>
@@ -12,6 +12,7 @@
 
 #include "core/base/descriptor.h"
 #include "core/features/worker/command.h"
+#include "core/features/worker/process_groups.h"
 
 namespace motet {
 
@@ -41,13 +42,17 @@ class ChildProcess {
     // Sends a signal to its process group. Has no effect after finish().
     void signal(int number) const;
 
-    // Kills all remaining processes of its group, and waits for the child. Returns how it ended: "exited with code 1".
+    // Notes the descendants that have left its group, so that they end too. Has no effect after finish().
+    void follow_descendants();
+
+    // Kills it and its descendants, and waits for the child. Returns how it ended: "exited with code 1".
     std::string finish();
 
   private:
     pid_t id_ = 0;
     std::array<Descriptor, 2> outputs_;
     Descriptor exit_;
+    ProcessGroups groups_;
 };
 
 // Returns IO, with a text and the meaning of an error number.
