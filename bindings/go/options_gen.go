@@ -280,8 +280,8 @@ func (props Props) WithBackoff(min time.Duration, options BackoffOptions) Props 
 
 // SupervisionOptions are the options of Supervised. A field with the zero value leaves its property unchanged.
 type SupervisionOptions struct {
-	// Directive: what happens when the actor fails. If it fails during a restart, resume restarts it again. Default:
-	// restart.
+	// Directive: what happens when the actor fails. If it fails during a restart, resume restarts it again. Inside a
+	// worker process, the default is resume. Default: restart.
 	Directive Directive
 	// On: the directive for failures with this code, such as TIMEOUT or FAILED. An actor that does not handle
 	// Terminated fails with UNHANDLED, and is stopped by default.

@@ -482,6 +482,32 @@ class Health(Models):
         (self.folder / "missing").unlink()
         await until(lambda: not problem(system))
 
+    async def test_process_whose_actor_restarts_gets_no_jobs_and_is_not_ready(self):
+        system = self.start()
+        pool, (first, second) = await self.pool(routing.Balancing(), 2, {"process.environment.RESTARTS": "1"}, system)
+        one, other = await routees(pool)
+        (self.folder / "slow").touch()
+        await codes(await send(one, "fail"))
+        await until(lambda: self.log.find("failed and is restarted"))
+        self.assertEqual({(await ask(pool)).pid for _ in range(10)}, {second.pid})
+        self.assertEqual(problem(system), "")
+        await codes(await send(other, "fail"))
+        await until(lambda: "has no worker process that runs" in problem(system))
+        self.release()
+        await until(lambda: not problem(system))
+        again = await ask(one)
+        self.assertEqual(again.pid, first.pid)
+        self.assertNotEqual(again.instance, first.instance)
+
+    async def test_process_whose_restart_hangs_is_replaced(self):
+        worker = self.start().spawn(self.props({"process.environment.RESTARTS": "1", "process.start-timeout": "4s"}))
+        pid = (await ask(worker)).pid
+        (self.folder / "slow").touch()
+        await codes(await send(worker, "fail"))
+        await self.logged(f"worker process {pid} .*it has not restarted its actor within process.start-timeout")
+        self.release()
+        self.assertNotEqual((await ask(worker)).pid, pid)
+
     async def test_timeout_says_that_no_process_runs(self):
         worker = self.start().spawn(in_process("sleep 3600", {"process.stop-timeout": "100ms"}))
         with self.assertRaisesRegex(motet.Error, "which has no worker process that runs"):

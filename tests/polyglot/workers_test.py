@@ -326,15 +326,36 @@ class End(Fixture):
         await system.close()
         self.assertFalse(exists(pid))
 
+    def with_children(self):
+        """Returns a command with two children, one of which leaves its group, and a function for their ids."""
+        note = f'trap "" HUP; echo $$ >> {self.folder}/children; exec sleep 3600'
+        start = (
+            f"sh -c '{note}' & setsid sh -c '{note}' & until [ $(cat {self.folder}/children | wc -l) = 2 ]; do :; done"
+        )
+        (self.folder / "children").touch()
+        line = shlex.join(["sh", "-c", f"{start}; exec {command()}"])
+        return line, lambda: [int(pid) for pid in (self.folder / "children").read_text().split()]
+
+    async def test_the_children_of_a_worker_end_when_it_crashes(self):
+        line, children = self.with_children()
+        worker = self.spawn(line, {"supervision.directive": "stop"})
+        pid = (await ask(worker)).pid
+        self.assertEqual([runs(child) for child in children()], [True, True])
+        os.kill(pid, signal.SIGKILL)
+        await until(lambda: not any(map(runs, children())))
+
     async def test_no_process_outlives_a_killed_parent(self):
-        wrapped = shlex.join(["sh", "-c", command("stubborn") + "; true"])  # the kernel kills only the shell
+        with_children, children = self.with_children()
+        wrapped = shlex.join(["sh", "-c", command("stubborn") + "; true"])
         parents = [
             await asyncio.create_subprocess_exec(
                 *PROGRAMS["python"], "parent", line, stdin=subprocess.PIPE, stdout=subprocess.PIPE
             )
-            for line in (command("stubborn"), wrapped)
+            for line in (with_children, wrapped)
         ]
         pids = [int((await parent.stdout.readline()).split()[-1]) for parent in parents]
+        pids += children()
+        self.assertEqual([runs(pid) for pid in pids], 4 * [True])
         os.kill(pids[0], signal.SIGSTOP)  # it cannot end itself
         for parent in parents:
             parent.kill()

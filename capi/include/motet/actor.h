@@ -126,7 +126,8 @@ motet_system_register_actor(motet_system_t *system, const char *type, const mote
  * Supervision determines what happens when the actor fails:
  *
  *   supervision.directive (restart)       what happens when the actor fails. If it fails during a restart, resume
- *                                         restarts it again. Accepted: restart, stop, resume or escalate
+ *                                         restarts it again. Inside a worker process, the default is resume. Accepted:
+ *                                         restart, stop, resume or escalate
  *   supervision.on.<CODE>                 the directive for failures with this code, such as TIMEOUT or FAILED. An
  *                                         actor that does not handle Terminated fails with UNHANDLED, and is stopped by
  *                                         default. Accepted: restart, stop, resume or escalate

@@ -71,6 +71,12 @@ bool GivenJobs::request_signal() {
 }
 
 void GivenJobs::on_report(JobReport report) {
+    if (report.kind == JobReport::Kind::restarts || report.kind == JobReport::Kind::restarted) {
+        // Attempts that fail belong to the same restart.
+        restarts_ += report.kind == JobReport::Kind::restarts && !is_restarting_ ? 1 : 0;
+        is_restarting_ = report.kind == JobReport::Kind::restarts;
+        return;
+    }
     if (report.kind == JobReport::Kind::answered) {
         producing_.erase(report.number);
         if (auto ask = kept_.extract(report.number)) {
@@ -146,6 +152,11 @@ int64_t GivenJobs::finished() const {
 int64_t GivenJobs::unfinished() const {
     const std::lock_guard lock(mutex_);
     return static_cast<int64_t>(unfinished_.size());
+}
+
+int64_t GivenJobs::restart() const {
+    const std::lock_guard lock(mutex_);
+    return is_restarting_ ? restarts_ : 0;
 }
 
 bool GivenJobs::has_open_asks() {

@@ -48,6 +48,9 @@ class GivenJobs {
     // Returns how jobs have ended since the last call.
     std::vector<JobOutcome> take_outcomes();
 
+    // Returns the number of the restart of the actor that is under way, from 1; 0: none is.
+    int64_t restart() const;
+
     struct Streams {
         int64_t producing;  // their handlers have returned
         int64_t all;        // also the unfinished jobs that request one
@@ -84,6 +87,8 @@ class GivenJobs {
     mutable std::mutex mutex_;
     ReportRing reports_ MOTET_GUARDED_BY(mutex_);
     int64_t given_ MOTET_GUARDED_BY(mutex_) = 0;
+    int64_t restarts_ MOTET_GUARDED_BY(mutex_) = 0;
+    bool is_restarting_ MOTET_GUARDED_BY(mutex_) = false;
     bool is_closed_ MOTET_GUARDED_BY(mutex_) = false;
     std::map<int64_t, Job> unfinished_ MOTET_GUARDED_BY(mutex_);
     std::map<int64_t, Ref> kept_ MOTET_GUARDED_BY(mutex_);  // asks whose handler has returned without an answer

@@ -91,6 +91,9 @@ class JobReports::Observer final : public HandlerObserver {
             first_ = &envelope;
             busy_since_.store(is_lifecycle ? kInSignal : reports_->clock_.mono());
         }
+        if (envelope.type() == types::pre_restart) {  // also after a failure that was not that of a handler
+            report_restart(JobReport::Kind::restarts);
+        }
         if (const Job *job = Job::of(envelope)) {
             job->begin();
         }
@@ -103,6 +106,13 @@ class JobReports::Observer final : public HandlerObserver {
             busy_since_.store(0);
         }
         const bool is_start = envelope.type() == types::pre_start || envelope.type() == types::post_restart;
+        if (code != Code::OK && !is_declined(code)) {  // before the end of the job, after which the next one is given
+            if (Supervisor(actor_.props().supervision).decide(code, FailedAt::work).directive == Directive::restart) {
+                report_restart(JobReport::Kind::restarts);
+            }
+        } else if (is_start) {
+            report_restart(JobReport::Kind::restarted);
+        }
         if (const Job *job = Job::of(envelope)) {
             job->end(envelope, code);
         } else if (is_start && (code == Code::OK || is_declined(code))) {
@@ -112,6 +122,13 @@ class JobReports::Observer final : public HandlerObserver {
 
   private:
     static constexpr Nanos kInSignal = -1;
+
+    // If the actor of the process is a pool, its other routees still work.
+    void report_restart(JobReport::Kind kind) const {
+        if (!actor_.parent()->routing()) {
+            reports_->send(kind, 0);
+        }
+    }
 
     const Ptr<JobReports> reports_;
     const Cell &actor_;                 // owns this object

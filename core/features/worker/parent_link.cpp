@@ -23,6 +23,16 @@ namespace motet {
 
 namespace {
 
+// A restart would load the model again, and cut the streams of all other callers. So the actor resumes after a failure,
+// unless its props have a directive, or settings that only a restart would use.
+void resume_by_default(Supervision &supervision) {
+    if (!supervision.has_directive && !Supervisor(supervision).limits_restarts() && supervision.backoff.least == 0 &&
+        !supervision.all_for_one) {
+        supervision.directive = Directive::resume;
+        supervision.by_code.try_emplace(Code::UNHANDLED, Directive::stop);  // as for every other actor
+    }
+}
+
 // The actor /system/parent. A Check makes it read the channel. A timer repeats that until the actor is created.
 class ParentAgent final : public Behavior {
   public:
@@ -79,6 +89,7 @@ class ParentAgent final : public Behavior {
             props->batch_size = batch_size;
         }
         props->strategies[SpawnStage::execution] = nullptr;  // the parent can be the same program, with the same props
+        resume_by_default(props->supervision);
         reports_->observe(*props);
         const Result<Ptr<Cell>> made = system.spawner().spawn_from(SpawnStage::composition, *system.user_guardian(),
                                                                    props, ActorName::of("$worker"));

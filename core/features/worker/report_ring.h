@@ -21,6 +21,9 @@ struct JobReport {
         ended,     // it was handled or dropped
         kept,      // the same for an ask that has no answer yet
         answered,  // such an ask has ended
+        // These are about the actor, and have no number. They are here because they must not overtake the end of a job.
+        restarts,
+        restarted,
     };
     Kind kind;
     int64_t number;                              // jobs count from 1, in the order of their arrival

@@ -449,7 +449,7 @@ void Worker::report_sickness(const SicknessCheck::Finding &finding, const Cell &
 void Worker::publish(Effects &effects, Nanos now) {
     const WorkerProcess::State current = current_ ? current_->state() : WorkerProcess::State();
     const std::string sickness = current.intake ? health_.sickness(current_.get(), current) : "";
-    const bool runs = current.intake && current.failing.empty() && sickness.empty();
+    const bool runs = current.intake && current.failing.empty() && sickness.empty() && current_->jobs().restart() == 0;
     if (runs || !current.failing.empty()) {
         failure_ = current.failing;
     } else if (!sickness.empty()) {

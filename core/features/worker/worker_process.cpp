@@ -95,6 +95,10 @@ std::string WorkerProcess::supervise(const std::function<void()> &changed) {
         return started.message();
     }
     while (!child_.has_exited()) {
+        if (clock_.mono() >= follow_at_) {
+            follow_descendants();
+        }
+        limit_restart();
         const Nanos deadline = enforce_deadlines();
         if (!is_killed_ && asked_to_exit_ && clock_.mono() >= deadline) {
             proxy_->system().log().warning(name_ + "the process has not exited in time, and is killed");
@@ -214,6 +218,7 @@ void WorkerProcess::on_report(const Channel::Packet &packet) {
         if (!intake.ok()) {
             return end_with(intake.status().message());
         }
+        follow_descendants();  // a model starts its engine while it loads
         publish([&](State &state) {
             state.withheld = std::move(intake.value());
             state.batch_size = parse_integer(packet[2]).value_or(1);
@@ -263,12 +268,29 @@ void WorkerProcess::log_output(size_t stream) {
     }
 }
 
+void WorkerProcess::follow_descendants() {
+    child_.follow_descendants();
+    follow_at_ = clock_.mono() + kFollowInterval;
+}
+
+// A restart of the actor loads its model again, so it has the time limit of a start. Attempts during the first start
+// have no limit of their own.
+void WorkerProcess::limit_restart() {
+    const int64_t restart = jobs_.restart();
+    if (restart != restart_ && settings_->start_timeout > 0 && state().intake) {
+        restart_ = restart;
+        ready_by_ = restart == 0 ? kNever : clock_.mono() + std::min(settings_->start_timeout, kNever / 2);
+    }
+}
+
 // Returns the next deadline.
 Nanos WorkerProcess::enforce_deadlines() {
     if (clock_.mono() >= ready_by_) {
         const std::string failing = state().report.empty() ? state().failing : "it reports " + state().report;
         end_with("it has not " +
-                 (address_ ? "registered and started the actor type \"" + settings_->type + "\"" : "started a system") +
+                 (restart_ != 0 ? "restarted its actor"
+                  : address_    ? "registered and started the actor type \"" + settings_->type + "\""
+                                : "started a system") +
                  " within process.start-timeout, " + std::to_string(settings_->start_timeout / kMillisecond) + " ms" +
                  (failing.empty() ? "" : "; " + failing));
     }
@@ -300,6 +322,7 @@ void WorkerProcess::end_with(std::optional<std::string> outcome) {
     outcome_ = std::move(outcome);
     asked_to_exit_ = true;
     ready_by_ = kNever;
+    follow_descendants();  // after its exit, they are no longer its descendants
     channel_.end_stream();
     if (!address_) {  // it has no system that reads the channel
         child_.signal(SIGTERM);

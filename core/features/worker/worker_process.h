@@ -72,6 +72,7 @@ class WorkerProcess final : public RefCounted {
   private:
     static constexpr Nanos kNever = std::numeric_limits<Nanos>::max();
     static constexpr Nanos kReportDelay = 10 * kMillisecond;
+    static constexpr Nanos kFollowInterval = 500 * kMillisecond;  // for follow_descendants()
 
     std::string supervise(const std::function<void()> &changed);
     Status start();
@@ -80,6 +81,8 @@ class WorkerProcess final : public RefCounted {
     void on_report(const Channel::Packet &packet);
     void end_start();
     void log_output(size_t stream);
+    void follow_descendants();
+    void limit_restart();
     Nanos enforce_deadlines();
     void end_with(std::optional<std::string> outcome);
     template <typename Change> void publish(const Change &change) {
@@ -106,7 +109,9 @@ class WorkerProcess final : public RefCounted {
     Channel channel_;
     std::array<OutputLines, 2> outputs_;
     std::optional<Address> address_;  // of its system, once that has started
-    Nanos ready_by_ = kNever;         // until it is ready, or asked to exit
+    Nanos ready_by_ = kNever;         // while its actor starts or restarts, until it is asked to exit
+    int64_t restart_ = 0;             // to which ready_by_ belongs; see GivenJobs::restart()
+    Nanos follow_at_ = 0;             // the next follow_descendants()
     WorkerHealth health_;
     int64_t finished_ = 0;  // jobs, before the last wait for input
     bool asked_to_exit_ = false;

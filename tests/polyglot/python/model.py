@@ -120,7 +120,10 @@ class Batcher(motet.Actor):
 async def main() -> None:
     async with motet.System(json.loads(os.environ.get("SETTINGS", "{}"))) as system:
         system.register_actor("test.Batcher", Batcher)
-        system.register_actor("test.Model", motet.Props(Model).with_setting("batch-size", os.environ.get("BATCH", "1")))
+        props = motet.Props(Model).with_setting("batch-size", os.environ.get("BATCH", "1"))
+        if "RESTARTS" in os.environ:
+            props = props.supervised(directive=motet.Directive.RESTART)
+        system.register_actor("test.Model", props)
         await system.run_until_terminated()
 
 

@@ -268,7 +268,8 @@ template <std::derived_from<Props> P>
 
 // The options of supervised(). An empty one leaves its property unchanged.
 struct SupervisionOptions {
-    // What happens when the actor fails. If it fails during a restart, resume restarts it again. Default: restart.
+    // What happens when the actor fails. If it fails during a restart, resume restarts it again. Inside a worker
+    // process, the default is resume. Default: restart.
     std::optional<Directive> directive = {};
     // The directive for failures with this code, such as TIMEOUT or FAILED. An actor that does not handle Terminated
     // fails with UNHANDLED, and is stopped by default.

@@ -12,6 +12,11 @@ Status set_dispatcher(Props &props, const PropertyValue &value) {
     return value.text() == "internal" ? value.refusal() : value.store(props, props.dispatcher);
 }
 
+Status set_directive(Props &props, const PropertyValue &value) {
+    props.supervision.has_directive = true;
+    return value.store(props, props.supervision.directive);
+}
+
 Status set_directive_for_code(Props &props, const PropertyValue &value) {
     const std::string name(value.name());
     const std::optional<Code> code = code_named(name);
