@@ -347,6 +347,7 @@ void motet_dispatcher_free(motet_dispatcher_t *dispatcher);
 int32_t motet_dispatcher_fd(motet_dispatcher_t *dispatcher);
 int64_t motet_dispatcher_poll(motet_dispatcher_t *dispatcher, motet_batch_t *batch, int64_t max, int64_t timeout_ms);
 int32_t motet_dispatcher_complete(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t handled, int32_t code, const char *message);
+int32_t motet_dispatcher_fail_batch(motet_dispatcher_t *dispatcher, uint64_t actor, int32_t first);
 int32_t motet_dispatcher_ask(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation, motet_type_t type, const uint8_t *data, size_t size, int64_t timeout_ms, const motet_ref_t *within, const uint8_t *trace, size_t trace_size);
 motet_props_t *motet_props_new_polled(motet_dispatcher_t *dispatcher, uint64_t actor);
 motet_batch_t *motet_batch_new(void);

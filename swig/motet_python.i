@@ -323,6 +323,7 @@ class TYPE: ...
 %nothread motet_direct_return;
 %nothread motet_direct_stash;
 %nothread motet_direct_fail;
+%nothread motet_dispatcher_fail_batch;
 %nothread motet_dispatcher_unhandled;
 %nothread motet_dispatcher_late_reply;
 %nothread motet_dispatcher_stash;

@@ -18,7 +18,8 @@ type BatchMember[T any] struct {
 //		}
 //
 // A message that does not fit its type, or whose caller has given up, is a dead letter and not a member. The result of the
-// handler applies to all members. If it fails, each ask without a reply fails, and the actor fails once.
+// handler applies to all members. If it fails, the actor fails once, and so does each ask without a reply. But if the actor
+// resumes, as it does in a worker process, each of these asks is handled again, alone.
 //
 // Afterwards ctx has no call: only asks with the Context of a member inherit one. Call Batch only inside a handler, before
 // it passes ctx to another goroutine.
@@ -71,13 +72,13 @@ func (d *deliveries) handledBy(ctx *Context) []BatchMember[any] {
 	return []BatchMember[any]{{Context: ctx}}
 }
 
-// endHandler ends the contexts of the messages of a handler. After a failure, the engine fails only the last ask.
-func (d *deliveries) endHandler(ctx *Context, code Code, text string) {
+// endHandler ends the contexts of the messages of a handler. After the failure of a batch, the engine deals with its asks.
+func (d *deliveries) endHandler(ctx *Context, code Code) {
+	if code != CodeOk && len(d.members) > 1 {
+		raw.Dispatcher_fail_batch(ctx.cell.self.system.dispatcher, ctx.cell.number, int(d.members[0].record.index))
+	}
 	for _, member := range d.handledBy(ctx) {
 		if delivered, ok := member.call.(*deliveredCall); ok {
-			if code != CodeOk && member.record != d.next() {
-				member.failCall(uintptr(member.record.sender), &Error{Code: code, Message: text})
-			}
 			delivered.handled()
 		}
 		member.envelope = nil

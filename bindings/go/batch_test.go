@@ -94,6 +94,31 @@ func TestResultOfTheHandlerAppliesToItsBatch(t *testing.T) {
 	}
 }
 
+func TestActorThatResumesRepeatsEachAskOfAFailedBatchAlone(t *testing.T) {
+	settings := map[string]string{"batch-size": "4", "supervision.directive": "resume"}
+	target, release := held(t, local(t), settings, func(ctx *Context, message any) error {
+		jobs := Batch(ctx, message.(number))
+		for _, job := range jobs {
+			if job.Message == (number{1}) {
+				panic("a bad member")
+			}
+			if err := job.Reply(number{int64(len(jobs))}); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	var results []chan any
+	for i := int64(0); i < 6; i++ {
+		results = append(results, askInOrder(t, within(t), target, number{i}))
+	}
+	release()
+	wantFailure(t, results[1], ErrFailed, "a bad member")
+	for i, size := range map[int]int64{0: 4, 2: 1, 3: 1, 4: 2, 5: 2} {
+		wantNext(t, results[i], number{size})
+	}
+}
+
 func TestBatchWithoutABatchSizeHasOneMember(t *testing.T) {
 	for _, message := range []any{newParcel(), filled(2000)} {
 		sizes := make(chan any, 200)

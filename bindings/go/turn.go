@@ -277,7 +277,7 @@ func (c *cell) ended(e *executor, code Code, text string) {
 	env := e.end()
 	if env == nil {
 		ctx.step.dropIfInterrupted(ctx)
-		c.deliveries.endHandler(ctx, code, text)
+		c.deliveries.endHandler(ctx, code)
 		if code == CodeOk {
 			c.deliveries.handled++
 		}

@@ -140,7 +140,7 @@ int64_t motet_context_batch(motet_context_t *context, motet_receive_fn collect, 
         if (first == nullptr) {
             return MOTET_E_INVALID_STATE;
         }
-        return motet::collect_batch(context->context.self(), first->type(), [&](motet::Context &member) {
+        return motet::collect_batch(context->context.self(), *first, [&](motet::Context &member) {
             const motet_message message(member.envelope(), member.trace());
             motet_context inner(member, context->behavior, &message);
             return contained(inner, [&] { return collect(&inner, &message, state); });

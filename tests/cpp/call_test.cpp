@@ -450,6 +450,33 @@ TEST_F(CppCall, BatchLeavesOutBadAndCanceledMembers) {
     letters.expect<Square>(Code::type_mismatch, 2);
 }
 
+TEST_F(CppCall, ActorThatResumesRepeatsEachAskOfAFailedCoroutineAlone) {
+    std::vector<std::size_t> sizes;
+    const auto square = [&](motet::Context &context, const motet::Batch<Square> &batch) -> motet::Task<> {
+        sizes.push_back(batch.size());
+        context.interleave();
+        (void)co_await context.resolve(context.self().path(), patience);
+        for (const auto &member : batch) {
+            if (member.message.of == 1) {
+                throw std::runtime_error("a bad member");
+            }
+        }
+        for (const auto &member : batch) {
+            member.call.reply(Number{member.message.of * member.message.of});
+        }
+    };
+    const motet::Ref model =
+        system.spawn(motet::supervised(batched(motet::actor(square)), {.directive = motet::Directive::resume}));
+    std::vector<motet::Future<Number>> squares;
+    for (int i = 0; i < 3; ++i) {
+        squares.push_back(model.ask(Square{i}, patience));
+    }
+    EXPECT_EQ(squares[0].get().number, 0);
+    EXPECT_EQ(error_of([&] { return squares[1].get(); }), "FAILED: std::runtime_error: a bad member");
+    EXPECT_EQ(squares[2].get().number, 4);
+    EXPECT_EQ(sizes, (std::vector<std::size_t>{3, 1, 1, 1}));
+}
+
 TEST_F(CppCall, FailedBatchFailsItsAsksAndTheActorOnce) {
     int restarts = 0;
     const auto count = [&](motet::Context &, const motet::PostRestart &) { ++restarts; };

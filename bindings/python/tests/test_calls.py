@@ -616,6 +616,31 @@ def test_a_failed_batch_fails_its_asks_and_the_actor_once(path):
     run_on(path, story, Batcher)
 
 
+@pytest.mark.parametrize("path", ["direct", "router", "remote"])
+def test_an_actor_that_resumes_repeats_each_ask_of_a_failed_batch_alone(path):
+    async def story(system, ref):
+        results = await batch_behind_a_handler(system, ref, [Embed(number) for number in (1, 666, 3, 4, 5, 6)])
+        assert results == [2, Code.FAILED, 6, 8, 10, 12]
+        batches = [[1, 666, 3, 4], [1], [666], [3], [4], [5, 6]]
+        assert (await log_of(ref))[1:] == [f"batch {numbers}" for numbers in batches]
+
+    run_on(path, story, motet.Props(Batcher).supervised(directive=motet.Directive.RESUME))
+
+
+def test_a_bad_request_in_a_worker_process_fails_only_itself():
+    async def story(system, ref):
+        stream = ref.stream(Job("count", 20), PATIENCE, window=2)
+        await anext(stream)
+        assert await code_of(ref.ask(Job("crash"), PATIENCE)) == Code.FAILED
+        while not any("666," in entry or ", 666" in entry for entry in await log_of(ref)):
+            results = await batch_behind_a_handler(system, ref, [Embed(number) for number in (1, 2, 666, 4, 5)])
+            assert results == [2, 4, Code.FAILED, 8, 10]
+        assert await values(stream) == list(range(1, 20))
+        assert "restart" not in await log_of(ref)
+
+    run_on("worker", story, Batcher)
+
+
 def test_a_plain_batch_handler_also_takes_direct_messages():
     class Single(motet.Actor):
         @motet.handles(Embed, batch=1)

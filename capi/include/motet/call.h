@@ -129,6 +129,9 @@ MOTET_API void motet_stream_free(MOTET_TAKES MOTET_NULLABLE motet_stream_t *stre
  * retains the sender for the reply. If it returns another code than MOTET_OK, that message becomes a dead letter, and
  * the others are not affected. An ask that gets no reply fails when the instance of the actor ends.
  *
+ * If the handler then fails, the actor fails once, and so do the asks of the batch that have no answer. But if the
+ * actor resumes, as it does in a worker process, each of them is handled again, alone. So only a faulty one fails.
+ *
  * Returns the number of messages that collect has accepted; INVALID; or INVALID_STATE (no message is being handled).
  * Since 0.1. */
 MOTET_API int64_t motet_context_batch(motet_context_t *context, motet_receive_fn collect, MOTET_NULLABLE void *state);

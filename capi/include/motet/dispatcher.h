@@ -127,6 +127,13 @@ MOTET_API int64_t motet_dispatcher_poll(motet_dispatcher_t *dispatcher, motet_ba
 MOTET_API int32_t motet_dispatcher_complete(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t handled,
                                             int32_t code, MOTET_NULLABLE const char *message);
 
+/* Says that the handler that fails has taken several deliveries as a batch (docs/calls.md). first: the index of the
+ * first one. Then report the failure with motet_dispatcher_complete(), for the last one. The engine repeats or fails
+ * the asks among them that have no answer, as motet_context_batch() describes.
+ *
+ * Returns MOTET_OK, or NOT_FOUND if the actor has no such delivery. Since 0.1. */
+MOTET_API int32_t motet_dispatcher_fail_batch(motet_dispatcher_t *dispatcher, uint64_t actor, int32_t first);
+
 /* Sends a message as motet_ref_ask() does. The reply is a delivery of this dispatcher with this correlation number.
  * within: the call whose deadline and cancellation it inherits, as after motet_call_enter(); NULL: none. Since 0.1. */
 MOTET_API int32_t motet_dispatcher_ask(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation,

@@ -20,6 +20,7 @@
 namespace motet {
 
 class ActorTimers;
+class BatchAsks;
 class Continuations;
 class Offload;
 class Stash;
@@ -64,7 +65,8 @@ struct ColdState : Pooled {
     std::unique_ptr<HandlerObserver> handler_observer;
     std::unique_ptr<ActorTimers> timers;
     std::unique_ptr<Continuations> continuations;
-    std::vector<Ref> open_asks;  // that it has received and can still answer
+    std::shared_ptr<BatchAsks> batch;  // of the running handler; its continuations share it
+    std::vector<Ref> open_asks;        // that it has received and can still answer
 
     std::unique_ptr<Stash> stash;
     EnvelopeList left_direct;             // direct messages that it gives back at its end; see motet_direct_return()
@@ -74,6 +76,7 @@ struct ColdState : Pooled {
     TraceContext cause;                  // of the last failure, restart or stop
     std::string explanation;             // of the failure that the running handler is about to return
     Envelope *failed_message = nullptr;  // until the actor is restarted or resumed
+    bool has_failed_batch = false;       // BatchAsks has dealt with the ask of the message that is about to fail
     Status restart_reason;               // of the last restart
     FailureHistory failures;
     std::string end_reason;  // describes the failure that stopped the actor; constant once the mailbox is closed

@@ -2,6 +2,7 @@
 
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/ask/ask.h"
+#include "core/local/actor/ask/batch_asks.h"
 #include "core/local/actor/ask/continuations.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/builtin_messages.h"
@@ -20,6 +21,13 @@ namespace {
 // No handler runs after the polled dispatcher of the actor was closed, or after the close of its system has timed out.
 inline bool can_run_handler(const Cell &cell) { return cell.state().behavior() && !cell.system().cut_off(); }
 
+// Returns the outcome for the actor, after a handler has returned another code than OK.
+[[gnu::noinline]] Code outcome_of_error(Cell &cell, const Envelope &message, Code code) {
+    const ColdState *cold = cell.state().cold_if_any();
+    return cold && cold->batch && !is_declined(code) ? cold->batch->fail(cell, code, cold->explanation)
+                                                     : excuse(cell, message.sender(), code);
+}
+
 // trace: of the messages that the handler sends.
 template <typename Handler>
 inline Code run_in_trace(Cell &cell, const Envelope &message, const TraceContext &trace, const Handler &handler) {
@@ -29,9 +37,10 @@ inline Code run_in_trace(Cell &cell, const Envelope &message, const TraceContext
     Code code = Code::NO_MEMORY;
     (void)if_memory_allows([&] { code = handler(context); });
     if (code != Code::OK) [[unlikely]] {
-        code = excuse(cell, message.sender(), code);
+        code = outcome_of_error(cell, message, code);
     }
     if (ColdState *cold = cell.state().cold_if_any()) [[unlikely]] {
+        cold->batch = nullptr;
         if (cold->timers) {
             cold->timers->handled();
         }
@@ -84,12 +93,16 @@ inline Code run_behavior(Cell &cell, const Envelope &message) {
 void fail_with_message(Cell &cell, Envelope *message, Code code, std::string_view text) {
     cell.state().set_cause(message->trace());
     text = text.empty() ? code_text(code) : text;
-    if (!cell.output_gate()) {  // a gate notifies the asker itself, behind the messages that it still holds
+    ColdState &cold = cell.state().cold();
+    if (std::exchange(cold.has_failed_batch, false)) {
+        if (is_open_ask(*message)) {  // it is repeated, and that message holds the ask now
+            release_ask(cell, *message->sender());
+        }
+    } else if (!cell.output_gate()) {  // a gate notifies the asker itself, behind the messages that it still holds
         // A retriable code is about a call that the handler has made. The ask itself has begun, so a retry is not safe.
         const Code reported = code_retriable(code) ? Code::FAILED : code;
         (void)if_memory_allows([&] { Ask::fail(*message, reported, text, &cell); });  // else it ends by its timeout
     }
-    ColdState &cold = cell.state().cold();
     cold.drop_failed_message();
     cold.failed_message = message;
     LifecycleDriver(cell).fail(code, text, FailedAt::work);
@@ -119,6 +132,7 @@ void run_continuation(Cell &cell, Envelope *tick) {
     }
     Code code = Code::OK;
     if (can_run_handler(cell)) {
+        cell.state().cold().batch = entry->batch;
         code = run_handler(cell, *entry->message, false,
                            [&](Context &context) { return entry->continuation->run(context, *entry->future); });
     }
@@ -191,10 +205,16 @@ inline bool handle_usual_message(Cell &cell, Envelope &message) {
     }
 }
 
-int64_t collect_batch(Cell &cell, TypeId type, const std::function<Code(Context &)> &collect) {
+int64_t collect_batch(Cell &cell, const Envelope &first, const std::function<Code(Context &)> &collect) {
+    // The members are collected as if by handlers of their own, which must not see the batch.
+    std::shared_ptr<BatchAsks> batch = std::exchange(cell.state().cold().batch, nullptr);
+    if (!batch) {
+        batch = std::make_shared<BatchAsks>();
+        batch->add(first);
+    }
     int64_t accepted = 0;
-    for (int64_t taken = 1; taken < cell.props().batch_size; ++taken) {
-        Envelope *message = take_for_batch(cell, type);
+    for (int64_t taken = 1; taken < cell.props().batch_size && !comes_alone(first); ++taken) {
+        Envelope *message = take_for_batch(cell, first.type());
         if (!message) {
             break;
         }
@@ -202,8 +222,15 @@ int64_t collect_batch(Cell &cell, TypeId type, const std::function<Code(Context 
             const Code result = collect(context);
             return result == Code::OK || is_declined(result) ? result : Code::TYPE_MISMATCH;
         });
-        accepted += code == Code::OK ? 1 : 0;
+        if (code == Code::OK) {
+            ++accepted;
+            batch->add(*message);
+        }
         apply_outcome(cell, message, code, cell.state().take_explanation());
+    }
+    // A gate can hold back the reply of an ask that still seems open.
+    if (!cell.output_gate() && !is_signal(first.type())) {
+        cell.state().cold().batch = std::move(batch);
     }
     return accepted;
 }

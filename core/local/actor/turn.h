@@ -21,7 +21,7 @@ bool run_turn(Cell &cell, int throughput);
 void handle_message(Cell &cell, Envelope *message);
 
 // Runs a function as the handler of each further message of a batch; see motet_context_batch().
-int64_t collect_batch(Cell &cell, TypeId type, const std::function<Code(Context &)> &collect);
+int64_t collect_batch(Cell &cell, const Envelope &first, const std::function<Code(Context &)> &collect);
 
 // Acts on the result of a handler, and takes its message. text describes a failure.
 void apply_outcome(Cell &cell, Envelope *message, Code code, std::string_view text);

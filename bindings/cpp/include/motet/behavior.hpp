@@ -109,16 +109,7 @@ template <class M, class Values> void reply_to(Context &, const Batch<M> &batch,
 
 // Runs a handler, or a part of a coroutine.
 template <class M, class Run> void run_handler(const M &, Run run) { run(); }
-template <class M, class Run> void run_handler(const Batch<M> &batch, Run run) {
-    try {
-        within({}, run);
-    } catch (...) {
-        for (std::size_t i = 1; i < batch.size(); ++i) {  // the engine fails the first one
-            fail_with_current_exception(batch[i].call);
-        }
-        throw;
-    }
-}
+template <class M, class Run> void run_handler(const Batch<M> &, Run run) { within({}, run); }
 
 // A message that a coroutine handles. Context and message live as long as the coroutine, so it can take them by
 // reference.

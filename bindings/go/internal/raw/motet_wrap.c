@@ -2284,6 +2284,23 @@ intgo _wrap_dispatcher_complete_raw(motet_dispatcher_t *_swig_go_0, long long _s
 }
 
 
+intgo _wrap_dispatcher_fail_batch_raw(motet_dispatcher_t *_swig_go_0, long long _swig_go_1, intgo _swig_go_2) {
+  motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
+  uint64_t arg2 ;
+  int32_t arg3 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_dispatcher_t **)&_swig_go_0; 
+  arg2 = (uint64_t)_swig_go_1; 
+  arg3 = (int32_t)_swig_go_2; 
+  
+  result = (int32_t)motet_dispatcher_fail_batch(arg1,arg2,arg3);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
 intgo _wrap_dispatcher_ask_raw(motet_dispatcher_t *_swig_go_0, motet_ref_t *_swig_go_1, long long _swig_go_2, intgo _swig_go_3, _goslice_ _swig_go_4, long long _swig_go_5, motet_ref_t *_swig_go_6, _goslice_ _swig_go_7) {
   motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
   motet_ref_t *arg2 = (motet_ref_t *) 0 ;

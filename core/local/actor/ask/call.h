@@ -84,6 +84,10 @@ class Call {
     };
     Progress progress() const;
 
+    // Keeps its message out of all later batches; see BatchAsks.
+    void isolate() { is_isolated_.store(true); }
+    bool is_isolated() const { return is_isolated_.load(); }
+
     // Decides whether a handler begins: returns OK, TIMEOUT or CANCELED. what: the actor and the type of the message.
     Code begin(uint64_t what) MOTET_OUTWARD;
 
@@ -123,6 +127,7 @@ class Call {
     CallPlace place_;
     const bool is_stream_;
     std::atomic<bool> wants_end_{false};
+    std::atomic<bool> is_isolated_{false};
     std::atomic<Code> status_{Code::OK};  // changed under the lock
     std::atomic<Code> error_{Code::OK};
     mutable std::mutex mutex_;

@@ -38,7 +38,8 @@ class Continuations {
         Ptr<Future> future;
         Envelope *message = nullptr;  // the original one
         std::unique_ptr<Continuation> continuation;
-        Envelope *tick = nullptr;  // of an exclusive one, until it is taken
+        std::shared_ptr<BatchAsks> batch;  // that its handler has taken; mostly nullptr
+        Envelope *tick = nullptr;          // of an exclusive one, until it is taken
 
         ~Entry();
     };

@@ -286,6 +286,17 @@ bool PolledDispatcher::is_cancelled(uint64_t actor) {
     return turn != turns_.end() ? turn->second.cancelled : cell && !cell->allows_handlers();
 }
 
+Code PolledDispatcher::fail_batch(uint64_t actor, int32_t first) {
+    const std::lock_guard lock(mutex_);
+    const auto found = turns_.find(actor);
+    Checkout *checkout = found == turns_.end() || first < 0 ? nullptr : found->second.cell->polled()->checkout();
+    if (!checkout || !checkout->at(static_cast<size_t>(first))) {
+        return Code::NOT_FOUND;
+    }
+    checkout->set_failed_batch(static_cast<size_t>(first));
+    return Code::OK;
+}
+
 Code PolledDispatcher::unhandled(uint64_t actor, int32_t index, std::string_view why) {
     Ptr<Cell> cell;
     Envelope *copy = nullptr;

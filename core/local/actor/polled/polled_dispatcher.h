@@ -58,6 +58,7 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
     int64_t poll(Batch &batch, int64_t max, Nanos timeout);
     int64_t await(Batch &batch, uint64_t correlation, Nanos timeout);
     Result<bool> complete(uint64_t actor, int64_t handled, Code code, std::string text);  // true: the turn is delegated
+    Code fail_batch(uint64_t actor, int32_t first);
     Code unhandled(uint64_t actor, int32_t index, std::string_view why);
     Code stash(uint64_t actor, const ActorRef *sender, TypeId type, Bytes payload, const TraceContext &trace);
     int64_t unstash_all(uint64_t actor);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/local/actor/actor_timers.h"
+#include "core/local/actor/ask/batch_asks.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
 #include "core/local/actor/next_message.h"
@@ -75,7 +76,9 @@ bool begin_polled_turn(Cell &cell, size_t most) {
     for (size_t bytes = 0; Envelope *message = take_next_message(cell);) {
         add_to_checkout(cell, message);
         if (cell.props().batch_size > 1) {
-            fill_batch(cell, checkout.messages());
+            if (!comes_alone(*message)) {
+                fill_batch(cell, checkout.messages());
+            }
             break;
         }
         bytes += message->payload().size();
@@ -96,6 +99,20 @@ bool begin_polled_turn(Cell &cell, size_t most) {
     cell.polled()->end_checkout();
     end_turn(cell);
     return false;
+}
+
+// Returns the outcome of the last of these messages, whose handler has returned this code. first: see failed_batch().
+static Code outcome_of_last(Cell &cell, const std::vector<Envelope *> &messages, std::optional<size_t> first, Code code,
+                            std::string_view text) {
+    if (!first || *first >= messages.size() || is_declined(code) || is_signal(messages.back()->type()) ||
+        cell.output_gate()) {
+        return excuse(cell, messages.back()->sender(), code);
+    }
+    BatchAsks batch;
+    for (size_t i = *first; i < messages.size(); ++i) {
+        batch.add(*messages[i]);
+    }
+    return batch.fail(cell, code, text);
 }
 
 void complete_checkout(Cell &cell, size_t handled, Code code, std::string_view text) {
@@ -127,13 +144,15 @@ void complete_checkout(Cell &cell, size_t handled, Code code, std::string_view t
     }
     const bool returns_signal = ended < taken.size() && is_lifecycle_signal(taken.back()->type());
     Envelope *signal = returns_signal ? checkout.take_last() : nullptr;
+    const std::optional<size_t> batch = checkout.failed_batch();
     const std::vector<Envelope *> messages = checkout.end(ended, cell.system().clock().mono());
     cell.polled()->end_checkout();
     if (signal) {
         LifecycleDriver(cell).return_signal(signal);
     }
+    const Code last = messages.size() > handled ? outcome_of_last(cell, messages, batch, code, text) : Code::OK;
     for (size_t i = 0; i < messages.size(); ++i) {
-        const Code outcome = i < handled ? Code::OK : excuse(cell, messages[i]->sender(), code);
+        const Code outcome = i < handled ? Code::OK : last;
         if (HandlerObserver *observer = handler_observer_of(cell)) {
             observer->ended(*messages[i], outcome);
         }

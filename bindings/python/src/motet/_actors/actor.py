@@ -33,8 +33,9 @@ def handles(*types: type | str, batch: int | None = None) -> Callable[[_Function
 
     batch: the method gets a list of the waiting messages of one type, at most so many: 1 to 10,000. It does not wait
     for further ones. It returns a list with an entry for each: the reply, an exception that fails only this ask, or
-    None for no reply. It can also return None for all. If it raises an exception, all its asks fail, and the actor
-    fails once. Its context has no sender. The largest number of a class is the property batch-size of its actors.
+    None for no reply. It can also return None for all. If it raises an exception, the actor fails once, and so do all
+    its asks. But if the actor resumes, as it does in a worker process, each ask is handled again, alone. Its context
+    has no sender. The largest number of a class is the property batch-size of its actors.
     """
     if batch is not None and not 1 <= batch <= _LARGEST_BATCH:
         raise ValueError(f"batch: {batch} is not allowed; use 1 to {_LARGEST_BATCH}")

@@ -27,7 +27,7 @@ def run(begun: Outcome, deliveries: Sequence[Delivery], index: int) -> tuple[Out
     """
     first, _, (method, size, message), _ = begun
     cell, members, messages = first._cell, [first], [message]
-    last = first
+    last, start = first, index if deliveries else None
     for number, sender, data, trace, arrival, _, is_ask in deliveries[index + 1 : index + size]:
         if number != deliveries[index][0] or arrival != 0:  # direct messages can come before one with an arrival
             break
@@ -49,10 +49,10 @@ def run(begun: Outcome, deliveries: Sequence[Delivery], index: int) -> tuple[Out
         variables = cell.variables_for(first._trace, None)
         result = variables.run(method, _context(cell, None, first._trace), messages)
         if isawaitable(result):
-            return (last, variables, _finish(result, members, last), None), index
+            return (last, variables, _finish(result, members, last, start), None), index
         _reply(members, result)
     except BaseException as error:
-        _fail(members, last, error)
+        _fail(last, start)
         return (last, None, None, error), index
     finally:
         cell.end_handler(result)
@@ -66,11 +66,11 @@ def _context(cell: Cell, sender: Any, trace: bytes | None) -> Context:
     return context
 
 
-async def _finish(result: Awaitable[Any], members: list[Context], last: Context) -> None:
+async def _finish(result: Awaitable[Any], members: list[Context], last: Context, start: int | None) -> None:
     try:
         _reply(members, await result)
-    except BaseException as error:
-        _fail(members, last, error)
+    except BaseException:
+        _fail(last, start)
         raise
 
 
@@ -93,8 +93,9 @@ def _reply(members: list[Context], replies: Any) -> None:
             member.reply(calls.failure_of(error))
 
 
-def _fail(members: list[Context], last: Context, error: BaseException) -> None:
-    """Fails the open asks. The failure of the actor does this for the last message."""
-    for member in members:
-        if member is not last and member.time_left and not member._cell.node.closed:
-            member.reply(calls.failure_of(error))
+def _fail(last: Context, start: int | None) -> None:
+    """Leaves the asks of a failed batch to the engine. start: the index of the first one; None: a direct message."""
+    cell = last._cell
+    if start is not None and not cell.node.closed:
+        _native.dispatcher_fail_batch(cell.node.dispatcher, cell.number, start)
+        last._sender = None  # the cell must not excuse the failure of all because this caller has given up

@@ -320,6 +320,11 @@ final class ActorRunner {
         Motet.dispatcher_unhandled(dispatcher, delivery.actor(), delivery.index(), reason);
     }
 
+    /** Tells the engine that the handler that fails has taken a batch, so that it deals with all its asks. */
+    void failBatch(Delivery first) {
+        Motet.dispatcher_fail_batch(dispatcher, first.actor(), first.index());
+    }
+
     /** Keeps a message for an actor, with the sender and the trace of the one that it handles. */
     void stash(long actor, ActorRef self, Incoming handled, Types.Outgoing message) {
         int code = handled instanceof DirectMessage

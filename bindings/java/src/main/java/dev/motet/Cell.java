@@ -206,11 +206,6 @@ final class Cell implements Runnable {
         return type == deliveries.get(handled).type() && !SignalTypes.reserved(type) ? deliveries.get(++handled) : null;
     }
 
-    /** Returns whether this is the present delivery; in a batch, that is the last one. */
-    boolean isAt(Delivery delivery) {
-        return deliveries.get(handled) == delivery;
-    }
-
     /** Ends the turn of a handler that waits in {@code System.exit}: it never returns, and the JVM waits for the system. */
     void endIfExiting() {
         Slice slice = context.exiting();

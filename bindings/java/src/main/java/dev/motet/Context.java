@@ -138,8 +138,9 @@ public final class Context {
      * Mailbox#batchSize}, which limits their number. This does not wait for further ones. It leaves out those that are canceled
      * or do not fit their type. The other methods of the context still refer to the first one.
      *
-     * <p>If the handler then throws, all asks of the batch without a reply fail, and the actor fails once. The asks that it
-     * begins from now on inherit no call.
+     * <p>If the handler then throws, the actor fails once, and so do all asks of the batch without a reply. But if the actor
+     * resumes, as it does in a worker process, each of these asks is handled again, alone. The asks that the handler begins from
+     * now on inherit no call.
      *
      * @throws ClassCastException if the current message does not have this class
      * @throws IllegalStateException in a lifecycle hook, or if the handler has taken its batch already
@@ -525,7 +526,7 @@ public final class Context {
         return instance;
     }
 
-    /** A reference to a stopped actor must not keep its data. */
+    /** Neither a restart nor a reference to a stopped actor may keep its data. */
     void dropInstance() {
         instance = null;
     }

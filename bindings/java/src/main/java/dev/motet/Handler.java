@@ -92,18 +92,16 @@ final class Handler {
             List<Incoming> all = slice.batch == null
                     ? List.of(message)
                     : slice.batch.stream().map(BatchMember::incoming).toList();
-            boolean isExcused = all.stream().allMatch(each -> Call.isEndOf(each.asker(), thrown));
-            for (Incoming each : all) {
-                if (isExcused
-                        || each instanceof Delivery member
-                                && !context.cell().isAt(member)) { // The engine fails that one.
-                    Code code = codeOf(thrown).retriable() ? Code.FAILED : codeOf(thrown); // The handler has begun.
+            if (all.stream().allMatch(each -> Call.isEndOf(each.asker(), thrown))) {
+                Code code = codeOf(thrown).retriable() ? Code.FAILED : codeOf(thrown); // The handler has begun.
+                for (Incoming each : all) {
                     context.self().failCall(each.asker(), new Failure(code, text), each.trace());
                 }
-            }
-            if (isExcused) {
                 abortStep(message, text);
                 return null;
+            }
+            if (slice.batch != null && message instanceof Delivery first) {
+                context.cell().runner().failBatch(first);
             }
             context.system()
                     .actorLog()
@@ -153,6 +151,7 @@ final class Handler {
             case Motet.TYPE_POST_RESTART -> context.createInstance().postRestart(context, reason(context, delivery));
             case Motet.TYPE_PRE_RESTART -> {
                 context.clear();
+                context.dropInstance(); // The next one may need its memory.
                 if (instance != null) {
                     instance.preRestart(context, reason(context, delivery));
                 }

@@ -82,6 +82,23 @@ class BatchTest {
     }
 
     @Test
+    void inAWorkerProcessEachAskOfAFailedBatchIsRepeatedAlone() {
+        try (Site site = new Site(Place.PROCESS, 3)) {
+            Soon.await(
+                    () -> {
+                        CompletableFuture<Note> held = site.hold();
+                        List<CompletableFuture<Note>> replies = embed(site, "a", "fatal", "b");
+                        held.cancel(false);
+                        site.expect("canceled: true");
+                        assertTrue(failure(replies.get(1)).getMessage().contains("out of memory"));
+                        return texts(List.of(replies.get(0), replies.get(2))).equals(List.of("a of 3", "b of 1"));
+                    },
+                    "a full batch");
+            assertEquals(new Note("2"), site.ask("count", LONG).join());
+        }
+    }
+
+    @Test
     void withoutABatchSizeEachMessageIsAlone() {
         try (Site site = new Site(Place.DIRECT, 1)) {
             CompletableFuture<Note> held = site.hold();
