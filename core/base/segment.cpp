@@ -328,10 +328,11 @@ bool ForeignSegment::copy(Extent extent, uint8_t *segment) const {
     return pread(file_.get(), segment + extent.offset, extent.size, extent.offset) == ssize_t{extent.size};
 }
 
-// A private mapping that is never written has the pages of the file.
+// A private mapping that is never written has the pages of the file. A library that ignores that an array is read-only,
+// as PyTorch does, must not crash only for large ones. So a write is allowed, and copies its page.
 bool ForeignSegment::map(Extent extent, uint8_t *segment) const {
-    return mmap(segment + extent.offset, extent.size, PROT_READ, MAP_PRIVATE | MAP_FIXED, file_.get(), extent.offset) !=
-           MAP_FAILED;
+    return mmap(segment + extent.offset, extent.size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_FIXED, file_.get(),
+                extent.offset) != MAP_FAILED;
 }
 
 }  // namespace motet

@@ -1,7 +1,10 @@
 // The loops over the values of a message that would be too slow in Python. _native.pyi describes the functions.
 #include "direct.h"
 
+#include <algorithm>
 #include <cstdint>
+#include <cstdlib>
+#include <new>
 #include <utility>
 
 namespace motet::python {
@@ -73,20 +76,34 @@ struct Tensor {
     uint64_t offset;
 };
 
+struct OldTensor {
+    static constexpr const char *kName = "dltensor";  // of its capsule
+
+    Tensor tensor;
+    void *owner;
+    void (*deleter)(OldTensor *);
+};
+
 struct VersionedTensor {
+    static constexpr const char *kName = "dltensor_versioned";
+
     uint32_t major, minor;
-    void *owner, *deleter;
+    void *owner;
+    void (*deleter)(VersionedTensor *);
     uint64_t flags;
     Tensor tensor;
 };
 
+constexpr int kHighestRank = 32;
+constexpr int32_t kCpu = 1, kCudaHost = 3;
+
 }  // namespace
 
 static const Tensor *tensor_of(PyObject *capsule) {
-    if (!PyCapsule_IsValid(capsule, "dltensor_versioned")) {
-        return static_cast<Tensor *>(PyCapsule_GetPointer(capsule, "dltensor"));
+    if (!PyCapsule_IsValid(capsule, VersionedTensor::kName)) {
+        return static_cast<Tensor *>(PyCapsule_GetPointer(capsule, OldTensor::kName));
     }
-    const auto *versioned = static_cast<VersionedTensor *>(PyCapsule_GetPointer(capsule, "dltensor_versioned"));
+    const auto *versioned = static_cast<VersionedTensor *>(PyCapsule_GetPointer(capsule, VersionedTensor::kName));
     if (versioned->major != 1) {
         PyErr_Format(PyExc_ValueError, "version 1 of DLPack is expected, not %u", versioned->major);
         return nullptr;
@@ -96,8 +113,6 @@ static const Tensor *tensor_of(PyObject *capsule) {
 
 // The capsule keeps the tensor, and frees it.
 static Object copy_dlpack(PyObject *capsule) {
-    constexpr int kHighestRank = 32;
-    constexpr int32_t kCpu = 1, kCudaHost = 3;
     const Tensor *tensor = tensor_of(capsule);
     if (!tensor) {
         return Object();
@@ -124,11 +139,68 @@ static Object copy_dlpack(PyObject *capsule) {
         }
         PyTuple_SetItem(lengths.get(), i, PyLong_FromSsize_t(shape[i]));
     }
+    if (lengths && view.len > 0 && !tensor->data) {
+        return Object(PyErr_Format(PyExc_ValueError, "the array has no memory for its elements: copy it first"));
+    }
     const Object data(lengths ? PyBytes_FromStringAndSize(nullptr, view.len) : nullptr);
     if (!data || (view.len > 0 && PyBuffer_ToContiguous(PyBytes_AsString(data.get()), &view, view.len, 'C') < 0)) {
         return Object();
     }
     return Object(Py_BuildValue("iiOO", tensor->code, tensor->bits, lengths.get(), data.get()));
+}
+
+// Returns a capsule with a copy of the data. One block holds all parts of the tensor, so its consumer can free it on
+// any thread, also after the end of Python.
+template <class Managed>
+static Object make_capsule(Managed managed, uint8_t code, uint8_t bits, PyObject *shape, const Py_buffer &data) {
+    struct alignas(256) Head {  // DLPack asks for this alignment of the data
+        Managed managed;
+        int64_t shape[kHighestRank], strides[kHighestRank];
+    };
+    void *block = nullptr;
+    if (posix_memalign(&block, alignof(Head), sizeof(Head) + static_cast<size_t>(data.len)) != 0) {
+        return Object(PyErr_NoMemory());
+    }
+    Head *head = new (block) Head{managed, {}, {}};
+    char *elements = static_cast<char *>(block) + sizeof(Head);
+    std::copy_n(static_cast<const char *>(data.buf), data.len, elements);
+    const auto rank = static_cast<int32_t>(PyTuple_Size(shape));
+    uint64_t stride = 1;  // it can overflow if another dimension is empty
+    for (int32_t i = rank - 1; i >= 0; --i) {
+        head->shape[i] = PyLong_AsLongLong(PyTuple_GetItem(shape, i));
+        head->strides[i] = static_cast<int64_t>(stride);
+        stride *= static_cast<uint64_t>(std::max<int64_t>(head->shape[i], 1));
+    }
+    head->managed.tensor = {elements, kCpu, 0, rank, code, bits, 1, head->shape, head->strides, 0};
+    head->managed.deleter = [](Managed *self) { std::free(self); };
+    const auto destroy = [](PyObject *capsule) {  // a consumer renames the capsule when it takes the tensor
+        if (PyCapsule_IsValid(capsule, Managed::kName)) {
+            std::free(PyCapsule_GetPointer(capsule, Managed::kName));
+        }
+    };
+    Object capsule(PyErr_Occurred() ? nullptr : PyCapsule_New(block, Managed::kName, destroy));
+    if (!capsule) {
+        std::free(block);
+    }
+    return capsule;
+}
+
+static PyObject *make_dlpack(PyObject *, PyObject *arguments) {
+    constexpr uint64_t kIsCopied = 2;
+    uint8_t code = 0, bits = 0;
+    int is_versioned = 0;
+    PyObject *shape = nullptr;
+    Py_buffer data;
+    if (!PyArg_ParseTuple(arguments, "bbO!py*", &code, &bits, &PyTuple_Type, &shape, &is_versioned, &data)) {
+        return nullptr;
+    }
+    Object capsule = PyTuple_Size(shape) > kHighestRank
+                         ? Object(PyErr_Format(PyExc_ValueError, "an array of rank 32 or less is expected"))
+                     : is_versioned
+                         ? make_capsule(VersionedTensor{1, 0, nullptr, nullptr, kIsCopied, {}}, code, bits, shape, data)
+                         : make_capsule(OldTensor{}, code, bits, shape, data);
+    PyBuffer_Release(&data);
+    return capsule.release();
 }
 
 template <bool kTest(PyObject *, PyObject *)> static PyMethodDef test_of_two(const char *name) {
@@ -149,6 +221,7 @@ bool add_value_functions(PyObject *module) {
         test_of_two<has_entries>("has_entries"),
         {"is_plain", [](PyObject *, PyObject *value) { return boolean(is_plain(value)).release(); }, METH_O, nullptr},
         {"copy_dlpack", [](PyObject *, PyObject *capsule) { return copy_dlpack(capsule).release(); }, METH_O, nullptr},
+        {"make_dlpack", make_dlpack, METH_VARARGS, nullptr},
         {}};
     return PyModule_AddFunctions(module, functions) == 0;
 }

@@ -2,6 +2,8 @@
 
 import ctypes
 import struct
+import sys
+import types
 from typing import Annotated, Any
 
 import ml_dtypes
@@ -87,6 +89,45 @@ def test_a_large_array_has_the_value_of_the_moment_of_sending(wire):
     received = wire.send(Numpy(array)).value
     array[:] = 0
     assert_same(received, numpy.ones_like(array))
+
+
+@pytest.mark.parametrize("array", [*LAYOUTS.values(), numpy.ones(1 << 17, numpy.int64), numpy.array([True, False])])
+def test_dlpack_gets_a_writable_copy_of_any_size(wire, array):
+    received = wire.send(Own(array)).value
+    exported = numpy.from_dlpack(received)
+    assert exported.dtype == array.dtype and exported.shape == array.shape and numpy.array_equal(exported, array)
+    exported[...] = 0
+    assert received == motet.Array.of(array) == motet.Array.of(OldTensor(received)) == motet.Array.of(Tensor(received))
+
+
+@pytest.mark.parametrize("demand", [{"copy": False}, {"dl_device": (2, 0)}])
+def test_dlpack_gets_neither_a_view_nor_another_device(demand):
+    with pytest.raises(BufferError, match="a motet.Array is"):
+        motet.Array.of(CUBE).__dlpack__(**demand)
+
+
+class TorchTensor(Tensor):
+    """Stands for torch.Tensor, which is too large for the gate. As in PyTorch 2.10, its export ignores a lazy sign."""
+
+    __module__ = "torch"
+
+    def __init__(self, array, is_negated=False):
+        self._array, self._is_negated = array, is_negated
+
+    def __repr__(self):
+        return repr(self._array)
+
+    def resolve_neg(self):
+        return TorchTensor(-self._array) if self._is_negated else self
+
+
+def test_a_field_for_a_tensor_gets_a_writable_one_with_the_right_sign(wire, monkeypatch):
+    torch = types.SimpleNamespace(Tensor=TorchTensor, from_dlpack=lambda array: TorchTensor(numpy.from_dlpack(array)))
+    monkeypatch.setitem(sys.modules, "torch", torch)
+    cube = holder(Annotated[TorchTensor, motet.ArrayOf("f32", rank=3)])
+    received = wire.send(cube(TorchTensor(CUBE, is_negated=True))).value
+    assert numpy.array_equal(received._array, -CUBE) and received._array.flags.writeable
+    assert wire.refuses(cube(TorchTensor(CUBE[0]))).endswith("an array of rank 3 is expected, not one of rank 2")
 
 
 def test_a_boolean_is_sent_as_0_or_1(wire):

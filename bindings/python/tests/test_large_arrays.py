@@ -2,6 +2,7 @@
 
 import asyncio
 import copy
+import ctypes
 import os
 import pathlib
 import pickle
@@ -56,7 +57,8 @@ def mapping_of(array):
 
 
 def is_shared(array):
-    return mapping_of(array)[0] == "r--p"
+    rights, file = mapping_of(array)
+    return rights == "rw-p" and file != 0
 
 
 def echo(context, message):
@@ -104,6 +106,16 @@ def test_unaligned_elements_of_another_writer_are_copied(wire):
             wire.codec.number_of(Tensors), motet._native.join_payload([payload]), None
         ).values
         assert received.flags.aligned and numpy.array_equal(received, filled(3))
+
+
+def test_a_library_that_writes_to_a_shared_array_does_not_crash():
+    async def main(system, ref):
+        while not is_shared(received := (await ref.ask(Tensors("", [filled(7)]), PATIENCE)).values[0]):
+            pass
+        ctypes.memset(address(received), 0, received.nbytes)  # as a tensor of torch.from_numpy() does
+        assert not received.any()
+
+    with_echo(main)
 
 
 def test_a_shape_that_does_not_fit_fails_only_its_ask():

@@ -46,6 +46,9 @@ def is_plain(value: Any) -> bool:
 def copy_dlpack(capsule: object) -> tuple[int, int, tuple[int, ...], bytes]:
     """Returns the code and the bits of the elements of a tensor, its shape, and its data in C order."""
 
+def make_dlpack(code: int, bits: int, shape: tuple[int, ...], is_versioned: bool, data: bytes | memoryview) -> object:
+    """Returns the capsule of a tensor on the CPU, which has a writable copy of data in C order."""
+
 def join_payload(parts: list[bytes | memoryview]) -> memoryview | None:
     """Copies the parts into a payload that the engine sends without a copy. None if it has no such payload."""
 

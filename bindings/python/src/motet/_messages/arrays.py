@@ -1,6 +1,6 @@
 """Arrays: numbers of one type with a shape.
 
-Knows NumPy and DLPack. Must never need NumPy, nor import it before an array arrives.
+Knows NumPy and DLPack. Must never need NumPy or PyTorch, nor import NumPy before an array arrives.
 """
 
 from __future__ import annotations
@@ -47,6 +47,7 @@ DTYPES = {
 _ONE_OF = f"one of {', '.join(DTYPES)}"
 _BY_NUMPY = {element.numpy: dtype for dtype, element in DTYPES.items()}
 _BY_DLPACK = {(element.dlpack, 8 * element.size): dtype for dtype, element in DTYPES.items()}
+_CPU = (1, 0)  # the device, in DLPack
 _TRUTH = bytes([0] + [1] * 255)
 
 
@@ -55,7 +56,8 @@ class Array:
     """An array that needs no NumPy. It arrives in fields with this hint.
 
     In a field without a type it arrives if NumPy is not installed, and for bf16, which NumPy lacks.
-    `numpy.asarray(array)` gives a read-only view. Raises ValueError if the three fields do not fit each other.
+    `numpy.asarray(array)` gives a read-only view, and `from_dlpack(array)` of any library a writable copy. Raises
+    ValueError if the three fields do not fit each other.
     """
 
     #: The type of the elements: bool, i8 to i64, u8 to u64, f16, bf16, f32 or f64.
@@ -131,12 +133,34 @@ class Array:
             raise TypeMismatch("NumPy has no bf16: import ml_dtypes, or use motet.Array") from None
         return view if dtype is None and not copy else view.astype(dtype or view.dtype, copy=bool(copy))
 
+    def __dlpack__(
+        self,
+        *,
+        stream: Any = None,
+        max_version: tuple[int, int] | None = None,
+        dl_device: tuple[int, int] | None = None,
+        copy: bool | None = None,
+    ) -> Any:
+        """Exports a copy, because PyTorch would write to a view although it is marked as read-only."""
+        if copy is False:
+            raise BufferError("a motet.Array is read-only, and DLPack gets a copy: numpy.asarray() gives a view")
+        if stream is not None or (dl_device is not None and tuple(dl_device) != _CPU):
+            raise BufferError("a motet.Array is on the CPU: import it there, and then move it to the device")
+        element, is_versioned = DTYPES[self.dtype], max_version is not None and max_version[0] >= 1
+        return _native.make_dlpack(element.dlpack, 8 * element.size, self.shape, is_versioned, self.data)
+
+    def __dlpack_device__(self) -> tuple[int, int]:
+        return _CPU
+
     def __repr__(self) -> str:
         return f"Array({self.dtype!r}, {self.shape}, <{len(self.data)} bytes>)"
 
 
 def _export(values: Any) -> object:
     try:
+        # A view in PyTorch can have a flag that negates its elements. DLPack has no such flag, so the sign would be lost.
+        if hasattr(type(values), "resolve_neg"):
+            values = values.resolve_neg()
         try:
             return values.__dlpack__(max_version=(1, 0))
         except TypeError:  # an older library

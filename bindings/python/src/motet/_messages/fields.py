@@ -57,7 +57,7 @@ class Tag:
 class ArrayOf:
     """Demands an element type, a rank or both: `Annotated[numpy.ndarray, motet.ArrayOf("f32", rank=2)]`.
 
-    It applies to numpy.ndarray and to motet.Array, which lists the element types.
+    It applies to numpy.ndarray, torch.Tensor and motet.Array, which lists the element types.
     """
 
     dtype: str | None = None

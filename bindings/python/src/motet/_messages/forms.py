@@ -512,13 +512,13 @@ def _convert_entries(
 
 
 class Arrays(Form):
-    """An array, which arrives as a motet.Array or as one of NumPy."""
+    """An array. convert: turns the motet.Array that has arrived into the class of the hint; None: it stays."""
 
     what = "an array"
     encodings = frozenset({Array})
 
-    def __init__(self, as_numpy: bool, dtype: str | None, rank: int | None) -> None:
-        self.as_numpy, self.dtype, self.rank = as_numpy, dtype, rank
+    def __init__(self, convert: abc.Callable[[Array], Any] | None, dtype: str | None, rank: int | None) -> None:
+        self.convert, self.dtype, self.rank = convert, dtype, rank
 
     def _checked(self, array: Array) -> Array:
         if self.dtype not in (None, array.dtype):
@@ -529,7 +529,7 @@ class Arrays(Form):
 
     def read(self, value: Any) -> Any:
         array = self._checked(read_array(value))
-        return array.__array__() if self.as_numpy else array
+        return array if self.convert is None else self.convert(array)
 
     def write(self, value: Any) -> Any:
         return write_array(self._checked(borrow(value)))

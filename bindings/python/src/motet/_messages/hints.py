@@ -243,7 +243,9 @@ class Hints:
     def _of_class(self, cls: Any, arguments: tuple[Any, ...], depth: int) -> Form:
         package = cls.__module__.partition(".")[0]
         if cls is Array:
-            return Arrays(False, None, None)
+            return Arrays(None, None, None)
+        if package == "torch" and cls is sys.modules["torch"].Tensor:  # a copy, because no tensor is read-only
+            return Arrays(sys.modules["torch"].from_dlpack, None, None)
         if package == "numpy":
             return _of_numpy(cls, arguments)
         if package == "pydantic" and cls.__name__ in _OF_PYDANTIC:
@@ -325,7 +327,7 @@ class Hints:
                 and mark.dtype in (None, *DTYPES)
                 and mark.rank in (None, *range(HIGHEST_RANK + 1))
             ):
-                return Arrays(form.as_numpy, mark.dtype or form.dtype, form.rank if mark.rank is None else mark.rank)
+                return Arrays(form.convert, mark.dtype or form.dtype, form.rank if mark.rank is None else mark.rank)
             raise TypeError(
                 f"{mark} needs the hint of an array, one of {', '.join(DTYPES)}, and a rank up to {HIGHEST_RANK}"
             )
@@ -404,7 +406,7 @@ def _of_numpy(cls: type, arguments: tuple[Any, ...]) -> Form:
     lengths, (element, *_) = typing.get_args(shape), typing.get_args(dtype) or (Any,)
     is_any = element in (Any, numpy.generic) or isinstance(element, typing.TypeVar)
     rank = len(lengths) if typing.get_origin(shape) is tuple and ... not in lengths else None
-    return Arrays(True, None if is_any else _dtype(numpy, element), rank)
+    return Arrays(Array.__array__, None if is_any else _dtype(numpy, element), rank)
 
 
 def _dtype(numpy: Any, cls: Any) -> str:
