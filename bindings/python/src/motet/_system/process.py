@@ -1,10 +1,11 @@
 """The systems of this process: handles forks, the end of the program, and pools of processes.
 
-Knows multiprocessing, where the program uses it. Must never know how a system closes.
+Knows multiprocessing and gevent, where the program uses them. Must never know how a system closes.
 """
 
 from __future__ import annotations
 
+import asyncio
 import atexit
 import os
 import sys
@@ -18,16 +19,43 @@ _living: weakref.WeakSet[System] = weakref.WeakSet()
 
 
 def check() -> None:
-    """Raises an error while a process of a pool runs the main module again.
+    """Raises an error if this process must not start a system now."""
+    _check_threads()
+    _check_main_module()
 
-    multiprocessing also refuses new processes then.
-    """
+
+def _check_threads() -> None:
+    """The threads of a system wait in the engine. As greenlets, they would never let another one run again."""
+    gevent, eventlet = sys.modules.get("gevent.monkey"), sys.modules.get("eventlet.patcher")
+    if gevent is not None and gevent.is_module_patched("threading"):
+        library, cure = "gevent", "gevent.monkey.patch_all(thread=False, queue=False)"
+    elif eventlet is not None and eventlet.is_monkey_patched("thread"):
+        library, cure = "eventlet", "eventlet.monkey_patch(thread=False)"
+    else:
+        return
+    raise RuntimeError(
+        f"a motet.System needs real threads, but {library} has replaced them by greenlets, so it would freeze this "
+        "process: run gunicorn with `--worker-class gthread`, or Celery with `--pool threads`; if your own program "
+        f"patches, call {cure}"
+    )
+
+
+def _check_main_module() -> None:
+    """Raises an error while a process of a pool runs the main module again, as multiprocessing does."""
     process = sys.modules.get("multiprocessing.process")
     if process is not None and getattr(process.current_process(), "_inheriting", False):
         raise RuntimeError(
             "a motet.System is started while multiprocessing imports the program for a new process, which would be one "
             'more node: start it below `if __name__ == "__main__":`, or in the function that the process runs'
         )
+
+
+def new_event_loop() -> asyncio.AbstractEventLoop:
+    """Returns a loop for another thread. The selector of gevent would work only in this one."""
+    gevent = sys.modules.get("gevent.monkey")
+    if gevent is not None and gevent.is_module_patched("selectors"):
+        return asyncio.SelectorEventLoop(gevent.get_original("selectors", "DefaultSelector")())
+    return asyncio.new_event_loop()
 
 
 def add(system: System) -> None:

@@ -95,7 +95,7 @@ class System(Hosting):
         trace_bridge: shares the current span and baggage with a tracing library: `motet.opentelemetry.Bridge()`.
 
         Raises motet.InvalidError for an unknown key or an invalid value, and TypeError if a hint of a registered
-        message class is still not defined.
+        message class is still not defined. Raises RuntimeError if gevent or eventlet has patched the threads.
         """
         process.check()
         config = make_config(settings, file, environment)
@@ -106,7 +106,7 @@ class System(Hosting):
         try:
             loop = asyncio.get_running_loop()
         except RuntimeError:
-            loop = asyncio.new_event_loop()
+            loop = process.new_event_loop()
             self._thread = threading.Thread(target=self._serve, name="motet", daemon=True)
         try:
             self._node = Node(self, config, loop, self._log, trace_bridge)
