@@ -10,7 +10,7 @@ import contextlib
 import contextvars
 import sys
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
-from concurrent.futures import Future, ThreadPoolExecutor
+from concurrent.futures import CancelledError, Future, ThreadPoolExecutor
 from typing import TYPE_CHECKING, Any
 
 from motet import _native
@@ -27,13 +27,33 @@ if TYPE_CHECKING:
 GIVEN_UP = (Code.TIMEOUT, Code.CANCELED)
 #: After how many seconds a producer that never waits lets the event loop run other tasks.
 _LONGEST_RUN = 0.001
+#: How deep the groups and causes of an exception are searched. Causes can form a cycle.
+_MOST_CAUSES = 16
 #: A lambda returns the result of its last call. These are the results of calls that send, spawn, or start later work.
 _NO_REPLIES = (type(None), Code, ActorRef, asyncio.Handle, Future)
 
 
 def is_excused(context: Context, error: BaseException) -> bool:
     """Whether an error of a handler only reports that its caller has given up."""
-    return (isinstance(error, TimeoutError) or code_of(error) in GIVEN_UP) and context.canceled
+    return _reports_giving_up(error, _MOST_CAUSES) and context.canceled
+
+
+def _reports_giving_up(error: BaseException | None, depth: int) -> bool:
+    """Looks into groups, as a TaskGroup raises them, and behind `raise ... from`."""
+    if error is None or depth == 0:
+        return False
+    if isinstance(error, BaseExceptionGroup):
+        return all(_reports_giving_up(each, depth - 1) for each in error.exceptions)
+    if isinstance(error, asyncio.CancelledError):  # of a task that the handler has awaited, unless it is its own
+        return not _is_task_canceled()
+    if isinstance(error, TimeoutError | CancelledError) or code_of(error) in GIVEN_UP:
+        return True
+    return isinstance(error, Exception) and _reports_giving_up(error.__cause__, depth - 1)
+
+
+def _is_task_canceled() -> bool:
+    task = asyncio.current_task()
+    return task is not None and task.cancelling() > 0
 
 
 def note_given_up(context: Context) -> None:
@@ -132,9 +152,11 @@ async def produce(context: Context, items: Any) -> None:
             if close := getattr(items, "aclose", None):
                 await close()
     except (Exception, asyncio.CancelledError) as error:
-        task, node = asyncio.current_task(), context._cell.node
-        if task is not None and task.cancelling():  # the instance of the actor has ended, which fails the call
+        # Before Python 3.13, a TaskGroup whose task has failed leaves this task marked as canceled. So the mark alone
+        # does not show that the instance of the actor has ended, which fails the call.
+        if isinstance(error, asyncio.CancelledError) and _is_task_canceled():
             raise
+        node = context._cell.node
         if not node.closed and not is_excused(context, error):
             if isinstance(items, Stream) and isinstance(
                 error, Error

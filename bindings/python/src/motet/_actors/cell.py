@@ -8,12 +8,13 @@ from __future__ import annotations
 
 import asyncio
 import contextvars
+import weakref
 from collections.abc import Awaitable, Sequence
 from inspect import isawaitable
 from typing import TYPE_CHECKING, Any
 
 from motet import _native
-from motet._actors import batches, calls
+from motet._actors import batches, calls, release
 from motet._actors.actor import Actor, FunctionActor, Handler, Props
 from motet._actors.context import Context, StepContext
 from motet._actors.results import UNHANDLED, Batch, is_stream
@@ -23,13 +24,15 @@ from motet._base.codes import Code
 from motet._base.errors import Error, code_of, describe, make_error, sayable
 from motet._refs.refs import ActorRef
 from motet._refs.scope import HandlerScope, current
-from motet.signals import Terminated
+from motet.signals import PostRestart, Terminated
 
 if TYPE_CHECKING:
     from motet._native import Delivery, Outcome
     from motet._runtime.node import Node
 
 _MOST_HANDLERS = 1000
+#: For how many seconds a restart waits for the canceled producers of the failed instance.
+_PRODUCERS_END = 5.0
 _DURABLE = _native.DELIVERY_IS_DURABLE
 #: The instance of all actors that are functions.
 _WITHOUT_HOOKS = Actor()
@@ -93,6 +96,7 @@ class Cell(_native.CellBase):
                 if type(outcome[2]) is Batch and not direct:
                     outcome, index = batches.run(outcome, deliveries, index)
                 if not self._conclude(outcome, deliveries, index, direct):
+                    del outcome  # a cycle with the traceback would keep the variables of the handler, such as tensors
                     return
             index += not direct
             if is_late():
@@ -228,6 +232,7 @@ class Cell(_native.CellBase):
             self._fail(context, error, index, direct)
             if not isinstance(error, Exception):
                 raise error
+            del error  # see run()
         elif not deliveries:
             self.resume(None)
         elif direct:
@@ -355,7 +360,10 @@ class Cell(_native.CellBase):
         self.receive = self.extras.earlier_handlers.pop()
 
     def _renew(self) -> Actor:
-        self._extras = None
+        failed = None if self.instance is None or self.instance is _WITHOUT_HOOKS else weakref.ref(self.instance)
+        self.instance = self.receive = self._extras = None
+        if failed is not None:
+            release.collect(failed, self.node.actor_log.release_records)
         instance = (self.behavior if isinstance(self.behavior, Props) else Props(self.behavior))._make()
         receive = instance.receive
         if type(instance) is FunctionActor:
@@ -369,7 +377,16 @@ class Cell(_native.CellBase):
 
     def _post_restart(self, context: Context, data: bytes) -> Any:
         reason = self.node.codec.decode(_native.TYPE_POST_RESTART, data, None)
+        if self._extras is not None and self._extras.producers:
+            return self._restart_after_streams(context, reason)
         return self._renew().post_restart(context, reason)
+
+    async def _restart_after_streams(self, context: Context, reason: PostRestart) -> None:
+        """The producers refer to the failed instance until they have noticed their cancel."""
+        if self.extras.producers:  # they can have ended before this task has begun
+            await asyncio.wait(self.extras.producers, timeout=_PRODUCERS_END)
+        if isawaitable(result := self._renew().post_restart(context, reason)):
+            await result
 
     def _pre_restart(self, context: Context, data: bytes) -> Any:
         reason = self.node.codec.decode(_native.TYPE_PRE_RESTART, data, None)

@@ -1,6 +1,6 @@
 """The log of a system: a thread passes the lines of the engine and of this binding to a logger of the program.
 
-Knows the engine's log and its levels. Must never wait for the logger in another thread, or keep a program from ending.
+Knows the engine's log and its levels. Must never make a line wait for the logger, or keep a program from ending.
 """
 
 from __future__ import annotations
@@ -54,6 +54,11 @@ class LogReader:
             self._records.pop(tag - _MOST_RECORDS, None)
         _native.log_add(self._handle, _NUMBERS[record.levelno], self._system, category, text, tag)
 
+    def release_records(self) -> None:
+        """Waits until the logger has had all records, whose tracebacks keep objects alive. Gives up if it is blocked."""
+        if self._records:
+            _native.log_flush(self._handle)
+
     def close(self) -> None:
         """Waits for the last lines, unless the logger is blocked. Later lines go to standard error. Idempotent."""
         if self._closed:
@@ -68,7 +73,11 @@ class LogReader:
     def _read(self) -> None:
         while True:
             try:
-                self._write(_native.log_take(self._handle, -1))
+                line = _native.log_take(self._handle, -1)
+                try:
+                    self._write(line)
+                finally:
+                    del line  # The engine counts it as written now, when its record is gone too.
             except ClosedError:
                 self._records.clear()
                 return
@@ -76,7 +85,6 @@ class LogReader:
                 sys.excepthook(*sys.exc_info())
 
     def _write(self, line: Any) -> None:
-        """The engine counts the line as written when this function has dropped it."""
         logger, number = self.logger, _native.log_line_level(line)
         system, category, text = (
             _native.log_line_system(line),
@@ -108,6 +116,9 @@ class SystemLog(logging.LoggerAdapter[logging.Logger]):
         self._reader, self._category = reader, category
         level = _native.config_get(config, f"log.category.{category}")
         self._level = _NAMES.get(level or "", logging.CRITICAL + 1)
+
+    def release_records(self) -> None:
+        self._reader.release_records()
 
     def log(self, level: int, msg: object, *args: object, exc_info: Any = None, **_: Any) -> None:
         if level >= self._level:
