@@ -158,7 +158,7 @@ class Array:
 
 def _export(values: Any) -> object:
     try:
-        # A view in PyTorch can have a flag that negates its elements. DLPack has no such flag, so the sign would be lost.
+        # A view in PyTorch can have a flag that negates its elements. DLPack would lose that sign.
         if hasattr(type(values), "resolve_neg"):
             values = values.resolve_neg()
         try:

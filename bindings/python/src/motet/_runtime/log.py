@@ -55,7 +55,7 @@ class LogReader:
         _native.log_add(self._handle, _NUMBERS[record.levelno], self._system, category, text, tag)
 
     def release_records(self) -> None:
-        """Waits until the logger has had all records, whose tracebacks keep objects alive. Gives up if it is blocked."""
+        """Waits until a logger that is not blocked has had all records, whose tracebacks keep objects alive."""
         if self._records:
             _native.log_flush(self._handle)
 
