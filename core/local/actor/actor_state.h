@@ -26,6 +26,12 @@ class Offload;
 class Stash;
 class System;
 
+// Of the handler that has taken a batch.
+struct BatchState {
+    std::shared_ptr<BatchAsks> asks;  // while it runs; its continuations share them
+    bool has_failed = false;          // and BatchAsks has dealt with the ask of the message that is about to fail
+};
+
 // What the parent of an entity knows about the messages that the entity has taken and left.
 struct Usage {
     // Any thread can read these two. They are kept only for an actor with an input gate.
@@ -65,8 +71,8 @@ struct ColdState : Pooled {
     std::unique_ptr<HandlerObserver> handler_observer;
     std::unique_ptr<ActorTimers> timers;
     std::unique_ptr<Continuations> continuations;
-    std::shared_ptr<BatchAsks> batch;  // of the running handler; its continuations share it
-    std::vector<Ref> open_asks;        // that it has received and can still answer
+    BatchState batch;
+    std::vector<Ref> open_asks;  // that it has received and can still answer
 
     std::unique_ptr<Stash> stash;
     EnvelopeList left_direct;             // direct messages that it gives back at its end; see motet_direct_return()
@@ -76,7 +82,6 @@ struct ColdState : Pooled {
     TraceContext cause;                  // of the last failure, restart or stop
     std::string explanation;             // of the failure that the running handler is about to return
     Envelope *failed_message = nullptr;  // until the actor is restarted or resumed
-    bool has_failed_batch = false;       // BatchAsks has dealt with the ask of the message that is about to fail
     Status restart_reason;               // of the last restart
     FailureHistory failures;
     std::string end_reason;  // describes the failure that stopped the actor; constant once the mailbox is closed

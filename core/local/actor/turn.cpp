@@ -24,8 +24,8 @@ inline bool can_run_handler(const Cell &cell) { return cell.state().behavior() &
 // Returns the outcome for the actor, after a handler has returned another code than OK.
 [[gnu::noinline]] Code outcome_of_error(Cell &cell, const Envelope &message, Code code) {
     const ColdState *cold = cell.state().cold_if_any();
-    return cold && cold->batch && !is_declined(code) ? cold->batch->fail(cell, code, cold->explanation)
-                                                     : excuse(cell, message.sender(), code);
+    return cold && cold->batch.asks && !is_declined(code) ? cold->batch.asks->fail(cell, code, cold->explanation)
+                                                          : excuse(cell, message.sender(), code);
 }
 
 // trace: of the messages that the handler sends.
@@ -40,7 +40,7 @@ inline Code run_in_trace(Cell &cell, const Envelope &message, const TraceContext
         code = outcome_of_error(cell, message, code);
     }
     if (ColdState *cold = cell.state().cold_if_any()) [[unlikely]] {
-        cold->batch = nullptr;
+        cold->batch.asks = nullptr;
         if (cold->timers) {
             cold->timers->handled();
         }
@@ -94,7 +94,7 @@ void fail_with_message(Cell &cell, Envelope *message, Code code, std::string_vie
     cell.state().set_cause(message->trace());
     text = text.empty() ? code_text(code) : text;
     ColdState &cold = cell.state().cold();
-    if (std::exchange(cold.has_failed_batch, false)) {
+    if (std::exchange(cold.batch.has_failed, false)) {
         if (is_open_ask(*message)) {  // it is repeated, and that message holds the ask now
             release_ask(cell, *message->sender());
         }
@@ -132,7 +132,7 @@ void run_continuation(Cell &cell, Envelope *tick) {
     }
     Code code = Code::OK;
     if (can_run_handler(cell)) {
-        cell.state().cold().batch = entry->batch;
+        cell.state().cold().batch.asks = entry->batch;
         code = run_handler(cell, *entry->message, false,
                            [&](Context &context) { return entry->continuation->run(context, *entry->future); });
     }
@@ -207,7 +207,7 @@ inline bool handle_usual_message(Cell &cell, Envelope &message) {
 
 int64_t collect_batch(Cell &cell, const Envelope &first, const std::function<Code(Context &)> &collect) {
     // The members are collected as if by handlers of their own, which must not see the batch.
-    std::shared_ptr<BatchAsks> batch = std::exchange(cell.state().cold().batch, nullptr);
+    std::shared_ptr<BatchAsks> batch = std::exchange(cell.state().cold().batch.asks, nullptr);
     if (!batch) {
         batch = std::make_shared<BatchAsks>();
         batch->add(first);
@@ -230,7 +230,7 @@ int64_t collect_batch(Cell &cell, const Envelope &first, const std::function<Cod
     }
     // A gate can hold back the reply of an ask that still seems open.
     if (!cell.output_gate() && !is_signal(first.type())) {
-        cell.state().cold().batch = std::move(batch);
+        cell.state().cold().batch.asks = std::move(batch);
     }
     return accepted;
 }

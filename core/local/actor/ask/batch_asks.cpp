@@ -51,7 +51,7 @@ Code BatchAsks::fail(Cell &cell, Code code, std::string_view text) {
             });
         }
     }
-    cell.state().cold().has_failed_batch = !is_excused;
+    cell.state().cold().batch.has_failed = !is_excused;
     return is_excused ? Code::OK : code;
 }
 
