@@ -71,7 +71,7 @@ void Worker::cancel_replacement() {
         const std::lock_guard lock(mutex_);
         patiently([&]() MOTET_REQUIRES(mutex_) {
             if (replacement_.is_on_trial()) {
-                retire(current_, 0);
+                retired_.take(current_);
             }
             fail_replacement("it was canceled");
         });
@@ -169,6 +169,15 @@ bool Worker::wait_if_full(ActorRef &intake, size_t bytes) {
     return true;
 }
 
+// A replacement can be over before an operator has looked, so the problem stays for a while after it.
+static void report_sickness(const SicknessCheck::Finding &finding, const Cell &proxy, int index) {
+    const ActorId id = ActorMonitor::id_of(proxy);
+    const std::string text = "worker process " + std::to_string(finding.pid) + " of " + id.text() +
+                             ", with the index " + std::to_string(index) + ", was taken out: " + finding.sickness;
+    proxy.system().extensions().find<WorkerProcesses>()->note_sickness({"sick", text, id, finding.age},
+                                                                       finding.is_due ? 30 * kSecond : 3 * kSecond);
+}
+
 void Worker::update() {
     for (bool again = true; std::exchange(again, false);) {
         std::unique_lock lock(mutex_);
@@ -192,7 +201,7 @@ void Worker::update() {
             }));
         }
         if (!effects.finding.sickness.empty()) {
-            (void)if_memory_allows([&] { report_sickness(effects.finding, *proxy); });
+            (void)if_memory_allows([&] { report_sickness(effects.finding, *proxy, settings_->index); });
         }
         if (Routing *routing = effects.gives_back ? proxy->parent()->routing() : nullptr) {
             routing->take_back(*proxy, *proxy->parent());
@@ -227,11 +236,11 @@ Worker::Effects Worker::decide() {
     } else if (phase_ == Phase::active && current_) {
         recycle(effects, current_->state(), now);
     }
-    stop_retired(now);
+    retired_.stop_finished(now);
     publish(effects, now);
     check_health(effects, now);
     end_if_unneeded(effects, now);
-    if (phase_ == Phase::active && !current_ && former_.empty()) {
+    if (phase_ == Phase::active && !current_ && retired_.empty()) {
         current_ = create(effects, now);
     }
     publish(effects, now);
@@ -239,13 +248,7 @@ Worker::Effects Worker::decide() {
 }
 
 void Worker::remove_ended(Effects &effects, Nanos now) {
-    std::erase_if(former_, [&](const Ptr<WorkerProcess> &process) {
-        const WorkerProcess::State state = process->state();
-        if (state.ended && !state.failure.empty()) {
-            effects.log.emplace_back(LogLevel::warning, state.failure);
-        }
-        return state.ended;
-    });
+    retired_.remove_ended([&](const std::string &failure) { effects.log.emplace_back(LogLevel::warning, failure); });
     Ptr<WorkerProcess> &tried = replacement_.is_on_trial() ? current_ : successor_;
     if ((replacement_.is_on_trial() || replacement_.has_successor()) && tried && tried->state().ended) {
         const std::string failure = tried->state().failure;
@@ -280,9 +283,9 @@ bool Worker::is_between_jobs() { return !holds_message_ && current_->jobs().unfi
 
 void Worker::recycle(Effects &effects, const WorkerProcess::State &current, Nanos now) {
     if (successor_ && successor_->state().intake && is_between_jobs()) {
-        retire(current_, now + kLongestRetirement);
+        retired_.take(current_, now + kLongestRetirement);
         current_ = std::exchange(successor_, nullptr);
-    } else if (!successor_ && former_.empty() && current.intake && !current.wear.empty() && now >= recycle_at_ &&
+    } else if (!successor_ && retired_.empty() && current.intake && !current.wear.empty() && now >= recycle_at_ &&
                catching_up_at_ == 0) {
         effects.log.emplace_back(LogLevel::info, "the worker process is recycled: " + current.wear);
         successor_ = create(effects, now);
@@ -305,14 +308,14 @@ void Worker::begin_replacement(Effects &effects, Nanos now) {
     }
     drop_successor();  // one for recycling has the old settings
     if (!takes_jobs(current_)) {
-        retire(current_, now + settings_->grace_period);
+        retired_.take(current_, now + settings_->grace_period);
         replacement_.exits_first = true;
         replacement_.progress.stage = Stage::starting;
     } else if (replacement_.exits_first) {
         replacement_.progress.stage = Stage::draining;
         replacement_.since = now;
         replacement_.last_job = INT64_MAX;
-    } else if (former_.empty()) {
+    } else if (retired_.empty()) {
         replacement_.progress.stage = Stage::starting;
         successor_ = create(effects, now);
     }
@@ -326,7 +329,7 @@ void Worker::continue_replacement(Effects &effects, Nanos now) {
     } else if (stage == Stage::waiting) {
         begin_replacement(effects, now);
     } else if (stage == Stage::draining && has_drained(now)) {
-        retire(current_, now + kLongestRetirement);
+        retired_.take(current_, now + kLongestRetirement);
         stage = Stage::starting;
     } else if (replacement_.is_on_trial() && takes_jobs(current_)) {
         launch_ = replacement_.settings;
@@ -335,11 +338,11 @@ void Worker::continue_replacement(Effects &effects, Nanos now) {
         stage = Stage::ready;
     } else if (stage == Stage::ready && replacement_.may_take_over &&
                (is_between_jobs() || now - replacement_.since >= settings_->grace_period)) {  // a handler can hang
-        retire(current_, now + kLongestRetirement);
+        retired_.take(current_, now + kLongestRetirement);
         current_ = std::exchange(successor_, nullptr);
         launch_ = replacement_.settings;
         stage = Stage::retiring;
-    } else if (stage == Stage::retiring && former_.empty()) {
+    } else if (stage == Stage::retiring && retired_.empty()) {
         stage = Stage::done;
     }
 }
@@ -371,29 +374,13 @@ void Worker::eject(Effects &effects, const std::string &reason, Nanos now) {
     if (phase_ == Phase::active && takes_jobs(current_)) {
         effects.log.emplace_back(LogLevel::warning, "the worker process gets no more work, and is replaced: " + reason);
         drop_successor();
-        retire(current_, now + settings_->grace_period);
-    }
-}
-
-void Worker::retire(Ptr<WorkerProcess> &process, Nanos deadline) {
-    if (process) {
-        former_.push_back(process);
-        process = nullptr;
-        retire_by_ = deadline;
-    }
-}
-
-void Worker::stop_retired(Nanos now) {
-    for (const Ptr<WorkerProcess> &process : former_) {
-        if (now >= retire_by_ || (process->jobs().unfinished() == 0 && !process->jobs().has_open_asks())) {
-            process->stop();
-        }
+        retired_.take(current_, now + settings_->grace_period);
     }
 }
 
 // A replacement that has not been decided yet begins again, with whichever process runs then.
 void Worker::drop_successor() {
-    retire(successor_, retire_by_);
+    retired_.take(successor_);
     if (replacement_.is_undecided()) {
         replacement_.progress.stage = Stage::waiting;
         replacement_.may_take_over = false;
@@ -402,7 +389,7 @@ void Worker::drop_successor() {
 
 void Worker::end_if_unneeded(Effects &effects, Nanos now) {
     const bool runs = state() == State::running;
-    if (!runs || unfinished() > 0 || !former_.empty() || replacement_.is_under_way() ||
+    if (!runs || unfinished() > 0 || !retired_.empty() || replacement_.is_under_way() ||
         (settings_->idle_timeout > 0 && current_->jobs().has_open_asks())) {
         busy_at_ = now;
     }
@@ -416,7 +403,7 @@ void Worker::end_if_unneeded(Effects &effects, Nanos now) {
         !(awaits_calls_ && (open_streams() > 0 || (current_ && current_->jobs().has_open_asks())))) {
         stop_all();
     }
-    if (proxy_ && (is_too_late || (phase_ == Phase::poisoned && !current_ && former_.empty()))) {
+    if (proxy_ && (is_too_late || (phase_ == Phase::poisoned && !current_ && retired_.empty()))) {
         effects.stop = true;
         phase_ = Phase::detached;
     }
@@ -434,16 +421,6 @@ void Worker::check_health(Effects &effects, Nanos now) {
         failure_ = effects.finding.sickness;  // until the next process runs
         eject(effects, failure_, now);
     }
-}
-
-// A replacement can be over before an operator has looked, so the problem stays for a while after it.
-void Worker::report_sickness(const SicknessCheck::Finding &finding, const Cell &proxy) const {
-    const ActorId id = ActorMonitor::id_of(proxy);
-    const std::string text = "worker process " + std::to_string(finding.pid) + " of " + id.text() +
-                             ", with the index " + std::to_string(settings_->index) +
-                             ", was taken out: " + finding.sickness;
-    proxy.system().extensions().find<WorkerProcesses>()->note_sickness({"sick", text, id, finding.age},
-                                                                       finding.is_due ? 30 * kSecond : 3 * kSecond);
 }
 
 void Worker::publish(Effects &effects, Nanos now) {
@@ -497,10 +474,7 @@ int64_t Worker::capacity(const WorkerProcess::State &current, Nanos now) {
 // Returns the streams of all processes whose handlers have returned. An actor that is about to stop cuts its streams,
 // so they do not count then.
 int64_t Worker::open_streams() {
-    int64_t count = current_ ? current_->jobs().streams().producing : 0;
-    for (const Ptr<WorkerProcess> &process : former_) {
-        count += process->jobs().streams().producing;
-    }
+    const int64_t count = (current_ ? current_->jobs().streams().producing : 0) + retired_.open_streams();
     return catching_up_at_ > 0 ? 0 : count;
 }
 
@@ -513,10 +487,8 @@ Ptr<WorkerProcess> Worker::create(Effects &effects, Nanos now) {
 
 void Worker::stop_all() {
     drop_successor();
-    retire(current_, 0);
-    for (const Ptr<WorkerProcess> &process : former_) {
-        process->stop();
-    }
+    retired_.take(current_);
+    retired_.stop_all();
 }
 
 }  // namespace motet

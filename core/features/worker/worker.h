@@ -22,6 +22,7 @@
 #include "core/base/log.h"
 #include "core/features/worker/batch_run.h"
 #include "core/features/worker/pace.h"
+#include "core/features/worker/retired_processes.h"
 #include "core/features/worker/sickness_check.h"
 #include "core/features/worker/worker_process.h"
 #include "core/local/actor/context.h"
@@ -151,12 +152,9 @@ class Worker final : public Offload, public std::enable_shared_from_this<Worker>
     void fail_replacement(std::string failure) MOTET_REQUIRES(mutex_);
     void eject(Effects &effects, const std::string &reason, Nanos now) MOTET_REQUIRES(mutex_);
     bool is_between_jobs() MOTET_REQUIRES(mutex_);
-    void retire(Ptr<WorkerProcess> &process, Nanos deadline) MOTET_REQUIRES(mutex_);
-    void stop_retired(Nanos now) MOTET_REQUIRES(mutex_);
     void drop_successor() MOTET_REQUIRES(mutex_);
     void end_if_unneeded(Effects &effects, Nanos now) MOTET_REQUIRES(mutex_);
     void check_health(Effects &effects, Nanos now) MOTET_REQUIRES(mutex_);
-    void report_sickness(const SicknessCheck::Finding &finding, const Cell &proxy) const;
     void publish(Effects &effects, Nanos now) MOTET_REQUIRES(mutex_);
     int64_t capacity(const WorkerProcess::State &current, Nanos now) MOTET_REQUIRES(mutex_);
     int64_t open_streams() MOTET_REQUIRES(mutex_);
@@ -180,17 +178,16 @@ class Worker final : public Offload, public std::enable_shared_from_this<Worker>
     Phase phase_ MOTET_GUARDED_BY(mutex_) = Phase::detached;
     std::shared_ptr<const WorkerSettings> launch_ MOTET_GUARDED_BY(mutex_);  // of new processes
     Replacement replacement_ MOTET_GUARDED_BY(mutex_);
-    Ptr<WorkerProcess> current_ MOTET_GUARDED_BY(mutex_);              // gets the jobs
-    Ptr<WorkerProcess> successor_ MOTET_GUARDED_BY(mutex_);            // starts meanwhile
-    std::vector<Ptr<WorkerProcess>> former_ MOTET_GUARDED_BY(mutex_);  // these have not exited yet
-    Pace pace_ MOTET_GUARDED_BY(mutex_);                               // of current_
-    std::string failure_ MOTET_GUARDED_BY(mutex_);                     // the last one, until a process runs again
-    bool holds_message_ MOTET_GUARDED_BY(mutex_) = false;              // give() has refused one
-    bool awaits_calls_ MOTET_GUARDED_BY(mutex_) = false;               // while it is poisoned
-    Nanos busy_at_ MOTET_GUARDED_BY(mutex_) = 0;                       // the last time with work
-    Nanos recycle_at_ MOTET_GUARDED_BY(mutex_) = 0;                    // the earliest start of a successor
-    Nanos retire_by_ MOTET_GUARDED_BY(mutex_) = 0;                     // former_ is then stopped, whatever work it has
-    Nanos catching_up_at_ MOTET_GUARDED_BY(mutex_) = 0;                // 0: catch_up() was not called
+    Ptr<WorkerProcess> current_ MOTET_GUARDED_BY(mutex_);    // gets the jobs
+    Ptr<WorkerProcess> successor_ MOTET_GUARDED_BY(mutex_);  // starts meanwhile
+    RetiredProcesses retired_ MOTET_GUARDED_BY(mutex_);
+    Pace pace_ MOTET_GUARDED_BY(mutex_);                   // of current_
+    std::string failure_ MOTET_GUARDED_BY(mutex_);         // the last one, until a process runs again
+    bool holds_message_ MOTET_GUARDED_BY(mutex_) = false;  // give() has refused one
+    bool awaits_calls_ MOTET_GUARDED_BY(mutex_) = false;   // while it is poisoned
+    Nanos busy_at_ MOTET_GUARDED_BY(mutex_) = 0;           // the last time with work
+    Nanos recycle_at_ MOTET_GUARDED_BY(mutex_) = 0;        // the earliest start of a successor
+    Nanos catching_up_at_ MOTET_GUARDED_BY(mutex_) = 0;    // 0: catch_up() was not called
 };
 
 }  // namespace motet
