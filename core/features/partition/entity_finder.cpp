@@ -114,6 +114,7 @@ class EntityFinder final : public Behavior {
     size_t turn_;  // among the members that are asked
     Nanos next_question_ = 0;
     std::optional<Nanos> drain_until_;
+    Nanos drain_time_left_ = 3 * kSecond;  // for all drains of a close together
 };
 
 Code EntityFinder::receive(Context &context, const Envelope &envelope) {
@@ -228,16 +229,16 @@ void EntityFinder::warn_if_late(const EntityRoute &route, Search &search, Nanos 
 // A closing node waits a short time for a host, unless it is a member and sees that there is none. It also waits for
 // partitions that are about to start, since none starts on a node that leaves.
 void EntityFinder::follow_drain(const std::vector<std::string> &missing, Nanos now) {
-    constexpr Nanos kLongest = 3 * kSecond;
     if (!directory_.is_draining()) {
         return;
     }
-    drain_until_ = drain_until_.value_or(now + kLongest);
+    drain_until_ = drain_until_.value_or(now + drain_time_left_);
     const bool has_hope = std::ranges::any_of(missing, [this](const std::string &name) {
         return !singletons_ || nodes_.peers().standing == Standing::joining || layout_in_cluster(name);
     });
     const auto is_flushing = [this](const Entry &entry) { return has_unsent(entry); };
     if (now >= *drain_until_ || (!has_hope && std::ranges::none_of(directory_.take_entries(), is_flushing))) {
+        drain_time_left_ = *std::exchange(drain_until_, std::nullopt) - now;
         directory_.end_drain();
     }
 }
