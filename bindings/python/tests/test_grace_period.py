@@ -225,3 +225,19 @@ def test_a_singleton_finishes_its_stream_before_it_moves():
         assert await model.ask(Count(), 60) == Count()
 
     simulate(story)
+
+
+def test_a_pool_across_the_cluster_lets_a_removed_routee_finish_a_long_stream():
+    async def story():
+        web, server = await members(2)
+        for system in web, server:
+            system.register_actor("grace.Model", Model)
+        props = motet.pool(motet.Props.of_type("grace.Model"), motet.routing.RoundRobin(), 1)
+        pool = web.spawn(props.across_cluster(allow_local_routees=False))
+        await asyncio.sleep(5)
+        stream = reading(pool, 25)
+        await asyncio.sleep(1)
+        await server.close()
+        assert await stream == (25, Code.OK)
+
+    simulate(story)

@@ -41,8 +41,8 @@ class ChildProxy final : public Behavior {
         case types::poison_pill:
         case types::stop_after_calls:
             // Repeated until the child has stopped, because a message can be lost.
-            (void)context.self().timers().start(kPoison, {.delay = kPoisonAgain}, types::poison_pill, {}, {});
-            child_->poisoned = true;
+            child_->poison = envelope.type();
+            (void)context.self().timers().start(kPoison, {.delay = kPoisonAgain}, child_->poison, {}, {});
             return child_->created ? forward(context) : Code::OK;
         case types::remote_child:
             return on_report(context, deployment, static_cast<ChildReport>(envelope.payload()[0]));
@@ -58,8 +58,8 @@ class ChildProxy final : public Behavior {
     static constexpr Nanos kPoisonAgain = 10 * kSecond;
 
     void poison_again(Context &context) const {
-        if (child_->poisoned) {
-            context.self().deliver(patiently([] { return Envelope::certain(types::poison_pill, {}, nullptr, {}); }));
+        if (child_->poison != 0) {
+            context.self().deliver(patiently([&] { return Envelope::certain(child_->poison, {}, nullptr, {}); }));
         }
     }
 

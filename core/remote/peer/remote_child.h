@@ -25,8 +25,8 @@ struct RemoteChild final : RefCounted {
     std::atomic<bool> refused{false};    // the other node has not created it
 
     // Only the proxy uses these.
-    bool created = false;   // it exists
-    bool poisoned = false;  // it must stop after the messages that were sent before
+    bool created = false;  // it exists
+    TypeId poison = 0;     // the pill with which it must stop after the messages that were sent before; 0: none
 };
 
 // What RemoteDeployment reports to a proxy: the first byte of a message that only proxies get.
