@@ -46,6 +46,8 @@ class RemoteCalls::RemoteCall final : public RemoteRef, public Call {
     }
 
     ClientId client() const { return client_; }
+    void note_watched() { is_watched_.store(true); }
+    bool is_watched() const { return is_watched_.load(); }
     void note_passed_on() { is_passed_on_.store(true); }
 
     // Returns whether a stream with this status is open on this node. It also is while its last messages wait for space
@@ -138,6 +140,7 @@ class RemoteCalls::RemoteCall final : public RemoteRef, public Call {
     const ClientId client_;
     Table::iterator entry_;
     std::atomic<int> unsent_ends_{0};
+    std::atomic<bool> is_watched_{false};  // its caller was asked to report its end
     std::atomic<bool> is_passed_on_{false};
     std::atomic<bool> in_pieces_{false};
 };
@@ -155,6 +158,7 @@ Ref RemoteCalls::open(Peer &caller, const Peer &from, const ActorPath &path, con
 
 ClientId RemoteCalls::pass_on(Call &call) {
     if (auto *remote = call.take_wants_end() ? dynamic_cast<RemoteCall *>(&call) : nullptr) {
+        remote->note_watched();
         (void)if_memory_allows([&] { remote->peer().update_call({wire::CallAction::watch, remote->incarnation()}); });
     }
     RemoteCall *stream = RemoteCall::of_client(call);
@@ -271,6 +275,9 @@ void RemoteCalls::on_update(Peer &peer, const wire::CallUpdate &update) {
         }
     } else if (update.action == wire::CallAction::ended) {
         change(peer, update.ask, update.ask, [&](RemoteCall &call) {
+            if (!call.is_watched()) {  // or a caller could end a call that still runs here, and blame its receiver
+                return Call::Due();
+            }
             call.note_error(wire::result_of(update));
             return call.give_up(Call::kReplied);
         });

@@ -114,6 +114,21 @@ TEST_F(ClientLimits, PostNamesItsClientWhateverThatClaims) {
     EXPECT_TRUE(seen.at(0) == seen.at(1) && seen.at(0) != seen.at(2) && seen.at(0) != "0" && seen.at(0) != "2");
 }
 
+// Records about calls keep their order, so the cancel shows that the other one has arrived.
+TEST_F(ClientLimits, StreamStillCountsIfItsClientOnlyClaimsThatItHasEnded) {
+    write_keys();
+    LoopbackNode node("S", 0, limited(files.settings("node")));
+    spawn_producer(node);
+    LoopbackNode web("S", 0, files.settings("web"));
+    const Ptr<Ask> ask = open(web, node);
+    ASSERT_TRUE(soon([&] { return streams_begun() == 1; }));
+    AskHolder &holder = *ask->holders().at(0).node;
+    holder.update_call(wire::call_ended(ask->incarnation(), Code::FAILED));
+    holder.update_call({wire::CallAction::cancel, ask->incarnation()});
+    ASSERT_TRUE(soon([&] { return stream(0).status() != Code::OK; }));
+    EXPECT_EQ(stream(0).result(), Code::CANCELED);
+}
+
 TEST_F(ClientLimits, FollowTheKeyAndNotTheAddress) {
     write_keys();
     LoopbackNode node("S", 0, limited(files.settings("node")));
