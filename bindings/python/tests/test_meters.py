@@ -3,6 +3,7 @@
 import asyncio
 import logging
 import socket
+import tempfile
 import threading
 import urllib.error
 import urllib.request
@@ -97,6 +98,46 @@ def test_code_that_blocks_the_loop_outside_of_handlers_is_logged_with_its_stack(
 
     asyncio.run(blocking_main())
     assert any("blocked for 3 s" in line and "blocking_main" in line for line in lines), lines
+
+
+def test_a_durable_stream_is_slow_only_when_its_items_stop():
+    lines, flows = [], True
+
+    class Lines(logging.Handler):
+        def emit(self, record):
+            lines.append(record.getMessage())
+
+    class Chat(motet.Actor):
+        @motet.handles(Work)
+        async def work(self, context, work):
+            while flows:
+                yield work
+                await asyncio.sleep(0.02)
+            await asyncio.sleep(PATIENCE)
+
+    async def stuck(context, work):
+        await asyncio.sleep(PATIENCE)
+
+    async def main(folder):
+        nonlocal flows
+        logger = logging.Logger("meters")
+        logger.addHandler(Lines())
+        settings = {**LOCAL, **QUICK, "actor.slow-handler-after": "2s", "log.level": "warning"}
+        async with motet.System({**settings, "store.url": f"sqlite:{folder}/store.db"}, log=logger) as system:
+            stream = system.spawn(motet.durable(Chat), "chat").stream(Work(0), PATIENCE)
+            await anext(stream)
+            system.spawn(stuck, "yardstick").tell(Work(0))
+            while not any("/user/yardstick" in line for line in lines):
+                await anext(stream)
+            assert not any("/user/chat" in line for line in lines)
+            flows = False
+            await until(lambda: any("slow handler: /user/chat" in line for line in lines), "the warning")
+            await stream.aclose()
+            for task, *_ in list(system._node.scheduler.waiting.values()):
+                task.cancel()
+
+    with tempfile.TemporaryDirectory() as folder:
+        asyncio.run(main(folder))
 
 
 def test_the_probe_names_actors_only_to_readers_of_the_console():

@@ -139,6 +139,7 @@ Code Call::send(TypeId type, Bytes payload, const ActorRef *sender, const TraceC
     Envelope *item = Envelope::make(type, payload, sender, trace);
     if (const std::lock_guard lock(mutex_); item) {
         sent_ = {sent_.items + 1, sent_.bytes + payload.size()};
+        last_item_at_.store(clock_.mono(), std::memory_order_relaxed);
     }
     const Code code = item ? deliver_item(item) : Code::NO_MEMORY;
     clear_congestion();

@@ -52,7 +52,8 @@ class Call {
 
     Credit credit() const;
     CallPlace &place() { return place_; }
-    Nanos start() const { return start_; }  // on this node
+    Nanos start() const { return start_; }                                                // on this node
+    Nanos last_item_at() const { return last_item_at_.load(std::memory_order_relaxed); }  // 0: none was sent here
 
     // Calls notify once, on any thread: with OK when an item can be sent, or with the status at the end. The end by the
     // deadline may come late, or never. key: unique among its waiters.
@@ -130,6 +131,7 @@ class Call {
     std::atomic<bool> is_isolated_{false};
     std::atomic<Code> status_{Code::OK};  // changed under the lock
     std::atomic<Code> error_{Code::OK};
+    std::atomic<Nanos> last_item_at_{0};
     mutable std::mutex mutex_;
     bool congested_ MOTET_GUARDED_BY(mutex_) = false;
     Credit credit_ MOTET_GUARDED_BY(mutex_);
@@ -143,11 +145,13 @@ class Call {
 // A call whose caller still waits, as it was at one moment.
 struct OpenCall {
     explicit OpenCall(Call &call)
-        : id(&call), place(call.place().seen()), start(call.start()), is_stream(call.is_stream()) {}
+        : id(&call), place(call.place().seen()), start(call.start()), last_item_at(call.last_item_at()),
+          is_stream(call.is_stream()) {}
 
     const Call *id;  // is only compared, because the call may have been destroyed since
     CallPlace::Seen place;
     Nanos start;
+    Nanos last_item_at;
     bool is_stream;
     bool is_unread = false;  // a stream of this node, whose reader has left its items alone for a while
 };

@@ -6,6 +6,7 @@
 #include <unordered_set>
 
 #include "core/local/actor/ask/ask.h"
+#include "core/local/actor/ask/open_calls.h"
 #include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/local/actor/system.h"
 
@@ -43,18 +44,6 @@ bool is_under_way(const OpenCall &call, const Cell *actor) {
     }
     return can_begin(*actor, call) &&
            (!MailboxLoad(*actor).is_idle() || (actor->input_gate() && actor->input_gate()->opens_soon()));
-}
-
-// The extensions come last. So a call that passes to a worker process meanwhile is seen in at least one place.
-std::vector<OpenCall> list_open_calls(System &system) {
-    std::vector<OpenCall> calls;
-    for (const Ref &ask : system.asks().all()) {
-        if (std::optional<OpenCall> call = Ask::from(ask.get())->as_open_call()) {
-            calls.push_back(std::move(*call));
-        }
-    }
-    system.extensions().list_calls(calls);
-    return calls;
 }
 
 // oldest: has a key for each actor that matters, and nullptr for the node.

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <numeric>
+#include <unordered_set>
 
 #include "core/base/segment.h"
+#include "core/local/actor/ask/open_calls.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/monitor/diagnosis.h"
 #include "core/local/actor/path.h"
@@ -42,6 +44,22 @@ void add_ages_of_stuck(MonitorReport &report) {
             group->oldest_handler = std::max(group->oldest_handler, problem.age);
         }
     }
+}
+
+// Returns the actors whose streams have sent an item within this time. The stream of a durable actor is one handler,
+// however long it takes, and is not stuck while its items come.
+std::unordered_set<const ActorRef *> find_streaming(System &system, const Meters::Sample &sample, Nanos within) {
+    std::unordered_set<const ActorRef *> actors;
+    const auto is_slow = [within](const Meters::Running &running) { return running.age >= within; };
+    if (within > 0 && std::ranges::any_of(sample.running, is_slow)) {
+        const Nanos now = system.clock().mono();
+        for (const OpenCall &call : list_open_calls(system)) {
+            if (call.last_item_at > 0 && now - call.last_item_at < within) {
+                actors.insert(call.place.actor.get());
+            }
+        }
+    }
+    return actors;
 }
 
 }  // namespace
@@ -177,7 +195,11 @@ void ActorMonitor::add_handlers(const Meters::Sample &sample, Findings &findings
     constexpr size_t kMaxOfKind = 50;  // that block, and that await
     constexpr size_t kMaxAwaiting = 1000;
     std::array<size_t, 2> listed = {};
+    const std::unordered_set<const ActorRef *> streaming = find_streaming(system_, sample, slow_after_);
     for (const Meters::Running &running : sample.running) {
+        if (running.actor->output_gate() && streaming.contains(running.actor.get())) {
+            continue;
+        }
         const bool waits = running.waits != 0;
         if (const InputGate *gate = running.actor->input_gate(); waits && gate && !gate->describe_wait().empty()) {
             continue;  // its gate holds the ask back, and the owner of the gate reports that
