@@ -63,10 +63,13 @@ class PartitionsActor final : public Behavior {
 
     Code receive(Context &context, const Envelope &envelope) override {
         if (envelope.type() == types::pre_start) {
-            report(context, allocator_->set_share(first_share_));  // first, so that no partition moves twice
+            offer_share(context);  // first, so that no partition moves twice
             subscribe_to_changes(context);
             allocator_->begin(context.system().log());
         } else if (envelope.type() == types::check || kClusterEvents.contains(envelope.type())) {
+            if (is_held_back_) {
+                offer_share(context);
+            }
             wake_parts(context);
         } else if (envelope.type() == types::post_stop) {
             allocator_->end();
@@ -82,6 +85,22 @@ class PartitionsActor final : public Behavior {
     }
 
   private:
+    static constexpr int64_t kPostponement = 1;  // timers
+    static constexpr int64_t kReadiness = 2;
+
+    // A node whose model still loads must not take keys from a node that can answer them. If it is the only host, the
+    // weight 0 has no effect.
+    void offer_share(Context &context) {
+        if (context.system().extensions().hindrance().empty()) {
+            is_held_back_ = false;
+            return report(context, allocator_->set_share(first_share_));
+        }
+        if (!std::exchange(is_held_back_, true)) {
+            (void)allocator_->set_share({.weight = 0, .preferred = {}});  // in a family, that of the first path counts
+        }
+        (void)context.self().timers().start(kReadiness, {.delay = 250 * kMillisecond}, types::check, {}, {});
+    }
+
     // An event concerns few partitions. If each of them got each event, the start of a cluster would cost every node
     // the number of members times the number of partitions.
     void wake_parts(Context &context) {
@@ -95,7 +114,7 @@ class PartitionsActor final : public Behavior {
             }
         }
         if (postponed > 0) {
-            (void)context.self().timers().start(1, {.delay = postponed}, types::check, {}, {});
+            (void)context.self().timers().start(kPostponement, {.delay = postponed}, types::check, {}, {});
         }
     }
 
@@ -105,7 +124,10 @@ class PartitionsActor final : public Behavior {
             !status.ok()) {
             report(context, status);
             context.drop(status.code(), status.message());
-        } else if (request.sender() && request.sender()->is_ask()) {
+            return;
+        }
+        is_held_back_ = false;
+        if (request.sender() && request.sender()->is_ask()) {
             (void)context.reply(types::partition_share, encode_share_reply(share.value(), request.payload()));
         }
     }
@@ -124,6 +146,7 @@ class PartitionsActor final : public Behavior {
     const Ptr<Allocator> allocator_;
     const std::vector<Ptr<LocalPartition>> partitions_;
     const Share first_share_;
+    bool is_held_back_ = false;  // this node has not offered it yet
 };
 
 }  // namespace
