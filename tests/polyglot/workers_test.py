@@ -327,11 +327,10 @@ class End(Fixture):
         self.assertFalse(exists(pid))
 
     def with_children(self):
-        """Returns a command with two children, one of which leaves its group, and a function for their ids."""
+        """Returns a command with three children, of which one leaves its group and one is a daemon, and a function for their ids."""
         note = f'trap "" HUP; echo $$ >> {self.folder}/children; exec sleep 3600'
-        start = (
-            f"sh -c '{note}' & setsid sh -c '{note}' & until [ $(cat {self.folder}/children | wc -l) = 2 ]; do :; done"
-        )
+        start = f"sh -c '{note}' & setsid sh -c '{note}' & (setsid sh -c '{note}' &); "
+        start += f"until [ $(cat {self.folder}/children | wc -l) = 3 ]; do :; done"
         (self.folder / "children").touch()
         line = shlex.join(["sh", "-c", f"{start}; exec {command()}"])
         return line, lambda: [int(pid) for pid in (self.folder / "children").read_text().split()]
@@ -340,7 +339,7 @@ class End(Fixture):
         line, children = self.with_children()
         worker = self.spawn(line, {"supervision.directive": "stop"})
         pid = (await ask(worker)).pid
-        self.assertEqual([runs(child) for child in children()], [True, True])
+        self.assertEqual([runs(child) for child in children()], 3 * [True])
         os.kill(pid, signal.SIGKILL)
         await until(lambda: not any(map(runs, children())))
 
@@ -355,7 +354,7 @@ class End(Fixture):
         ]
         pids = [int((await parent.stdout.readline()).split()[-1]) for parent in parents]
         pids += children()
-        self.assertEqual([runs(pid) for pid in pids], 4 * [True])
+        self.assertEqual([runs(pid) for pid in pids], 5 * [True])
         os.kill(pids[0], signal.SIGSTOP)  # it cannot end itself
         for parent in parents:
             parent.kill()

@@ -11,6 +11,8 @@
 #include <system_error>
 #include <vector>
 
+#include "core/base/patience.h"
+
 namespace motet {
 
 namespace {
@@ -109,7 +111,8 @@ Status io_error(const std::string &text, int number) {
     return {Code::IO, text + ": " + std::generic_category().message(number)};
 }
 
-Status ChildProcess::start(const Command &command, int inherited) {
+Status ChildProcess::start(const Command &command, int inherited, std::string mark) {
+    mark_ = std::move(mark);
     const std::string failed = "cannot start \"" + command.file + "\"";
     std::vector<std::string> variables;
     for (const auto &[name, value] : command.environment) {
@@ -161,6 +164,13 @@ bool ChildProcess::has_exited() const {
     return waitid(P_PID, static_cast<id_t>(id_), &info, WEXITED | WNOHANG | WNOWAIT) != 0 || info.si_pid != 0;
 }
 
+bool ChildProcess::was_terminated() const {
+    siginfo_t info = {};
+    (void)waitid(P_PID, static_cast<id_t>(id_), &info, WEXITED | WNOHANG | WNOWAIT);
+    const int number = info.si_code == CLD_EXITED ? info.si_status - 128 : info.si_status;
+    return info.si_pid != 0 && (number == SIGTERM || number == SIGINT || number == SIGHUP);
+}
+
 void ChildProcess::signal(int number) const {
     if (id_ != 0) {
         kill(-id_, number);
@@ -169,7 +179,7 @@ void ChildProcess::signal(int number) const {
 
 void ChildProcess::follow_descendants() {
     if (id_ != 0) {
-        groups_.look_for_groups(id_);
+        groups_.look_for_groups(id_, mark_);
     }
 }
 
@@ -178,6 +188,7 @@ std::string ChildProcess::finish() {
         return {};
     }
     signal(SIGKILL);
+    (void)if_memory_allows([this] { follow_descendants(); });
     groups_.clear();
     if (!has_exited()) {
         kill(id_, SIGKILL);  // it can have left its group

@@ -25,8 +25,9 @@ class ChildProcess {
     ChildProcess &operator=(const ChildProcess &) = delete;
     ~ChildProcess() { (void)finish(); }
 
-    // Starts a resolved command. The child has the file inherited as descriptor kInherited. Errors: IO.
-    Status start(const Command &command, int inherited);
+    // Starts a resolved command. The child has the file inherited as descriptor kInherited. mark: see ProcessGroups;
+    // empty: none. Errors: IO.
+    Status start(const Command &command, int inherited, std::string mark = {});
 
     // Returns 0 after finish().
     pid_t id() const { return id_; }
@@ -38,6 +39,9 @@ class ChildProcess {
     int exit_descriptor() const { return exit_.get(); }
 
     bool has_exited() const;
+
+    // Returns whether SIGTERM, SIGINT or SIGHUP has ended it. A shell can report that as its exit code.
+    bool was_terminated() const;
 
     // Sends a signal to its process group. Has no effect after finish().
     void signal(int number) const;
@@ -53,6 +57,7 @@ class ChildProcess {
     std::array<Descriptor, 2> outputs_;
     Descriptor exit_;
     ProcessGroups groups_;
+    std::string mark_;
 };
 
 // Returns IO, with a text and the meaning of an error number.

@@ -7,6 +7,7 @@
 #include <csignal>
 #include <cstdlib>
 #include <cstring>
+#include <fstream>
 #include <memory>
 #include <string>
 #include <vector>
@@ -21,6 +22,16 @@ static pid_t parent_of_process(pid_t process) {
     char text[128] = {};
     const char *name_end = read(file.get(), text, sizeof text - 5) > 0 ? std::strrchr(text, ')') : nullptr;
     return name_end ? std::atoi(name_end + 4) : 0;
+}
+
+static bool has_variable(pid_t process, const std::string &variable) {
+    std::ifstream environment("/proc/" + std::to_string(process) + "/environ");
+    for (std::string each; std::getline(environment, each, '\0');) {
+        if (each == variable) {
+            return true;
+        }
+    }
+    return false;
 }
 
 // Not every kernel has /proc/ID/task/ID/children, so this looks at all processes.
@@ -50,7 +61,7 @@ bool ProcessGroups::add(pid_t leader) {
     return true;
 }
 
-void ProcessGroups::look_for_groups(pid_t child) {
+void ProcessGroups::look_for_groups(pid_t child, const std::string &mark) {
     if (parent_of_process(child) != getpid()) {  // /proc is missing, or has the ids of another namespace
         return;
     }
@@ -59,17 +70,24 @@ void ProcessGroups::look_for_groups(pid_t child) {
     });
     std::set<pid_t> others = list_processes();
     std::multimap<pid_t, pid_t> children;
+    std::vector<pid_t> descendants{child};
     for (const pid_t process : others) {
-        if (!strangers_.contains(process)) {
+        if (strangers_.contains(process) || process == child) {
+            continue;
+        }
+        if (!mark.empty() && has_variable(process, mark)) {
+            descendants.push_back(process);
+        } else {
             children.emplace(parent_of_process(process), process);
         }
     }
-    for (std::vector<pid_t> descendants{child}; !descendants.empty();) {
+    while (!descendants.empty()) {
         const pid_t process = descendants.back();
         descendants.pop_back();
         others.erase(process);
-        if (getpgid(process) == process && !lifelines_.contains(process) && lifelines_.size() < kMaxGroups) {
-            (void)add(process);  // the next look tries again
+        if (const pid_t group = getpgid(process);
+            group > 1 && group != getpgrp() && !lifelines_.contains(group) && lifelines_.size() < kMaxGroups) {
+            (void)add(group);  // the next look tries again
         }
         while (const auto next = children.extract(process)) {
             descendants.push_back(next.mapped());

@@ -2,7 +2,8 @@
 //
 // The kernel kills these process groups when this object is cleared, or when this process ends in any way. So it needs
 // no code of either process to run. The descendants are in the group of the child, unless one starts a group of its
-// own, as with setsid(). The kernel does not announce that, so look_for_groups() must be called now and then.
+// own, as with setsid(). The kernel does not announce that, so look_for_groups() must be called now and then. A daemon
+// also leaves the tree of processes. It is recognized by a variable that it has inherited.
 #pragma once
 
 #include <sys/types.h>
@@ -10,6 +11,7 @@
 #include <array>
 #include <map>
 #include <set>
+#include <string>
 
 #include "core/base/descriptor.h"
 
@@ -20,8 +22,9 @@ class ProcessGroups {
     // Adds the group that a process leads. Returns false, and sets errno, if there is no descriptor for it.
     bool add(pid_t leader);
 
-    // Adds the groups that the descendants of a child lead now. REQUIRES: the child has not been reaped.
-    void look_for_groups(pid_t child);
+    // Adds the groups that the descendants of a child are in now. mark: "NAME=value", which only their environments
+    // have. REQUIRES: the child has not been reaped.
+    void look_for_groups(pid_t child, const std::string &mark);
 
     // Kills all processes of the groups.
     void clear() { lifelines_.clear(); }

@@ -94,7 +94,7 @@ std::string WorkerProcess::supervise(const std::function<void()> &changed) {
     if (const Status started = start(); !started.ok()) {
         return started.message();
     }
-    while (!child_.has_exited()) {
+    while (is_running()) {
         if (clock_.mono() >= follow_at_) {
             follow_descendants();
         }
@@ -120,6 +120,17 @@ std::string WorkerProcess::supervise(const std::function<void()> &changed) {
     return !outcome_ ? process + " " + exit : outcome_->empty() ? "" : process + ": " + *outcome_;
 }
 
+// A signal to all processes ends a script that has started the worker, but not the worker. That still has its channel.
+bool WorkerProcess::is_running() {
+    if (!has_lost_script_ && child_.has_exited()) {
+        if (!address_ || !child_.was_terminated()) {
+            return false;
+        }
+        has_lost_script_ = true;
+    }
+    return !has_lost_script_ || channel_.descriptor() >= 0;
+}
+
 Status WorkerProcess::start() {
     System &system = proxy_->system();
     Channel of_worker;
@@ -141,9 +152,9 @@ Status WorkerProcess::start() {
         return io_error("cannot pass the keys of this node to a worker process", errno);
     }
     Command command = settings_->command;
-    command.environment[Channel::kVariable] = Channel::identify(of_worker.descriptor());
+    const std::string id = command.environment[Channel::kVariable] = Channel::identify(of_worker.descriptor());
     command.environment.emplace("PYTHONUNBUFFERED", "1");  // otherwise Python holds back lines that it writes to a pipe
-    started = child_.start(command, of_worker.descriptor());
+    started = child_.start(command, of_worker.descriptor(), Channel::kVariable + ("=" + id));
     name_ = proxy_->path().substr(system.address().text().size()) + " [" + std::to_string(child_.id()) + "]: ";
     publish([&](State &state) { state.pid = child_.id(); });
     if (settings_->start_timeout > 0) {
@@ -163,7 +174,7 @@ void WorkerProcess::read_input(Nanos deadline) {
                        {channel_.descriptor(), POLLIN, 0},
                        {child_.outputs()[0].get(), POLLIN, 0},
                        {child_.outputs()[1].get(), POLLIN, 0},
-                       {child_.exit_descriptor(), POLLIN, 0}};
+                       {has_lost_script_ ? -1 : child_.exit_descriptor(), POLLIN, 0}};
     (void)::poll(inputs, std::size(inputs), static_cast<int>(timeout / kMillisecond) + 1);
     wake_.reset(inputs[0].revents != 0, clock_.mono());
     if (address_) {

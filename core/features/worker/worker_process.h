@@ -75,6 +75,7 @@ class WorkerProcess final : public RefCounted {
     static constexpr Nanos kFollowInterval = 500 * kMillisecond;  // for follow_descendants()
 
     std::string supervise(const std::function<void()> &changed);
+    bool is_running();
     Status start();
     void read_input(Nanos deadline);
     void read_reports(int most);
@@ -113,7 +114,8 @@ class WorkerProcess final : public RefCounted {
     int64_t restart_ = 0;             // to which ready_by_ belongs; see GivenJobs::restart()
     Nanos follow_at_ = 0;             // the next follow_descendants()
     WorkerHealth health_;
-    int64_t finished_ = 0;  // jobs, before the last wait for input
+    int64_t finished_ = 0;          // jobs, before the last wait for input
+    bool has_lost_script_ = false;  // see is_running()
     bool asked_to_exit_ = false;
     bool is_killed_ = false;
     std::optional<std::string> outcome_;  // State::failure; nothing: the exit itself is the failure
