@@ -16,6 +16,7 @@
 #include "core/features/worker/worker_problems.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/context.h"
+#include "core/local/actor/polled/polled_dispatcher.h"
 #include "core/local/actor/system.h"
 #include "core/remote/peer/remoting.h"
 
@@ -71,6 +72,7 @@ class ParentAgent final : public Behavior {
             return;
         }
         if (is_packet(*packet, "create", 3)) {
+            ignore_stop_signals();  // only now: until the parent has heard from it, it ends a process with SIGTERM
             request_ = std::move(*packet);
         }
         if (const Ptr<const Props> type =
@@ -115,9 +117,10 @@ class ParentAgent final : public Behavior {
         (void)context.tell(*made.value(), types::identify, {});  // it answers when it has started
     }
 
+    // Python closes its dispatcher when an exit has ended the event loop. The actor has not stopped itself then.
     void report_end(System &system, const Cell &actor) const {
         (void)channel_.send(
-            system.guardians().closing()
+            system.guardians().closing() || (actor.polled() && actor.polled()->dispatcher().is_closed())
                 ? Channel::Packet{"closing"}
                 : Channel::Packet{"stopped", std::string(end_reason_of(actor).substr(0, kMaxEndReason))});
     }
@@ -204,7 +207,6 @@ Status ParentLink::start(System &system) {
     if (!agent.ok()) {
         return std::move(agent.status());
     }
-    ignore_stop_signals();
     (void)reports_->channel().send({"listening", system.address().text()});
     return system.run_elsewhere("motet-parent", [link, agent = agent.value()] {
         link->beat_until_end(agent->system());
@@ -219,6 +221,8 @@ Status ParentLink::start(System &system) {
 void ParentLink::report_health(const std::string &problem) const {
     (void)reports_->channel().send({"health", problem});
 }
+
+void ParentLink::report_close() const { (void)reports_->channel().send({"failing", "its program closes its system"}); }
 
 void ParentLink::beat_until_end(System &system) const {
     Channel::Packet sent = pack_problems({});

@@ -32,6 +32,9 @@ class ParentLink final : public RefCounted {
     // problem: why the program cannot work; empty: it can again.
     void report_health(const std::string &problem) const;
 
+    // The close waits for the streams under way. Meanwhile the parent must give new work to other processes.
+    void report_close() const;
+
   private:
     Status receive_keys();
     void beat_until_end(System &system) const;

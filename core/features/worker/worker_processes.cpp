@@ -92,6 +92,9 @@ void WorkerProcesses::note_sickness(Problem problem, Nanos listed_for) {
 
 // The asks of a node fail soon after its actors have stopped. A process has sent all its replies when it has exited.
 void WorkerProcesses::drain(std::shared_ptr<void> hold) {
+    if (parent_) {
+        (void)if_memory_allows([this] { parent_->report_close(); });
+    }
     const bool have_stopped = system_ && system_->guardians().closing();
     const std::lock_guard lock(mutex_);
     for (auto &[process, its_hold] : running_) {

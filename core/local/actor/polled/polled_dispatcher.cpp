@@ -51,6 +51,11 @@ bool PolledDispatcher::abandon_turn(const Cell &cell) {
     return !found.empty();
 }
 
+bool PolledDispatcher::is_closed() {
+    const std::lock_guard lock(mutex_);
+    return closed_;
+}
+
 void PolledDispatcher::close() {
     PooledMap<OpenTurn> turns;
     std::vector<Ptr<Cell>> cells;

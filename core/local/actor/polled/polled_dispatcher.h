@@ -37,6 +37,7 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
 
     // Ends polling. Its actors stop, and none of their handlers runs again. Idempotent.
     void close();
+    bool is_closed();
 
     // Returns a number for a request, or for an actor that the engine creates by its type or as a routee.
     uint64_t next_number() { return kMadeHere | made_here_.fetch_add(1, std::memory_order_relaxed); }

@@ -151,7 +151,7 @@ async def produce(context: Context, items: Any) -> None:
         finally:
             if close := getattr(items, "aclose", None):
                 await close()
-    except (Exception, asyncio.CancelledError) as error:
+    except (Exception, asyncio.CancelledError, SystemExit) as error:
         # Before Python 3.13, a TaskGroup whose task has failed leaves this task marked as canceled. So the mark alone
         # does not show that the instance of the actor has ended, which fails the call.
         if isinstance(error, asyncio.CancelledError) and _is_task_canceled():
@@ -169,6 +169,8 @@ async def produce(context: Context, items: Any) -> None:
             elif _native.call_status(context._call) == Code.OK:
                 failure = node.codec.encode(Failure(code_of(error), text))
                 _native.ref_reply(context._cell, context._call, *failure, context._trace)
+        if isinstance(error, SystemExit):  # only now, or the close would wait for this stream
+            raise
 
 
 async def _send_items(context: Context, items: AsyncIterator[Any]) -> None:

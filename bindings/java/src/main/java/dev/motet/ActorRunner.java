@@ -374,9 +374,13 @@ final class ActorRunner {
         return TimeUnit.NANOSECONDS.convert(duration);
     }
 
-    /** Lets the system close though handlers have called {@code System.exit}. */
-    void endExiting() {
-        cells.values().forEach(Cell::endIfExiting);
+    /** Lets the system close though handlers have called {@code System.exit}. Returns whether any has. */
+    boolean endExiting() {
+        boolean any = false;
+        for (Cell cell : cells.values()) {
+            any |= cell.endIfExiting();
+        }
+        return any;
     }
 
     /** Returns the number of actors and routers in memory. */

@@ -440,8 +440,8 @@ public final class ActorSystem implements AutoCloseable {
     private void closeAtExit() {
         try {
             log.beforeExit();
-            runner.endExiting();
-            shutDown(ShutdownReason.PROCESS_EXIT, null, -1);
+            // The ask of a handler that has called System.exit gets no reply, so it would take the whole grace period.
+            shutDown(ShutdownReason.PROCESS_EXIT, null, runner.endExiting() ? 10_000 : -1);
         } catch (MotetException failed) {
             systemLog.write(
                     System.Logger.Level.WARNING,

@@ -206,11 +206,14 @@ final class Cell implements Runnable {
         return type == deliveries.get(handled).type() && !SignalTypes.reserved(type) ? deliveries.get(++handled) : null;
     }
 
-    /** Ends the turn of a handler that waits in {@code System.exit}: it never returns, and the JVM waits for the system. */
-    void endIfExiting() {
+    /**
+     * Ends the turn of a handler that waits in {@code System.exit}: it never returns, and the JVM waits for the system.
+     * Returns whether there is one.
+     */
+    boolean endIfExiting() {
         Slice slice = context.exiting();
         if (slice == null) {
-            return;
+            return false;
         }
         if (slice.current instanceof DirectMessage) {
             slice.direct.removeFirst();
@@ -220,6 +223,7 @@ final class Cell implements Runnable {
         }
         leave(slice, Next.COMPLETE);
         pauseOrSchedule(Next.COMPLETE);
+        return true;
     }
 
     @Override
