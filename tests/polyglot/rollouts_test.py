@@ -7,15 +7,19 @@ import asyncio
 import contextlib
 import json
 import os
+import pathlib
+import shlex
 import signal
 import subprocess
 import unittest
 
-from worker_pools_test import Models, ask, count, open_stream, routees
+from worker_pools_test import COMMAND, Models, ask, count, open_stream, routees, send
 from workers_test import BUILD, HERE, PATIENCE, exists, until
 
 # isort: split
 # The imports above have put these modules on the path.
+from model import Done
+
 import motet
 from motet import Code, routing
 from motet.router import ReplaceWorkers, WorkersReplaced
@@ -158,6 +162,55 @@ class Recovering(Planned):
         self.release()
         self.assertEqual(await replaced, WorkersReplaced(1))
         self.assertEqual(await devices(pool), ["new 0"])
+
+    async def test_a_crash_of_the_new_process_cuts_no_stream_of_the_old_one(self):
+        pool, (first,) = await self.pool(routing.RoundRobin(), 1, OLD)
+        stream, _ = await open_stream(pool)
+        replaced = self.replace(pool, environment=NEW)
+        while (reply := await ask(pool)).pid == first.pid:
+            await asyncio.sleep(0.02)
+        os.kill(reply.pid, signal.SIGKILL)
+        await self.logged("signal 9")
+        tasks = await send(pool)  # it starts the next instance of the proxy
+        self.release()
+        self.assertEqual((await count(stream), await replaced), (1, WorkersReplaced(1)))
+        self.assertEqual((await tasks[0]).device, "new 0")
+
+    async def test_a_worker_outlives_the_script_that_has_started_it(self):
+        system = self.start()
+        script = shlex.join(["sh", "-c", f"{COMMAND}; echo done"])
+        worker = system.spawn(self.props().with_setting("process.command", script))
+        stream, first = await open_stream(worker)
+        shell = os.getpgid(first.pid)
+        os.killpg(shell, signal.SIGTERM)
+        await until(lambda: ") Z " in pathlib.Path(f"/proc/{shell}/stat").read_text())
+        self.assertEqual((await ask(worker)).pid, first.pid)
+        self.release()
+        self.assertEqual(await count(stream), 1)
+        await system.close()
+        await until(lambda: not exists(first.pid))
+
+    async def test_a_node_takes_no_keys_until_its_model_is_loaded(self):
+        async def where(context, job):
+            context.reply(Done(context.system.address, 0, 0, ""))
+
+        async def hosts():
+            return {(await ask(first.entity("chats", key))).instance for key in range(20)}
+
+        cluster = {"cluster.enabled": "on", "cluster.url": f"sqlite:{self.folder}/cluster.db"}
+        first, second = self.start(cluster), self.start(cluster)
+        first.host("chats", where, partitions=4)
+        (self.folder / "slow").touch()
+        second.spawn(self.props())
+        second.host("chats", where, partitions=4)
+        await second.cluster.wait_up(PATIENCE)
+        await until(lambda: self.loads() == 1)
+        for _ in range(50):
+            self.assertEqual(await hosts(), {first.address})
+        self.release()
+        async with asyncio.timeout(PATIENCE):
+            while await hosts() != {first.address, second.address}:
+                await asyncio.sleep(0.1)
 
     async def test_a_close_ends_a_rollout_and_all_its_processes(self):
         system = self.start()

@@ -71,6 +71,9 @@ class Models(Fixture):
     def props(self, settings=None):
         return in_process(COMMAND, settings, motet.Props.of_type("test.Model", str(self.folder)))
 
+    def batcher(self, settings=None):
+        return in_process(COMMAND, settings, motet.Props.of_type("test.Batcher", str(self.folder)))
+
     def start(self, settings=None):
         system = super().start({"cluster.enabled": "off", **(settings or {})})
         self.addCleanup(self.release)
@@ -569,6 +572,39 @@ class Sicknesses(Sickness):
                 (self.folder / "broken.1").unlink()
                 await system.close()
 
+    async def test_broken_worker_that_takes_batches_fails_few_requests(self):
+        self.release()
+        props = self.batcher({"process.environment.DEVICE": "{index}"})
+        pool = self.start().spawn(motet.pool(props, routing.Balancing(), 4))
+        await asyncio.gather(*map(ask, await routees(pool)))
+        (self.folder / "broken.1").touch()
+        self.assertLess(await self.failures(pool, callers=1000), 40)
+
+    async def test_process_whose_batch_calls_exit_is_replaced(self):
+        props = in_process(COMMAND, None, motet.Props.of_type("test.Quitter", ""))
+        pool, pids = self.start().spawn(motet.pool(props, routing.Balancing(), 1)), set()
+        for _ in range(3):
+            pids.add(pid := (await ask(pool)).pid)
+            await codes([*await send(pool, "", range(4)), *await send(pool, "exit"), *await send(pool, "", range(4))])
+            await until(lambda pid=pid: not exists(pid))
+        self.assertEqual((len(pids), len(await routees(pool))), (3, 1))
+        with self.assertRaisesRegex(motet.Error, "SystemExit|exited with code 1"):
+            await count(pool.stream(Done("", 0, 0, ""), PATIENCE))
+
+    async def test_broken_worker_that_is_ready_first_does_not_drain_the_queue(self):
+        (self.folder / "broken.1").touch()
+        for logic in routing.Balancing(), routing.RoundRobin():
+            with self.subTest(logic):
+                (self.folder / "slow").touch()
+                (self.folder / "begun").unlink(missing_ok=True)
+                system = self.start()
+                pool = system.spawn(motet.pool(self.props({"process.environment.DEVICE": "{index}"}), logic, 4))
+                failures = asyncio.create_task(self.failures(pool, callers=1000))
+                await until(lambda: len(self.begun()) >= 12)  # that takes several pauses
+                self.release()
+                self.assertLess(await failures, 50)
+                await system.close()
+
     async def test_one_bad_key_ejects_no_worker(self):
         pool, first = await self.devices(routing.ConsistentHashing("number"), 2)
         bad = await ask(pool, "", 0)
@@ -624,9 +660,6 @@ class Room(Models):
                 await asyncio.gather(*map(ask, await routees(pool)))
                 now = [(await ask(pool, "", number)).pid for number in range(40)]
                 self.assertEqual([pid not in owners for pid in now], [pid == lost for pid in owners])
-
-    def batcher(self, settings=None):
-        return in_process(COMMAND, settings, motet.Props.of_type("test.Batcher", str(self.folder)))
 
     async def test_process_gets_no_more_than_its_mailbox_accepts(self):
         self.release()

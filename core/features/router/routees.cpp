@@ -46,6 +46,9 @@ Busyness Routee::busyness(std::optional<Nanos> asked_at) const {
     const int64_t shared = actor->routing() ? actor->routing()->waiting() : 0;
     seen.work =
         std::max(seen.work, static_cast<double>(load.queued() + shared + (load.is_idle() && !is_dormant ? 0 : 1)));
+    if (offload) {  // its pool judges its health, and does not blame it for one bad key
+        seen.rank = Rank::working;
+    }
     seen.rank = actor->stopped() ? Rank::stopped : load.wants_work() ? seen.rank : Rank::unavailable;
     return seen;
 }

@@ -26,6 +26,10 @@ static CallOutcome outcome_of_ask(const Call &call) {
     return call.status() == Call::kReplied ? outcome_of(call.result()) : CallOutcome::neutral;
 }
 
+// The member of a failed batch remains a job until it has run alone. Otherwise the parent would send another batch
+// before it has learned of any failure.
+static bool is_repeated(const Call *call) { return call && call->is_isolated() && !call->is_stream(); }
+
 // A job travels with its envelope as a hop. So it notices every way in which the engine drops the message.
 class JobReports::Job final : public Hop {
   public:
@@ -207,10 +211,13 @@ void JobReports::report_end(int64_t number, const Envelope &message, Code code) 
     if (!is_open_here(message.sender())) {
         return send(JobReport::Kind::ended, number, call ? outcome_of_ask(*call) : outcome_of(code));
     }
-    send(JobReport::Kind::kept, number);  // first, because a heartbeat can report the answer at once
+    if (!is_repeated(call)) {
+        send(JobReport::Kind::kept, number);  // first, because a heartbeat can report the answer at once
+    }
     std::unique_lock lock(mutex_);
     if (kept_.size() >= kMaxKept) {
         lock.unlock();
+        send(JobReport::Kind::kept, number);
         return send(JobReport::Kind::answered, number);
     }
     patiently([&]() MOTET_REQUIRES(mutex_) { kept_.emplace(number, hold(message.sender())); });
@@ -232,6 +239,9 @@ void JobReports::report_answer(int64_t number) {
     lock.unlock();
     if (ask) {
         const Call *call = ask.mapped()->call();
+        if (is_repeated(call)) {
+            send(JobReport::Kind::kept, number);  // the parent ignores a second one
+        }
         send(JobReport::Kind::answered, number, call ? outcome_of_ask(*call) : CallOutcome::neutral);
     }
 }

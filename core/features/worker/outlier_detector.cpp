@@ -45,15 +45,16 @@ void OutlierDetector::count_trusted(const Member &member, int by) {
         trusted_ += by;
         trusted_with_room_ += member.has_room ? by : 0;
     }
+    trusted_starting_ += member.starts && !member.trial ? by : 0;
 }
 
 OutlierDetector::Standing OutlierDetector::update(Id id, const Sample &sample, Nanos now) {
     Member &member = members_[id];
     count_trusted(member, -1);
-    member.runs = false;  // so that the counts stay right if memory runs out below
+    member.runs = member.starts = false;  // so that the counts stay right if memory runs out below
     note_given(member, sample.given, now);
     for (const JobOutcome &job : sample.outcomes) {
-        if (const CallOutcome outcome = discount_key(id, job); member.trial) {
+        if (const CallOutcome outcome = discount_key(id, member, job); member.trial) {
             record_of_suspect(member, job, outcome, now);
         } else {
             record_of_trusted(member, outcome, now);
@@ -72,6 +73,7 @@ OutlierDetector::Standing OutlierDetector::update(Id id, const Sample &sample, N
         suspects_.erase(id);
     }
     member.runs = sample.runs;
+    member.starts = sample.starts;
     member.has_room = sample.has_room;
     member.preference = standing.preference;
     count_trusted(member, 1);
@@ -91,7 +93,7 @@ std::vector<OutlierDetector::Id> OutlierDetector::outdated(Nanos now) const {
 // Good requests must not wait for long beside a worker that may be healthy. So it gets a probe early if the peers are
 // full and stand still, and a probe that is still open counts as a good sign when it has outlasted the failed ones.
 Preference OutlierDetector::preference(const Member &member, Nanos now) const {
-    if (!member.trial || trusted_ == 0) {
+    if (!member.trial || trusted_ + trusted_starting_ == 0) {
         return Preference::normal;
     }
     const Trial &trial = *member.trial;
@@ -122,7 +124,7 @@ void OutlierDetector::note_given(Member &member, int64_t given, Nanos now) {
         usual_rate_ *= std::pow(1 - kWeightOfJob, static_cast<double>(jobs));
         member.suspicion = std::max(member.suspicion - static_cast<double>(jobs) * (usual_rate_ + kToleratedRate), 0.0);
     } else if (Trial &trial = *member.trial;
-               member.preference == Preference::next ||
+               member.preference == Preference::next || trial.gets_keys ||
                (member.preference == Preference::normal && trial.failing_since > 0 && trial.probe == 0)) {
         begin_probe(trial, member.given + 1, now);
         totals_.given += jobs - 1;
@@ -165,10 +167,16 @@ void OutlierDetector::plan_probe(Trial &trial) {
     trial.probe_due = totals_.given + static_cast<int64_t>((1 + random_.below(8)) << trial.doublings);
 }
 
-CallOutcome OutlierDetector::discount_key(Id id, const JobOutcome &job) {
+CallOutcome OutlierDetector::discount_key(Id id, Member &member, const JobOutcome &job) {
+    constexpr size_t kSeveral = 3;
     constexpr size_t kMaxKeys = 256;
     if (!job.key || job.outcome == CallOutcome::neutral) {
         return job.outcome;
+    }
+    if (job.outcome == CallOutcome::success) {
+        member.failing_keys.clear();
+    } else if (member.failing_keys.size() < kSeveral) {
+        member.failing_keys.insert(*job.key);
     }
     const auto known = std::ranges::find(failed_keys_, *job.key, &std::pair<uint64_t, Id>::first);
     if (job.outcome == CallOutcome::success) {
@@ -176,7 +184,7 @@ CallOutcome OutlierDetector::discount_key(Id id, const JobOutcome &job) {
             failed_keys_.erase(known);
         }
     } else if (known != failed_keys_.end()) {
-        return CallOutcome::neutral;
+        return member.failing_keys.size() < kSeveral ? CallOutcome::neutral : CallOutcome::failure;
     } else if (failed_keys_.emplace_back(*job.key, id); failed_keys_.size() > kMaxKeys) {
         failed_keys_.pop_front();
     }
@@ -204,6 +212,7 @@ void OutlierDetector::record_of_suspect(Member &member, const JobOutcome &job, C
     const int64_t number = job.number;
     Trial &trial = *member.trial;
     const bool has_failed = outcome == CallOutcome::failure;
+    trial.gets_keys = job.key.has_value();
     if (trial.probes.erase(number) == 0 && has_failed && number > trial.given_before && !job.key) {
         ++totals_.failed;  // keys are spread at random, so the other workers already have a fair sample of those
     }
@@ -230,7 +239,7 @@ void OutlierDetector::record_of_suspect(Member &member, const JobOutcome &job, C
 void OutlierDetector::hold_back(Trial &trial, Nanos now) {
     trial.failing_since = trial.failing_since > 0 ? trial.failing_since : now;
     trial.held_at = now;
-    trial.held_for = std::clamp((now - trial.failing_since) / 3, 20 * kMillisecond, kLongestHold);
+    trial.held_for = std::clamp((now - trial.failing_since) / (trusted_ > 0 ? 3 : 1), 20 * kMillisecond, kLongestHold);
     trial.probe = 0;
     plan_probe(trial);
 }
@@ -250,7 +259,7 @@ std::string OutlierDetector::verdict(const Trial &trial) {
         return {};
     }
     return "it has failed " + std::to_string(seen.failed) + " of " + std::to_string(seen.rounds) +
-           " sampled jobs, and its pool " + std::to_string(std::lround(100 * peer_rate)) + " % of the others";
+           " sampled jobs, while its peers failed " + std::to_string(std::lround(100 * peer_rate)) + " % of theirs";
 }
 
 }  // namespace motet

@@ -11,8 +11,12 @@
 //  3. After a failure, the suspect is avoided until its next probe. That limits what a sick one can spoil.
 //  4. It is an outlier when its probes fail so much more often than the other jobs that chance is ruled out.
 //
+// A broken worker is often the first to be ready, because it has loaded nothing. So a suspect also pauses after each
+// failure while its only peers still start.
+//
 // A router that chooses by keys gives all requests of one bad caller to one worker. So a key counts for one failure,
-// and again only after it has succeeded on another worker.
+// and again only after it has succeeded on another worker. But a worker on which several keys fail and none succeeds
+// has no such excuse.
 //
 // Knows: numbers of jobs and their outcomes. Must never know: processes, routers.
 #pragma once
@@ -49,6 +53,7 @@ class OutlierDetector {
         bool has_room = false;
         int64_t given = 0;                      // jobs since the start of its process
         std::vector<JobOutcome> outcomes = {};  // since the last sample
+        bool starts = false;
     };
 
     struct Standing {
@@ -90,6 +95,7 @@ class OutlierDetector {
 
     struct Trial {
         bool is_probation = false;
+        bool gets_keys = false;         // its jobs are chosen by a hash, so each one is a fair sample
         int64_t given_before = 0;       // to the suspect
         std::set<int64_t> probes = {};  // the numbers of those without an outcome, also if they are not in a round
         Evidence evidence = {};
@@ -106,18 +112,20 @@ class OutlierDetector {
 
     struct Member {
         bool runs = false;
+        bool starts = false;
         bool has_room = false;
         Preference preference = Preference::normal;  // at its last update
         int64_t given = 0;
         double suspicion = 0;
-        std::optional<Trial> trial;  // of a suspect
+        std::set<uint64_t> failing_keys;  // the first few since its last success
+        std::optional<Trial> trial;       // of a suspect
     };
 
     void count_trusted(const Member &member, int by);
     void note_given(Member &member, int64_t given, Nanos now);
     void begin_probe(Trial &trial, int64_t number, Nanos now);
     void plan_probe(Trial &trial);
-    CallOutcome discount_key(Id id, const JobOutcome &job);
+    CallOutcome discount_key(Id id, Member &member, const JobOutcome &job);
     void record_of_trusted(Member &member, CallOutcome outcome, Nanos now);
     void record_of_suspect(Member &member, const JobOutcome &job, CallOutcome outcome, Nanos now);
     void hold_back(Trial &trial, Nanos now);
@@ -133,6 +141,7 @@ class OutlierDetector {
     double usual_rate_ = 0;  // of failures among the last jobs of trusted workers
     int trusted_ = 0;        // that run
     int trusted_with_room_ = 0;
+    int trusted_starting_ = 0;
     std::deque<std::pair<uint64_t, Id>> failed_keys_;  // and where; the latest last
 };
 

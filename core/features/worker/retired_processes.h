@@ -33,8 +33,6 @@ class RetiredProcesses {
         }
     }
 
-    void stop_all() { stop_finished(INT64_MAX); }
-
     // Forgets those that have exited, and calls failed(text) for each that did not exit in order.
     template <class Failed> void remove_ended(Failed failed) {
         for (auto each = processes_.begin(); each != processes_.end();) {

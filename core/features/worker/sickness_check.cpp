@@ -23,8 +23,13 @@ SicknessCheck::Finding SicknessCheck::update(const Ptr<WorkerProcess> &process, 
     OutlierDetector::Sample sample{.has_room = has_room, .outcomes = process->jobs().take_outcomes()};
     sample.given = process->jobs().given();
     sample.runs = state.intake && state.failing.empty() && state.report.empty() && evidence_.empty();
+    sample.starts = !state.intake && !state.ended && state.failing.empty();
     OutlierDetector::Standing standing = compare(sample, now);
     preference_.store(standing.preference);
+    is_paused_ = standing.preference == Preference::avoided && !standing.has_peer;
+    is_proven_ = is_proven_ || std::ranges::any_of(sample.outcomes, [](const JobOutcome &job) {
+                     return job.outcome != CallOutcome::failure;
+                 });
     if (evidence_.empty() && !standing.evidence.empty()) {
         evidence_ = std::move(standing.evidence);
     }
@@ -65,6 +70,7 @@ void SicknessCheck::follow(const Ptr<WorkerProcess> &process) {
     evidence_.clear();
     sick_since_ = 0;
     is_due_ = false;
+    is_proven_ = is_paused_ = false;
 }
 
 // The thread of a suspect sleeps while it has no job, so the peers wake it when it may have one again.

@@ -38,6 +38,12 @@ class SicknessCheck {
     const std::shared_ptr<PoolHealth> &pool() const { return pool_; }
     Preference preference() const { return preference_.load(); }
 
+    // Returns whether the process is in a pool, and no job has ended well in it yet.
+    bool is_unproven() const { return pool_ && !is_proven_; }
+
+    // Returns whether a suspect must not even take the messages that wait for it, because no peer could take them over.
+    bool is_paused() const { return is_paused_; }
+
     // Returns why a process with this state is sick; empty: it is not.
     std::string sickness(const WorkerProcess *process, const WorkerProcess::State &state) const;
 
@@ -65,6 +71,8 @@ class SicknessCheck {
     std::string evidence_;  // against it
     Nanos sick_since_ = 0;  // 0: it is not sick
     bool is_due_ = false;
+    bool is_proven_ = false;
+    bool is_paused_ = false;
     int ejections_ = 0;  // since a process has last proved healthy
 };
 

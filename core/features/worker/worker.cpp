@@ -88,14 +88,14 @@ void Worker::attach(Cell &proxy) {
     update();
 }
 
-void Worker::detach() {
+void Worker::detach(bool is_restart) {
     Ptr<Cell> released;  // after the lock
     const std::lock_guard lock(mutex_);
     released = std::exchange(proxy_, nullptr);
     phase_ = Phase::detached;
     patiently([&]() MOTET_REQUIRES(mutex_) {
         Effects none;
-        stop_all();
+        stop_all(is_restart);
         publish(none, clock_.mono());
     });
 }
@@ -266,8 +266,9 @@ void Worker::remove_ended(Effects &effects, Nanos now) {
         return;
     }
     failure_ = std::exchange(current_, nullptr)->state().failure;
-    stop_all();
-    if (phase_ == Phase::active && !failure_.empty() && catching_up_at_ == 0) {
+    const bool fails = phase_ == Phase::active && !failure_.empty() && catching_up_at_ == 0;
+    stop_all(fails);
+    if (fails) {
         effects.fail = failure_;
         phase_ = Phase::dormant;  // the proxy takes no message until its supervisor lets it continue
         return;
@@ -417,7 +418,8 @@ void Worker::check_health(Effects &effects, Nanos now) {
     effects.resume |= was_avoided && !is_avoided() && accepts();
     effects.gives_back = has_waiting && catching_up_at_ == 0 &&
                          (state() == State::failed || !effects.finding.sickness.empty() || is_avoided());
-    if (effects.finding.is_due && phase_ == Phase::active && catching_up_at_ == 0) {
+    // A rollout that is starting its successor takes the sick process out anyway.
+    if (effects.finding.is_due && phase_ == Phase::active && catching_up_at_ == 0 && !replacement_.has_successor()) {
         failure_ = effects.finding.sickness;  // until the next process runs
         eject(effects, failure_, now);
     }
@@ -459,8 +461,14 @@ void Worker::publish(Effects &effects, Nanos now) {
 
 // Returns how many unfinished jobs the current process may have.
 int64_t Worker::capacity(const WorkerProcess::State &current, Nanos now) {
+    if (health_.is_paused() && catching_up_at_ == 0) {
+        return 0;
+    }
     const bool may_take_over = !replacement_.has_successor() || replacement_.may_take_over;
     if (catching_up_at_ > 0 || (successor_ && successor_->state().intake && may_take_over)) {
+        return 1;
+    }
+    if (current.batch_size > 1 && health_.is_unproven()) {  // a broken device would fail two whole batches
         return 1;
     }
     if (settings_->max_in_flight > 0) {
@@ -485,10 +493,11 @@ Ptr<WorkerProcess> Worker::create(Effects &effects, Nanos now) {
     return effects.start;
 }
 
-void Worker::stop_all() {
+// spares_retired: the answers of an earlier process must not be cut because its successor has crashed.
+void Worker::stop_all(bool spares_retired) {
     drop_successor();
     retired_.take(current_);
-    retired_.stop_all();
+    retired_.stop_finished(spares_retired ? clock_.mono() : INT64_MAX);
 }
 
 }  // namespace motet

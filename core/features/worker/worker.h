@@ -94,8 +94,8 @@ class Worker final : public Offload, public std::enable_shared_from_this<Worker>
     // An instance begins, and needs a process. That starts when all earlier ones have ended.
     void attach(Cell &proxy);
 
-    // The instance ends. All processes are asked to exit.
-    void detach();
+    // The instance ends. All processes are asked to exit, but in a restart the retired ones finish their work first.
+    void detach(bool is_restart);
 
     // Sends the present message as a job. Returns false if it must wait until the worker accepts it.
     bool give(Context &context);
@@ -159,7 +159,7 @@ class Worker final : public Offload, public std::enable_shared_from_this<Worker>
     int64_t capacity(const WorkerProcess::State &current, Nanos now) MOTET_REQUIRES(mutex_);
     int64_t open_streams() MOTET_REQUIRES(mutex_);
     Ptr<WorkerProcess> create(Effects &effects, Nanos now) MOTET_REQUIRES(mutex_);
-    void stop_all() MOTET_REQUIRES(mutex_);
+    void stop_all(bool spares_retired = false) MOTET_REQUIRES(mutex_);
     bool wait_if_full(ActorRef &intake, size_t bytes);
 
     const std::shared_ptr<const WorkerSettings> settings_;

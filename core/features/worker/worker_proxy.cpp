@@ -13,7 +13,7 @@ namespace {
 class WorkerProxy final : public Behavior {
   public:
     WorkerProxy(Cell &self, std::shared_ptr<Worker> worker) : self_(self), worker_(std::move(worker)) {}
-    ~WorkerProxy() override { worker_->detach(); }
+    ~WorkerProxy() override { worker_->detach(restarts_); }
 
     Code receive(Context &context, const Envelope &envelope) override {
         switch (envelope.type()) {
@@ -21,6 +21,9 @@ class WorkerProxy final : public Behavior {
         case types::post_restart:
             worker_->attach(self_);
             return Code::OK;
+        case types::pre_restart:
+            restarts_ = true;
+            return Code::UNHANDLED;
         case types::poison_pill:
         case types::stop_after_calls:
             worker_->poison(envelope.type() == types::stop_after_calls);
@@ -55,6 +58,7 @@ class WorkerProxy final : public Behavior {
 
     Cell &self_;
     const std::shared_ptr<Worker> worker_;
+    bool restarts_ = false;
 };
 
 }  // namespace

@@ -8,7 +8,7 @@ import signal
 import sys
 import time
 import uuid
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Iterator
 
 import motet
 
@@ -46,7 +46,8 @@ class Model(motet.Actor):
         if (self.folder / "missing").exists():
             raise FileNotFoundError("model.onnx")
         (self.folder / f"loads.{os.getpid()}").touch()
-        await until_exists(self.folder / "slow", False)
+        if not (self.folder / f"broken.{os.environ.get('DEVICE')}").exists():
+            await until_exists(self.folder / "slow", False)
         if (self.folder / "warming").exists():
             self.report(context.system, "warming", False)
 
@@ -97,6 +98,22 @@ class Model(motet.Actor):
         yield done
 
 
+class Quitter(motet.Actor):
+    def __init__(self, folder: str) -> None:
+        pass
+
+    @motet.handles(Job, batch=8)
+    def jobs(self, context: motet.Context, jobs: list[Job]) -> list[Done]:
+        if any(job.action == "exit" for job in jobs):
+            sys.exit(1)
+        return [Done("", os.getpid(), job.number, "") for job in jobs]
+
+    @motet.handles(Done)
+    def stream(self, context: motet.Context, done: Done) -> Iterator[Done]:
+        yield done
+        sys.exit(1)
+
+
 class Batcher(motet.Actor):
     """Replies with the size of the batch, after the file "release"."""
 
@@ -104,6 +121,8 @@ class Batcher(motet.Actor):
         self.folder = pathlib.Path(folder)
 
     async def run(self, jobs: list[Job] | list[Done]) -> list[Job]:
+        if (self.folder / f"broken.{os.environ.get('DEVICE')}").exists():
+            raise RuntimeError("the device is lost")
         await until_exists(self.folder / "release")
         await asyncio.sleep(0.05)  # the next batch arrives meanwhile
         return [Job(number=len(jobs))] * len(jobs)
@@ -119,6 +138,7 @@ class Batcher(motet.Actor):
 
 async def main() -> None:
     async with motet.System(json.loads(os.environ.get("SETTINGS", "{}"))) as system:
+        system.register_actor("test.Quitter", Quitter)
         system.register_actor("test.Batcher", Batcher)
         props = motet.Props(Model).with_setting("batch-size", os.environ.get("BATCH", "1"))
         if "RESTARTS" in os.environ:

@@ -203,4 +203,8 @@ TEST(OutlierDetection, CountsTheFailuresOfOneKeyOnce) {
     ejects({0}, 49)(PoolModel({.broken = {1, 0, 0, 0}, .key = [](int number) { return number % 100; }}, 1));
 }
 
+TEST(OutlierDetection, EjectsABrokenWorkerThatHasOnlyAFewKeys) {
+    ejects({0}, 49)(PoolModel({.broken = {1, 0, 0, 0}, .key = [](int number) { return number % 12; }}, 1));
+}
+
 }  // namespace motet::outlier_detector_test
