@@ -164,10 +164,11 @@ async def test_an_actor_that_resumes_has_freed_the_variables_of_its_handler(no_c
     assert await ref.ask(Job("count"), PATIENCE) == Number(1)
 
 
-def test_a_system_refuses_the_threads_of_gevent_and_names_the_cure():
-    result = script("""
+@pytest.mark.parametrize("thread", [True, False])
+def test_a_system_refuses_the_threads_of_gevent_and_names_the_cure(thread):
+    result = script(f"""
 from gevent import monkey
-monkey.patch_all(ssl=False)
+monkey.patch_all(ssl=False, thread={thread})
 try:
     motet.System(LOCAL)
 except RuntimeError as error:

@@ -27,16 +27,16 @@ def check() -> None:
 def _check_threads() -> None:
     """The threads of a system wait in the engine. As greenlets, they would never let another one run again."""
     gevent, eventlet = sys.modules.get("gevent.monkey"), sys.modules.get("eventlet.patcher")
-    if gevent is not None and gevent.is_module_patched("threading"):
+    if gevent is not None and any(map(gevent.is_module_patched, ("threading", "queue"))):
         library, cure = "gevent", "gevent.monkey.patch_all(thread=False, queue=False)"
     elif eventlet is not None and eventlet.is_monkey_patched("thread"):
         library, cure = "eventlet", "eventlet.monkey_patch(thread=False)"
     else:
         return
     raise RuntimeError(
-        f"a motet.System needs real threads, but {library} has replaced them by greenlets, so it would freeze this "
-        "process: run gunicorn with `--worker-class gthread`, or Celery with `--pool threads`; if your own program "
-        f"patches, call {cure}"
+        f"a motet.System needs real threads and queues, but {library} has patched them for greenlets, so it would "
+        "freeze this process: run gunicorn with `--worker-class gthread`, or Celery with `--pool threads`; if your "
+        f"own program patches, call {cure}"
     )
 
 
