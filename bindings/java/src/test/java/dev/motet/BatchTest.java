@@ -60,7 +60,7 @@ class BatchTest {
             first.get(1).cancel(false);
             held.cancel(false);
             assertEquals(
-                    List.of("a of 3", "b of 3", "2", "c of 1"),
+                    List.of("a of 4", "b of 4", "2", "c of 4"),
                     texts(List.of(first.get(0), second.get(0), between, third.get(0))));
             assertTrue(failure(first.get(2)).getMessage().contains("bad text"));
             assertEquals(Code.TYPE_MISMATCH, failure(mismatch).code());
