@@ -44,6 +44,7 @@ nav:
           - promises.md
           - source/examples/README.md
           - source/examples/search/README.md
+          - source/examples/chat/README.md
       - Actors and messages:
           - actors.md
           - values.md
