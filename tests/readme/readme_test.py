@@ -352,6 +352,8 @@ class Readme(unittest.TestCase):
                 self.assertEqual(
                     fetch(server, f"http://{address}/generate?text=one+little+test"), "one\nlittle\ntest\n"
                 )
+                server.terminate()
+                self.assertEqual(server.wait(60), 0)
             finally:
                 server.kill()
 
