@@ -327,7 +327,7 @@ class End(Fixture):
         self.assertFalse(exists(pid))
 
     def with_children(self):
-        """Returns a command with three children, of which one leaves its group and one is a daemon, and a function for their ids."""
+        """Returns a command and a function for the ids of its children. One leaves its group, and one is a daemon."""
         note = f'trap "" HUP; echo $$ >> {self.folder}/children; exec sleep 3600'
         start = f"sh -c '{note}' & setsid sh -c '{note}' & (setsid sh -c '{note}' &); "
         start += f"until [ $(cat {self.folder}/children | wc -l) = 3 ]; do :; done"
