@@ -2,8 +2,6 @@
 
 import concurrent.futures
 import contextlib
-import os
-import pathlib
 import re
 import socket
 import statistics
@@ -11,7 +9,7 @@ import threading
 import time
 import urllib.request
 
-from . import contests, programs
+from . import contests, programs, usage
 
 # The contests of which console.metrics is the slowest.
 SCRAPED = [
@@ -43,9 +41,7 @@ class Node(contests.Side):
         return sum(map(float, re.findall(r"^motet_actors\{.*\} (.*)$", self.get("/metrics"), re.MULTILINE)))
 
     def resident_bytes(self):
-        return int(pathlib.Path(f"/proc/{self.process.process.pid}/statm").read_text().split()[1]) * os.sysconf(
-            "SC_PAGESIZE"
-        )
+        return usage.resident_bytes(self.process.pid)
 
     def measure_with_readers(self, seconds, path, count):
         """Each reader gets the path once a second. The first one begins at once, and the others evenly after it."""

@@ -3,41 +3,59 @@
 Both programs stay alive and measure in turns. A program reads lines "SCENARIO SECONDS", prints one number for each, and
 ends with its input. A scenario between two processes starts the program twice. With the argument "serve" it prints its
 address. The second process gets that address as its argument.
+
+A scenario of asks sends orders, or events if its name ends with ".event". The number n of an ask gives its key. Orders
+go to the keys n % 10,000 in turn. Events go to n / 14 % 2 ** (n % 14), so the rate of a key is about inverse to its
+rank, as in Zipf's law. Where the entities run (".remote" and ".far") is decided here, and is not a part of the name
+that a program gets.
 """
 
 import contextlib
 import dataclasses
 import functools
 import os
+import re
 import statistics
 import subprocess
+import sys
+import time
 from collections.abc import Callable
 
-from . import programs
+from . import programs, usage
 
-# The seconds for which a program runs its scenario before it is measured. The compiler of the JVM needs more, above all
-# for the long path through Pekko's remoting.
+# The seconds for which a program runs its scenario before it is measured. The compiler of the JVM needs more.
 WARM_UP = 0.6
 WARM_UP_OF_JVM = {
-    "local.ask": 3,
-    "entities": 12,
-    "entities.new": 12,
-    "entities.remote": 20,
     "spawn": 3,
     "saves": 30,
     None: 1.5,
 }
 
+# The asks of everyday work run until the compilers of a JVM take less than this share of its processor time, twice in a
+# row. No fixed time is enough on every machine, above all for the long path through Pekko's remoting.
+RESTING_COMPILER = 0.01
+LONGEST_WARM_UP = 240
+WARM_UP_OF_NEW = 12  # at most, because these entities fill the memory
+WARM_UP_OF_TWO_NODES = 4  # Partitions can still move after the second node has joined.
+
 # Without these options, the resident memory of a JVM shows how far its heap once grew, and not what is in it.
 SMALL_HEAP = "-Xms8m -XX:+UseG1GC -XX:MinHeapFreeRatio=0 -XX:MaxHeapFreeRatio=1"
 
-ORDERS = ("local.ask", "entities", "entities.new", "entities.remote")
+ORDERS = ("local.ask", "entities", "entities.new", "entities.remote", "entities.far")
+EVENTS = ("local.ask.event", "entities.event", "entities.new.event", "entities.far.event")
+LATENCIES = ("entities.far.one", "entities.far.p99")
+FAR = ("entities.far", "entities.far.event", *LATENCIES)
 PATHS = ("direct", "span", "map", "routee", "singleton", "entity", "large")
 ARRAYS = ("array.600k", "array.25m", "array.25m.tcp")
-BETWEEN_PROCESSES = ("ask", "ask.64", "entities.remote")
-GROWING = ("memory", "entities.new")  # They leave their actors behind, so each figure needs new processes.
-UNITS = {"memory": "bytes", "ask": "us", "spawn": "actors/s"} | dict.fromkeys(("ask.64", "overload", *ORDERS), "asks/s")
-UNITS |= dict.fromkeys(ARRAYS, "us")
+BETWEEN_PROCESSES = ("ask", "ask.64", "entities.remote", *FAR)
+MEMORY = ("memory", "entities.memory")
+# These leave their actors behind, so each figure needs new processes.
+GROWING = (*MEMORY, "entities.new", "entities.new.event")
+UNITS = {"spawn": "actors/s"} | dict.fromkeys(("ask.64", "overload", *ORDERS, *EVENTS), "asks/s")
+UNITS |= dict.fromkeys(("ask", *ARRAYS, *LATENCIES), "us") | dict.fromkeys(MEMORY, "bytes")
+
+IDLE_ENTITIES = 200_000
+LEAST_TURN_OF_P99 = 2  # seconds, so that a hundred asks are slower than the percentile
 
 
 @dataclasses.dataclass(frozen=True)
@@ -65,9 +83,13 @@ def everyday_contests():
         "cpp": ("motet", functools.partial(programs.motet_cpp, path="cpp/everyday.cpp")),
     }
     contests = {}
-    for scenario in ORDERS:
+    for scenario in (*ORDERS, *EVENTS, "entities.memory"):
         for language, ours in languages.items():
             contests[f"{language}.{scenario}"] = Contest(scenario, *ours, "Pekko", programs.pekko_sharding)
+    contests["cpp.entities.far.one"] = Contest("entities.far.one", *languages["cpp"], "libzmq", programs.zeromq)
+    contests["python.entities.far.p99"] = Contest(
+        "entities.far.p99", *languages["python"], "Pekko", programs.pekko_sharding
+    )
     contests["java.spawn"] = Contest("spawn", *languages["java"], "Pekko", programs.pekko)
     contests["python.spawn"] = Contest("spawn", *languages["python"], "Pekko", programs.pekko)
     contests["go.spawn"] = Contest("spawn", *languages["go"], "Proto.Actor", programs.proto_actor)
@@ -119,6 +141,7 @@ class Process:
         self.process = subprocess.Popen(
             command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, env=os.environ | (variables or {})
         )
+        self.pid = self.process.pid
 
     def __enter__(self):
         return self
@@ -143,22 +166,99 @@ class Side:
     measures."""
 
     def __init__(self, command, scenario, variables=None):
-        self.scenario = scenario
-        on_jvm = command[0] == "java"
+        self.scenario, self.on_jvm = scenario, command[0] == "java"
+        self.pids = []
+        self.asks = 0.0  # in all calls of count()
         with contextlib.ExitStack() as processes:
             if scenario in BETWEEN_PROCESSES:
-                command = [*command, processes.enter_context(Process([*command, "serve"])).read()]
-            if scenario == "memory" and on_jvm:
+                server = processes.enter_context(Process([*command, "serve"]))
+                command = [*command, server.read()]
+                self.pids.append(server.pid)
+            if scenario == "entities.memory":
+                # Go then keeps little garbage. The second compiler of a JVM would take megabytes while it is measured.
+                variables = {"GOGC": "5"}
+                command = ["java", "-XX:TieredStopAtLevel=1", *command[1:]] if self.on_jvm else command
+            if scenario in MEMORY and self.on_jvm:
                 command = ["java", *SMALL_HEAP.split(), *command[1:]]
             self.process = processes.enter_context(Process(command, variables))
-            if scenario != "memory":
-                seconds = WARM_UP_OF_JVM.get(scenario, WARM_UP_OF_JVM[None]) if on_jvm else WARM_UP
-                for _ in range(4):  # The compiler must also see how a round ends.
-                    self.measure(seconds / 4)
+            self.pids.append(self.process.pid)
+            self.warm_up()
             self.close = processes.pop_all().close
 
+    def warm_up(self):
+        if self.scenario in (*ORDERS, *EVENTS, *LATENCIES):
+            # The entities are started, and their path is compiled, sooner at the full rate and with the same keys.
+            busy = re.sub(r"\.(new|one|p99)", "", self.scenario)
+            self.run(busy, 0.01)  # It waits for the start of the program.
+            if self.scenario in BETWEEN_PROCESSES:
+                self.run(busy, WARM_UP_OF_TWO_NODES)
+            if self.on_jvm:
+                if not self.run_until_compiled(busy, LONGEST_WARM_UP):
+                    print(f"{self.process.name} still compiles after {LONGEST_WARM_UP} s", file=sys.stderr)
+                if busy != self.scenario:
+                    self.run_until_compiled(self.scenario, WARM_UP_OF_NEW)
+                return
+        if self.scenario not in MEMORY:
+            seconds = WARM_UP_OF_JVM.get(self.scenario, WARM_UP_OF_JVM[None]) if self.on_jvm else WARM_UP
+            for _ in range(4):  # The compiler must also see how a round ends.
+                self.run(self.scenario, seconds / 4)
+
+    def run_until_compiled(self, scenario, most_seconds):
+        """Returns whether the compilers of all processes have come to rest in this time."""
+        end, rests = time.monotonic() + most_seconds, 0
+        while rests < 2 and time.monotonic() < end:
+            before = {pid: (usage.processor_seconds(pid), usage.compiler_seconds(pid)) for pid in self.pids}
+            for _ in range(6):
+                self.run(scenario, 0.5)
+            rests += 1
+            for pid, (total, threads) in before.items():
+                compiled = sum(now - threads.get(thread, 0) for thread, now in usage.compiler_seconds(pid).items())
+                if compiled > RESTING_COMPILER * (usage.processor_seconds(pid) - total):
+                    rests = 0
+        return rests == 2
+
+    def run(self, scenario, seconds):
+        return self.process.measure(re.sub(r"\.(far|remote)", "", scenario), seconds)
+
+    def count(self, scenario, seconds):
+        """Runs a scenario that measures a rate of asks, and adds them up."""
+        began = time.perf_counter()
+        rate = self.run(scenario, seconds)
+        self.asks += rate * (time.perf_counter() - began)
+        return rate
+
     def measure(self, seconds):
-        return self.process.measure(self.scenario, seconds)
+        if self.scenario == "entities.memory":
+            # The first entities also start the threads, and fill the caches of references.
+            first, before = self.grow_to(IDLE_ENTITIES / 10)
+            last, after = self.grow_to(first + IDLE_ENTITIES)
+            return (after - before) / (last - first)
+        if self.scenario in (*ORDERS, *EVENTS):
+            return self.count(self.scenario, seconds)
+        return self.run(self.scenario, max(seconds, LEAST_TURN_OF_P99) if self.scenario.endswith(".p99") else seconds)
+
+    def grow_to(self, entities):
+        """Creates about so many entities in all. Returns their number, and the resident bytes of the process."""
+        self.run("local.ask", 0.5)
+        while self.asks < entities:
+            self.count("entities.new", 0.1)
+        for _ in range(
+            2 if self.on_jvm else 0
+        ):  # Cleaners run after a collection, and the next one frees their objects.
+            programs.execute("jcmd", str(self.process.pid), "GC.run")
+            time.sleep(0.3)  # The JVM returns memory in the background.
+        return self.asks, usage.resident_bytes(self.process.pid)
+
+    def totals(self):
+        """Returns the asks so far, and the processor time and the received bytes of all processes."""
+        received = sum(map(usage.received_bytes, self.pids)) if self.scenario in BETWEEN_PROCESSES else 0
+        return self.asks, sum(map(usage.processor_seconds, self.pids)), received
+
+
+def cost_of_an_ask(before, after):
+    """Both arguments are totals of a Side."""
+    asks, seconds, received = (new - old for old, new in zip(before, after, strict=True))
+    return f"{seconds / asks * 1e6:.1f} us" + (f" {received / asks:.0f} bytes" if received else "")
 
 
 class Arena:
@@ -177,18 +277,13 @@ class Arena:
         for entry in self.sides.keys() - entries:
             self.sides.pop(entry).close()
 
-    def measure(self, entries, turns, seconds):
-        """entries: pairs of a command and its scenario. Returns their values for each turn."""
+    def start(self, entries, builds):
+        """entries: pairs of a command and its scenario. builds: the Build of each. Returns their sides."""
         self.keep_only([(command, scenario) for command, scenario in entries if scenario not in GROWING])
-        for entry in entries:
+        for entry, build in zip(entries, builds, strict=False):
             if entry not in self.sides:
-                self.sides[entry] = Side(*entry)
-        values = []
-        for turn in range(turns):
-            order = entries[:: -1 if turn % 2 else 1]  # The second one may find a warmer machine.
-            measured = {entry: self.sides[entry].measure(seconds) for entry in order}
-            values.append([measured[entry] for entry in entries])
-        return values
+                self.sides[entry] = Side(*entry, build.without_entities() if entry[1] in FAR else None)
+        return [self.sides[entry] for entry in entries]
 
     def figure(self, name, build, turns, seconds, other=None):
         """Returns the line of a figure. other: the name and the Build of a commit, which then replaces the
@@ -199,9 +294,13 @@ class Arena:
             entries.append((command_of(contest.program, other[1]), contest.scenario))
         elif contest.yardstick:
             entries.append((command_of(contest.yardstick, build), contest.yardstick_scenario or contest.scenario))
-        values = self.measure(
-            entries, 1 if contest.scenario == "memory" else turns or (9 if contest.yardstick else 5), seconds
-        )
+        sides = self.start(entries, [build, other[1] if other else build])
+        totals = [side.totals() for side in sides] if contest.scenario in (*ORDERS, *EVENTS) else None
+        values = []
+        for turn in range(1 if contest.scenario in MEMORY else turns or (9 if contest.yardstick else 5)):
+            order = sides[:: -1 if turn % 2 else 1]  # The second one may find a warmer machine.
+            measured = {side: side.measure(seconds) for side in order}
+            values.append([measured[side] for side in sides])
         if contest.unit == "ns":
             values = [[1e9 / rate for rate in rates] for rates in values]
         value = statistics.median(turn[0] for turn in values)
@@ -209,4 +308,8 @@ class Arena:
         if len(entries) == 1:
             return line
         ratio = statistics.median(ours / theirs for ours, theirs in values)
-        return f"{line} ratio {ratio:.{2 if ratio >= 0.1 else 3}f} of {other[0] if other else contest.yardstick_name}"
+        line += f" ratio {ratio:.{2 if ratio >= 0.1 else 3}f} of {other[0] if other else contest.yardstick_name}"
+        if totals:
+            ours, theirs = (cost_of_an_ask(before, side.totals()) for before, side in zip(totals, sides, strict=True))
+            line += f" cost {ours} against {theirs}"
+        return line

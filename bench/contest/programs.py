@@ -40,6 +40,16 @@ class Build:
         own = self.root / "bench/contest" / path
         return own if own.exists() else SOURCES / path
 
+    def without_entities(self):
+        """Returns the environment with which the programs of this build leave all accounts to the other node.
+
+        Configuration overrides code, so this also works for a commit whose programs know nothing of it. Entities were
+        once an option of partitions.
+        """
+        properties = (self.root / "core/features/partition/properties.def").read_text()
+        kind = "ENTITIES" if '"entities.weight"' in properties else "PARTITIONS"
+        return {f'MOTET_ACTOR__DEPLOYMENT__"/ACCOUNTS"__"{kind}__WEIGHT"': "0", "ONLY_ASKS": "yes"}
+
     def folder_for(self, path):
         return created(self.folder / "contest" / pathlib.Path(path).with_suffix(""))
 
@@ -131,12 +141,20 @@ def pekko_durable(build):
     return pekko(build, "WithDurableState", "durable-")
 
 
-def commits(_):
-    source, program = SOURCES / "cpp/with_commits.cpp", created(YARDSTICKS) / "with_commits"
+def cpp_yardstick(name, *packages):
+    source, program = SOURCES / f"cpp/{name}.cpp", created(YARDSTICKS) / name
     if outdated(program, source):
-        libraries = execute("pkg-config", "--cflags", "--libs", "sqlite3", "libpq").split()
-        execute("c++", "-std=c++20", "-O2", "-pthread", source, "-o", program, *libraries)
+        libraries = execute("pkg-config", "--cflags", "--libs", *packages).split()
+        execute("c++", "-std=c++20", "-O2", "-pthread", "-DMSGPACK_NO_BOOST", source, "-o", program, *libraries)
     return [program]
+
+
+def commits(_):
+    return cpp_yardstick("with_commits", "sqlite3", "libpq")
+
+
+def zeromq(_):
+    return cpp_yardstick("with_zeromq", "libzmq")
 
 
 def proto_actor(_):

@@ -1,10 +1,10 @@
 // The scenarios of everyday work, on a member of a cluster. bench/contest/contests.py describes the protocol.
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <deque>
 #include <functional>
 #include <iostream>
-#include <limits>
 #include <map>
 #include <optional>
 #include <stdexcept>
@@ -30,6 +30,14 @@ struct Order {
     std::vector<Item> items;
     MOTET_FIELDS(customer, number, items)
 };
+struct Event {
+    std::string customer;
+    std::int64_t number = 0;
+    double amount = 0;
+    std::map<std::string, std::string> tags;
+    std::vector<unsigned char> data;
+    MOTET_FIELDS(customer, number, amount, tags, data)
+};
 struct Total {
     std::int64_t value = 0;
     MOTET_FIELDS(value)
@@ -54,6 +62,7 @@ struct Parcel {
 }  // namespace
 
 MOTET_MESSAGE(Order, "bench.Order");
+MOTET_MESSAGE(Event, "bench.Event");
 MOTET_MESSAGE(Total, "bench.Total");
 MOTET_MESSAGE(Ball, "bench.Ball");
 MOTET_MESSAGE(Tagged, "bench.Tagged");
@@ -64,7 +73,6 @@ namespace {
 using Scenario = std::function<double(double seconds)>;
 
 constexpr std::size_t kAsksInFlight = 64;
-constexpr std::int64_t kCustomers = 10'000;
 constexpr std::int64_t kBatch = 1'000;
 
 double now() { return std::chrono::duration<double>(std::chrono::steady_clock::now().time_since_epoch()).count(); }
@@ -74,25 +82,57 @@ Order first_order() {
         "first", 0, {{"sku-0", 1, 9.5}, {"sku-1", 2, 9.5}, {"sku-2", 3, 9.5}, {"sku-3", 4, 9.5}, {"sku-4", 5, 9.5}}};
 }
 
+Event first_event() {
+    return {"first", 0, 9.5, {{"region", "eu"}, {"device", "phone"}, {"plan", "free"}}, std::vector<unsigned char>(32)};
+}
+
+// Each of these returns the customer of the ask with this number. contests.py describes them.
+using Keys = std::int64_t (*)(std::int64_t number);
+std::int64_t one_key(std::int64_t) { return 0; }
+std::int64_t even_keys(std::int64_t number) { return number % 10'000; }
+std::int64_t skewed_keys(std::int64_t number) { return number / 14 % (1 << number % 14); }
+std::int64_t new_keys(std::int64_t number) { return number; }
+
+void check(const Total &total, std::int64_t number) {
+    if (total.value != number + 5) {
+        throw std::runtime_error("the total of ask " + std::to_string(number) + " is wrong");
+    }
+}
+
 // The thread keeps asks in flight, and waits for the oldest one.
 // target: none for the entity of each customer.
-Scenario orders(motet::System &system, const motet::Ref &target, std::int64_t customers) {
-    return [&system, target, customers, order = first_order()](double seconds) mutable {
+template <class Message> Scenario asks(motet::System &system, const motet::Ref &target, Keys keys, Message message) {
+    return [&system, target, keys, message](double seconds) mutable {
         const double began = now();
-        const std::int64_t first = order.number;
+        const std::int64_t first = message.number;
         std::deque<motet::Future<Total>> totals;
         for (std::int64_t answered = first + 1;; ++answered, totals.pop_front()) {
             while (totals.size() < kAsksInFlight && now() < began + seconds) {
-                order.customer = "c" + std::to_string(++order.number % customers);
-                totals.push_back((target ? target : system.entity("accounts", order.customer)).ask<Total>(order, 60s));
+                message.customer = "c" + std::to_string(keys(++message.number));
+                totals.push_back(
+                    (target ? target : system.entity("accounts", message.customer)).template ask<Total>(message, 60s));
             }
             if (totals.empty()) {
-                return static_cast<double>(order.number - first) / (now() - began);
+                return static_cast<double>(message.number - first) / (now() - began);
             }
-            if (totals.front().get().value != answered + 5) {
-                throw std::runtime_error("the total of order " + std::to_string(answered) + " is wrong");
-            }
+            check(totals.front().get(), answered);
         }
+    };
+}
+
+// Measures the median time of an ask in microseconds, while no other one is in flight.
+Scenario one_at_a_time(motet::System &system) {
+    return [&system, order = first_order()](double seconds) mutable {
+        std::vector<double> times;
+        const double end = now() + seconds;
+        do {
+            const double began = now();
+            order.customer = "c" + std::to_string(even_keys(++order.number));
+            check(system.entity("accounts", order.customer).ask<Total>(order, 60s).get(), order.number);
+            times.push_back(now() - began);
+        } while (now() < end);
+        std::ranges::sort(times);
+        return times[times.size() / 2] * 1e6;
     };
 }
 
@@ -143,9 +183,11 @@ template <class Message> motet::Props echo() {
 }
 
 motet::Props account() {
-    return motet::actor([](motet::Context &context, const Order &order) {
-        context.reply(Total{order.number + order.items.at(4).count});
-    });
+    return motet::actor([](motet::Context &context,
+                           const Order &order) { context.reply(Total{order.number + order.items.at(4).count}); },
+                        [](motet::Context &context, const Event &event) {
+                            context.reply(Total{event.number + std::ssize(event.tags.at("device"))});
+                        });
 }
 
 }  // namespace
@@ -168,10 +210,13 @@ int main(int count, char **arguments) {
     system.host("echoes", echo<Ball>(), {.partitions = 1});
     const motet::Span span = system.span("rounds");
     std::map<std::string, Scenario> scenarios{
-        {"local.ask", orders(system, system.spawn(account()), 1)},
-        {"entities", orders(system, {}, kCustomers)},
-        {"entities.remote", orders(system, {}, kCustomers)},
-        {"entities.new", orders(system, {}, std::numeric_limits<std::int64_t>::max())},
+        {"local.ask", asks(system, system.spawn(account()), one_key, first_order())},
+        {"local.ask.event", asks(system, system.spawn(account()), one_key, first_event())},
+        {"entities", asks(system, {}, even_keys, first_order())},
+        {"entities.event", asks(system, {}, skewed_keys, first_event())},
+        {"entities.new", asks(system, {}, new_keys, first_order())},
+        {"entities.new.event", asks(system, {}, new_keys, first_event())},
+        {"entities.one", one_at_a_time(system)},
         {"path.direct", ping_pong(system, system.spawn(echo<Ball>()), Ball{})},
         {"path.span", ping_pong(system, system.spawn(echo<Ball>()), Ball{}, span.trace())},
         {"path.map", ping_pong(system, system.spawn(echo<Tagged>()), Tagged{})},

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"log"
-	"math"
 	"os"
 	"strconv"
 	"strings"
@@ -16,10 +15,7 @@ import (
 	"motet.dev/motet/routing"
 )
 
-const (
-	asksInFlight = 64
-	customers    = 10_000
-)
+const asksInFlight = 64
 
 type item struct {
 	SKU   string  `msgpack:"sku"`
@@ -31,6 +27,14 @@ type order struct {
 	Customer string `msgpack:"customer"`
 	Number   int64  `msgpack:"number"`
 	Items    []item `msgpack:"items"`
+}
+
+type event struct {
+	Customer string            `msgpack:"customer"`
+	Number   int64             `msgpack:"number"`
+	Amount   float64           `msgpack:"amount"`
+	Tags     map[string]string `msgpack:"tags"`
+	Data     []byte            `msgpack:"data"`
 }
 
 type total struct {
@@ -48,6 +52,7 @@ type parcel struct {
 
 func init() {
 	motet.Register[order]("bench.Order")
+	motet.Register[event]("bench.Event")
 	motet.Register[total]("bench.Total")
 	motet.Register[ball]("bench.Ball")
 	motet.Register[tagged]("bench.Tagged")
@@ -56,9 +61,23 @@ func init() {
 
 var items = []item{{"sku-0", 1, 9.5}, {"sku-1", 2, 9.5}, {"sku-2", 3, 9.5}, {"sku-3", 4, 9.5}, {"sku-4", 5, 9.5}}
 
+var tags, data = map[string]string{"region": "eu", "device": "phone", "plan": "free"}, make([]byte, 32)
+
+func newOrder(customer string, number int64) any { return order{customer, number, items} }
+func newEvent(customer string, number int64) any { return event{customer, number, 9.5, tags, data} }
+
+// Each of these returns the customer of the ask with this number. contests.py describes them.
+func oneKey(int64) int64            { return 0 }
+func evenKeys(number int64) int64   { return number % 10_000 }
+func skewedKeys(number int64) int64 { return number / 14 % (1 << (number % 14)) }
+func newKeys(number int64) int64    { return number }
+
 var echo = motet.Func(func(ctx *motet.Context, message any) error { return ctx.Reply(message) })
 
 var account = motet.Func(func(ctx *motet.Context, message any) error {
+	if seen, ok := message.(event); ok {
+		return ctx.Reply(total{seen.Number + int64(len(seen.Tags["device"]))})
+	}
 	placed := message.(order)
 	return ctx.Reply(total{placed.Number + placed.Items[4].Count})
 })
@@ -109,8 +128,8 @@ func (p *parent) Receive(ctx *motet.Context, _ any) error {
 	return ctx.Stop()
 }
 
-// orders measures goroutines that each have one ask in flight, with the default timeout.
-func orders(target func(customer string) *motet.Ref, keys int64) scenario {
+// asks measures goroutines that each have one ask in flight, with the default timeout.
+func asks(target func(customer string) *motet.Ref, keys func(int64) int64, message func(string, int64) any) scenario {
 	var last atomic.Int64
 	return func(duration time.Duration) float64 {
 		var over atomic.Bool
@@ -121,8 +140,8 @@ func orders(target func(customer string) *motet.Ref, keys int64) scenario {
 			go func() {
 				for !over.Load() {
 					number := last.Add(1)
-					placed := order{"c" + strconv.FormatInt(number%keys, 10), number, items}
-					if reply := must(motet.Ask[total](context.Background(), target(placed.Customer), placed)); reply.Value != number+5 {
+					customer := "c" + strconv.FormatInt(keys(number), 10)
+					if reply := must(motet.Ask[total](context.Background(), target(customer), message(customer, number))); reply.Value != number+5 {
 						log.Fatalf("expected %v, but got %v", number+5, reply.Value)
 					}
 				}
@@ -148,7 +167,8 @@ func main() {
 	must(system.Host("accounts", account, motet.EntityOptions{Partitions: 100}))
 	must(system.Host("echoes", echo, motet.EntityOptions{Partitions: 1}))
 	accounts := func(customer string) *motet.Ref { return must(system.Entity("accounts", customer)) }
-	plain := must(system.Spawn(account, ""))
+	one := must(system.Spawn(account, ""))
+	plain := func(string) *motet.Ref { return one }
 	if len(os.Args) > 1 && os.Args[1] == "serve" {
 		fmt.Println(seed)
 	}
@@ -167,18 +187,20 @@ func main() {
 	inSpan, span, err := system.StartSpan(ctx, "rounds")
 	check(err)
 	answer(map[string]scenario{
-		"local.ask":       orders(func(string) *motet.Ref { return plain }, 1),
-		"entities":        orders(accounts, customers),
-		"entities.remote": orders(accounts, customers),
-		"entities.new":    orders(accounts, math.MaxInt64),
-		"spawn":           together(1, func(r *round) { spawn(&parent{round: r}) }),
-		"path.direct":     pingPong(ctx, echo, "", ball{1}),
-		"path.span":       pingPong(inSpan, echo, "", ball{1}),
-		"path.map":        pingPong(ctx, echo, "", tagged{Number: 1}),
-		"path.routee":     pingPong(ctx, motet.Pool(echo, routing.RoundRobin{}, routing.Instances(2)), "", ball{1}),
-		"path.singleton":  pingPong(ctx, motet.Singleton(echo, motet.SingletonOptions{}), "echo", ball{1}),
-		"path.entity":     play(ctx, must(system.Entity("echoes", "1")), ball{1}),
-		"path.large":      pingPong(ctx, echo, "", parcel{strings.Repeat("x", 2048)}),
+		"local.ask":          asks(plain, oneKey, newOrder),
+		"local.ask.event":    asks(plain, oneKey, newEvent),
+		"entities":           asks(accounts, evenKeys, newOrder),
+		"entities.event":     asks(accounts, skewedKeys, newEvent),
+		"entities.new":       asks(accounts, newKeys, newOrder),
+		"entities.new.event": asks(accounts, newKeys, newEvent),
+		"spawn":              together(1, func(r *round) { spawn(&parent{round: r}) }),
+		"path.direct":        pingPong(ctx, echo, "", ball{1}),
+		"path.span":          pingPong(inSpan, echo, "", ball{1}),
+		"path.map":           pingPong(ctx, echo, "", tagged{Number: 1}),
+		"path.routee":        pingPong(ctx, motet.Pool(echo, routing.RoundRobin{}, routing.Instances(2)), "", ball{1}),
+		"path.singleton":     pingPong(ctx, motet.Singleton(echo, motet.SingletonOptions{}), "echo", ball{1}),
+		"path.entity":        play(ctx, must(system.Entity("echoes", "1")), ball{1}),
+		"path.large":         pingPong(ctx, echo, "", parcel{strings.Repeat("x", 2048)}),
 	})
 	span.End(nil)
 	check(system.Close(ctx))

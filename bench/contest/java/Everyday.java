@@ -13,6 +13,7 @@ import dev.motet.Span;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -22,6 +23,9 @@ public final class Everyday {
 
     @MessageType("bench.Order")
     record Order(String customer, long number, List<Item> items) {}
+
+    @MessageType("bench.Event")
+    record Event(String customer, long number, double amount, Map<String, String> tags, byte[] data) {}
 
     @MessageType("bench.Total")
     record Total(long value) {}
@@ -42,8 +46,11 @@ public final class Everyday {
     private static final Props ECHO = Props.of(() -> (context, message) -> context.reply(message));
 
     private static final Props ACCOUNT = Props.of(() -> (context, message) -> {
-        Order order = (Order) message;
-        context.reply(new Total(order.number() + order.items().get(4).count()));
+        if (message instanceof Order order) {
+            context.reply(new Total(order.number() + order.items().get(4).count()));
+        } else if (message instanceof Event event) {
+            context.reply(new Total(event.number() + event.tags().get("device").length()));
+        }
     });
 
     private record Player(Rounds.Round round, ActorRef partner, Object ball) implements Actor {
@@ -98,7 +105,7 @@ public final class Everyday {
     private final ActorRef echoes;
 
     private Everyday(ActorSystem system) {
-        this.system = system.register(Order.class, Total.class, Ball.class, Tagged.class, Parcel.class);
+        this.system = system.register(Order.class, Event.class, Total.class, Ball.class, Tagged.class, Parcel.class);
         account = system.spawn(ACCOUNT);
         system.host("accounts", ACCOUNT, Entities.of().partitions(100));
         echo = system.spawn(ECHO);
@@ -110,9 +117,9 @@ public final class Everyday {
 
     private double measure(String scenario, double seconds) {
         return switch (scenario) {
-            case "local.ask" -> orders(customer -> account, 1, seconds);
-            case "entities", "entities.remote" -> orders(this::entity, Rounds.CUSTOMERS, seconds);
-            case "entities.new" -> orders(this::entity, Long.MAX_VALUE, seconds);
+            case "local.ask", "local.ask.event" -> asks(customer -> account, scenario, seconds);
+            case "entities", "entities.event", "entities.new", "entities.new.event" ->
+                asks(this::entity, scenario, seconds);
             case "spawn" -> spawn(seconds);
             case "path.direct" -> pingPong(echo, BALL, seconds);
             case "path.span" -> pingPongInSpan(seconds);
@@ -129,12 +136,17 @@ public final class Everyday {
         return system.entity("accounts", customer);
     }
 
-    private double orders(Function<String, ActorRef> target, long customers, double seconds) {
+    private double asks(Function<String, ActorRef> target, String scenario, double seconds) {
+        LongUnaryOperator keys = Rounds.keys(scenario);
+        boolean events = scenario.endsWith(".event");
         return Rounds.asks(
                 seconds,
                 number -> {
-                    String customer = "c" + number % customers;
-                    return target.apply(customer).ask(new Order(customer, number, ITEMS), Rounds.TIMEOUT);
+                    String customer = "c" + keys.applyAsLong(number);
+                    Object message = events
+                            ? new Event(customer, number, 9.5, Rounds.TAGS, Rounds.DATA)
+                            : new Order(customer, number, ITEMS);
+                    return target.apply(customer).ask(message, Rounds.TIMEOUT);
                 },
                 number -> new Total(number + 5));
     }

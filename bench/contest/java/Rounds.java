@@ -4,13 +4,17 @@ import java.io.InputStreamReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.function.LongFunction;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -19,12 +23,14 @@ import java.util.stream.Stream;
 final class Rounds {
     static final int BATCH = 1_000;
     static final int BATCHES_IN_FLIGHT = 8;
-    static final int CUSTOMERS = 10_000;
     static final int DURABLE_ACTORS = 1_000;
     static final int STATE_BYTES = 100;
     static final Duration TIMEOUT = Duration.ofSeconds(60);
+    static final Map<String, String> TAGS = Map.of("region", "eu", "device", "phone", "plan", "free");
+    static final byte[] DATA = new byte[32];
     private static final int IDLE_ACTORS = 100_000;
     private static final int ASKS_IN_FLIGHT = 64;
+    private static final int ASKS_PER_SECOND = 5_000;
 
     private static final long[] SAVES = new long[DURABLE_ACTORS];
     private static long lastAsk;
@@ -76,6 +82,17 @@ final class Rounds {
                 .sum();
     }
 
+    /** Returns the function that gives the customer for the number of an ask. contests.py describes them. */
+    static LongUnaryOperator keys(String scenario) {
+        return switch (scenario) {
+            case "local.ask", "local.ask.event" -> number -> 0;
+            case "entities", "entities.p99" -> number -> number % 10_000;
+            case "entities.event" -> number -> number / 14 % (1 << number % 14);
+            case "entities.new", "entities.new.event" -> number -> number;
+            default -> throw new IllegalArgumentException("unknown scenario " + scenario);
+        };
+    }
+
     /** Keeps asks in flight, and returns their rate. Both functions get the number of an ask. */
     static double asks(double seconds, LongFunction<CompletionStage<?>> ask, LongFunction<Object> expected) {
         Semaphore free = new Semaphore(ASKS_IN_FLIGHT);
@@ -95,6 +112,32 @@ final class Rounds {
         }
         free.acquireUninterruptibly(ASKS_IN_FLIGHT);
         return (lastAsk - first) / round.elapsed();
+    }
+
+    /** Asks at fixed times. Returns the 99th percentile of the microseconds from when an ask was due to its reply. */
+    static double atFixedRate(double seconds, LongFunction<CompletionStage<?>> ask, LongFunction<Object> expected) {
+        long[] times = new long[(int) Math.max(seconds * ASKS_PER_SECOND, 1)];
+        Semaphore answered = new Semaphore(0);
+        long began = System.nanoTime();
+        for (int i = 0; i < times.length; i++) {
+            int index = i;
+            long due = began + (index + 1) * 1_000_000_000L / ASKS_PER_SECOND;
+            while (System.nanoTime() < due) {
+                LockSupport.parkNanos(due - System.nanoTime());
+            }
+            long number = ++lastAsk;
+            ask.apply(number)
+                    .whenCompleteAsync(
+                            (reply, error) -> {
+                                check(expected.apply(number), error == null ? reply : error);
+                                times[index] = System.nanoTime() - due;
+                                answered.release();
+                            },
+                            Runnable::run);
+        }
+        answered.acquireUninterruptibly(times.length);
+        Arrays.sort(times);
+        return times[times.length * 99 / 100] / 1e3;
     }
 
     /** Keeps one ask in flight for each durable actor, and returns their rate. expected: the reply after so many saves. */

@@ -1,0 +1,43 @@
+"""What processes have used, as Linux counts it.
+
+These numbers are taken from outside, so they are measured in the same way for each language, for a yardstick, and for
+the programs of an older commit.
+"""
+
+import contextlib
+import os
+import pathlib
+import re
+
+from . import programs
+
+
+def _name_and_seconds(task):
+    name, _, rest = (task / "stat").read_text().partition("(")[2].rpartition(")")
+    user, system = rest.split()[11:13]  # See proc(5).
+    return name, (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
+
+
+def processor_seconds(pid):
+    return _name_and_seconds(pathlib.Path(f"/proc/{pid}"))[1]
+
+
+def compiler_seconds(pid):
+    """Returns the processor time of each thread of a JVM's compilers, by its id."""
+    found = {}
+    for thread in pathlib.Path(f"/proc/{pid}/task").iterdir():
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # The thread has ended.
+            name, seconds = _name_and_seconds(thread)
+            if name.startswith(("C1 Compiler", "C2 Compiler")):
+                found[thread.name] = seconds
+    return found
+
+
+def resident_bytes(pid):
+    return int(pathlib.Path(f"/proc/{pid}/statm").read_text().split()[1]) * os.sysconf("SC_PAGESIZE")
+
+
+def received_bytes(pid):
+    """Returns the bytes that have arrived on the open TCP connections of a process, without the headers of TCP."""
+    sockets = programs.execute("ss", "--tcp", "--info", "--processes", "--numeric", "--oneline")
+    return sum(map(int, re.findall(rf"pid={pid},.* bytes_received:(\d+)", sockets)))
