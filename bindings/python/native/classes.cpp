@@ -216,7 +216,7 @@ bool add_classes(PyObject *module) {
         }
     }
     return PyModule_AddObjectRef(module, "current_scope", constants.current_scope) == 0 &&
-           add_value_functions(module) && add_payload_functions(module);
+           add_codec_functions(module) && add_value_functions(module) && add_payload_functions(module);
 }
 
 }  // namespace motet::python

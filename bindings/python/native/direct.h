@@ -338,6 +338,7 @@ Copy copy_message(PyObject *message, PyObject *fields, Mutable changes, Schedule
 
 // These return false after an exception.
 bool add_classes(PyObject *module);
+bool add_codec_functions(PyObject *module);
 bool add_value_functions(PyObject *module);
 bool add_payload_functions(PyObject *module);
 

@@ -34,6 +34,14 @@ Outcome: TypeAlias = tuple[Context, contextvars.Context | None, Any, BaseExcepti
 
 # These functions and the base classes are in bindings/python/native.
 
+def pack_message(
+    message: object, layout: tuple[Any, ...], extension: Callable[[Any], tuple[int, bytes] | None]
+) -> bytes | None:
+    """Encodes a message. None if it is invalid, or has a value that is neither plain MessagePack nor an extension."""
+
+def unpack_message(payload: bytes | memoryview, layout: tuple[Any, ...], extension: Callable[[int, bytes], Any]) -> Any:
+    """Decodes a message. None if the payload is invalid, empty or a view."""
+
 def have_types(items: list[Any], types: frozenset[type]) -> bool:
     """Whether each item has exactly one of the types."""
 

@@ -16,6 +16,14 @@ are exact classes, and the value for a class describes the parts of its objects:
     any other  a container of the simple values that are allowed
 
 native/shape.cpp compares each message with the shapes of its fields, and copies the parts that can change.
+
+A form has a layout too, with which native/codec.cpp encodes and decodes. It is a tuple: the parts of the form,
+`as_it_is`, `read`, `written_as_it_is()` and `write`. The codec goes through the parts itself, and calls these functions
+for each value that has no parts, or does not match them exactly. So the rules for values are only here. The parts are:
+
+    None       the functions convert the whole value
+    list       a dataclass: its class; then the attribute, the name and the layout of each field
+    tuple      a list or a tuple: that class, and the layout of its items
 """
 
 from __future__ import annotations
@@ -51,6 +59,7 @@ from motet._native import has_entries, have_types, is_plain
 from motet._refs.refs import ActorRef
 
 Shape = dict[type, Any]
+Layout = tuple[Any, ...]
 #: The part "records" of a schema.
 Records = dict[str, Any]
 
@@ -106,6 +115,12 @@ class Form:
 
     def shape(self) -> Shape:
         return dict.fromkeys(self.as_it_is)
+
+    def parts(self) -> Any:
+        return None
+
+    def layout(self) -> Layout:
+        return self.parts(), self.as_it_is, self.read, self.written_as_it_is(), self.write
 
 
 class _Item(TypeMismatch):
@@ -422,6 +437,10 @@ class Items(Form):
     def shape(self) -> Shape:
         return {self._class: self._each.shape()}
 
+    def parts(self) -> Any:
+        each = self._each.layout()  # `read_all` and `write_all` are faster for items without parts
+        return (self._class, each) if self._class in (list, tuple) and each[0] is not None else None
+
 
 class Fixed(Form):
     """A tuple with a form for each item."""
@@ -557,6 +576,9 @@ class Optional(Form):
 
     def shape(self) -> Shape:
         return self.inner.shape() | {NoneType: None}
+
+    def parts(self) -> Any:
+        return self.inner.parts()
 
 
 class Either(Form):

@@ -109,6 +109,7 @@ class Hints:
         self._records: list[tuple[Record, tuple[Any, ...]]] = []
         #: No value of the class is nested deeper than this.
         self.most_levels = 2.0  # an array has two
+        self.has_arrays = False
 
     def record(self, cls: type) -> Record:
         root = self._record(cls, ())
@@ -190,6 +191,7 @@ class Hints:
 
     def _marked(self, hint: Any, marks: list[Any], depth: int) -> Form:
         form = self._bare(hint, depth)
+        self.has_arrays |= isinstance(form, Arrays)
         if form is ANY:
             self.most_levels = math.inf
         for mark in marks:

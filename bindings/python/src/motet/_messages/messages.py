@@ -21,7 +21,7 @@ from motet._base.protocols import Command, Request
 from motet._messages.classes import is_of_library, is_typed_dict
 from motet._messages.codecs import BUILT_IN, codec_of
 from motet._messages.fields import names_of
-from motet._messages.forms import Records
+from motet._messages.forms import Layout, Records
 from motet._messages.hints import UNIONS, Hints, bound_variables, unwrap
 from motet._messages.records import Record
 
@@ -49,6 +49,8 @@ class MessageType:
     record: Record | None = None
     #: The shapes of its fields; None if its messages must always be encoded.
     shapes: list[Any] | None = None
+    #: For the native codec; None if that would not be faster.
+    layout: Layout | None = None
     #: No payload of it is nested deeper than this.
     most_levels = 0.0
     #: The classes that its reply can have.
@@ -79,6 +81,9 @@ class MessageType:
                     f"a class for {self.codec} has one field of {PLAIN[self.codec]}, whose value is the payload"
                 )
             self.shapes = record.shape().get(self.cls) if self.codec == "msgpack" else None
+            # The native codec would convert a large array, and only then find that it cannot place its elements.
+            if self.codec == "msgpack" and record.parts() is not None and not hints.has_arrays:
+                self.layout = record.layout()
         if issubclass(self.cls, Request):
             self.replies = self._replies(hints)
         reply = self.name if self.replies == (self.cls,) else getattr(_types.get(self.replies[0]), "name", None)

@@ -40,6 +40,7 @@ class Record(Form):
         #: Its name among the records of a schema.
         self._key = key
         self._shape: list[Any] | None = None
+        self._parts: list[Any] | None = None
         #: An object of a generic model of pydantic need not have the class with the arguments.
         self._origin = getattr(cls, "__pydantic_generic_metadata__", {}).get("origin") or cls
         self._allows_extras = getattr(cls, "model_config", {}).get("extra") == "allow"
@@ -180,6 +181,16 @@ class Record(Form):
             for field in self.fields:
                 self._shape += sys.intern(field.attribute), field.form.shape()
         return {} if self._shape is None else {self.cls: self._shape}
+
+    def parts(self) -> Any:
+        cls = self.cls  # The codec calls no code of this class, and can drop an object that lacks some fields.
+        is_made_plainly = (
+            cls.__new__ is object.__new__ and type(cls).__call__ is type.__call__ and not hasattr(cls, "__del__")
+        )
+        if self._parts is None and is_made_plainly and only_stores_fields(cls):
+            self._parts = [cls]  # before the fields, which can contain this class
+            self._parts += [(sys.intern(field.attribute), field.name, field.form.layout()) for field in self.fields]
+        return self._parts
 
 
 class _TypedDict(Record):

@@ -35,6 +35,7 @@ if TYPE_CHECKING:
 
 _FIRST_USER = _native.TYPE_FIRST_USER
 _REF = _native.EXTENSION_REF
+_TIMESTAMP = -1
 _UNPACKABLE = (TypeError, ValueError, OverflowError, RecursionError, BufferError)
 
 #: How deep lists, maps and dataclasses can be nested, in every language.
@@ -210,8 +211,11 @@ class Codec:
         write, pack, is_packed, most_levels = known.record.write, self.pack, known.codec == "msgpack", known.most_levels
         if known.codec in PLAIN:
             encode = lambda fields, encode=encode: encode(*fields.values())  # type: ignore[misc]  # noqa: E731
+        layout, pack_message = known.layout, _native.pack_message
 
         def encode_fields(message: Any) -> bytes:
+            if layout is not None and (packed := pack_message(message, layout, _as_extension)) is not None:
+                return packed
             try:
                 return pack(write(message), most_levels) if is_packed else encode(write(message))
             except TypeMismatch as error:
@@ -237,8 +241,11 @@ class Codec:
         if known.codec in PLAIN:
             key = known.record.fields[0].name
             return lambda data: read({key: data if known.codec == "raw" else data.decode()})
+        layout, unpack_message, extension = known.layout, _native.unpack_message, self._extension
 
         def decode_fields(data: bytes) -> Any:
+            if layout is not None and (message := unpack_message(data, layout, extension)) is not None:
+                return message
             try:
                 value = parse(data)
                 return read({} if value is None else value)
@@ -308,6 +315,8 @@ class Codec:
         return arrays.get(data) or self._extension(code, data)
 
     def _extension(self, code: int, data: bytes) -> Any:
+        if code == _TIMESTAMP:
+            return msgpack.Timestamp.from_bytes(data)
         try:
             return (
                 self._node.ref(data.decode()) if code == _REF else Unreadable(f"the extension type {code} is not known")
@@ -368,6 +377,13 @@ def _decoded(decode: Callable[[bytes, type | None], Any], data: bytes, cls: type
         return decode(data, cls)
     except Exception as error:
         raise ValueError(f"{type(error).__name__}: {error}") from error
+
+
+def _as_extension(value: Any) -> tuple[int, bytes] | None:
+    """Returns the type and the content of the extension of MessagePack for a value, if it is sent as one."""
+    if type(value) is msgpack.Timestamp:
+        return _TIMESTAMP, value.to_bytes()
+    return (_REF, value.path.encode()) if isinstance(value, ActorRef) else None
 
 
 def _plain(value: Any) -> Any:
