@@ -52,6 +52,14 @@ func mayBorrow(text string) bool {
 	return address != 0 && (address < literalsBegin || address >= literalsEnd)
 }
 
+// owned returns a string that keeps no larger one in memory.
+func owned(text string) string {
+	if mayBorrow(text) {
+		return strings.Clone(text)
+	}
+	return text
+}
+
 // words are the two words of an empty interface.
 type words struct{ goType, data unsafe.Pointer }
 
@@ -75,9 +83,8 @@ func (s *Shape) Copy(value any, texts bool) any {
 func (s *Shape) detach(value reflect.Value, texts bool) {
 	if s.immutable {
 		for i := 0; texts && i < len(s.texts); i++ {
-			if text := textAt(unsafe.Pointer(value.UnsafeAddr()), s.texts[i]); mayBorrow(*text) {
-				*text = strings.Clone(*text)
-			}
+			text := textAt(unsafe.Pointer(value.UnsafeAddr()), s.texts[i])
+			*text = owned(*text)
 		}
 		return
 	}
@@ -100,6 +107,8 @@ func (s *Shape) detach(value reflect.Value, texts bool) {
 	case ruleSlice:
 		if value.Len() == 0 {
 			value.Set(reflect.Zero(value.Type()))
+		} else if value.Type().Elem().Kind() == reflect.Uint8 { // MakeSlice would allocate the header of the slice too.
+			value.SetBytes(append(make([]byte, 0, value.Len()), value.Bytes()...))
 		} else {
 			made := reflect.MakeSlice(value.Type(), value.Len(), value.Len())
 			reflect.Copy(made, value)
@@ -124,11 +133,21 @@ func (s *Shape) detachItems(list reflect.Value, texts bool) {
 }
 
 func (s *Shape) copyMap(original reflect.Value, texts bool) reflect.Value {
+	if entries, ok := textMap(original); ok {
+		made := make(map[string]string, len(entries))
+		for key, item := range entries {
+			if texts {
+				key, item = owned(key), owned(item)
+			}
+			made[key] = item
+		}
+		return reflect.ValueOf(made)
+	}
 	made := reflect.MakeMapWithSize(original.Type(), original.Len())
 	if original.Len() == 0 {
 		return made
 	}
-	key, item := reflect.New(original.Type().Key()).Elem(), reflect.New(original.Type().Elem()).Elem()
+	key, item := newEntry(original.Type())
 	for items := original.MapRange(); items.Next(); {
 		key.SetIterKey(items)
 		item.SetIterValue(items)

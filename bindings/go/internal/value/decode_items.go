@@ -100,8 +100,14 @@ func decodeMap(keyForm, item *Form) decoder {
 			return refuse(errTooDeep)
 		}
 		items := reflect.MakeMapWithSize(goType, min(int(h.number), maxAhead))
+		texts, isOfTexts := textMap(items)
+		key, value := newEntry(goType)
+		noKey, noValue := reflect.Zero(key.Type()), reflect.Zero(value.Type())
 		for left := h.number; left > 0; left-- {
-			key, value := reflect.New(goType.Key()).Elem(), reflect.New(goType.Elem()).Elem()
+			if !isOfTexts { // A decoder can leave a part of its target as it is.
+				key.Set(noKey)
+				value.Set(noValue)
+			}
 			if err := r.read(keyForm, key, depth+1); err != nil {
 				return within(" key", err)
 			}
@@ -111,7 +117,11 @@ func decodeMap(keyForm, item *Form) decoder {
 			if key.Kind() == reflect.Interface && !key.IsNil() && !key.Elem().Type().Comparable() {
 				return refuse("a %s cannot be the key of a map", key.Elem().Type())
 			}
-			items.SetMapIndex(key, value)
+			if isOfTexts {
+				texts[key.String()] = value.String()
+			} else {
+				items.SetMapIndex(key, value)
+			}
 		}
 		into.Set(items)
 		return eachOnce(uint64(items.Len()), h)

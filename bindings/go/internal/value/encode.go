@@ -216,14 +216,23 @@ func encodeMap(key, item *Form) encoder {
 			return nil, refuse(errTooDeep)
 		}
 		to = appendLength(to, map16, value.Len())
+		if texts, ok := textMap(value); ok {
+			return appendTexts(to, texts)
+		}
+		if value.Len() == 0 {
+			return to, nil
+		}
 		var seen map[string]bool
 		if !distinct {
 			seen = make(map[string]bool, value.Len())
 		}
 		var err error
+		eachKey, eachItem := newEntry(value.Type())
 		for items := value.MapRange(); items.Next(); {
 			begin := len(to)
-			to, err = key.encode(to, items.Key(), depth+1)
+			eachKey.SetIterKey(items)
+			eachItem.SetIterValue(items)
+			to, err = key.encode(to, eachKey, depth+1)
 			if err == nil && !distinct {
 				if encoded := string(to[begin:]); seen[encoded] {
 					err = refuse("another key of the map is encoded the same")
@@ -232,12 +241,24 @@ func encodeMap(key, item *Form) encoder {
 				}
 			}
 			if err == nil {
-				to, err = item.encode(to, items.Value(), depth+1)
+				to, err = item.encode(to, eachItem, depth+1)
 			}
 			if err != nil {
-				return nil, withinKey(items.Key(), err)
+				return nil, withinKey(eachKey, err)
 			}
 		}
 		return to, nil
 	}
+}
+
+func appendTexts(to []byte, texts map[string]string) (_ []byte, err error) {
+	for key, item := range texts {
+		if to, err = appendString(to, key); err == nil {
+			to, err = appendString(to, item)
+		}
+		if err != nil {
+			return nil, withinKey(reflect.ValueOf(key), err)
+		}
+	}
+	return to, nil
 }

@@ -217,11 +217,7 @@ func (s *Shape) spend(value reflect.Value, left, depth int, owner Owner) int {
 		if value.Len() == 0 {
 			return left
 		}
-		left -= value.Len() * (s.key.size + s.item.size)
-		for items := value.MapRange(); left > 0 && items.Next(); {
-			left = s.item.spend(items.Value(), s.key.spend(items.Key(), left, depth+1, owner), depth+1, owner)
-		}
-		return left
+		return s.spendEntries(value, left-value.Len()*(s.key.size+s.item.size), depth, owner)
 	case ruleStruct:
 		for _, each := range s.members {
 			left = each.shape.spend(each.in(value), left, depth+1, owner)
@@ -239,6 +235,22 @@ func (s *Shape) spendItems(list reflect.Value, left, depth int, owner Owner) int
 		} else {
 			left = s.item.spend(list.Index(i), left, depth+1, owner)
 		}
+	}
+	return left
+}
+
+func (s *Shape) spendEntries(entries reflect.Value, left, depth int, owner Owner) int {
+	if texts, ok := textMap(entries); ok && left > 0 && depth < sharedDepth {
+		for key, item := range texts {
+			left = spendText(item, spendText(key, left))
+		}
+		return left
+	}
+	key, item := newEntry(entries.Type())
+	for items := entries.MapRange(); left > 0 && items.Next(); {
+		key.SetIterKey(items)
+		item.SetIterValue(items)
+		left = s.item.spend(item, s.key.spend(key, left, depth+1, owner), depth+1, owner)
 	}
 	return left
 }
