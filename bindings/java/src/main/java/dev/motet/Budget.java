@@ -10,10 +10,18 @@ final class Budget {
     private static final int PATH = 128; // An estimate. An actor of this system does not need its path otherwise.
 
     private final long system;
+    private final boolean isChecked;
     private int left = Motet.DIRECT_SIZE - 1;
 
-    Budget(long system) {
+    /** isChecked: the message is the result of an earlier copy, so it is known to be valid and small. */
+    Budget(long system, boolean isChecked) {
         this.system = system;
+        this.isChecked = isChecked;
+    }
+
+    /** Returns whether the values of a form can be shared without a look at them. */
+    boolean skips(Form form) {
+        return isChecked && form.isImmutable;
     }
 
     boolean fits() {

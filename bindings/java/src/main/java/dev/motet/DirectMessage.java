@@ -56,7 +56,7 @@ sealed class DirectMessage implements Incoming {
 
         @Override
         Object open(Types types) {
-            Object copy = types.copy(message, types.budget());
+            Object copy = types.copyAgain(message);
             return copy != null ? copy : message;
         }
     }

@@ -13,6 +13,9 @@ abstract class Form {
     /** The type with its arguments. Different forms have different names. */
     final String name;
 
+    /** Set only if no value of this type has a part that can change. */
+    boolean isImmutable;
+
     Form(Class<?> type, String name) {
         this.type = type;
         this.name = name;

@@ -148,11 +148,14 @@ final class ListForm extends Form {
 
     private Object copyCollection(Collection<?> values, Budget budget) {
         Class<?> actual = values.getClass();
-        boolean isImmutable = isSet ? actual == SET || actual == SHORT_SET : actual == LIST || actual == SHORT_LIST;
+        boolean isShared = isSet ? actual == SET || actual == SHORT_SET : actual == LIST || actual == SHORT_LIST;
+        if (budget.skips(item)) {
+            return isShared ? values : isSet ? new LinkedHashSet<>(values) : new ArrayList<>(values);
+        }
         if (!budget.spend(Budget.CONTAINER + (long) values.size())) {
             return null;
         }
-        List<Object> copies = isImmutable ? null : new ArrayList<>(values.size());
+        List<Object> copies = isShared ? null : new ArrayList<>(values.size());
         int index = 0;
         for (Object value : values) {
             Object copy = item.copy(value, budget);

@@ -36,8 +36,11 @@ final class MapForm extends Form {
             return budget.refuse();
         }
         Map<?, ?> map = (Map<?, ?>) value;
-        Map<Object, Object> copies =
-                map.getClass() == MAP || map.getClass() == SHORT_MAP ? null : new LinkedHashMap<>();
+        boolean isShared = map.getClass() == MAP || map.getClass() == SHORT_MAP;
+        if (budget.skips(keys) && budget.skips(values)) {
+            return isShared ? map : new LinkedHashMap<>(map);
+        }
+        Map<Object, Object> copies = isShared ? null : new LinkedHashMap<>();
         budget.spend(Budget.CONTAINER);
         int index = 0;
         for (Map.Entry<?, ?> entry : map.entrySet()) {

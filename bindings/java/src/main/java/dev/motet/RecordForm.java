@@ -38,6 +38,7 @@ final class RecordForm extends Form {
     /** orElse: the encoded default; null for none. */
     void define(int index, Form form, byte[] orElse) {
         forms[index] = form;
+        isImmutable = Arrays.stream(forms).allMatch(each -> each != null && each.isImmutable);
         defaults[index] = orElse != null && shape.parts[index].getType() == byte[].class ? asBytes(orElse) : orElse;
         names.add(shape.keys[index], index);
         shape.annotations[index].was().forEach(former -> names.add(former, ~index));
@@ -183,6 +184,9 @@ final class RecordForm extends Form {
         Object[] components = null;
         budget.spend(fixedBytes);
         for (int i = 0; i < objects.length && budget.fits(); i++) {
+            if (budget.skips(forms[objects[i]])) {
+                continue;
+            }
             Object component = shape.get(value, objects[i]);
             Object copy = forms[objects[i]].copy(component, budget);
             if (copy != component) {

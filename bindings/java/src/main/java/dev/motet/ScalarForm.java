@@ -143,6 +143,7 @@ class ScalarForm extends Form {
         this.expected = expected;
         this.conversion = conversion;
         this.copier = copier;
+        isImmutable = type != Object.class && type != byte[].class;
     }
 
     /** Returns null if the class is not one of these types. */

@@ -92,7 +92,12 @@ final class Types {
     }
 
     Budget budget() {
-        return new Budget(system);
+        return new Budget(system, false);
+    }
+
+    /** Copies the result of {@link #copy} once more. Returns null if a constructor of the program fails. */
+    Object copyAgain(Object copy) {
+        return copy(copy, new Budget(system, true));
     }
 
     /** Returns null unless this is a record that can be a direct message. */

@@ -37,7 +37,11 @@ class ValueTest {
     @MessageType("value.Arrays")
     record Blocks(byte[] bytes, int[] numbers, Rows[] records, Object any) {}
 
-    private final ActorSystem system = ActorTest.newSystem().register(Rows.class, Parts.class, Blocks.class);
+    @MessageType("value.Tagged")
+    record Tagged(Map<String, String> tags, byte[] data) {}
+
+    private final ActorSystem system =
+            ActorTest.newSystem().register(Rows.class, Parts.class, Blocks.class, Tagged.class);
     private final Probe probe = new Probe(system);
 
     @AfterEach
@@ -75,6 +79,24 @@ class ValueTest {
         sent.set().clear();
         sent.map().clear();
         assertEquals(parts(rows(2), Set.of("a", "b"), new HashMap<>()), copy);
+    }
+
+    @Test
+    void theCopyForAHandlerHasItsOwnCollectionsToo() {
+        Object kept = direct(parts(rows(2), new TreeSet<>(Set.of("b", "a")), new HashMap<>()));
+        Parts handled = (Parts) system.types().copyAgain(kept);
+        assertEquals(kept, handled);
+        handled.set().clear();
+        handled.map().get("a").clear();
+        handled.map().clear();
+        assertEquals(parts(rows(2), Set.of("a", "b"), new HashMap<>()), kept);
+
+        Tagged first = (Tagged) direct(new Tagged(new HashMap<>(Map.of("a", "b")), new byte[] {1}));
+        Tagged second = (Tagged) system.types().copyAgain(first);
+        assertEquals("b", second.tags().remove("a"));
+        second.data()[0]++;
+        assertEquals(Map.of("a", "b"), first.tags());
+        assertEquals(1, first.data()[0]);
     }
 
     @Test
