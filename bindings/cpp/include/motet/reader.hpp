@@ -422,6 +422,10 @@ class Reader : public Scanner {
         } else {
             value.clear();
         }
+        if constexpr (requires { value.capacity(); }) {
+            // The size comes from the sender, so only a short list gets its memory before its items have been read.
+            value.reserve(std::min<std::uint64_t>(size, 4096 / sizeof(Item)));
+        }
         std::uint64_t index = 0;
         locate(
             [&] {
