@@ -76,6 +76,7 @@ bool Inbox::move_mailbox() {
     bool again = false;
     while (QueueNode *front = mailbox_.front()) {
         if (Envelope *envelope = remove(*front)) {
+            mailbox_.count_waiting(*envelope);
             set_aside_.push_back(envelope);
         } else {
             again = true;

@@ -41,9 +41,10 @@ class Mailbox {
                 uncount(counted);
                 return Pushed::closed;
             }
-            if (kCounts && !counted && !is_mark(last)) {
-                counted = true;
-                uint32_t before = accepted_.fetch_add(1, std::memory_order_relaxed);
+            if (kCounts && !counted) {
+                counted = last != kIdle;
+                const uint32_t before = counted ? accepted_.fetch_add(1, std::memory_order_relaxed)
+                                                : accepted_.load(std::memory_order_relaxed);
                 if (!is_below(before, limit_.load(std::memory_order_relaxed)) && !update_limit(before)) [[unlikely]] {
                     uncount(counted);
                     return Pushed::full;
@@ -110,6 +111,13 @@ class Mailbox {
     bool close() {
         QueueNode *running = kRunning;
         return last_.compare_exchange_strong(running, kClosed, std::memory_order_acq_rel, std::memory_order_relaxed);
+    }
+
+    // Counts a message that has found the actor idle, because it must wait after all. Each message finds it idle
+    // while it sets them aside, so the bound would otherwise never apply.
+    void count_waiting(Envelope &message) {
+        accepted_.fetch_add(message.counted ? 0 : 1, std::memory_order_relaxed);
+        message.counted = true;
     }
 
     // Counts a message that was pushed as handled, or as waiting again.

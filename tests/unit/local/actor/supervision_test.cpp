@@ -169,6 +169,25 @@ TEST_F(SupervisionTest, AllForOneStopsAllWhenOneReachesItsLimit) {
     EXPECT_FALSE(parent->stopped());
 }
 
+// Each of these messages finds the actor idle, because it has set the earlier ones aside.
+TEST_F(SupervisionTest, SuspendedActorAcceptsNoMoreThanItsCapacity) {
+    const Ptr<Props> small = recorder();
+    small->mailbox_capacity = 3;
+    const Ptr<Cell> actor = spawn(small, "a");
+    pass();
+    (void)lines();
+    actor->deliver_system(new SystemMessage{SystemKind::suspend, {}});
+    for (const char *line : {"1", "2", "3", "too many"}) {
+        pass();
+        tell(actor, line);
+    }
+    actor->deliver_system(new SystemMessage{SystemKind::resume, {}});
+    pass();
+    tell(actor, "4");
+    pass();
+    EXPECT_EQ(lines(), (Lines{"a: 1", "a: 2", "a: 3", "a: 4"}));
+}
+
 TEST_F(SupervisionTest, BackoffRetriesAFailedStart) {
     Ptr<Props> description = recorder([](int instance) { return instance < 3; });
     description->supervision.backoff = {.least = 100 * kMillisecond, .most = kSecond};
