@@ -757,6 +757,44 @@ TEST(Partitions, EndWithWhatTheyWereTold) {
     EXPECT_TRUE(system.dead_letters().counts().empty());
 }
 
+// The gate closes while messages wait in the mailbox of the entity, where its parent cannot hold them back.
+TEST(Partitions, HavePlainEntitiesThatObeyTheGateOfTheirParent) {
+    Simulation simulation(1);
+    Config config;
+    EXPECT_TRUE(config.set("log.level", "off").ok());
+    const Ptr<Node> node = simulation.start(1, config).value();
+    System &system = node->system();
+    const TypeId payment = system.types().intern("test.Payment").value();
+    int handled = 0;
+    int allowed = 1;
+    const Ptr<Props> teller = props([&](Context &, const Envelope &envelope) {
+        handled += envelope.type() == payment ? 1 : 0;
+        return Code::OK;
+    });
+    teller->input_gate = open_while([&] { return handled < allowed; });
+    const Ptr<Cell> partition =
+        system.spawner()
+            .create(*system.user_guardian(), partition_of_bank(system, teller), ActorName::of("17"))
+            .value();
+    const auto pay = [&](int count) {
+        for (; count > 0; --count) {
+            EXPECT_EQ(partition->deliver(payment_to(payment, "1")), Code::OK);
+        }
+        simulation.scheduler.run_for(kSecond);
+    };
+    pay(0);
+    pay(1);
+    const Ptr<Cell> entity = partition->children().find("1");
+    EXPECT_EQ(entity->state().cold_if_any(), nullptr) << "that would double the memory of an idle entity";
+    allowed = 2;
+    pay(3);
+    EXPECT_EQ(handled, 2);
+    EXPECT_EQ(entity->inbox().mailbox().waiting(), 2u);
+    allowed = 4;
+    pay(0);
+    EXPECT_EQ(handled, 4);
+}
+
 // Only a faulty peer can send such keys, because no reference has them.
 TEST(Partitions, RefuseKeysThatCanHaveNoEntity) {
     Simulation simulation(1);

@@ -23,12 +23,6 @@ namespace motet {
 
 namespace {
 
-// An entity without an input gate, such as a router, counts nothing.
-const Usage &usage_of(const Cell &entity) {
-    static const Usage none;
-    return entity.inbox().is_diverted() ? entity.state().cold_if_any()->entity.usage : none;
-}
-
 Envelope *traced(const Context &context, Envelope *copy) {
     if (copy) {
         copy->set_trace(context.trace());
@@ -59,13 +53,16 @@ class Entities final : public Behavior {
 
     struct Entity {
         Ptr<Cell> actor;
-        Nanos told_at = 0;
-        int64_t told = 0;       // messages from this actor
-        int64_t told_else = 0;  // other messages, at the last check
-        int64_t found = 0;      // by senders of direct messages
+        Nanos used_at = 0;    // the last sweep that has found it in use
+        int64_t given = 0;    // messages, also direct ones
+        bool is_used = true;  // since the last sweep
         bool ending = false;
         bool is_wanted = false;  // the store has messages for its successor
 
+        void count_message() {
+            ++given;
+            is_used = true;
+        }
         bool is_leaving() const { return actor->inbox().returns_messages() || actor->stopped(); }
     };
 
@@ -78,7 +75,6 @@ class Entities final : public Behavior {
     bool must_wait(const std::string &name, FlatMap<Entity>::Iterator found);
     void wait_for_successor(Context &context, const std::string &name);
     void resume(Context &context, const std::string &name);
-    void note_use(const System &system, Entity &entity) const;
     void broadcast(Context &context, const Envelope &wrapper);
     static void forward(Context &context, Envelope *copy, Entity &entity);
     Ptr<Cell> make(Context &context, const std::string &name);
@@ -93,7 +89,8 @@ class Entities final : public Behavior {
     const std::string prefix_;  // of the lasting paths, "rooms/"
     const Ptr<LocalPartition> partition_;
     const Ptr<const Props> entity_;
-    FlatMap<Entity> entities_;  // by name
+    // By name. Unlike the family, it keeps an entity until this actor has taken the messages that it has returned.
+    FlatMap<Entity> entities_;
     FalseStarts false_starts_;
     WaitingKeys waiting_;              // empty while the partition ends: all messages are then in the stash
     LocalPartition::Names elsewhere_;  // must end on other nodes first
@@ -184,7 +181,7 @@ void Entities::start(Context &context, const std::string &key) {
         return;
     }
     if (Ptr<Cell> made = make(context, name)) {
-        note_use(context.system(), entities_.add(name, Entity{std::move(made)})->second);
+        (void)entities_.add(name, Entity{std::move(made)});
     }
 }
 
@@ -217,18 +214,16 @@ void Entities::route_by_key(Context &context, const Envelope &envelope, const st
         }
         found = entities_.add(name, Entity{std::move(made)});
     }
-    note_use(context.system(), found->second);
     forward(context, traced(context, envelope.copy()), found->second);
 }
 
-Ptr<Cell> Entities::receiver_of(Cell &self, std::string_view key) {
+Ptr<Cell> Entities::receiver_of(Cell &, std::string_view key) {
     const std::string name(key);
     const auto found = entities_.find(name);
     if (found == entities_.end() || must_wait(name, found) || waiting_.has(name)) {
         return {};
     }
-    note_use(self.system(), found->second);
-    ++found->second.found;
+    found->second.count_message();
     return found->second.actor;
 }
 
@@ -256,20 +251,12 @@ void Entities::resume(Context &context, const std::string &name) {
     if (!is_refused && waiting_.exceeds_portion(name)) {
         start(context, unescape_name(name));
         if (const auto found = entities_.find(name); found != entities_.end()) {
-            note_use(context.system(), found->second);
             waiting_.take_portion(name, [&](Envelope *message) { forward(context, message, found->second); });
             (void)context.self().timers().start(kPortion, {.delay = kPortionPause}, types::check, {}, {});
             return;
         }
     }
     waiting_.release(name);  // they are routed again, before all others
-}
-
-// Reading the clock is a large part of a message, and only passivation needs it.
-void Entities::note_use(const System &system, Entity &entity) const {
-    if (settings_.passivate_after > 0) {
-        entity.told_at = system.clock().mono();
-    }
 }
 
 // Each copy is addressed to its entity, so that it reaches the next instance if this one returns it.
@@ -298,7 +285,7 @@ void Entities::forward(Context &context, Envelope *copy, Entity &entity) {
     if (!copy) {
         return context.system().dead_letters().count(Code::NO_MEMORY, 1);
     }
-    ++entity.told;
+    entity.count_message();
     patiently([&] { copy->pass(context.self().hop()); });
     (void)deliver_to_instance(*entity.actor, copy);
 }
@@ -318,7 +305,6 @@ Ptr<Cell> Entities::make(Context &context, const std::string &name) {
         context.drop(made.status().code(), made.status().message());
         return {};
     }
-    context.self().watch(*made.value());
     return std::move(made.value());
 }
 
@@ -330,22 +316,18 @@ void Entities::sweep(Context &context) {
     }
     const Nanos now = context.system().clock().mono();
     for (auto &[name, entity] : entities_) {
-        const Usage &usage = usage_of(*entity.actor);
-        const int64_t told_else = usage.messages.load(std::memory_order_relaxed) - entity.told;
+        Usage &usage = entity.actor->state().usage();
+        const bool has_taken = usage.take_use();
         const durable::DurableActor *stored = durable::DurableActor::of(entity.actor.get());
         const bool is_busy =
             !MailboxLoad(*entity.actor).is_idle() || (stored && stored->wait() == durable::DurableActor::Wait::handler);
-        if (is_busy && !usage.is_scheduled.load(std::memory_order_relaxed)) {
-            entity.told_at = now;
-        } else if (told_else != entity.told_else) {
-            entity.told_else = told_else;
-            entity.told_at = now;
+        if (std::exchange(entity.is_used, false) || has_taken || (is_busy && !usage.is_scheduled())) {
+            entity.used_at = now;
         } else if (PolledActor *polled = entity.actor->polled(); polled && polled->direct().clear(DirectState::kOpen)) {
             // The engine cannot see whether direct messages wait. The entity is busy until it has come to this mark.
-            ++entity.told;
             entity.actor->deliver_unbounded(
                 patiently([] { return Envelope::certain(types::catch_up_mark, {}, nullptr, {}); }));
-        } else if (now - entity.told_at >= settings_.passivate_after) {
+        } else if (now - entity.used_at >= settings_.passivate_after) {
             end(entity, StopAfter::messages);
         }
     }
@@ -422,8 +404,9 @@ void Entities::ended(Context &context, const ActorRef &gone) {
         const Entity entity = std::move(found->second);
         entities_.erase(found);
         const durable::DurableActor *stored = durable::DurableActor::of(entity.actor.get());
-        const int64_t given = entity.told + entity.found + (stored ? stored->taken() : 0);
-        const int64_t returned = usage_of(*entity.actor).returned;
+        const int64_t given = entity.given + (stored ? stored->taken() : 0);
+        const ColdState *cold = entity.actor->state().cold_if_any();
+        const int64_t returned = cold ? cold->ending.returned : 0;
         false_starts_.ended(name, !entity.ending && returned > 0 && returned >= given, context.system().clock().mono());
         waiting_.begin_portions(name, given - returned);
         if (false_starts_.has_pauses()) {

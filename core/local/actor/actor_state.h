@@ -32,20 +32,33 @@ struct BatchState {
     bool has_failed = false;          // and BatchAsks has dealt with the ask of the message that is about to fail
 };
 
-// What the parent of an entity knows about the messages that the entity has taken and left.
-struct Usage {
-    // Any thread can read these two. They are kept only for an actor with an input gate.
-    std::atomic<int64_t> messages{0};       // that it has taken, apart from scheduled ones
-    std::atomic<bool> is_scheduled{false};  // its last message was that of a timer or a reminder
-    int64_t returned = 0;                   // to its parent, at its end; see handover.h
+// Tells the parent of an entity whether the entity is in use. Any thread can use it.
+class Usage {
+  public:
+    // The entity takes a message. is_scheduled: it is that of a timer or a reminder.
+    void note(bool is_scheduled) {
+        is_scheduled ? (void)bits_.fetch_or(kScheduled, std::memory_order_relaxed)
+                     : bits_.store(kUsed, std::memory_order_relaxed);
+    }
+
+    // Returns whether its last message was a scheduled one.
+    bool is_scheduled() const { return (bits_.load(std::memory_order_relaxed) & kScheduled) != 0; }
+
+    // Returns whether it has taken any other message since the last call.
+    bool take_use() { return (bits_.fetch_and(kScheduled, std::memory_order_relaxed) & kUsed) != 0; }
+
+  private:
+    static constexpr uint8_t kUsed = 1;
+    static constexpr uint8_t kScheduled = 2;
+
+    std::atomic<uint8_t> bits_{0};
 };
 
-// Of an entity, and of the parent of entities.
-struct EntityState {
-    Ptr<EntityGroup> group;  // these two are constant
-    bool is_entity = false;
-    std::atomic<bool> awaits_parent{false};  // it may not terminate yet; see hand_over_itself()
-    Usage usage;
+// See handover.h.
+struct HandoverState {
+    std::atomic<bool> awaits_parent{false};  // it may not terminate yet
+    bool has_addressed_children = false;     // it has passed on a ChildEnvelope since its children have last caught up
+    int64_t returned = 0;                    // messages, to its parent
 };
 
 // What few actors need. A system can have millions of idle actors, so it is created at the first use.
@@ -59,13 +72,14 @@ struct ColdState : Pooled {
     Ptr<System> system;                             // of the root, which keeps it alive for all actors
     std::unique_ptr<Routing> routing;               // of a router
     std::unique_ptr<LockedMailbox> locked_mailbox;  // of an actor whose mailbox is not plain
-    Gates gates;                                    // an actor with a gate has a locked mailbox
+    Ptr<EntityGroup> entities;                      // see Props
+    Gates gates;                                    // an actor with a gate of its own has a locked mailbox
     Offload *offload = nullptr;                     // its input gate, if that is one
     bool is_proxy = false;                          // see Props
 
     std::atomic<bool> is_borrowed{false};  // a sender has the turn of this proxy, or tries to take it
 
-    EntityState entity;
+    HandoverState ending;
 
     // Of the present instance.
     std::unique_ptr<HandlerObserver> handler_observer;
@@ -75,9 +89,8 @@ struct ColdState : Pooled {
     std::vector<Ref> open_asks;  // that it has received and can still answer
 
     std::unique_ptr<Stash> stash;
-    EnvelopeList left_direct;             // direct messages that it gives back at its end; see motet_direct_return()
-    Ptr<const Hop> hop;                   // the actor itself, once it has forwarded a message
-    bool has_addressed_children = false;  // it has passed on a ChildEnvelope since its children have last caught up
+    EnvelopeList left_direct;  // direct messages that it gives back at its end; see motet_direct_return()
+    Ptr<const Hop> hop;        // the actor itself, once it has forwarded a message
 
     TraceContext cause;                  // of the last failure, restart or stop
     std::string explanation;             // of the failure that the running handler is about to return
@@ -93,7 +106,7 @@ struct ColdState : Pooled {
 
 class ActorState {
   public:
-    explicit ActorState(const Props &props) : lifecycle_(props.run_elsewhere()) {}
+    ActorState(const Props &props, bool is_entity) : lifecycle_(props.run_elsewhere()), is_entity_(is_entity) {}
 
     ActorLifecycle &lifecycle() { return lifecycle_; }
     const ActorLifecycle &lifecycle() const { return lifecycle_; }
@@ -105,6 +118,10 @@ class ActorState {
     // It is set before any other thread knows the actor, so all can read it.
     MonitorTag tag() const { return tag_; }
     void set_tag(MonitorTag tag) { tag_ = tag; }
+
+    // Inbox has the same flag for senders. A turn reads this one, so that it need not fetch their cache line.
+    bool is_entity() const { return is_entity_; }
+    Usage &usage() { return usage_; }
 
     // Creates the cold state if needed, and waits for memory.
     ColdState &cold();
@@ -120,6 +137,8 @@ class ActorState {
     std::unique_ptr<ColdState> cold_;
     ActorLifecycle lifecycle_;
     MonitorTag tag_;
+    const bool is_entity_;
+    Usage usage_;
 };
 
 }  // namespace motet

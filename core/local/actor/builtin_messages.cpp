@@ -6,6 +6,7 @@
 #include "core/local/actor/lifecycle/grace_period.h"
 #include "core/local/actor/lifecycle/handover.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
+#include "core/local/actor/lifecycle/terminate.h"
 #include "core/local/actor/polled/checkout.h"
 #include "core/local/actor/system.h"
 
@@ -42,7 +43,9 @@ Envelope *receive_builtin(Cell &cell, Envelope *message) {
     case types::timer_tick:
         return cell.timers().redeem(message);
     case types::terminated:  // the actor may have ended the watch since this was queued
-        if (message->sender() && patiently([&] { return cell.watches().get().forget(*message->sender()); })) {
+        if (const ActorRef *ended = message->sender();
+            ended &&
+            (is_ended_entity_of(cell, *ended) || patiently([&] { return cell.watches().get().forget(*ended); }))) {
             return message;
         }
         break;

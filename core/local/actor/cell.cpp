@@ -21,10 +21,11 @@ namespace motet {
 namespace {
 
 // A locked mailbox has its own limit, so the mailbox beside it has none.
-Inbox make_inbox(const MailboxSettings &settings, bool is_plain, const Props &props) {
+Inbox make_inbox(const MailboxSettings &settings, bool is_plain, const Props &props, const Cell *parent) {
     const bool is_bounded = is_plain && settings.capacity > 0 && settings.capacity < Mailbox::kNoBound;
     return {is_bounded ? static_cast<uint32_t>(settings.capacity) : Mailbox::kNoBound, settings.size,
-            props.make_routing || props.is_proxy || !is_plain, props.run_elsewhere()};
+            props.make_routing || props.is_proxy || props.entities || !is_plain, props.run_elsewhere(),
+            parent && entities_below(*parent)};
 }
 
 Code refuse(Cell &cell, Envelope *envelope, Code cause) {
@@ -104,8 +105,8 @@ void announce_message(Cell &cell) {
     if (envelope->question && !cell.is_proxy()) [[unlikely]] {
         note_place(cell, envelope->sender());
     }
-    if (inbox.is_diverted()) [[unlikely]] {
-        if (!is_from_parent && cell.entity_group() &&
+    if (inbox.is_diverted() || inbox.is_entity()) [[unlikely]] {
+        if (!is_from_parent && inbox.is_entity() &&
             (envelope->type() >= types::first_user || contains_message(envelope->type()))) {
             return send_to_entity(cell, envelope);
         }
@@ -157,9 +158,9 @@ template <typename Part> Part &create_once(std::unique_ptr<Part> &part, Cell &ow
 
 Cell::Cell(System &system, Cell *parent, ActorName name, const Props &props, Dispatcher &dispatcher,
            const MailboxSettings &mailbox)
-    : dispatcher_(dispatcher), inbox_(make_inbox(mailbox, mailbox.plain(system.mailboxes().size()), props)),
-      system_(system), state_(props), tree_(parent, std::move(name)), incarnation_(system.secret_number()),
-      props_(&props) {
+    : dispatcher_(dispatcher), inbox_(make_inbox(mailbox, mailbox.plain(system.mailboxes().size()), props, parent)),
+      system_(system), state_(props, inbox_.is_entity()), tree_(parent, std::move(name)),
+      incarnation_(system.secret_number()), props_(&props) {
     if (inbox_.is_diverted() || !parent) [[unlikely]] {
         auto cold = std::make_unique<ColdState>();
         cold->system = Ptr<System>(parent ? nullptr : &system);
@@ -167,9 +168,7 @@ Cell::Cell(System &system, Cell *parent, ActorName name, const Props &props, Dis
         cold->gates = props.make_gates ? props.make_gates(*this) : Gates{props.input_gate, nullptr};
         cold->offload = dynamic_cast<Offload *>(props.input_gate.get());
         cold->is_proxy = props.is_proxy;
-        const ColdState *above = parent && parent->inbox().is_diverted() ? parent->state().cold_if_any() : nullptr;
-        cold->entity.is_entity = above && above->entity.group && !above->entity.is_entity;
-        cold->entity.group = cold->entity.is_entity ? above->entity.group : props.entities;
+        cold->entities = props.entities;
         cold->locked_mailbox =
             mailbox.plain(system.mailboxes().size()) ? nullptr : std::make_unique<LockedMailbox>(mailbox);
         state_.set_cold(std::move(cold));

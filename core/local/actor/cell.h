@@ -85,8 +85,11 @@ class Cell final : public ActorRef, public Runnable, public Pooled {
         return inbox_.is_diverted() ? state_.cold_if_any()->locked_mailbox.get() : nullptr;
     }
 
-    // Each is mostly nullptr; see gates.h.
-    InputGate *input_gate() const { return inbox_.is_diverted() ? state_.cold_if_any()->gates.input.get() : nullptr; }
+    // Each is mostly nullptr; see gates.h. An entity with a plain mailbox obeys the input gate of its parent.
+    InputGate *input_gate() const {
+        const Cell *holder = inbox_.is_diverted() ? this : inbox_.is_entity() ? parent() : nullptr;
+        return holder ? holder->state_.cold_if_any()->gates.input.get() : nullptr;
+    }
     OutputGate *output_gate() const {
         return inbox_.is_diverted() ? state_.cold_if_any()->gates.output.get() : nullptr;
     }
@@ -96,8 +99,7 @@ class Cell final : public ActorRef, public Runnable, public Pooled {
 
     // Returns nullptr unless it is the instance of an entity.
     EntityGroup *entity_group() const {
-        const ColdState *cold = inbox_.is_diverted() ? state_.cold_if_any() : nullptr;
-        return cold && cold->entity.is_entity ? cold->entity.group.get() : nullptr;
+        return inbox_.is_entity() ? parent()->state_.cold_if_any()->entities.get() : nullptr;
     }
 
     bool stopped() const { return inbox_.mailbox().closed(); }
@@ -133,6 +135,11 @@ class Cell final : public ActorRef, public Runnable, public Pooled {
 };
 
 static_assert(sizeof(Cell) <= 192, "an idle actor is small: three cache lines");
+
+// Returns nullptr unless the children of the actor are entities.
+inline EntityGroup *entities_below(const Cell &cell) {
+    return cell.inbox().is_diverted() ? cell.state().cold_if_any()->entities.get() : nullptr;
+}
 
 // For the parent of an entity. Cell::deliver() sends the messages of a program through the lasting reference of the
 // entity, because this instance may be about to end. This puts a message into the mailbox of the instance.

@@ -46,7 +46,7 @@ Status send_to_child(Cell &cell, const Envelope &wrapper) {
         next->set_hops(wrapper.hops());
         next->pass(cell.hop());
     });
-    cell.state().cold().has_addressed_children = true;
+    cell.state().cold().ending.has_addressed_children = true;
     (void)child->deliver(next);
     return {};
 }

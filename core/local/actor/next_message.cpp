@@ -33,18 +33,18 @@ inline Inbox::Popped pop_message(Cell &cell) {
 }
 
 // Passivation and the receive timeout have one rule: what an actor has scheduled for itself leaves it idle, and what
-// was sent to it does not. A continuation belongs to the message whose handler it continues.
+// was sent to it does not. A continuation belongs to the message whose handler it continues, and a mark is
+// only a question of the engine.
 void note_usage(Cell &cell, const Inbox::Popped &popped) {
-    ColdState &cold = cell.state().cold();
     const TypeId type = popped.envelope->type();
-    const bool is_scheduled = type == types::continuation
-                                  ? cold.entity.usage.is_scheduled.load(std::memory_order_relaxed)
-                                  : type == types::timer_tick || popped.is_reminder;
-    cold.entity.usage.is_scheduled.store(is_scheduled, std::memory_order_relaxed);
-    if (!is_scheduled) {
-        cold.entity.usage.messages.fetch_add(1, std::memory_order_relaxed);
-    } else if (cold.timers && type != types::timer_tick && cell.output_gate()) {  // its handlers never overlap
-        cold.timers->note_reminder();
+    Usage &usage = cell.state().usage();
+    const bool is_scheduled =
+        type == types::continuation ? usage.is_scheduled() : type == types::timer_tick || popped.is_reminder;
+    if (type != types::catch_up_mark) {
+        usage.note(is_scheduled);
+    }
+    if (is_scheduled && type != types::timer_tick && cell.output_gate() && cell.state().cold().timers) {
+        cell.timers().note_reminder();  // its handlers never overlap
     }
 }
 

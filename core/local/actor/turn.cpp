@@ -160,11 +160,17 @@ void run_continuation(Cell &cell, Envelope *tick) {
     }
 }
 
+// Does for the usual message of an entity what take_next_message() does for the others.
+bool entity_takes_message(Cell &cell) {
+    cell.state().usage().note(false);
+    return cell.allows_handlers();
+}
+
 // The usual case: a message of a user is at the front of the mailbox, and nothing comes before it.
-inline Envelope *usual_message(const Cell &cell) {
+inline Envelope *usual_message(Cell &cell) {
     Envelope *front = cell.state().lifecycle().is_running() ? cell.inbox().front() : nullptr;
     const bool is_usual = front && !is_builtin(front->type()) && can_run_handler(cell) &&
-                          !exclusive_continuations(cell) &&
+                          !exclusive_continuations(cell) && (!cell.state().is_entity() || entity_takes_message(cell)) &&
                           (!front->question || begin_ask(cell, front->sender(), front->type()) == Code::OK);
     return is_usual ? front : nullptr;
 }
@@ -241,7 +247,7 @@ static bool may_terminate(Cell &cell) {
         return false;
     }
     const ColdState *cold = cell.state().cold_if_any();
-    return !(cold && cold->entity.awaits_parent.load()) &&
+    return !(cold && cold->ending.awaits_parent.load()) &&
            (!cell.input_gate() || cell.input_gate()->passage() != Passage::nothing);
 }
 

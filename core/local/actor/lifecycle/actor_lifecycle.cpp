@@ -5,7 +5,8 @@
 namespace motet {
 
 LifecycleEffects ActorLifecycle::replace_signal(Signal signal) {
-    const Signal before = std::exchange(signal_, signal);
+    const Signal before = signal_;
+    signal_ = signal;
     return {.drop_signal = before != Signal::none, .queue_signal = signal != Signal::none};
 }
 
@@ -119,7 +120,8 @@ LifecycleEffects ActorLifecycle::children_stopped() {
 
 // An actor that has never started gets pre-start again, instead of post-restart.
 LifecycleEffects ActorLifecycle::recreate() {
-    state_ = std::exchange(failed_at_, FailedAt::work) == FailedAt::start ? State::starting : State::recreating;
+    state_ = failed_at_ == FailedAt::start ? State::starting : State::recreating;
+    failed_at_ = FailedAt::work;
     has_instance_ = false;
     suspensions_ = 0;
     return {.drop_instance = true, .unstash_all = true, .accept_children = true, .create_instance = true};

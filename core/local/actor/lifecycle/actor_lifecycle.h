@@ -99,8 +99,8 @@ class ActorLifecycle {
     LifecycleEffects recreate();
 
     State state_ = State::fresh;
-    Signal signal_ = Signal::none;
-    FailedAt failed_at_ = FailedAt::work;
+    Signal signal_ : 3 = Signal::none;
+    FailedAt failed_at_ : 3 = FailedAt::work;
     bool has_instance_ : 1 = false;
     const bool always_post_stop_ : 1;
     uint16_t suspensions_ = 0;

@@ -35,7 +35,7 @@ void hand_over_itself(Cell &cell) {
         failed_at == FailedAt::restart || cell.system().guardians().closing()) {
         return;
     }
-    cell.state().cold().entity.awaits_parent.store(true);
+    cell.state().cold().ending.awaits_parent.store(true);
     cell.inbox().set_returns_messages(true);
     cell.parent()->deliver_system(SystemMessage::certain({SystemKind::returned, hold(&cell)}));
 }
@@ -45,10 +45,10 @@ void hand_over_itself(Cell &cell) {
 // clear the flag, because the children have not caught up yet when it arrives.
 bool let_children_catch_up(Cell &cell, bool have_caught_up) {
     ColdState *cold = cell.state().cold_if_any();
-    if (!cold || !cell.inbox().returns_messages() || !cold->has_addressed_children) {
+    if (!cold || !cell.inbox().returns_messages() || !cold->ending.has_addressed_children) {
         return false;
     }
-    cold->has_addressed_children = !have_caught_up;
+    cold->ending.has_addressed_children = !have_caught_up;
     const auto caught_up = [self = Ptr<Cell>(&cell)] {
         self->deliver_unbounded(
             patiently([] { return Envelope::certain(types::children_caught_up, {}, nullptr, {}); }));
@@ -80,7 +80,7 @@ void return_messages(Cell &cell) {
         }
     }
     if (!messages->list.empty()) {
-        cell.state().cold().entity.usage.returned = std::ssize(messages->list);
+        cell.state().cold().ending.returned = std::ssize(messages->list);
         auto *returned = SystemMessage::certain({SystemKind::returned, hold(&cell)});
         returned->messages = std::move(messages);
         cell.parent()->deliver_system(returned);
@@ -90,7 +90,7 @@ void return_messages(Cell &cell) {
 void take_returned_messages(Cell &parent, SystemMessage &returned) {
     if (!returned.messages) {
         auto &child = static_cast<Cell &>(*returned.subject);
-        child.state().cold_if_any()->entity.awaits_parent.store(false);
+        child.state().cold_if_any()->ending.awaits_parent.store(false);
         return child.wake();
     }
     parent.stash().push_front(returned.messages->list);

@@ -3,6 +3,7 @@
 #include "core/local/actor/lifecycle/handover.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
 #include "core/local/actor/lifecycle/supervise.h"
+#include "core/local/actor/lifecycle/terminate.h"
 #include "core/local/actor/system.h"
 #include "core/local/message/signals.h"
 
@@ -12,7 +13,8 @@ namespace {
 
 // Terminated goes through the mailbox, so that it comes after all that its subject has sent.
 void queue_terminated(Cell &cell, const SystemMessage &message) {
-    if (patiently([&] { return cell.watches().get().announce(*message.subject); })) {
+    if (is_ended_entity_of(cell, *message.subject) ||
+        patiently([&] { return cell.watches().get().announce(*message.subject); })) {
         cell.deliver_unbounded(patiently([&] {
             return Envelope::certain(types::terminated,
                                      encode_terminated(message.existence_confirmed, message.address_terminated),
@@ -34,7 +36,7 @@ void process_system_message(Cell &cell, SystemMessage &message) {
     LifecycleDriver driver(cell);
     switch (message.kind) {
     case SystemKind::start:
-        if (cell.input_gate()) {  // take_next_message() starts it, when the gate lets that pass
+        if (cell.locked_mailbox() && cell.input_gate()) {  // take_next_message() starts it, when its gate allows that
             return cell.state().set_cause(message.trace);
         }
         return is_followed_by_stop(message) ? void() : driver.start(message.trace);

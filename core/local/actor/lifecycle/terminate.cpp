@@ -101,11 +101,20 @@ void terminate_actor(Cell &cell) {
     bool is_awaited = false;
     const Ptr<Cell> self = parent ? parent->tree().family().remove(cell, is_awaited) : Ptr<Cell>(&cell);
     end_watches(cell);
+    if (cell.inbox().is_entity()) {
+        parent->deliver_system(SystemMessage::certain(
+            {.kind = SystemKind::terminated, .subject = hold(&cell), .trace = cell.state().cause()}));
+    }
     if (is_awaited) {
         parent->deliver_system(SystemMessage::certain({SystemKind::child_terminated, hold(&cell)}));
     }
     cell.system().cell_terminated(cell);
     cell.release_props();
+}
+
+bool is_ended_entity_of(const Cell &parent, const ActorRef &ref) {
+    const Cell *child = Cell::from(const_cast<ActorRef *>(&ref));
+    return child && child->inbox().is_entity() && child->parent() == &parent && child->stopped();
 }
 
 void abandon_actor(Cell &cell) {

@@ -23,9 +23,9 @@ namespace motet {
 class Inbox {
   public:
     // bound: see Mailbox. size: the limit in bytes. diverted: messages can go to a Routing or a LockedMailbox instead,
-    // or pass a proxy. polled: see PolledActor.
-    Inbox(uint32_t bound, int64_t size, bool diverted, bool polled)
-        : diverted_(diverted), polled_(polled),
+    // or pass a proxy. polled: see PolledActor. entity: most messages must take the way of its key.
+    Inbox(uint32_t bound, int64_t size, bool diverted, bool polled, bool entity)
+        : diverted_(diverted), polled_(polled), entity_(entity),
           least_weighed_(static_cast<uint16_t>(std::min<int64_t>(size / bound + 1, kHeavy)) & kSizeMask),
           mailbox_(bound) {}
     ~Inbox() { clear(); }
@@ -34,6 +34,7 @@ class Inbox {
 
     bool is_diverted() const { return diverted_; }
     bool is_polled() const { return polled_; }
+    bool is_entity() const { return entity_; }
     const Mailbox &mailbox() const { return mailbox_; }
 
     // Append to the mailbox. woken: the caller must schedule the actor. full, closed: the caller keeps the envelope.
@@ -119,7 +120,7 @@ class Inbox {
 
   private:
     static constexpr uint32_t kWeightUnit = 64;  // bytes
-    static constexpr uint16_t kSizeMask = (1 << 14) - 1;
+    static constexpr uint16_t kSizeMask = (1 << 13) - 1;
     static constexpr uint8_t kReturnsMessages = 1;
     static constexpr uint8_t kAwaits = 2;
 
@@ -137,7 +138,8 @@ class Inbox {
     // Senders use the fields up to the middle of the mailbox. Cell puts the border of a cache line there.
     const bool diverted_ : 1;
     const bool polled_ : 1;
-    const uint16_t least_weighed_ : 14;
+    const bool entity_ : 1;
+    const uint16_t least_weighed_ : 13;
     std::atomic<bool> has_wakeup_{false};  // the wake-up is in the mailbox
     std::atomic<uint8_t> flags_{0};
     std::atomic<uint32_t> weight_{0};  // of the weighed messages that wait

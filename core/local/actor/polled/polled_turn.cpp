@@ -15,9 +15,9 @@ namespace motet {
 
 // These are never checked out behind other messages. A handler can cancel the timer of a tick. It can also fail or
 // unstash messages, and what the checkout then returns must come before the end of the actor. It can also create a
-// child.
+// child. An input gate must be asked before each handler.
 static bool next_comes_alone(const Cell &cell) {
-    const Envelope *next = cell.locked_mailbox() ? nullptr : cell.inbox().peek();
+    const Envelope *next = cell.locked_mailbox() || cell.input_gate() ? nullptr : cell.inbox().peek();
     if (!next) {
         return true;  // such a message can arrive at this moment
     }

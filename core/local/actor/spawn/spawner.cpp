@@ -111,6 +111,9 @@ Result<Ptr<Cell>> Spawner::create(Cell &parent, Ptr<const Props> props, ActorNam
     if (!mailbox.ok()) {
         return std::move(mailbox.status());
     }
+    if (entities_below(parent) && props->input_gate.get() == parent.input_gate() && !props->make_gates) {
+        mailbox.value().has_gate = false;  // it obeys that of its parent, and so takes no more memory than others
+    }
     Status added = Status(Code::NO_MEMORY);
     Dispatcher *runs = nullptr;
     std::unique_ptr<PolledActor> polled;
