@@ -75,6 +75,7 @@ class CartCluster final : public TroubledCluster {
     std::string node_of(Cell &target, int key) { return node_in(locate(target, key)).value_or(Address()).text(); }
 
     size_t handled = 0;
+    std::vector<std::string> last_hops;
     bool items_wait = false;  // the last level takes no messages
 
   private:
@@ -86,6 +87,7 @@ class CartCluster final : public TroubledCluster {
             }
             if (message.type() >= types::first_user) {
                 ++handled;
+                last_hops = message.hops().first;
                 const std::string path = context.self().path();
                 if (message.sender()) {
                     (void)context.reply(message.type(), {reinterpret_cast<const uint8_t *>(path.data()), path.size()});
@@ -120,6 +122,23 @@ TEST(PartitionParts, PathAndKeyReachAnActorInside) {
     }
     EXPECT_PRED2(has_part, cluster.locate(*shops[2], 1, "cart/basket"), "it has no child \"basket\"");
     EXPECT_PRED2(has_part, cluster.locate(*shops[2], 1, "../2"), "it has no child \"..\"");
+}
+
+TEST(PartitionParts, MessageForAnEntityPassesIdleProxiesWithoutAHop) {
+    CartCluster cluster(1);
+    const Ptr<Cell> host = cluster.spawn(1, "shop", {{"entities", "on"}}).value();
+    cluster.run_for(10 * kSecond);
+    const auto hops_from = [&](uint8_t number) {
+        System &system = cluster.nodes[number]->system();
+        const Ref entity = EntityRef::make(system, "shop", "a").value();
+        for (int round = 0; round < 2; ++round) {  // the first message waits until its way is known
+            (void)cluster.ask(*entity, system.types().intern("test.Locate").value(), {});
+            cluster.run_for(kSecond);
+        }
+        return cluster.last_hops;
+    };
+    EXPECT_EQ(hops_from(1), std::vector<std::string>{"shop/a"});
+    EXPECT_EQ(hops_from(2), (std::vector<std::string>{"shop/a", cluster.nodes[2]->system().address().text()}));
 }
 
 TEST(PartitionParts, ChildrenLoseNoMessageInAMove) {

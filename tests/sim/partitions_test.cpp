@@ -736,11 +736,11 @@ TEST(Partitions, EndWithWhatTheyWereTold) {
     });
     Ptr<Cell> partition;
     bool ends = false;
-    const Ptr<Props> passes_on = props([&](Context &context, const Envelope &envelope) {
+    const Ptr<Props> passes_on = props([&](Context &, const Envelope &envelope) {
         if (ends) {
             hand_over(*partition, StopAfter::messages);
         }
-        return envelope.type() == payment ? context.forward(*partition) : Code::OK;
+        return envelope.type() == payment ? partition->deliver(envelope.copy()) : Code::OK;  // without a hop
     });
     const Ptr<Cell> parent = system.spawn(*system.user_guardian(), Ptr<const Props>(passes_on), "bank").value();
     partition = system.spawner().create(*parent, partition_of_bank(system, teller), ActorName::of("17")).value();
@@ -753,8 +753,11 @@ TEST(Partitions, EndWithWhatTheyWereTold) {
     pay(2);
     EXPECT_EQ(handled, 1);
     EXPECT_TRUE(partition->stopped());
-    EXPECT_EQ(parent->stash().size(), 1);
+    ASSERT_EQ(parent->stash().size(), 1);
     EXPECT_TRUE(system.dead_letters().counts().empty());
+    Envelope *returned = parent->stash().pop();
+    EXPECT_TRUE(is_among_hops(*parent, *returned)) << "by this, it goes before newer messages";
+    returned->destroy();
 }
 
 // The gate closes while messages wait in the mailbox of the entity, where its parent cannot hold them back.

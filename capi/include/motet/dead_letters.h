@@ -47,7 +47,8 @@
  *   UNTRUSTED     The sender is a client of this node, and may not send this message (docs/security.md).
  *
  * A dead letter also lists its hops: actors that forwarded the message, routers, selections with patterns or "..", and
- * nodes that it came from. It has the paths of the first 8 hops in order, and the total number.
+ * nodes that it came from. It has the paths of the first 8 hops in order, and the total number. The hops of a
+ * message for an entity begin with the entity.
  *
  * Threads: motet_system_dead_letters() may be called from any thread. Its result is a copy; use it in one thread at a
  * time.

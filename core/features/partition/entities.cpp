@@ -33,12 +33,13 @@ Envelope *traced(const Context &context, Envelope *copy) {
 class Entities final : public Behavior {
   public:
     Entities(PartitionSettings settings, std::string name, Ptr<LocalPartition> local, Ptr<const Props> entity)
-        : settings_(std::move(settings)), prefix_(std::move(name) + '/'), partition_(std::move(local)),
+        : settings_(std::move(settings)), name_(std::move(name)), partition_(std::move(local)),
           entity_(std::move(entity)) {}
 
     Code receive(Context &context, const Envelope &envelope) override;
     bool takes_poison() const override { return true; }
     bool passes_messages() const override { return !ends_since_; }
+    void pass_on(Cell &self, Envelope *message) override;
     Ptr<Cell> receiver_of(Cell &self, std::string_view key) override;
 
   private:
@@ -72,6 +73,7 @@ class Entities final : public Behavior {
     void start(Context &context, const std::string &key);
     void route(Context &context, const Envelope &envelope);
     void route_by_key(Context &context, const Envelope &envelope, const std::string &name);
+    Entity *find_ready(std::string_view name);
     bool must_wait(const std::string &name, FlatMap<Entity>::Iterator found);
     void wait_for_successor(Context &context, const std::string &name);
     void resume(Context &context, const std::string &name);
@@ -86,7 +88,7 @@ class Entities final : public Behavior {
     void ended(Context &context, const ActorRef &gone);
 
     const PartitionSettings settings_;
-    const std::string prefix_;  // of the lasting paths, "rooms/"
+    const std::string name_;  // of all these entities, "rooms"
     const Ptr<LocalPartition> partition_;
     const Ptr<const Props> entity_;
     // By name. Unlike the family, it keeps an entity until this actor has taken the messages that it has returned.
@@ -192,8 +194,8 @@ void Entities::route(Context &context, const Envelope &envelope) {
     if (ends_since_) {
         return context.stash_or_drop();  // for the next owner of the partition
     }
-    if (const std::string_view entity = addressed_entity(envelope); entity.starts_with(prefix_)) {
-        route_by_key(context, envelope, std::string(entity.substr(prefix_.size())));
+    if (const std::string_view key = addressed_key(envelope, name_); !key.empty()) {
+        route_by_key(context, envelope, std::string(key));
     } else if (envelope.type() == types::broadcast) {
         broadcast(context, envelope);
     } else {
@@ -217,14 +219,28 @@ void Entities::route_by_key(Context &context, const Envelope &envelope, const st
     forward(context, traced(context, envelope.copy()), found->second);
 }
 
+// Only the first message of an entity, and one that must wait, need the handler.
+void Entities::pass_on(Cell &self, Envelope *message) {
+    if (Entity *entity = find_ready(addressed_key(*message, name_))) [[likely]] {
+        (void)deliver_to_instance(*entity->actor, message);
+    } else {
+        Behavior::pass_on(self, message);
+    }
+}
+
 Ptr<Cell> Entities::receiver_of(Cell &, std::string_view key) {
-    const std::string name(key);
+    const Entity *entity = find_ready(key);
+    return entity ? entity->actor : Ptr<Cell>();
+}
+
+// Returns the entity that takes a message for a key now, and counts this message; nullptr if there is none.
+Entities::Entity *Entities::find_ready(std::string_view name) {
     const auto found = entities_.find(name);
-    if (found == entities_.end() || must_wait(name, found) || waiting_.has(name)) {
-        return {};
+    if (found == entities_.end() || must_wait(found->first, found) || waiting_.has(name)) {
+        return nullptr;
     }
     found->second.count_message();
-    return found->second.actor;
+    return &found->second;
 }
 
 // Returns whether an earlier entity of this name must end first, here or on another node.
@@ -272,7 +288,7 @@ void Entities::broadcast(Context &context, const Envelope &wrapper) {
     ++hops.all;
     for (auto &[name, entity] : entities_) {
         if (!entity.is_leaving()) {
-            hops.first[0] = prefix_ + name;
+            hops.first[0] = name_ + '/' + name;
             content->clear_hops();
             content->set_hops(hops);
             forward(context, traced(context, content->copy()), entity);
@@ -286,7 +302,6 @@ void Entities::forward(Context &context, Envelope *copy, Entity &entity) {
         return context.system().dead_letters().count(Code::NO_MEMORY, 1);
     }
     entity.count_message();
-    patiently([&] { copy->pass(context.self().hop()); });
     (void)deliver_to_instance(*entity.actor, copy);
 }
 
@@ -301,7 +316,7 @@ Ptr<Cell> Entities::make(Context &context, const std::string &name) {
     Result<Ptr<Cell>> made =
         context.system().spawner().spawn_from(SpawnStage::composition, context.self(), entity_, ActorName::of(name));
     if (!made.ok()) {
-        context.system().log().error(prefix_ + name + ": " + made.status().message());
+        context.system().log().error(name_ + '/' + name + ": " + made.status().message());
         context.drop(made.status().code(), made.status().message());
         return {};
     }
@@ -370,7 +385,7 @@ void Entities::leave_behind(Context &context) {
             continue;
         }
         if (const std::optional<std::string> more = context.system().log().admit("actors that do not end", now)) {
-            context.system().log().warning(prefix_ + name + " must stop, because its partition moves to another " +
+            context.system().log().warning(name_ + '/' + name + " must stop, because its partition moves to another " +
                                            "node, but still runs after " + std::to_string(kPatience / kSecond) +
                                            " s: messages for its key wait" + *more);
         }

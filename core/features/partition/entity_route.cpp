@@ -11,11 +11,6 @@ namespace motet {
 // Returns about how much memory a waiting message takes, with its hop.
 static int64_t waiting_size(const Envelope &message) { return static_cast<int64_t>(message.payload().size()) + 256; }
 
-static std::string_view escaped_key_of(const Envelope &message) {
-    const std::string_view entity = addressed_entity(message);
-    return entity.substr(entity.find('/') + 1);
-}
-
 static Ref through_gateway(Peer &gateway, const std::string &name, std::string_view escaped_key) {
     const ActorPath path{gateway.address, {"entities", name, std::string(escaped_key)}};
     return Ref(make_counted<RemoteRef>(Ptr<Peer>(&gateway), path));
@@ -82,7 +77,8 @@ Code EntityRoute::send(const Way &way, Envelope *envelope, uint64_t hash) {
     if (way.router) [[likely]] {
         return way.parts[hash % way.parts.size()]->deliver(envelope);
     }
-    return if_memory_allows([&] { next = through_gateway(*way.gateway.peer(), name(), escaped_key_of(*envelope)); })
+    return if_memory_allows(
+               [&] { next = through_gateway(*way.gateway.peer(), name(), addressed_key(*envelope, name())); })
                ? next->deliver(envelope)
                : refuse(envelope, Code::NO_MEMORY);
 }
@@ -161,7 +157,7 @@ bool EntityRoute::flush() {
             is_open_.store(!is_closed_);
             return false;
         }
-        const uint64_t hash = hash_of_entity(escaped_key_of(*waiting_.front()));
+        const uint64_t hash = hash_of_entity(addressed_key(*waiting_.front(), name()));
         if (!way->is_usable(hash)) {
             return false;
         }

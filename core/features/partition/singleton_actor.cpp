@@ -29,6 +29,12 @@ class SingletonActor final : public Behavior {
         return machine_.route() == Machine::Route::local ||
                (machine_.route() == Machine::Route::owner && remote_ && !session_.has_ended());
     }
+    void pass_on(Cell &self, Envelope *message) override {
+        if (!starter_->settings.entities) {
+            message->pass(self.hop());
+        }
+        (void)(machine_.route() == Machine::Route::local ? actor_->deliver(message) : remote_->deliver(message));
+    }
     Ptr<Cell> receiver_of(Cell &, std::string_view) override {
         return machine_.route() == Machine::Route::local ? actor_ : Ptr<Cell>();
     }
@@ -81,11 +87,6 @@ Code SingletonActor::receive(Context &context, const Envelope &envelope) {
     switch (envelope.type()) {
     case types::pre_start:
         subscribe(context);
-        // The owner takes a message back in a move only if a part with its own path is among the hops.
-        if (starter_->settings.is_automatic) {
-            context.self().state().cold().hop =
-                make_counted<Hop>(context.system().address().text() + shared_path(context.self().tree().local_path()));
-        }
         [[fallthrough]];
     case types::post_restart:
     case types::check:

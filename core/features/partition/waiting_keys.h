@@ -11,6 +11,7 @@
 #include <functional>
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "core/local/actor/stash.h"
@@ -20,7 +21,7 @@ namespace motet {
 // `parent` is the parent of the entities, whose handlers are the only callers.
 class WaitingKeys {
   public:
-    bool has(const std::string &name) const { return queues_.contains(name); }
+    bool has(std::string_view name) const { return queues_.contains(name); }
     std::vector<std::string> names() const;
 
     // Appends a message, and always takes it. It has the errors of Stash::push().
@@ -48,7 +49,7 @@ class WaitingKeys {
         int64_t portion = INT64_MAX;
     };
 
-    std::map<std::string, Queue> queues_;
+    std::map<std::string, Queue, std::less<>> queues_;
 };
 
 }  // namespace motet

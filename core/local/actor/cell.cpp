@@ -281,7 +281,7 @@ Stash &Cell::stash() { return create_once(state_.cold().stash, *this); }
 const Ptr<const Hop> &Cell::hop() {
     Ptr<const Hop> &hop = state_.cold().hop;
     if (!hop) {
-        hop = make_counted<Hop>(path());
+        hop = patiently([this] { return make_counted<Hop>(path()); });
     }
     return hop;
 }

@@ -41,8 +41,7 @@ EntityRef::EntityRef(System &system, Ptr<EntityGroup> group, std::string_view es
 
 EntityRef::~EntityRef() = default;
 
-// Earlier hops are dropped. Only the first few are kept, and the proxies recognize a message that has already passed
-// them by their own hops.
+// Earlier hops are dropped, because the key must be the first one.
 Code EntityRef::deliver(Envelope *envelope) {
     if (envelope->type() == types::identify) [[unlikely]] {
         if (envelope->sender()) {
@@ -72,6 +71,12 @@ uint64_t hash_of_entity(std::string_view escaped_key) {
 std::string_view addressed_entity(const Envelope &message) {
     const Hop *first = message.first_hop();
     return first && is_lasting_path(first->who()) ? std::string_view(first->who()) : std::string_view();
+}
+
+std::string_view addressed_key(const Envelope &message, std::string_view name) {
+    const std::string_view entity = addressed_entity(message);
+    const size_t slash = entity.find('/');
+    return entity.substr(0, slash) == name ? entity.substr(slash + 1) : std::string_view();
 }
 
 Ptr<Cell> local_actor_of(ActorRef *ref) {

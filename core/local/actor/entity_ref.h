@@ -98,6 +98,9 @@ uint64_t hash_of_entity(std::string_view escaped_key);
 // Returns the lasting path of the entity to which a message was sent; empty if there is none.
 std::string_view addressed_entity(const Envelope &message);
 
+// Returns the escaped key of that entity if it has this name; empty otherwise.
+std::string_view addressed_key(const Envelope &message, std::string_view name);
+
 // Returns the actor of this node that a ref stands for now; nullptr if there is none. An entity writes its lasting path
 // into a request to the engine, such as a subscription, but means its running instance.
 Ptr<Cell> local_actor_of(ActorRef *ref);

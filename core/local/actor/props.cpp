@@ -6,6 +6,7 @@
 #include "core/local/actor/cell.h"
 #include "core/local/actor/entity_ref.h"
 #include "core/local/actor/polled/polled_dispatcher.h"
+#include "core/local/actor/turn.h"
 
 namespace motet {
 
@@ -25,6 +26,7 @@ static auto values_of(const Props &props) {
                     supervision.max_retries, supervision.within, supervision.backoff);
 }
 
+void Behavior::pass_on(Cell &self, Envelope *message) { handle_message(self, message); }
 Ptr<Cell> Behavior::receiver_of(Cell &, std::string_view) { return {}; }
 Ptr<Cell> Routing::receiver_of(std::string_view) const { return {}; }
 

@@ -41,6 +41,9 @@ class Behavior : public Pooled {
     // For a proxy (proxy.h). Returns whether it would pass a message on now, which is quick enough for any thread.
     virtual bool passes_messages() const { return false; }
 
+    // Takes a message of a program, and passes it on. The default calls receive(). REQUIRES: passes_messages().
+    virtual void pass_on(Cell &self, Envelope *message);
+
     // Returns the local actor to which it would pass a message with this key, and counts it as sent; nullptr if it
     // would do anything else. The key of an entity is escaped, as in its path. REQUIRES: passes_messages().
     virtual Ptr<Cell> receiver_of(Cell &self, std::string_view key);

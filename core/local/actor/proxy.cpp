@@ -52,11 +52,11 @@ bool runs_on_senders(const Cell &cell) { return cell.is_proxy() || offload_of(ce
 
 bool pass_proxy(Cell &proxy, Envelope *message) {
     const BorrowedTurn turn(proxy);
-    const Behavior *behavior = turn.ready_behavior();
+    Behavior *behavior = turn.ready_behavior();
     if (!behavior || !behavior->passes_messages()) {
         return false;
     }
-    handle_message(proxy, message);
+    behavior->pass_on(proxy, message);
     return true;
 }
 
@@ -87,14 +87,15 @@ const char *key_field_of(const Cell &first) {
 }
 
 Hops hops_to(const Cell &receiver) {
+    if (receiver.entity_group()) {
+        return {{receiver.lasting_path()}, 1};
+    }
     Hops hops;
     const Cell *above = receiver.parent();
     for (; above->is_proxy(); above = above->parent()) {
         hops.first.insert(hops.first.begin(), above->path());
     }
-    if (receiver.entity_group()) {
-        hops.first.insert(hops.first.begin(), receiver.lasting_path());
-    } else if (!hops.first.empty() && above->routing() && above->routing()->key_field()) {
+    if (!hops.first.empty() && above->routing() && above->routing()->key_field()) {
         hops.first.insert(hops.first.begin(), above->path());
     }
     hops.all = static_cast<uint16_t>(hops.first.size());

@@ -1,5 +1,6 @@
 // A proxy is an actor of the engine that passes messages on to another one, which it can choose by their key.
 // While it is idle, a sender takes its turn and runs it. So a message passes it without a change of the thread.
+// It is not a hop of a message for an entity, because the first hop already shows the way of such a message.
 // Knows: turns. Must never know: how a proxy chooses the receiver.
 #pragma once
 
@@ -15,7 +16,7 @@ class Cell;
 // Returns whether the actor is a proxy, or has an Offload. Senders can take the turns of both.
 bool runs_on_senders(const Cell &cell);
 
-// Lets a proxy handle a message on this thread. Returns false, and leaves the message to the caller, if it must wait.
+// Lets a proxy pass a message on, on this thread. Returns false, and leaves the message to the caller, if it must wait.
 bool pass_proxy(Cell &proxy, Envelope *message);
 
 // Returns the actor that a message with this key would reach now through routers and proxies, behind all earlier

@@ -59,9 +59,11 @@ class Allocation : public ::testing::Test {
         motet_ref_t *ref = nullptr;
     };
 
+    virtual bool is_member() const { return false; }
+
     void SetUp() override {
         motet_config_t *config = motet_config_new();
-        ASSERT_EQ(motet_config_set(config, "remote.enabled", "off"), nullptr);
+        ASSERT_EQ(motet_config_set(config, "remote.enabled", is_member() ? "on" : "off"), nullptr);
         ASSERT_EQ(motet_config_set(config, "actor.threads", "1"), nullptr);
         ASSERT_EQ(motet_system_start(config, &system_), nullptr);
         motet_config_free(config);
@@ -76,15 +78,19 @@ class Allocation : public ::testing::Test {
         motet_system_free(system_);
     }
 
-    void spawn(Actor &actor, Act act) {
+    motet_props_t *props_of(Actor &actor, Act act) {
         actor = {this, act};
-        motet_props_t *props = motet_props_new(
+        return motet_props_new(
             [](motet_context_t *context, const motet_message_t *message, void *state) -> int32_t {
                 auto &self = *static_cast<Actor *>(state);
                 return motet_message_type(message) == self.test->type_ ? self.act(context, message, *self.test)
                                                                        : MOTET_E_UNHANDLED;
             },
             &actor);
+    }
+
+    void spawn(Actor &actor, Act act) {
+        motet_props_t *props = props_of(actor, act);
         ASSERT_EQ(motet_system_spawn(system_, props, nullptr, nullptr, 0, &actor.ref), nullptr);
         motet_props_free(props);
     }
@@ -182,6 +188,35 @@ TEST_F(Allocation, ARouterTakesNoMore) {
     EXPECT_EQ(least.blocks, kMessages);
     EXPECT_EQ(least.allocated, kAllocated);
     motet_ref_free(router_);
+}
+
+class EntityAllocation : public Allocation {
+  public:
+    bool is_member() const override { return true; }
+
+    void SetUp() override {
+        Allocation::SetUp();
+        motet_props_t *props = props_of(left_, [](motet_context_t *, const motet_message_t *, Allocation &test) {
+            return test.more() ? MOTET_E_INTERNAL : MOTET_OK;
+        });
+        ASSERT_EQ(motet_props_set(props, "entities.partitions", "1"), nullptr);
+        ASSERT_EQ(motet_system_host(system_, "rooms", props, nullptr), nullptr);
+        motet_props_free(props);
+    }
+
+    void choose(const std::string &key) {
+        motet_ref_free(left_.ref);
+        const auto *data = reinterpret_cast<const uint8_t *>(key.data());
+        ASSERT_EQ(motet_system_entity(system_, "rooms", data, key.size(), &left_.ref), nullptr);
+    }
+};
+
+// The cluster and a proxy that is busy with it can take a few blocks at any time.
+TEST_F(EntityAllocation, ATellTakesOneBlock) {
+    choose("a");
+    const Cost least = cost(kMessages, 1, kSmall);
+    EXPECT_LE(least.blocks, kMessages + kMessages / 10);
+    EXPECT_LE(least.allocated, kAllocated + kMessages / 10);
 }
 
 // The message keeps its first hop. This costs memory for the second hop and a few more.

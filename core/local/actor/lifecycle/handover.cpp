@@ -58,11 +58,13 @@ bool let_children_catch_up(Cell &cell, bool have_caught_up) {
     return true;
 }
 
-// A message keeps only its first hops, and after two moves the parent is not among them. But the very first is the
-// entity for which it is.
+// A message for an entity passes its proxies without a hop, and cannot come in another way.
 static bool has_come_from_parent(const Cell &cell, const Envelope &message) {
-    return is_among_hops(*cell.parent(), message) ||
-           (cell.entity_group() && addressed_entity(message) == patiently([&] { return cell.lasting_path(); }));
+    if (const EntityGroup *group = cell.entity_group()) {
+        return cell.tree().name().is(addressed_key(message, group->name()));
+    }
+    const EntityGroup *below = entities_below(cell);
+    return (below && !addressed_key(message, below->name()).empty()) || is_among_hops(*cell.parent(), message);
 }
 
 void return_messages(Cell &cell) {
@@ -92,6 +94,12 @@ void take_returned_messages(Cell &parent, SystemMessage &returned) {
         auto &child = static_cast<Cell &>(*returned.subject);
         child.state().cold_if_any()->ending.awaits_parent.store(false);
         return child.wake();
+    }
+    // By its hop, a proxy knows that a message is older than those that it has never passed on.
+    for (Envelope *message : returned.messages->list) {
+        if (!entities_below(parent) && !is_among_hops(parent, *message)) {
+            message->pass(parent.hop());
+        }
     }
     parent.stash().push_front(returned.messages->list);
 }
