@@ -1,7 +1,7 @@
 // Addresses, paths and other names. An accepted text has only one spelling.
 #include "core/base/trace/context.h"
 #include "core/local/actor/path.h"
-#include "core/local/message/hop.h"
+#include "core/local/message/message.h"
 #include "tests/fuzz/fuzz.h"
 
 MOTET_FUZZER(name, data, size) {
@@ -20,7 +20,10 @@ MOTET_FUZZER(name, data, size) {
                     again.value().incarnation == read.incarnation && again.value().address == read.address,
                 "a path comes back as it was");
     }
-    const Hops hops = Hops::from_text(text);
+    Envelope *envelope = Envelope::certain(0, {}, nullptr, {});
+    envelope->read_hops(text);
+    const Hops hops = envelope->hops();
+    envelope->destroy();
     require(hops.first.size() <= Hops::kKept && hops.first.size() <= hops.all, "no more hops than there were");
     if (const auto trace = TraceContext::from_traceparent(text)) {
         TraceContext written = *trace;

@@ -5,7 +5,6 @@
 
 #include <cstdint>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "core/base/block_pool.h"
@@ -36,12 +35,6 @@ struct Hops {
 
     std::vector<std::string> first;  // in order
     uint16_t all = 0;                // the number of all hops; the largest number also stands for more
-
-    // Returns "3 /user/a /user/b": the number of all hops, and the stored ones that fit in most bytes.
-    std::string to_text(size_t most) const;
-
-    // Parses such a text. Skips invalid parts.
-    static Hops from_text(std::string_view text);
 };
 
 }  // namespace motet

@@ -1,6 +1,7 @@
 #include "core/local/message/message.h"
 
 #include <algorithm>
+#include <charconv>
 #include <limits>
 #include <new>
 #include <utility>
@@ -200,6 +201,36 @@ Hops Envelope::hops() const {
     }
     std::reverse(hops.first.begin(), hops.first.end());
     return hops;
+}
+
+// Appends the hops up to this one. Returns false if one did not fit.
+static bool append_hops(std::string &text, const Hop *last, size_t most) {
+    if (!last) {
+        return true;
+    }
+    const bool fits = append_hops(text, last->before(), most) && text.size() + 1 + last->who().size() <= most;
+    if (fits) {
+        (text += ' ') += last->who();
+    }
+    return fits;
+}
+
+std::string Envelope::write_hops(size_t most) const {
+    std::string text = std::to_string(static_cast<unsigned>(passed_));
+    (void)append_hops(text, hops_, most);
+    return text;
+}
+
+void Envelope::read_hops(std::string_view text) {
+    uint16_t all = 0;
+    const char *end = std::from_chars(text.data(), text.data() + text.size(), all).ptr;
+    text.remove_prefix(static_cast<size_t>(end - text.data()));
+    for (int left = std::min(all, Hops::kKept); left > 0 && text.starts_with(' '); --left) {
+        const std::string_view who = text.substr(1, text.find(' ', 1) - 1);
+        pass(make_counted<Hop>(std::string(who)));
+        text.remove_prefix(1 + who.size());
+    }
+    passed_ = std::clamp<uint16_t>(all, passed_, kMaxPassed);
 }
 
 void Envelope::destroy() {

@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <cstring>
 #include <span>
+#include <string>
+#include <string_view>
 #include <utility>
 
 #include "core/base/ref_counted.h"
@@ -135,6 +137,11 @@ class Envelope : public QueueNode {
     void clear_hops();
     bool passed_on() const { return passed_ != 0; }
     Hops hops() const;
+
+    // Returns "3 /user/a /user/b": the number of all hops, and the stored ones that fit in most bytes.
+    std::string write_hops(size_t most) const;
+    // Adds the hops of such a text. Skips invalid parts.
+    void read_hops(std::string_view text);
 
   protected:
     // Takes a reference to each of the first two.

@@ -193,7 +193,7 @@ struct Envelope {
     Bytes trace;               // empty or kTraceSize bytes
     bool same_trace = false;   // the trace is that of the last envelope in the frame that has one; then trace is empty
     std::string_view baggage;  // of that context, as the value of its header; empty for none
-    std::string_view hops;     // in the format of Hops::to_text(); empty for none
+    std::string_view hops;     // in the format of Envelope::write_hops(); empty for none
     std::string_view selection;  // path elements to resolve from the target, separated by "/"; empty for none
     Bytes payload;
     CallTerms call;

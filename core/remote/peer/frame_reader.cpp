@@ -246,7 +246,7 @@ wire::Problem FrameReader::read_envelope(wire::Lane which, const wire::Record &r
 // forwarded messages.
 void FrameReader::set_hops(Envelope &envelope, std::string_view hops) const {
     if (!hops.empty() && rights_ == Rights::member) {
-        envelope.set_hops(Hops::from_text(hops));
+        envelope.read_hops(hops);
     }
     envelope.pass(hop_);
 }

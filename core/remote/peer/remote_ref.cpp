@@ -101,7 +101,7 @@ Code RemoteRef::transmit(Envelope *envelope, bool &in_pieces) {
     OutboundMessage message = describe(envelope->type(), envelope->payload(), envelope->sender(), envelope->trace());
     std::string hops;
     if (envelope->passed_on()) {
-        hops = envelope->hops().to_text(wire::kMaxHops);
+        hops = envelope->write_hops(wire::kMaxHops);
         message.hops = wire::is_printable(hops) ? hops : std::string_view();
     }
     const std::string baggage = peer_->system->recorder().baggage().get(envelope->trace());

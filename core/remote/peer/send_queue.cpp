@@ -167,7 +167,7 @@ void SendQueue::drop_message(const OutboundLane::Dropped &message, Code cause) {
         Envelope::make(type.ok() ? type.value() : 0, message.payload, sender.ok() ? sender.value().get() : nullptr,
                        TraceContext::from_bytes(message.trace.data(), message.trace.size()));
     if (envelope != nullptr) {
-        envelope->set_hops(Hops::from_text(message.hops));
+        envelope->read_hops(message.hops);
         system.dead_letters().take(envelope, cause, peer_.text + message.target, 0, explain(cause));
     } else {
         system.dead_letters().count(cause, 1);

@@ -43,26 +43,37 @@ TEST(HopTest, CopyKeepsHopsAndAddsItsOwn) {
     right->destroy();
 }
 
+Hops read_hops(std::string_view text) {
+    Envelope *envelope = Envelope::make(64, {}, nullptr, {});
+    envelope->read_hops(text);
+    const Hops hops = envelope->hops();
+    envelope->destroy();
+    return hops;
+}
+
 TEST(HopTest, TextIsReadAsItWasWritten) {
     const Hops hops{{"/a", "/b"}, 7};
-    EXPECT_EQ(hops.to_text(100), "7 /a /b");
-    EXPECT_EQ(hops.to_text(6), "7 /a") << "what does not fit is only counted";
-    const Hops read = Hops::from_text("7 /a /b");
+    Envelope *envelope = Envelope::make(64, {}, nullptr, {});
+    envelope->set_hops(hops);
+    EXPECT_EQ(envelope->write_hops(100), "7 /a /b");
+    EXPECT_EQ(envelope->write_hops(6), "7 /a") << "what does not fit is only counted";
+    envelope->destroy();
+    const Hops read = read_hops("7 /a /b");
     EXPECT_EQ(read.first, hops.first);
     EXPECT_EQ(read.all, 7);
 }
 
 TEST(HopTest, InvalidTextIsHarmless) {
     for (const char *text : {"", "x", "-1 /a", "70000 /a", " 1 /a", "99999999999999999999"}) {
-        EXPECT_EQ(Hops::from_text(text).all, 0) << text;
+        EXPECT_EQ(read_hops(text).all, 0) << text;
     }
-    EXPECT_EQ(Hops::from_text("1 /a /b").first.size(), 1u);
-    EXPECT_EQ(Hops::from_text("2/a").first.size(), 0u);
+    EXPECT_EQ(read_hops("1 /a /b").first.size(), 1u);
+    EXPECT_EQ(read_hops("2/a").first.size(), 0u);
     std::string many = "60000";
     for (int i = 0; i < 1000; ++i) {
         many += " /x";
     }
-    EXPECT_EQ(Hops::from_text(many).first.size(), Hops::kKept);
+    EXPECT_EQ(read_hops(many).first.size(), Hops::kKept);
 }
 
 }  // namespace
