@@ -161,7 +161,7 @@ Status StepRef::post(ActorRef &target, TypeId type, Bytes payload, const TraceCo
         layout = receiver->partition->layout;
         key = receiver->id.key;
     } else if (const EntityRef *entity = EntityRef::from(&target)) {
-        const std::string path = "/user/" + entity->group().name();
+        const std::string path = host_path(entity->group().name());
         key = unescape_name(entity->escaped_key());
         layout = actor_.queue_.find_layout(path);
         if (!layout && !entity->group().next_receiver(*entity)) {

@@ -178,7 +178,7 @@ std::string EntityDirectory::explain_wait(const std::string &path) {
     const size_t count = route->way().parts.size();
     Singletons *singletons = count > 0 ? shared_.system->extensions().find<Singletons>() : nullptr;
     return singletons
-               ? singletons->explain_partition("/user/" + name, hash_of_entity(path.substr(name.size() + 1)) % count)
+               ? singletons->explain_partition(host_path(name), hash_of_entity(path.substr(name.size() + 1)) % count)
                : "";
 }
 

@@ -252,7 +252,7 @@ bool EntityFinder::has_unsent(const Entry &entry) const {
     const Standing standing = nodes_.peers().standing;
     const auto has_mail = [](const Ptr<Cell> &part) { return !part->stopped() && !MailboxLoad(*part).is_idle(); };
     return way.router && (standing == Standing::joining || standing == Standing::up) &&
-           (std::ranges::any_of(way.parts, has_mail) || singletons_->has_backlog("/user/" + entry.route->name()));
+           (std::ranges::any_of(way.parts, has_mail) || singletons_->has_backlog(host_path(entry.route->name())));
 }
 
 void EntityFinder::ask_members(const std::vector<std::string> &missing) {
@@ -276,7 +276,7 @@ std::vector<Address> EntityFinder::members_to_ask(const std::vector<std::string>
         cluster->inspect([&](const Membership &machine, Now) {
             for (const Member *member : machine.state().by_address()) {
                 const auto takes_part = [member](const std::string &name) {
-                    return Participation::in("/user/" + name, 0).layout_at(*member).value_or(Participation::kEnded) !=
+                    return Participation::in(host_path(name), 0).layout_at(*member).value_or(Participation::kEnded) !=
                            Participation::kEnded;
                 };
                 if (member->uid() != system_.uid() && !member->gone() && member->data.contains(kPathsKey)) {
@@ -295,7 +295,7 @@ std::vector<Address> EntityFinder::members_to_ask(const std::vector<std::string>
 // Returns the layout that counts for a name; nothing if no member hosts it.
 std::optional<uint32_t> EntityFinder::layout_in_cluster(const std::string &name) const {
     const Ptr<Cluster> cluster = singletons_ ? singletons_->cluster() : nullptr;
-    const Participation any = Participation::in("/user/" + name, 0);
+    const Participation any = Participation::in(host_path(name), 0);
     return !cluster ? std::nullopt : cluster->inspect([&any](const Membership &machine, Now) {
         const Member *oldest = any.oldest_participant(machine.state());
         return oldest ? any.layout_at(*oldest) : std::nullopt;

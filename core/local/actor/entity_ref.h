@@ -24,6 +24,9 @@ class EntityRef;
 // still host them later, below "/user/rooms".
 constexpr std::string_view kSenderPrefix = "$entities-";
 
+// Returns "/user/rooms", the path of the actor that stands for the entities with a name on each of their hosts.
+inline std::string host_path(std::string_view name) { return std::string("/user/").append(name); }
+
 // The entities with one name, as this node reaches them. Any thread can call all methods.
 class EntityGroup : public RefCounted {
   public:
