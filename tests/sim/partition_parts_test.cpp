@@ -3,6 +3,7 @@
 
 #include <msgpack.hpp>
 
+#include "core/features/partition/entity_directory.h"
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/entity_ref.h"
@@ -139,6 +140,19 @@ TEST(PartitionParts, MessageForAnEntityPassesIdleProxiesWithoutAHop) {
     };
     EXPECT_EQ(hops_from(1), std::vector<std::string>{"shop/a"});
     EXPECT_EQ(hops_from(2), (std::vector<std::string>{"shop/a", cluster.nodes[2]->system().address().text()}));
+}
+
+TEST(PartitionParts, NameWithoutAHostIsForgottenAndCanStillGetOne) {
+    CartCluster cluster(1);
+    cluster.run_for(10 * kSecond);
+    System &system = cluster.nodes[2]->system();
+    const Ref entity = EntityRef::make(system, "shop", "a").value();
+    const TypeId locate = system.types().intern("test.Locate").value();
+    EXPECT_PRED2(has_part, cluster.ask(*entity, locate, {}), "no member hosts \"shop\"");
+    cluster.run_for(kSecond);
+    EXPECT_TRUE(EntityDirectory::of(system).take_entries().empty());
+    const Ptr<Cell> host = cluster.spawn(1, "shop", {{"entities", "on"}}).value();
+    EXPECT_PRED2(has_part, cluster.ask(*entity, locate, {}), "/singleton/a");
 }
 
 TEST(PartitionParts, ChildrenLoseNoMessageInAMove) {

@@ -37,15 +37,20 @@ Status EntityDirectory::start(System &system) {
 // Any name in a message makes an entry, so those that nothing uses are removed whenever their number has doubled.
 Ptr<EntityRoute> EntityDirectory::route_of(std::string_view name) {
     constexpr size_t kFew = 64;
+    {
+        const Snapshot<Routes>::Reading taken = taken_.read();
+        if (const auto found = taken->find(name); found != taken->end()) {
+            return found->second;
+        }
+    }
     const std::lock_guard lock(mutex_);
     if (const auto found = entries_.find(name); found != entries_.end()) {
         return found->second.route;
     }
     if (entries_.size() >= prune_at_) {
-        std::erase_if(entries_, [this](const auto &each) MOTET_REQUIRES(mutex_) {
+        std::erase_if(entries_, [](const auto &each) {
             const Entry &entry = each.second;
-            return entry.route->references() == 1 && !entry.hosted.router && !taken_.contains(each.first) &&
-                   !entry.route->has_waiting();
+            return entry.route->references() == 1 && !entry.hosted.router && !entry.route->has_waiting();
         });
         prune_at_ = 2 * entries_.size() + kFew;
     }
@@ -65,7 +70,7 @@ Result<Ptr<Cell>> EntityDirectory::host(const PartitionSettings &settings, Cell 
     }
     Entry entry{route, way_through(router.value()), settings};  // the old one is destroyed after the lock is released
     if (const std::lock_guard lock(mutex_); !is_closed_) {
-        if (!taken_.contains(name)) {
+        if (!taken_.read()->contains(name)) {
             route->set_way(entry.hosted);
             (void)route->open_if_idle();
         }
@@ -109,12 +114,27 @@ std::vector<EntityDirectory::Entry> EntityDirectory::take_entries() {
     std::vector<Entry> entries;
     const std::lock_guard lock(mutex_);
     for (const auto &[name, entry] : entries_) {
-        if (entry.hosted.router || entry.route->needs_way(now) || taken_.contains(name)) {
-            taken_.insert(name);
+        if (entry.is_hosted() || entry.route->needs_way(now) || taken_.read()->contains(name)) {
             entries.push_back(entry);
         }
     }
+    if (entries.size() > taken_.read()->size()) {
+        taken_.change([&](Routes &taken) {
+            for (const Entry &entry : entries) {
+                taken.emplace(entry.route->name(), entry.route);
+            }
+        });
+    }
     return entries;
+}
+
+void EntityDirectory::forget(const std::vector<std::string> &names) {
+    const std::lock_guard lock(mutex_);
+    taken_.change([&](Routes &taken) {
+        for (const std::string &name : names) {
+            taken.erase(name);
+        }
+    });
 }
 
 void EntityDirectory::note_names(const Address &member, std::set<std::string> names) {
@@ -215,6 +235,7 @@ void EntityDirectory::close(Nanos) {
         const std::lock_guard lock(mutex_);
         is_closed_ = true;
         entries.swap(entries_);
+        taken_.change([](Routes &taken) { taken.clear(); });
         actor = std::move(actor_);
     }
     end_drain();

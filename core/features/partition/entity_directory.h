@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "core/base/lock_check.h"
+#include "core/base/snapshot.h"
 #include "core/cluster/state/available_nodes.h"
 #include "core/features/partition/entity_route.h"
 #include "core/features/partition/properties.h"
@@ -56,8 +57,10 @@ class EntityDirectory final : public EntityProvider {
     // It calls this before it first reads the entries.
     void attach(Cell &actor);
 
-    // Returns the entries. From then on, only the actor changes the ways of their routes.
+    // Returns the entries that are hosted, need a way, or were taken before. From then on, only the actor changes the
+    // ways of their routes, until it calls forget() for them.
     std::vector<Entry> take_entries();
+    void forget(const std::vector<std::string> &names);
 
     // Keeps the names that a member has reported, for errors.
     void note_names(const Address &member, std::set<std::string> names);
@@ -67,6 +70,8 @@ class EntityDirectory final : public EntityProvider {
     bool is_draining() const;
 
   private:
+    using Routes = std::map<std::string, Ptr<EntityRoute>, std::less<>>;
+
     Ptr<EntityRoute> route_of(std::string_view name);
     void wake() MOTET_OUTWARD;
 
@@ -74,8 +79,10 @@ class EntityDirectory final : public EntityProvider {
     AvailableNodes *nodes_ = nullptr;
     mutable std::mutex mutex_;
     std::map<std::string, Entry, std::less<>> entries_ MOTET_GUARDED_BY(mutex_);
-    size_t prune_at_ MOTET_GUARDED_BY(mutex_) = 0;                       // a number of entries
-    std::set<std::string, std::less<>> taken_ MOTET_GUARDED_BY(mutex_);  // names whose ways the actor may change
+    size_t prune_at_ MOTET_GUARDED_BY(mutex_) = 0;  // a number of entries
+    // The routes whose ways the actor may change. These are the ones in use, so most references are made without the
+    // lock. It changes only under the lock.
+    Snapshot<Routes> taken_;
     std::map<Address, std::set<std::string>> reported_ MOTET_GUARDED_BY(mutex_);
     Ptr<Cell> actor_ MOTET_GUARDED_BY(mutex_);
     bool has_spawned_ MOTET_GUARDED_BY(mutex_) = false;

@@ -145,6 +145,7 @@ void EntityFinder::follow() {
     constexpr Nanos kWhileClosing = 10 * kMillisecond;
     const Nanos now = system_.clock().mono();
     std::vector<std::string> missing;
+    std::vector<std::string> unused;
     Nanos next = 0;
     for (const Entry &entry : directory_.take_entries()) {
         EntityRoute &route = *entry.route;
@@ -156,6 +157,10 @@ void EntityFinder::follow() {
         if (route.is_open() || (!route.needs_way(now) && search.retiring.is_empty())) {
             search.since.reset();
             search.has_warned = false;
+            if (!has_way) {  // any message can bring a new name, so those that lead nowhere must not pile up
+                searches_.erase(route.name());
+                unused.push_back(route.name());
+            }
             continue;
         }
         next = next > 0 ? next : kOften;
@@ -165,6 +170,9 @@ void EntityFinder::follow() {
             warn_if_late(route, search, now);
             missing.push_back(route.name());
         }
+    }
+    if (!unused.empty()) {
+        directory_.forget(unused);
     }
     if (!missing.empty() && now >= next_question_) {
         next_question_ = now + kOften;
