@@ -170,6 +170,7 @@ enum motet_constants {
     MOTET_DIRECT_ASK_TICK_MS = 10,
     MOTET_DIRECT_ASK_SHARE = 16,
     MOTET_DIRECT_ASK_DEPTH = 8,
+    MOTET_DIRECT_KEY_SIZE = 85,
     MOTET_METER_ACTOR = 0,
     MOTET_METER_SEQUENCE = 1,
     MOTET_METER_TRACE = 2,
@@ -387,6 +388,7 @@ int64_t motet_batch_arena_size(const motet_batch_t *batch);
 uint64_t motet_direct_actor(motet_dispatcher_t *dispatcher, const motet_ref_t *actor);
 int64_t motet_direct_key_field(const motet_ref_t *target, char *buffer, size_t capacity);
 uint64_t motet_direct_receiver(motet_dispatcher_t *dispatcher, const motet_ref_t *target, const uint8_t *data, size_t size);
+motet_ref_t *motet_direct_entity(const motet_ref_t *sibling, const uint8_t *data, size_t size);
 int32_t motet_direct_holds_lease(const motet_ref_t *actor);
 int32_t motet_direct_records_spans(motet_dispatcher_t *dispatcher);
 uint64_t motet_direct_state(const motet_ref_t *actor);

@@ -278,6 +278,7 @@ class TYPE: ...
 %ignore motet_direct_actor;
 %ignore motet_direct_key_field;
 %ignore motet_direct_receiver;
+%ignore motet_direct_entity;
 %ignore motet_direct_holds_lease;
 %ignore motet_direct_ask;
 %ignore motet_direct_unanswered;

@@ -6,6 +6,7 @@
 #include "capi/src/objects.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/entity_ref.h"
+#include "core/local/actor/path.h"
 #include "core/local/actor/polled/polled_actor.h"
 #include "core/local/actor/proxy.h"
 #include "core/local/actor/system.h"
@@ -18,7 +19,7 @@ using namespace motet::capi;
 static_assert(MOTET_DIRECT_OPEN == DirectState::kOpen && MOTET_DIRECT_MAIL == DirectState::kMail &&
               MOTET_DIRECT_INTERRUPTED == DirectState::kInterrupted && MOTET_DIRECT_FULL == DirectState::kFull &&
               MOTET_DIRECT_FENCED == DirectState::kFenced && MOTET_DIRECT_SIZE == motet::kHeavy &&
-              MOTET_DIRECT_BLOCK == motet::kCountBlock);
+              MOTET_DIRECT_BLOCK == motet::kCountBlock && 3 * MOTET_DIRECT_KEY_SIZE <= motet::kMaxNameSize);
 
 // Returns the cell of an actor that accepts direct messages, and nullptr for every other reference.
 static motet::Cell *direct_cell(const motet_ref_t *actor) {
@@ -78,15 +79,34 @@ int64_t motet_direct_key_field(const motet_ref_t *target, char *buffer, size_t c
 uint64_t motet_direct_receiver(motet_dispatcher_t *dispatcher, const motet_ref_t *target, const uint8_t *data,
                                size_t size) {
     return guard_or(uint64_t{0}, [&]() -> uint64_t {
-        const motet::EntityRef *entity = motet::EntityRef::from(to_ref(target));
-        const motet::Ref part = entity != nullptr ? entity->group().next_receiver(*entity) : motet::Ref();
-        motet::Cell *first = motet::Cell::from(entity != nullptr ? part.get() : to_ref(target));
-        if (first == nullptr || (data == nullptr && size > 0)) {
+        if (data == nullptr && size > 0) {
             return 0;
         }
-        const std::string_view key =
-            entity != nullptr ? entity->escaped_key() : std::string_view(reinterpret_cast<const char *>(data), size);
-        return direct_number(motet::find_receiver(*first, key).get(), Access::by_proxy, dispatcher);
+        std::string_view key(reinterpret_cast<const char *>(data), size);
+        std::string escaped;
+        motet::Ref part;
+        const motet::EntityRef *entity = motet::EntityRef::from(to_ref(target));
+        if (entity != nullptr) {
+            escaped = motet::name_of_key(key);
+            key = size > 0 ? std::string_view(escaped) : entity->escaped_key();
+            part = entity->group().next_receiver(key);
+        }
+        motet::Cell *first = motet::Cell::from(entity != nullptr ? part.get() : to_ref(target));
+        return first == nullptr ? 0
+                                : direct_number(motet::find_receiver(*first, key).get(), Access::by_proxy, dispatcher);
+    });
+}
+
+motet_ref_t *motet_direct_entity(const motet_ref_t *sibling, const uint8_t *data, size_t size) {
+    return guard_or(static_cast<motet_ref_t *>(nullptr), [&]() -> motet_ref_t * {
+        const motet::EntityRef *other = motet::EntityRef::from(as_ref(sibling));
+        if (other == nullptr || data == nullptr) {
+            return nullptr;
+        }
+        motet::Result<motet::Ref> made =
+            motet::EntityRef::make(other->system(), motet::Ptr<motet::EntityGroup>(&other->group()),
+                                   {reinterpret_cast<const char *>(data), size});
+        return made.ok() ? to_handle(std::move(made.value())) : nullptr;
     });
 }
 

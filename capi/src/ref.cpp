@@ -20,7 +20,7 @@ using namespace motet::capi;
 // Returns the receiver whose queue can refuse a message to a target. An entity without a host refuses none.
 static motet::Ref first_receiver(const motet_ref_t *target) {
     const motet::EntityRef *entity = motet::EntityRef::from(to_ref(target));
-    return entity != nullptr ? entity->group().next_receiver(*entity) : motet::Ref(to_ref(target));
+    return entity != nullptr ? entity->group().next_receiver(entity->escaped_key()) : motet::Ref(to_ref(target));
 }
 
 motet_ref_t *motet_ref_retain(const motet_ref_t *ref) {

@@ -165,7 +165,14 @@ static void an_entity_is_found_only_by_its_key(void) {
     const made_t entity = start_entity(&polled, orders);
     CHECK(receiver(&polled, orders, "a") == entity.number);
     motet_ref_t *second = entity_of(&polled, "b");
-    CHECK_CODE(0, receiver(&polled, second, "a"));
+    CHECK_CODE(0, receiver(&polled, second, ""));
+    CHECK_CODE(0, receiver(&polled, orders, "b"));
+    CHECK(receiver(&polled, orders, "") == entity.number && receiver(&polled, second, "a") == entity.number);
+    motet_ref_t *again = motet_direct_entity(second, (const uint8_t *)"a", 1);
+    CHECK(motet_ref_equal(again, orders));
+    CHECK(motet_direct_entity(second, (const uint8_t *)"", 0) == NULL);
+    CHECK(motet_direct_entity(entity.self, (const uint8_t *)"a", 1) == NULL);
+    motet_ref_free(again);
     CHECK(motet_ref_equal(orders, entity.self) && motet_ref_equal(entity.self, orders));
     CHECK(!motet_ref_equal(second, entity.self) && motet_ref_hash(orders) == motet_ref_hash(entity.self));
     CHECK_CODE(MOTET_E_INVALID, motet_ref_watch(entity.self, second));

@@ -164,7 +164,7 @@ Status StepRef::post(ActorRef &target, TypeId type, Bytes payload, const TraceCo
         const std::string path = host_path(entity->group().name());
         key = unescape_name(entity->escaped_key());
         layout = actor_.queue_.find_layout(path);
-        if (!layout && !entity->group().next_receiver(*entity)) {
+        if (!layout && !entity->group().next_receiver(entity->escaped_key())) {
             entity->group().look_up();
             layout = std::make_shared<const Layout>(Layout{.path = path, .settings = {}, .is_keyed = true});
         }

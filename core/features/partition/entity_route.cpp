@@ -88,20 +88,22 @@ Code EntityRoute::refuse(Envelope *envelope, Code cause, std::string_view why) {
     return shared_.system->dead_letters().take(envelope, cause, entity, 0, why);
 }
 
-Ref EntityRoute::next_receiver(const EntityRef &entity) const {
+Ref EntityRoute::next_receiver(std::string_view escaped_key) const {
+    const uint64_t hash = hash_of_entity(escaped_key);
     const Snapshot<Way>::Reading way = way_.read();
-    if (!is_open_.load() || !way->is_usable(entity.hash())) {
+    if (!is_open_.load() || !way->is_usable(hash)) {
         return {};
     }
-    return way->router ? Ref(way->parts[entity.hash() % way->parts.size()])
-                       : through_gateway(*way->gateway.peer(), name(), entity.escaped_key());
+    return way->router ? Ref(way->parts[hash % way->parts.size()])
+                       : through_gateway(*way->gateway.peer(), name(), escaped_key);
 }
 
-Ptr<Cell> EntityRoute::local_instance(const EntityRef &entity) const {
+Ptr<Cell> EntityRoute::local_instance(std::string_view escaped_key) const {
+    const uint64_t hash = hash_of_entity(escaped_key);
     const Snapshot<Way>::Reading way = way_.read();
     const Ptr<Cell> parent =
-        way->router ? way->parts[entity.hash() % way->parts.size()]->children().find(kRunningActor) : Ptr<Cell>();
-    return parent ? parent->children().find(entity.escaped_key()) : Ptr<Cell>();
+        way->router ? way->parts[hash % way->parts.size()]->children().find(kRunningActor) : Ptr<Cell>();
+    return parent ? parent->children().find(escaped_key) : Ptr<Cell>();
 }
 
 void EntityRoute::look_up() {

@@ -46,8 +46,8 @@ class EntityRoute final : public EntityGroup {
 
     // EntityGroup
     Code deliver(Envelope *envelope, uint64_t hash) MOTET_OUTWARD override;
-    Ref next_receiver(const EntityRef &entity) const override;
-    Ptr<Cell> local_instance(const EntityRef &entity) const override;
+    Ref next_receiver(std::string_view escaped_key) const override;
+    Ptr<Cell> local_instance(std::string_view escaped_key) const override;
     void look_up() MOTET_OUTWARD override;
 
     // Puts messages that a part has not sent before those that wait here. Empties the list. Any thread can call it.

@@ -18,21 +18,25 @@ Result<Ref> EntityRef::make(System &system, std::string_view name, std::string_v
     if (Status valid = check_entities_name(name); !valid.ok()) {
         return valid;
     }
+    EntityProvider *const provider = system.extensions().entities();
+    if (!provider) {
+        return Status(Code::INVALID_STATE, "this system has no entities");
+    }
+    return make(system, provider->group(name), key);
+}
+
+Result<Ref> EntityRef::make(System &system, Ptr<EntityGroup> group, std::string_view key) {
     const std::string escaped = name_of_key(key);
     if (escaped.empty() || escaped.size() > kMaxNameSize) {
         return Status(Code::BAD_NAME,
-                      "an entity of " + std::string(name) + ": " +
+                      "an entity of " + group->name() + ": " +
                           (key.empty() ? "the key is empty"
                                        : "the key " + excerpt(key) + " takes " + std::to_string(escaped.size()) +
                                              " characters in its path, at most " + std::to_string(kMaxNameSize) +
                                              " are accepted: a letter from a to z, a digit and -_@. take one, any "
                                              "other byte takes 3"));
     }
-    EntityProvider *const provider = system.extensions().entities();
-    if (!provider) {
-        return Status(Code::INVALID_STATE, "this system has no entities");
-    }
-    return Ref(make_counted<EntityRef>(system, provider->group(name), escaped));
+    return Ref(make_counted<EntityRef>(system, std::move(group), escaped));
 }
 
 EntityRef::EntityRef(System &system, Ptr<EntityGroup> group, std::string_view escaped_key)
@@ -81,7 +85,7 @@ std::string_view addressed_key(const Envelope &message, std::string_view name) {
 
 Ptr<Cell> local_actor_of(ActorRef *ref) {
     const EntityRef *entity = EntityRef::from(ref);
-    return entity ? entity->group().local_instance(*entity) : Ptr<Cell>(Cell::from(ref));
+    return entity ? entity->group().local_instance(entity->escaped_key()) : Ptr<Cell>(Cell::from(ref));
 }
 
 }  // namespace motet

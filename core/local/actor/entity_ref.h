@@ -18,7 +18,6 @@
 namespace motet {
 
 class Cell;
-class EntityRef;
 
 // A member that only sends to the entities "rooms" has its proxies below "/user/$entities-rooms". So the program can
 // still host them later, below "/user/rooms".
@@ -38,10 +37,10 @@ class EntityGroup : public RefCounted {
     virtual Code deliver(Envelope *envelope, uint64_t hash) MOTET_OUTWARD = 0;
 
     // Returns the receiver to which a message would go next; nullptr if it would wait for a host.
-    virtual Ref next_receiver(const EntityRef &entity) const = 0;
+    virtual Ref next_receiver(std::string_view escaped_key) const = 0;
 
     // Returns the instance of an entity if that runs on this node, and nullptr otherwise.
-    virtual Ptr<Cell> local_instance(const EntityRef &entity) const = 0;
+    virtual Ptr<Cell> local_instance(std::string_view escaped_key) const = 0;
 
     // Begins to look for a host although no message waits, unless one is known.
     virtual void look_up() MOTET_OUTWARD = 0;
@@ -67,6 +66,7 @@ class EntityRef final : public ActorRef, public Pooled {
   public:
     // Errors: BAD_NAME; INVALID_STATE if the system has no provider.
     static Result<Ref> make(System &system, std::string_view name, std::string_view key);
+    static Result<Ref> make(System &system, Ptr<EntityGroup> group, std::string_view key);
 
     // escaped_key: the result of name_of_key(), which is a valid name.
     EntityRef(System &system, Ptr<EntityGroup> group, std::string_view escaped_key);
@@ -85,7 +85,6 @@ class EntityRef final : public ActorRef, public Pooled {
     uint64_t incarnation() const override { return 0; }
 
     EntityGroup &group() const { return *group_; }
-    uint64_t hash() const { return hash_; }
     std::string_view escaped_key() const { return std::string_view(hop_->who()).substr(group_->name().size() + 1); }
 
   private:

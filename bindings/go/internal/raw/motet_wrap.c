@@ -2913,6 +2913,25 @@ long long _wrap_direct_receiver_raw(motet_dispatcher_t *_swig_go_0, motet_ref_t 
 }
 
 
+motet_ref_t *_wrap_direct_entity_raw(motet_ref_t *_swig_go_0, _goslice_ _swig_go_1) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  uint8_t *arg2 = (uint8_t *) 0 ;
+  size_t arg3 ;
+  motet_ref_t *result = 0 ;
+  motet_ref_t *_swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  
+  arg2 = (uint8_t *)_swig_go_1.array;
+  arg3 = (size_t)_swig_go_1.len;
+  
+  
+  result = (motet_ref_t *)motet_direct_entity((struct motet_ref const *)arg1,(unsigned char const *)arg2,arg3);
+  *(motet_ref_t **)&_swig_go_result = (motet_ref_t *)result; 
+  return _swig_go_result;
+}
+
+
 intgo _wrap_direct_holds_lease_raw(motet_ref_t *_swig_go_0) {
   motet_ref_t *arg1 = (motet_ref_t *) 0 ;
   int32_t result;

@@ -69,13 +69,24 @@ MOTET_API int64_t motet_direct_key_field(const motet_ref_t *target, char *buffer
 /* Finds the actor that one message to such a reference would reach now. A direct message to it comes after all earlier
  * messages of the caller. The call counts as a message for the passivation of an entity.
  *
- * data, size: the bytes of the key if it is a text or binary, and its decimal digits if it is an integer. They
- * are ignored if the name of the field is empty.
+ * data, size: the bytes of the key if it is a text or binary, and its decimal digits if it is an integer. A
+ * singleton ignores them. For an entity, they are empty, or the key of another entity with the same name, which is then
+ * found instead.
  *
  * Returns the number of an actor of this dispatcher. Returns 0 if the message must take the way of the engine: the
  * actor does not exist yet, is on another node, or is about to stop, or earlier messages wait. Since 0.1. */
 MOTET_API uint64_t motet_direct_receiver(motet_dispatcher_t *dispatcher, const motet_ref_t *target,
                                          MOTET_NULLABLE const uint8_t *data, size_t size);
+
+/* Every key of an entity with 1 to so many bytes is valid. */
+#define MOTET_DIRECT_KEY_SIZE 85
+
+/* Returns the reference of the entity with this key, and with the name of another one, also after its system has
+ * closed. So a language with a garbage collector can put off the handle until a message is not direct. Returns NULL if
+ * the key is not valid, if sibling is not a result of motet_system_entity(), or if there is no memory. Free it with
+ * motet_ref_free(). Since 0.1. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_ref_t *motet_direct_entity(const motet_ref_t *sibling, const uint8_t *data,
+                                                                      size_t size);
 
 /* Returns 1 if an actor with the flag FENCED may handle a message now (motet/quorum_lease.h). After 0, complete it: the
  * engine gives the turn back when it may act again. Since 0.1. */
