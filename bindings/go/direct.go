@@ -177,7 +177,7 @@ func (r *Ref) findCell() {
 		if size := raw.Direct_key_field(handle, nil); size >= 0 {
 			name := make([]byte, size+1)
 			name = name[:raw.Direct_key_field(handle, name)]
-			r.keyField.Store(&name)
+			r.keyed.Store(&keyed{field: name})
 		}
 	}
 	r.link.Store(found)
@@ -188,8 +188,8 @@ func (r *Ref) receiver(message any) (*cell, access) {
 	if c := r.cell(); c != nil || r == nil {
 		return c, byRef
 	}
-	field, s := r.keyField.Load(), r.system
-	if field == nil {
+	keyed, s := r.keyed.Load(), r.system
+	if keyed == nil {
 		return nil, byRef
 	}
 	known := s.recentType(message)
@@ -197,8 +197,10 @@ func (r *Ref) receiver(message any) (*cell, access) {
 		return nil, byKey
 	}
 	var key []byte
-	if len(*field) > 0 {
-		if key = known.form.Key(message, *field); key == nil {
+	if keyed.entity != nil && r.check() == nil {
+		r, key = keyed.entity.sibling, keyed.entity.key
+	} else if len(keyed.field) > 0 {
+		if key = known.form.Key(message, keyed.field); key == nil {
 			return nil, byKey
 		}
 	}

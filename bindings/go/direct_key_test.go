@@ -77,6 +77,33 @@ func TestMessagesByKeyAreDirect(t *testing.T) {
 	}
 }
 
+func TestRefForOneRequestKeepsNoHandle(t *testing.T) {
+	system, ctx := alone(t, nil), within(t)
+	entities := hostEntities(t, system, "orders", Func((*Context).Reply), EntityOptions{Partitions: 5})
+	first, once, unused := entities("a"), entities("a"), entities("a")
+	for _, keepsHandle := range []bool{false, true, true} {
+		if _, err := Ask[parcel](ctx, once, parcel{Data: make([]byte, 2000)}); err != nil {
+			t.Fatal(err)
+		}
+		if kept := once.entity().handle != 0; kept != keepsHandle {
+			t.Fatalf("it keeps a handle: %v", kept)
+		}
+	}
+	first.Close()
+	once.Close()
+	if err := once.Tell(ctx, parcel{}); !errors.Is(err, ErrClosed) {
+		t.Fatal(err)
+	}
+	for _, key := range []string{"", strings.Repeat("/", 86)} {
+		if _, err := system.Entity("orders", key); err == nil {
+			t.Fatalf("the key %q was accepted", key)
+		}
+	}
+	if err := system.Close(ctx); err != nil || unused.String() != "orders/a" {
+		t.Fatal(err, unused)
+	}
+}
+
 func TestTimeoutOfAContextNamesTheKey(t *testing.T) {
 	system, received, gate := alone(t, nil), make(chan any, 1), make(chan struct{})
 	defer close(gate)

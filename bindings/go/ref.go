@@ -21,8 +21,8 @@ type Ref struct {
 	path   atomic.Pointer[string]
 	// link is the cell of the actor, or noCell; nil until a message was sent.
 	link atomic.Pointer[cell]
-	// keyField names the field with the key of partitions, and is empty for a singleton. It is set before link.
-	keyField atomic.Pointer[[]byte]
+	// keyed is set before link.
+	keyed atomic.Pointer[keyed]
 	// ask is set for the sender of a direct ask.
 	ask *directAsk
 	// own is true for the reference that an actor or a direct ask has to itself. Close does not free it.
@@ -42,7 +42,9 @@ func newRef(system *System, handle uintptr) *Ref {
 }
 
 func (r *Ref) free() {
-	if !r.borrowed {
+	if entity := r.entity(); entity != nil {
+		entity.free()
+	} else if !r.borrowed {
 		raw.Ref_free(r.handle)
 	}
 }
@@ -72,10 +74,21 @@ func (r *Ref) use() (uintptr, error) {
 		r.users.Add(-2)
 		return 0, r.check()
 	}
-	return r.handle, nil
+	entity := r.entity()
+	if entity == nil {
+		return r.handle, nil
+	}
+	if handle := entity.use(); handle != 0 {
+		return handle, nil
+	}
+	r.release()
+	return 0, &Error{Code: CodeNoMemory, Message: "there is no memory for the reference of an entity"}
 }
 
 func (r *Ref) release() {
+	if entity := r.entity(); entity != nil {
+		entity.release()
+	}
 	if r.users.Add(-2) == 1 {
 		r.free()
 	}

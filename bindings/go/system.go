@@ -47,6 +47,7 @@ type System struct {
 	actorTypes sync.Map
 	asks       asks
 	requests   requests
+	siblings   siblings
 
 	mutex     sync.Mutex
 	cells     map[uint64]*cell
@@ -313,6 +314,9 @@ func (s *System) find(what, text string, lookUp func(out *uintptr) error) (*Ref,
 // digits. It sends nothing: messages wait until a member hosts the name (see Host). An empty or too long key is an error
 // with CodeBadName.
 func (s *System) Entity(name, key string) (*Ref, error) {
+	if sibling := s.siblings.all()[name]; sibling != nil && key != "" && len(key) <= raw.DIRECT_KEY_SIZE && !s.closed.Load() {
+		return newEntityRef(s, sibling, key), nil
+	}
 	if err := checkText("the name of entities", name); err != nil {
 		return nil, err
 	}
@@ -320,6 +324,7 @@ func (s *System) Entity(name, key string) (*Ref, error) {
 	if err := takeError(raw.System_entity(s.handle, name, []byte(key), &handle)); err != nil {
 		return nil, err
 	}
+	s.siblings.add(name, handle)
 	return newRef(s, handle), nil
 }
 
