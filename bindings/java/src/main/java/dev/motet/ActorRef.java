@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
+import java.util.function.LongToIntFunction;
 
 /**
  * A reference to an actor on any node. It can be used from any thread, and sent in messages. Two references are equal
@@ -22,9 +23,9 @@ public final class ActorRef {
     static final Duration POST_TIMEOUT = Duration.ofSeconds(30);
 
     private final ActorSystem system;
-    private final long handle; // 0 for a direct ask.
+    private final long handle; // 0 for a direct ask, and for most entities.
     private volatile String path;
-    private volatile Object target; // A Cell, a Proxy, a DirectAsk or ELSEWHERE; null: not known yet.
+    private volatile Object target; // A Cell, a Proxy, an EntityKey, a DirectAsk or ELSEWHERE; null: not known yet.
 
     /** Takes the ownership of a handle, and frees it when this object is collected. */
     ActorRef(ActorSystem system, long handle) {
@@ -44,6 +45,12 @@ public final class ActorRef {
         this.system = system;
         this.handle = 0;
         this.target = ask;
+    }
+
+    ActorRef(ActorSystem system, EntityKey entity) {
+        this.system = system;
+        this.handle = 0;
+        this.target = entity;
     }
 
     void freeWhenCollected() {
@@ -300,6 +307,9 @@ public final class ActorRef {
         if (known instanceof Cell cell) {
             return cell.isFenced() ? null : cell;
         }
+        if (known instanceof EntityKey entity) {
+            return entity.receiver(message);
+        }
         return known instanceof Proxy proxy ? proxy.receiver(message) : null;
     }
 
@@ -336,9 +346,8 @@ public final class ActorRef {
         if (step != null) {
             return step.tell(this, message, sender, trace);
         }
-        int code = Motet.ref_tell(
-                handle(), sender == null ? 0 : sender.handle(), message.type(), message.payload(), trace);
-        Reference.reachabilityFence(this);
+        long from = sender == null ? 0 : sender.handle();
+        int code = withHandle(to -> Motet.ref_tell(to, from, message.type(), message.payload(), trace));
         Reference.reachabilityFence(sender);
         return code == 0 ? Code.OK : Code.of(code);
     }
@@ -372,7 +381,7 @@ public final class ActorRef {
 
     /** Returns null unless this is the sender of the message of a direct ask. */
     DirectAsk directAsk() {
-        return handle == 0 ? (DirectAsk) target : null;
+        return handle == 0 && target instanceof DirectAsk ask ? ask : null;
     }
 
     // The next four are the functions of motet/call.h for the sender of an ask. A direct ask stays so if it can.
@@ -412,7 +421,7 @@ public final class ActorRef {
 
     /** The handler of a direct message from this sender has returned. An ask without a reply now fails when that actor ends. */
     void awaitReplyFrom(ActorRef actor) {
-        if (handle == 0 && !((DirectAsk) target).hasDirectReply()) {
+        if (directAsk() != null && !directAsk().hasDirectReply()) {
             Motet.direct_unanswered(actor.handle, handle());
             Reference.reachabilityFence(this);
         }
@@ -434,7 +443,25 @@ public final class ActorRef {
 
     /** Returns the handle, for which a direct ask is promoted. The caller must keep this object reachable while it uses it. */
     long handle() {
-        return handle != 0 ? handle : ((DirectAsk) target).promote().handle;
+        return handle != 0
+                ? handle
+                : target instanceof EntityKey entity
+                        ? entity.handle()
+                        : directAsk().promote().handle;
+    }
+
+    /** Calls a function that needs the handle only until it returns. */
+    int withHandle(LongToIntFunction call) {
+        EntityKey entity = handle == 0 && target instanceof EntityKey key ? key : null;
+        long lent = entity == null ? handle() : entity.lend();
+        try {
+            return call.applyAsInt(lent);
+        } finally {
+            if (entity != null) {
+                entity.giveBack(lent);
+            }
+            Reference.reachabilityFence(this);
+        }
     }
 
     private void check(int code, String verb, ActorRef other) {

@@ -12,8 +12,10 @@ import java.lang.ref.Reference;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -32,6 +34,8 @@ public final class ActorSystem implements AutoCloseable {
         Changes.setAtEnd((system, call) -> system.runner.atEnd(call));
     }
 
+    private static final int MAX_ENTITY_NAMES = 256; // The references with further names have handles.
+
     private final LogReader log;
     private final TraceBridge bridge; // null: none
     private final BindingLog actorLog;
@@ -42,7 +46,7 @@ public final class ActorSystem implements AutoCloseable {
     private final ActorRunner runner;
     private final Threads threads; // null: the executor of the program
     private final Shutdown shutdown = new Shutdown(this);
-    private final EntityRefs entityRefs = new EntityRefs();
+    private final Map<String, ActorRef> firstEntities = new ConcurrentHashMap<>(); // By name; see EntityKey.
     private final Thread atExit;
     private final ReentrantLock ending = new ReentrantLock();
     private volatile boolean closed; // written under ending
@@ -163,7 +167,7 @@ public final class ActorSystem implements AutoCloseable {
      * until a member hosts the name. Fails with {@link Code#BAD_NAME} for an empty or too long key.
      */
     public ActorRef entity(String name, String key) {
-        return entityRefs.get(name, key, () -> entity(name, key.getBytes(StandardCharsets.UTF_8)));
+        return entity(name, key.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Does the same for a number, which stands for its decimal digits. */
@@ -173,9 +177,17 @@ public final class ActorSystem implements AutoCloseable {
 
     /** Does the same for a key with any bytes. */
     public ActorRef entity(String name, byte[] key) {
+        ActorRef sibling = name == null || key == null || closed ? null : firstEntities.get(name);
+        if (sibling != null && key.length > 0 && key.length <= Motet.DIRECT_KEY_SIZE) {
+            return new ActorRef(this, new EntityKey(sibling, key.clone()));
+        }
         long[] out = new long[1];
         Motet.system_entity(handle, name, key, out);
-        return new ActorRef(this, out[0]);
+        ActorRef entity = new ActorRef(this, out[0]);
+        if (firstEntities.size() < MAX_ENTITY_NAMES) {
+            firstEntities.putIfAbsent(name, entity);
+        }
+        return entity;
     }
 
     /**

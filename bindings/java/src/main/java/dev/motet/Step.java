@@ -21,7 +21,7 @@ final class Step {
 
     /** Makes an ask or a stream with the handle of its target, and returns the code. step: null for none. */
     static int ask(Step step, ActorRef target, LongToIntFunction ask) {
-        int code = step == null ? ask.applyAsInt(target.handle()) : step.behindEarlierSteps(target, ask);
+        int code = step == null ? target.withHandle(ask) : step.behindEarlierSteps(target, ask);
         Reference.reachabilityFence(target);
         return code;
     }

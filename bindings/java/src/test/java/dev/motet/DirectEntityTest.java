@@ -2,6 +2,7 @@ package dev.motet;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.motet.router.ConsistentHashableEnvelope;
@@ -112,6 +113,26 @@ class DirectEntityTest {
                 assertEquals(((Seen) next()).by(), awaitDirect(target, each.getValue()));
             }
         }
+    }
+
+    @Test
+    void aReferenceForOneRequestLeavesNoHandleToTheGarbageCollector() throws Exception {
+        ActorSystem system = start(new Config());
+        system.host("orders", recorder(), ENTITIES);
+        ActorRef first = system.entity("orders", "first");
+        long before = Handles.held();
+        for (int i = 0; i < 300; i++) {
+            Order order = new Order("", i, i % 2 == 0 ? "" : LARGE);
+            system.entity("orders", i % 3).tell(order);
+            assertEquals(order, ((Seen) next()).message());
+        }
+        assertTrue(Handles.held() < before + 100);
+        assertThrows(MotetException.class, () -> system.entity("orders", ""));
+        assertThrows(MotetException.class, () -> system.entity("orders", "/".repeat(86)));
+        ActorRef unused = system.entity("orders", "first");
+        system.close();
+        assertEquals(first, unused);
+        assertEquals("orders/first", unused.path());
     }
 
     @Test
