@@ -182,7 +182,7 @@ ATTACKS = {
         lambda n: envelope(
             ECHO,
             "hostile.Question",
-            sender=f"/temp/$a#{n % 7 + 1}",
+            sender=n % 7 + 1,
             sections=section(0x05, struct.pack("<QQQ", *[MAX_64] * 3)),
         ),
         5_000,

@@ -123,10 +123,12 @@ def text(value):
 
 
 def envelope_body(target, type_name, payload=b"\xc0", sender=None, sections=b""):
-    """Returns an envelope with full names."""
-    flags = 0x09 | (0x06 if sender else 0) | (0x10 if sections else 0)
-    sections = text(sections) if sections else b""
-    return bytes([flags]) + text(target) + (text(sender) if sender else b"") + text(type_name) + sections + payload
+    """Returns an envelope with full names. A target or sender that is a number stands for an ask."""
+    flags, names = 0x08 | (0x10 if sections else 0), b""
+    for name, as_path, as_ask in [(target, 0x01, 0x40), *([(sender, 0x06, 0x82)] if sender else [])]:
+        flags |= as_ask if isinstance(name, int) else as_path
+        names += struct.pack("<Q", name) if isinstance(name, int) else text(name)
+    return bytes([flags]) + names + text(type_name) + (text(sections) if sections else b"") + payload
 
 
 def envelope(*arguments, **options):

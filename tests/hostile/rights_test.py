@@ -190,7 +190,7 @@ class Rights(world.World):
                 ask = envelope(
                     ECHO,
                     "hostile.Question",
-                    sender=f"/temp/$a#{number}",
+                    sender=number,
                     sections=section(0x05, struct.pack("<Q", 10**12)),
                 )
                 for peer, records in ((canceler, cancel), (caller, ask)):

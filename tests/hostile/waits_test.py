@@ -64,6 +64,11 @@ class Listener(Peer):
     def reports(self):
         return [body[8:].decode() for body in self.bodies(PLACE) if body[8:]]
 
+    def last_ask(self):
+        """Returns the number of the last ask that the node has sent; 0 if there is none."""
+        asks = [body for body in self.bodies(0x84) if body[0] & 0x80]
+        return struct.unpack_from("<Q", asks[-1], 5)[0] if asks else 0
+
     def number_after(self, pattern):
         """Returns the incarnation in the last path that fits; 0 if there is none."""
         found = re.findall(pattern + rb"#(\d+)", b"\0".join(body for _, body in self.records))
@@ -109,9 +114,9 @@ class Waits(world.World):
             error.endswith("its message is at the peer") and is_done(node, peer)
         ):  # a slow machine can miss a step
             self.assertLess(time.monotonic(), deadline, (error, peer.records, node.log()))
-            peer.send(envelope(RELAY, "hostile.Question", f"{peer.own}/user/a".encode(), f"/temp/$a#{OWN_ASK}", terms))
+            peer.send(envelope(RELAY, "hostile.Question", f"{peer.own}/user/a".encode(), OWN_ASK, terms))
             while not select.select([node.process.stdout], [], [], 0.02)[0]:
-                ask, origin = peer.number_after(rb"/temp/[^#]+"), peer.number_after(RELAY.encode())
+                ask, origin = peer.last_ask(), peer.number_after(RELAY.encode())
                 for sender, name in ((peer, b"the peer"), (stranger, b"the stranger")):
                     sender.send(place(OWN_ASK) + place(ask, name) + trail(OWN_ASK, origin, name))
             error = node.process.stdout.readline().strip()

@@ -5,6 +5,8 @@
 #include <charconv>
 
 #include "core/base/json.h"
+#include "core/base/secret_numbers.h"
+#include "core/local/actor/name.h"
 #include "core/local/message/actor_ref.h"
 
 namespace motet {
@@ -84,7 +86,11 @@ bool ActorPath::exact() const {
                         [](const std::string &element) { return element == ".." || is_pattern(element); });
 }
 
-bool ActorPath::temporary() const { return elements.size() == 2 && elements[0] == "temp"; }
+uint64_t ActorPath::ask() const { return elements.size() == 2 && elements[0] == "temp" && exact() ? incarnation : 0; }
+
+std::string ask_path(uint64_t incarnation) {
+    return std::string(kAskPrefix) + generated_name(sip_hash({}, incarnation) >> 16);
+}
 
 bool ActorPath::is_entity() const {
     return elements.size() == 3 && elements[0] == "entities" && incarnation == 0 && exact();

@@ -2,6 +2,7 @@
 // Knows: which names are valid. Must never know: whether an actor has the name.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -34,6 +35,12 @@ Status check_entities_name(std::string_view name);
 // Returns whether a text has the form of the lasting path of an entity, "rooms/a". No other path has that form.
 bool is_lasting_path(std::string_view text);
 
+constexpr std::string_view kAskPrefix = "/temp/";
+
+// Returns the path of an ask on its node, without the incarnation. Frames carry only the incarnation, so each node
+// derives the path from it. The path appears in logs, and the incarnation is a secret, so the name is a one-way hash.
+std::string ask_path(uint64_t incarnation);
+
 // Returns the last name of a path. Each %XX becomes its byte, if the result is valid text.
 std::string readable_name(std::string_view path);
 
@@ -50,8 +57,8 @@ struct ActorPath {
 
     // Returns whether the path has no pattern and no "..".
     bool exact() const;
-    // Returns whether this is the path of an ask, "/temp/...".
-    bool temporary() const;
+    // Returns the incarnation if this is the path of an ask, "/temp/$a#17", and 0 otherwise.
+    uint64_t ask() const;
     // Returns whether this is the path of an entity, "/entities/rooms/a".
     bool is_entity() const;
     std::string local_text() const;  // "/user/a#17"

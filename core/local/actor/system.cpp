@@ -149,12 +149,10 @@ Result<Ref> System::resolve(const ActorPath &path) {
         }
         return remote_->ref(path);
     }
+    if (Ref ask = path.ask() != 0 ? asks_.find(path.ask()) : Ref()) {
+        return ask;
+    }
     if (path.exact()) {
-        if (path.temporary()) {
-            if (Ref ask = asks_.find(path.incarnation)) {
-                return ask;
-            }
-        }
         std::vector<Ref> found = Selection::lookup(*this, path.elements);
         if (!found.empty() && (path.incarnation == 0 || found[0]->incarnation() == path.incarnation)) {
             return std::move(found[0]);

@@ -18,7 +18,7 @@ constexpr uint8_t kReset = 0x01;
 
 }  // namespace
 
-// Tests eight bytes at a time, because each ask to another node has several paths.
+// Tests eight bytes at a time, because each message for an entity has its path.
 bool is_printable(std::string_view text) {
     constexpr uint64_t kOnes = 0x0101010101010101;
     for (uint64_t word = 0; text.size() >= sizeof word; text.remove_prefix(sizeof word)) {
@@ -259,7 +259,8 @@ constexpr uint8_t kSenderLiteral = 0x04;
 constexpr uint8_t kTypeLiteral = 0x08;
 constexpr uint8_t kHasSections = 0x10;
 constexpr uint8_t kSameTrace = 0x20;
-constexpr uint8_t kKnownFlags = 0x3f;
+constexpr uint8_t kTargetAsk = 0x40;
+constexpr uint8_t kSenderAsk = 0x80;
 
 // The optional sections of an envelope.
 constexpr uint8_t kTraceSection = 0x01;
@@ -269,18 +270,26 @@ constexpr uint8_t kCallSection = 0x05;
 constexpr uint8_t kSelectionSection = 0x82;
 constexpr size_t kSectionHeaderSize = 3;
 
-size_t name_size(const Name &name) { return name.literal() ? 2 + name.text().size() : 4; }
+size_t name_size(const Name &name) { return name.is_numbered() ? 4 : name.is_ask() ? 8 : 2 + name.text().size(); }
+
+uint8_t flag_of(const Name &name, uint8_t literal, uint8_t ask) {
+    return name.is_numbered() ? uint8_t{0} : name.is_ask() ? ask : literal;
+}
 
 void put_name(uint8_t *&at, const Name &name) {
-    if (name.literal()) {
-        put_text(at, name.text());
-    } else {
+    if (name.is_numbered()) {
         put<uint32_t>(at, name.number());
+    } else if (name.is_ask()) {
+        put<uint64_t>(at, name.ask());
+    } else {
+        put_text(at, name.text());
     }
 }
 
-Name read_name(ByteReader &reader, bool literal) {
-    return literal ? Name::of(reader.text()) : Name::numbered(reader.number<uint32_t>());
+Name read_name(ByteReader &reader, bool literal, bool is_ask = false) {
+    return literal  ? Name::of(reader.text())
+           : is_ask ? Name::of_ask(reader.number<uint64_t>())
+                    : Name::numbered(reader.number<uint32_t>());
 }
 
 size_t terms_size(const CallTerms &call) {
@@ -361,9 +370,8 @@ size_t envelope_size(const Envelope &envelope) {
 
 static void put_envelope(uint8_t *at, const Envelope &envelope) {
     const size_t sections = sections_size(envelope);
-    put<uint8_t>(at, static_cast<uint8_t>((envelope.target.literal() ? kTargetLiteral : 0) |
-                                          (envelope.has_sender ? kHasSender : 0) |
-                                          (envelope.has_sender && envelope.sender.literal() ? kSenderLiteral : 0) |
+    const int sender = envelope.has_sender ? kHasSender | flag_of(envelope.sender, kSenderLiteral, kSenderAsk) : 0;
+    put<uint8_t>(at, static_cast<uint8_t>(flag_of(envelope.target, kTargetLiteral, kTargetAsk) | sender |
                                           (envelope.type.literal() ? kTypeLiteral : 0) |
                                           (sections > 0 ? kHasSections : 0) | (envelope.same_trace ? kSameTrace : 0)));
     put_name(at, envelope.target);
@@ -396,17 +404,19 @@ void write_resend(ByteBuffer &out, Bytes payload) {
 Problem read_envelope(Bytes body, Envelope &envelope) {
     ByteReader reader(body);
     const uint8_t flags = reader.number<uint8_t>();
-    if ((flags & ~kKnownFlags) != 0 || (flags & (kHasSender | kSenderLiteral)) == kSenderLiteral) {
-        return "envelope: with unknown flags";
+    const auto has = [flags](int all) { return (flags & all) == all; };
+    if (has(kTargetLiteral | kTargetAsk) || has(kSenderLiteral | kSenderAsk) ||
+        (!has(kHasSender) && (has(kSenderLiteral) || has(kSenderAsk)))) {
+        return "envelope: with flags that contradict each other";
     }
     envelope = {};
-    envelope.target = read_name(reader, (flags & kTargetLiteral) != 0);
-    envelope.has_sender = (flags & kHasSender) != 0;
+    envelope.target = read_name(reader, has(kTargetLiteral), has(kTargetAsk));
+    envelope.has_sender = has(kHasSender);
     if (envelope.has_sender) {
-        envelope.sender = read_name(reader, (flags & kSenderLiteral) != 0);
+        envelope.sender = read_name(reader, has(kSenderLiteral), has(kSenderAsk));
     }
-    envelope.type = read_name(reader, (flags & kTypeLiteral) != 0);
-    const Bytes sections = (flags & kHasSections) != 0 ? reader.take(reader.number<uint16_t>()) : Bytes{};
+    envelope.type = read_name(reader, has(kTypeLiteral));
+    const Bytes sections = has(kHasSections) ? reader.take(reader.number<uint16_t>()) : Bytes{};
     if (reader.failed()) {
         return "envelope: cut short";
     }
@@ -414,11 +424,14 @@ Problem read_envelope(Bytes body, Envelope &envelope) {
         (envelope.has_sender && envelope.sender.literal() && !good_text(envelope.sender.text(), kMaxPath))) {
         return "envelope: a path that is empty, too long or not printable";
     }
+    if (envelope.target == Name::of_ask(0) || envelope.sender == Name::of_ask(0)) {
+        return "envelope: an ask with the number 0";
+    }
     if (envelope.type.literal() && !good_text(envelope.type.text(), kMaxTypeName)) {
         return "envelope: a type that is empty, too long or not printable";
     }
     envelope.payload = reader.rest();
-    envelope.same_trace = (flags & kSameTrace) != 0;
+    envelope.same_trace = has(kSameTrace);
     if (const Problem problem = read_sections(sections, envelope)) {
         return problem;
     }
@@ -460,7 +473,7 @@ Problem read_large(Bytes body, Large &large) {
         return problem;
     }
     const Envelope &read = large.envelope;
-    if (!read.target.literal() || !read.type.literal() || (read.has_sender && !read.sender.literal())) {
+    if (read.target.is_numbered() || read.type.is_numbered() || (read.has_sender && read.sender.is_numbered())) {
         return "large message: a name that does not stand there in full";
     }
     if (read.same_trace) {

@@ -106,27 +106,35 @@ class RecordReader {
     Problem problem_ = nullptr;
 };
 
-// A name as a number that was defined before, or in full. It has the size of two words, so that it is returned in
-// registers.
+// A name as a number that was defined before, or in full. An ask is used only once, so it has no entry in a table: its
+// name is its incarnation. A Name has the size of two words, so that it is returned in registers.
 class Name {
   public:
     Name() = default;
     static Name numbered(uint32_t number) { return {nullptr, number}; }
     static Name of(std::string_view text) { return {text.empty() ? "" : text.data(), text.size()}; }
+    static Name of_ask(uint64_t incarnation) { return {&kAsk, incarnation}; }
 
-    bool literal() const { return text_ != nullptr; }
+    bool is_numbered() const { return text_ == nullptr; }
+    bool is_ask() const { return text_ == &kAsk; }
+    bool literal() const { return !is_numbered() && !is_ask(); }
+
+    // Each is empty or 0 for the other two forms.
     std::string_view text() const { return {text_, literal() ? value_ : 0}; }
-    uint32_t number() const { return literal() ? 0 : static_cast<uint32_t>(value_); }
+    uint32_t number() const { return is_numbered() ? static_cast<uint32_t>(value_) : 0; }
+    uint64_t ask() const { return is_ask() ? value_ : 0; }
 
     friend bool operator==(const Name &a, const Name &b) {
-        return a.literal() == b.literal() && a.text() == b.text() && a.number() == b.number();
+        return a.literal() && b.literal() ? a.text() == b.text() : a.text_ == b.text_ && a.value_ == b.value_;
     }
 
   private:
-    Name(const char *text, size_t value) : text_(text), value_(value) {}
+    static constexpr char kAsk = 0;  // only its address is used
+
+    Name(const char *text, uint64_t value) : text_(text), value_(value) {}
 
     const char *text_ = nullptr;
-    size_t value_ = 0;  // the number, or the size of the text
+    uint64_t value_ = 0;  // the number, the incarnation, or the size of the text
 };
 
 struct Define {
@@ -186,9 +194,9 @@ struct Trail {
 };
 
 struct Envelope {
-    Name target;  // a path of the receiving node, from "/"
+    Name target;  // an ask of the receiving node, or a path of that node, from "/"
     bool has_sender = false;
-    Name sender;  // a path of the sending node, from "/", or a full path
+    Name sender;  // the same for the sending node, or a full path
     Name type;
     Bytes trace;               // empty or kTraceSize bytes
     bool same_trace = false;   // the trace is that of the last envelope in the frame that has one; then trace is empty
@@ -224,7 +232,7 @@ struct System {
     TraceContext context() const { return TraceContext::from_bytes(trace.data(), trace.size()); }
 };
 
-// The first record of a message in pieces. Its envelope has all names in full, and the payload is the first piece.
+// The first record of a message in pieces. Its envelope uses no tables, and the payload is the first piece.
 struct Large {
     uint32_t number = 0;  // identifies the message in its other pieces
     uint32_t size = 0;    // of its whole payload

@@ -39,7 +39,9 @@ std::string shown(Bytes bytes) {
 }
 
 std::string name(const Name &name) {
-    return name.literal() ? std::string(name.text()) : "#" + std::to_string(name.number());
+    return name.literal()  ? std::string(name.text())
+           : name.is_ask() ? "ask #" + std::to_string(name.ask())
+                           : "#" + std::to_string(name.number());
 }
 
 std::string credit_text(uint64_t items, uint64_t bytes) {

@@ -11,7 +11,6 @@ namespace {
 
 constexpr size_t kPiece = 192 * 1024;                 // of a message in one frame, so that messages can take turns
 constexpr size_t kMaxHeldNames = size_t{256} * 1024;  // bytes of names; beyond it, hold() has no effect
-constexpr std::string_view kAskPath = "/temp/";       // asks: no message follows the reply
 
 }  // namespace
 
@@ -55,7 +54,7 @@ Code LargeSender::append(const Ref &target, std::string_view path, const Outboun
 
 // Adds an actor that gets large messages. An ask gets only one reply, so it is not added.
 void LargeSender::add_target(std::string_view path) {
-    if (path.starts_with(kAskPath) || full_ || targets_.contains(std::string(path))) {
+    if (path.empty() || full_ || targets_.contains(std::string(path))) {
         return;
     }
     full_ = targets_.size() >= kMaxLargeTargets || names_ + path.size() > kMaxNames;
@@ -98,7 +97,7 @@ void LargeSender::hold(std::string_view path, Nanos until) {
         }
     } else if (found != held_.end()) {
         found->second.until = until;
-    } else if (!full_ && names_ + path.size() <= kMaxHeldNames && !path.starts_with(kAskPath)) {
+    } else if (!full_ && names_ + path.size() <= kMaxHeldNames) {
         add_target(path);  // so that all later messages to it use this lane
         held_[std::string(path)].until = until;
     }
@@ -140,7 +139,9 @@ bool LargeSender::finished(uint64_t appended) const {
 }
 
 bool LargeSender::may_begin(const Item &item) const {
-    return std::none_of(open_.begin(), open_.end(), [&](const Item &open) { return open.path == item.path; });
+    return std::none_of(open_.begin(), open_.end(), [&](const Item &open) {
+        return open.path == item.path && open.message.target_ask == item.message.target_ask;
+    });
 }
 
 // Begins as many messages as may be in flight. If a message to an actor is in flight, later ones to the same actor
@@ -173,12 +174,14 @@ void LargeSender::begin_more() {
 wire::Envelope LargeSender::describe(const Item &item, uint8_t *trace, std::string &sender) const {
     const OutboundMessage &message = item.message;
     wire::Envelope envelope;
-    envelope.target = wire::Name::of(message.target);
+    envelope.target = message.target_ask != 0 ? wire::Name::of_ask(message.target_ask) : wire::Name::of(message.target);
     envelope.type = wire::Name::of(item.type);
-    if (message.sender != nullptr) {
+    envelope.has_sender = message.sender != nullptr;
+    if (message.sender_ask != 0) {
+        envelope.sender = wire::Name::of_ask(message.sender_ask);
+    } else if (message.sender != nullptr) {
         sender = sender_path(*message.sender, own_);
         const bool own = sender.size() > own_.size() && sender[own_.size()] == '/' && sender.starts_with(own_);
-        envelope.has_sender = true;
         envelope.sender = wire::Name::of(std::string_view(sender).substr(own ? own_.size() : 0));
     }
     if (message.trace != nullptr && !message.trace->none()) {

@@ -59,7 +59,8 @@ class LargeSender {
     }
 
     // Takes the envelope if the result is OK. Other results: TOO_LARGE, QUEUE_FULL. message: as for OutboundLane. The
-    // memory of message and path belongs to target or to the envelope, except for the hops and the baggage.
+    // memory of message and path belongs to target or to the envelope, except for the hops and the baggage. The path of
+    // an ask is empty.
     Code append(const Ref &target, std::string_view path, const OutboundMessage &message, Envelope *envelope);
     const Settings &settings() const { return settings_; }
     size_t queued() const;  // bytes of payload and baggage that wait or are in flight

@@ -4,6 +4,7 @@
 
 #include "core/base/fetch.h"
 #include "core/base/trace/wire_context.h"
+#include "core/local/actor/path.h"
 #include "core/local/message/type_table.h"
 
 namespace motet {
@@ -13,9 +14,8 @@ using wire::RecordKind;
 
 namespace {
 
-constexpr std::string_view kTemporary = "/temp/";  // asks: used once, so a number would cost more than it saves
-constexpr size_t kMaxNames = size_t{4} << 20;      // bytes of names in one table
-constexpr size_t kBatch = 128 * 1024;              // at this size, a frame is not filled further
+constexpr size_t kMaxNames = size_t{4} << 20;  // bytes of names in one table
+constexpr size_t kBatch = 128 * 1024;          // at this size, a frame is not filled further
 
 // The memory of a frame was last used by the thread that sent an earlier frame. So each write prefetches the memory
 // this many bytes ahead.
@@ -59,8 +59,8 @@ Name OutboundLane::name(Table &table, RecordKind define, std::string_view text) 
 }
 
 Name OutboundLane::target_name(const OutboundMessage &message) {
-    if (message.target.rfind(kTemporary, 0) == 0) {
-        return Name::of(message.target);
+    if (message.target_ask != 0) {
+        return Name::of_ask(message.target_ask);
     }
     if (message.target_number->epoch != epoch_) {
         const Name numbered = name(targets_, RecordKind::define_target, message.target);
@@ -83,7 +83,11 @@ Name OutboundLane::type_name(TypeId type, const char *text) {
     return Name::numbered(type_numbers_[index] - 1);
 }
 
-Name OutboundLane::sender_name(const ActorRef &sender) {
+Name OutboundLane::sender_name(const OutboundMessage &message) {
+    if (message.sender_ask != 0) {
+        return Name::of_ask(message.sender_ask);
+    }
+    const ActorRef &sender = *message.sender;
     const SenderKey key{&sender, sender.incarnation()};
     if (key == last_sender_) {
         return Name::numbered(last_sender_number_);
@@ -100,7 +104,7 @@ Name OutboundLane::sender_name(const ActorRef &sender) {
         return Name::of(scratch_);  // an actor of a third node
     }
     scratch_.erase(0, own_.size());
-    if (key.incarnation == 0 || scratch_.rfind(kTemporary, 0) == 0) {
+    if (key.incarnation == 0) {
         return Name::of(scratch_);
     }
     const Name numbered = name(senders_, RecordKind::define_sender, scratch_);
@@ -132,7 +136,7 @@ Code OutboundLane::append(const OutboundMessage &message, bool &first) {
     envelope.target = target_name(message);
     if (message.sender != nullptr) {
         envelope.has_sender = true;
-        envelope.sender = message.ask.empty() ? sender_name(*message.sender) : Name::of(message.ask);
+        envelope.sender = sender_name(message);
     }
     envelope.selection = message.selection;
     envelope.hops = message.hops;
@@ -152,6 +156,7 @@ Code OutboundLane::append(const OutboundMessage &message, bool &first) {
         first = first && !frames_.empty();  // the new definitions are still to be sent
         return Code::TOO_LARGE;
     }
+    QueueShare &share = message.target_ask != 0 ? reply_share(message.sender) : target_share(envelope.target.number());
     Frame &frame = frame_for(size);
     if (!envelope.trace.empty()) {
         envelope.same_trace = std::exchange(frame.trace, trace) == trace;
@@ -161,13 +166,13 @@ Code OutboundLane::append(const OutboundMessage &message, bool &first) {
     frame.head = head;
     const size_t before = frame.bytes.size();
     wire::write_envelope(frame.bytes, envelope);
-    count(frame, before, share_of(envelope.target, envelope.has_sender ? envelope.sender : Name::of("")));
+    count(frame, before, share);
     return Code::OK;
 }
 
 // Returns what the next envelopes may have in common with this one; nothing if that is unlikely.
 std::optional<OutboundLane::Head> OutboundLane::head_of(const wire::Envelope &envelope, const TraceContext &trace) {
-    if (envelope.target.literal() || envelope.sender.literal() || !envelope.selection.empty() ||
+    if (!envelope.target.is_numbered() || !envelope.sender.is_numbered() || !envelope.selection.empty() ||
         !envelope.hops.empty()) {
         return std::nullopt;
     }
@@ -183,12 +188,12 @@ bool OutboundLane::append_again(const Head &head, Bytes payload) {
     Frame &frame = frames_.back();
     const size_t before = frame.bytes.size();
     wire::write_resend(frame.bytes, payload);
-    count(frame, before, share_of(Name::numbered(head.target), {}));
+    count(frame, before, target_share(head.target));
     return true;
 }
 
 // Counts a message that was appended to a frame. before: the size of the frame until then.
-void OutboundLane::count(Frame &frame, size_t before, QueueShare *share) {
+void OutboundLane::count(Frame &frame, size_t before, QueueShare &share) {
     fetch_to_write(frame.bytes.data() + before + kAhead, frame.bytes.size() - before);
     ++frame.messages;
     const size_t size = frame.bytes.size() - before;
@@ -198,35 +203,29 @@ void OutboundLane::count(Frame &frame, size_t before, QueueShare *share) {
         filled_ = 0;
         ++round_;
     }
-    if (share != nullptr) {
-        share->add(round_, size);
-    }
+    share.add(round_, size);
 }
 
-// Returns the share of the queue that a message uses: that of its target, or for a reply to an ask, of its sender.
-QueueShare *OutboundLane::share_of(const Name &target, const Name &sender) {
-    Table &table = target.literal() ? senders_ : targets_;
-    const Name &name = target.literal() ? sender : target;
-    if (name.literal() || name.number() >= table.names.size()) {
-        return nullptr;
-    }
-    table.shares.resize(table.names.size());
-    return &table.shares[name.number()];
+QueueShare &OutboundLane::target_share(uint32_t number) {
+    target_shares_.resize(targets_.names.size());
+    return target_shares_[number];
+}
+
+// Each ask gets one reply, so a reply counts against the actor that sends it. That actor may have no number in the
+// table, so senders are hashed into a fixed number of shares, as in stochastic fair queueing.
+QueueShare &OutboundLane::reply_share(const ActorRef *sender) {
+    constexpr size_t kShares = 127;
+    reply_shares_.resize(kShares);
+    return reply_shares_[sender != nullptr ? sender->incarnation() % kShares : 0];
 }
 
 // Returns how many bytes may already wait in the share of a message. Only needed if the queue is nearly full.
-size_t OutboundLane::waiting_for(const OutboundMessage &message) const {
-    const bool answer = message.target.starts_with(kTemporary);
-    const Table &table = answer ? senders_ : targets_;
-    size_t number = table.names.size();
-    if (answer && message.sender != nullptr) {
-        const auto known = sender_numbers_.find({message.sender, message.sender->incarnation()});
-        number = known == sender_numbers_.end() ? number : known->second;
-    } else if (!answer) {
-        const auto known = table.numbers.find(std::string(message.target));
-        number = known == table.numbers.end() ? number : known->second;
+size_t OutboundLane::waiting_for(const OutboundMessage &message) {
+    if (message.target_ask != 0) {
+        return reply_share(message.sender).waiting(round_);
     }
-    return number < table.shares.size() ? table.shares[number].waiting(round_) : 0;
+    const auto known = targets_.numbers.find(std::string(message.target));
+    return known == targets_.numbers.end() ? 0 : target_share(known->second).waiting(round_);
 }
 
 Code OutboundLane::append_record(Bytes record, bool &first) {
@@ -259,6 +258,7 @@ void OutboundLane::begin_tables() {
     types_ = {};
     targets_ = {};
     senders_ = {};
+    target_shares_ = {};
     type_numbers_.clear();
     sender_numbers_.clear();
     last_sender_ = {nullptr, 0};
@@ -269,11 +269,11 @@ void OutboundLane::reset_tables() {
     begin_tables();
 }
 
-std::string_view OutboundLane::text_of(const Table &table, const Name &name) const {
-    if (name.literal()) {
-        return name.text();
+std::string OutboundLane::text_of(const Table &table, const Name &name) {
+    if (name.is_numbered()) {
+        return name.number() < table.names.size() ? table.names[name.number()] : "unknown";
     }
-    return name.number() < table.names.size() ? std::string_view(table.names[name.number()]) : "unknown";
+    return name.is_ask() ? with_incarnation(ask_path(name.ask()), name.ask()) : std::string(name.text());
 }
 
 // Reads the messages in a frame, with their names in full.
@@ -291,11 +291,10 @@ void OutboundLane::read_messages(Bytes frame, uint32_t epoch, std::vector<Droppe
         const wire::Envelope &envelope = envelopes.envelope();
         trace = envelope.trace.empty() ? trace : envelope.trace;
         messages.push_back(
-            {std::string(text_of(is_current ? targets_ : kForgotten, envelope.target)) +
-                 std::string(envelope.selection),
-             envelope.has_sender ? std::string(text_of(is_current ? senders_ : kForgotten, envelope.sender)) : "",
-             std::string(text_of(is_current ? types_ : kForgotten, envelope.type)),
-             envelope.same_trace ? trace : envelope.trace, envelope.hops, envelope.payload});
+            {text_of(is_current ? targets_ : kForgotten, envelope.target) + std::string(envelope.selection),
+             envelope.has_sender ? text_of(is_current ? senders_ : kForgotten, envelope.sender) : "",
+             text_of(is_current ? types_ : kForgotten, envelope.type), envelope.same_trace ? trace : envelope.trace,
+             envelope.hops, envelope.payload});
     }
 }
 

@@ -69,12 +69,13 @@ struct NumberCache {
 
 // One message to another node.
 struct OutboundMessage {
-    std::string_view target;  // the path on its node, with the incarnation if it is known
+    std::string_view target;  // the path on its node, with the incarnation if it is known; empty for an ask
     NumberCache *target_number = nullptr;
+    uint64_t target_ask = 0;  // the incarnation of the target if that is an ask, and 0 otherwise
     std::string_view selection;
     std::string_view hops;
     const ActorRef *sender = nullptr;
-    std::string ask;  // if the sender is an ask of this node: its path there, with the incarnation
+    uint64_t sender_ask = 0;  // the same for the sender, if it is an ask of this node
     TypeId type = 0;
     const char *type_name = nullptr;  // nullptr: the type is not known
     const TraceContext *trace = nullptr;
@@ -163,8 +164,7 @@ class OutboundLane {
     struct Table {
         std::unordered_map<std::string, uint32_t> numbers;
         std::vector<std::string> names;
-        size_t size = 0;                 // of the names, in bytes
-        std::vector<QueueShare> shares;  // by number; for senders: of their replies to asks
+        size_t size = 0;  // of the names, in bytes
     };
     struct SenderKey {
         const ActorRef *ref;
@@ -181,16 +181,17 @@ class OutboundLane {
     Frame &frame_for(size_t size) MOTET_REQUIRES(lock_);
     static std::optional<Head> head_of(const wire::Envelope &envelope, const TraceContext &trace);
     bool append_again(const Head &head, Bytes payload) MOTET_REQUIRES(lock_);
-    void count(Frame &frame, size_t before, QueueShare *share) MOTET_REQUIRES(lock_);
-    QueueShare *share_of(const wire::Name &target, const wire::Name &sender) MOTET_REQUIRES(lock_);
-    size_t waiting_for(const OutboundMessage &message) const MOTET_REQUIRES(lock_);
+    void count(Frame &frame, size_t before, QueueShare &share) MOTET_REQUIRES(lock_);
+    QueueShare &target_share(uint32_t number) MOTET_REQUIRES(lock_);
+    QueueShare &reply_share(const ActorRef *sender) MOTET_REQUIRES(lock_);
+    size_t waiting_for(const OutboundMessage &message) MOTET_REQUIRES(lock_);
     ByteBuffer &reserve(size_t size) MOTET_REQUIRES(lock_);
     void begin_tables() MOTET_REQUIRES(lock_);
     wire::Name name(Table &table, wire::RecordKind define, std::string_view text) MOTET_REQUIRES(lock_);
     wire::Name target_name(const OutboundMessage &message) MOTET_REQUIRES(lock_);
     wire::Name type_name(TypeId type, const char *text) MOTET_REQUIRES(lock_);
-    wire::Name sender_name(const ActorRef &sender) MOTET_REQUIRES(lock_);
-    std::string_view text_of(const Table &table, const wire::Name &name) const MOTET_REQUIRES(lock_);
+    wire::Name sender_name(const OutboundMessage &message) MOTET_REQUIRES(lock_);
+    static std::string text_of(const Table &table, const wire::Name &name);
     void read_messages(Bytes frame, uint32_t epoch, std::vector<Dropped> &messages) const MOTET_REQUIRES(lock_);
 
     const Settings settings_;
@@ -206,7 +207,9 @@ class OutboundLane {
     Table types_ MOTET_GUARDED_BY(lock_);
     Table targets_ MOTET_GUARDED_BY(lock_);
     Table senders_ MOTET_GUARDED_BY(lock_);
-    std::vector<uint32_t> type_numbers_ MOTET_GUARDED_BY(lock_);  // by type; the number plus 1, or 0 for none
+    std::vector<QueueShare> target_shares_ MOTET_GUARDED_BY(lock_);  // by number
+    std::vector<QueueShare> reply_shares_ MOTET_GUARDED_BY(lock_);   // see reply_share()
+    std::vector<uint32_t> type_numbers_ MOTET_GUARDED_BY(lock_);     // by type; the number plus 1, or 0 for none
     std::unordered_map<SenderKey, uint32_t, HashSender> sender_numbers_ MOTET_GUARDED_BY(lock_);
     SenderKey last_sender_ MOTET_GUARDED_BY(lock_){nullptr, 0};  // a cache: most senders send several in a row
     uint32_t last_sender_number_ MOTET_GUARDED_BY(lock_) = 0;

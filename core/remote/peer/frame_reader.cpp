@@ -4,6 +4,7 @@
 
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/cell.h"
+#include "core/local/actor/path.h"
 #include "core/local/actor/selection.h"
 #include "core/local/message/decode.h"
 #include "core/local/message/post.h"
@@ -136,7 +137,17 @@ const Ref &FrameReader::find_target(InboundLane::Target &target) const {
     return target.ref;
 }
 
-Ref FrameReader::find_sender(std::string_view path, wire::CallTerms terms) {
+// Returns the sender of an envelope, unless that has a number in the table.
+Ref FrameReader::find_sender(const wire::Envelope &envelope) {
+    wire::CallTerms terms = envelope.call;
+    if (rights_ == Rights::client) {
+        terms.client = client_;  // only a member may say whose stream it forwards
+    }
+    return envelope.sender.is_ask() ? sink_.ask(envelope.sender.ask(), terms)
+                                    : find_sender(envelope.sender.text(), terms);
+}
+
+Ref FrameReader::find_sender(std::string_view path, const wire::CallTerms &terms) {
     Result<ActorPath> parsed = ActorPath::parse(path);
     if (!parsed.ok()) {
         return {};
@@ -145,11 +156,9 @@ Ref FrameReader::find_sender(std::string_view path, wire::CallTerms terms) {
     if (is_named && rights_ == Rights::client && !node_.trust.may_name(address_, path)) {
         parsed = ActorPath();  // the node itself, which why_untrusted() refuses
     }
-    if (rights_ == Rights::client) {
-        terms.client = client_;  // only a member may say whose stream it forwards
-    }
-    if (Ref caller = terms.time_left > 0 && parsed.value().temporary() ? sink_.caller(parsed.value(), terms) : Ref()) {
-        return caller;
+    const bool is_forwarded = terms.time_left > 0 && parsed.value().address && parsed.value().ask() != 0;
+    if (Ref ask = is_forwarded ? sink_.forwarded_ask(parsed.value(), terms) : Ref()) {
+        return ask;
     }
     if (!parsed.value().address && !parsed.value().is_entity()) {
         return sink_.actor(parsed.value());
@@ -179,6 +188,14 @@ Result<TypeId> FrameReader::learn_type(std::string_view name, const Ref &target,
     return learned_types_.learn(name);
 }
 
+// Returns the path of a target that has no number in the table.
+static std::string target_path(const wire::Envelope &envelope) {
+    const uint64_t ask = envelope.target.ask();
+    return !envelope.selection.empty() ? "/" + std::string(envelope.selection)
+           : ask != 0                  ? with_incarnation(ask_path(ask), ask)
+                                       : std::string(envelope.target.text());
+}
+
 wire::Problem FrameReader::read_envelope(wire::Lane which, const wire::Record &record) {
     InboundLane &lane = at(which);
     if (const wire::Problem problem = lane.envelopes().read(record)) {
@@ -191,27 +208,23 @@ wire::Problem FrameReader::read_envelope(wire::Lane which, const wire::Record &r
         return "envelope: with the trace context of one before it, but none has one";
     }
     InboundLane::Type *const known_type = read.type.literal() ? nullptr : lane.type(read.type.number());
-    InboundLane::Target *const known = read.target.literal() ? nullptr : lane.target(read.target.number());
-    Ref resolved;
-    const ActorRef *sender = nullptr;
-    if (read.has_sender && read.sender.literal()) {
-        resolved = find_sender(read.sender.text(), read.call);
-        sender = resolved.get();
-    } else if (read.has_sender) {
-        sender = lane.sender(read.sender.number());
-    }
-    if ((!read.type.literal() && known_type == nullptr) || (!read.target.literal() && known == nullptr) ||
+    InboundLane::Target *const known = read.target.is_numbered() ? lane.target(read.target.number()) : nullptr;
+    const bool numbered = known != nullptr && read.selection.empty();
+    // The reply of a member to an open ask needs no path. That of a client does, for the rules of Trust.
+    const bool is_reply = read.target.is_ask() && read.selection.empty() && rights_ != Rights::client;
+    const Ref ask = is_reply ? node_.system.asks().find(read.target.ask()) : Ref();
+    const bool has_numbered_sender = read.has_sender && read.sender.is_numbered();
+    const Ref resolved = read.has_sender && !has_numbered_sender ? find_sender(read) : Ref();
+    const ActorRef *const sender = has_numbered_sender ? lane.sender(read.sender.number()) : resolved.get();
+    if ((read.type.is_numbered() && known_type == nullptr) || (read.target.is_numbered() && known == nullptr) ||
         (read.has_sender && sender == nullptr)) {
         drop_unknown(which, read);
         return nullptr;
     }
-    const bool numbered = known != nullptr && read.selection.empty();
-    const std::string text = numbered                 ? std::string()
-                             : read.selection.empty() ? std::string(read.target.text())
-                                                      : "/" + std::string(read.selection);
-    const Ref found = numbered ? Ref() : find_target(text);
+    const std::string text = numbered ? std::string() : ask ? std::string(kAskPrefix) : target_path(read);
+    const Ref found = numbered || ask ? Ref() : find_target(text);
     const std::string &path = numbered ? known->path : text;
-    const Ref &target = numbered ? find_target(*known) : found;
+    const Ref &target = numbered ? find_target(*known) : ask ? ask : found;
     TypeId type = known_type != nullptr ? known_type->id : 0;
     if (type >= TypeTable::kFirstLearned && !learned_types_.holds(type)) [[unlikely]] {
         type = 0;
@@ -278,7 +291,7 @@ void FrameReader::deliver(Envelope *envelope, const Ref &target, const std::stri
         if (lane != nullptr && lane->has_waiting_baggage() && !envelope->trace().none()) [[unlikely]] {
             envelope->set_trace(lane->store_baggage(node_.system.recorder().baggage()));
         }
-        if (path.starts_with("/temp/") && deliver_to_stream(envelope, *target)) {
+        if (path.starts_with(kAskPrefix) && deliver_to_stream(envelope, *target)) {
             return;
         }
         const bool heavy = envelope->heavy();
@@ -360,8 +373,8 @@ Status FrameReader::sign_post(Envelope *&post) const {
 // The frame that defined a number of this message was lost.
 void FrameReader::drop_unknown(wire::Lane lane, const wire::Envelope &envelope) {
     if (Envelope *lost = Envelope::make(0, envelope.payload, nullptr, {})) {
-        const std::string target = envelope.target.literal() ? std::string(envelope.target.text())
-                                                             : "/number-" + std::to_string(envelope.target.number());
+        const std::string target = envelope.target.is_numbered() ? "/number-" + std::to_string(envelope.target.number())
+                                                                 : target_path(envelope);
         node_.system.dead_letters().take(lost, Code::TRANSPORT, node_.text + target);
     }
     request_tables(lane);
@@ -399,15 +412,14 @@ wire::Problem FrameReader::read_large(Now now, Bytes body) {
     }
     at(wire::Lane::large).message_read();
     const wire::Envelope &read = large.envelope;
-    const std::string path =
-        read.selection.empty() ? std::string(read.target.text()) : "/" + std::string(read.selection);
+    const std::string path = target_path(read);
     const std::string type_name(read.type.text());
     const Ref target = find_target(path);
     const Result<TypeId> type = learn_type(type_name, target, path);
     const Code size_admitted = large_.admits(large.size);
     const bool untrusted = type.ok() && rights_ == Rights::client && !node_.trust.admits(type.value(), path);
     const Code refused = size_admitted != Code::OK ? size_admitted : untrusted ? Code::UNTRUSTED : type.status().code();
-    const Ref sender = read.has_sender ? find_sender(read.sender.text(), read.call) : Ref();
+    const Ref sender = read.has_sender ? find_sender(read) : Ref();
     const TraceContext trace = TraceContext::from_bytes(read.trace.data(), read.trace.size());
     const size_t size =
         refused == Code::OK && LargeReceiver::earns_memory(read.payload.size(), large.size) ? large.size : 0;

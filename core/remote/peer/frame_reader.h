@@ -88,8 +88,11 @@ class FrameReader {
         // Returns a ref to an actor of the peer.
         virtual Ref actor(const ActorPath &path) = 0;
 
-        // Returns the sender of an ask of the peer, or of a third node; none if the ask is one of this node.
-        virtual Ref caller(const ActorPath &path, const wire::CallTerms &terms) = 0;
+        // Returns a ref to an ask of the peer.
+        virtual Ref ask(uint64_t incarnation, const wire::CallTerms &terms) = 0;
+
+        // Returns the sender of an ask whose path has an address; none if the ask is one of this node.
+        virtual Ref forwarded_ask(const ActorPath &path, const wire::CallTerms &terms) = 0;
 
         // Takes a message of the peer for a stream of this node.
         virtual void pass_to_stream(Ask &stream, Envelope *envelope) = 0;
@@ -141,7 +144,7 @@ class FrameReader {
     Ref find_target(std::string_view path) const;
 
     // Returns the actor that the peer names as a sender. A path from "/" belongs to the peer; a full path, to any node.
-    Ref find_sender(std::string_view path, wire::CallTerms terms = {});
+    Ref find_sender(std::string_view path, const wire::CallTerms &terms = {});
 
   private:
     InboundLane &at(wire::Lane lane) { return lanes_[static_cast<size_t>(lane)]; }
@@ -155,6 +158,7 @@ class FrameReader {
     void make_space(size_t size);
     size_t lane_with_most_names() const;
     const Ref &find_target(InboundLane::Target &target) const;
+    Ref find_sender(const wire::Envelope &envelope);
     Result<TypeId> learn_type(std::string_view name, const Ref &target, const std::string &path);
     void set_hops(Envelope &envelope, std::string_view hops) const;
     void deliver(Envelope *envelope, const Ref &target, const std::string &path, InboundLane *lane);

@@ -239,15 +239,17 @@ void PeerReceiver::hold_back(Cell &receiver, std::string_view path) {
 
 Ref PeerReceiver::actor(const ActorPath &path) { return make_counted<RemoteRef>(Ptr<Peer>(&peer_), path); }
 
-Ref PeerReceiver::caller(const ActorPath &path, const wire::CallTerms &terms) {
-    if (!path.address) {
-        return node_.calls.open(peer_, peer_, path, terms);
-    }
+Ref PeerReceiver::ask(uint64_t incarnation, const wire::CallTerms &terms) {
+    return terms.time_left > 0 ? node_.calls.open(peer_, peer_, incarnation, terms)
+                               : Ref(make_counted<RemoteRef>(Ptr<Peer>(&peer_), incarnation));
+}
+
+Ref PeerReceiver::forwarded_ask(const ActorPath &path, const wire::CallTerms &terms) {
     if (node_.handshake.is_own(*path.address) || !path.address->has_host()) {
         return {};
     }
     const Result<Ptr<Peer>> origin = node_.peers.at(*path.address);
-    return origin.ok() ? node_.calls.open(*origin.value(), peer_, path, terms) : Ref();
+    return origin.ok() ? node_.calls.open(*origin.value(), peer_, path.ask(), terms) : Ref();
 }
 
 void PeerReceiver::pass_to_stream(Ask &stream, Envelope *envelope) {

@@ -42,7 +42,8 @@ class PeerReceiver final : private FrameReader::Sink {
     void refuse_client() override;
     void hold_back(Cell &receiver, std::string_view path) override;
     Ref actor(const ActorPath &path) override;
-    Ref caller(const ActorPath &path, const wire::CallTerms &terms) override;
+    Ref ask(uint64_t incarnation, const wire::CallTerms &terms) override;
+    Ref forwarded_ask(const ActorPath &path, const wire::CallTerms &terms) override;
     void pass_to_stream(Ask &stream, Envelope *envelope) override;
 
     Peer &peer_;

@@ -18,14 +18,14 @@ static uintptr_t key_of_peer(const Peer &peer) { return reinterpret_cast<uintptr
 // The sender of an ask of another node.
 class RemoteCalls::RemoteCall final : public RemoteRef, public Call {
   public:
-    RemoteCall(RemoteCalls &calls, Peer &caller, const ActorPath &path, const wire::CallTerms &terms, Nanos now)
-        : RemoteRef(Ptr<Peer>(&caller), path),
+    RemoteCall(RemoteCalls &calls, Peer &caller, uint64_t ask, const wire::CallTerms &terms, Nanos now)
+        : RemoteRef(Ptr<Peer>(&caller), ask),
           Call(*this, caller.system->clock(), now,
                now + static_cast<Nanos>(std::min<uint64_t>(terms.time_left, kMaxDelay)), {terms.items, terms.bytes},
                nullptr),
           calls_(calls), client_(terms.items > 0 ? terms.client : 0) {
         const std::lock_guard lock(calls.mutex_);
-        entry_ = calls.calls_.emplace(Key{key_of_peer(caller), path.incarnation, ++calls.arrivals_}, this).first;
+        entry_ = calls.calls_.emplace(Key{key_of_peer(caller), ask, ++calls.arrivals_}, this).first;
     }
 
     ~RemoteCall() override {
@@ -145,13 +145,13 @@ class RemoteCalls::RemoteCall final : public RemoteRef, public Call {
     std::atomic<bool> in_pieces_{false};
 };
 
-Ref RemoteCalls::open(Peer &caller, const Peer &from, const ActorPath &path, const wire::CallTerms &terms) {
+Ref RemoteCalls::open(Peer &caller, const Peer &from, uint64_t ask, const wire::CallTerms &terms) {
     const Nanos now = caller.system->clock().mono();
-    const auto call = make_counted<RemoteCall>(*this, caller, path, terms, now);
-    if (early_[caller.is_client()].contains({key_of_peer(caller), path.incarnation}, now)) {
+    const auto call = make_counted<RemoteCall>(*this, caller, ask, terms, now);
+    if (early_[caller.is_client()].contains({key_of_peer(caller), ask}, now)) {
         call->give_up(Code::CANCELED).notify();
     } else if (&caller != &from) {
-        caller.update_call({wire::CallAction::held, path.incarnation});
+        caller.update_call({wire::CallAction::held, ask});
     }
     return call;
 }

@@ -26,7 +26,6 @@ namespace motet {
 class Call;
 class Peer;
 struct OpenCall;
-struct ActorPath;
 
 class RemoteCalls {
   public:
@@ -46,7 +45,7 @@ class RemoteCalls {
     // Thread of the transport.
 
     // Returns the sender of an ask that has arrived. caller: the node of the ask. from: the node that has sent it.
-    Ref open(Peer &caller, const Peer &from, const ActorPath &path, const wire::CallTerms &terms) MOTET_OUTWARD;
+    Ref open(Peer &caller, const Peer &from, uint64_t ask, const wire::CallTerms &terms) MOTET_OUTWARD;
 
     // Counts a stream of a client as open, unless that client has too many. Other calls always pass. Errors:
     // QUEUE_FULL.

@@ -91,7 +91,7 @@ Result<Ptr<Cell>> RemoteDeployment::spawn(const Address &node, Cell &parent, con
 void RemoteDeployment::create(const Ptr<RemoteChild> &child, Cell &proxy) {
     node_.io_tasks.post([this, child, held = Ptr<Cell>(&proxy), trace = CurrentTrace::get()](Now now) {
         Peer &peer = child->actor->peer();
-        const std::string &path = child->actor->local_path();
+        const std::string path = child->actor->local_path();
         child->proxy = held;
         children_[&peer][path] = child;
         deployment_message::send_create(peer, now, {path, node_.own_path(*held), trace}, child->type,
@@ -103,7 +103,7 @@ void RemoteDeployment::order(const Ptr<RemoteChild> &child, ChildOrder order, co
     node_.io_tasks.post([this, child, order, code = reason.code(), text = std::string(reason.message()),
                          trace = CurrentTrace::get()](Now now) {
         Peer &peer = child->actor->peer();
-        const std::string &path = child->actor->local_path();
+        const std::string path = child->actor->local_path();
         const auto found = children_.find(&peer);
         if (found == children_.end() || found->second.count(path) == 0) {
             return;  // it was never created, or its node is lost

@@ -16,13 +16,15 @@ wire::Lane lane_of(const ActorPath &path) {
 }  // namespace
 
 RemoteRef::RemoteRef(Ptr<Peer> peer, const ActorPath &path)
-    : peer_(std::move(peer)), incarnation_(path.incarnation), local_path_(path.local_text()),
+    : peer_(std::move(peer)), incarnation_(path.incarnation), local_path_(path.ask() != 0 ? "" : path.local_text()),
       path_(local_path_, 0, incarnation_ == 0 ? std::string::npos : local_path_.rfind('#')), selection_(!path.exact()),
       lane_(lane_of(path)) {
-    if (path.temporary()) {
+    if (path.ask() != 0) {
         await_answer();
     }
 }
+
+RemoteRef::RemoteRef(Ptr<Peer> peer, uint64_t ask) : peer_(std::move(peer)), incarnation_(ask) { await_answer(); }
 
 OutboundMessage RemoteRef::describe(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace) {
     OutboundMessage message;
@@ -33,16 +35,17 @@ OutboundMessage RemoteRef::describe(TypeId type, Bytes payload, const ActorRef *
         message.target = local_path_;
     }
     message.target_number = &number_;
+    message.target_ask = is_ask() ? incarnation_ : 0;
     message.sender = sender;
     message.type = type;
     message.type_name = peer_->system->types().name(type);
     message.trace = &trace;
     message.payload = payload;
     message.of_ask = is_ask() || (sender != nullptr && sender->is_ask());
-    if (const Ask *ask = message.of_ask ? Ask::from(sender) : nullptr; ask && &ask->system() == &system()) {
-        message.ask = with_incarnation(ask->local_path(), ask->incarnation());
-    }
-    if (Call *call = message.of_ask ? Call::of(sender) : nullptr) {
+    if (Call *call = Call::of(sender)) {
+        const Ask *ask = Ask::from(sender);
+        ask = ask ? ask : dynamic_cast<const Ask *>(call);  // a ref such as FirstReply can stand for it
+        message.sender_ask = ask && &ask->system() == &system() ? ask->incarnation() : 0;
         const Nanos left = call->time_left();
         if (left > 0 || call->status() != Call::kReplied) {
             const Credit credit = call->credit();

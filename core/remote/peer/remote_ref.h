@@ -11,18 +11,19 @@ namespace motet {
 class RemoteRef : public ActorRef, public Pooled {
   public:
     RemoteRef(Ptr<Peer> peer, const ActorPath &path);
+    RemoteRef(Ptr<Peer> peer, uint64_t ask);  // an ask of that node, which needs no text
 
     Code deliver(Envelope *envelope) MOTET_OUTWARD override;
     Code tell(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace) MOTET_OUTWARD override;
     void deliver_system(SystemMessage *message) MOTET_OUTWARD override;
     System &system() const override { return *peer_->system; }
-    std::string path() const override { return peer_->text + path_; }
+    std::string path() const override { return peer_->text + own_path(); }
     uint64_t incarnation() const override { return incarnation_; }
     bool is_cut_off() const override { return peer_->queue.refusal() != Code::OK; }
 
     Peer &peer() const { return *peer_; }
 
-    // Returns the path on its own node, without the incarnation.
+    // Returns the path on its own node, without the incarnation. It is empty for an ask.
     const std::string &name() const { return path_; }
 
     // Returns whether a message with this many bytes of payload would be refused with QUEUE_FULL now.
@@ -36,7 +37,7 @@ class RemoteRef : public ActorRef, public Pooled {
     bool withdraw(const void *token) { return peer_->queue.withdraw(token); }
 
     // Returns the path on its own node, with the incarnation: "/user/a#17".
-    const std::string &local_path() const { return local_path_; }
+    std::string local_path() const { return with_incarnation(own_path(), incarnation_); }
 
     // Returns the lane for small messages. Actors below "/system" belong to the engine: messages of users never delay
     // messages to them.
@@ -47,6 +48,7 @@ class RemoteRef : public ActorRef, public Pooled {
     Code transmit(Envelope *envelope, bool &in_pieces) MOTET_OUTWARD;
 
   private:
+    std::string own_path() const { return is_ask() ? ask_path(incarnation_) : path_; }
     OutboundMessage describe(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace);
     bool goes_in_pieces(size_t size);
     Code give_up(Envelope *envelope, Code cause);
@@ -54,10 +56,10 @@ class RemoteRef : public ActorRef, public Pooled {
 
     const Ptr<Peer> peer_;
     const uint64_t incarnation_;
-    const std::string local_path_;  // with the incarnation
+    const std::string local_path_;  // with the incarnation; both are empty for an ask
     const std::string path_;        // without it
-    const bool selection_;
-    const wire::Lane lane_;
+    const bool selection_ = false;
+    const wire::Lane lane_ = wire::Lane::ordinary;
     NumberCache number_;
     LargeSender::TargetCache large_{0};
 };

@@ -125,7 +125,7 @@ void SystemMessenger::carry_out(Now now, const RemoteDeathWatch::Send &send) {
     const bool is_notice =
         send.kind == wire::SystemKind::terminated;  // then the watchee is local, otherwise the watcher
     const std::string here = node_.own_path(is_notice ? *send.watchee : *send.watcher);
-    const std::string &there = static_cast<RemoteRef &>(is_notice ? *send.watcher : *send.watchee).local_path();
+    const std::string there = static_cast<RemoteRef &>(is_notice ? *send.watcher : *send.watchee).local_path();
     if (here.empty()) {
         return;
     }

@@ -6,7 +6,6 @@
 #include "core/local/actor/ask/wait_graph.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/mailbox/mailbox_load.h"
-#include "core/local/actor/name.h"
 #include "core/local/actor/path.h"
 #include "core/local/actor/proxy.h"
 #include "core/local/message/post.h"
@@ -21,8 +20,7 @@ static void change_watch(ActorRef &target, Ask &watcher, SystemKind change, cons
 
 Ask::Ask(System &system, Kind kind, const ActorRef &target, TypeId type, Nanos start, Nanos deadline, Credit credit)
     : Call(*this, system.clock(), start, deadline, credit, &target), system_(&system),
-      incarnation_(system.secret_number()), name_(system.asks().next_name()), kind_(kind), type_(type),
-      target_(hold(&target)) {
+      incarnation_(system.secret_number()), kind_(kind), type_(type), target_(hold(&target)) {
     if (kind == Kind::question) {
         await_answer();
     }
@@ -425,9 +423,7 @@ std::optional<OpenCall> Ask::as_open_call() {
     return call;
 }
 
-std::string Ask::local_path() const { return "/temp/" + generated_name(name_); }
-
-std::string Ask::path() const { return system_->address().text() + local_path(); }
+std::string Ask::path() const { return system_->address().text() + ask_path(incarnation_); }
 
 // ---- Streams
 

@@ -87,7 +87,7 @@ class Ask final : public ActorRef, public Call, public Pooled {
         return ref && typeid(*ref) == typeid(Ask) ? static_cast<Ask *>(const_cast<ActorRef *>(ref)) : nullptr;
     }
 
-    std::string local_path() const;  // without the address and the incarnation
+    ActorRef &target() const { return *target_; }
 
     // Notes that the message goes to another node. node: an object that stands for it. time: how often it was lost
     // before. input: on which its answer arrives, valid as long as node; may be nullptr.
@@ -184,7 +184,6 @@ class Ask final : public ActorRef, public Call, public Pooled {
 
     Ptr<System> system_;
     const uint64_t incarnation_;
-    const uint64_t name_;
     const Kind kind_;
     bool inherits_deadline_ = false;
     bool is_counted_ = false;  // its timeout

@@ -31,9 +31,6 @@ class AskTable {
     // Returns why a stream that begins at this time is refused. Errors: NOT_BEGUN.
     Status admit_stream(Nanos start) const;
 
-    // Returns a number for the name of a new ask. It is predictable, so a name alone does not reach an ask.
-    uint64_t next_name() { return last_name_.fetch_add(1, std::memory_order_relaxed); }
-
     // Remember for a while that the caller has given up an ask that went to another node. only_stream: other asks do
     // not count.
     void note_given_up(uint64_t incarnation, bool is_stream, Nanos now);
@@ -52,7 +49,6 @@ class AskTable {
     bool closed_ MOTET_GUARDED_BY(mutex_) = false;
     RecentSet<std::pair<uint64_t, bool>> given_up_ MOTET_GUARDED_BY(mutex_);
     std::atomic<Nanos> cutoff_{INT64_MAX};
-    std::atomic<uint64_t> last_name_{0};
     std::atomic<uint64_t> timeouts_{0};
     std::array<LoadShedder, 256> shedders_;
 };

@@ -9,10 +9,16 @@ namespace {
 
 Bytes bytes_of(const std::vector<uint8_t> &bytes) { return {bytes.data(), bytes.size()}; }
 
-Json describe_name(const Name &name) { return name.literal() ? Json(std::string(name.text())) : Json(name.number()); }
+Json describe_name(const Name &name) {
+    return name.is_ask()    ? Json{{"ask", name.ask()}}
+           : name.literal() ? Json(std::string(name.text()))
+                            : Json(name.number());
+}
 
 Name name_from(const Json &json) {
-    return json.is_string() ? Name::of(json.get_ref<const std::string &>()) : Name::numbered(json.get<uint32_t>());
+    return json.is_object()   ? Name::of_ask(json.at("ask").get<uint64_t>())
+           : json.is_string() ? Name::of(json.get_ref<const std::string &>())
+                              : Name::numbered(json.get<uint32_t>());
 }
 
 Json describe_envelope(const Envelope &envelope) {

@@ -1,6 +1,7 @@
 // The inbound lane must understand the frames of the outbound lane, also when frames are lost.
 #include <gtest/gtest.h>
 
+#include "core/local/actor/path.h"
 #include "core/local/message/type_table.h"
 #include "core/remote/lane/inbound_lane.h"
 #include "core/remote/lane/outbound_lane.h"
@@ -36,7 +37,9 @@ struct Writer {
         OutboundMessage message;
         message.target = target;
         message.target_number = target == "/user/a#7" ? &number : &other_number;
+        message.target_ask = ActorPath::parse(target).value().ask();
         message.sender = sender;
+        message.sender_ask = sender != nullptr ? ActorPath::parse(sender->full_path()).value().ask() : 0;
         message.type = type;
         message.type_name = "t";
         message.trace = trace;
@@ -63,7 +66,9 @@ struct Writer {
     // Describes a record. A '+' marks an envelope of which only the payload was written.
     static std::string describe(const wire::Record &record, wire::EnvelopeReader &envelopes) {
         const auto name = [](const wire::Name &written) {
-            return written.literal() ? std::string(written.text()) : std::to_string(written.number());
+            return written.is_ask()    ? "ask" + std::to_string(written.ask())
+                   : written.literal() ? std::string(written.text())
+                                       : std::to_string(written.number());
         };
         wire::Define define;
         if (wire::EnvelopeReader::reads(record)) {
@@ -124,7 +129,7 @@ TEST(OutboundLane, DefinesNamesOnceThenUsesNumbers) {
     EXPECT_EQ(writer.lane.queued(), 0u);
 }
 
-TEST(OutboundLane, WritesSingleUseNamesInFull) {
+TEST(OutboundLane, SingleUseNamesGetNoEntryInTheTables) {
     Writer writer;
     const FakeActor ask(std::string(kOwn) + "/temp/$a", 9);
     const FakeActor third("motet.tcp://S@h:2/user/s", 9);
@@ -132,8 +137,8 @@ TEST(OutboundLane, WritesSingleUseNamesInFull) {
     writer.append("1", &ask);
     writer.append("2", &third, "/temp/$b#3");
     writer.append("3", &looks_alike);
-    EXPECT_EQ(writer.take(), (Lines{"frame of epoch 1", "type 0 = t", "target 0 = /user/a#7", "0 /temp/$a#9 0 1",
-                                    "/temp/$b#3 motet.tcp://S@h:2/user/s#9 0 2", "0 motet.tcp://S@h:10/user/s#9 0 3"}));
+    EXPECT_EQ(writer.take(), (Lines{"frame of epoch 1", "type 0 = t", "target 0 = /user/a#7", "0 ask9 0 1",
+                                    "ask3 motet.tcp://S@h:2/user/s#9 0 2", "0 motet.tcp://S@h:10/user/s#9 0 3"}));
 }
 
 TEST(OutboundLane, NewActorInReusedMemoryGetsNewNumber) {
@@ -286,11 +291,11 @@ TEST(OutboundLane, KeepsSpaceForActorsWithLittleInTheQueue) {
     const FakeActor flooded(std::string(kOwn) + "/user/flooded", 1);
     const FakeActor neighbour(std::string(kOwn) + "/user/neighbour", 2);
     writer.append("known", &neighbour, "/user/b");
-    EXPECT_EQ(writer.append("an answer", &neighbour, "/temp/1"), Code::OK);
-    while (writer.append(std::string(500, 'y'), &flooded, "/temp/2") == Code::OK) {
+    EXPECT_EQ(writer.append("an answer", &neighbour, "/temp/$a#1"), Code::OK);
+    while (writer.append(std::string(500, 'y'), &flooded, "/temp/$a#2") == Code::OK) {
     }
-    EXPECT_EQ(writer.append(std::string(500, 'y'), &flooded, "/temp/3"), Code::QUEUE_FULL);
-    EXPECT_EQ(writer.append("an answer", &neighbour, "/temp/4"), Code::OK);
+    EXPECT_EQ(writer.append(std::string(500, 'y'), &flooded, "/temp/$a#3"), Code::QUEUE_FULL);
+    EXPECT_EQ(writer.append("an answer", &neighbour, "/temp/$a#4"), Code::OK);
 }
 
 TEST(OutboundLane, DroppedMessagesHaveFullNames) {
@@ -310,6 +315,19 @@ TEST(OutboundLane, DroppedMessagesHaveFullNames) {
     EXPECT_EQ(writer.lane.queued(), 0u);
     writer.append("3");
     EXPECT_EQ(writer.take(), (Lines{"frame of epoch 2", "type 0 = t", "target 0 = /user/a#7", "0 - 0 3"}));
+}
+
+TEST(OutboundLane, DroppedAskAndReplyNameTheirAsksByPath) {
+    Writer writer;
+    const FakeActor ask(std::string(kOwn) + ask_path(9), 9);
+    writer.append("question", &ask);
+    writer.append("reply", nullptr, "/temp/$a#3");
+    Lines dropped;
+    writer.lane.drop(nullptr, [&](const OutboundLane::Dropped &message) {
+        dropped.push_back(message.target + " " + message.sender);
+    });
+    EXPECT_EQ(dropped, (Lines{"/user/a#7 " + ask_path(9) + "#9", ask_path(3) + "#3 "}));
+    EXPECT_NE(ask_path(9), ask_path(3));
 }
 
 TEST(InboundLane, DetectsStaleAndLostFrames) {
