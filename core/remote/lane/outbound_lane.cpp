@@ -92,6 +92,14 @@ Name OutboundLane::sender_name(const OutboundMessage &message) {
     if (key == last_sender_) {
         return Name::numbered(last_sender_number_);
     }
+    // Each of a million entities may reply once, which would fill the tables of both nodes again and again. The asking
+    // node needs no entry either, because it has the ref that it has asked.
+    if (message.target_ask != 0) {
+        scratch_ = sender.lasting_path();
+        if (!scratch_.empty()) {
+            return Name::of(scratch_);
+        }
+    }
     const auto known = sender_numbers_.find(key);
     if (known != sender_numbers_.end()) {
         last_sender_ = key;

@@ -4,6 +4,7 @@
 
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/cell.h"
+#include "core/local/actor/entity_ref.h"
 #include "core/local/actor/path.h"
 #include "core/local/actor/selection.h"
 #include "core/local/message/decode.h"
@@ -137,8 +138,12 @@ const Ref &FrameReader::find_target(InboundLane::Target &target) const {
     return target.ref;
 }
 
-// Returns the sender of an envelope, unless that has a number in the table.
-Ref FrameReader::find_sender(const wire::Envelope &envelope) {
+// Returns the sender of an envelope, unless that has a number in the table. answered: the ask that it is for, if known.
+Ref FrameReader::find_sender(const wire::Envelope &envelope, const Ask *answered) {
+    const EntityRef *asked = answered ? EntityRef::from(&answered->target()) : nullptr;
+    if (asked && asked->lasting_path() == envelope.sender.text()) {
+        return hold(asked);
+    }
     wire::CallTerms terms = envelope.call;
     if (rights_ == Rights::client) {
         terms.client = client_;  // only a member may say whose stream it forwards
@@ -214,7 +219,7 @@ wire::Problem FrameReader::read_envelope(wire::Lane which, const wire::Record &r
     const bool is_reply = read.target.is_ask() && read.selection.empty() && rights_ != Rights::client;
     const Ref ask = is_reply ? node_.system.asks().find(read.target.ask()) : Ref();
     const bool has_numbered_sender = read.has_sender && read.sender.is_numbered();
-    const Ref resolved = read.has_sender && !has_numbered_sender ? find_sender(read) : Ref();
+    const Ref resolved = read.has_sender && !has_numbered_sender ? find_sender(read, Ask::from(ask.get())) : Ref();
     const ActorRef *const sender = has_numbered_sender ? lane.sender(read.sender.number()) : resolved.get();
     if ((read.type.is_numbered() && known_type == nullptr) || (read.target.is_numbered() && known == nullptr) ||
         (read.has_sender && sender == nullptr)) {
@@ -419,7 +424,7 @@ wire::Problem FrameReader::read_large(Now now, Bytes body) {
     const Code size_admitted = large_.admits(large.size);
     const bool untrusted = type.ok() && rights_ == Rights::client && !node_.trust.admits(type.value(), path);
     const Code refused = size_admitted != Code::OK ? size_admitted : untrusted ? Code::UNTRUSTED : type.status().code();
-    const Ref sender = read.has_sender ? find_sender(read) : Ref();
+    const Ref sender = read.has_sender ? find_sender(read, nullptr) : Ref();
     const TraceContext trace = TraceContext::from_bytes(read.trace.data(), read.trace.size());
     const size_t size =
         refused == Code::OK && LargeReceiver::earns_memory(read.payload.size(), large.size) ? large.size : 0;

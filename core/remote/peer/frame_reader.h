@@ -158,7 +158,7 @@ class FrameReader {
     void make_space(size_t size);
     size_t lane_with_most_names() const;
     const Ref &find_target(InboundLane::Target &target) const;
-    Ref find_sender(const wire::Envelope &envelope);
+    Ref find_sender(const wire::Envelope &envelope, const Ask *answered);
     Result<TypeId> learn_type(std::string_view name, const Ref &target, const std::string &path);
     void set_hops(Envelope &envelope, std::string_view hops) const;
     void deliver(Envelope *envelope, const Ref &target, const std::string &path, InboundLane *lane);

@@ -22,6 +22,9 @@ class FakeActor final : public ActorRef {
     System &system() const override { std::abort(); }
     std::string path() const override { return path_; }
     uint64_t incarnation() const override { return incarnation_; }
+    std::string lasting_path() const override { return lasting; }
+
+    std::string lasting;
 
   private:
     std::string path_;
@@ -139,6 +142,16 @@ TEST(OutboundLane, SingleUseNamesGetNoEntryInTheTables) {
     writer.append("3", &looks_alike);
     EXPECT_EQ(writer.take(), (Lines{"frame of epoch 1", "type 0 = t", "target 0 = /user/a#7", "0 ask9 0 1",
                                     "ask3 motet.tcp://S@h:2/user/s#9 0 2", "0 motet.tcp://S@h:10/user/s#9 0 3"}));
+}
+
+TEST(OutboundLane, EntityThatRepliesGetsNoEntryInTheTables) {
+    Writer writer;
+    FakeActor entity(std::string(kOwn) + "/user/rooms/6/singleton/a", 9);
+    entity.lasting = "rooms/a";
+    writer.append("reply", &entity, "/temp/$a#3");
+    writer.append("tell", &entity);
+    EXPECT_EQ(writer.take(), (Lines{"frame of epoch 1", "type 0 = t", "ask3 rooms/a 0 reply", "target 0 = /user/a#7",
+                                    "sender 0 = /entities/rooms/a", "0 0 0 tell"}));
 }
 
 TEST(OutboundLane, NewActorInReusedMemoryGetsNewNumber) {
