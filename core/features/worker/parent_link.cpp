@@ -194,7 +194,9 @@ Status ParentLink::receive_keys() {
 }
 
 Status ParentLink::start(System &system) {
-    if (Status shared = system.extensions().find<Remoting>()->share_key(parent_, true); !shared.ok()) {
+    Remoting &remoting = *system.extensions().find<Remoting>();
+    remoting.stop_filling_frames();
+    if (Status shared = remoting.share_key(parent_, true); !shared.ok()) {
         return shared;
     }
     const Ptr<ParentLink> link(this);

@@ -32,7 +32,7 @@ Nanos IoWait::read_until(std::unique_lock<std::mutex> &lock, const Ptr<SharedIo>
     }
     if (on_engine_thread()) {  // it is inside a handler or the work of the I/O thread, and must not begin other work
         if (const Ptr<SharedIo> unflushed = LateFlush::take()) {
-            unflushed->wake();
+            unflushed->flush(false);
         }
         return timeout;
     }
@@ -67,14 +67,14 @@ bool IdleReader::read(std::unique_lock<std::mutex> &lock, Nanos timeout) {
     return io && wait_.read(lock, *io, timeout);
 }
 
-bool LateFlush::request(SharedIo &io) {
-    if (current_ == nullptr || SharedIo::current() != nullptr) {
+bool LateFlush::request(SharedIo *io) {
+    if (io == nullptr || current_ == nullptr || SharedIo::current() != nullptr) {
         return false;
     }
     if (!current_->io_) {
-        current_->io_ = Ptr<SharedIo>(&io);
+        current_->io_ = Ptr<SharedIo>(io);
     }
-    return current_->io_.get() == &io;
+    return current_->io_.get() == io;
 }
 
 }  // namespace motet

@@ -30,9 +30,8 @@ class SharedIo : public RefCounted {
     // Ends the present read(), or the next one.
     virtual void interrupt() = 0;
 
-    // Sends what waits to be sent. flush() does it on this thread if that is possible, and wake() on the I/O thread.
-    virtual void flush() = 0;
-    virtual void wake() = 0;
+    // Sends the frames that are held for further messages. may_work: this thread may do it for the I/O thread.
+    virtual void flush(bool may_work) = 0;
 
   protected:
     static constinit thread_local SharedIo *current_ __attribute__((tls_model("initial-exec")));
@@ -89,10 +88,10 @@ class LateFlush {
     LateFlush(const LateFlush &) = delete;
     LateFlush &operator=(const LateFlush &) = delete;
 
-    // Returns false if the caller is not a worker in a slice, or has this duty for another object.
-    static bool request(SharedIo &io);
+    // Returns false if the caller is not a worker in a slice, or has this duty for another object. io: can be nullptr.
+    static bool request(SharedIo *io);
 
-    // Ends the duty. Returns the object that the caller must flush or wake; nullptr: none.
+    // Ends the duty. Returns the object that the caller must flush; nullptr: none.
     static Ptr<SharedIo> take() { return current_ != nullptr ? std::move(current_->io_) : nullptr; }
 
   private:

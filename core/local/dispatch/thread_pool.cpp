@@ -12,10 +12,9 @@ namespace motet {
 
 namespace {
 
-constexpr int kSlotTurns = 16;               // consecutive slices from the slot before one from the queue
-constexpr int kFlushTurns = 2 * kSlotTurns;  // the most slices between two flushes
-constexpr int kSearchRounds = 8;             // searches of a worker before it sleeps
-constexpr uint32_t kMaxStolen = 16;          // at a time
+constexpr int kSlotTurns = 16;       // consecutive slices from the slot before one from the queue
+constexpr int kSearchRounds = 8;     // searches of a worker before it sleeps
+constexpr uint32_t kMaxStolen = 16;  // at a time
 constexpr Nanos kLongestEnd = 3600 * kSecond;
 constexpr auto kBusySleep = std::chrono::milliseconds(1);
 
@@ -169,7 +168,7 @@ void ThreadPool::ensure_watcher() {
 void ThreadPool::flush(Worker &worker) {
     if (const Ptr<SharedIo> io = LateFlush::take()) [[unlikely]] {
         current_ = nullptr;
-        io->flush();
+        io->flush(true);
         current_ = &worker;
     }
 }
@@ -226,9 +225,6 @@ void ThreadPool::work(Worker &worker) {
 // Searches for work in all places except those that were already searched, such as the slot.
 Runnable *ThreadPool::search(Worker &worker, bool slot_seen) {
     if (!slot_seen) {
-        if (worker.slices.load(std::memory_order_relaxed) % kFlushTurns == 0) {
-            flush(worker);
-        }
         // The shared queue must also get its turn if actors keep each other busy.
         if (Runnable *shared = take_shared()) {
             return shared;

@@ -438,6 +438,18 @@ Problem read_envelope(Bytes body, Envelope &envelope) {
     return envelope.same_trace && !envelope.trace.empty() ? "envelope: with two trace contexts" : nullptr;
 }
 
+size_t count_asks(Bytes records) {
+    constexpr int kMaxRecords = 64;  // a frame of other messages can have thousands
+    size_t count = 0;
+    RecordReader reader(records);
+    Record record;
+    for (int i = 0; i < kMaxRecords && reader.next(record); ++i) {
+        const bool is_envelope = record.kind == static_cast<uint8_t>(RecordKind::envelope) && !record.body.empty();
+        count += is_envelope && (record.body[0] & (kTargetAsk | kSenderAsk)) != 0 ? 1 : 0;
+    }
+    return count;
+}
+
 Problem EnvelopeReader::read(const Record &record) {
     if (record.kind == static_cast<uint8_t>(RecordKind::envelope)) {
         return read_envelope(record.body, last_.emplace());

@@ -319,6 +319,9 @@ class EnvelopeReader {
     std::optional<Envelope> last_;
 };
 
+// Returns how many asks and replies are among the first records of a frame. It looks only at their flags.
+size_t count_asks(Bytes records);
+
 // Returns the size of a record with this envelope.
 size_t envelope_size(const Envelope &envelope);
 

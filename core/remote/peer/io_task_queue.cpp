@@ -1,8 +1,11 @@
 #include "core/remote/peer/io_task_queue.h"
 
+#include <algorithm>
 #include <condition_variable>
 #include <memory>
+#include <utility>
 
+#include "core/base/patience.h"
 #include "core/local/actor/system.h"
 #include "core/remote/peer/peer.h"
 #include "core/remote/transport/transport.h"
@@ -52,31 +55,48 @@ Status IoTaskQueue::run(Job job) {
     return shared->done ? Status() : Status(Code::CLOSED, "remoting has ended");
 }
 
-void IoTaskQueue::add_ready(Peer &peer) {
+void IoTaskQueue::send_soon(Peer &peer) {
     if (!peer.ready.exchange(true)) {
         const std::lock_guard lock(mutex_);
         if (!closed_) {
             ready_.push_back(Ptr<Peer>(&peer));
         }
     }
-}
-
-void IoTaskQueue::send_soon(Peer &peer) {
-    add_ready(peer);
     transport_.wake();
 }
 
-void IoTaskQueue::send_later(Peer &peer) {
-    add_ready(peer);
-    transport_.wake_later();
+void IoTaskQueue::hold(Peer &peer, Nanos until) {
+    const std::lock_guard lock(mutex_);
+    const auto found = std::ranges::find(held_, &peer, [](const Held &held) { return held.peer.get(); });
+    if (found != held_.end()) {
+        found->until = until;
+    } else if (!closed_) {
+        held_.push_back({Ptr<Peer>(&peer), until});
+    }
+    set_alarm();
+}
+
+void IoTaskQueue::end_hold(const Peer &peer) {
+    const std::lock_guard lock(mutex_);
+    std::erase_if(held_, [&peer](const Held &held) { return held.peer.get() == &peer; });
+    set_alarm();
+}
+
+void IoTaskQueue::set_alarm() {
+    const Nanos earliest = held_.empty() ? INT64_MAX : std::ranges::min_element(held_, {}, &Held::until)->until;
+    if (std::exchange(alarm_, earliest) != earliest) {
+        transport_.set_alarm(earliest);
+    }
 }
 
 void IoTaskQueue::close() {
-    Waiting dropped;  // destroyed without the lock
+    Waiting dropped;  // destroyed without the lock, like held
+    std::vector<Held> held;
     const std::lock_guard lock(mutex_);
     closed_ = true;
     dropped.jobs.swap(jobs_);
     dropped.peers.swap(ready_);
+    held.swap(held_);
 }
 
 IoTaskQueue::Waiting IoTaskQueue::take() {
@@ -84,6 +104,13 @@ IoTaskQueue::Waiting IoTaskQueue::take() {
     const std::lock_guard lock(mutex_);
     waiting.jobs.swap(jobs_);
     waiting.peers.swap(ready_);
+    if (transport_.take_alarm()) {
+        for (Held &held : held_) {
+            patiently([&] { waiting.peers.push_back(std::move(held.peer)); });
+        }
+        held_.clear();
+        set_alarm();
+    }
     return waiting;
 }
 

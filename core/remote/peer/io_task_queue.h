@@ -38,8 +38,10 @@ class IoTaskQueue {
     // Makes the thread of the transport send the queues of a peer.
     void send_soon(Peer &peer);
 
-    // Does the same with Transport::wake_later(), so that one frame holds what a worker sends until then.
-    void send_later(Peer &peer);
+    // Does the same at a later time, so that further messages share the frame. A second call for a peer replaces the
+    // time. All held peers send together, at the earliest of their times, or when a thread flushes (see SharedIo).
+    void hold(Peer &peer, Nanos until);
+    void end_hold(const Peer &peer);  // the caller sends instead
 
     // Drops the queued work, and accepts no further work.
     void close();
@@ -71,7 +73,12 @@ class IoTaskQueue {
   private:
     static constexpr Nanos kAcknowledgeDelay = 200 * kMillisecond;
 
-    void add_ready(Peer &peer);
+    struct Held {
+        Ptr<Peer> peer;
+        Nanos until;
+    };
+
+    void set_alarm() MOTET_REQUIRES(mutex_);
 
     System &system_;
     Transport &transport_;
@@ -79,6 +86,8 @@ class IoTaskQueue {
     std::mutex mutex_;
     std::vector<Job> jobs_ MOTET_GUARDED_BY(mutex_);
     std::vector<Ptr<Peer>> ready_ MOTET_GUARDED_BY(mutex_);
+    std::vector<Held> held_ MOTET_GUARDED_BY(mutex_);
+    Nanos alarm_ MOTET_GUARDED_BY(mutex_) = INT64_MAX;
     bool closed_ MOTET_GUARDED_BY(mutex_) = false;
 
     // Thread of the transport.

@@ -64,8 +64,8 @@ Peer::~Peer() = default;
 Code Peer::send(Lane lane, const OutboundMessage &message) {
     bool first = false;
     const Code code = queue.append(lane, message, first);
-    if (first && !connection.send_at_once(lane)) {
-        message.of_ask ? node.io_tasks.send_later(*this) : node.io_tasks.send_soon(*this);
+    if (first || (message.of_ask && code == Code::OK)) {
+        connection.on_queued(lane, message, first);
     }
     return code;
 }

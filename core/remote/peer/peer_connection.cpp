@@ -19,12 +19,50 @@ PeerConnection::PeerConnection(Peer &peer, Association &association, SendQueue &
 
 // Frames.
 
-bool PeerConnection::send_at_once(Lane which) {
+// The sender of a single message sends it itself, which saves the time to wake the thread of the transport. A message
+// counts as single if its lane was quiet, or the peer has sent a frame on it since. In a stream of messages, that
+// thread sends many in one frame, which costs less. A worker sends its asks and replies when it has nothing more to
+// run.
+void PeerConnection::on_queued(Lane which, const OutboundMessage &message, bool is_first) {
+    using Step = FrameFiller::Step;
     constexpr Nanos kQuiet = 20 * kMicrosecond;  // without a frame
-    LaneSender &sender = lane(which);
-    if (node_.system.clock().mono() - sender.last_frame() < kQuiet || !node_.transport->try_enter()) {
+    const Nanos now = node_.system.clock().mono();
+    const Step step = message.of_ask && which == Lane::ordinary ? filler_.add(is_first, message.payload.size(), now)
+                      : is_first                                ? Step::start
+                                                                : Step::none;
+    if (step == Step::none) {
+        return;
+    }
+    if (step == Step::send) {
+        node_.io_tasks.end_hold(peer_);  // first, because another thread may hold the next frame at once
+    }
+    const bool is_due = step == Step::send || (step == Step::start && now - lane(which).last_frame() >= kQuiet);
+    if (is_due && send_at_once(which)) {
+        return;
+    }
+    const bool is_worker = message.of_ask && step != Step::send && LateFlush::request(node_.transport->shared_io());
+    if (step == Step::hold || is_worker) {
+        node_.io_tasks.hold(peer_, now + FrameFiller::kLinger);
+    } else {
+        node_.io_tasks.send_soon(peer_);
+    }
+}
+
+void PeerConnection::on_records(Nanos now, Lane which, Bytes records) {
+    lane(which).set_last_frame(0);
+    if (which == Lane::ordinary && node_.fills_frames.load(std::memory_order_relaxed)) {
+        if (const size_t count = wire::count_asks(records); count > 0) {
+            filler_.expect(count, now);
+        }
+    }
+}
+
+// Returns false if the thread of the transport has to send.
+bool PeerConnection::send_at_once(Lane which) {
+    if (!node_.transport->try_enter()) {
         return false;
     }
+    const LaneSender &sender = lane(which);
     const bool open = association_.state() == State::active && association_.is_confirmed() &&
                       sender.connection() != 0 && !sender.needs_hello();
     const bool sent = open && !queue_.has_waiters() && send_frame(which) == Sent::yes;

@@ -7,6 +7,7 @@
 #include <array>
 #include <string>
 
+#include "core/remote/lane/frame_filler.h"
 #include "core/remote/lane/lane_sender.h"
 #include "core/remote/peer/association.h"
 #include "core/remote/peer/link_probe.h"
@@ -24,11 +25,11 @@ class PeerConnection {
     PeerConnection(Peer &peer, Association &association, SendQueue &queue, ReliableSender &system_messages,
                    const PeerSettings &settings);
 
-    // Any thread. Sends what waits on a lane, which saves the time to wake the transport's thread. Does so only if the
-    // lane was quiet, or the peer has sent a frame on it since: in a stream of messages, that thread sends many in one
-    // frame, which costs less. Returns false if that thread has to send.
-    bool send_at_once(wire::Lane which);
-    void on_records(wire::Lane which) { lane(which).set_last_frame(0); }
+    // Any thread. Decides when and on which thread a queued message leaves. is_first: the queue was empty.
+    void on_queued(wire::Lane which, const OutboundMessage &message, bool is_first);
+
+    // A frame has arrived, and is about to be read.
+    void on_records(Nanos now, wire::Lane which, Bytes records);
 
     // Sends what can be sent now. Returns effects of the association, which the caller must carry out first.
     Association::Effects send_waiting(Now now);
@@ -88,6 +89,7 @@ class PeerConnection {
     void clear_control();
     bool send_hello(wire::Lane which, uint64_t echo = 0);
     void send_hellos();
+    bool send_at_once(wire::Lane which);
     Sent send_frame(wire::Lane which);
     void send_pieces();
     bool take_frame(wire::Lane which);
@@ -99,6 +101,7 @@ class PeerConnection {
     SendQueue &queue_;
     ReliableSender &system_messages_;
     std::array<LaneSender, wire::kLanes> lanes_;
+    FrameFiller filler_;  // of the ordinary lane
     LinkProbe probe_;
     std::string identity_;  // see set_identity()
     uint64_t frames_ = 0;

@@ -27,7 +27,7 @@ void PeerReceiver::on_records(Now now, const wire::FrameHeader &header, Bytes re
     }
     peer_.activity.on_frame(now.mono);
     peer_.connection.probe().on_frame_received();
-    peer_.connection.on_records(header.lane);
+    peer_.connection.on_records(now.mono, header.lane, records);
     const InboundLane::Arrival arrival = reader_.arrive(header);
     if (arrival == InboundLane::Arrival::early) {
         // The connection broke, and ZeroMQ reconnected before the peer noticed.

@@ -102,6 +102,10 @@ class Remoting final : public RemoteProvider {
     // needs no line in the list of authorized keys. Not on the transport's thread. Errors: CLOSED, TIMEOUT.
     Status share_key(const Address &node, bool shared);
 
+    // Makes no reply wait for further ones (see FrameFiller). A worker process needs this, because its next handler may
+    // crash it, which must not lose the replies of earlier ones.
+    void stop_filling_frames() { node_.fills_frames.store(false); }
+
     struct Counters {
         uint64_t frames_in = 0;
         uint64_t frames_out = 0;

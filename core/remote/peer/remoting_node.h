@@ -70,6 +70,7 @@ struct RemotingNode {
     HostedActors hosted;
     HoldRequests holds;
     RemotingCounters counters;
+    std::atomic<bool> fills_frames{true};  // see Remoting::stop_filling_frames()
 };
 
 }  // namespace motet

@@ -6,6 +6,8 @@
 #include <cstring>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
+#include <sys/timerfd.h>
+#include <unistd.h>
 #include <utility>
 
 #include "core/base/thread.h"
@@ -19,11 +21,18 @@ IoLoop::~IoLoop() { stop(); }
 Status IoLoop::open() {
     wakeups_ = Descriptor(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC));
     interrupts_ = Descriptor(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC));
+    alarm_ = Descriptor(timerfd_create(CLOCK_MONOTONIC, TFD_NONBLOCK | TFD_CLOEXEC));
     inputs_ = Descriptor(epoll_create1(EPOLL_CLOEXEC));
     outer_set_ = Descriptor(epoll_create1(EPOLL_CLOEXEC));
     epoll_event readable{};
     readable.events = EPOLLIN;
-    if (std::min({wakeups_.get(), interrupts_.get(), inputs_.get(), outer_set_.get()}) < 0 ||
+    const auto ring = [this] {
+        if (uint64_t count; ::read(alarm_.get(), &count, sizeof count) > 0) {  // it may have been moved since
+            has_rung_.store(true);
+        }
+    };
+    if (std::min({wakeups_.get(), interrupts_.get(), alarm_.get(), inputs_.get(), outer_set_.get()}) < 0 ||
+        !add(alarm_.get(), EPOLLIN, ring) ||
         epoll_ctl(outer_set_.get(), EPOLL_CTL_ADD, inputs_.get(), &readable) != 0) {
         return Status(Code::TRANSPORT, std::string("no descriptor for wake-ups: ") + std::strerror(errno));
     }
@@ -74,13 +83,7 @@ void IoLoop::remove(int descriptor) {
 void IoLoop::run() {
     while (!stopping_.load(std::memory_order_acquire)) {
         wait();
-        if (delay_.load() != kNoDelay) {
-            --delay_;
-        }
         wait_ends_ = run_turn();
-        if (delay_.load() != kNoDelay) {
-            wait_ends_ = std::min(wait_ends_, clock_.mono() + kMillisecond);
-        }
     }
 }
 
@@ -133,21 +136,30 @@ void IoLoop::wake() {
     }
 }
 
-// The worker calls flush() when it has nothing more to run. Its handler may block before that. So the thread waits for
-// only a millisecond at a time, as long as workers make such requests.
-void IoLoop::wake_later() {
-    if (!LateFlush::request(*this) || delay_.exchange(kRequested) == kNoDelay) {
-        wake();
+// A timer of the kernel does this without a wake-up of the thread, which would cost as much as the frame that it saves.
+void IoLoop::set_alarm(Nanos time) {
+    const Nanos left = time == INT64_MAX ? 0 : std::max<Nanos>(time - clock_.mono(), 1);  // 0 stops the timer
+    const itimerspec setting = {{0, 0}, {left / kSecond, left % kSecond}};
+    has_alarm_.store(left != 0);
+    timerfd_settime(alarm_.get(), 0, &setting, nullptr);
+}
+
+void IoLoop::flush(bool may_work) {
+    if (has_alarm_.exchange(false)) {
+        has_rung_.store(true);
+        if (!may_work || !try_turn()) {
+            wake();
+        }
     }
 }
 
-void IoLoop::flush() {
-    if (!try_turn()) {
-        wake();
-    }
-}
-
+// A reader may wait for the reply to an ask that is still held, so it flushes first. That turn can also end its wait.
 bool IoLoop::read(Nanos timeout) {
+    if (has_alarm_.load()) {
+        flush(true);
+        acquired_.store(false);
+        return true;
+    }
     wake_on_inputs(false);
     std::array<pollfd, 2> files = {{{inputs_.get(), POLLIN, 0}, {interrupts_.get(), POLLIN, 0}}};
     const timespec most = {timeout / kSecond, timeout % kSecond};

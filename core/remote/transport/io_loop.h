@@ -44,14 +44,15 @@ class IoLoop final : public SharedIo {
     void stop();
 
     // Any thread. See Transport and SharedIo.
-    void wake() override;
-    void wake_later();
+    void wake();
+    void set_alarm(Nanos time);
+    bool take_alarm() { return has_rung_.exchange(false); }
     bool try_enter() { return owner_.try_lock(); }
     void leave() { owner_.unlock(); }
     bool try_acquire() override { return !stopping_.load() && !acquired_.exchange(true); }
     bool read(Nanos timeout) override;
     void interrupt() override;
-    void flush() override;
+    void flush(bool may_work) override;
 
     // During a turn. The next wait of the thread ends when the descriptor is readable, and then sets ready. If ready is
     // already true, the loop does not wait. descriptor -1: none.
@@ -70,9 +71,6 @@ class IoLoop final : public SharedIo {
         bool operator==(const Watch &) const = default;
     };
 
-    // What wake_later() has requested. Each turn of the thread lowers it by one step.
-    enum Delay { kNoDelay, kShortWaits, kRequested };
-
     void run();
     void wait();
     Nanos run_turn();
@@ -86,12 +84,14 @@ class IoLoop final : public SharedIo {
     SpinLock owner_;  // held by the thread that may use the transport; the loop releases it only to wait
     Descriptor wakeups_;
     Descriptor interrupts_;
+    Descriptor alarm_;
     Descriptor inputs_;  // the epoll set of add()
     Descriptor outer_set_;
     std::atomic<bool> signaled_{false};  // wakeups_ is readable, or will be soon
     std::atomic<bool> acquired_{false};
     std::atomic<bool> stopping_{false};
-    std::atomic<int> delay_{kNoDelay};
+    std::atomic<bool> has_alarm_{false};
+    std::atomic<bool> has_rung_{false};
     std::unordered_map<int, Handler> handlers_;  // by descriptor
     std::vector<Watch> watched_;                 // by the last turn
     std::vector<Watch> awaited_;                 // by the thread, in its present wait

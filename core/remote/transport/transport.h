@@ -107,9 +107,16 @@ class Transport {
     // Causes a call of the sink's work(). From any thread.
     virtual void wake() = 0;
 
-    // Does the same. If the caller is a worker, the call may wait until the worker has nothing more to run, or for
-    // about a millisecond.
-    virtual void wake_later() { wake(); }
+    // Does the same at a time, instead of that of the last call; INT64_MAX: never. The alarm rings earlier if a thread
+    // flushes (see SharedIo), and at once in a transport without a timer. From any thread, but one at a time.
+    virtual void set_alarm(Nanos time) {
+        if (time != INT64_MAX) {
+            wake();
+        }
+    }
+
+    // During work(): returns whether the alarm has rung since the last call.
+    virtual bool take_alarm() { return true; }
 
     // Returns how a thread that waits can receive frames itself; nullptr: it cannot. From any thread.
     virtual SharedIo *shared_io() { return nullptr; }

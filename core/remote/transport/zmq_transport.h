@@ -36,7 +36,8 @@ class ZmqTransport final : public Transport {
     Status start(TransportSink &sink) override;
     void stop() override;
     void wake() override { loop_->wake(); }
-    void wake_later() override { loop_->wake_later(); }
+    void set_alarm(Nanos time) override { loop_->set_alarm(time); }
+    bool take_alarm() override { return loop_->take_alarm(); }
     SharedIo *shared_io() override { return loop_.get(); }
     bool try_enter() override { return loop_->try_enter(); }
     void leave() override;

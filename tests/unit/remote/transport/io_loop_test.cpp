@@ -37,7 +37,7 @@ class SharedLoop : public testing::Test {
             }
         });
         const auto turn = [this] {
-            ++turns;
+            alarms += loop->take_alarm() ? 1 : 0;
             return INT64_MAX;
         };
         ASSERT_TRUE(loop->start("loop", turn).ok());
@@ -57,7 +57,7 @@ class SharedLoop : public testing::Test {
     std::function<void()> on_input = [] {};
     std::atomic<std::thread::id> reader;
     std::atomic<int> inputs{0};
-    std::atomic<int> turns{0};
+    std::atomic<int> alarms{0};
 };
 
 TEST_F(SharedLoop, WaitingThreadReadsTheInput) {
@@ -130,18 +130,33 @@ TEST_F(SharedLoop, PollingThreadReadsAndCanBeWoken) {
     poller.join();
 }
 
-TEST_F(SharedLoop, LateWakeupComesDespiteABlockedWorker) {
+TEST_F(SharedLoop, AlarmRingsAtItsLatestSetting) {
+    loop->set_alarm(clock.mono() + 3600 * kSecond);
+    send_input();
+    send_input();  // so the turn of the first input has ended
+    EXPECT_EQ(alarms, 0);
+    loop->set_alarm(clock.mono() + 100 * kMicrosecond);
+    EXPECT_TRUE(soon([&] { return alarms == 1; }));
+    loop->set_alarm(0);
+    EXPECT_TRUE(soon([&] { return alarms == 2; }));
+}
+
+TEST_F(SharedLoop, AlarmRingsWhenAThreadBeginsToRead) {
+    loop->set_alarm(clock.mono() + 3600 * kSecond);
+    ASSERT_TRUE(loop->try_acquire());
+    loop->read(-1);
+    EXPECT_TRUE(soon([&] { return alarms == 1; }));
+}
+
+TEST_F(SharedLoop, AlarmRingsWhenItsWorkerIsIdle) {
     Job job;
     job.what = [&] {
-        for (int i = 0; i < 20; ++i) {
-            const int before = turns;
-            loop->wake_later();
-            EXPECT_TRUE(soon([&] { return turns > before; }));
-        }
+        EXPECT_TRUE(LateFlush::request(loop.get()));
+        loop->set_alarm(clock.mono() + 3600 * kSecond);
     };
     const std::unique_ptr<ThreadPool> pool = std::move(ThreadPool::start("pool", 1, {}).value());
     pool->schedule(&job);
-    EXPECT_TRUE(soon([&] { return job.runs == 1; }));
+    EXPECT_TRUE(soon([&] { return alarms == 1; }));
 }
 
 }  // namespace

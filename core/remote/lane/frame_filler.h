@@ -1,0 +1,98 @@
+// FrameFiller decides when a frame with asks or replies leaves. A frame costs both nodes more than several asks, so it
+// should wait for further messages, but only if they are about to come.
+//
+// The messages of the peer predict them. Each ask that has arrived causes a reply. Each reply that has arrived causes
+// the next ask, if the program keeps a fixed number in flight. So a frame waits until it has the last of the expected
+// messages, or is full. That works equally for fast and slow languages, and a single ask never waits. A wrong
+// prediction delays a frame by kLinger, and is then forgotten.
+//
+// Any thread. Knows: counts, times. Must never know: the queue, timers.
+#pragma once
+
+#include <cstddef>
+#include <mutex>
+
+#include "core/base/clock.h"
+#include "core/base/lock_check.h"
+#include "core/base/spin_lock.h"
+
+namespace motet {
+
+class FrameFiller {
+  public:
+    static constexpr Nanos kLinger = 200 * kMicrosecond;   // for the next message
+    static constexpr Nanos kLongest = 500 * kMicrosecond;  // after this time, the next message is the last
+    static constexpr Nanos kStale = 2 * kMillisecond;      // without any message; then none is expected
+    static constexpr size_t kFewest = 4;                   // messages that are worth a wait
+    static constexpr size_t kMost = 32;  // so that both nodes work at the same time when more asks are in flight
+    static constexpr size_t kMostBytes = size_t{64} * 1024;
+
+    enum class Step {
+        none,   // an earlier step still applies to the frame
+        start,  // nothing more is expected: treat it like any new frame
+        hold,   // send it kLinger from now, instead of any earlier time
+        send,   // it was held, and is complete
+    };
+
+    // Notes that asks or replies have arrived.
+    void expect(size_t count, Nanos now) {
+        const std::lock_guard lock(lock_);
+        note_activity(now);
+        expected_ += count;
+    }
+
+    // Notes that an ask or a reply was queued. is_first: the queue was empty.
+    Step add(bool is_first, size_t size, Nanos now) {
+        const std::lock_guard lock(lock_);
+        note_activity(now);
+        if (is_first) {
+            begin_frame(now);
+        }
+        expected_ -= expected_ > 0 ? 1 : 0;
+        if (!is_held_) {
+            return is_first ? Step::start : Step::none;
+        }
+        ++messages_;
+        bytes_ += size;
+        if (expected_ == 0 || messages_ >= kMost || bytes_ >= kMostBytes || now - began_ >= kLongest) {
+            is_held_ = false;
+            return Step::send;
+        }
+        if (!is_first && now - held_at_ < kLinger / 2) {  // moving the timer takes a system call
+            return Step::none;
+        }
+        held_at_ = now;
+        return Step::hold;
+    }
+
+  private:
+    void note_activity(Nanos now) MOTET_REQUIRES(lock_) {
+        expected_ = now - active_at_ < kStale ? expected_ : 0;
+        active_at_ = now;
+    }
+
+    // If the last frame still counts as held, it has left without the expected messages. Before kLinger, that was
+    // because a thread had begun to wait, which says little about the other threads.
+    void begin_frame(Nanos now) MOTET_REQUIRES(lock_) {
+        if (is_held_ && messages_ < kFewest && expected_ > 0) {
+            expected_ = now - began_ >= kLinger ? 0 : expected_ - 1;
+        }
+        is_held_ = expected_ >= kFewest;
+        messages_ = 0;
+        bytes_ = 0;
+        began_ = now;
+    }
+
+    SpinLock lock_;
+    size_t expected_ MOTET_GUARDED_BY(lock_) = 0;
+    Nanos active_at_ MOTET_GUARDED_BY(lock_) = 0;
+
+    // The last frame.
+    bool is_held_ MOTET_GUARDED_BY(lock_) = false;
+    size_t messages_ MOTET_GUARDED_BY(lock_) = 0;
+    size_t bytes_ MOTET_GUARDED_BY(lock_) = 0;
+    Nanos began_ MOTET_GUARDED_BY(lock_) = 0;
+    Nanos held_at_ MOTET_GUARDED_BY(lock_) = 0;
+};
+
+}  // namespace motet
