@@ -10,7 +10,7 @@
 #include "capi/src/objects.h"
 #include "core/local/actor/ask/future.h"
 
-struct motet_future : motet::capi::OfProcess {
+struct motet_future : motet::capi::OfProcess, motet::Pooled {
     const motet::Ptr<motet::Future> future;
     mutable std::once_flag viewed;
     mutable std::optional<motet_message> reply = {};  // created when it is read

@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <unordered_map>
+#include <utility>
 
 #include "core/base/block_pool.h"
 
@@ -26,6 +27,11 @@ template <typename T> struct PoolAllocator {
         count == 1 ? free_block(block, sizeof(T)) : std::allocator<T>().deallocate(block, count);
     }
     bool operator==(const PoolAllocator &) const = default;
+};
+
+// Wraps a lambda, so that a std::function takes its memory from the pool. One that holds a Ptr is never stored inline.
+template <typename Function> struct PooledFunction : Function, Pooled {
+    explicit PooledFunction(Function function) : Function(std::move(function)) {}
 };
 
 // A hash table by number.

@@ -18,9 +18,11 @@ static void change_watch(ActorRef &target, Ask &watcher, SystemKind change, cons
     target.deliver_system(SystemMessage::certain({.kind = change, .subject = hold(&watcher), .trace = trace}));
 }
 
-Ask::Ask(System &system, Kind kind, const ActorRef &target, TypeId type, Nanos start, Nanos deadline, Credit credit)
-    : Call(*this, system.clock(), start, deadline, credit, &target), system_(&system),
-      incarnation_(system.secret_number()), kind_(kind), type_(type), target_(hold(&target)) {
+Ask::Ask(System &system, Kind kind, const ActorRef &target, TypeId type, Nanos start, Nanos deadline, AskDone done,
+         std::unique_ptr<Reader> reader, Ref within)
+    : Call(*this, system.clock(), start, deadline, reader ? reader->window.granted() : Credit(), &target),
+      system_(&system), incarnation_(system.secret_number()), kind_(kind), type_(type), target_(hold(&target)),
+      done_(std::move(done)), within_(std::move(within)), reader_(std::move(reader)) {
     if (kind == Kind::question) {
         await_answer();
     }
@@ -41,13 +43,9 @@ Ptr<Ask> Ask::make(System &system, Kind kind, const ActorRef &target, TypeId typ
                                               std::make_shared<const std::function<void(Envelope *)>>(options.on_item),
                                               options.silence, now});
     auto ask = Ptr<Ask>::adopt(new Ask(system, kind, target, type, now - elapsed, now + std::min(own, inherited),
-                                       reader ? reader->window.granted() : Credit()));
+                                       std::move(done), std::move(reader), hold(follows ? options.within : nullptr)));
     ask->inherits_deadline_ = inherited < own;
     ask->is_counted_ = kind == Kind::question && options.has_caller;
-    const std::lock_guard lock(ask->mutex_);
-    ask->done_ = std::move(done);
-    ask->reader_ = std::move(reader);
-    ask->within_ = hold(follows ? options.within : nullptr);
     return ask;
 }
 
@@ -228,7 +226,7 @@ AskDone Ask::take_done(Code state) {
     }
     system_->timers().cancel(timer_);
     const Ref outer = std::move(within_);
-    const std::vector<Sent> holders = std::exchange(sent_, {});
+    const SentList holders = std::exchange(sent_, {});
     const std::unique_ptr<Reader> reader = std::move(reader_);
     const Due due = end(state);
     lock.unlock();
@@ -513,7 +511,7 @@ void Ask::send_credit(Credit credit) {
     grant(credit).notify();
     (void)if_memory_allows([&] {
         std::unique_lock lock(mutex_);
-        const std::vector<Sent> nodes = sent_;
+        const SentList nodes = sent_;
         lock.unlock();
         for (const Sent &sent : nodes) {
             if (sent.role == Sent::Role::producer) {

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "core/base/lock_check.h"
+#include "core/base/pool_allocator.h"
 #include "core/local/actor/ask/call.h"
 #include "core/local/actor/ask/post_repeater.h"
 #include "core/local/actor/ask/stream_window.h"
@@ -154,6 +155,8 @@ class Ask final : public ActorRef, public Call, public Pooled {
         bool wants_end = false;
     };
 
+    using SentList = std::vector<Sent, PoolAllocator<Sent>>;  // most asks go to one node
+
     struct Reader {
         StreamWindow window;
         std::shared_ptr<const std::function<void(Envelope *)>> on_item;
@@ -163,7 +166,8 @@ class Ask final : public ActorRef, public Call, public Pooled {
 
     static Ptr<Ask> make(System &system, Kind kind, const ActorRef &target, TypeId type, const AskOptions &options,
                          Nanos elapsed, AskDone done);
-    Ask(System &system, Kind kind, const ActorRef &target, TypeId type, Nanos start, Nanos deadline, Credit credit);
+    Ask(System &system, Kind kind, const ActorRef &target, TypeId type, Nanos start, Nanos deadline, AskDone done,
+        std::unique_ptr<Reader> reader, Ref within);
     static Result<Ptr<Ask>> post(Ptr<Ask> ask, const AskOptions &options, Envelope *question);
     Status open(const AskOptions &options);
     void follow(Until until);
@@ -194,7 +198,7 @@ class Ask final : public ActorRef, public Call, public Pooled {
     AskDone done_ MOTET_GUARDED_BY(mutex_);  // empty once it has ended
     Ref within_ MOTET_GUARDED_BY(mutex_);    // the call that it follows, until then
     Timer timer_ MOTET_GUARDED_BY(mutex_);
-    std::vector<Sent> sent_ MOTET_GUARDED_BY(mutex_);
+    SentList sent_ MOTET_GUARDED_BY(mutex_);
     std::unique_ptr<Reader> reader_ MOTET_GUARDED_BY(mutex_);  // of a stream, until its end
 };
 

@@ -1,5 +1,6 @@
 #include "core/local/actor/ask/future.h"
 
+#include "core/base/pool_allocator.h"
 #include "core/local/actor/monitor/meter.h"
 #include "core/local/dispatch/event_loop.h"
 #include "core/local/message/signals.h"
@@ -10,7 +11,7 @@ template <typename Send>
 Result<Ptr<Future>> Future::begin(System &system, const TraceContext &trace, Nanos timeout, const Send &send) {
     auto future = Ptr<Future>::adopt(new Future(system, trace, timeout));
     Result<Ptr<Ask>> sent =
-        send([future](Status status, Envelope *reply) { future->complete(std::move(status), reply); });
+        send(PooledFunction([future](Status status, Envelope *reply) { future->complete(std::move(status), reply); }));
     if (!sent.ok()) {
         return std::move(sent.status());
     }
@@ -51,7 +52,7 @@ void Future::complete(Status status, Envelope *reply) {
         if (!cancelled_) {
             status_ = std::move(status);
             reply_ = std::exchange(reply, nullptr);
-            done_ = true;
+            done_.store(true, std::memory_order_release);
             use = std::exchange(use_, nullptr);
             reader_.notify();
         }
@@ -64,11 +65,6 @@ void Future::complete(Status status, Envelope *reply) {
     if (use) {
         use(*this);
     }
-}
-
-bool Future::done() const {
-    std::lock_guard lock(mutex_);
-    return done_;
 }
 
 bool Future::depends_on(const ActorRef &actor) const { return ask_->place().seen().actor.get() == &actor && !done(); }
@@ -88,29 +84,35 @@ Status Future::check_wait() const {
 }
 
 Status Future::wait() {
+    if (done()) {
+        return outcome();
+    }
     if (Status may = check_wait(); !may.ok()) {
         return may;
     }
-    const auto done = [this]() MOTET_REQUIRES(mutex_) { return done_; };
+    const auto is_done = [this] { return done(); };
     const Meter::Waiting waiting(ask_->incarnation());
     const Ptr<SharedIo> input = ask_->input();
     std::unique_lock lock(mutex_);
-    const Nanos left = reader_.read_until(lock, input, timeout_, done);
-    if (!system_->await(lock, changed_, left, done) && !system_->await(lock, changed_, -1, done)) {
+    const Nanos left = reader_.read_until(lock, input, timeout_, is_done);
+    if (!system_->await(lock, changed_, left, is_done) && !system_->await(lock, changed_, -1, is_done)) {
         return {Code::INVALID_STATE, "the ask cannot be answered: no thread runs the system"};
     }
     return outcome();
 }
 
 Status Future::wait_for(Nanos timeout) {
+    if (done()) {
+        return outcome();
+    }
     if (Status may = check_wait(); !may.ok()) {
         return may;
     }
-    const auto done = [this]() MOTET_REQUIRES(mutex_) { return done_; };
+    const auto is_done = [this] { return done(); };
     const Meter::Waiting waiting(ask_->incarnation());
     const Ptr<SharedIo> input = ask_->input();
     std::unique_lock lock(mutex_);
-    if (!system_->await(lock, changed_, reader_.read_until(lock, input, timeout, done), done)) {
+    if (!system_->await(lock, changed_, reader_.read_until(lock, input, timeout, is_done), is_done)) {
         return {Code::TIMEOUT, "the future was not complete after " + std::to_string(timeout / kMillisecond) + " ms"};
     }
     return outcome();
@@ -119,7 +121,7 @@ Status Future::wait_for(Nanos timeout) {
 void Future::then(Use use) {
     {
         std::lock_guard lock(mutex_);
-        if (!done_) {
+        if (!done()) {
             use_ = std::move(use);
             return;
         }
@@ -149,10 +151,13 @@ void Future::pipe(Ref target, Ref sender) {
 }
 
 void Future::cancel() {
+    if (done()) {
+        return;
+    }
     Use unused;  // freed after the lock is released
     {
         std::lock_guard lock(mutex_);
-        if (done_) {
+        if (done()) {
             return;
         }
         cancelled_ = true;

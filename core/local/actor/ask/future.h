@@ -2,6 +2,7 @@
 // Knows: the ask. Must never know: what the answer means, or what uses it.
 #pragma once
 
+#include <atomic>
 #include <condition_variable>
 #include <functional>
 #include <mutex>
@@ -25,7 +26,7 @@ class Future final : public RefCounted, public Pooled {
 
     ~Future() override;
 
-    bool done() const;
+    bool done() const { return done_.load(std::memory_order_acquire); }
 
     // Returns whether the future is not complete, and this actor has the message of its ask.
     bool depends_on(const ActorRef &actor) const;
@@ -68,7 +69,7 @@ class Future final : public RefCounted, public Pooled {
     mutable std::mutex mutex_;
     std::condition_variable changed_;
     IoWait reader_ MOTET_GUARDED_BY(mutex_);
-    bool done_ MOTET_GUARDED_BY(mutex_) = false;  // status_ and reply_ are set before, and then constant
+    std::atomic<bool> done_{false};  // set under the lock, after status_ and reply_, which are then constant
     bool cancelled_ MOTET_GUARDED_BY(mutex_) = false;
     Status status_;
     Envelope *reply_ = nullptr;

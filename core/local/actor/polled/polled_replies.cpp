@@ -26,10 +26,10 @@ std::function<void(Status, Envelope *)> PolledReplies::reply_to(uint64_t correla
         const std::lock_guard lock(mutex_);
         open_asks_.try_emplace(correlation);
     }
-    return [this, owner = Ptr<RefCounted>(&owner_), correlation](Status status, Envelope *envelope) {
+    return PooledFunction([this, owner = Ptr<RefCounted>(&owner_), correlation](Status status, Envelope *envelope) {
         const bool is_reply = envelope || status.ok();
         add({is_reply ? DeliveryKind::reply : DeliveryKind::failure, correlation, std::move(status), envelope});
-    };
+    });
 }
 
 Code PolledReplies::ask(ActorRef &target, uint64_t correlation, TypeId type, Bytes payload, const AskOptions &options,
