@@ -228,6 +228,22 @@ TEST_F(CppCall, Entity) {
     Caller{system.entity("models", 1)}.uses_all();
 }
 
+TEST_F(CppCall, ReplyFromAnotherNodeHasItsEntityAsTheSender) {
+    const auto answer = [](motet::Context &context, const Text &replier) {
+        const motet::Ref entity = context.system().entity("rooms", replier.text);
+        entity == context.self() ? context.reply(Ping{}) : context.forward(entity);
+    };
+    system.host("rooms", motet::actor(answer), {.partitions = 2});
+    motet::System other = start(2);
+    other.cluster().join(system.address());
+    motet::Probe probe(other);
+    for (const char *replier : {"asked", "another one"}) {
+        other.entity("rooms", "asked").ask<Ping>(Text{replier}, patience).pipe_to(probe.ref());
+        probe.expect<Ping>(patience);
+        EXPECT_EQ(probe.sender(), other.entity("rooms", replier));
+    }
+}
+
 // The worker is this test in another process.
 TEST(CppCallWithThreads, WorkerProcess) {
     const motet::System system(motet::Config().set("log.level", "error"));
