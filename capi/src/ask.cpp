@@ -1,5 +1,6 @@
 #include <motet/ask.h>
 
+#include <mutex>
 #include <optional>
 
 #include "capi/src/behavior.h"
@@ -233,11 +234,10 @@ const motet_message_t *motet_future_reply(const motet_future_t *future) {
         if (future == nullptr || !future->future->done()) {
             return nullptr;
         }
-        std::call_once(future->viewed, [&] {
-            if (const Envelope *reply = future->future->reply()) {
-                future->reply.emplace(reply, reply->trace());
-            }
-        });
+        const std::lock_guard lock(future->lock);
+        if (const Envelope *reply = future->future->reply(); reply != nullptr && !future->reply) {
+            future->reply.emplace(reply, reply->trace());
+        }
         return future->reply ? &*future->reply : nullptr;
     });
 }

@@ -4,15 +4,15 @@
 
 #include <motet/ask.h>
 
-#include <mutex>
 #include <optional>
 
 #include "capi/src/objects.h"
+#include "core/base/spin_lock.h"
 #include "core/local/actor/ask/future.h"
 
 struct motet_future : motet::capi::OfProcess, motet::Pooled {
     const motet::Ptr<motet::Future> future;
-    mutable std::once_flag viewed;
+    mutable motet::SpinLock lock;                     // not std::call_once, which makes a system call in glibc
     mutable std::optional<motet_message> reply = {};  // created when it is read
 
     explicit motet_future(motet::Ptr<motet::Future> of) : future(std::move(of)) {}
