@@ -4,13 +4,14 @@
 // The messages of the peer predict them. Each ask that has arrived causes a reply. Each reply that has arrived causes
 // the next ask, if the program keeps a fixed number in flight. So a frame waits until it has the last of the expected
 // messages, or is full. That works equally for fast and slow languages, and a single ask never waits. A wrong
-// prediction delays a frame by kLinger, and is then forgotten.
+// prediction delays two frames by kLinger, and is then forgotten.
 //
 // Any thread. Knows: counts, times. Must never know: the queue, timers.
 #pragma once
 
 #include <cstddef>
 #include <mutex>
+#include <utility>
 
 #include "core/base/clock.h"
 #include "core/base/lock_check.h"
@@ -22,10 +23,13 @@ class FrameFiller {
   public:
     static constexpr Nanos kLinger = 200 * kMicrosecond;   // for the next message
     static constexpr Nanos kLongest = 500 * kMicrosecond;  // after this time, the next message is the last
-    static constexpr Nanos kStale = 2 * kMillisecond;      // without any message; then none is expected
     static constexpr size_t kFewest = 4;                   // messages that are worth a wait
     static constexpr size_t kMost = 32;  // so that both nodes work at the same time when more asks are in flight
     static constexpr size_t kMostBytes = size_t{64} * 1024;
+
+    // After this time without any message, none is expected. Python can need milliseconds to read a few frames of
+    // replies, before it sends the next ask.
+    static constexpr Nanos kStale = 10 * kMillisecond;
 
     enum class Step {
         none,   // an earlier step still applies to the frame
@@ -72,10 +76,15 @@ class FrameFiller {
     }
 
     // If the last frame still counts as held, it has left without the expected messages. Before kLinger, that was
-    // because a thread had begun to wait, which says little about the other threads.
+    // because a thread had begun to wait, which says little about the other threads. A single miss can also mean that
+    // the sender was preempted.
     void begin_frame(Nanos now) MOTET_REQUIRES(lock_) {
-        if (is_held_ && messages_ < kFewest && expected_ > 0) {
-            expected_ = now - began_ >= kLinger ? 0 : expected_ - 1;
+        const bool was_poor = is_held_ && messages_ < kFewest;
+        const bool has_missed = was_poor && now - began_ >= kLinger;
+        if (std::exchange(has_missed_, has_missed) && has_missed) {
+            expected_ = 0;
+        } else if (was_poor && expected_ > 0) {
+            --expected_;
         }
         is_held_ = expected_ >= kFewest;
         messages_ = 0;
@@ -89,6 +98,7 @@ class FrameFiller {
 
     // The last frame.
     bool is_held_ MOTET_GUARDED_BY(lock_) = false;
+    bool has_missed_ MOTET_GUARDED_BY(lock_) = false;  // the frame before it
     size_t messages_ MOTET_GUARDED_BY(lock_) = 0;
     size_t bytes_ MOTET_GUARDED_BY(lock_) = 0;
     Nanos began_ MOTET_GUARDED_BY(lock_) = 0;

@@ -48,9 +48,11 @@ class RemoteAskCost : public ::testing::Test {
         return read;
     }
 
-    // A busy machine can interrupt the sender, so that frames leave early. So a limit must hold for one of many rounds.
+    // A busy machine can interrupt the sender, so that frames leave early, or the I/O thread, so that they leave late.
+    // So a limit must hold for three rounds in a row, but not for all.
     void expect_round(Nanos work, const std::function<bool(const Cost &)> &is_cheap) {
         Cost cost{};
+        int in_a_row = 0;
         const bool has_held = soon([&] {
             const int64_t read = bytes_of_all_connections();
             ask_all(0);  // a program that has just received many replies
@@ -60,7 +62,8 @@ class RemoteAskCost : public ::testing::Test {
             allocations::start();
             ask_all(work);
             cost = {bytes_of_round, caller.remoting->counters().frames_out - frames, allocations::stop()};
-            return is_cheap(cost);
+            in_a_row = is_cheap(cost) ? in_a_row + 1 : 0;
+            return in_a_row == 3;
         });
         EXPECT_TRUE(has_held) << cost.bytes << " bytes, " << cost.frames << " frames, " << cost.allocations
                               << " allocations";

@@ -72,12 +72,20 @@ TEST_F(FilledLane, LargeMessagesFillAFrameSooner) {
     EXPECT_EQ(frames, (Frames{2, 2}));
 }
 
-TEST_F(FilledLane, WrongPredictionDelaysOneFrame) {
+TEST_F(FilledLane, WrongPredictionDelaysTwoFrames) {
     filler.expect(1000, now);
     send(1);
     EXPECT_EQ(frames, Frames());
-    send(3, FrameFiller::kLinger);
-    EXPECT_EQ(frames, Frames(4, 1));
+    send(2, FrameFiller::kLinger);
+    EXPECT_EQ(frames, Frames(3, 1));
+}
+
+TEST_F(FilledLane, SenderThatWasPreemptedGoesOnFilling) {
+    filler.expect(34, now);
+    send(1);
+    pass(kMillisecond);
+    send(32);
+    EXPECT_EQ(frames, (Frames{1, 32}));
 }
 
 TEST_F(FilledLane, AskAfterAPauseDoesNotWait) {
