@@ -37,8 +37,14 @@ void PeerConnection::on_queued(Lane which, const OutboundMessage &message, bool 
         node_.io_tasks.end_hold(peer_);  // first, because another thread may hold the next frame at once
     }
     const bool is_due = step == Step::send || (step == Step::start && now - lane(which).last_frame() >= kQuiet);
-    if (is_due && send_at_once(which)) {
-        return;
+    if (is_due && node_.transport->try_enter()) {
+        const bool open = association_.state() == State::active && association_.is_confirmed() &&
+                          lane(which).connection() != 0 && !lane(which).needs_hello();
+        const bool sent = open && !queue_.has_waiters() && send_frame(which) == Sent::yes;
+        node_.transport->leave();
+        if (sent && queue_.lane(which).frames() == 0) {
+            return;
+        }
     }
     const bool is_worker = message.of_ask && step != Step::send && LateFlush::request(node_.transport->shared_io());
     if (step == Step::hold || is_worker) {
@@ -55,19 +61,6 @@ void PeerConnection::on_records(Nanos now, Lane which, Bytes records) {
             filler_.expect(count, now);
         }
     }
-}
-
-// Returns false if the thread of the transport has to send.
-bool PeerConnection::send_at_once(Lane which) {
-    if (!node_.transport->try_enter()) {
-        return false;
-    }
-    const LaneSender &sender = lane(which);
-    const bool open = association_.state() == State::active && association_.is_confirmed() &&
-                      sender.connection() != 0 && !sender.needs_hello();
-    const bool sent = open && !queue_.has_waiters() && send_frame(which) == Sent::yes;
-    node_.transport->leave();
-    return sent && queue_.lane(which).frames() == 0;
 }
 
 void PeerConnection::send_control(Bytes record) {

@@ -89,7 +89,6 @@ class PeerConnection {
     void clear_control();
     bool send_hello(wire::Lane which, uint64_t echo = 0);
     void send_hellos();
-    bool send_at_once(wire::Lane which);
     Sent send_frame(wire::Lane which);
     void send_pieces();
     bool take_frame(wire::Lane which);
