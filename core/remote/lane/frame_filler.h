@@ -4,11 +4,12 @@
 // The messages of the peer predict them. Each ask that has arrived causes a reply. Each reply that has arrived causes
 // the next ask, if the program keeps a fixed number in flight. So a frame waits until it has the last of the expected
 // messages, or is full. That works equally for fast and slow languages, and a single ask never waits. A wrong
-// prediction delays two frames by kLinger, and is then forgotten.
+// prediction is forgotten after two frames if they stay almost empty, and otherwise after at most twice kMemory.
 //
 // Any thread. Knows: counts, times. Must never know: the queue, timers.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <mutex>
 #include <utility>
@@ -21,15 +22,19 @@ namespace motet {
 
 class FrameFiller {
   public:
-    static constexpr Nanos kLinger = 200 * kMicrosecond;   // for the next message
-    static constexpr Nanos kLongest = 500 * kMicrosecond;  // after this time, the next message is the last
-    static constexpr size_t kFewest = 4;                   // messages that are worth a wait
+    static constexpr Nanos kLinger = 200 * kMicrosecond;  // for the next message
+    static constexpr Nanos kLongest = kMillisecond;       // after this time, the next message is the last
+    static constexpr size_t kFewest = 4;                  // messages that are worth a wait
     static constexpr size_t kMost = 32;  // so that both nodes work at the same time when more asks are in flight
     static constexpr size_t kMostBytes = size_t{64} * 1024;
 
     // After this time without any message, none is expected. Python can need milliseconds to read a few frames of
     // replies, before it sends the next ask.
     static constexpr Nanos kStale = 10 * kMillisecond;
+
+    // Messages that were expected throughout this time will not come soon. They are left over from a burst, or are the
+    // replies to slow asks.
+    static constexpr Nanos kMemory = 100 * kMillisecond;
 
     enum class Step {
         none,   // an earlier step still applies to the frame
@@ -45,6 +50,12 @@ class FrameFiller {
         expected_ += count;
     }
 
+    // Notes that one of them was the item of a stream, which causes no message.
+    void expect_less() {
+        const std::lock_guard lock(lock_);
+        expected_ -= expected_ > 0 ? 1 : 0;
+    }
+
     // Notes that an ask or a reply was queued. is_first: the queue was empty.
     Step add(bool is_first, size_t size, Nanos now) {
         const std::lock_guard lock(lock_);
@@ -53,6 +64,7 @@ class FrameFiller {
             begin_frame(now);
         }
         expected_ -= expected_ > 0 ? 1 : 0;
+        least_expected_ = std::min(least_expected_, expected_);
         if (!is_held_) {
             return is_first ? Step::start : Step::none;
         }
@@ -73,6 +85,11 @@ class FrameFiller {
     void note_activity(Nanos now) MOTET_REQUIRES(lock_) {
         expected_ = now - active_at_ < kStale ? expected_ : 0;
         active_at_ = now;
+        if (now - reviewed_at_ >= kMemory) {
+            expected_ -= std::min(least_expected_, expected_);
+            least_expected_ = expected_;
+            reviewed_at_ = now;
+        }
     }
 
     // If the last frame still counts as held, it has left without the expected messages. Before kLinger, that was
@@ -95,6 +112,8 @@ class FrameFiller {
     SpinLock lock_;
     size_t expected_ MOTET_GUARDED_BY(lock_) = 0;
     Nanos active_at_ MOTET_GUARDED_BY(lock_) = 0;
+    Nanos reviewed_at_ MOTET_GUARDED_BY(lock_) = 0;
+    size_t least_expected_ MOTET_GUARDED_BY(lock_) = 0;  // since then
 
     // The last frame.
     bool is_held_ MOTET_GUARDED_BY(lock_) = false;

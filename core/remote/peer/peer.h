@@ -14,6 +14,7 @@
 
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/system.h"
+#include "core/remote/lane/frame_filler.h"
 #include "core/remote/peer/association.h"
 #include "core/remote/peer/peer_activity.h"
 #include "core/remote/peer/peer_connection.h"
@@ -105,6 +106,7 @@ class Peer final : public AskHolder {
     PeerActivity activity;
     Association association;
     SendQueue queue;
+    FrameFiller filler;  // of the ordinary lane
     SystemMessenger messenger;
     PeerConnection connection;
     PeerReceiver receiver;

@@ -27,9 +27,10 @@ void PeerConnection::on_queued(Lane which, const OutboundMessage &message, bool 
     using Step = FrameFiller::Step;
     constexpr Nanos kQuiet = 20 * kMicrosecond;  // without a frame
     const Nanos now = node_.system.clock().mono();
-    const Step step = message.of_ask && which == Lane::ordinary ? filler_.add(is_first, message.payload.size(), now)
-                      : is_first                                ? Step::start
-                                                                : Step::none;
+    const bool may_wait = message.of_ask && which == Lane::ordinary;
+    const Step step = may_wait   ? peer_.filler.add(is_first, message.payload.size(), now)
+                      : is_first ? Step::start
+                                 : Step::none;
     if (step == Step::none) {
         return;
     }
@@ -46,7 +47,7 @@ void PeerConnection::on_queued(Lane which, const OutboundMessage &message, bool 
             return;
         }
     }
-    const bool is_worker = message.of_ask && step != Step::send && LateFlush::request(node_.transport->shared_io());
+    const bool is_worker = may_wait && step != Step::send && LateFlush::request(node_.transport->shared_io());
     if (step == Step::hold || is_worker) {
         node_.io_tasks.hold(peer_, now + FrameFiller::kLinger);
     } else {
@@ -58,7 +59,7 @@ void PeerConnection::on_records(Nanos now, Lane which, Bytes records) {
     lane(which).set_last_frame(0);
     if (which == Lane::ordinary && node_.fills_frames.load(std::memory_order_relaxed)) {
         if (const size_t count = wire::count_asks(records); count > 0) {
-            filler_.expect(count, now);
+            peer_.filler.expect(count, now);
         }
     }
 }

@@ -7,7 +7,6 @@
 #include <array>
 #include <string>
 
-#include "core/remote/lane/frame_filler.h"
 #include "core/remote/lane/lane_sender.h"
 #include "core/remote/peer/association.h"
 #include "core/remote/peer/link_probe.h"
@@ -100,7 +99,6 @@ class PeerConnection {
     SendQueue &queue_;
     ReliableSender &system_messages_;
     std::array<LaneSender, wire::kLanes> lanes_;
-    FrameFiller filler_;  // of the ordinary lane
     LinkProbe probe_;
     std::string identity_;  // see set_identity()
     uint64_t frames_ = 0;

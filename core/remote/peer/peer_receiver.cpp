@@ -253,6 +253,7 @@ Ref PeerReceiver::forwarded_ask(const ActorPath &path, const wire::CallTerms &te
 }
 
 void PeerReceiver::pass_to_stream(Ask &stream, Envelope *envelope) {
+    peer_.filler.expect_less();
     stream.receive(envelope, peer_, peer_.times_lost, node_.transport->shared_io());
 }
 

@@ -102,8 +102,8 @@ class Remoting final : public RemoteProvider {
     // needs no line in the list of authorized keys. Not on the transport's thread. Errors: CLOSED, TIMEOUT.
     Status share_key(const Address &node, bool shared);
 
-    // Makes no reply wait for further ones (see FrameFiller). A worker process needs this, because its next handler may
-    // crash it, which must not lose the replies of earlier ones.
+    // Stops the prediction of FrameFiller. A worker process needs this, because its next handler may crash it, which
+    // would lose the replies that wait.
     void stop_filling_frames() { node_.fills_frames.store(false); }
 
     struct Counters {

@@ -61,9 +61,9 @@ TEST_F(FilledLane, FrameLeavesWithTheLastExpectedMessageOrWhenFull) {
 }
 
 TEST_F(FilledLane, SlowSenderFillsFramesForALimitedTime) {
-    filler.expect(22, now);
-    send(22, 50 * kMicrosecond);
-    EXPECT_EQ(frames, (Frames{11, 11}));
+    filler.expect(42, now);
+    send(42, 50 * kMicrosecond);
+    EXPECT_EQ(frames, (Frames{21, 21}));
 }
 
 TEST_F(FilledLane, LargeMessagesFillAFrameSooner) {
@@ -78,6 +78,29 @@ TEST_F(FilledLane, WrongPredictionDelaysTwoFrames) {
     EXPECT_EQ(frames, Frames());
     send(2, FrameFiller::kLinger);
     EXPECT_EQ(frames, Frames(3, 1));
+}
+
+TEST_F(FilledLane, SteadyAsksStopWaitingSoonAfterABurst) {
+    const auto ask_for = [this](Nanos time) {
+        for (const Nanos end = now + time; now < end; filler.expect(1, now)) {
+            send(1, 100 * kMicrosecond);
+        }
+    };
+    filler.expect(64, now);
+    ask_for(2 * FrameFiller::kMemory + kMillisecond);
+    EXPECT_GT(frames.front(), 1);
+    frames.clear();
+    ask_for(kMillisecond);
+    EXPECT_EQ(frames, Frames(10, 1));
+}
+
+TEST_F(FilledLane, ItemsOfAStreamPredictNothing) {
+    for (int item = 0; item < 10; ++item) {
+        filler.expect(1, now);
+        filler.expect_less();
+    }
+    send(1);
+    EXPECT_EQ(frames, Frames{1});
 }
 
 TEST_F(FilledLane, SenderThatWasPreemptedGoesOnFilling) {
