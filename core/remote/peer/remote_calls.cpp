@@ -29,6 +29,9 @@ class RemoteCalls::RemoteCall final : public RemoteRef, public Call {
     }
 
     ~RemoteCall() override {
+        if (!is_listed_) {
+            return;
+        }
         const std::lock_guard lock(calls_.mutex_);
         calls_.calls_.erase(entry_);
         if (const auto open = calls_.streams_.find(client_); open != calls_.streams_.end()) {
@@ -107,7 +110,11 @@ class RemoteCalls::RemoteCall final : public RemoteRef, public Call {
     }
 
   private:
+    // A garbage collector can keep hundreds of thousands of senders, which would make the table slow.
     Due end_by(TypeId type, Bytes reply) {
+        if (const std::lock_guard lock(calls_.mutex_); !is_stream() && std::exchange(is_listed_, false)) {
+            calls_.calls_.erase(entry_);
+        }
         if (type == types::failure) {
             note_error(patiently([&] { return decode_failure(reply); }).code());
         }
@@ -139,6 +146,7 @@ class RemoteCalls::RemoteCall final : public RemoteRef, public Call {
     RemoteCalls &calls_;
     const ClientId client_;
     Table::iterator entry_;
+    bool is_listed_ = true;  // changes under the lock of the table
     std::atomic<int> unsent_ends_{0};
     std::atomic<bool> is_watched_{false};  // its caller was asked to report its end
     std::atomic<bool> is_passed_on_{false};

@@ -81,7 +81,7 @@ class RemoteCalls {
 
     const size_t max_streams_;
     std::mutex mutex_;
-    Table calls_ MOTET_GUARDED_BY(mutex_);  // each removes itself at its end
+    Table calls_ MOTET_GUARDED_BY(mutex_);  // each removes itself with its reply, or when it is destroyed
     uint64_t arrivals_ = 0;
 
     // The admitted streams of each client. A stream can stay here after its end, until admit() needs its place.
