@@ -292,6 +292,7 @@ struct SchedulerBase : Instance<SchedulerBase> {
 
   private:
     CellBase *cell_with(uint64_t number);
+    Object shapes_of(PyObject *message);
     Object key_of(PyObject *message, const char *field);
     CellBase *receiver_behind(const motet_ref_t *proxy, const char *field, PyObject *message);
 };

@@ -30,13 +30,16 @@ bool SchedulerBase::may_continue() {
     return !yields;
 }
 
-Copy SchedulerBase::copy(PyObject *message, Mutable changes) {
+// Returns the shapes of the fields of a message, and None if its class is always encoded.
+Object SchedulerBase::shapes_of(PyObject *message) {
     auto *type = reinterpret_cast<PyObject *>(Py_TYPE(message));
     Object fields = Object::share(PyDict_GetItemWithError(shapes, type));
-    if (!fields && (PyErr_Occurred() || !(fields = call_method(object(), constants.fields_of, type)))) {
-        return Copy();
-    }
-    return copy_message(message, fields.get(), changes, *this);
+    return fields || PyErr_Occurred() ? std::move(fields) : call_method(object(), constants.fields_of, type);
+}
+
+Copy SchedulerBase::copy(PyObject *message, Mutable changes) {
+    const Object fields = shapes_of(message);
+    return fields ? copy_message(message, fields.get(), changes, *this) : Copy();
 }
 
 CellBase *SchedulerBase::cell_of(PyObject *handle) {
@@ -110,9 +113,12 @@ Route SchedulerBase::route(PyObject *target, PyObject *message, PyObject *trace)
     char field[64];
     const motet_ref_t *proxy = ref_of(target);
     const int64_t length = motet_direct_key_field(proxy, field, sizeof field);
-    if (length >= 0 && length < int64_t{sizeof field} && (found.copy = copy(message)).message) {
-        CellBase *cell = receiver_behind(proxy, field, found.copy.message.get());
-        found.receiver = Object::share(cell ? cell->object() : nullptr);
+    const Object fields = length >= 0 && length < int64_t{sizeof field} ? shapes_of(message) : none();
+    // The copy comes last, because most entities of a cluster are on other nodes.
+    if (CellBase *cell = fields && fields.get() != Py_None ? receiver_behind(proxy, field, message) : nullptr) {
+        Object held = Object::share(cell->object());
+        found.copy = copy_message(message, fields.get(), Mutable::items, *this);
+        found.receiver = found.copy.message ? std::move(held) : Object();
     }
     return found;
 }

@@ -30,6 +30,8 @@ class ActorRunner:
         self._batch = _native.batch_new()
         self._cells = node.scheduler.cells
         self._types: dict[str, Props] = {}
+        #: The last pre-start of such an actor, encoded and decoded. All entities of a name have the same.
+        self._last_start: tuple[bytes | None, dict[str, Any]] = None, {}
 
     def spawn(self, behavior: type[Actor] | Handler | Props, name: str | None, parent: Any = None) -> ActorRef:
         """Creates an actor below /user, or below a parent."""
@@ -76,7 +78,10 @@ class ActorRunner:
 
         Its pre-start names its type or router.
         """
-        told = self._node.codec.unpack(deliveries[0][2]) if deliveries[0][0] == _native.TYPE_PRE_START else {}
+        number_of_type, _, data, *_ = deliveries[0]
+        if number_of_type == _native.TYPE_PRE_START and data != self._last_start[0]:
+            self._last_start = bytes(data), self._node.codec.unpack(data)
+        told = self._last_start[1] if number_of_type == _native.TYPE_PRE_START else {}
         router = self._cells.get(told.get("props", 0))
         if router is None and "type" not in told:
             _native.dispatcher_complete(

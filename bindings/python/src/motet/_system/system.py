@@ -181,10 +181,13 @@ class System(Hosting):
         It sends nothing: messages wait until a member hosts the name. A number stands for its decimal digits. Raises
         motet.Error with Code.BAD_NAME for an empty or too long key.
         """
-        if isinstance(key, bool) or not isinstance(key, str | bytes | int):
+        if isinstance(key, str):
+            key = key.encode()
+        elif isinstance(key, int) and not isinstance(key, bool):
+            key = b"%d" % key
+        elif not isinstance(key, bytes):
             raise TypeError(f"the key of an entity is a str, bytes or an int, not {type(key).__name__}")
-        data = key if isinstance(key, bytes) else key.encode() if isinstance(key, str) else b"%d" % key
-        return ActorRef(self._node, _native.system_entity(self._node.handle, name, data))
+        return ActorRef(self._node, _native.system_entity(self._node.handle, name, key))
 
     async def stored_keys(
         self, name: str, prefix: str = "", page_token: str = "", limit: int = 1000, timeout: float = 5.0
