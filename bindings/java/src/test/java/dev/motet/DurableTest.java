@@ -305,16 +305,14 @@ class DurableTest {
     }
 
     @Test
-    void aReferenceIsReusedUntilManyOthersHaveFollowed() throws Exception {
+    void referencesOfOneEntityAreEqual() throws Exception {
         inKit(() -> {
             ActorRef first = system.entity("counters", "a");
-            assertTrue(first == system.entity("counters", "a"));
-            assertEquals("others/a", system.entity("others", "a").path());
-            for (int key = 0; key < 20_000; key++) {
-                system.entity("counters", key);
-            }
             ActorRef later = system.entity("counters", "a");
-            assertTrue(first != later && first.equals(later));
+            assertEquals(first, later);
+            assertEquals(first.hashCode(), later.hashCode());
+            assertEquals("others/a", system.entity("others", "a").path());
+            assertTrue(!first.equals(system.entity("counters", "b")) && !first.equals(system.entity("others", "a")));
         });
     }
 
