@@ -175,10 +175,7 @@ motet_props_t *motet_props_of_type(const char *type, const uint8_t *data, size_t
 }
 
 motet_error_t *motet_system_register_actor(motet_system_t *system, const char *type, const motet_props_t *props) {
-    return guard([&]() -> Status {
-        if (type == nullptr || props == nullptr) {
-            return null_argument(type == nullptr ? "type" : "props");
-        }
+    return guard({{"type", type}, {"props", props}}, [&]() -> Status {
         motet::Result<Ptr<motet::Node>> node = find_node(system);
         if (!node.ok()) {
             return std::move(node.status());
@@ -197,12 +194,8 @@ const uint8_t *motet_context_arguments(const motet_context_t *context, size_t *s
 }
 
 motet_error_t *motet_props_set(motet_props_t *props, const char *key, const char *value) {
-    return guard([&]() -> Status {
-        if (props == nullptr || key == nullptr || value == nullptr) {
-            return null_argument(props == nullptr ? "props" : key == nullptr ? "key" : "value");
-        }
-        return motet::set_property(change(*props), key, value);
-    });
+    return guard({{"props", props}, {"key", key}, {"value", value}},
+                 [&]() -> Status { return motet::set_property(change(*props), key, value); });
 }
 
 motet_props_t *motet_props_copy(const motet_props_t *props) {
@@ -215,10 +208,7 @@ void motet_props_free(motet_props_t *props) { delete props; }
 
 motet_error_t *motet_system_spawn(motet_system_t *system, const motet_props_t *props, const char *name,
                                   const uint8_t *trace, size_t trace_size, motet_ref_t **out) {
-    return guard([&]() -> Status {
-        if (props == nullptr) {
-            return null_argument("props");
-        }
+    return guard({{"props", props}}, [&]() -> Status {
         Result<Ptr<motet::Node>> node = find_node(system);
         if (!node.ok()) {
             return std::move(node.status());
@@ -231,10 +221,7 @@ motet_error_t *motet_system_spawn(motet_system_t *system, const motet_props_t *p
 
 motet_error_t *motet_ref_spawn(const motet_ref_t *parent, const motet_props_t *props, const char *name,
                                const uint8_t *trace, size_t trace_size, motet_ref_t **out) {
-    return guard([&]() -> Status {
-        if (parent == nullptr || props == nullptr) {
-            return null_argument(parent == nullptr ? "parent" : "props");
-        }
+    return guard({{"parent", parent}, {"props", props}}, [&]() -> Status {
         Cell *cell = to_cell(parent);
         if (cell == nullptr) {
             return not_of_this_node(parent);
@@ -244,11 +231,7 @@ motet_error_t *motet_ref_spawn(const motet_ref_t *parent, const motet_props_t *p
 }
 
 motet_error_t *motet_ref_child(const motet_ref_t *parent, const char *name, motet_ref_t **out) {
-    return guard([&]() -> Status {
-        if (parent == nullptr || name == nullptr || out == nullptr) {
-            return null_argument(parent == nullptr ? "parent" : name == nullptr ? "name" : "out");
-        }
-        *out = nullptr;
+    return guard({{"parent", parent}, {"name", name}, cleared(out)}, [&]() -> Status {
         const Cell *cell = to_cell(parent);
         if (cell == nullptr) {
             return not_of_this_node(parent);
@@ -263,11 +246,7 @@ motet_error_t *motet_ref_child(const motet_ref_t *parent, const char *name, mote
 }
 
 motet_error_t *motet_ref_parent(const motet_ref_t *actor, motet_ref_t **out) {
-    return guard([&]() -> Status {
-        if (actor == nullptr || out == nullptr) {
-            return null_argument(actor == nullptr ? "actor" : "out");
-        }
-        *out = nullptr;
+    return guard({{"actor", actor}, cleared(out)}, [&]() -> Status {
         const Cell *cell = to_cell(actor);
         if (cell == nullptr || cell->parent() == nullptr) {
             return {Code::INVALID, to_ref(actor)->public_full_path() + " has no parent on this node"};

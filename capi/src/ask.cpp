@@ -156,11 +156,7 @@ motet_error_t *motet_ref_graceful_stop(const motet_ref_t *target, motet_type_t t
 }
 
 motet_error_t *motet_system_resolve(motet_system_t *system, const char *path, int64_t timeout_ms, motet_ref_t **out) {
-    return guard([&]() -> Status {
-        if (out == nullptr || path == nullptr) {
-            return null_argument(out == nullptr ? "out" : "path");
-        }
-        *out = nullptr;
+    return guard({cleared(out), {"path", path}}, [&]() -> Status {
         if (Status valid = check_timeout(timeout_ms); !valid.ok()) {
             return valid;
         }
@@ -206,20 +202,14 @@ int32_t motet_future_poll(const motet_future_t *future, int32_t *code) {
 }
 
 motet_error_t *motet_future_wait(motet_future_t *future) {
-    return guard([&] {
-        if (future == nullptr) {
-            return null_argument("future");
-        }
+    return guard({{"future", future}}, [&] {
         future->check();
         return future->future->wait();
     });
 }
 
 motet_error_t *motet_future_wait_for(motet_future_t *future, int64_t timeout_ms) {
-    return guard([&]() -> Status {
-        if (future == nullptr) {
-            return null_argument("future");
-        }
+    return guard({{"future", future}}, [&]() -> Status {
         if (timeout_ms < 0) {
             return {Code::INVALID,
                     "timeout_ms " + std::to_string(timeout_ms) + ": a wait takes a time of 0 or more milliseconds"};

@@ -42,14 +42,7 @@ const motet_ref_t *motet_call_enter(const motet_ref_t *call) {
 }
 
 motet_error_t *motet_call_wait(const motet_ref_t *call, int32_t until, motet_future_t **out) {
-    return guard([&]() -> Status {
-        if (out == nullptr) {
-            return null_argument("out");
-        }
-        *out = nullptr;
-        if (call == nullptr) {
-            return null_argument("call");
-        }
+    return guard({cleared(out), {"call", call}}, [&]() -> Status {
         if (!is_until(until)) {
             return {Code::INVALID, "until " + std::to_string(until) + ": use MOTET_CALL_ENDED or MOTET_CALL_WRITABLE"};
         }
@@ -88,11 +81,7 @@ int32_t motet_call_finish(const motet_ref_t *call) {
 motet_error_t *motet_ref_stream(const motet_ref_t *target, motet_type_t type, const uint8_t *data, size_t size,
                                 int64_t timeout_ms, int64_t window, int64_t silence_ms, const uint8_t *trace,
                                 size_t trace_size, motet_stream_t **out) {
-    return guard([&]() -> Status {
-        if (out == nullptr) {
-            return null_argument("out");
-        }
-        *out = nullptr;
+    return guard({cleared(out)}, [&]() -> Status {
         Status valid = check_question(target, type, data, size, timeout_ms);
         if (!valid.ok() || !is_trace(trace, trace_size)) {
             return valid.ok() ? bad_trace(trace_size) : std::move(valid);
@@ -111,14 +100,7 @@ motet_error_t *motet_ref_stream(const motet_ref_t *target, motet_type_t type, co
 }
 
 motet_error_t *motet_stream_next(motet_stream_t *stream, motet_future_t **out) {
-    return guard([&]() -> Status {
-        if (out == nullptr) {
-            return null_argument("out");
-        }
-        *out = nullptr;
-        if (stream == nullptr) {
-            return null_argument("stream");
-        }
+    return guard({cleared(out), {"stream", stream}}, [&]() -> Status {
         stream->check();
         return give(stream->stream->next(), out);
     });

@@ -62,11 +62,7 @@ const motet_cluster_picture::Entry *entry(const motet_cluster_state_t *state, in
 // Stores in *out what describe() creates from the present state of the cluster.
 template <typename Description, typename Describe>
 motet_error_t *describe_cluster(motet_system_t *system, Description **out, Describe describe) {
-    return guard([&]() -> Status {
-        if (out == nullptr) {
-            return null_argument("out");
-        }
-        *out = nullptr;
+    return guard({cleared(out)}, [&]() -> Status {
         Result<Ptr<Cluster>> cluster = find_cluster(system);
         if (!cluster.ok()) {
             return std::move(cluster.status());
@@ -160,10 +156,7 @@ motet_error_t *motet_cluster_join(motet_system_t *system, const char *address) {
 }
 
 motet_error_t *motet_cluster_join_seeds(motet_system_t *system, const char *seeds) {
-    return guard([&]() -> Status {
-        if (seeds == nullptr) {
-            return null_argument("seeds");
-        }
+    return guard({{"seeds", seeds}}, [&]() -> Status {
         Result<Ptr<Cluster>> cluster = find_cluster(system);
         if (!cluster.ok()) {
             return std::move(cluster.status());
@@ -191,10 +184,7 @@ motet_error_t *motet_cluster_subscribe(motet_system_t *system, const motet_ref_t
     if (initial == MOTET_INITIAL_STATE_AS_SNAPSHOT) {
         return motet_system_subscribe(system, subscriber, "cluster");
     }
-    return guard([&]() -> Status {
-        if (subscriber == nullptr) {
-            return null_argument("subscriber");
-        }
+    return guard({{"subscriber", subscriber}}, [&]() -> Status {
         if (initial != MOTET_INITIAL_STATE_AS_EVENTS) {
             return {Code::INVALID, "initial " + std::to_string(initial) + " is none of MOTET_INITIAL_STATE_*"};
         }
@@ -245,10 +235,7 @@ motet_error_t *motet_cluster_wait_up(motet_system_t *system, int64_t timeout_ms)
 }
 
 motet_error_t *motet_cluster_set_data(motet_system_t *system, const char *key, const uint8_t *data, size_t size) {
-    return guard([&]() -> Status {
-        if (key == nullptr || (data == nullptr && size > 0)) {
-            return null_argument(key == nullptr ? "key" : "data");
-        }
+    return guard({{"key", key}, {"data", data, size}}, [&]() -> Status {
         Result<Ptr<Cluster>> cluster = find_cluster(system);
         return cluster.ok()
                    ? cluster.value()->set_data(key, std::string(reinterpret_cast<const char *>(data), data ? size : 0))
@@ -257,10 +244,7 @@ motet_error_t *motet_cluster_set_data(motet_system_t *system, const char *key, c
 }
 
 motet_error_t *motet_cluster_remove_data(motet_system_t *system, const char *key) {
-    return guard([&]() -> Status {
-        if (key == nullptr) {
-            return null_argument("key");
-        }
+    return guard({{"key", key}}, [&]() -> Status {
         Result<Ptr<Cluster>> cluster = find_cluster(system);
         return cluster.ok() ? cluster.value()->set_data(key, std::nullopt) : std::move(cluster.status());
     });

@@ -8,8 +8,8 @@
 
 using motet::Result;
 using motet::Status;
+using motet::capi::cleared;
 using motet::capi::guard;
-using motet::capi::null_argument;
 
 namespace {
 
@@ -18,14 +18,7 @@ std::string_view to_text(const uint8_t *data, size_t size) { return {reinterpret
 // Converts bytes to others.
 template <class Make>
 motet_error_t *make_bytes(const uint8_t *data, size_t size, motet_bytes_t **out, const Make &make) {
-    return guard([&]() -> Status {
-        if (out == nullptr) {
-            return null_argument("out");
-        }
-        *out = nullptr;
-        if (data == nullptr && size > 0) {
-            return null_argument("data");
-        }
+    return guard({cleared(out), {"data", data, size}}, [&]() -> Status {
         Result<std::string> made = make();
         if (!made.ok()) {
             return std::move(made.status());
@@ -46,9 +39,7 @@ int32_t motet_utf8_valid(const uint8_t *data, size_t size) {
 }
 
 motet_error_t *motet_msgpack_check(const uint8_t *data, size_t size) {
-    return guard([&]() -> Status {
-        return data == nullptr && size > 0 ? null_argument("data") : motet::check_value({data, size});
-    });
+    return guard({{"data", data, size}}, [&] { return motet::check_value({data, size}); });
 }
 
 motet_error_t *motet_json_from_msgpack(const uint8_t *data, size_t size, motet_bytes_t **out) {

@@ -7,14 +7,12 @@
 #include "core/features/contract/payload_check.h"
 #include "core/features/contract/schemas_of.h"
 
+using namespace motet::capi;
 using motet::Contracts;
 using motet::Node;
 using motet::Ptr;
 using motet::Result;
 using motet::Status;
-using motet::capi::find_node;
-using motet::capi::guard;
-using motet::capi::null_argument;
 using motet::contract::Catalog;
 using motet::contract::Schema;
 
@@ -43,20 +41,14 @@ motet_error_t *motet_schema_verify(const char *schema) {
 }
 
 motet_error_t *motet_schema_check(const char *schema, const uint8_t *data, size_t size) {
-    return guard([&]() -> Status {
-        if (data == nullptr && size > 0) {
-            return null_argument("data");
-        }
+    return guard({{"data", data, size}}, [&]() -> Status {
         Result<Schema> parsed = to_schema(schema);
         return parsed.ok() ? motet::contract::check_payload(parsed.value(), {data, size}) : std::move(parsed.status());
     });
 }
 
 motet_error_t *motet_config_declare(motet_config_t *config, const char *schema) {
-    return guard([&]() -> Status {
-        if (config == nullptr) {
-            return null_argument("config");
-        }
+    return guard({{"config", config}}, [&]() -> Status {
         Result<Schema> parsed = to_schema(schema);
         Result<bool> added = parsed.ok() ? config->declared.add(std::move(parsed.value())) : std::move(parsed.status());
         if (added.ok() && added.value()) {
@@ -67,21 +59,14 @@ motet_error_t *motet_config_declare(motet_config_t *config, const char *schema) 
 }
 
 motet_error_t *motet_system_declare(motet_system_t *system, const char *schema) {
-    return guard([&]() -> Status {
-        if (schema == nullptr) {
-            return null_argument("schema");
-        }
+    return guard({{"schema", schema}}, [&]() -> Status {
         Result<Ptr<Node>> node = find_node(system);
         return node.ok() ? Contracts::of(node.value()->system()).declare(schema) : std::move(node.status());
     });
 }
 
 motet_error_t *motet_system_schemas(motet_system_t *system, motet_bytes_t **out) {
-    return guard([&]() -> Status {
-        if (out == nullptr) {
-            return null_argument("out");
-        }
-        *out = nullptr;
+    return guard({cleared(out)}, [&]() -> Status {
         Result<Ptr<Node>> node = find_node(system);
         if (!node.ok()) {
             return std::move(node.status());
@@ -93,19 +78,15 @@ motet_error_t *motet_system_schemas(motet_system_t *system, motet_bytes_t **out)
 
 motet_error_t *motet_system_schemas_of(motet_system_t *system, const char *address, int64_t timeout_ms,
                                        motet_bytes_t **out) {
-    return guard([&]() -> Status {
-        if (out == nullptr || address == nullptr) {
-            return null_argument(out == nullptr ? "out" : "address");
-        }
-        *out = nullptr;
+    return guard({cleared(out), {"address", address}}, [&]() -> Status {
         if (timeout_ms <= 0) {
             return {motet::Code::INVALID,
                     "timeout_ms " + std::to_string(timeout_ms) + ": a time above 0 ms is expected"};
         }
         Result<Ptr<Node>> node = find_node(system);
-        Result<std::string> file = node.ok() ? motet::contract::schemas_of(node.value()->system(), address,
-                                                                           motet::capi::from_milliseconds(timeout_ms))
-                                             : std::move(node.status());
+        Result<std::string> file =
+            node.ok() ? motet::contract::schemas_of(node.value()->system(), address, from_milliseconds(timeout_ms))
+                      : std::move(node.status());
         if (!file.ok()) {
             return std::move(file.status());
         }
@@ -115,11 +96,7 @@ motet_error_t *motet_system_schemas_of(motet_system_t *system, const char *addre
 }
 
 motet_error_t *motet_schemas_compare(const char *older, const char *newer, motet_bytes_t **out) {
-    return guard([&]() -> Status {
-        if (out == nullptr) {
-            return null_argument("out");
-        }
-        *out = nullptr;
+    return guard({cleared(out)}, [&]() -> Status {
         Result<Catalog> before = to_catalog(older, "older");
         Result<Catalog> after = to_catalog(newer, "newer");
         if (!before.ok() || !after.ok()) {

@@ -17,11 +17,7 @@ struct motet_dead_letters {
 };
 
 motet_error_t *motet_system_dead_letters(motet_system_t *system, motet_dead_letters_t **out) {
-    return guard([&]() -> Status {
-        if (out == nullptr) {
-            return null_argument("out");
-        }
-        *out = nullptr;
+    return guard({cleared(out)}, [&]() -> Status {
         Result<Ptr<Node>> node = find_node(system);
         if (!node.ok()) {
             return std::move(node.status());

@@ -74,11 +74,7 @@ int32_t question_code(const motet_ref_t *target, motet_type_t type, const uint8_
 }  // namespace
 
 motet_error_t *motet_dispatcher_new(motet_system_t *system, motet_dispatcher_t **out) {
-    return guard([&]() -> Status {
-        if (out == nullptr) {
-            return null_argument("out");
-        }
-        *out = nullptr;
+    return guard({cleared(out)}, [&]() -> Status {
         Result<Ptr<motet::Node>> node = find_node(system);
         if (!node.ok()) {
             return std::move(node.status());

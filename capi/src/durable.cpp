@@ -187,13 +187,7 @@ motet_error_t *motet_step_publish(const motet_ref_t *actor, int64_t step, motet_
 }
 
 motet_error_t *motet_step_ask_target(const motet_ref_t *actor, const motet_ref_t *target, motet_ref_t **out) {
-    if (out != nullptr) {
-        *out = nullptr;
-    }
-    return guard([&]() -> Status {
-        if (target == nullptr || out == nullptr) {
-            return null_argument(target == nullptr ? "target" : "out");
-        }
+    return guard({{"target", target}, cleared(out)}, [&]() -> Status {
         DurableActor *durable = to_durable(actor);
         if (!durable) {
             return not_durable(actor);

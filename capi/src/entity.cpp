@@ -8,13 +8,10 @@ using namespace motet::capi;
 
 motet_error_t *motet_system_host(motet_system_t *system, const char *name, const motet_props_t *props,
                                  motet_ref_t **out) {
-    return guard([&]() -> motet::Status {
-        if (out != nullptr) {
-            *out = nullptr;
-        }
-        if (name == nullptr || props == nullptr) {
-            return null_argument(name == nullptr ? "name" : "props");
-        }
+    if (out != nullptr) {
+        *out = nullptr;
+    }
+    return guard({{"name", name}, {"props", props}}, [&]() -> motet::Status {
         motet::Result<motet::Ptr<motet::Node>> node = find_node(system);
         if (!node.ok()) {
             return std::move(node.status());
@@ -36,13 +33,7 @@ motet_error_t *motet_system_host(motet_system_t *system, const char *name, const
 
 motet_error_t *motet_system_entity(motet_system_t *system, const char *name, const uint8_t *data, size_t size,
                                    motet_ref_t **out) {
-    return guard([&]() -> motet::Status {
-        if (out != nullptr) {
-            *out = nullptr;
-        }
-        if (out == nullptr || name == nullptr || (data == nullptr && size > 0)) {
-            return null_argument(out == nullptr ? "out" : name == nullptr ? "name" : "data");
-        }
+    return guard({cleared(out), {"name", name}, {"data", data, size}}, [&]() -> motet::Status {
         motet::Result<motet::Ptr<motet::Node>> node = find_node(system);
         if (!node.ok()) {
             return std::move(node.status());

@@ -10,10 +10,7 @@ using motet::Status;
 using namespace motet::capi;
 
 motet_error_t *motet_event_loop_add(motet_system_t *system, const char *name, int32_t *fd) {
-    return guard([&]() -> Status {
-        if (name == nullptr || fd == nullptr) {
-            return null_argument(name == nullptr ? "name" : "fd");
-        }
+    return guard({{"name", name}, {"fd", fd}}, [&]() -> Status {
         Result<Ptr<Node>> node = find_node(system);
         if (!node.ok()) {
             return std::move(node.status());

@@ -2,8 +2,10 @@
 // Knows: Status, and the codes of exceptions. Must never know: the work of the called function.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <exception>
+#include <initializer_list>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -78,5 +80,36 @@ auto guard_or(decltype(std::declval<Body>()()) failed, Body &&body) noexcept -> 
 
 // Returns INVALID, with the name of an argument that must not be NULL.
 inline Status null_argument(const char *name) { return {Code::INVALID, std::string(name) + " is NULL"}; }
+
+// An argument that must not be NULL. Bytes may be NULL if their size is 0.
+struct Required {
+    template <typename T>
+    Required(const char *of, T *pointer, size_t size = 1) : name(of), is_missing(pointer == nullptr && size > 0) {}
+
+    const char *name;
+    bool is_missing;
+};
+
+using Arguments = std::initializer_list<Required>;
+
+// Sets the required argument "out" to NULL, so that it is NULL after every error.
+template <typename T> Required cleared(T **out) {
+    if (out != nullptr) {
+        *out = nullptr;
+    }
+    return {"out", out};
+}
+
+// Runs the body of a control function, unless one of these arguments is NULL. The error names the first such one.
+template <typename Body> motet_error_t *guard(Arguments required, Body &&body) noexcept {
+    return guard([&]() -> Status {
+        for (const Required &argument : required) {
+            if (argument.is_missing) {
+                return null_argument(argument.name);
+            }
+        }
+        return body();
+    });
+}
 
 }  // namespace motet::capi

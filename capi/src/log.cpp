@@ -25,10 +25,7 @@ motet_log_t *motet_log_new(void) {
 }
 
 motet_error_t *motet_config_set_log(motet_config_t *config, motet_log_t *log) {
-    return guard([&]() -> Status {
-        if (config == nullptr) {
-            return null_argument("config");
-        }
+    return guard({{"config", config}}, [&]() -> Status {
         if (log != nullptr) {
             log->check();
         }
@@ -63,11 +60,7 @@ int32_t motet_log_admit_stack_trace(const motet_system_t *system, const char *er
 }
 
 motet_error_t *motet_log_take(motet_log_t *log, int64_t timeout_ms, motet_log_line_t **out) {
-    return guard([&]() -> Status {
-        if (log == nullptr || out == nullptr) {
-            return null_argument(log == nullptr ? "log" : "out");
-        }
-        *out = nullptr;
+    return guard({{"log", log}, cleared(out)}, [&]() -> Status {
         log->check();
         auto line = std::make_unique<motet_log_line>();
         Result<std::shared_ptr<const motet::LogLine>> taken = log->queue->take(from_milliseconds(timeout_ms));

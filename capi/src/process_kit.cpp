@@ -27,11 +27,7 @@ size_t node_number(int32_t node) { return static_cast<size_t>(node); }
 }  // namespace
 
 motet_error_t *motet_process_kit_new(int32_t size, motet_process_kit_t **out) {
-    return guard([&]() -> Status {
-        if (out == nullptr) {
-            return null_argument("out");
-        }
-        *out = nullptr;
+    return guard({cleared(out)}, [&]() -> Status {
         Result<std::unique_ptr<ProcessKit>> processes = ProcessKit::open(size);
         if (processes.ok()) {
             *out = new motet_process_kit;
@@ -48,10 +44,7 @@ void motet_process_kit_free(motet_process_kit_t *kit) {
 }
 
 motet_error_t *motet_process_kit_start(motet_process_kit_t *kit, int32_t node, const char *command) {
-    return guard([&]() -> Status {
-        if (kit == nullptr || command == nullptr) {
-            return null_argument(kit == nullptr ? "kit" : "command");
-        }
+    return guard({{"kit", kit}, {"command", command}}, [&]() -> Status {
         kit->check();
         Status valid = kit->processes->check_node(node);
         return valid.ok() ? kit->processes->start(node_number(node), command) : std::move(valid);

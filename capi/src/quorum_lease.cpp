@@ -16,10 +16,7 @@ struct motet_quorum_lease : OfProcess {
 };
 
 motet_error_t *motet_quorum_lease_open(motet_system_t *system, motet_quorum_lease_t **out) {
-    return guard([&]() -> Status {
-        if (out == nullptr) {
-            return null_argument("out");
-        }
+    return guard({{"out", out}}, [&]() -> Status {
         Result<Ptr<Cluster>> cluster = find_cluster(system);
         if (!cluster.ok()) {
             return std::move(cluster.status());

@@ -13,11 +13,7 @@ using motet::Status;
 using namespace motet::capi;
 
 motet_error_t *motet_system_peers(motet_system_t *system, motet_bytes_t **out) {
-    return guard([&]() -> Status {
-        if (out == nullptr) {
-            return null_argument("out");
-        }
-        *out = nullptr;
+    return guard({cleared(out)}, [&]() -> Status {
         Result<Ptr<Node>> node = find_node(system);
         if (!node.ok()) {
             return std::move(node.status());

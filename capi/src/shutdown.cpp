@@ -77,10 +77,7 @@ template <typename Body> int32_t with_node(const motet_system_t *system, Body &&
 // Runs the shutdown with a function of the node.
 motet_error_t *shut_down(Status (Node::*run)(ShutdownReason, std::string_view, motet::Nanos), motet_system_t *system,
                          int32_t reason, const char *from, int64_t timeout_ms) {
-    return guard([&]() -> Status {
-        if (system == nullptr) {
-            return null_argument("system");
-        }
+    return guard({{"system", system}}, [&]() -> Status {
         if (reason < MOTET_SHUTDOWN_UNKNOWN || reason > MOTET_SHUTDOWN_INCOMPATIBLE_CONFIGURATION_DETECTED) {
             return {Code::INVALID, "reason " + std::to_string(reason) + " is none of MOTET_SHUTDOWN_*"};
         }
@@ -120,10 +117,7 @@ motet_error_t *motet_shutdown_add(motet_system_t *system, const char *phase, con
 
 motet_error_t *motet_shutdown_add_polled(motet_dispatcher_t *dispatcher, const char *phase, const char *name,
                                          uint64_t *task) {
-    return guard([&]() -> Status {
-        if (task == nullptr) {
-            return null_argument("task");
-        }
+    return guard({{"task", task}}, [&]() -> Status {
         Result<Ptr<PolledDispatcher>> found = find_dispatcher(dispatcher);
         if (!found.ok()) {
             return std::move(found.status());

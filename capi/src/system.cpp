@@ -31,10 +31,7 @@ struct EndSystem {
 };
 
 motet_error_t *with_events(motet_system_t *system, const motet_ref_t *subscriber, const char *event, bool subscribe) {
-    return guard([&]() -> Status {
-        if (event == nullptr || subscriber == nullptr) {
-            return null_argument(event == nullptr ? "event" : "subscriber");
-        }
+    return guard({{"event", event}, {"subscriber", subscriber}}, [&]() -> Status {
         Result<Ptr<Node>> node = find_node(system);
         if (!node.ok()) {
             return std::move(node.status());
@@ -137,11 +134,7 @@ int64_t motet::capi::copy_text(const std::string &text, char *buffer, size_t cap
 }
 
 motet_error_t *motet_system_start(const motet_config_t *config, motet_system_t **out) {
-    return guard([&]() -> Status {
-        if (out == nullptr) {
-            return null_argument("out");
-        }
-        *out = nullptr;
+    return guard({cleared(out)}, [&]() -> Status {
         motet::Seams seams;
         seams.log = config == nullptr ? nullptr : config->log;
         Result<Ptr<Node>> node = Node::start(config == nullptr ? motet::Config() : config->config, std::move(seams));
@@ -158,10 +151,7 @@ motet_error_t *motet_system_start(const motet_config_t *config, motet_system_t *
 }
 
 motet_error_t *motet_system_close(motet_system_t *system, int64_t timeout_ms) {
-    return guard([&]() -> Status {
-        if (system == nullptr) {
-            return null_argument("system");
-        }
+    return guard({{"system", system}}, [&]() -> Status {
         if (timeout_ms < 0) {
             return {Code::INVALID,
                     "timeout_ms " + std::to_string(timeout_ms) + ": a close takes a time of 0 or more milliseconds"};
@@ -179,10 +169,7 @@ void motet_system_free(motet_system_t *system) {
 }
 
 motet_error_t *motet_system_wait(motet_system_t *system, int64_t timeout_ms) {
-    return guard([&]() -> Status {
-        if (system == nullptr) {
-            return null_argument("system");
-        }
+    return guard({{"system", system}}, [&]() -> Status {
         Ptr<Node> node = systems().find(system);
         if (!node) {
             return {};
@@ -278,10 +265,7 @@ motet_error_t *motet_system_check_ready(motet_system_t *system) {
 }
 
 motet_error_t *motet_system_report_health(motet_system_t *system, const char *part, const char *problem) {
-    return guard([&]() -> Status {
-        if (part == nullptr) {
-            return null_argument("part");
-        }
+    return guard({{"part", part}}, [&]() -> Status {
         Result<Ptr<Node>> node = find_node(system);
         return node.ok() ? node.value()->health().report(part, problem == nullptr ? "" : problem)
                          : std::move(node.status());
@@ -289,11 +273,7 @@ motet_error_t *motet_system_report_health(motet_system_t *system, const char *pa
 }
 
 motet_error_t *motet_system_ref(motet_system_t *system, const char *path, motet_ref_t **out) {
-    return guard([&]() -> Status {
-        if (out == nullptr || path == nullptr) {
-            return null_argument(out == nullptr ? "out" : "path");
-        }
-        *out = nullptr;
+    return guard({cleared(out), {"path", path}}, [&]() -> Status {
         Result<Ptr<Node>> node = find_node(system);
         if (!node.ok()) {
             return std::move(node.status());

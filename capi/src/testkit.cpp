@@ -63,10 +63,7 @@ Status check_time(int64_t milliseconds) {
 
 // Runs an expectation of a probe.
 template <typename Expect> motet_error_t *expect(motet_probe_t *probe, int64_t milliseconds, Expect &&expect) {
-    return guard([&]() -> Status {
-        if (probe == nullptr) {
-            return null_argument("probe");
-        }
+    return guard({{"probe", probe}}, [&]() -> Status {
         probe->lent.clear();
         Status valid = check_time(milliseconds);
         return valid.ok() ? expect(*probe->probe, from_milliseconds(milliseconds)) : std::move(valid);
@@ -89,10 +86,7 @@ DeadLetterWatch::Filter to_filter(const DeadLetterWatch &watch, int32_t cause, m
 
 template <typename Expect>
 motet_error_t *expect_letters(motet_dead_letter_watch_t *letters, int64_t milliseconds, Expect &&expect) {
-    return guard([&]() -> Status {
-        if (letters == nullptr) {
-            return null_argument("letters");
-        }
+    return guard({{"letters", letters}}, [&]() -> Status {
         Status valid = check_time(milliseconds);
         return valid.ok() ? expect(*letters->watch, from_milliseconds(milliseconds)) : std::move(valid);
     });
@@ -114,11 +108,7 @@ void motet_testkit_free(motet_testkit_t *kit) {
 
 motet_error_t *motet_testkit_start(motet_testkit_t *kit, int32_t node, const motet_config_t *config,
                                    motet_system_t **out) {
-    return guard([&]() -> Status {
-        if (kit == nullptr || out == nullptr) {
-            return null_argument(kit == nullptr ? "kit" : "out");
-        }
-        *out = nullptr;
+    return guard({{"kit", kit}, cleared(out)}, [&]() -> Status {
         const int32_t number = node == 0 ? kit->simulation.free_number() : node;
         if (!is_node(number)) {
             return {Code::INVALID, "node " + std::to_string(number) + ": the nodes of a kit have the numbers 1 to 255"};
@@ -283,11 +273,7 @@ void motet_testkit_heal_all(motet_testkit_t *kit) {
 }
 
 motet_error_t *motet_probe_new(motet_system_t *system, const char *name, motet_probe_t **out) {
-    return guard([&]() -> Status {
-        if (out == nullptr) {
-            return null_argument("out");
-        }
-        *out = nullptr;
+    return guard({cleared(out)}, [&]() -> Status {
         Result<Ptr<Node>> node = find_node(system);
         if (!node.ok()) {
             return std::move(node.status());
@@ -399,11 +385,7 @@ int32_t motet_probe_forward(motet_probe_t *probe, const motet_ref_t *target) {
 }
 
 motet_error_t *motet_dead_letter_watch_new(motet_system_t *system, motet_dead_letter_watch_t **out) {
-    return guard([&]() -> Status {
-        if (out == nullptr) {
-            return null_argument("out");
-        }
-        *out = nullptr;
+    return guard({cleared(out)}, [&]() -> Status {
         Result<Ptr<Node>> node = find_node(system);
         if (!node.ok()) {
             return std::move(node.status());

@@ -13,11 +13,7 @@ namespace {
 
 template <typename PathOf>
 motet_error_t *find_by_name(motet_system_t *system, const char *name, motet_ref_t **out, PathOf path_of) {
-    return guard([&]() -> Status {
-        if (out == nullptr || name == nullptr) {
-            return null_argument(out == nullptr ? "out" : "name");
-        }
-        *out = nullptr;
+    return guard({cleared(out), {"name", name}}, [&]() -> Status {
         Result<Ptr<Node>> node = find_node(system);
         if (!node.ok()) {
             return std::move(node.status());

@@ -42,11 +42,7 @@ int64_t motet_trace_parse(const char *traceparent, uint8_t *buffer, size_t capac
 
 motet_error_t *motet_trace_import(motet_system_t *system, const char *traceparent, const char *baggage,
                                   motet_bytes_t **out) {
-    return guard([&]() -> motet::Status {
-        if (out == nullptr || traceparent == nullptr || baggage == nullptr) {
-            return null_argument(out == nullptr ? "out" : traceparent == nullptr ? "traceparent" : "baggage");
-        }
-        *out = nullptr;
+    return guard({cleared(out), {"traceparent", traceparent}, {"baggage", baggage}}, [&]() -> motet::Status {
         motet::Result<motet::Ptr<motet::Node>> node = find_node(system);
         if (!node.ok()) {
             return std::move(node.status());
@@ -68,11 +64,7 @@ struct motet_span : OfProcess {
 
 motet_error_t *motet_span_start(motet_system_t *system, const char *name, const uint8_t *trace, size_t trace_size,
                                 motet_span_t **out) {
-    return guard([&]() -> motet::Status {
-        if (out == nullptr || name == nullptr) {
-            return null_argument(out == nullptr ? "out" : "name");
-        }
-        *out = nullptr;
+    return guard({cleared(out), {"name", name}}, [&]() -> motet::Status {
         if (!is_trace(trace, trace_size)) {
             return bad_trace(trace_size);
         }
@@ -119,22 +111,14 @@ static motet::Status add_baggage(motet_span &span, std::string_view header) {
 }
 
 motet_error_t *motet_span_set_baggage(motet_span_t *span, const char *key, const char *value) {
-    return guard([&]() -> motet::Status {
-        if (span == nullptr || key == nullptr || value == nullptr) {
-            return null_argument(span == nullptr ? "span" : key == nullptr ? "key" : "value");
-        }
+    return guard({{"span", span}, {"key", key}, {"value", value}}, [&]() -> motet::Status {
         motet::Result<std::string> member = motet::baggage_member(key, value);
         return member.ok() ? add_baggage(*span, member.value()) : std::move(member.status());
     });
 }
 
 motet_error_t *motet_span_add_baggage(motet_span_t *span, const char *header) {
-    return guard([&]() -> motet::Status {
-        if (span == nullptr || header == nullptr) {
-            return null_argument(span == nullptr ? "span" : "header");
-        }
-        return add_baggage(*span, header);
-    });
+    return guard({{"span", span}, {"header", header}}, [&]() -> motet::Status { return add_baggage(*span, header); });
 }
 
 // key: nullptr for the whole header.
@@ -168,11 +152,7 @@ motet_error_t *motet_trace_baggage_header(motet_system_t *system, const uint8_t 
 }
 
 motet_error_t *motet_span_hand_off(motet_span_t *span, motet_bytes_t **out) {
-    return guard([&]() -> motet::Status {
-        if (span == nullptr || out == nullptr) {
-            return null_argument(out == nullptr ? "out" : "span");
-        }
-        *out = nullptr;
+    return guard({{"span", span}, cleared(out)}, [&]() -> motet::Status {
         span->check();
         if (!span->span) {
             return {motet::Code::INVALID_STATE, "the span was already handed off; a span has only one ticket"};
