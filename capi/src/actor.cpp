@@ -65,15 +65,8 @@ Status spawn_below(Cell &parent, const motet_props_t *props, const char *name, c
     const motet::TraceContext context = to_trace_or_current(trace, trace_size);
     const motet::CurrentTrace current(context);
     std::atomic_ref(props->used).store(true, std::memory_order_relaxed);  // several threads can spawn with them
-    Result<Ptr<Cell>> cell =
-        parent.system().spawn(parent, props->props, name == nullptr ? std::string() : name, name != nullptr);
-    if (!cell.ok()) {
-        return std::move(cell.status());
-    }
-    if (out != nullptr) {
-        *out = to_handle(motet::Ref(std::move(cell.value())));
-    }
-    return {};
+    return give(parent.system().spawn(parent, props->props, name == nullptr ? std::string() : name, name != nullptr),
+                out);
 }
 
 Status not_of_this_node(const motet_ref_t *parent) {
@@ -175,13 +168,9 @@ motet_props_t *motet_props_of_type(const char *type, const uint8_t *data, size_t
 }
 
 motet_error_t *motet_system_register_actor(motet_system_t *system, const char *type, const motet_props_t *props) {
-    return guard({{"type", type}, {"props", props}}, [&]() -> Status {
-        motet::Result<Ptr<motet::Node>> node = find_node(system);
-        if (!node.ok()) {
-            return std::move(node.status());
-        }
+    return on_node(system, {{"type", type}, {"props", props}}, [&](motet::Node &node) -> Status {
         std::atomic_ref(props->used).store(true, std::memory_order_relaxed);
-        return node.value()->system().spawner().types().add(type, props->props);
+        return node.system().spawner().types().add(type, props->props);
     });
 }
 
@@ -208,12 +197,8 @@ void motet_props_free(motet_props_t *props) { delete props; }
 
 motet_error_t *motet_system_spawn(motet_system_t *system, const motet_props_t *props, const char *name,
                                   const uint8_t *trace, size_t trace_size, motet_ref_t **out) {
-    return guard({{"props", props}}, [&]() -> Status {
-        Result<Ptr<motet::Node>> node = find_node(system);
-        if (!node.ok()) {
-            return std::move(node.status());
-        }
-        Ptr<Cell> user = node.value()->system().user_guardian();
+    return on_node(system, {{"props", props}}, [&](motet::Node &node) -> Status {
+        Ptr<Cell> user = node.system().user_guardian();
         return user ? spawn_below(*user, props, name, trace, trace_size, out)
                     : Status(Code::CLOSED, "the system is closed");
     });

@@ -74,16 +74,6 @@ Status check_timeout(int64_t timeout_ms) {
     return {};
 }
 
-// Checks the arguments of an ask, before its future exists.
-Status prepare(const motet_ref_t *target, motet_type_t type, const uint8_t *data, size_t size, int64_t timeout_ms,
-               motet_future_t **out) {
-    if (out == nullptr) {
-        return null_argument("out");
-    }
-    *out = nullptr;
-    return check_question(target, type, data, size, timeout_ms);
-}
-
 int32_t continue_with(motet_context_t *context, motet_future_t *future, bool is_exclusive, motet_continue_fn function,
                       void *state, motet_destroy_fn destroy) {
     return guard_number([&]() -> int32_t {
@@ -130,8 +120,8 @@ Status motet::capi::check_question(const motet_ref_t *target, motet_type_t type,
 
 motet_error_t *motet_ref_ask(const motet_ref_t *target, motet_type_t type, const uint8_t *data, size_t size,
                              int64_t timeout_ms, const uint8_t *trace, size_t trace_size, motet_future_t **out) {
-    return guard([&]() -> Status {
-        Status valid = prepare(target, type, data, size, timeout_ms, out);
+    return guard({cleared(out)}, [&]() -> Status {
+        Status valid = check_question(target, type, data, size, timeout_ms);
         if (!valid.ok() || !is_trace(trace, trace_size)) {
             return valid.ok() ? bad_trace(trace_size) : std::move(valid);
         }
@@ -145,8 +135,8 @@ motet_error_t *motet_ref_ask(const motet_ref_t *target, motet_type_t type, const
 
 motet_error_t *motet_ref_graceful_stop(const motet_ref_t *target, motet_type_t type, const uint8_t *data, size_t size,
                                        int64_t timeout_ms, motet_future_t **out) {
-    return guard([&]() -> Status {
-        Status valid = prepare(target, type, data, size, timeout_ms, out);
+    return guard({cleared(out)}, [&]() -> Status {
+        Status valid = check_question(target, type, data, size, timeout_ms);
         const auto stop = [&](motet::ActorRef &to) {
             return Future::stop(to, type, to_bytes(data, size), from_milliseconds(timeout_ms),
                                 motet::CurrentTrace::get());

@@ -40,16 +40,12 @@ namespace {
 using Command = Status (Cluster::*)(const Address &);
 
 motet_error_t *command(motet_system_t *system, const char *address, Command what, bool own_if_null) {
-    return guard([&]() -> Status {
-        Result<Ptr<Cluster>> cluster = find_cluster(system);
-        if (!cluster.ok()) {
-            return std::move(cluster.status());
-        }
+    return on_cluster(system, {}, [&](Cluster &cluster) -> Status {
         if (address == nullptr) {
-            return own_if_null ? (*cluster.value().*what)(cluster.value()->self().address) : null_argument("address");
+            return own_if_null ? (cluster.*what)(cluster.self().address) : null_argument("address");
         }
         Result<Address> parsed = Address::parse(address);
-        return parsed.ok() ? (*cluster.value().*what)(parsed.value()) : std::move(parsed.status());
+        return parsed.ok() ? (cluster.*what)(parsed.value()) : std::move(parsed.status());
     });
 }
 
@@ -62,12 +58,8 @@ const motet_cluster_picture::Entry *entry(const motet_cluster_state_t *state, in
 // Stores in *out what describe() creates from the present state of the cluster.
 template <typename Description, typename Describe>
 motet_error_t *describe_cluster(motet_system_t *system, Description **out, Describe describe) {
-    return guard({cleared(out)}, [&]() -> Status {
-        Result<Ptr<Cluster>> cluster = find_cluster(system);
-        if (!cluster.ok()) {
-            return std::move(cluster.status());
-        }
-        *out = new Description{describe(cluster.value()->snapshot())};
+    return on_cluster(system, {cleared(out)}, [&](Cluster &cluster) -> Status {
+        *out = new Description{describe(cluster.snapshot())};
         return {};
     });
 }
@@ -156,11 +148,7 @@ motet_error_t *motet_cluster_join(motet_system_t *system, const char *address) {
 }
 
 motet_error_t *motet_cluster_join_seeds(motet_system_t *system, const char *seeds) {
-    return guard({{"seeds", seeds}}, [&]() -> Status {
-        Result<Ptr<Cluster>> cluster = find_cluster(system);
-        if (!cluster.ok()) {
-            return std::move(cluster.status());
-        }
+    return on_cluster(system, {{"seeds", seeds}}, [&](Cluster &cluster) -> Status {
         std::vector<Address> addresses;
         for (const std::string &seed : motet::parse_list(seeds)) {
             Result<Address> address = Address::parse(seed);
@@ -169,15 +157,12 @@ motet_error_t *motet_cluster_join_seeds(motet_system_t *system, const char *seed
             }
             addresses.push_back(std::move(address.value()));
         }
-        return cluster.value()->join(addresses);
+        return cluster.join(addresses);
     });
 }
 
 motet_error_t *motet_cluster_prepare_for_full_shutdown(motet_system_t *system) {
-    return guard([&]() -> Status {
-        Result<Ptr<Cluster>> cluster = find_cluster(system);
-        return cluster.ok() ? cluster.value()->prepare_for_shutdown() : std::move(cluster.status());
-    });
+    return on_cluster(system, {}, [&](Cluster &cluster) { return cluster.prepare_for_shutdown(); });
 }
 
 motet_error_t *motet_cluster_subscribe(motet_system_t *system, const motet_ref_t *subscriber, int32_t initial) {
@@ -235,19 +220,13 @@ motet_error_t *motet_cluster_wait_up(motet_system_t *system, int64_t timeout_ms)
 }
 
 motet_error_t *motet_cluster_set_data(motet_system_t *system, const char *key, const uint8_t *data, size_t size) {
-    return guard({{"key", key}, {"data", data, size}}, [&]() -> Status {
-        Result<Ptr<Cluster>> cluster = find_cluster(system);
-        return cluster.ok()
-                   ? cluster.value()->set_data(key, std::string(reinterpret_cast<const char *>(data), data ? size : 0))
-                   : std::move(cluster.status());
+    return on_cluster(system, {{"key", key}, {"data", data, size}}, [&](Cluster &cluster) {
+        return cluster.set_data(key, std::string(reinterpret_cast<const char *>(data), data ? size : 0));
     });
 }
 
 motet_error_t *motet_cluster_remove_data(motet_system_t *system, const char *key) {
-    return guard({{"key", key}}, [&]() -> Status {
-        Result<Ptr<Cluster>> cluster = find_cluster(system);
-        return cluster.ok() ? cluster.value()->set_data(key, std::nullopt) : std::move(cluster.status());
-    });
+    return on_cluster(system, {{"key", key}}, [&](Cluster &cluster) { return cluster.set_data(key, std::nullopt); });
 }
 
 motet_error_t *motet_cluster_report(motet_system_t *system, motet_bytes_t **out) {

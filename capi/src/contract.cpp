@@ -59,19 +59,13 @@ motet_error_t *motet_config_declare(motet_config_t *config, const char *schema) 
 }
 
 motet_error_t *motet_system_declare(motet_system_t *system, const char *schema) {
-    return guard({{"schema", schema}}, [&]() -> Status {
-        Result<Ptr<Node>> node = find_node(system);
-        return node.ok() ? Contracts::of(node.value()->system()).declare(schema) : std::move(node.status());
-    });
+    return on_node(system, {{"schema", schema}},
+                   [&](Node &node) { return Contracts::of(node.system()).declare(schema); });
 }
 
 motet_error_t *motet_system_schemas(motet_system_t *system, motet_bytes_t **out) {
-    return guard({cleared(out)}, [&]() -> Status {
-        Result<Ptr<Node>> node = find_node(system);
-        if (!node.ok()) {
-            return std::move(node.status());
-        }
-        *out = new motet_bytes{Contracts::of(node.value()->system()).catalog().json()};
+    return on_node(system, {cleared(out)}, [&](Node &node) -> Status {
+        *out = new motet_bytes{Contracts::of(node.system()).catalog().json()};
         return {};
     });
 }

@@ -17,12 +17,8 @@ struct motet_dead_letters {
 };
 
 motet_error_t *motet_system_dead_letters(motet_system_t *system, motet_dead_letters_t **out) {
-    return guard({cleared(out)}, [&]() -> Status {
-        Result<Ptr<Node>> node = find_node(system);
-        if (!node.ok()) {
-            return std::move(node.status());
-        }
-        const motet::DeadLetters &dead_letters = node.value()->system().dead_letters();
+    return on_node(system, {cleared(out)}, [&](Node &node) -> Status {
+        const motet::DeadLetters &dead_letters = node.system().dead_letters();
         auto letters = std::make_unique<motet_dead_letters_t>();
         letters->totals = dead_letters.counts();
         for (const motet::DeadLetterBody &body : dead_letters.recent()) {

@@ -199,24 +199,15 @@ int32_t motet_direct_stash(const motet_ref_t *actor, const motet_ref_t *sender, 
 motet_error_t *motet_direct_ask(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation,
                                 motet_type_t type, int64_t timeout_ms, int64_t elapsed_ms, const motet_ref_t *within,
                                 motet_ref_t **out) {
-    return guard([&]() -> motet::Status {
-        motet::Result<motet::Ptr<motet::PolledDispatcher>> found = find_dispatcher(dispatcher);
-        if (!found.ok()) {
-            return std::move(found.status());
-        }
+    return on_dispatcher(dispatcher, {}, [&](motet::PolledDispatcher &found) -> motet::Status {
         if (target == nullptr || out == nullptr || !motet::is_sendable(type) || elapsed_ms < 0) {
             return {Code::INVALID, "a direct ask needs a target, the type of a message, an elapsed time of 0 or more, "
                                    "and a place for its reference"};
         }
         motet::AskOptions options(from_milliseconds(timeout_ms), to_ref(within));
         options.has_caller = correlation != 0;
-        motet::Result<motet::Ref> ask =
-            found.value()->replies().adopt(*to_ref(target), correlation, type, options, from_milliseconds(elapsed_ms));
-        if (!ask.ok()) {
-            return std::move(ask.status());
-        }
-        *out = to_handle(std::move(ask.value()));
-        return {};
+        return give(found.replies().adopt(*to_ref(target), correlation, type, options, from_milliseconds(elapsed_ms)),
+                    out);
     });
 }
 

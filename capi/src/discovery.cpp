@@ -102,13 +102,9 @@ motet_error_t *motet_discovery_set(motet_system_t *system, motet_discovery_fn di
 }
 
 motet_error_t *motet_discovery_set_polled(motet_dispatcher_t *dispatcher) {
-    return guard([&]() -> Status {
-        Result<Ptr<PolledDispatcher>> found = find_dispatcher(dispatcher);
-        if (!found.ok()) {
-            return std::move(found.status());
-        }
-        const auto *system = static_cast<motet_system_t *>(found.value()->system().handle());
-        return set(system, Ptr<Discovery>::adopt(new PolledDiscovery(std::move(found.value()))));
+    return on_dispatcher(dispatcher, {}, [&](PolledDispatcher &found) -> Status {
+        const auto *system = static_cast<motet_system_t *>(found.system().handle());
+        return set(system, Ptr<Discovery>::adopt(new PolledDiscovery(Ptr<PolledDispatcher>(&found))));
     });
 }
 

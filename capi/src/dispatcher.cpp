@@ -57,10 +57,7 @@ auto with(const motet_dispatcher_t *dispatcher, Body &&body) -> decltype(body(st
 
 template <typename Change>
 motet_error_t *change_timers(const motet_dispatcher_t *dispatcher, uint64_t actor, Change &&change) {
-    return guard([&]() -> Status {
-        Result<Ptr<PolledDispatcher>> found = find_dispatcher(dispatcher);
-        return found.ok() ? found.value()->change_timers(actor, change) : std::move(found.status());
-    });
+    return on_dispatcher(dispatcher, {}, [&](PolledDispatcher &found) { return found.change_timers(actor, change); });
 }
 
 // Returns the code of check_question(). A timeout that is too long counts as the longest one.
@@ -74,13 +71,9 @@ int32_t question_code(const motet_ref_t *target, motet_type_t type, const uint8_
 }  // namespace
 
 motet_error_t *motet_dispatcher_new(motet_system_t *system, motet_dispatcher_t **out) {
-    return guard({cleared(out)}, [&]() -> Status {
-        Result<Ptr<motet::Node>> node = find_node(system);
-        if (!node.ok()) {
-            return std::move(node.status());
-        }
-        auto made = motet::make_counted<PolledDispatcher>(node.value()->system());
-        if (Status kept = node.value()->system().dispatchers().polled().add(*made); !kept.ok()) {
+    return on_node(system, {cleared(out)}, [&](motet::Node &node) -> Status {
+        auto made = motet::make_counted<PolledDispatcher>(node.system());
+        if (Status kept = node.system().dispatchers().polled().add(*made); !kept.ok()) {
             return kept;
         }
         *out = dispatchers().add(std::move(made));
@@ -295,17 +288,13 @@ void motet_dispatcher_cancel(motet_dispatcher_t *dispatcher, uint64_t correlatio
 motet_error_t *motet_dispatcher_graceful_stop(motet_dispatcher_t *dispatcher, const motet_ref_t *target,
                                               uint64_t correlation, motet_type_t type, const uint8_t *data, size_t size,
                                               int64_t timeout_ms, const uint8_t *trace, size_t trace_size) {
-    return guard([&]() -> Status {
-        Result<Ptr<PolledDispatcher>> found = find_dispatcher(dispatcher);
-        if (!found.ok()) {
-            return std::move(found.status());
-        }
+    return on_dispatcher(dispatcher, {}, [&](PolledDispatcher &found) -> Status {
         Status valid = check_question(target, type, data, size, timeout_ms);
         if (!valid.ok() || !is_trace(trace, trace_size)) {
             return valid.ok() ? bad_trace(trace_size) : std::move(valid);
         }
-        return found.value()->replies().graceful_stop(*to_ref(target), correlation, type, to_bytes(data, size),
-                                                      from_milliseconds(timeout_ms), to_trace(trace, trace_size));
+        return found.replies().graceful_stop(*to_ref(target), correlation, type, to_bytes(data, size),
+                                             from_milliseconds(timeout_ms), to_trace(trace, trace_size));
     });
 }
 

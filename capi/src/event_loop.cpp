@@ -10,12 +10,8 @@ using motet::Status;
 using namespace motet::capi;
 
 motet_error_t *motet_event_loop_add(motet_system_t *system, const char *name, int32_t *fd) {
-    return guard({{"name", name}, {"fd", fd}}, [&]() -> Status {
-        Result<Ptr<Node>> node = find_node(system);
-        if (!node.ok()) {
-            return std::move(node.status());
-        }
-        motet::System &its_system = node.value()->system();
+    return on_node(system, {{"name", name}, {"fd", fd}}, [&](Node &node) -> Status {
+        motet::System &its_system = node.system();
         Result<int> added = its_system.dispatchers().add_loop(name, its_system.driver(), its_system.uid());
         *fd = added.ok() ? added.value() : -1;
         return added.ok() ? Status() : std::move(added.status());

@@ -76,6 +76,23 @@ DispatcherTable &dispatchers();
 // Returns the dispatcher of a handle. Errors: FORKED, INVALID (NULL), CLOSED.
 Result<Ptr<PolledDispatcher>> find_dispatcher(const motet_dispatcher_t *dispatcher);
 
+template <typename Object, typename Use> Status use_found(Result<Ptr<Object>> found, Use &&use) {
+    return found.ok() ? use(*found.value()) : std::move(found.status());
+}
+
+// Each of these is a guard() whose body gets the object of a handle. It fails if find_node(), find_cluster() or
+// find_dispatcher() does.
+template <typename Body> motet_error_t *on_node(const motet_system_t *system, Arguments required, Body &&body) {
+    return guard(required, [&] { return use_found(find_node(system), body); });
+}
+template <typename Body> motet_error_t *on_cluster(const motet_system_t *system, Arguments required, Body &&body) {
+    return guard(required, [&] { return use_found(find_cluster(system), body); });
+}
+template <typename Body>
+motet_error_t *on_dispatcher(const motet_dispatcher_t *handle, Arguments required, Body &&body) {
+    return guard(required, [&] { return use_found(find_dispatcher(handle), body); });
+}
+
 // A motet_ref_t is an actor ref.
 inline ActorRef *as_ref(const motet_ref_t *ref) { return reinterpret_cast<ActorRef *>(const_cast<motet_ref_t *>(ref)); }
 
@@ -94,6 +111,14 @@ inline ActorRef *to_ref(const motet_ref_t *ref) {
 }
 inline motet_ref_t *to_handle(Ref ref) { return reinterpret_cast<motet_ref_t *>(ref.detach()); }
 inline const motet_ref_t *to_handle(const ActorRef *ref) { return reinterpret_cast<const motet_ref_t *>(ref); }
+
+// Passes a ref to the caller, unless out is NULL.
+template <typename Actor> Status give(Result<Ptr<Actor>> ref, motet_ref_t **out) {
+    if (ref.ok() && out != nullptr) {
+        *out = to_handle(Ref(std::move(ref.value())));
+    }
+    return std::move(ref.status());
+}
 
 // Returns the cell of a ref; nullptr if it is not an actor of this process.
 inline Cell *to_cell(const motet_ref_t *ref) { return Cell::from(to_ref(ref)); }

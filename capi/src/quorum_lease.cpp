@@ -16,12 +16,8 @@ struct motet_quorum_lease : OfProcess {
 };
 
 motet_error_t *motet_quorum_lease_open(motet_system_t *system, motet_quorum_lease_t **out) {
-    return guard({{"out", out}}, [&]() -> Status {
-        Result<Ptr<Cluster>> cluster = find_cluster(system);
-        if (!cluster.ok()) {
-            return std::move(cluster.status());
-        }
-        *out = new motet_quorum_lease{{}, std::move(cluster.value())};
+    return on_cluster(system, {{"out", out}}, [&](Cluster &cluster) -> Status {
+        *out = new motet_quorum_lease{{}, Ptr<Cluster>(&cluster)};
         return {};
     });
 }

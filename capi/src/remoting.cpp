@@ -13,12 +13,8 @@ using motet::Status;
 using namespace motet::capi;
 
 motet_error_t *motet_system_peers(motet_system_t *system, motet_bytes_t **out) {
-    return guard({cleared(out)}, [&]() -> Status {
-        Result<Ptr<Node>> node = find_node(system);
-        if (!node.ok()) {
-            return std::move(node.status());
-        }
-        Result<std::vector<motet::PeerReport>> reports = node.value()->peers();
+    return on_node(system, {cleared(out)}, [&](Node &node) -> Status {
+        Result<std::vector<motet::PeerReport>> reports = node.peers();
         if (!reports.ok()) {
             return std::move(reports.status());
         }

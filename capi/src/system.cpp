@@ -31,12 +31,8 @@ struct EndSystem {
 };
 
 motet_error_t *with_events(motet_system_t *system, const motet_ref_t *subscriber, const char *event, bool subscribe) {
-    return guard({{"event", event}, {"subscriber", subscriber}}, [&]() -> Status {
-        Result<Ptr<Node>> node = find_node(system);
-        if (!node.ok()) {
-            return std::move(node.status());
-        }
-        motet::System &its_system = node.value()->system();
+    return on_node(system, {{"event", event}, {"subscriber", subscriber}}, [&](Node &node) -> Status {
+        motet::System &its_system = node.system();
         if (Status local = check_subscriber(its_system, subscriber); !local.ok()) {
             return local;
         }
@@ -251,40 +247,21 @@ int64_t motet_system_metrics(motet_system_t *system, char *buffer, size_t capaci
 }
 
 motet_error_t *motet_system_check_alive(motet_system_t *system) {
-    return guard([&]() -> Status {
-        Result<Ptr<Node>> node = find_node(system);
-        return node.ok() ? node.value()->health().alive() : std::move(node.status());
-    });
+    return on_node(system, {}, [&](Node &node) { return node.health().alive(); });
 }
 
 motet_error_t *motet_system_check_ready(motet_system_t *system) {
-    return guard([&]() -> Status {
-        Result<Ptr<Node>> node = find_node(system);
-        return node.ok() ? node.value()->health().ready() : std::move(node.status());
-    });
+    return on_node(system, {}, [&](Node &node) { return node.health().ready(); });
 }
 
 motet_error_t *motet_system_report_health(motet_system_t *system, const char *part, const char *problem) {
-    return guard({{"part", part}}, [&]() -> Status {
-        Result<Ptr<Node>> node = find_node(system);
-        return node.ok() ? node.value()->health().report(part, problem == nullptr ? "" : problem)
-                         : std::move(node.status());
-    });
+    return on_node(system, {{"part", part}},
+                   [&](Node &node) { return node.health().report(part, problem == nullptr ? "" : problem); });
 }
 
 motet_error_t *motet_system_ref(motet_system_t *system, const char *path, motet_ref_t **out) {
-    return guard({cleared(out), {"path", path}}, [&]() -> Status {
-        Result<Ptr<Node>> node = find_node(system);
-        if (!node.ok()) {
-            return std::move(node.status());
-        }
-        Result<motet::Ref> ref = node.value()->system().resolve(path);
-        if (!ref.ok()) {
-            return std::move(ref.status());
-        }
-        *out = to_handle(std::move(ref.value()));
-        return {};
-    });
+    return on_node(system, {cleared(out), {"path", path}},
+                   [&](Node &node) -> Status { return give(node.system().resolve(path), out); });
 }
 
 motet_error_t *motet_system_subscribe(motet_system_t *system, const motet_ref_t *subscriber, const char *event) {

@@ -273,13 +273,9 @@ void motet_testkit_heal_all(motet_testkit_t *kit) {
 }
 
 motet_error_t *motet_probe_new(motet_system_t *system, const char *name, motet_probe_t **out) {
-    return guard({cleared(out)}, [&]() -> Status {
-        Result<Ptr<Node>> node = find_node(system);
-        if (!node.ok()) {
-            return std::move(node.status());
-        }
+    return on_node(system, {cleared(out)}, [&](Node &node) -> Status {
         Result<std::unique_ptr<motet::Probe>> probe =
-            motet::Probe::start(node.value()->system(), name == nullptr ? "" : name, name != nullptr);
+            motet::Probe::start(node.system(), name == nullptr ? "" : name, name != nullptr);
         if (!probe.ok()) {
             return std::move(probe.status());
         }
@@ -299,10 +295,7 @@ const motet_ref_t *motet_probe_ref(const motet_probe_t *probe) {
 }
 
 void motet_probe_auto_reply(motet_probe_t *probe, motet_receive_fn receive, void *state) {
-    motet_error_free(guard([&]() -> Status {
-        if (probe == nullptr) {
-            return null_argument("probe");
-        }
+    motet_error_free(guard({{"probe", probe}}, [&]() -> Status {
         motet::Probe::Pilot pilot;
         if (receive != nullptr) {
             pilot = [receive, state](motet::Context &context, const motet::Envelope &envelope) {
@@ -385,12 +378,8 @@ int32_t motet_probe_forward(motet_probe_t *probe, const motet_ref_t *target) {
 }
 
 motet_error_t *motet_dead_letter_watch_new(motet_system_t *system, motet_dead_letter_watch_t **out) {
-    return guard({cleared(out)}, [&]() -> Status {
-        Result<Ptr<Node>> node = find_node(system);
-        if (!node.ok()) {
-            return std::move(node.status());
-        }
-        *out = new motet_dead_letter_watch{{}, DeadLetterWatch::start(node.value()->system())};
+    return on_node(system, {cleared(out)}, [&](Node &node) -> Status {
+        *out = new motet_dead_letter_watch{{}, DeadLetterWatch::start(node.system())};
         return {};
     });
 }

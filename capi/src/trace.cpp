@@ -42,18 +42,15 @@ int64_t motet_trace_parse(const char *traceparent, uint8_t *buffer, size_t capac
 
 motet_error_t *motet_trace_import(motet_system_t *system, const char *traceparent, const char *baggage,
                                   motet_bytes_t **out) {
-    return guard({cleared(out), {"traceparent", traceparent}, {"baggage", baggage}}, [&]() -> motet::Status {
-        motet::Result<motet::Ptr<motet::Node>> node = find_node(system);
-        if (!node.ok()) {
-            return std::move(node.status());
-        }
-        const TraceContext context =
-            motet::import_context(node.value()->system().recorder().baggage(), traceparent, baggage);
-        uint8_t bytes[MOTET_TRACE_SIZE];
-        context.to_bytes(bytes);
-        *out = new motet_bytes{std::string(bytes, bytes + (context.none() ? 0 : sizeof bytes))};
-        return {};
-    });
+    return on_node(system, {cleared(out), {"traceparent", traceparent}, {"baggage", baggage}},
+                   [&](motet::Node &node) -> motet::Status {
+                       const TraceContext context =
+                           motet::import_context(node.system().recorder().baggage(), traceparent, baggage);
+                       uint8_t bytes[MOTET_TRACE_SIZE];
+                       context.to_bytes(bytes);
+                       *out = new motet_bytes{std::string(bytes, bytes + (context.none() ? 0 : sizeof bytes))};
+                       return {};
+                   });
 }
 
 struct motet_span : OfProcess {
@@ -124,31 +121,24 @@ motet_error_t *motet_span_add_baggage(motet_span_t *span, const char *header) {
 // key: nullptr for the whole header.
 static motet::Status read_baggage(motet_system_t *system, const uint8_t *trace, size_t trace_size, const char *key,
                                   motet_bytes_t **out) {
-    if (out == nullptr) {
-        return null_argument("out");
-    }
-    *out = nullptr;
     if (!is_trace(trace, trace_size)) {
         return bad_trace(trace_size);
     }
-    motet::Result<motet::Ptr<motet::Node>> node = find_node(system);
-    if (!node.ok()) {
-        return std::move(node.status());
-    }
-    std::string header = node.value()->system().recorder().baggage().get(to_trace(trace, trace_size));
-    *out = new motet_bytes{key == nullptr ? std::move(header) : motet::baggage_value(header, key)};
-    return {};
+    return use_found(find_node(system), [&](motet::Node &node) {
+        std::string header = node.system().recorder().baggage().get(to_trace(trace, trace_size));
+        *out = new motet_bytes{key == nullptr ? std::move(header) : motet::baggage_value(header, key)};
+        return motet::Status();
+    });
 }
 
 motet_error_t *motet_trace_baggage(motet_system_t *system, const uint8_t *trace, size_t trace_size, const char *key,
                                    motet_bytes_t **out) {
-    return guard(
-        [&] { return key == nullptr ? null_argument("key") : read_baggage(system, trace, trace_size, key, out); });
+    return guard({{"key", key}, cleared(out)}, [&] { return read_baggage(system, trace, trace_size, key, out); });
 }
 
 motet_error_t *motet_trace_baggage_header(motet_system_t *system, const uint8_t *trace, size_t trace_size,
                                           motet_bytes_t **out) {
-    return guard([&] { return read_baggage(system, trace, trace_size, nullptr, out); });
+    return guard({cleared(out)}, [&] { return read_baggage(system, trace, trace_size, nullptr, out); });
 }
 
 motet_error_t *motet_span_hand_off(motet_span_t *span, motet_bytes_t **out) {
