@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "capi/src/callback.h"
 #include "capi/src/objects.h"
 #include "core/base/config/value.h"
-#include "core/base/thread.h"
 #include "core/cluster/driver/cluster.h"
 #include "core/cluster/state/event_body.h"
 #include "core/cluster/state/snapshot_json.h"
@@ -91,31 +91,10 @@ std::string encode_cluster_report(const ClusterSnapshot &snapshot) {
     return std::string(buffer.data(), buffer.size()).append(state.begin(), state.end());
 }
 
-// A function of the program that must be called once. Its argument is released with the last reference.
-class CCall final : public motet::RefCounted {
-  public:
-    CCall(motet_cluster_fn function, void *argument, motet_release_fn on_release)
-        : function_(function), argument_(argument), on_release_(on_release) {}
-    ~CCall() override {
-        if (on_release_ != nullptr) {
-            on_release_(argument_);
-        }
-    }
-    void run() const {
-        const motet::ProgramSignals signals;
-        function_(argument_);
-    }
-
-  private:
-    const motet_cluster_fn function_;
-    void *const argument_;
-    const motet_release_fn on_release_;
-};
-
 motet_error_t *call_at(motet_system_t *system, Milestone milestone, motet_cluster_fn call, void *argument,
                        motet_release_fn release) {
     return guard([&]() -> Status {
-        const auto c_call = motet::make_counted<CCall>(call, argument, release);
+        const auto c_call = motet::make_counted<Callback<motet_cluster_fn>>(call, argument, release);
         if (call == nullptr) {
             return null_argument("call");
         }

@@ -1,9 +1,9 @@
 #include <motet/binding/dispatcher.h>
 #include <motet/discovery.h>
 
+#include "capi/src/callback.h"
 #include "capi/src/objects.h"
 #include "core/base/config/value.h"
-#include "core/base/thread.h"
 #include "core/cluster/driver/cluster.h"
 
 using motet::Address;
@@ -22,26 +22,16 @@ struct motet_discovery_request {
 
 namespace {
 
-// A discovery in C. The argument of the program is released with the last reference.
+// A discovery in C.
 class CDiscovery final : public Discovery {
   public:
     CDiscovery(motet_discovery_fn function, void *argument, motet_release_fn on_release)
-        : function_(function), argument_(argument), on_release_(on_release) {}
-    ~CDiscovery() override {
-        if (on_release_ != nullptr) {
-            on_release_(argument_);
-        }
-    }
+        : callback_(function, argument, on_release) {}
 
-    void look_up(Found found) override {
-        const motet::ProgramSignals signals;
-        function_(new motet_discovery_request{std::move(found)}, argument_);
-    }
+    void look_up(Found found) override { callback_.run(new motet_discovery_request{std::move(found)}); }
 
   private:
-    const motet_discovery_fn function_;
-    void *const argument_;
-    const motet_release_fn on_release_;
+    const Callback<motet_discovery_fn> callback_;
 };
 
 Result<std::vector<Address>> addresses_of(const std::string &text) {

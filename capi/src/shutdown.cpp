@@ -3,8 +3,8 @@
 
 #include <exception>
 
+#include "capi/src/callback.h"
 #include "capi/src/objects.h"
-#include "core/base/thread.h"
 
 using motet::Code;
 using motet::Node;
@@ -23,34 +23,16 @@ static_assert(MOTET_SHUTDOWN_UNKNOWN == static_cast<int>(ShutdownReason::unknown
 
 namespace {
 
-// A task in C. The argument of the program is released with the last reference.
-class CTask final : public motet::RefCounted {
-  public:
-    CTask(motet_task_fn function, void *argument, motet_release_fn on_release)
-        : function_(function), argument_(argument), on_release_(on_release) {}
-    ~CTask() override {
-        if (on_release_ != nullptr) {
-            on_release_(argument_);
-        }
+// An exception from C++ is a failure.
+void run_task(const Callback<motet_task_fn> &c_task, Node &node, motet_system_t *system, TaskNumber task) {
+    try {
+        c_task.run(system, task);
+    } catch (const std::exception &error) {
+        node.shutdown().complete(task, Status(Code::FAILED, error.what()));
+    } catch (...) {
+        node.shutdown().complete(task, Status(Code::FAILED, "an exception that is not a std::exception"));
     }
-
-    // An exception from C++ is a failure.
-    void run(Node &node, motet_system_t *system, TaskNumber task) const {
-        const motet::ProgramSignals signals;
-        try {
-            function_(system, task, argument_);
-        } catch (const std::exception &error) {
-            node.shutdown().complete(task, Status(Code::FAILED, error.what()));
-        } catch (...) {
-            node.shutdown().complete(task, Status(Code::FAILED, "an exception that is not a std::exception"));
-        }
-    }
-
-  private:
-    const motet_task_fn function_;
-    void *const argument_;
-    const motet_release_fn on_release_;
-};
+}
 
 Status add(Node &node, const char *phase, const char *name, motet::CoordinatedShutdown::Begin begin, uint64_t *out) {
     if (phase == nullptr || name == nullptr) {
@@ -93,7 +75,7 @@ motet_error_t *shut_down(Status (Node::*run)(ShutdownReason, std::string_view, m
 motet_error_t *motet_shutdown_add(motet_system_t *system, const char *phase, const char *name, motet_task_fn run,
                                   void *argument, motet_release_fn release, uint64_t *task) {
     return guard([&]() -> Status {
-        const auto c_task = motet::make_counted<CTask>(run, argument, release);
+        const auto c_task = motet::make_counted<Callback<motet_task_fn>>(run, argument, release);
         if (run == nullptr) {
             return null_argument("run");
         }
@@ -105,7 +87,7 @@ motet_error_t *motet_shutdown_add(motet_system_t *system, const char *phase, con
         const auto begin = [owner = node.value().get(), system, c_task](TaskNumber number) {
             Status begun =
                 owner->system().run_elsewhere("motet-task", [node = Ptr<Node>(owner), system, c_task, number] {
-                    c_task->run(*node, system, number);
+                    run_task(*c_task, *node, system, number);
                 });
             if (!begun.ok()) {
                 owner->shutdown().complete(number, begun);
