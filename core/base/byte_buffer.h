@@ -46,7 +46,6 @@ class ByteBuffer {
         }
     }
 
-    void shrink_to(size_t size) { size_ = std::min(size_, size); }
     void clear() { size_ = 0; }
 
     // The C library would return the memory of large buffers to the operating system, and request it again for the next

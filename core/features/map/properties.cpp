@@ -20,7 +20,7 @@ class MapStrategy final : public SpawnStrategy {
         const Ptr<Props> map = props.for_maker();
         map->stash_capacity = kMaxWaitingForMap;
         map->stops_last = true;
-        map->metering.is_metered = true;
+        map->is_metered = true;
         map->make_behavior = [](Context &context) -> Result<std::unique_ptr<Behavior>> {
             return make_replicated_map(context.self());
         };

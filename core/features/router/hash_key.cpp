@@ -20,18 +20,6 @@ std::optional<uint64_t> hash_of_key(const Field &key) {
     }
 }
 
-std::optional<std::string> text_of_key(const Field &key) {
-    switch (key.kind) {
-    case Field::Kind::text:
-    case Field::Kind::binary:
-        return std::string(key.bytes);
-    case Field::Kind::integer:
-        return digits_of(key);
-    default:
-        return std::nullopt;
-    }
-}
-
 Field find_key_field(TypeId type, Bytes payload, std::string_view configured) {
     bool is_envelope = type == types::child_envelope || type == types::consistent_hashable_envelope;
     if (type == types::post) [[unlikely]] {

@@ -14,9 +14,6 @@ namespace motet {
 // nothing for other fields.
 std::optional<uint64_t> hash_of_key(const Field &key);
 
-// Returns these bytes or digits.
-std::optional<std::string> text_of_key(const Field &key);
-
 // Returns the key of a message; for a Post, that of the message inside. configured: its name in the messages of
 // programs, which can be empty.
 Field find_key_field(TypeId type, Bytes payload, std::string_view configured);

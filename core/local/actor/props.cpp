@@ -53,7 +53,7 @@ Ptr<Props> Props::copy() const {
     result->stops_last = stops_last;
     result->is_proxy = is_proxy;
     result->is_from_program = is_from_program;
-    result->metering = metering;
+    result->is_metered = is_metered;
     result->changed = changed;
     result->type = type;
     result->arguments = arguments;

@@ -95,11 +95,6 @@ class Routing {
     virtual void close(Cell &router) = 0;
 };
 
-// How the monitor counts an actor; see MonitorTag.
-struct Metering {
-    bool is_metered = false;  // actors with the handlers of a program always are
-};
-
 struct Props final : RefCounted {
     Props();
     ~Props() override;
@@ -136,9 +131,9 @@ struct Props final : RefCounted {
     Ptr<EntityGroup> entities;  // its children are the entities of this group; mostly nullptr
     // A parent stops it after its other children. While the system closes, it first handles their last messages.
     bool stops_last = false;
-    bool is_proxy = false;         // see proxy.h
-    bool is_from_program = false;  // see has_program_handlers()
-    Metering metering;
+    bool is_proxy = false;                 // see proxy.h
+    bool is_from_program = false;          // see has_program_handlers()
+    bool is_metered = false;               // by the monitor, as all with the handlers of a program are; see MonitorTag
     std::vector<ChangedProperty> changed;  // by set_property(), for check_effects()
 
     std::string type;                                       // the name of a registered type, or empty

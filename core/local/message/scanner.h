@@ -25,7 +25,6 @@ struct Field {
     double real = 0;
 
     bool is(Kind wanted) const { return kind == wanted; }
-    bool is_optional(Kind wanted) const { return is(wanted) || is(Kind::absent); }
     bool is_container() const { return is(Kind::array) || is(Kind::map); }
 
     // Returns how many values follow directly inside this one.

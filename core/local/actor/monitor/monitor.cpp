@@ -101,7 +101,7 @@ void ActorMonitor::close() {
 // All actors below one of the engine, such as a router, belong to the group of that one.
 MonitorTag ActorMonitor::tag_of_child(const Cell &parent, const ActorName &name, const Props &props) {
     const MonitorTag above = parent.state().tag();
-    MonitorTag tag{above.group, props.metering.is_metered || props.has_program_handlers(), false,
+    MonitorTag tag{above.group, props.is_metered || props.has_program_handlers(), false,
                    static_cast<bool>(props.entities)};
     const bool is_user_guardian = parent.parent() && !parent.parent()->parent() && parent.tree().name().is("user");
     if (above.is_metered || is_user_guardian) {

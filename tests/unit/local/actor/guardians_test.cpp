@@ -19,7 +19,7 @@ TEST_F(GuardiansTest, LateCloseNamesTheBusyActor) {
         }
         return Code::OK;
     });
-    busy->metering.is_metered = true;  // as the actors of programs are
+    busy->is_metered = true;  // as the actors of programs are
     const Ptr<Cell> actor = spawn(busy);
     tell(actor, "work");
     running.get_future().wait();

@@ -114,7 +114,7 @@ class MonitorTest : public ActorTest {
 
     Ptr<Cell> spawn_metered(Receive receive, const std::string &name, const char *dispatcher = "default") {
         const Ptr<Props> metered = props(std::move(receive));
-        metered->metering.is_metered = true;
+        metered->is_metered = true;
         metered->dispatcher = dispatcher;
         return spawn(metered, name);
     }

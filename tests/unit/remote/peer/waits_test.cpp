@@ -22,7 +22,7 @@ Ptr<Cell> spawn_waiting(System &system, const std::string &name, const std::stri
         }
         return Code::OK;
     });
-    waiting->metering.is_metered = true;
+    waiting->is_metered = true;
     waiting->dispatcher = "pinned";
     return system.spawn(*system.user_guardian(), Ptr<const Props>(waiting), name).value();
 }
