@@ -1,6 +1,7 @@
 // Prepares text from any source for people.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -12,6 +13,16 @@ std::string printable(std::string_view text);
 
 // Returns the beginning of a text for an error: printable, and in quotes.
 std::string excerpt(std::string_view text);
+
+// Returns the items of a range, or the result of text_of() for each, with a separator between them.
+template <typename Range, typename TextOf = std::identity>
+std::string joined(const Range &items, std::string_view separator = ", ", TextOf text_of = {}) {
+    std::string text;
+    for (const auto &item : items) {
+        text.append(text.empty() ? "" : separator).append(text_of(item));
+    }
+    return text;
+}
 
 // Returns a name in ASCII lower case, without _ and -. Names of fields are compared in this form.
 std::string folded(std::string_view name);

@@ -144,11 +144,7 @@ std::map<std::string, std::string> Config::texts(KeyOf<Kind::text> key, std::str
     std::vector<std::string> start = *split_key(pattern.substr(0, pattern.find(".<")));
     start.emplace_back(name);
     for (const auto &[set, value] : values_) {
-        std::string last;
-        for (const std::string &part : rest_of(set, start)) {
-            last += (last.empty() ? "" : ".") + part;
-        }
-        if (!last.empty()) {
+        if (const std::string last = joined(rest_of(set, start), "."); !last.empty()) {
             found[last] = value;
         }
     }

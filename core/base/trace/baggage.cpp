@@ -77,10 +77,7 @@ Result<std::string> merge_baggage(std::string_view baggage, std::string_view hea
             return too_much_baggage("it would have " + std::to_string(members.size()) + " members or more");
         }
     }
-    std::string merged;
-    for (const std::string &member : members) {
-        merged.append(merged.empty() ? "" : ",").append(member);
-    }
+    std::string merged = joined(members, ",");
     if (merged.size() > kMaxBaggageSize) {
         return too_much_baggage("it would have " + std::to_string(merged.size()) + " bytes");
     }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/text.h"
 #include "core/cluster/downing/indirect.h"
 
 namespace motet {
@@ -37,10 +38,7 @@ std::set<uint64_t> TableSplits::resolve(Now now, const TableContent &table) {
         return {};
     }
     const std::set<uint64_t> chosen = choose();
-    std::string names;
-    for (const uint64_t uid : chosen) {
-        names += (names.empty() ? "" : ", ") + table.find(uid)->address;
-    }
+    const std::string names = joined(chosen, ", ", [&](uint64_t uid) { return table.find(uid)->address; });
     node_.log(LogLevel::warning, "nodes that all reach the table of members do not reach each other (broken links: " +
                                      std::to_string(links_.size()) + "); this node evicts " + names);
     return chosen;

@@ -170,13 +170,8 @@ std::string expectation(const Type &type) {
     case Kind::named_enum:
     case Kind::numbered_enum:
         return "one of " + listed(type.names);
-    case Kind::either: {
-        std::string all;
-        for (const Type &part : type.parts) {
-            all += (all.empty() ? "" : " or ") + expectation(part);
-        }
-        return all;
-    }
+    case Kind::either:
+        return joined(type.parts, " or ", [&](const Type &part) { return expectation(part); });
     default:
         return noun_of(encoding_of(type.kind));
     }

@@ -19,18 +19,10 @@ std::string json_text(std::string_view text) {
     return out;
 }
 
-std::string joined(const std::vector<std::string> &parts) {
-    std::string out;
-    for (const std::string &part : parts) {
-        out += (out.empty() ? "" : ",") + part;
-    }
-    return out;
-}
-
 std::string json_texts(std::vector<std::string> texts) {
     std::transform(texts.begin(), texts.end(), texts.begin(), json_text);
     std::sort(texts.begin(), texts.end());
-    return '[' + joined(texts) + ']';
+    return '[' + joined(texts, ",") + ']';
 }
 
 // Numbers the records in the order of their first use, which also ends a recursion.
@@ -46,7 +38,7 @@ class CanonicalWriter {
         }
         return "{\"name\":" + json_text(schema_.name) + ",\"was\":" + json_texts(schema_.was) +
                ",\"reply\":" + json_text(schema_.reply) + (schema_.receive_only ? ",\"receive-only\":true" : "") +
-               ",\"type\":" + root + ",\"records\":[" + joined(records) + "]}";
+               ",\"type\":" + root + ",\"records\":[" + joined(records, ",") + "]}";
     }
 
   private:
@@ -63,7 +55,7 @@ class CanonicalWriter {
             fields.push_back(json_text(key) + ":{\"type\":" + type(field->type) + ",\"was\":" + json_texts(field->was) +
                              preset + '}');
         }
-        return '{' + joined(fields) + '}';
+        return '{' + joined(fields, ",") + '}';
     }
 
     std::string type(const Type &written) {
@@ -91,7 +83,7 @@ class CanonicalWriter {
         for (const Type &part : written.parts) {
             details.push_back(type(part));
         }
-        return '{' + word + ":[" + joined(details) + "]}";
+        return '{' + word + ":[" + joined(details, ",") + "]}";
     }
 
     const Schema &schema_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/config/cluster_use.h"
+#include "core/base/text.h"
 #include "core/features/partition/entity_finder.h"
 #include "core/features/partition/singletons.h"
 #include "core/features/router/router.h"
@@ -175,15 +176,10 @@ std::string EntityDirectory::describe_missing_host(const std::string &name) cons
     if (names.contains(name)) {
         return "no host of \"" + name + "\" answers";
     }
-    std::string list;
-    for (const std::string &other : names) {
-        list += (list.empty() ? "" : ", ") + other;
-    }
-    return is_client
-               ? "no member opens \"" + name + "\" to clients (entities.open-to-clients); the open entities are: " +
-                     (list.empty() ? "none" : list)
-               : "no member hosts \"" + name +
-                     "\"; the entities of this cluster are: " + (list.empty() ? "none" : list);
+    const std::string list = names.empty() ? "none" : joined(names);
+    return is_client ? "no member opens \"" + name +
+                           "\" to clients (entities.open-to-clients); the open entities are: " + list
+                     : "no member hosts \"" + name + "\"; the entities of this cluster are: " + list;
 }
 
 std::string EntityDirectory::explain_wait(const std::string &path) {

@@ -5,6 +5,7 @@
 
 #include "core/base/config/config.h"
 #include "core/base/config/value.h"
+#include "core/base/text.h"
 #include "core/features/load/load_protocol.h"
 
 namespace motet {
@@ -32,12 +33,9 @@ constexpr Name<ResizerKind> kResizers[] = {
 };
 
 std::string routers() {
-    std::string names;
-    for (const auto &logic : kLogics) {
-        names +=
-            (names.empty() ? "" : ", ") + std::string(logic.name) + "-pool" + (logic.has_group ? " or -group" : "");
-    }
-    return names;
+    return joined(kLogics, ", ", [](const auto &logic) {
+        return std::string(logic.name) + "-pool" + (logic.has_group ? " or -group" : "");
+    });
 }
 
 bool set_router(Settings &settings, std::string_view text) {
@@ -203,11 +201,9 @@ Status RouterSettings::set(std::string_view key, std::string_view value) {
         auto property = std::find_if(std::begin(kProperties), std::end(kProperties),
                                      [&](const RouterProperty &candidate) { return candidate.key == key; });
         if (property == std::end(kProperties)) {
-            std::string keys = "router";
-            for (const RouterProperty &known : kProperties) {
-                keys += ", " + std::string(known.key);
-            }
-            return {Code::UNKNOWN_KEY, "props have no key \"" + std::string(key) + "\"; of a router there are " + keys};
+            const std::string keys = joined(kProperties, ", ", [](const RouterProperty &known) { return known.key; });
+            return {Code::UNKNOWN_KEY,
+                    "props have no key \"" + std::string(key) + "\"; of a router there are router, " + keys};
         }
         if (!put(*property, changed, value)) {
             return refuse_value(key, value, accepted(*property));

@@ -6,6 +6,7 @@
 #include "core/base/log_queue.h"
 #include "core/base/random.h"
 #include "core/base/standard_error.h"
+#include "core/base/text.h"
 #include "core/base/thread.h"
 #include "core/local/actor/ask/wait_graph.h"
 #include "core/local/actor/cell.h"
@@ -49,11 +50,8 @@ LogLevels log_levels(const Config &config) {
 Status check_log_categories(const Config &config) {
     for (const std::string &name : config.names("log.category")) {
         if (std::find(kLogCategories.begin(), kLogCategories.end(), name) == kLogCategories.end()) {
-            std::string known;
-            for (const std::string_view category : kLogCategories) {
-                known.append(known.empty() ? "" : ", ").append(category);
-            }
-            return Status(Code::BAD_VALUE, "log.category." + name + ": unknown category; expected one of " + known);
+            return Status(Code::BAD_VALUE,
+                          "log.category." + name + ": unknown category; expected one of " + joined(kLogCategories));
         }
     }
     return {};

@@ -1,5 +1,7 @@
 #include "core/local/shutdown/phases.h"
 
+#include "core/base/text.h"
+
 #include <algorithm>
 #include <iterator>
 #include <map>
@@ -39,14 +41,6 @@ const Standard *standard(std::string_view name) {
 
 using Graph = std::map<std::string, std::vector<std::string>>;  // from each phase to its dependencies
 
-std::string listed(const std::vector<std::string> &names) {
-    std::string text;
-    for (const std::string &name : names) {
-        text += (text.empty() ? "" : ", ") + name;
-    }
-    return text;
-}
-
 // Returns the phases in the order in which they are considered for the next place. Those of the user come first, so
 // that each runs as soon as its dependencies are done.
 std::vector<std::string> candidates(const Config &config) {
@@ -70,7 +64,7 @@ Result<Graph> graph_of(const Config &config, const std::vector<std::string> &nam
         for (const std::string &other : before) {
             if (std::find(names.begin(), names.end(), other) == names.end()) {
                 return Status(Code::BAD_VALUE, "shutdown.phase." + name + ".depends-on: there is no phase \"" + other +
-                                                   "\"; there are: " + listed(names));
+                                                   "\"; there are: " + joined(names));
             }
             if (other == phases::actor_system_terminate) {
                 return Status(Code::BAD_VALUE, "shutdown.phase." + name + ".depends-on: nothing comes after " + other);
@@ -100,7 +94,7 @@ std::string circle(const Graph &graph) {
         }
         way.push_back(next);
         if (closed) {
-            return listed(way);
+            return joined(way);
         }
     }
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/text.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/spawn/actor_types.h"
 #include "core/local/message/decode.h"
@@ -67,10 +68,7 @@ Status HostedActors::may_create(const Peer &peer, const std::string &type) const
                                    " do not let other nodes create actors of type \"" + type + "\""};
     }
     if (!node_.system.spawner().types().find(type)) {
-        std::string names;
-        for (const std::string &name : node_.system.spawner().types().names()) {
-            names += (names.empty() ? "" : ", ") + name;
-        }
+        const std::string names = joined(node_.system.spawner().types().names());
         return {Code::NOT_FOUND, "no actor type \"" + type + "\" is registered at " + node_.text +
                                      (names.empty() ? "; there are none" : "; there are: " + names)};
     }

@@ -4,18 +4,11 @@
 
 #include "core/base/block_pool.h"
 #include "core/base/machine.h"
+#include "core/base/text.h"
 
 namespace motet {
 
 namespace {
-
-std::string joined(const std::vector<std::string> &names) {
-    std::string text;
-    for (const std::string &name : names) {
-        text += (text.empty() ? "" : ", ") + name;
-    }
-    return text.empty() ? "none" : text;
-}
 
 Overflow overflow_named(const std::string &name) {
     static const std::map<std::string, Overflow> kPolicies = {{"drop-newest", Overflow::drop_newest},
@@ -60,8 +53,9 @@ Result<MailboxSettings> Mailboxes::of(const Props &props) const {
     }
     std::vector<std::string> configured = config_.names("actor.mailbox");
     if (std::find(configured.begin(), configured.end(), name) == configured.end()) {
-        return Status(Code::BAD_VALUE, "mailbox \"" + name + "\" is not configured; set actor.mailbox." + name +
-                                           ".capacity; there are: " + joined(configured));
+        return Status(Code::BAD_VALUE,
+                      "mailbox \"" + name + "\" is not configured; set actor.mailbox." + name +
+                          ".capacity; there are: " + (configured.empty() ? "none" : joined(configured)));
     }
     if (props.mailbox_capacity <= 0) {
         settings.capacity = config_.integer("actor.mailbox.<name>.capacity", name);

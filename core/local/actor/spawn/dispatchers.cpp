@@ -4,6 +4,7 @@
 #include <thread>
 
 #include "core/base/patience.h"
+#include "core/base/text.h"
 #include "core/local/dispatch/event_loop.h"
 #include "core/local/dispatch/thread_pool.h"
 
@@ -46,11 +47,7 @@ Status Dispatchers::check(const std::string &name) const {
     if (name == "internal" || std::find(names.begin(), names.end(), name) != names.end()) {
         return {};
     }
-    std::string known;
-    for (const std::string &each : names) {
-        known += (known.empty() ? "" : ", ") + each;
-    }
-    return {Code::BAD_VALUE, "dispatcher \"" + name + "\" is not configured; there are: " + known};
+    return {Code::BAD_VALUE, "dispatcher \"" + name + "\" is not configured; there are: " + joined(names)};
 }
 
 Slice Dispatchers::usual_slice() const {
