@@ -128,15 +128,8 @@ motet_error_t *motet_cluster_join(motet_system_t *system, const char *address) {
 
 motet_error_t *motet_cluster_join_seeds(motet_system_t *system, const char *seeds) {
     return on_cluster(system, {{"seeds", seeds}}, [&](Cluster &cluster) -> Status {
-        std::vector<Address> addresses;
-        for (const std::string &seed : motet::parse_list(seeds)) {
-            Result<Address> address = Address::parse(seed);
-            if (!address.ok()) {
-                return std::move(address.status());
-            }
-            addresses.push_back(std::move(address.value()));
-        }
-        return cluster.join(addresses);
+        Result<std::vector<Address>> addresses = Address::parse_all(motet::parse_list(seeds));
+        return addresses.ok() ? cluster.join(addresses.value()) : std::move(addresses.status());
     });
 }
 

@@ -35,16 +35,9 @@ class CDiscovery final : public Discovery {
 };
 
 Result<std::vector<Address>> addresses_of(const std::string &text) {
-    std::vector<Address> addresses;
-    for (const std::string &item : motet::parse_list(text)) {
-        Result<Address> address = Address::parse(item);
-        if (!address.ok()) {
-            return std::move(address.status());
-        }
-        addresses.push_back(std::move(address.value()));
-    }
-    if (addresses.size() > motet::kMaxDiscovered) {
-        addresses.resize(motet::kMaxDiscovered);
+    Result<std::vector<Address>> addresses = Address::parse_all(motet::parse_list(text));
+    if (addresses.ok() && addresses.value().size() > motet::kMaxDiscovered) {
+        addresses.value().resize(motet::kMaxDiscovered);
     }
     return addresses;
 }

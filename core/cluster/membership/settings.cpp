@@ -78,13 +78,11 @@ Result<ClusterSettings> ClusterSettings::from(const Config &config) {
     std::sort(settings.roles.begin(), settings.roles.end());
     settings.version = config.text("cluster.version");
     settings.listens_at_address = config.text("remote.bind-host").empty() && config.integer("remote.bind-port") < 0;
-    for (const std::string &text : config.list("cluster.seed-nodes")) {
-        Result<Address> seed = Address::parse(text);
-        if (!seed.ok()) {
-            return Status(Code::BAD_ADDRESS, "cluster.seed-nodes: " + seed.status().message());
-        }
-        settings.seeds.push_back(std::move(seed.value()));
+    Result<std::vector<Address>> seeds = Address::parse_all(config.list("cluster.seed-nodes"));
+    if (!seeds.ok()) {
+        return Status(Code::BAD_ADDRESS, "cluster.seed-nodes: " + seeds.status().message());
     }
+    settings.seeds = std::move(seeds.value());
     settings.has_table = uses_member_table(config);
     if (settings.has_table && (!settings.seeds.empty() || config.text("cluster.discovery.method") != "none")) {
         return bad("cluster.url: nodes find each other in its table; expected neither cluster.seed-nodes nor "

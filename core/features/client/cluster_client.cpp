@@ -248,13 +248,9 @@ Result<SetContacts> open_cluster_client(System &system, ExpectNodes expect) {
     if (Status wrong = check(system.config()); !wrong.ok()) {
         return wrong;
     }
-    std::vector<Address> contacts;
-    for (const std::string &text : system.config().list("cluster.client.initial-contacts")) {
-        Result<Address> address = Address::parse(text);
-        if (!address.ok()) {
-            return std::move(address.status());
-        }
-        contacts.push_back(std::move(address.value()));
+    Result<std::vector<Address>> parsed = Address::parse_all(system.config().list("cluster.client.initial-contacts"));
+    if (!parsed.ok()) {
+        return std::move(parsed.status());
     }
     const auto publisher = std::make_shared<StatePublisher>(system);
     system.events().set_subscribe_hook(types::cluster_state, [publisher](const Ref &subscriber, TypeRange events) {
@@ -263,7 +259,8 @@ Result<SetContacts> open_cluster_client(System &system, ExpectNodes expect) {
     const auto table = std::make_shared<TableContacts>();
     auto props = make_counted<Props>();
     props->dispatcher = "internal";
-    props->make_behavior = [contacts, table, expect, publisher](Context &context) -> Result<std::unique_ptr<Behavior>> {
+    props->make_behavior = [contacts = parsed.value(), table, expect,
+                            publisher](Context &context) -> Result<std::unique_ptr<Behavior>> {
         return std::unique_ptr<Behavior>(new ClusterClient(context.self(), contacts, table, expect, publisher));
     };
     Result<Ptr<Cell>> made =

@@ -120,6 +120,18 @@ Result<Address> Address::parse(std::string_view text) {
     return address;
 }
 
+Result<std::vector<Address>> Address::parse_all(const std::vector<std::string> &texts) {
+    std::vector<Address> addresses;
+    for (const std::string &text : texts) {
+        Result<Address> address = parse(text);
+        if (!address.ok()) {
+            return std::move(address.status());
+        }
+        addresses.push_back(std::move(address.value()));
+    }
+    return addresses;
+}
+
 std::string Address::text() const {
     std::string text;
     text.reserve(protocol.size() + system.size() + host.size() + 12);  // 12: the separators and a port

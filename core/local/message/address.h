@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <vector>
 
 #include "core/base/status.h"
 
@@ -37,6 +38,7 @@ struct Address {
 
     // Parses a whole text. Errors: BAD_ADDRESS, with the text and the problem.
     static Result<Address> parse(std::string_view text);
+    static Result<std::vector<Address>> parse_all(const std::vector<std::string> &texts);
 
     std::string text() const;
     bool has_host() const { return !host.empty(); }
