@@ -35,31 +35,7 @@ Props::~Props() = default;
 
 Ptr<Props> Props::copy() const {
     auto result = make_counted<Props>();
-    result->make_behavior = make_behavior;
-    result->make_handler_observer = make_handler_observer;
-    result->make_routing = make_routing;
-    result->input_gate = input_gate;
-    result->make_gates = make_gates;
-    result->strategies = strategies;
-    result->dispatcher = dispatcher;
-    result->mailbox = mailbox;
-    result->mailbox_capacity = mailbox_capacity;
-    result->mailbox_overflow = mailbox_overflow;
-    result->supervision = supervision;
-    result->stash_capacity = stash_capacity;
-    result->batch_size = batch_size;
-    result->on_failure = on_failure;
-    result->entities = entities;
-    result->stops_last = stops_last;
-    result->is_proxy = is_proxy;
-    result->is_from_program = is_from_program;
-    result->is_metered = is_metered;
-    result->changed = changed;
-    result->type = type;
-    result->arguments = arguments;
-    result->polled = polled;
-    result->polled_number = polled_number;
-    result->polled_props = polled_props;
+    static_cast<PropsFields &>(*result) = *this;
     return result;
 }
 

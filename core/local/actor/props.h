@@ -95,21 +95,8 @@ class Routing {
     virtual void close(Cell &router) = 0;
 };
 
-struct Props final : RefCounted {
-    Props();
-    ~Props() override;
-
-    // Actors keep their props, so later changes must go to a copy.
-    Ptr<Props> copy() const;
-
-    // Returns whether an actor of a polled dispatcher can use the other props instead, because only the numbers differ.
-    bool differ_only_in_number(const Props &other) const;
-
-    // for_maker() returns props for an actor that creates children from these, as a router does. for_made() returns the
-    // props of the children. The maker takes over the polled number, and has the same limit of restarts.
-    Ptr<Props> for_maker() const;
-    Ptr<Props> for_made() const;
-
+// All that a copy of props gets.
+struct PropsFields {
     // Begins a new cache line, because the reference count changes often.
     alignas(64) BehaviorFactory make_behavior;  // none for an actor of a polled dispatcher
     std::function<std::unique_ptr<HandlerObserver>(Cell &)> make_handler_observer;  // optional
@@ -142,6 +129,22 @@ struct Props final : RefCounted {
     Ptr<PolledDispatcher> polled;  // runs it instead of `dispatcher`; for a maker, runs its children
     uint64_t polled_number = 0;    // for PolledActor::number(); 0: each actor gets a new one
     uint64_t polled_props = 0;     // the polled number of its maker; 0: it is created by its type
+};
+
+struct Props final : RefCounted, PropsFields {
+    Props();
+    ~Props() override;
+
+    // Actors keep their props, so later changes must go to a copy.
+    Ptr<Props> copy() const;
+
+    // Returns whether an actor of a polled dispatcher can use the other props instead, because only the numbers differ.
+    bool differ_only_in_number(const Props &other) const;
+
+    // for_maker() returns props for an actor that creates children from these, as a router does. for_made() returns the
+    // props of the children. The maker takes over the polled number, and has the same limit of restarts.
+    Ptr<Props> for_maker() const;
+    Ptr<Props> for_made() const;
 
     // Returns whether another language runs its handlers.
     bool run_elsewhere() const { return polled && !make_behavior; }

@@ -61,7 +61,7 @@ Ptr<const Props> ActorTypes::complete(Ptr<const Props> asked) const {
     if (asked->dispatcher != "default") {
         whole->dispatcher = asked->dispatcher;
     }
-    const auto take_if_set = [&]<typename Value>(Value Props::*property) {
+    const auto take_if_set = [&]<typename Value>(Value PropsFields::*property) {
         if ((*asked).*property != Value()) {
             (*whole).*property = (*asked).*property;
         }
