@@ -105,11 +105,7 @@ Result<Ptr<Cluster>> Cluster::create(Ptr<System> system, ClusterHooks hooks) {
         (void)cluster->set_discovery(
             Ptr<Discovery>::adopt(new DnsDiscovery(system->name(), config.text("cluster.discovery.dns-name"), port)));
     }
-    auto props = make_counted<Props>();
-    props->dispatcher = "internal";
-    props->make_behavior = [cluster](Context &) -> Result<std::unique_ptr<Behavior>> {
-        return std::unique_ptr<Behavior>(new Daemon(cluster));
-    };
+    const auto props = Props::internal([cluster](Context &) { return std::make_unique<Daemon>(cluster); });
     Result<Ptr<Cell>> daemon = system->spawn(*system->guardians().system(), Ptr<const Props>(props), "cluster");
     if (!daemon.ok()) {
         return std::move(daemon.status());

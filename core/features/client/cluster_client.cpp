@@ -257,12 +257,9 @@ Result<SetContacts> open_cluster_client(System &system, ExpectNodes expect) {
         publisher->send_initial_state(*subscriber, events);
     });
     const auto table = std::make_shared<TableContacts>();
-    auto props = make_counted<Props>();
-    props->dispatcher = "internal";
-    props->make_behavior = [contacts = parsed.value(), table, expect,
-                            publisher](Context &context) -> Result<std::unique_ptr<Behavior>> {
-        return std::unique_ptr<Behavior>(new ClusterClient(context.self(), contacts, table, expect, publisher));
-    };
+    const auto props = Props::internal([contacts = parsed.value(), table, expect, publisher](Context &context) {
+        return std::make_unique<ClusterClient>(context.self(), contacts, table, expect, publisher);
+    });
     Result<Ptr<Cell>> made =
         system.spawner().create(*system.user_guardian(), Ptr<const Props>(props), ActorName::of(kClientName));
     if (!made.ok()) {

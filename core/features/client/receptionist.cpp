@@ -123,11 +123,8 @@ class Receptionist final : public Behavior {
 }  // namespace
 
 Status open_receptionist(System &system, const Ptr<Cluster> &cluster) {
-    auto props = make_counted<Props>();
-    props->dispatcher = "internal";
-    props->make_behavior = [cluster](Context &context) -> Result<std::unique_ptr<Behavior>> {
-        return std::unique_ptr<Behavior>(new Receptionist(context.self(), cluster));
-    };
+    const auto props = Props::internal(
+        [cluster](Context &context) { return std::make_unique<Receptionist>(context.self(), cluster); });
     Result<Ptr<Cell>> made = system.spawn(*system.guardians().system(), Ptr<const Props>(props), "receptionist");
     if (!made.ok()) {
         return std::move(made.status());

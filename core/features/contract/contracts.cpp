@@ -87,13 +87,10 @@ Status Contracts::open(System &system) {
 
 // With the mode off, the actor only takes the summaries of other nodes, which otherwise would be dead letters.
 Status Contracts::spawn_actor() {
-    auto props = make_counted<Props>();
-    props->dispatcher = "internal";
+    const auto props =
+        Props::internal([self = Ptr<Contracts>(this)](Context &) { return std::make_unique<Actor>(self); });
     props->mailbox_capacity = 100'000;  // whatever the program has configured for its actors
     props->supervision.directive = Directive::resume;
-    props->make_behavior = [self = Ptr<Contracts>(this)](Context &) -> Result<std::unique_ptr<Behavior>> {
-        return std::unique_ptr<Behavior>(new Actor(self));
-    };
     Result<Ptr<Cell>> actor = system_.spawn(*system_.guardians().system(), Ptr<const Props>(props), "contracts");
     if (!actor.ok()) {
         return std::move(actor.status());

@@ -82,11 +82,7 @@ Status Durables::open() {
 }
 
 Status Durables::spawn_endpoint() {
-    auto props = make_counted<Props>();
-    props->dispatcher = "internal";
-    props->make_behavior = [this](Context &) -> Result<std::unique_ptr<Behavior>> {
-        return std::unique_ptr<Behavior>(std::make_unique<WakeReceiver>(queue_));
-    };
+    const auto props = Props::internal([this](Context &) { return std::make_unique<WakeReceiver>(queue_); });
     const Ptr<Cell> parent = system_->guardians().system();
     Result<Ptr<Cell>> made =
         parent ? system_->spawn(*parent, Ptr<const Props>(props), kEndpoint) : Status(Code::CLOSED);

@@ -320,12 +320,9 @@ class LoadStarter final : public Extension {
         if (system.config().duration("cluster.load.interval") == 0) {
             return {};
         }
-        auto props = make_counted<Props>();
-        props->dispatcher = "internal";
+        const auto props =
+            Props::internal([](Context &context) { return std::make_unique<LoadActor>(context.self()); });
         props->supervision.directive = Directive::resume;  // other nodes rely on the numbers of its samples
-        props->make_behavior = [](Context &context) -> Result<std::unique_ptr<Behavior>> {
-            return std::unique_ptr<Behavior>(new LoadActor(context.self()));
-        };
         Result<Ptr<Cell>> made = system.spawn(*system.guardians().system(), Ptr<const Props>(props), "load");
         return made.ok() ? Status() : std::move(made.status());
     }

@@ -370,13 +370,10 @@ void EntityFinder::take_way(EntityRoute &route, const HostedName &hosted, const 
 }  // namespace
 
 Ptr<const Props> entity_finder_props(EntityDirectory &directory) {
-    auto props = make_counted<Props>();
-    props->dispatcher = "internal";
-    props->make_behavior = [&directory](Context &context) -> Result<std::unique_ptr<Behavior>> {
+    return Props::internal([&directory](Context &context) {
         directory.attach(context.self());
-        return std::unique_ptr<Behavior>(std::make_unique<EntityFinder>(context.self(), directory));
-    };
-    return props;
+        return std::make_unique<EntityFinder>(context.self(), directory);
+    });
 }
 
 }  // namespace motet

@@ -101,11 +101,7 @@ class Handover::Endpoint final : public Behavior {
 
 Result<Ptr<Handover>> Handover::create(Ptr<System> system, Keeps keeps) {
     auto handover = Ptr<Handover>::adopt(new Handover(system, std::move(keeps)));
-    auto props = make_counted<Props>();
-    props->dispatcher = "internal";
-    props->make_behavior = [handover](Context &) -> Result<std::unique_ptr<Behavior>> {
-        return std::unique_ptr<Behavior>(new Endpoint(handover));
-    };
+    const auto props = Props::internal([handover](Context &) { return std::make_unique<Endpoint>(handover); });
     Result<Ptr<Cell>> endpoint = system->spawn(*system->guardians().system(), Ptr<const Props>(props), "handover");
     if (!endpoint.ok()) {
         return std::move(endpoint.status());

@@ -245,12 +245,9 @@ void TicketActor::schedule() {
 }  // namespace
 
 Ptr<const Props> ticket_actor_props(Ptr<Tickets> tickets) {
-    auto props = make_counted<Props>();
-    props->dispatcher = "internal";
-    props->make_behavior = [tickets = std::move(tickets)](Context &context) -> Result<std::unique_ptr<Behavior>> {
-        return std::unique_ptr<Behavior>(std::make_unique<TicketActor>(context.self(), tickets));
-    };
-    return props;
+    return Props::internal([tickets = std::move(tickets)](Context &context) {
+        return std::make_unique<TicketActor>(context.self(), tickets);
+    });
 }
 
 }  // namespace motet

@@ -314,12 +314,9 @@ Ptr<Cell> directory_actor(System &system, const Ptr<TopicTable> &topic_table) {
     if (Ptr<Cell> running = guardian->children().find(kDirectoryElement)) {
         return running;
     }
-    auto props = make_counted<Props>();
-    props->dispatcher = "internal";
+    const auto props = Props::internal(
+        [topic_table](Context &context) { return std::make_unique<DirectoryActor>(context.self(), topic_table); });
     props->supervision.directive = Directive::resume;  // its peers rely on its versions
-    props->make_behavior = [topic_table](Context &context) -> Result<std::unique_ptr<Behavior>> {
-        return std::unique_ptr<Behavior>(new DirectoryActor(context.self(), topic_table));
-    };
     (void)system.spawn(*guardian, Ptr<const Props>(props), std::string(kDirectoryElement));  // or another thread does
     return guardian->children().find(kDirectoryElement);
 }

@@ -182,11 +182,7 @@ Ptr<const Props> JobReports::intake_props(Cell &actor) {
     struct Idle final : Behavior {
         Code receive(Context &, const Envelope &) override { return Code::UNHANDLED; }
     };
-    const auto props = make_counted<Props>();
-    props->dispatcher = "internal";
-    props->make_behavior = [](Context &) -> Result<std::unique_ptr<Behavior>> {
-        return std::unique_ptr<Behavior>(std::make_unique<Idle>());
-    };
+    const auto props = Props::internal([](Context &) { return std::make_unique<Idle>(); });
     props->make_routing = [reports = Ptr<JobReports>(this), cell = Ptr<Cell>(&actor)] {
         return std::make_unique<Intake>(reports, cell);
     };

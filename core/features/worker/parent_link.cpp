@@ -200,11 +200,7 @@ Status ParentLink::start(System &system) {
         return shared;
     }
     const Ptr<ParentLink> link(this);
-    const auto props = make_counted<Props>();
-    props->dispatcher = "internal";
-    props->make_behavior = [link](Context &) -> Result<std::unique_ptr<Behavior>> {
-        return std::unique_ptr<Behavior>(std::make_unique<ParentAgent>(link->reports_));
-    };
+    const auto props = Props::internal([link](Context &) { return std::make_unique<ParentAgent>(link->reports_); });
     Result<Ptr<Cell>> agent = system.spawn(*system.guardians().system(), props, "parent");
     if (!agent.ok()) {
         return std::move(agent.status());

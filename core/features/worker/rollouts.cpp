@@ -229,13 +229,10 @@ Status Rollouts::begin(Cell &target, RolloutRequest request, Ref asker) {
     if (Status valid = check_rollout(target, request.changes); !valid.ok()) {
         return valid;
     }
-    const auto props = make_counted<Props>();
-    props->dispatcher = "internal";
+    const auto props =
+        Props::internal([this, cell = Ptr<Cell>(&target), request = std::move(request), asker = std::move(asker)](
+                            Context &) { return std::make_unique<Rollout>(*this, cell, request, asker); });
     props->supervision.directive = Directive::stop;
-    props->make_behavior = [this, cell = Ptr<Cell>(&target), request = std::move(request),
-                            asker = std::move(asker)](Context &) -> Result<std::unique_ptr<Behavior>> {
-        return std::unique_ptr<Behavior>(std::make_unique<Rollout>(*this, cell, request, asker));
-    };
     const Ptr<Cell> guardian = target.system().guardians().system();
     const auto workers = std::ssize(workers_at(target));
     {

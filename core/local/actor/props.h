@@ -135,6 +135,15 @@ struct Props final : RefCounted, PropsFields {
     Props();
     ~Props() override;
 
+    // Returns props for an actor of the engine, on the internal dispatcher. make(context) returns a unique_ptr to its
+    // behavior.
+    template <typename Make> static Ptr<Props> internal(Make make) {
+        auto props = make_counted<Props>();
+        props->dispatcher = "internal";
+        props->make_behavior = [make](Context &context) { return std::unique_ptr<Behavior>(make(context)); };
+        return props;
+    }
+
     // Actors keep their props, so later changes must go to a copy.
     Ptr<Props> copy() const;
 
