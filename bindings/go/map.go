@@ -2,20 +2,6 @@ package motet
 
 import "reflect"
 
-// wrapEntry returns the fields of a PutEntry.
-func (s *System) wrapEntry(put PutEntry) (map[string]any, error) {
-	fields := map[string]any{}
-	if put.Value != nil {
-		var err error
-		if fields, err = s.wrap(put.Value); err != nil {
-			return nil, err
-		}
-	}
-	fields["key"] = put.Key
-	fields["ephemeral"] = put.Ephemeral
-	return fields, nil
-}
-
 // wrappedEntry is an encoded Entry. That of a key without a value has only the key.
 type wrappedEntry struct {
 	Key     string `msgpack:"key"`

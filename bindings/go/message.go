@@ -143,26 +143,22 @@ func (s *System) open(message any) (number int, value any, err error) {
 	case Identify:
 		return raw.TYPE_IDENTIFY, message.Correlation, nil
 	case Broadcast:
-		value, err = s.wrap(message.Message)
+		value, err = s.wrap(message.Message, map[string]any{})
 		return raw.TYPE_BROADCAST, value, err
 	case Post:
-		fields, err := s.wrap(message.Message)
-		if err == nil {
-			fields["id"] = message.Id
-			fields["wants_reply"] = message.WantsReply
-		}
-		return raw.TYPE_POST, fields, err
+		value, err = s.wrap(message.Message, map[string]any{"id": message.Id, "wants_reply": message.WantsReply})
+		return raw.TYPE_POST, value, err
 	case PutEntry:
-		value, err = s.wrapEntry(message)
-		return raw.TYPE_PUT_ENTRY, value, err
-	case ChildEnvelope:
-		fields, err := s.wrapWithKey(ConsistentHashableEnvelope{Key: message.Key, Message: message.Message})
-		if err == nil {
-			fields["path"] = message.Path
+		fields := map[string]any{"key": message.Key, "ephemeral": message.Ephemeral}
+		if message.Value != nil {
+			fields, err = s.wrap(message.Value, fields)
 		}
-		return raw.TYPE_CHILD_ENVELOPE, fields, err
+		return raw.TYPE_PUT_ENTRY, fields, err
+	case ChildEnvelope:
+		value, err = s.wrap(message.Message, map[string]any{"key": message.Key, "path": message.Path})
+		return raw.TYPE_CHILD_ENVELOPE, value, err
 	case ConsistentHashableEnvelope:
-		value, err = s.wrapWithKey(message)
+		value, err = s.wrap(message.Message, map[string]any{"key": message.Key})
 		return raw.TYPE_CONSISTENT_HASHABLE_ENVELOPE, value, err
 	}
 	pointer := reflect.ValueOf(message)

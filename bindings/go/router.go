@@ -39,21 +39,13 @@ func merged(maps ...map[string]string) map[string]string {
 	return all
 }
 
-// wrap returns the fields that represent a message inside another one.
-func (s *System) wrap(message any) (map[string]any, error) {
+// wrap adds the fields that represent a message to those of the message around it.
+func (s *System) wrap(message any, fields map[string]any) (map[string]any, error) {
 	number, data, err := s.encode(message)
 	if err != nil {
 		return nil, err
 	}
 	defer data.free()
-	return map[string]any{"type": s.typeName(number), "payload": append([]byte{}, data.Bytes()...)}, nil
-}
-
-// wrapWithKey does this for a ConsistentHashableEnvelope.
-func (s *System) wrapWithKey(envelope ConsistentHashableEnvelope) (map[string]any, error) {
-	fields, err := s.wrap(envelope.Message)
-	if err == nil {
-		fields["key"] = envelope.Key
-	}
-	return fields, err
+	fields["type"], fields["payload"] = s.typeName(number), append([]byte{}, data.Bytes()...)
+	return fields, nil
 }
