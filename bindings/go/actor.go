@@ -234,11 +234,8 @@ func (c *Context) Spawn(props Props, name string) (*Ref, error) {
 
 // Child returns the child with this name; nil if there is none.
 func (c *Context) Child(name string) *Ref {
-	var handle uintptr
-	if checkText("the name of a child", name) != nil || takeError(raw.Ref_child(c.cell.self.handle, name, &handle)) != nil {
-		return nil
-	}
-	return newRef(c.System(), handle)
+	child, _ := c.System().find("the name of a child", name, func(out *uintptr) uintptr { return raw.Ref_child(c.cell.self.handle, name, out) })
+	return child
 }
 
 // Children returns the present children of this actor, including those that are stopping, in no particular order.

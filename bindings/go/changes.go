@@ -89,7 +89,7 @@ func (c *Changes[T]) put(value T) bool {
 			c.order = append(c.order, key)
 		}
 		c.unread[key] = value
-		c.wake()
+		wake(c.ready)
 	}
 	return len(c.order) < mostUnread
 }
@@ -99,14 +99,7 @@ func (c *Changes[T]) end(reason error) {
 	defer c.mutex.Unlock()
 	if c.ended == nil {
 		c.ended = reason
-		c.wake()
-	}
-}
-
-func (c *Changes[T]) wake() {
-	select {
-	case c.ready <- struct{}{}:
-	default:
+		wake(c.ready)
 	}
 }
 
@@ -180,7 +173,7 @@ func (r *changeReader[M, T]) repeats(message M, value T) bool {
 }
 
 func (r *changeReader[M, T]) PostStop(*Context) error {
-	r.changes.end(&Error{Code: CodeClosed, Message: "the system is closed"})
+	r.changes.end(errSystemClosed())
 	return nil
 }
 

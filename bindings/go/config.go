@@ -66,10 +66,7 @@ func (c Config) fill(handle uintptr) error {
 		}
 	}
 	for key, value := range c.Settings {
-		if err := checkText("the setting "+key, key+value); err != nil {
-			return err
-		}
-		if err := takeError(raw.Config_set(handle, key, value)); err != nil {
+		if err := callWithText("the setting "+key, key+value, func() uintptr { return raw.Config_set(handle, key, value) }); err != nil {
 			return err
 		}
 	}

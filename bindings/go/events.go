@@ -52,10 +52,7 @@ func withEvents[Event any](subscriber *Ref, change func(Events, *Ref, string) er
 		return err
 	}
 	defer subscriber.release()
-	goType := reflect.TypeOf((*Event)(nil)).Elem()
-	if goType.Kind() == reflect.Pointer {
-		goType = goType.Elem()
-	}
+	goType := withoutPointer(typeFor[Event]())
 	if name := subscriber.system.eventName(goType); name != "" {
 		return change(subscriber.system.Events(), subscriber, name)
 	}

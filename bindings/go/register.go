@@ -253,14 +253,10 @@ func (s *System) ignoreTypes() {
 func (s *System) Schemas() (text string, err error) {
 	registry.Lock()
 	defer registry.Unlock()
-	var made uintptr
-	if err = finishSchemas(true); err == nil {
-		err = takeError(raw.System_schemas(s.handle, &made))
+	if err = finishSchemas(true); err != nil {
+		return "", err
 	}
-	if err == nil {
-		takeBytes(made, func(data []byte) { text = string(data) })
-	}
-	return text, err
+	return madeText(func(out *uintptr) uintptr { return raw.System_schemas(s.handle, out) })
 }
 
 func mustRegister(function string, err error) {

@@ -295,16 +295,13 @@ func (s *System) cell(number uint64) *cell {
 // of this node, and a full path is one of any node. A path with a wildcard (* ?) or ".." stands for every actor
 // that matches.
 func (s *System) Ref(path string) (*Ref, error) {
-	return s.find("a path", path, func(out *uintptr) error { return takeError(raw.System_ref(s.handle, path, out)) })
+	return s.find("a path", path, func(out *uintptr) uintptr { return raw.System_ref(s.handle, path, out) })
 }
 
 // find returns the reference that a function of the C interface looks up by a text. what describes that text.
-func (s *System) find(what, text string, lookUp func(out *uintptr) error) (*Ref, error) {
-	if err := checkText(what, text); err != nil {
-		return nil, err
-	}
+func (s *System) find(what, text string, lookUp func(out *uintptr) uintptr) (*Ref, error) {
 	var handle uintptr
-	if err := lookUp(&handle); err != nil {
+	if err := callWithText(what, text, func() uintptr { return lookUp(&handle) }); err != nil {
 		return nil, err
 	}
 	return newRef(s, handle), nil
@@ -317,15 +314,11 @@ func (s *System) Entity(name, key string) (*Ref, error) {
 	if sibling := s.siblings.all()[name]; sibling != nil && key != "" && len(key) <= raw.DIRECT_KEY_SIZE && !s.closed.Load() {
 		return newEntityRef(s, sibling, key), nil
 	}
-	if err := checkText("the name of entities", name); err != nil {
-		return nil, err
+	ref, err := s.find("the name of entities", name, func(out *uintptr) uintptr { return raw.System_entity(s.handle, name, []byte(key), out) })
+	if err == nil {
+		s.siblings.add(name, ref.handle)
 	}
-	var handle uintptr
-	if err := takeError(raw.System_entity(s.handle, name, []byte(key), &handle)); err != nil {
-		return nil, err
-	}
-	s.siblings.add(name, handle)
-	return newRef(s, handle), nil
+	return ref, err
 }
 
 // Resolve returns a reference to the actor that exists at a path on any node. If several actors match, it is the

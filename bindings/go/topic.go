@@ -26,17 +26,13 @@ func (s *System) Topic(name string) (Topic, error) { return s.topic(name, 0) }
 func (s *System) RequiredTopic(name string) (Topic, error) { return s.topic(name, 1) }
 
 func (s *System) topic(name string, required int) (Topic, error) {
-	ref, err := s.find("the name of a topic", name, func(out *uintptr) error {
-		return takeError(raw.System_topic(s.handle, name, required, out))
-	})
+	ref, err := s.find("the name of a topic", name, func(out *uintptr) uintptr { return raw.System_topic(s.handle, name, required, out) })
 	return Topic{listed{ref}}, err
 }
 
 // Service returns the service with a name. Names and errors are those of Topic.
 func (s *System) Service(name string) (Service, error) {
-	ref, err := s.find("the name of a service", name, func(out *uintptr) error {
-		return takeError(raw.System_service(s.handle, name, out))
-	})
+	ref, err := s.find("the name of a service", name, func(out *uintptr) uintptr { return raw.System_service(s.handle, name, out) })
 	return Service{listed{ref}}, err
 }
 

@@ -101,22 +101,19 @@ func (s *Span) enter(ctx context.Context) context.Context {
 // SetBaggage adds a key with its value to the baggage of the span. Messages that are sent with the returned context
 // belong to the span, and have the baggage.
 func (s *Span) SetBaggage(ctx context.Context, key, value string) (context.Context, error) {
-	return s.changeBaggage(ctx, key+value, func() error { return takeError(raw.Span_set_baggage(s.handle, key, value)) })
+	return s.changeBaggage(ctx, key+value, func() uintptr { return raw.Span_set_baggage(s.handle, key, value) })
 }
 
 // AddBaggage does the same with all members in the value of a baggage header (W3C Baggage).
 func (s *Span) AddBaggage(ctx context.Context, header string) (context.Context, error) {
-	return s.changeBaggage(ctx, header, func() error { return takeError(raw.Span_add_baggage(s.handle, header)) })
+	return s.changeBaggage(ctx, header, func() uintptr { return raw.Span_add_baggage(s.handle, header) })
 }
 
-func (s *Span) changeBaggage(ctx context.Context, text string, change func() error) (context.Context, error) {
+func (s *Span) changeBaggage(ctx context.Context, text string, change func() uintptr) (context.Context, error) {
 	if s.handle == 0 {
 		return ctx, errSpanEnded()
 	}
-	if err := checkText("baggage", text); err != nil {
-		return ctx, err
-	}
-	if err := change(); err != nil {
+	if err := callWithText("baggage", text, change); err != nil {
 		return ctx, err
 	}
 	return s.enter(ctx), nil
@@ -128,13 +125,13 @@ func (s *System) Baggage(ctx context.Context, key string) (string, error) {
 		return "", err
 	}
 	trace := s.traceOf(ctx).bytes()
-	return madeText(func(out *uintptr) error { return takeError(raw.Trace_baggage(s.handle, trace, key, out)) })
+	return madeText(func(out *uintptr) uintptr { return raw.Trace_baggage(s.handle, trace, key, out) })
 }
 
 // BaggageHeader returns the baggage of the trace of ctx as the value of a baggage header; "" if there is none.
 func (s *System) BaggageHeader(ctx context.Context) (string, error) {
 	trace := s.traceOf(ctx).bytes()
-	return madeText(func(out *uintptr) error { return takeError(raw.Trace_baggage_header(s.handle, trace, out)) })
+	return madeText(func(out *uintptr) uintptr { return raw.Trace_baggage_header(s.handle, trace, out) })
 }
 
 // Set adds an attribute, as text.
@@ -150,15 +147,15 @@ func (s *Span) HandOff() (string, error) {
 	if s.handle == 0 {
 		return "", errSpanEnded()
 	}
-	return madeText(func(out *uintptr) error { return takeError(raw.Span_hand_off(s.handle, out)) })
+	return madeText(func(out *uintptr) uintptr { return raw.Span_hand_off(s.handle, out) })
 }
 
 func errSpanEnded() error { return &Error{Code: CodeInvalidState, Message: "the span has ended"} }
 
 // madeText calls a function of the C interface that makes bytes, and returns them as text.
-func madeText(call func(out *uintptr) error) (text string, err error) {
+func madeText(call func(out *uintptr) uintptr) (text string, err error) {
 	var made uintptr
-	if err = call(&made); err == nil {
+	if err = takeError(call(&made)); err == nil {
 		takeBytes(made, func(data []byte) { text = string(data) })
 	}
 	return text, err

@@ -33,8 +33,8 @@ func (s *System) traceOf(ctx context.Context) *Trace {
 		return traceOf(ctx)
 	}
 	// It fails if the system has closed, which the call with this trace reports.
-	imported, _ := madeText(func(out *uintptr) error {
-		return takeError(raw.Trace_import(s.handle, escapeNul(traceparent), escapeNul(baggage), out))
+	imported, _ := madeText(func(out *uintptr) uintptr {
+		return raw.Trace_import(s.handle, escapeNul(traceparent), escapeNul(baggage), out)
 	})
 	if imported == "" {
 		return nil
@@ -47,6 +47,6 @@ func (s *System) shareTrace(ctx context.Context, trace *Trace) context.Context {
 	if trace == nil || s.bridge == nil {
 		return ctx
 	}
-	baggage, _ := madeText(func(out *uintptr) error { return takeError(raw.Trace_baggage_header(s.handle, trace[:], out)) })
+	baggage, _ := madeText(func(out *uintptr) uintptr { return raw.Trace_baggage_header(s.handle, trace[:], out) })
 	return s.bridge.Enter(ctx, trace.String(), baggage)
 }
