@@ -3,6 +3,7 @@ package value
 import (
 	"encoding/binary"
 	"math"
+	"math/bits"
 	"unicode/utf8"
 )
 
@@ -35,18 +36,11 @@ func appendLength(to []byte, first byte, size int) []byte {
 func appendExtension(to []byte, extension int8, size int) []byte {
 	switch size {
 	case 1, 2, 4, 8, 16:
-		to = append(to, 0xd4+byte(trailingZeros(size)))
+		to = append(to, 0xd4+byte(bits.TrailingZeros(uint(size))))
 	default:
 		to = appendLength(to, ext8, size)
 	}
 	return append(to, byte(extension))
-}
-
-func trailingZeros(size int) (count int) {
-	for ; size > 1; size >>= 1 {
-		count++
-	}
-	return count
 }
 
 func appendString(to []byte, text string) ([]byte, error) {

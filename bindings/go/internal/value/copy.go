@@ -121,7 +121,7 @@ func (s *Shape) detach(value reflect.Value, texts bool) {
 		value.Set(s.copyMap(value, texts))
 	case ruleStruct:
 		for _, each := range s.members {
-			each.shape.detach(each.in(value), texts)
+			each.shape.detach(value.FieldByIndex(each.index), texts)
 		}
 	}
 }

@@ -163,14 +163,6 @@ func (known shapes) fillStruct(s *Shape, record *record) rule {
 	return ruleStruct
 }
 
-// in returns the value of a member in its struct.
-func (m member) in(record reflect.Value) reflect.Value {
-	if len(m.index) == 1 {
-		return record.Field(m.index[0])
-	}
-	return record.FieldByIndex(m.index)
-}
-
 // spend subtracts the bytes to which a value points from left. It returns 0 or less if the value cannot be shared.
 func (s *Shape) spend(value reflect.Value, left, depth int, owner Owner) int {
 	if left <= 0 || depth > sharedDepth {
@@ -220,7 +212,7 @@ func (s *Shape) spend(value reflect.Value, left, depth int, owner Owner) int {
 		return s.spendEntries(value, left-value.Len()*(s.key.size+s.item.size), depth, owner)
 	case ruleStruct:
 		for _, each := range s.members {
-			left = each.shape.spend(each.in(value), left, depth+1, owner)
+			left = each.shape.spend(value.FieldByIndex(each.index), left, depth+1, owner)
 		}
 		return left
 	}
