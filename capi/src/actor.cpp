@@ -14,7 +14,6 @@
 using motet::ActorRef;
 using motet::Cell;
 using motet::Code;
-using motet::Directive;
 using motet::Ptr;
 using motet::Result;
 using motet::Status;

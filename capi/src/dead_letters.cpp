@@ -6,8 +6,6 @@
 
 using motet::Code;
 using motet::Node;
-using motet::Ptr;
-using motet::Result;
 using motet::Status;
 using namespace motet::capi;
 

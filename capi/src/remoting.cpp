@@ -7,7 +7,6 @@
 
 using motet::Association;
 using motet::Node;
-using motet::Ptr;
 using motet::Result;
 using motet::Status;
 using namespace motet::capi;
