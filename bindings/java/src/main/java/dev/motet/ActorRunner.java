@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -348,30 +347,8 @@ final class ActorRunner {
         return tickType;
     }
 
-    void startTimer(
-            long actor,
-            long number,
-            Duration delay,
-            Duration interval,
-            boolean fixedRate,
-            byte[] payload,
-            byte[] trace) {
-        long pause = interval == null ? 0 : nanos(interval);
-        Motet.dispatcher_timer(
-                dispatcher, actor, number, nanos(delay), pause, fixedRate ? 1 : 0, tickType, payload, trace);
-    }
-
-    void cancelTimer(long actor, long number) {
-        Motet.dispatcher_timer_cancel(dispatcher, actor, number);
-    }
-
-    void setReceiveTimeout(long actor, Duration timeout) {
-        Motet.dispatcher_receive_timeout(dispatcher, actor, nanos(timeout));
-    }
-
-    /** Limits a duration to 292 years. */
-    private static long nanos(Duration duration) {
-        return TimeUnit.NANOSECONDS.convert(duration);
+    long dispatcher() {
+        return dispatcher;
     }
 
     /** Lets the system close though handlers have called {@code System.exit}. Returns whether any has. */

@@ -1,9 +1,11 @@
 package dev.motet;
 
+import dev.motet.internal.ffi.Motet;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -33,7 +35,10 @@ final class Timers {
         Timer timer = new Timer(key, runner.types().snapshot(message), interval == null);
         long number = numbers.getOrDefault(key, last + 1);
         byte[] payload = ByteBuffer.allocate(Long.BYTES).putLong(number).array();
-        runner.startTimer(actor, number, delay, interval, fixedRate, payload, trace);
+        long first = TimeUnit.NANOSECONDS.convert(delay); // At most 292 years.
+        long pause = interval == null ? 0 : TimeUnit.NANOSECONDS.convert(interval);
+        Motet.dispatcher_timer(
+                runner.dispatcher(), actor, number, first, pause, fixedRate ? 1 : 0, runner.tickType(), payload, trace);
         last = Math.max(last, number);
         numbers.put(key, number);
         timers.put(number, timer);
@@ -43,12 +48,12 @@ final class Timers {
         Long number = numbers.remove(key);
         if (number != null) {
             timers.remove(number);
-            runner.cancelTimer(actor, number);
+            Motet.dispatcher_timer_cancel(runner.dispatcher(), actor, number);
         }
     }
 
     void setReceiveTimeout(Duration timeout) {
-        runner.setReceiveTimeout(actor, timeout);
+        Motet.dispatcher_receive_timeout(runner.dispatcher(), actor, TimeUnit.NANOSECONDS.convert(timeout));
         receiveTimeout = timeout;
     }
 
@@ -63,7 +68,7 @@ final class Timers {
     void restartReceiveTimeout() {
         if (!receiveTimeout.isZero()) {
             try {
-                runner.setReceiveTimeout(actor, receiveTimeout);
+                setReceiveTimeout(receiveTimeout);
             } catch (MotetException closed) {
                 // The system has closed while the handler ran.
             }
