@@ -127,9 +127,7 @@ public final class ActorSystem implements AutoCloseable {
 
     /** Returns the schemas of all registered types as JSON, the file for {@code motet types --check} (docs/contracts.md). */
     public String schemas() {
-        long[] out = new long[1];
-        Motet.system_schemas(handle, out);
-        return Span.text(out[0]);
+        return Span.text(out -> Motet.system_schemas(handle, out));
     }
 
     /** Registers a codec for all message types whose names end with "+name". */
@@ -299,9 +297,8 @@ public final class ActorSystem implements AutoCloseable {
 
     /** Returns all nodes with which this system has exchanged data or tried to, in the order of their addresses. */
     public List<Peer> peers() {
-        long[] made = new long[1];
-        Motet.system_peers(handle, made);
-        return List.of((Peer[]) Decoder.decode(Codecs.take(made[0]), Peer[].class, this::ref));
+        return List.of((Peer[])
+                Decoder.decode(Codecs.take(made -> Motet.system_peers(handle, made)), Peer[].class, this::ref));
     }
 
     /**
@@ -338,16 +335,12 @@ public final class ActorSystem implements AutoCloseable {
 
     /** Returns the value of a key in the baggage of the current trace; empty if there is none. */
     public String baggage(String key) {
-        long[] out = new long[1];
-        Motet.trace_baggage(handle(), trace(), key, out);
-        return Span.text(out[0]);
+        return Span.text(out -> Motet.trace_baggage(handle(), trace(), key, out));
     }
 
     /** Returns the baggage of the current trace as the value of a baggage header; empty if there is none. */
     public String baggageHeader() {
-        long[] out = new long[1];
-        Motet.trace_baggage_header(handle(), trace(), out);
-        return Span.text(out[0]);
+        return Span.text(out -> Motet.trace_baggage_header(handle(), trace(), out));
     }
 
     /** Returns the shutdown of this system, and the tasks that run during it. */
@@ -541,14 +534,13 @@ public final class ActorSystem implements AutoCloseable {
         if (headers.traceparent().isEmpty() && headers.baggage().isEmpty()) {
             return null;
         }
-        long[] out = new long[1];
         try {
-            Motet.trace_import(handle, headers.traceparent(), headers.baggage(), out);
+            byte[] trace =
+                    Codecs.take(out -> Motet.trace_import(handle, headers.traceparent(), headers.baggage(), out));
+            return trace.length == 0 ? null : trace;
         } catch (MotetException.Closed ended) {
             return null; // The call with this trace reports it.
         }
-        byte[] trace = Codecs.take(out[0]);
-        return trace.length == 0 ? null : trace;
     }
 
     /**
@@ -564,12 +556,11 @@ public final class ActorSystem implements AutoCloseable {
             return new TraceBridge.Headers("", "");
         }
         String traceparent = Objects.requireNonNullElse(Span.format(trace), "");
-        long[] out = new long[1];
         try {
-            Motet.trace_baggage_header(handle, trace, out);
+            return new TraceBridge.Headers(
+                    traceparent, Span.text(out -> Motet.trace_baggage_header(handle, trace, out)));
         } catch (MotetException.Closed ended) {
             return new TraceBridge.Headers(traceparent, "");
         }
-        return new TraceBridge.Headers(traceparent, Span.text(out[0]));
     }
 }

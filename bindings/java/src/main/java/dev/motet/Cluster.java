@@ -7,7 +7,6 @@ import dev.motet.cluster.MemberRemoved;
 import dev.motet.cluster.MemberUp;
 import dev.motet.internal.ffi.Motet;
 import java.lang.ref.Reference;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -208,17 +207,14 @@ public final class Cluster {
      * motet/cluster.h lists the keys.
      */
     public String snapshot() {
-        long[] made = new long[1];
-        Motet.cluster_snapshot(system.handle(), made);
-        return new String(Codecs.take(made[0]), StandardCharsets.UTF_8);
+        return Span.text(made -> Motet.cluster_snapshot(system.handle(), made));
     }
 
     /** The result of motet_cluster_report(). */
     private record Report(ClusterState state, Map<String, Map<String, byte[]>> data, List<Suspicion> suspicions) {}
 
     private Report report() {
-        long[] made = new long[1];
-        Motet.cluster_report(system.handle(), made);
-        return (Report) Decoder.decode(Codecs.take(made[0]), Report.class, system::ref);
+        return (Report) Decoder.decode(
+                Codecs.take(made -> Motet.cluster_report(system.handle(), made)), Report.class, system::ref);
     }
 }

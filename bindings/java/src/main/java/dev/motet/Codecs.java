@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** The codecs of one system, by name. */
@@ -102,26 +103,24 @@ final class Codecs {
     }
 
     static byte[] toJson(byte[] msgpack) {
-        long[] made = new long[1];
-        Motet.json_from_msgpack(msgpack, made);
-        return take(made[0]);
+        return take(made -> Motet.json_from_msgpack(msgpack, made));
     }
 
     static byte[] fromJson(byte[] json) {
         if (json.length == 0) {
             return json;
         }
-        long[] made = new long[1];
-        Motet.json_to_msgpack(json, made);
-        return take(made[0]);
+        return take(made -> Motet.json_to_msgpack(json, made));
     }
 
-    /** Returns the bytes that a call of the C interface made, and frees them there. */
-    static byte[] take(long made) {
-        ByteBuffer lent = Motet.bytes_data(made);
+    /** Returns the bytes that a call of the C interface makes, and frees them there. It gets the place for their handle. */
+    static byte[] take(Consumer<long[]> call) {
+        long[] made = new long[1];
+        call.accept(made);
+        ByteBuffer lent = Motet.bytes_data(made[0]);
         byte[] bytes = new byte[lent.remaining()];
         lent.get(bytes);
-        Motet.bytes_free(made);
+        Motet.bytes_free(made[0]);
         return bytes;
     }
 

@@ -349,11 +349,10 @@ public final class Context {
         if (stored == 0) {
             return Optional.empty();
         }
-        long[] out = new long[1];
-        Motet.step_state(self.handle(), step, out);
+        byte[] data = Codecs.take(out -> Motet.step_state(self.handle(), step, out));
         String reason;
         try {
-            Object state = types.incoming(stored, Codecs.take(out[0]), null);
+            Object state = types.incoming(stored, data, null);
             if (type.isInstance(state)) {
                 return Optional.of(type.cast(state));
             }

@@ -37,10 +37,8 @@ final class SignalTypes {
 
     /** The component "ref" of a signal is the sender of the message, which is not in the payload. */
     private static Signal withSender(Signal signal, Shape shape, ActorRef sender) {
-        Object[] values = new Object[shape.keys.length];
-        for (int i = 0; i < values.length; i++) {
-            values[i] = i == shape.index("ref") ? sender : shape.get(signal, i);
-        }
+        Object[] values = shape.components(signal);
+        values[shape.index("ref")] = sender;
         return (Signal) shape.make(values);
     }
 

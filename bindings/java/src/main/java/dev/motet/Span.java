@@ -5,6 +5,7 @@ import dev.motet.ticket.FinishSpan;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.Consumer;
 
 /**
  * A unit of work in a trace. Until it is closed, it is the current span of the thread that has started it. Any
@@ -71,9 +72,7 @@ public final class Span implements AutoCloseable {
             throw new IllegalStateException("a failed span cannot be handed off; close it, or hand it off without "
                     + "fail() and put the error into its FinishSpan. The failure is " + text);
         }
-        long[] out = new long[1];
-        Motet.span_hand_off(open(), out);
-        return text(out[0]);
+        return text(out -> Motet.span_hand_off(open(), out));
     }
 
     /** Ends the span. */
@@ -102,8 +101,8 @@ public final class Span implements AutoCloseable {
         return Motet.trace_parse(traceparent, trace) < 0 ? null : trace;
     }
 
-    static String text(long made) {
-        return new String(Codecs.take(made), StandardCharsets.UTF_8);
+    static String text(Consumer<long[]> call) {
+        return new String(Codecs.take(call), StandardCharsets.UTF_8);
     }
 
     private synchronized Span changeBaggage(Runnable change) {
