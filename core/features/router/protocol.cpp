@@ -26,17 +26,13 @@ struct RoutedFields {
 }  // namespace
 
 ByteVector encode_routees(const std::vector<Routee> &routees) {
-    msgpack::sbuffer buffer;
-    msgpack::packer<msgpack::sbuffer> packer(buffer);
-    packer.pack_map(1);
-    packer.pack("routees");
-    packer.pack_array(static_cast<uint32_t>(routees.size()));
-    for (const Routee &routee : routees) {
-        const std::string path = routee.ref->full_path();
-        packer.pack_ext(path.size(), kRefExtension);
-        packer.pack_ext_body(path.data(), static_cast<uint32_t>(path.size()));
-    }
-    return {buffer.data(), buffer.data() + buffer.size()};
+    return encode_value([&](BodyPacker &packer) {
+        packer.pack_map(1).pack("routees").pack_array(static_cast<uint32_t>(routees.size()));
+        for (const Routee &routee : routees) {
+            const std::string path = routee.ref->full_path();
+            packer.pack_ext(path.size(), kRefExtension).pack_ext_body(path.data(), static_cast<uint32_t>(path.size()));
+        }
+    });
 }
 
 std::optional<std::string> decode_routee(Bytes body) {

@@ -5,6 +5,7 @@
 #include <msgpack.hpp>
 
 #include "core/base/trace/wire_context.h"
+#include "core/local/message/body.h"
 #include "core/local/message/signals.h"
 #include "core/remote/peer/peer.h"
 
@@ -13,8 +14,6 @@ namespace motet::deployment_message {
 namespace {
 
 constexpr size_t kMaxReason = 2048;  // bytes of the message of a failure
-
-using Packer = msgpack::packer<msgpack::sbuffer>;
 
 // Returns the beginning of a text in UTF-8, without a part of a character.
 std::string_view beginning(std::string_view text, size_t most) {
@@ -27,16 +26,15 @@ std::string_view beginning(std::string_view text, size_t most) {
     return text.substr(0, size);
 }
 
-msgpack::sbuffer pack(const char *key, std::string_view value, const Status &reason) {
-    msgpack::sbuffer buffer;
-    Packer packer(buffer);
-    packer.pack_map(3).pack(key).pack(value);
-    packer.pack("code").pack(static_cast<int32_t>(reason.code()));
-    packer.pack("error").pack(beginning(reason.message(), kMaxReason));
-    return buffer;
+ByteVector pack(const char *key, std::string_view value, const Status &reason) {
+    return encode_value([&](BodyPacker &packer) {
+        packer.pack_map(3).pack(key).pack(value);
+        packer.pack("code").pack(static_cast<int32_t>(reason.code()));
+        packer.pack("error").pack(beginning(reason.message(), kMaxReason));
+    });
 }
 
-void send(Peer &peer, Now now, wire::SystemKind kind, const Header &header, const msgpack::sbuffer &content) {
+void send(Peer &peer, Now now, wire::SystemKind kind, const Header &header, Bytes content) {
     uint8_t trace[wire::kTraceSize];
     write_wire_context(header.trace, trace);
     wire::System message;
@@ -44,18 +42,17 @@ void send(Peer &peer, Now now, wire::SystemKind kind, const Header &header, cons
     message.kind = kind;
     message.watchee = header.actor;
     message.watcher = header.proxy;
-    message.content = {reinterpret_cast<const uint8_t *>(content.data()), content.size()};
+    message.content = content;
     peer.messenger.send(now, message);
 }
 
 }  // namespace
 
 void send_create(Peer &peer, Now now, const Header &header, std::string_view type, Bytes arguments) {
-    msgpack::sbuffer content;
-    Packer packer(content);
-    packer.pack_map(2).pack("type").pack(type).pack("arguments");
-    const auto size = static_cast<uint32_t>(arguments.size());
-    packer.pack_bin(size).pack_bin_body(size > 0 ? reinterpret_cast<const char *>(arguments.data()) : "", size);
+    const ByteVector content = encode_value([&](BodyPacker &packer) {
+        packer.pack_map(2).pack("type").pack(type).pack("arguments");
+        pack_value(packer, arguments);
+    });
     send(peer, now, wire::SystemKind::create, header, content);
 }
 
