@@ -60,10 +60,9 @@ class RouterActor final : public Behavior {
     // Routees that failed in their start are created again after a pause, which grows with each failure.
     static constexpr Backoff kStartAgain{.least = kSecond, .most = 30 * kSecond};
 
-    Code add(const Envelope &request);
-    Code remove(const Envelope &request);
-    Code adjust(const Envelope &request);
-    Code refuse(const Envelope &request, Code cause);
+    Code add(Context &context, const Envelope &request);
+    Code remove(Context &context, const Envelope &request);
+    Code adjust(Context &context, const Envelope &request);
     void check();
     bool has_starting_routee() const;
     void resize(int64_t change);
@@ -95,20 +94,21 @@ Code RouterActor::receive(Context &context, const Envelope &envelope) {
         (void)context.reply(types::routees, encode_routees(router_.routees()->list));
         return Code::OK;
     case types::add_routee:
-        return add(envelope);
+        return add(context, envelope);
     case types::remove_routee:
-        return remove(envelope);
+        return remove(context, envelope);
     case types::adjust_pool_size:
-        return adjust(envelope);
+        return adjust(context, envelope);
     case types::replace_workers:
         replace_workers(self_, envelope);
         return Code::OK;
     case types::loads:
         if (std::optional<MetricValues> values = decode_loads(envelope.payload())) {
             router_.set_loads(std::move(*values));
-            return Code::OK;
+        } else {
+            context.drop(Code::MALFORMED);
         }
-        return refuse(envelope, Code::MALFORMED);
+        return Code::OK;
     case types::check:
         check();
         return Code::OK;
@@ -127,14 +127,15 @@ Code RouterActor::receive(Context &context, const Envelope &envelope) {
     }
 }
 
-Code RouterActor::add(const Envelope &request) {
+Code RouterActor::add(Context &context, const Envelope &request) {
     if (router_.shares_mailbox()) {
         return Code::UNHANDLED;  // only its own routees can use the shared mailbox
     }
     std::optional<std::string> path = decode_routee(request.payload());
     Result<Routee> routee = path ? Routee::find(self_.system(), *path) : Status(Code::MALFORMED, "");
     if (!routee.ok() || routee.value().ref->means(self_)) {
-        return refuse(request, Code::MALFORMED);
+        context.drop(Code::MALFORMED);
+        return Code::OK;
     }
     router_.add({routee.value()});
     if (routee.value().ref->incarnation() != 0) {
@@ -144,23 +145,25 @@ Code RouterActor::add(const Envelope &request) {
 }
 
 // All earlier messages have reached the removed routee. Its poison pill comes after them.
-Code RouterActor::remove(const Envelope &request) {
+Code RouterActor::remove(Context &context, const Envelope &request) {
     std::optional<std::string> path = decode_routee(request.payload());
     Result<Routee> wanted = path ? Routee::find(self_.system(), *path) : Status(Code::MALFORMED, "");
     if (!wanted.ok()) {
-        return refuse(request, Code::MALFORMED);
+        context.drop(Code::MALFORMED);
+        return Code::OK;
     }
     end(router_.take([&](const Routee &routee) { return routee.ref->means(*wanted.value().ref); }));
     return Code::OK;
 }
 
-Code RouterActor::adjust(const Envelope &request) {
+Code RouterActor::adjust(Context &context, const Envelope &request) {
     if (!pool_) {
         return Code::UNHANDLED;
     }
     std::optional<int64_t> change = decode_change(request.payload());
     if (!change) {
-        return refuse(request, Code::MALFORMED);
+        context.drop(Code::MALFORMED);
+        return Code::OK;
     }
     const int64_t by = std::clamp(*change, -kMaxPoolSize, kMaxPoolSize);
     if (cluster_) {
@@ -216,14 +219,6 @@ void RouterActor::resize(int64_t change) {
         }
     }
     end(router_.take([&](const Routee &routee) { return leaving.contains(routee.ref.get()); }));
-}
-
-// A malformed message is a dead letter.
-Code RouterActor::refuse(const Envelope &request, Code cause) {
-    if (Envelope *copy = request.copy()) {
-        self_.system().dead_letters().take(copy, cause, self_);
-    }
-    return Code::OK;
 }
 
 void RouterActor::end(const std::vector<Routee> &taken) {
