@@ -1,5 +1,6 @@
 #include "core/local/message/address.h"
 
+#include <algorithm>
 #include <charconv>
 
 #include "core/base/host.h"
@@ -9,15 +10,6 @@ namespace motet {
 namespace {
 
 bool is_letter_or_digit(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9'); }
-
-template <typename Accepts> bool only(std::string_view text, Accepts accepts) {
-    for (const char c : text) {
-        if (!accepts(c)) {
-            return false;
-        }
-    }
-    return true;
-}
 
 Status bad(std::string_view text, const std::string &reason) {
     return Status(Code::BAD_ADDRESS, "\"" + std::string(text) + "\" is not an address: " + reason);
@@ -38,7 +30,8 @@ Result<std::string> take_host(std::string_view &rest, std::string_view text) {
     } else {
         host = rest.substr(0, rest.find(':'));
         rest.remove_prefix(host.size());
-        valid = only(host, [](char c) { return is_letter_or_digit(c) || c == '.' || c == '-' || c == '_'; });
+        valid =
+            std::ranges::all_of(host, [](char c) { return is_letter_or_digit(c) || c == '.' || c == '-' || c == '_'; });
     }
     if (host.empty() || host.size() > kMaxHost || !valid) {
         return bad(text, "\"" + std::string(host) + "\" is not a host name, IPv4 address, or IPv6 address in brackets");
@@ -50,7 +43,7 @@ Result<std::string> take_host(std::string_view &rest, std::string_view text) {
 
 Status check_system_name(std::string_view name) {
     const bool valid = !name.empty() && name.size() <= kMaxSystemName && is_letter_or_digit(name.front()) &&
-                       only(name, [](char c) { return is_letter_or_digit(c) || c == '-' || c == '_'; });
+                       std::ranges::all_of(name, [](char c) { return is_letter_or_digit(c) || c == '-' || c == '_'; });
     if (valid) {
         return {};
     }
@@ -97,8 +90,9 @@ Result<Address> Address::parse(std::string_view text) {
     rest.remove_prefix(at + 1);
     if (address.protocol == kIpcProtocol) {
         address.host = rest;
-        const bool valid = !rest.empty() && rest.size() <= kMaxIpcName && is_letter_or_digit(rest.front()) &&
-                           only(rest, [](char c) { return is_letter_or_digit(c) || c == '-' || c == '_' || c == '.'; });
+        const bool valid =
+            !rest.empty() && rest.size() <= kMaxIpcName && is_letter_or_digit(rest.front()) &&
+            std::ranges::all_of(rest, [](char c) { return is_letter_or_digit(c) || c == '-' || c == '_' || c == '.'; });
         return valid ? Result<Address>(std::move(address))
                      : bad(text, "\"" + std::string(rest) +
                                      "\" is not the name of a local socket: 1 to 64 letters, "
