@@ -58,15 +58,13 @@ class Reader {
   private:
     Status setting(const toml::node &node) {
         std::string value;
-        bool first = true;
         if (const toml::array *array = node.as_array()) {
             for (auto &&item : *array) {
                 auto text = scalar(item);
                 if (!text || trim(*text).empty() || text->find(',') != std::string::npos) {
                     return refuse(item, "an item of a list is a text without commas, a number or a boolean");
                 }
-                value += (first ? "" : ",") + *text;
-                first = false;
+                value += (value.empty() ? "" : ",") + *text;
             }
         } else if (auto text = scalar(node)) {
             value = *text;

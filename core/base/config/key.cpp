@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <numeric>
 
+#include "core/base/text.h"
+
 namespace motet {
 namespace {
 
@@ -71,12 +73,7 @@ std::optional<std::vector<std::string>> split_key(std::string_view key) {
 }
 
 std::string join_key(const std::vector<std::string> &parts) {
-    std::string key;
-    for (const std::string &part : parts) {
-        key += key.empty() ? "" : ".";
-        key += is_bare(part) ? part : '"' + part + '"';
-    }
-    return key;
+    return joined(parts, ".", [](const std::string &part) { return is_bare(part) ? part : '"' + part + '"'; });
 }
 
 const Setting *find_setting(const std::vector<std::string> &parts) {

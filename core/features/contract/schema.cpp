@@ -169,11 +169,7 @@ const Dtype *find_dtype(std::string_view name) {
 }
 
 std::string all_dtypes() {
-    std::vector<std::string> names;
-    for (const Dtype &dtype : kDtypes) {
-        names.emplace_back(dtype.name);
-    }
-    return listed(names);
+    return joined(kDtypes, ", ", [](const Dtype &dtype) { return dtype.name; });
 }
 
 std::string_view dtype_of_list(const Type &type) {
