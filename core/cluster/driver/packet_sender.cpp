@@ -17,10 +17,7 @@ Ref PacketSender::receiver_at(const Address &address) {
     if (known != receivers_.end()) {
         return known->second;
     }
-    ActorPath path;
-    path.address = address;
-    path.elements = {"system", "cluster"};
-    Result<Ref> ref = system_->resolve(path);
+    Result<Ref> ref = system_->resolve(ActorPath{address, {"system", "cluster"}});
     if (!ref.ok()) {
         system_->log().warning("cluster: " + ref.status().message());
         return {};

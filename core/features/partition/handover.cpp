@@ -141,10 +141,7 @@ std::string Handover::mismatch() {
 }
 
 static void ask(System &system, Cell &endpoint, const Address &node, Bytes question) {
-    ActorPath path;
-    path.address = node;
-    path.elements = {"system", "handover"};
-    if (const Result<Ref> there = system.resolve(path); there.ok()) {
+    if (const Result<Ref> there = system.resolve(ActorPath{node, {"system", "handover"}}); there.ok()) {
         (void)there.value()->tell(types::handover_question, question, &endpoint, {});
     }
 }
