@@ -306,22 +306,15 @@ final class Encoder {
     private void writeTimestamp(Instant moment) {
         long seconds = moment.getEpochSecond();
         long nanoseconds = moment.getNano();
+        ByteBuffer content;
         if (seconds >>> 34 != 0) {
-            writeExtension(
-                    EXTENSION_TIMESTAMP,
-                    ByteBuffer.allocate(12)
-                            .putInt((int) nanoseconds)
-                            .putLong(seconds)
-                            .array());
+            content = ByteBuffer.allocate(12).putInt((int) nanoseconds).putLong(seconds);
         } else if (nanoseconds != 0 || seconds >>> 32 != 0) {
-            writeExtension(
-                    EXTENSION_TIMESTAMP,
-                    ByteBuffer.allocate(8).putLong(nanoseconds << 34 | seconds).array());
+            content = ByteBuffer.allocate(8).putLong(nanoseconds << 34 | seconds);
         } else {
-            writeExtension(
-                    EXTENSION_TIMESTAMP,
-                    ByteBuffer.allocate(4).putInt((int) seconds).array());
+            content = ByteBuffer.allocate(4).putInt((int) seconds);
         }
+        writeExtension(EXTENSION_TIMESTAMP, content.array());
     }
 
     private void writeExtension(byte type, byte[] content) {
