@@ -1,6 +1,5 @@
 #include "core/cluster/driver/cluster.h"
 
-#include <algorithm>
 #include <vector>
 
 #include "core/base/config/keys.h"

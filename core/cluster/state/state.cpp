@@ -1,7 +1,6 @@
 #include "core/cluster/state/state.h"
 
 #include <algorithm>
-#include <utility>
 
 namespace motet {
 

@@ -1,7 +1,5 @@
 #include "core/features/durable/durable_actor.h"
 
-#include <algorithm>
-
 #include "core/base/patience.h"
 #include "core/base/text.h"
 #include "core/features/durable/origin.h"

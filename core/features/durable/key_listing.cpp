@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "core/base/patience.h"
 #include "core/features/durable/durables.h"
 #include "core/features/durable/output.h"
 #include "core/local/actor/ask/ask.h"

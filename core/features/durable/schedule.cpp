@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <bitset>
-#include <chrono>
 #include <optional>
 #include <string>
 #include <utility>

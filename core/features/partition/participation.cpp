@@ -1,7 +1,5 @@
 #include "core/features/partition/participation.h"
 
-#include <algorithm>
-
 #include "core/base/hash.h"
 
 namespace motet {

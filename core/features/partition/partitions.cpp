@@ -1,6 +1,5 @@
 #include "core/features/partition/partitions.h"
 
-#include <algorithm>
 #include <msgpack.hpp>
 
 #include "core/base/hash.h"
