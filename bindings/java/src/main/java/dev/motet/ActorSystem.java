@@ -162,9 +162,14 @@ public final class ActorSystem implements AutoCloseable {
 
     /**
      * Returns the lasting reference of the entity with a key, on any member or client. It sends nothing: messages wait
-     * until a member hosts the name. Fails with {@link Code#BAD_NAME} for an empty or too long key.
+     * until a member hosts the name. Fails with {@link Code#BAD_NAME} for an empty or too long key, or one that is not Unicode.
      */
     public ActorRef entity(String name, String key) {
+        try {
+            Encoder.checkText(key); // Otherwise different keys could name the same entity.
+        } catch (TypeMismatch refused) {
+            throw MotetException.of(Code.BAD_NAME, "the key of an entity of " + name + ": " + refused.getMessage());
+        }
         return entity(name, key.getBytes(StandardCharsets.UTF_8));
     }
 

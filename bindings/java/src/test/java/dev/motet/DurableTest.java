@@ -317,6 +317,14 @@ class DurableTest {
     }
 
     @Test
+    void aKeyWithHalfASurrogatePairIsRefused() throws Exception {
+        inKit(() -> {
+            MotetException refused = assertThrows(MotetException.class, () -> system.entity("counters", "x\ud83d"));
+            assertEquals(Code.BAD_NAME, refused.code());
+        });
+    }
+
+    @Test
     void storedKeysAreListed() throws Exception {
         TestKit.run(1, made -> {
             startMember();
