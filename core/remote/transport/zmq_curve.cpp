@@ -52,6 +52,14 @@ Result<std::unique_ptr<ZmqCurve>> ZmqCurve::open(const CurveSettings &settings, 
     return curve;
 }
 
+bool ZmqCurve::needs_switch(Nanos now) {
+    if (now < next_switch_ || !posted_.own() || posted_.own()->open == keys_.open) {
+        return false;
+    }
+    next_switch_ = now + kSecond;
+    return true;
+}
+
 bool ZmqCurve::needs_reload(Nanos now) {
     if (now < next_check_) {
         return false;
@@ -60,7 +68,7 @@ bool ZmqCurve::needs_reload(Nanos now) {
     const Stamps present = stamps(settings_);
     const bool is_at_rest = std::exchange(checked_, present) == present;
     next_check_ = now + (present == read_ ? kSecond : kSecond / 2);
-    return (present != read_ && is_at_rest) || authorized_.is_due(now) || lags_behind_board();
+    return (present != read_ && is_at_rest) || authorized_.is_due(now);
 }
 
 Nanos ZmqCurve::watch(IoLoop &loop) {
@@ -102,9 +110,6 @@ std::string ZmqCurve::source() const {
 
 Status ZmqCurve::reload(const std::function<Status()> &use_key) {
     read_ = stamps(settings_);
-    if (Status used = lags_behind_board() ? switch_to(*posted_.own(), use_key) : Status(); !used.ok()) {
-        return used;
-    }
     if (Status read = authorized_.reload(next_check_, !authorized_.keys().contains(keys_.open)); !read.ok()) {
         return read;
     }
@@ -128,7 +133,7 @@ Status ZmqCurve::switch_to(const CurveKeyPair &keys, const std::function<Status(
     const CurveKeyPair before = std::exchange(keys_, keys);
     if (Status used = use_key(); !used.ok()) {
         keys_ = before;
-        read_ = {};
+        read_ = {};  // the next reload tries again, or at least ends the problem that this error has caused
         return used;
     }
     previous_ = before.open;

@@ -65,6 +65,13 @@ class ZmqCurve {
     // Returns where the keys of peers are, for errors.
     std::string source() const;
 
+    // Returns whether the board names another key for this node, at most once a second. See KeyRotation.
+    bool needs_switch(Nanos now);
+
+    // Takes that key. It reads no file, because one may be half written just now. use_key: see reload().
+    // REQUIRES: needs_switch() has returned true.
+    Status switch_key(const std::function<Status()> &use_key) { return switch_to(*posted_.own(), use_key); }
+
     // Returns whether a file has changed since it was read and has come to rest, or the list has expired.
     bool needs_reload(Nanos now);
 
@@ -76,7 +83,7 @@ class ZmqCurve {
     // Reads the files again. A valid list of authorized keys takes effect even if this node's own key causes an error.
     // Errors: those of open(), and INVALID_STATE if this node cannot use a new key of its own.
     // use_key: makes the sockets use a new key of this node. If it fails, the key stays, and the next check tries
-    // again. With a table, that happens in a later call, when the board says that the peers know the new key.
+    // again. With a table, the new key is only announced here, and switch_key() takes it when the peers know it.
     Status reload(const std::function<Status()> &use_key);
 
     // Returns the rights of a key as the node at an address; nothing: it may not be that node.
@@ -115,7 +122,6 @@ class ZmqCurve {
     };
 
     ZmqCurve(const CurveSettings &settings, Stamps read, const CurveKeyPair &keys, Ptr<KeyBoard> board);
-    bool lags_behind_board() const { return posted_.own() && posted_.own()->open != keys_.open; }
     Status switch_to(const CurveKeyPair &keys, const std::function<Status()> &use_key);
     std::optional<Request> next_request();
     std::vector<CurveKey> shared_keys() const;
@@ -138,6 +144,7 @@ class ZmqCurve {
     uint64_t seen_ = 0;         // identifies posted_
     std::deque<Request> held_;  // with unknown keys, the oldest first
     Nanos next_look_ = 0;       // at the board
+    Nanos next_switch_ = 0;     // the earliest time to try another one
     Nanos awaited_until_ = 0;   // a connection may wait for a key until then
     Nanos next_refresh_ = 0;    // the earliest time to ask for another read of the table
     bool wants_refresh_ = false;

@@ -111,6 +111,9 @@ Nanos ZmqTransport::turn() {
         for (const std::string &refused : curve_->authenticate(begin.mono)) {
             sink_->inbound_refused(refused);
         }
+        if (curve_->needs_switch(begin.mono)) {
+            switch_own_key();
+        }
         if (curve_->needs_reload(begin.mono)) {
             (void)reload_identities();  // the sink receives the result
         }
@@ -177,17 +180,30 @@ Status ZmqTransport::reload_identities() {
     if (!curve_) {
         return Status(Code::INVALID_STATE, "this system has no keys: remote.curve.enabled is off");
     }
-    Status read = curve_->reload([this] {
-        Status changed = listener_.change_own_key();
-        if (changed.ok()) {
-            connector_.change_own_key();
-            sink_->own_identity_changed(key_text(curve_->own_key()));
-        }
-        return changed;
-    });
+    Status read = curve_->reload([this] { return use_own_key(); });
     connector_.check_keys();
     sink_->identities_read(read);
     return read;
+}
+
+// A success says nothing about the files, so it must not end a problem that the sink has noted for them.
+void ZmqTransport::switch_own_key() {
+    const Status switched = curve_->switch_key([this] { return use_own_key(); });
+    connector_.check_keys();
+    if (switched.ok()) {
+        sink_->identities_changed();
+    } else {
+        sink_->identities_read(switched);
+    }
+}
+
+Status ZmqTransport::use_own_key() {
+    Status changed = listener_.change_own_key();
+    if (changed.ok()) {
+        connector_.change_own_key();
+        sink_->own_identity_changed(key_text(curve_->own_key()));
+    }
+    return changed;
 }
 
 }  // namespace motet

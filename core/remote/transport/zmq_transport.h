@@ -69,6 +69,8 @@ class ZmqTransport final : public Transport {
   private:
     Result<std::string> bind(const std::string &endpoint, bool both_families);
     Nanos turn();
+    void switch_own_key();
+    Status use_own_key();
     void report_ended_processes(Now now);
 
     const ZmqTransportSettings settings_;
