@@ -1,6 +1,9 @@
 // KeyBoard brings the public keys from the table of members (cluster.url) to the transports that need them: that of the
 // node, and those of its worker processes, which have no login. The node posts the keys in a file in memory, and each
 // transport looks there for changes. So neither side ever waits for the other.
+//
+// After the node has changed its key, the file also has its new secret key, which the workers need to follow it. So the
+// file has no name, and must be given to no process but a worker.
 // Knows: keys, and the addresses of their owners. Must never know: the database, sockets.
 #pragma once
 

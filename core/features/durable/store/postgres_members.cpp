@@ -217,6 +217,8 @@ class PostgresMembers final : public MemberTable {
         return status;
     }
 
+    // A changed key is offered at each read, because a standby that takes over may still have the old one. The UPDATE
+    // writes nothing if the row is right.
     Status member_keys(const KeyRound &round, const auto &take) {
         const std::string uid = pg_unsigned(round.uid);
         Status status;
