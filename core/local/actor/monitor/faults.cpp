@@ -68,11 +68,16 @@ void Faults::add_lost(Code cause, std::string_view target, const std::string &ty
 }
 
 void Faults::add_note(const char *source, const std::string &subject, Note note) {
-    constexpr size_t kMaxNotes = 10;
+    constexpr size_t kMaxGroups = 10;
+    constexpr size_t kMaxOfGroup = 3;
     const std::lock_guard lock(mutex_);
     std::map<std::string, Note> &notes = notes_[source];
     std::erase_if(notes, [&](const auto &each) { return each.second.until <= note.at || each.first == subject; });
-    if (notes.size() < kMaxNotes && note.until > note.at) {
+    std::map<std::string_view, size_t> of_group;
+    for (const auto &[other_subject, other] : notes) {
+        ++of_group[other.problem.actor.group];
+    }
+    if (++of_group[note.problem.actor.group] <= kMaxOfGroup && of_group.size() <= kMaxGroups && note.until > note.at) {
         notes.emplace(subject, std::move(note));
     }
 }

@@ -59,7 +59,7 @@ class ActorMonitor {
     TopActors &top_actors() { return top_actors_; }
 
     // Lists a problem for some time, in place of the last one with this source and subject; a time of 0 removes that.
-    // A source can have only a few problems at once, so that it cannot crowd out the others.
+    // A source can name only a few groups at once, each in a few problems, so that none can crowd out the others.
     void note_problem(const char *source, const std::string &subject, Problem problem, Nanos listed_for);
 
     // Adds a function that each tick calls for further problems. It must not block.

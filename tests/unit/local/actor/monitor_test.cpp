@@ -55,6 +55,26 @@ TEST(Faults, AFloodOfOtherLettersDoesNotHideLostMessages) {
     EXPECT_TRUE(later.problems.empty()) << "it ends with its cause";
 }
 
+TEST(Faults, ManyNotesOfOneGroupDoNotHideAnother) {
+    Faults faults;
+    for (int pool = 0; pool < 50; ++pool) {
+        for (int worker = 0; worker < 50; ++worker) {
+            const std::string group = "/user/pool" + std::to_string(pool);
+            const ActorId id{group + "/" + std::to_string(worker), group, {}};
+            faults.add_note("workers", id.path, {{"sick", "it fails", id}, kSecond, 30 * kSecond});
+        }
+    }
+    MonitorReport report;
+    faults.report(2 * kSecond, report);
+    std::map<std::string, int> lines;
+    for (const Problem &problem : report.problems) {
+        ++lines[problem.actor.group];
+    }
+    EXPECT_EQ(lines.size(), 10u);
+    EXPECT_EQ(lines["/user/pool0"], 3);
+    EXPECT_EQ(lines["/user/pool9"], 3);
+}
+
 TEST(Faults, RareFailuresAreNotAStorm) {
     Faults faults;
     const ActorId actor{"/user/accounts/3/singleton/c7", "/user/accounts", "c7"};
