@@ -154,6 +154,18 @@ async def client_finds_the_members_and_has_only_its_rights(cluster):
     await (await cluster.client()).ref(f"{members[0].address}/user/open").ask(Call(), PATIENCE)
 
 
+async def client_learns_the_members_only_from_one_that_opens_entities(cluster):
+    member = await cluster.member({"remote.trusted-selection-paths": "/user/open"})
+    member.host("private", Echo, partitions=1)
+    quick = {"cluster.client.heartbeat-interval": "200ms", "cluster.client.acceptable-pause": "3s"}
+    client = await cluster.client({"log.level": "info", **quick})
+    await cluster.logged("no member of the cluster answers")
+    await client.ref(f"{member.address}/user/open").ask(Call(), PATIENCE)  # so it is not the connection that fails
+    assert "provides the list of members" not in cluster.lines.text
+    member.host("public", Echo, partitions=1, open_to_clients=True)
+    await cluster.logged(f"{member.address} provides the list of members")
+
+
 async def row_of_a_client_gives_no_right_to_join(cluster):
     first, second = await cluster.member(), await cluster.member()
     key, public = cluster.make_key("client")
@@ -323,6 +335,7 @@ async def run_cases(database, chosen):
     cases = [
         stranger_gets_nothing_in,
         client_finds_the_members_and_has_only_its_rights,
+        client_learns_the_members_only_from_one_that_opens_entities,
         row_of_a_client_gives_no_right_to_join,
         restarted_node_is_reached_with_its_new_key,
         removed_rows_lose_their_connections,

@@ -1,7 +1,8 @@
 // Trust decides what clients may do on this node. A client is a peer that is not a member. They may send messages of
 // open types to open actors. An actor is open if the client has its full reference, or if the settings list its path.
 // An entity is open if this node has hosted its name as open.
-// All rules for the messages of clients are in why_refused(), which every message passes, however it has arrived.
+// Every message of a client passes why_refused(), however it has arrived. That also admits the questions for three
+// actors below /system, which decide themselves what they answer: the receptionist, the finder and the contracts.
 // Knows: settings, types, paths. Must never know: connections.
 #pragma once
 
