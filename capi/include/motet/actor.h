@@ -138,9 +138,9 @@ motet_system_register_actor(motet_system_t *system, const char *type, const mote
  *   supervision.within (0s)               the time in which restarts are counted. If only this is set, one restart is
  *                                         allowed. 0s: no end. Accepted: a duration
  *   supervision.backoff.min (0s)          the pause before a restart, which doubles with each further failure. Messages
- *                                         wait meanwhile. Without a pause, an actor that cannot start is stopped. One
- *                                         that cannot restart is stopped too, unless its restarts are limited.
- *                                         Accepted: a duration
+ *                                         wait meanwhile. Without a pause, an actor that fails at its first start is
+ *                                         stopped. One that fails during a restart is tried again only if its restarts
+ *                                         are limited, so that it cannot loop for ever. Accepted: a duration
  *   supervision.backoff.max (0s)          the longest pause. If it is shorter than the first one, all pauses are equal.
  *                                         Needs supervision.backoff.min or process.command. Accepted: a duration
  *   supervision.backoff.random (0)        up to this share of the pause is added at random. Needs
