@@ -97,6 +97,7 @@ if(NOT MOTET_SANITIZE)
         add_test(NAME source/${check} COMMAND ${PROJECT_SOURCE_DIR}/scripts/check/${check})
     endforeach()
     set_tests_properties(source/format source/sizes PROPERTIES COST 100)
+    set_tests_properties(source/sizes PROPERTIES LABELS extended)
     add_test(NAME source/pages COMMAND ${PROJECT_SOURCE_DIR}/scripts/check/pages WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
     add_test(NAME source/tables COMMAND ${PROJECT_SOURCE_DIR}/scripts/generate tables --check)
     add_test(NAME source/abi COMMAND ${PROJECT_SOURCE_DIR}/scripts/check/abi $<TARGET_FILE:motet>)
@@ -152,15 +153,16 @@ if(MOTET_BINDINGS)
     add_subdirectory(docs)
     # Clusters whose nodes join and leave. The last arguments are the first seed and the number of seeds.
     set(ledger /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/ledger/ledger_test.py ${PROJECT_BINARY_DIR})
-    add_test(NAME ledger/simulated COMMAND ${ledger} simulated 1 3)
-    add_test(NAME ledger/simulated/more COMMAND ${ledger} simulated 4 9)
+    add_test(NAME ledger/simulated COMMAND ${ledger} simulated 1 1)
+    add_test(NAME ledger/simulated/more COMMAND ${ledger} simulated 2 11)
     add_test(NAME ledger/simulated/close_with_open_ask COMMAND ${ledger} simulated 745263494 1)
     add_test(NAME ledger/simulated/close_after_crash COMMAND ${ledger} simulated 1098 1)
     add_test(NAME ledger/processes COMMAND ${ledger} processes 1 8)
     add_test(NAME ledger/workers
         COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/ledger/workers_test.py ${PROJECT_BINARY_DIR} 1 4)
     set_tests_properties(ledger/simulated ledger/simulated/more ledger/workers PROPERTIES COST 30)
-    set_tests_properties(ledger/simulated/more ledger/workers PROPERTIES LABELS extended)
+    set_tests_properties(ledger/simulated/more ledger/simulated/close_with_open_ask ledger/simulated/close_after_crash ledger/workers
+        PROPERTIES LABELS extended)
     set_tests_properties(ledger/processes PROPERTIES LABELS network)
 endif()
 
@@ -196,14 +198,9 @@ if(single_threaded)
         add_test(NAME sim/swarm/all COMMAND motet_sim --all)
         set_tests_properties(sim/swarm/all PROPERTIES TIMEOUT 1800 PROCESSORS 2 LABELS long)
     endif()
-    set(seeds 2)
     target_compile_options(test_sim PRIVATE -O0)  # its time is spent in the engine
     link_first(test_sim motet_sim_parts motet_core)
-    if(MOTET_SANITIZE)
-        set(seeds 1)  # the sanitizers slow a simulation down a lot
-    endif()
-    target_compile_definitions(test_sim PRIVATE MOTET_SIM_SEEDS=${seeds})
-    add_google_tests(test_sim COST 10)
+    add_google_tests(test_sim COST 10)  # with one seed; sim/seeds has more
 endif()
 
 # One scenario of actors that do everything at once: on threads, and on the deterministic dispatcher from seeds.
@@ -227,9 +224,12 @@ endif()
 target_compile_definitions(test_stress PRIVATE MOTET_STRESS_SEEDS=${seeds} MOTET_STRESS_ROUNDS=${rounds} MOTET_EXHAUSTION_STEP=${step})
 add_google_tests(test_stress COST 10)
 
-# The library from outside: in C++, as a peer of other languages, and in C. The build starts its steps in this order, so the short
-# ones of C fill its end.
+# The library from outside: in C++, with damaged input, as a peer of other languages, and in C. The build starts its steps in this
+# order, so the short ones of C fill its end.
 add_subdirectory(cpp)
+if(single_threaded)
+    add_subdirectory(fuzz)
+endif()
 add_subdirectory(polyglot)
 add_subdirectory(capi)
 add_subdirectory(console)
@@ -247,8 +247,3 @@ add_subdirectory(multinode)
 
 # Peers that do not keep to the protocol.
 add_subdirectory(hostile)
-
-# What others send, damaged.
-if(single_threaded)
-    add_subdirectory(fuzz)
-endif()

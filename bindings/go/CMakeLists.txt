@@ -37,6 +37,7 @@ set_tests_properties(go/vet PROPERTIES DEPENDS go/package)  # both need the comp
 
 # The bridge to OpenTelemetry is a module of its own, so the pattern ./... above leaves it out.
 add_go_test(vet/motetotel ${CMAKE_COMMAND} -E chdir motetotel ${GO} vet ./...)
+set_tests_properties(go/vet/motetotel PROPERTIES LABELS extended)  # it compiles OpenTelemetry first
 
 # What is committed is what SWIG makes of the headers.
 add_go_test(generated ${PROJECT_SOURCE_DIR}/scripts/generate go --check)

@@ -96,5 +96,5 @@ if(MOTET_TESTS)
         set_tests_properties(python/${name} PROPERTIES TIMEOUT 600 COST 10
             ENVIRONMENT "PYTHONPATH=${path};PYTHONDONTWRITEBYTECODE=1;PYTEST_DISABLE_PLUGIN_AUTOLOAD=1;MOTET_TEST_BUILD=${CMAKE_BINARY_DIR}")
     endforeach()
-    set_tests_properties(python/install PROPERTIES LABELS extended)
+    set_tests_properties(python/install python/typing PROPERTIES LABELS extended)
 endif()

@@ -6,9 +6,8 @@ if(MOTET_BINDINGS)
     foreach(language cpp python java go)
         add_test(NAME console/incidents/${language}
             COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/incidents_test.py ${PROJECT_BINARY_DIR} ${language})
-        set_tests_properties(console/incidents/${language} PROPERTIES TIMEOUT 600 COST 60)
+        set_tests_properties(console/incidents/${language} PROPERTIES TIMEOUT 600 COST 60 LABELS extended)
     endforeach()
-    set_tests_properties(console/incidents/cpp console/incidents/java console/incidents/go PROPERTIES LABELS extended)
 
     set(outages /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/outages_test.py ${PROJECT_BINARY_DIR})
     add_test(NAME console/outages COMMAND ${outages} Outages)

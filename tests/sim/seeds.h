@@ -14,7 +14,7 @@ namespace motet {
 inline std::vector<uint64_t> sim_seeds(double factor = 1) {
     const char *first = std::getenv("MOTET_SIM_SEED");
     const char *count = std::getenv("MOTET_SIM_SEEDS");
-    const double usual = count ? std::strtod(count, nullptr) : first ? 0 : MOTET_SIM_SEEDS;
+    const double usual = count ? std::strtod(count, nullptr) : first ? 0 : 1;
     std::vector<uint64_t> seeds(static_cast<size_t>(std::max(1.0, usual * factor)));
     std::iota(seeds.begin(), seeds.end(), first ? std::strtoull(first, nullptr, 10) : 1);
     return seeds;
