@@ -3,6 +3,7 @@
 #include <numeric>
 
 #include "core/local/actor/monitor/diagnosis.h"
+#include "core/local/actor/polled/polled_dispatcher.h"
 #include "tests/unit/local/actor/fixture.h"
 
 namespace motet {
