@@ -31,7 +31,7 @@
 //
 // A derived struct that adds fields declares all of them again, with their defaults and names.
 #define MOTET_FIELDS(...)                                                                                              \
-    static constexpr std::string_view motet_field_names = #__VA_ARGS__;                                                \
+    [[maybe_unused]] static constexpr std::string_view motet_field_names = #__VA_ARGS__;                               \
     static constexpr std::string_view motet_defaults(...) { return {}; }                                               \
     static constexpr ::motet::detail::Names motet_names(...) { return {}; }                                            \
     void motet_declares_fields() const {}                                                                              \
