@@ -6,7 +6,7 @@ target_include_directories(motet_core PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(motet_core PUBLIC Threads::Threads PRIVATE motet_warnings motet_msgpack PkgConfig::libzmq PkgConfig::libsodium spdlog::spdlog nlohmann_json::nlohmann_json motet_toml resolv
     PkgConfig::sqlite3 cctz::cctz motet_libpq)
 
-# One unit for each of the six folders.
+# One unit for each of the eight folders.
 set_target_properties(motet_core PROPERTIES UNITY_BUILD ${MOTET_UNITY} UNITY_BUILD_MODE GROUP)
 foreach(source ${core_sources})
     string(REGEX MATCH "^[a-z]+" folder ${source})

@@ -40,7 +40,7 @@ target_link_libraries(test_allocations PRIVATE motet_warnings)
 
 # The thread sanitizer checks only tests with threads. Simulations, decoders and pure state machines are not built with it.
 set(single_threaded ON)
-set(without_threads base/config/ remote/detect/ local/message/ cluster/membership/ cluster/state/ features/partition/
+set(without_threads base/config/ remote/detect/ local/message/ cluster/membership/ cluster/state/ "entity/(handover|partition|placement)/"
     "cluster/downing/(downing|resolver)_" "features/contract/(exchange|soundness|verdict)_"
     "features/map/(counters|crdts|entries|last_changes|quorums|replica)_")
 if(MOTET_SANITIZE STREQUAL "thread")
@@ -56,13 +56,12 @@ function(add_unit_tests target)
     target_compile_options(${target} PRIVATE -O0)
     link_first(${target} motet_core)
 endfunction()
-foreach(module base local remote cluster features node capi)
+foreach(module base local remote cluster features entity node capi)
     file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/unit/${module}/*.cpp)
     if(NOT single_threaded)
         list(JOIN without_threads "|" left_out)
         list(FILTER sources EXCLUDE REGEX "/unit/(${left_out})")
     endif()
-    list(FILTER sources EXCLUDE REGEX "/unit/features/durable/store/")
     add_unit_tests(test_${module} ${sources})
     add_google_tests(test_${module})
 endforeach()
@@ -70,17 +69,17 @@ target_link_libraries(test_capi PRIVATE motet_capi test_allocations)
 target_link_options(test_capi PRIVATE -Wl,--wrap=_ZN5motet14allocate_blockEm -Wl,--wrap=_ZN5motet22allocate_counted_blockEm)
 
 # The stores of durable actors. All tests of PostgreSQL share one server.
-file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/unit/features/durable/store/*.cpp)
+file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/unit/store/*.cpp)
 add_unit_tests(test_store ${sources})
 target_link_libraries(test_store PRIVATE PkgConfig::sqlite3 motet_libpq pq)
-add_test(NAME unit/features/durable/store COMMAND test_store --gtest_filter=-*Postgres*)
-add_test(NAME unit/features/durable/store/postgres
+add_test(NAME unit/store COMMAND test_store --gtest_filter=-*Postgres*)
+add_test(NAME unit/store/postgres
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/durable/postgres.py $<TARGET_FILE:test_store> --gtest_filter=*Postgres*)
-set_tests_properties(unit/features/durable/store/postgres PROPERTIES LABELS postgres)
+set_tests_properties(unit/store/postgres PROPERTIES LABELS postgres)
 foreach(pooler pgbouncer pgpool)
-    add_test(NAME unit/features/durable/store/${pooler} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/durable/postgres.py --${pooler}
+    add_test(NAME unit/store/${pooler} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/durable/postgres.py --${pooler}
         $<TARGET_FILE:test_store> --gtest_filter=Store*/Postgres)
-    set_tests_properties(unit/features/durable/store/${pooler} PROPERTIES LABELS postgres)
+    set_tests_properties(unit/store/${pooler} PROPERTIES LABELS postgres)
 endforeach()
 
 # These two read the whole engine with clang, which takes minutes. They run with the thread sanitizer.

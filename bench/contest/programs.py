@@ -43,12 +43,9 @@ class Build:
     def without_entities(self):
         """Returns the environment with which the programs of this build leave all accounts to the other node.
 
-        Configuration overrides code, so this also works for a commit whose programs know nothing of it. Entities were
-        once an option of partitions.
+        Configuration overrides code, so this also works for a commit whose programs know nothing of it.
         """
-        properties = (self.root / "core/features/partition/properties.def").read_text()
-        kind = "ENTITIES" if '"entities.weight"' in properties else "PARTITIONS"
-        return {f'MOTET_ACTOR__DEPLOYMENT__"/ACCOUNTS"__"{kind}__WEIGHT"': "0", "ONLY_ASKS": "yes"}
+        return {'MOTET_ACTOR__DEPLOYMENT__"/ACCOUNTS"__"ENTITIES__WEIGHT"': "0", "ONLY_ASKS": "yes"}
 
     def folder_for(self, path):
         return created(self.folder / "contest" / pathlib.Path(path).with_suffix(""))

@@ -4,7 +4,7 @@
 #include "capi/src/objects.h"
 #include "capi/src/send.h"
 #include "core/base/patience.h"
-#include "core/features/durable/step_ref.h"
+#include "core/entity/step/step_ref.h"
 
 using motet::Code;
 using motet::Status;

@@ -2,7 +2,7 @@
 // Knows: the gate of this thread. Must never know: why it holds messages back.
 #pragma once
 
-#include "core/features/durable/step_ref.h"
+#include "core/entity/step/step_ref.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/gates.h"
 

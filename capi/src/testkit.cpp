@@ -7,10 +7,10 @@
 
 #include "capi/src/config.h"
 #include "capi/src/objects.h"
-#include "core/features/durable/store/memory_store.h"
 #include "core/node/simulate/simulation.h"
 #include "core/node/testkit/dead_letter_watch.h"
 #include "core/node/testkit/probe.h"
+#include "core/store/memory/memory_store.h"
 
 using motet::Code;
 using motet::DeadLetterWatch;

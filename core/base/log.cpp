@@ -187,7 +187,11 @@ size_t Logger::category_of(std::string_view file) {
     for (int up = 0; up < 2 && found == kLogCategories.end() - 1; ++up) {
         file = file.substr(0, file.rfind('/'));
         const std::string_view folder = file.substr(file.rfind('/') + 1);
-        found = std::find(kLogCategories.begin(), found, folder == "durable" ? "store" : folder);
+        const bool is_durable = folder == "step" || folder == "delivery" || folder == "writer" || folder == "durable";
+        found = std::find(kLogCategories.begin(), found,
+                          is_durable           ? "store"
+                          : folder == "entity" ? "partition"
+                                               : folder);
     }
     return static_cast<size_t>(found - kLogCategories.begin());
 }

@@ -27,7 +27,8 @@ constexpr std::array<std::string_view, 5> kLogLevelNames = {"debug", "info", "wa
 std::optional<LogLevel> parse_log_level(std::string_view name);
 
 // The category of a line is the folder of the source file that logs it, or the folder above that one. The last category
-// stands for all other folders. The folder durable has the category store.
+// stands for all other folders. In core/entity, the folders of durable actors have the category store, and the others
+// partition.
 constexpr std::array<std::string_view, 10> kLogCategories = {"actor",  "client", "cluster", "map",    "partition",
                                                              "remote", "router", "store",   "worker", "system"};
 

@@ -1,9 +1,9 @@
 #include "core/node/modules.h"
 
-#include "core/features/durable/properties.h"
+#include "core/entity/durable/properties.h"
+#include "core/entity/properties.h"
 #include "core/features/load/load_actor.h"
 #include "core/features/map/properties.h"
-#include "core/features/partition/properties.h"
 #include "core/features/router/properties.h"
 #include "core/features/ticket/tickets.h"
 #include "core/features/topic/topics.h"
@@ -18,7 +18,7 @@ Modules all_modules() {
         &kActorModule,             //
         &kRemoteModule,            //
         &kTicketModule,            //
-        &kSingletonModule,         //
+        &kEntityModule,            //
         &durable::kDurableModule,  //
         &kMapModule,               //
         &kRouterModule,            //

@@ -10,11 +10,10 @@
 #include "core/base/trace/span_file.h"
 #include "core/base/version.h"
 #include "core/cluster/driver/cluster.h"
+#include "core/entity/durable/durables.h"
 #include "core/features/client/cluster_client.h"
 #include "core/features/client/receptionist.h"
 #include "core/features/contract/contracts.h"
-#include "core/features/durable/durables.h"
-#include "core/features/durable/store/members.h"
 #include "core/features/map/maps.h"
 #include "core/features/worker/worker_processes.h"
 #include "core/local/actor/lifecycle/grace_period.h"
@@ -27,6 +26,7 @@
 #include "core/node/modules.h"
 #include "core/remote/peer/remoting.h"
 #include "core/remote/transport/listen_plan.h"
+#include "core/store/members.h"
 
 namespace motet {
 
@@ -212,9 +212,9 @@ Status Node::begin(std::unique_ptr<Transport> transport) {
                     client     ? Health::Part::client
                     : cluster_ ? Health::Part::member
                                : Health::Part::none,
-                    [cluster = cluster_, singletons = singletons_] {
+                    [cluster = cluster_, host = partitions_] {
                         std::string hindrance = cluster ? cluster->hindrance() : std::string();
-                        return hindrance.empty() && singletons ? singletons->mismatch() : hindrance;
+                        return hindrance.empty() && host ? host->mismatch() : hindrance;
                     });
     Trends::add_to(*system_, remoting_);
     Result<Ptr<Console>> console = Console::open(*system_, cluster_, *health_);
@@ -279,12 +279,12 @@ Status Node::begin_membership() {
     remoting_->on_process_ended([cluster = cluster_.get()](const UniqueAddress &peer) {
         (void)cluster->confirm_dead(peer);  // it may not be a member
     });
-    Result<Ptr<Singletons>> singletons = Singletons::create(system_, cluster_);
-    if (!singletons.ok()) {
-        return std::move(singletons.status());
+    Result<Ptr<PartitionHost>> host = PartitionHost::create(system_, cluster_);
+    if (!host.ok()) {
+        return std::move(host.status());
     }
-    singletons_ = std::move(singletons.value());
-    system_->extensions().add(singletons_);
+    partitions_ = std::move(host.value());
+    system_->extensions().add(partitions_);
     if (Status opened = open_receptionist(*system_, cluster_); !opened.ok()) {
         return opened;
     }
@@ -521,11 +521,11 @@ void Node::add_cluster_tasks() {
     });
     add_task(phases::cluster_exiting, "wait until the others know",
              [cluster](const Done &done) { cluster->when(Milestone::exiting, done); });
-    add_task(phases::cluster_exiting, "hand over the singletons", [cluster, all = singletons_.get()](const Done &done) {
-        cluster->when(Milestone::exiting, [all = Ptr<Singletons>(all), done] { all->leave(false, done); });
+    add_task(phases::cluster_exiting, "hand over the partitions", [cluster, all = partitions_.get()](const Done &done) {
+        cluster->when(Milestone::exiting, [all = Ptr<PartitionHost>(all), done] { all->leave(false, done); });
     });
-    add_task(phases::cluster_exiting_done, "pass on what the singletons have left",
-             [all = singletons_.get()](const Done &done) { all->leave(true, done); });
+    add_task(phases::cluster_exiting_done, "pass on what the partitions have left",
+             [all = partitions_.get()](const Done &done) { all->leave(true, done); });
     add_task(phases::cluster_shutdown, "end the membership", [cluster](const Done &done) {
         cluster->confirm_exit();
         cluster->when(Milestone::ended, done);

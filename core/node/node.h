@@ -12,7 +12,7 @@
 #include "core/base/trace/exporter.h"
 #include "core/cluster/driver/cluster.h"
 #include "core/cluster/table/table_keys.h"
-#include "core/features/partition/singletons.h"
+#include "core/entity/partition/partition_host.h"
 #include "core/local/actor/system.h"
 #include "core/local/shutdown/coordinated_shutdown.h"
 #include "core/node/console/console.h"
@@ -111,7 +111,7 @@ class Node final : public RefCounted {
     Ptr<KeyBoard> key_board_;           // if keys come from that table
     Ptr<TableKeys> table_keys_;         // if it reads those keys, or is a client of the table
     Ptr<Cluster> cluster_;
-    Ptr<Singletons> singletons_;  // if it has a cluster
+    Ptr<PartitionHost> partitions_;  // if it has a cluster
     Ptr<CoordinatedShutdown> shutdown_;
     std::unique_ptr<SpanExporter> exporter_;
     std::optional<Health> health_;

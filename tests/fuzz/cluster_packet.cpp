@@ -1,7 +1,7 @@
 // Packets of the membership protocol.
 #include "core/cluster/state/codec.h"
-#include "core/features/partition/participation.h"
-#include "core/features/partition/share.h"
+#include "core/entity/placement/participation.h"
+#include "core/entity/placement/share.h"
 #include "tests/fuzz/fuzz.h"
 
 MOTET_FUZZER(cluster_packet, data, size) {

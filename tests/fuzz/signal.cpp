@@ -1,7 +1,7 @@
 // Bodies of messages that the engine reads: failures, dead letters, requests to routers, and messages of a cluster and
 // its clients.
+#include "core/entity/placement/share.h"
 #include "core/features/client/protocol.h"
-#include "core/features/partition/share.h"
 #include "core/features/router/hash_key.h"
 #include "core/features/router/protocol.h"
 #include "core/local/message/decode.h"

@@ -1,10 +1,10 @@
 // Rows of a store, as an array in the binary format of PostgreSQL. A row can come from another release, a damaged
 // backup or a hand-written UPDATE. Each is used as a post and as a state.
-#include "core/features/durable/erased_fields.h"
-#include "core/features/durable/origin.h"
-#include "core/features/durable/store/postgres_values.h"
-#include "core/features/durable/store/rules.h"
-#include "core/features/durable/stored_message.h"
+#include "core/entity/step/erased_fields.h"
+#include "core/entity/step/origin.h"
+#include "core/entity/step/stored_message.h"
+#include "core/store/postgres/postgres_values.h"
+#include "core/store/rules.h"
 #include "tests/fuzz/fuzz.h"
 
 namespace motet::durable {

@@ -20,8 +20,8 @@ TYPES = {
         SubscribeEntries GetData SubscribeData GetListing GetLoads ticket.Question ticket.Answer contract.Summary
         contract.Request contract.Page Post Posted entities.Question""",
     MEMBER: """PoisonPill Kill Stopped GetRoutees Routees AddRoutee RemoveRoutee AdjustPoolSize Broadcast
-        ConsistentHashableEnvelope StopAfterCalls Flush Flushed singleton.Recall SetPartitionShare singleton.Question
-        singleton.Answer handover.Question handover.Answer Entry Entries map.Exchange PutEntry AddToCounter AddToSet
+        ConsistentHashableEnvelope StopAfterCalls Flush Flushed partition.Recall SetPartitionShare partition.Question
+        partition.Answer handover.Question handover.Answer Entry Entries map.Exchange PutEntry AddToCounter AddToSet
         RemoveFromSet SetFlag SetRegister RemoveData DataUpdated MergedData map.Quorum cluster.Packet Subscribe
         ListKeys KeyPage WorkersReplaced
         Unsubscribe Subscribed Unsubscribed WatchListing Listing topic.Update WatchLoads SetLoad Loads load.Gossip
@@ -43,7 +43,7 @@ NEEDED = {f"motet.{name}": rights for rights, names in TYPES.items() for name in
 # In these protocols, a node may send only in its own name.
 PROTOCOLS = {
     f"motet.{name}"
-    for name in """singleton.Recall singleton.Question singleton.Answer handover.Question handover.Answer \
+    for name in """partition.Recall partition.Question partition.Answer handover.Question handover.Answer \
 client.Question client.Answer
     map.Exchange map.Quorum cluster.Packet topic.Update load.Gossip ticket.Question ticket.Answer
     contract.Summary contract.Request contract.Page console.Question console.Answer durable.Wake

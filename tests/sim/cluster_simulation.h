@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "core/cluster/membership/membership.h"
-#include "core/features/partition/participation.h"
+#include "core/entity/placement/participation.h"
 #include "core/node/simulate/network.h"
 #include "core/node/simulate/scheduler.h"
 

@@ -5,11 +5,10 @@
 
 #include <msgpack.hpp>
 
-#include "core/features/durable/durable_actor.h"
-#include "core/features/durable/durables.h"
-#include "core/features/durable/step_ref.h"
-#include "core/features/durable/store/memory_store.h"
-#include "core/features/durable/stored_message.h"
+#include "core/entity/durable/durables.h"
+#include "core/entity/step/durable_actor.h"
+#include "core/entity/step/step_ref.h"
+#include "core/entity/step/stored_message.h"
 #include "core/local/actor/ask/continuations.h"
 #include "core/local/actor/ask/future.h"
 #include "core/local/actor/context.h"
@@ -18,6 +17,7 @@
 #include "core/local/message/decode.h"
 #include "core/local/message/post.h"
 #include "core/node/modules.h"
+#include "core/store/memory/memory_store.h"
 #include "tests/sim/troubled_cluster.h"
 
 namespace motet::durable_test {

@@ -4,7 +4,7 @@
 #include <bit>
 
 #include "core/cluster/state/reachability.h"
-#include "core/features/partition/allocation.h"
+#include "core/entity/placement/allocation.h"
 
 namespace motet {
 
@@ -443,7 +443,7 @@ bool Invariants::is_given_up_by(const std::vector<UniqueAddress> &others, const 
         const uint32_t slot = simulation_.slot_of(node.address);
         const Membership *machine = simulation_.active(slot) ? simulation_.life(slot).machine.get() : nullptr;
         return machine && machine->self() == node && machine->state().fingerprint() == state.fingerprint() &&
-               !singletons_.contains(node.uid);
+               !partitions_.contains(node.uid);
     });
 }
 
@@ -460,30 +460,30 @@ void Invariants::check_singleton(const Life &life) {
         observer.is_incumbent = incumbent && incumbent->uid() == uid;
     }
     const bool is_own = observer.is_incumbent;
-    const bool has = singletons_.contains(uid);
+    const bool has = partitions_.contains(uid);
     if (machine.ended() || (!has && !is_own)) {
-        singletons_.erase(uid);
+        partitions_.erase(uid);
         return;
     }
     if (has != is_own) {
         Allocation allocation(ClusterSimulation::kSingleton, {}, 0);
         const Assignment assignment = allocation.assignment(machine, {local, 0}, 0);
         if (has && !assignment.keeps) {
-            singletons_.erase(uid);
+            partitions_.erase(uid);
             return;
         }
         if (!has && (assignment.wait > 0 || !is_given_up_by(allocation.others(), machine.state()))) {
             return;
         }
-        singletons_[uid] = life.slot;
+        partitions_[uid] = life.slot;
     }
     if (machine.quorum_lease().valid_until() <= local || two_sides_allowed_ || overlap_allowed_) {
         return;
     }
-    std::erase_if(singletons_, [this](const auto &entry) {
+    std::erase_if(partitions_, [this](const auto &entry) {
         return !simulation_.active(entry.second) || simulation_.life(entry.second).machine->self().uid != entry.first;
     });
-    for (const auto &[holder, slot] : singletons_) {
+    for (const auto &[holder, slot] : partitions_) {
         const Life &other = simulation_.life(slot);
         const Nanos until = other.machine->quorum_lease().valid_until();
         if (slot != life.slot && other.machine->cluster() == machine.cluster() && until > 0 &&

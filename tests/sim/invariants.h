@@ -119,7 +119,7 @@ class Invariants final : public ClusterSimulation::Checker {
     std::unordered_map<uint64_t, MemberStatus> furthest_;  // uid -> the latest status that any node knows
     std::unordered_map<uint64_t, uint64_t> downed_by_;     // uid -> the node that first declared it down
     std::map<uint64_t, uint32_t> given_up_;                // uid of a running node that was declared down -> its slot
-    std::map<uint64_t, uint32_t> singletons_;              // uid of a node that has started the singleton -> its slot
+    std::map<uint64_t, uint32_t> partitions_;              // uid of a node that has started the singleton -> its slot
     std::map<std::pair<uint64_t, uint64_t>, uint64_t> states_;  // fingerprint -> a hash of the state
     // Fingerprint -> bits of the nodes that have really had this state, among the nodes that others claim have seen it.
     std::map<std::pair<uint64_t, uint64_t>, std::vector<uint8_t>> seen_;

@@ -3,7 +3,7 @@
 
 #include <msgpack.hpp>
 
-#include "core/features/partition/entity_directory.h"
+#include "core/entity/directory/entity_directory.h"
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/entity_ref.h"
@@ -13,7 +13,7 @@
 #include "core/node/modules.h"
 #include "core/node/simulate/simulation.h"
 #include "tests/sim/troubled_cluster.h"
-#include "tests/unit/features/partition/share_request.h"
+#include "tests/unit/entity/placement/share_request.h"
 #include "tests/unit/local/actor/fixture.h"
 
 namespace motet {

@@ -1,7 +1,7 @@
 // Partitions on simulated nodes that leave, crash, restart and lose contact.
 #include <gtest/gtest.h>
 
-#include "core/features/partition/entities.h"
+#include "core/entity/instance/entity_parent.h"
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/entity_ref.h"
@@ -13,7 +13,7 @@
 #include "tests/sim/fencing_tokens.h"
 #include "tests/sim/seeds.h"
 #include "tests/sim/troubled_cluster.h"
-#include "tests/unit/features/partition/share_request.h"
+#include "tests/unit/entity/placement/share_request.h"
 #include "tests/unit/local/actor/fixture.h"
 
 namespace motet {
@@ -242,9 +242,9 @@ Envelope *payment_to(TypeId type, const std::string &key) {
 }
 
 Ptr<const Props> partition_of_bank(System &system, Ptr<const Props> teller, Nanos passivate_after = 0) {
-    return entities_props({.count = 1, .passivate_after = passivate_after},
-                          system.extensions().entities()->group("bank"), make_counted<LocalPartition>(Ptr<Allocator>()),
-                          std::move(teller), 1000);
+    return entity_parent_props({.count = 1, .passivate_after = passivate_after},
+                               system.extensions().entities()->group("bank"),
+                               make_counted<LocalPartition>(Ptr<Allocator>()), std::move(teller), 1000);
 }
 
 TEST(Partitions, AreSpreadEvenlyAndReachedFromAll) {

@@ -1,4 +1,4 @@
-// Singletons on simulated nodes that leave, crash, restart and lose contact.
+// PartitionHost on simulated nodes that leave, crash, restart and lose contact.
 #include <gtest/gtest.h>
 
 #include "core/local/actor/context.h"

@@ -64,8 +64,8 @@ constexpr TypeId remove_routee = 51;                  // motet.RemoveRoutee
 constexpr TypeId adjust_pool_size = 52;               // motet.AdjustPoolSize
 constexpr TypeId broadcast = 53;                      // motet.Broadcast
 constexpr TypeId consistent_hashable_envelope = 54;   // motet.ConsistentHashableEnvelope
-constexpr TypeId singleton_question = 55;             // motet.singleton.Question
-constexpr TypeId singleton_answer = 56;               // motet.singleton.Answer
+constexpr TypeId partition_question = 55;             // motet.partition.Question
+constexpr TypeId partition_answer = 56;               // motet.partition.Answer
 constexpr TypeId handover_question = 57;              // motet.handover.Question
 constexpr TypeId handover_answer = 58;                // motet.handover.Answer
 constexpr TypeId client_question = 59;                // motet.client.Question
@@ -88,7 +88,7 @@ constexpr TypeId catch_up_mark = 75;                  // motet.CatchUpMark
 constexpr TypeId children_caught_up = 76;             // motet.ChildrenCaughtUp
 constexpr TypeId flush = 77;                          // motet.Flush
 constexpr TypeId flushed = 78;                        // motet.Flushed
-constexpr TypeId singleton_recall = 79;               // motet.singleton.Recall
+constexpr TypeId partition_recall = 79;               // motet.partition.Recall
 constexpr TypeId entities_question = 80;              // motet.entities.Question
 constexpr TypeId entities_answer = 81;                // motet.entities.Answer
 constexpr TypeId list_keys = 82;                      // motet.ListKeys
@@ -191,8 +191,8 @@ constexpr EngineType kEngineTypes[] = {
     {types::adjust_pool_size, "motet.AdjustPoolSize", TypeGroup::request, Rights::member, Sender::any},
     {types::broadcast, "motet.Broadcast", TypeGroup::request, Rights::member, Sender::any},
     {types::consistent_hashable_envelope, "motet.ConsistentHashableEnvelope", TypeGroup::request, Rights::member, Sender::any},
-    {types::singleton_question, "motet.singleton.Question", TypeGroup::protocol, Rights::member, Sender::peer},
-    {types::singleton_answer, "motet.singleton.Answer", TypeGroup::protocol, Rights::member, Sender::peer},
+    {types::partition_question, "motet.partition.Question", TypeGroup::protocol, Rights::member, Sender::peer},
+    {types::partition_answer, "motet.partition.Answer", TypeGroup::protocol, Rights::member, Sender::peer},
     {types::handover_question, "motet.handover.Question", TypeGroup::protocol, Rights::member, Sender::peer},
     {types::handover_answer, "motet.handover.Answer", TypeGroup::protocol, Rights::member, Sender::peer},
     {types::client_question, "motet.client.Question", TypeGroup::protocol, Rights::client, Sender::peer},
@@ -215,7 +215,7 @@ constexpr EngineType kEngineTypes[] = {
     {types::children_caught_up, "motet.ChildrenCaughtUp", TypeGroup::signal, Rights::self, Sender::any},
     {types::flush, "motet.Flush", TypeGroup::signal, Rights::member, Sender::any},
     {types::flushed, "motet.Flushed", TypeGroup::signal, Rights::member, Sender::any},
-    {types::singleton_recall, "motet.singleton.Recall", TypeGroup::protocol, Rights::member, Sender::peer},
+    {types::partition_recall, "motet.partition.Recall", TypeGroup::protocol, Rights::member, Sender::peer},
     {types::entities_question, "motet.entities.Question", TypeGroup::protocol, Rights::client, Sender::peer},
     {types::entities_answer, "motet.entities.Answer", TypeGroup::protocol, Rights::member, Sender::peer},
     {types::list_keys, "motet.ListKeys", TypeGroup::request, Rights::member, Sender::any},

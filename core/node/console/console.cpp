@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/base/process_usage.h"
-#include "core/features/durable/durables.h"
+#include "core/entity/durable/durables.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/path.h"
 #include "core/node/manage/drain_command.h"

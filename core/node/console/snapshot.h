@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "core/base/log.h"
-#include "core/features/durable/store_report.h"
-#include "core/features/partition/report.h"
+#include "core/entity/partition/report.h"
+#include "core/entity/step/store_report.h"
 #include "core/local/actor/monitor/report.h"
 
 namespace motet::console {

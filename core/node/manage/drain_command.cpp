@@ -1,7 +1,7 @@
 #include "core/node/manage/drain_command.h"
 
 #include "core/base/text.h"
-#include "core/features/partition/singletons.h"
+#include "core/entity/partition/partition_host.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -41,7 +41,7 @@ Result<std::string> drain_status(Cluster &cluster, System &system, bool json) {
         return read.ok() ? Status(Code::INVALID_STATE, "this node is not drained, or motet undrain has ended its drain")
                          : std::move(read);
     }
-    const auto [moving, staying] = system.extensions().find<Singletons>()->remainder();
+    const auto [moving, staying] = system.extensions().find<PartitionHost>()->remainder();
     if (moving == 0 && !staying.empty()) {
         return Status(
             Code::INVALID_STATE,

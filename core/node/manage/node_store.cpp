@@ -6,7 +6,7 @@
 #include <memory>
 
 #include "core/base/patience.h"
-#include "core/features/durable/durables.h"
+#include "core/entity/durable/durables.h"
 
 namespace motet {
 

@@ -10,10 +10,10 @@
 #include "core/base/config/value.h"
 #include "core/base/json.h"
 #include "core/base/text.h"
-#include "core/features/durable/store/rules.h"
 #include "core/local/actor/path.h"
 #include "core/local/message/codec.h"
 #include "core/local/message/timestamp.h"
+#include "core/store/rules.h"
 
 namespace motet {
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/features/durable/store/store.h"
+#include "core/store/store.h"
 
 namespace motet {
 

@@ -1,8 +1,8 @@
 #include "core/node/simulate/simulation.h"
 
 #include "core/base/config/cluster_use.h"
-#include "core/features/durable/durables.h"
-#include "core/features/durable/store/memory_store.h"
+#include "core/entity/durable/durables.h"
+#include "core/store/memory/memory_store.h"
 
 namespace motet {
 

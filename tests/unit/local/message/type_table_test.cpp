@@ -53,9 +53,9 @@ const std::set<TypeId> kForMembers{types::poison_pill,
                                    types::stop_after_calls,
                                    types::flush,
                                    types::flushed,
-                                   types::singleton_recall,
-                                   types::singleton_question,
-                                   types::singleton_answer,
+                                   types::partition_recall,
+                                   types::partition_question,
+                                   types::partition_answer,
                                    types::handover_question,
                                    types::handover_answer,
                                    types::cluster_packet,
@@ -97,8 +97,8 @@ TEST(TypeTable, ProtocolTypesAreMarked) {
             type == types::map_exchange || type == types::map_quorum || type == types::cluster_packet ||
             type == types::ticket_question || type == types::ticket_answer || type == types::topic_update ||
             type == types::load_gossip || type == types::console_question || type == types::console_answer ||
-            type == types::durable_wake || (type >= types::singleton_recall && type <= types::entities_answer) ||
-            (type >= types::singleton_question && type <= types::client_answer) ||
+            type == types::durable_wake || (type >= types::partition_recall && type <= types::entities_answer) ||
+            (type >= types::partition_question && type <= types::client_answer) ||
             (type >= types::contract_summary && type <= types::contract_page);
         EXPECT_EQ(is_protocol(type), expected) << type;
     }

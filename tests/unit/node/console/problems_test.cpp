@@ -7,7 +7,6 @@
 
 #include "core/features/client/protocol.h"
 #include "core/features/contract/contracts.h"
-#include "core/features/durable/store/memory_store.h"
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/context.h"
 #include "core/local/message/post.h"
@@ -15,6 +14,7 @@
 #include "core/node/manage/trends.h"
 #include "core/node/modules.h"
 #include "core/node/simulate/simulation.h"
+#include "core/store/memory/memory_store.h"
 
 namespace motet::problems_test {
 

@@ -1,0 +1,103 @@
+#include "core/entity/delivery/awaited_replies.h"
+
+#include <iterator>
+
+#include "core/base/patience.h"
+#include "core/entity/step/stored_message.h"
+#include "core/local/actor/ask/ask.h"
+
+namespace motet::durable {
+
+// An ask, its id and its entry take less than 1 KiB, so these are at most 256 MiB.
+constexpr int64_t kMaxAwaitedOfNode = 256 << 10;
+
+static const store::Receipt &confirmation() {
+    static const store::Receipt posted{.path = {}, .once = {}, .type = "motet.Posted", .data = "\x80"};
+    return posted;
+}
+
+// Clients can take only half of the room, so that they cannot lock out the members.
+Status AwaitedReplies::check_room(const store::Post &post) {
+    constexpr size_t kMaxOfId = 256;  // add() looks at each of them
+    if (const int64_t limit = kMaxAwaitedOfNode / (post.client != 0 ? 2 : 1); queue_.add_awaited(0) >= limit) {
+        return {Code::QUEUE_FULL,
+                std::to_string(limit) + " posts already wait for their replies on its node; repeat it later"};
+    }
+    if (waiters_.count(post.once) >= kMaxOfId) {
+        return {Code::QUEUE_FULL,
+                std::to_string(kMaxOfId) + " calls already wait for the post with this id; repeat it later"};
+    }
+    return {};
+}
+
+// An ask repeats its post when it has waited for long, and must not get two replies for that.
+void AwaitedReplies::add(const std::string &once, const Envelope &post, Cell &receiver, bool wants_reply) {
+    if (!post.sender()) {
+        return;
+    }
+    Waiter waiter{hold(post.sender()), Ptr<Cell>(&receiver), post.trace(), wants_reply};
+    for (auto [each, end] = waiters_.equal_range(once); each != end; ++each) {
+        if (ActorRef::same(*each->second.ask, *waiter.ask)) {
+            each->second = std::move(waiter);
+            return;
+        }
+    }
+    waiters_.emplace(once, std::move(waiter));
+    queue_.add_awaited(1);
+}
+
+std::vector<AwaitedReplies::Waiter> AwaitedReplies::take(std::pair<Waiters::iterator, Waiters::iterator> range) {
+    std::vector<Waiter> taken;
+    for (auto each = range.first; each != range.second; ++each) {
+        if (const Call *call = each->second.ask->call(); !call || call->status() == Code::OK) {
+            taken.push_back(each->second);
+        }
+    }
+    queue_.add_awaited(-std::distance(range.first, range.second));
+    waiters_.erase(range.first, range.second);
+    return taken;
+}
+
+void AwaitedReplies::answer(const store::Receipt &receipt) {
+    for (const Waiter &each : take(waiters_.equal_range(receipt.once))) {
+        answer(each.wants_reply ? receipt : confirmation(), *each.ask, *each.receiver, each.trace);
+    }
+}
+
+void AwaitedReplies::answer(const store::Receipt &receipt, const ActorRef &ask, const Cell &receiver,
+                            const TraceContext &trace) {
+    if (const TypeId type = learn_type(receipt.type); type != 0) {
+        hold(&ask)->deliver(
+            patiently([&] { return Envelope::certain(type, view_of(receipt.data), &receiver, trace); }));
+    } else {
+        Ask::fail(&ask, trace, Code::FAILED,
+                  "the post has taken effect, but its host cannot use the name of the type of its reply", &receiver);
+    }
+}
+
+// The post is in the store by now, which is all that a caller without a wish for the reply needs to know.
+void AwaitedReplies::fail(const std::string &once, const std::string &why) {
+    for (const Waiter &each : take(waiters_.equal_range(once))) {
+        if (each.wants_reply) {
+            Ask::fail(each.ask.get(), each.trace, Code::OUTCOME_UNKNOWN, why, each.receiver.get());
+        } else {
+            answer(confirmation(), *each.ask, *each.receiver, each.trace);
+        }
+    }
+}
+
+void AwaitedReplies::fail_all(const std::string &why) {
+    for (const Waiter &each : take({waiters_.begin(), waiters_.end()})) {
+        Ask::fail(each.ask.get(), each.trace, Code::OUTCOME_UNKNOWN, why, each.receiver.get());
+    }
+}
+
+void AwaitedReplies::sweep() {
+    const size_t ended = std::erase_if(waiters_, [](const auto &each) {
+        const Call *call = each.second.ask->call();
+        return call && call->status() != Code::OK;
+    });
+    queue_.add_awaited(-static_cast<int64_t>(ended));
+}
+
+}  // namespace motet::durable

@@ -1,0 +1,49 @@
+// AwaitedReplies holds the asks that wait for the replies to the posts of one partition. They exist only in memory: if
+// the partition moves or its claim is lost, they fail, and each caller repeats its post with the same id.
+// Knows: which ask waits for which id. Must never know: the store, what becomes of a post.
+#pragma once
+
+#include <unordered_map>
+
+#include "core/entity/step/writer_queue.h"
+
+namespace motet::durable {
+
+class AwaitedReplies {
+  public:
+    explicit AwaitedReplies(WriterQueue &queue) : queue_(queue) {}
+
+    // Returns QUEUE_FULL if there is no room for a further ask that waits for this post.
+    Status check_room(const store::Post &post);
+
+    // Notes the sender of a post. wants_reply: otherwise it gets a Posted.
+    void add(const std::string &once, const Envelope &post, Cell &receiver, bool wants_reply);
+
+    // Ends the asks for a post that has its outcome.
+    void answer(const store::Receipt &receipt) MOTET_OUTWARD;
+    static void answer(const store::Receipt &receipt, const ActorRef &ask, const Cell &receiver,
+                       const TraceContext &trace) MOTET_OUTWARD;
+
+    // Make the callers repeat their posts. If such a call times out, its error has the last of these texts.
+    void fail(const std::string &once, const std::string &why) MOTET_OUTWARD;
+    void fail_all(const std::string &why) MOTET_OUTWARD;
+
+    // Forgets the asks whose callers have given up.
+    void sweep();
+
+  private:
+    struct Waiter {
+        Ref ask;
+        Ptr<Cell> receiver;
+        TraceContext trace;
+        bool wants_reply;
+    };
+    using Waiters = std::unordered_multimap<std::string, Waiter>;
+
+    std::vector<Waiter> take(std::pair<Waiters::iterator, Waiters::iterator> range);
+
+    WriterQueue &queue_;
+    Waiters waiters_;
+};
+
+}  // namespace motet::durable

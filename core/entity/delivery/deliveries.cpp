@@ -1,0 +1,571 @@
+#include "core/entity/delivery/deliveries.h"
+
+#include <algorithm>
+#include <array>
+
+#include "core/base/text.h"
+#include "core/entity/step/origin.h"
+#include "core/entity/step/queue_workers.h"
+#include "core/entity/step/stored_message.h"
+#include "core/store/rules.h"
+
+namespace motet::durable {
+
+namespace {
+
+using Wait = DurableActor::Wait;
+
+// Stored messages enter the queues of the dispatchers, where ordinary messages then wait behind them. So only this many
+// keys of a path are delivered ahead of the threads.
+constexpr int64_t kMaxQueued = 2048;
+constexpr int64_t kStartWeight = 8;
+
+constexpr int64_t kMaxAheadOfKey = int64_t{1} << 20;
+constexpr int64_t kMaxAheadOfPath = int64_t{32} << 20;   // above it, a key gets only its first message
+constexpr int64_t kMaxLargeOfPath = int64_t{192} << 20;  // above it, only a small one
+constexpr int64_t kMaxBytesOfPath = int64_t{256} << 20;
+constexpr int64_t kMaxSmall = int64_t{16} << 10;
+constexpr int64_t kBytesOfBusyKey = 1024;
+
+constexpr Nanos kFailedStartPause = kSecond / 2;
+constexpr Nanos kReadGrain = 10 * kMillisecond;
+
+// Rounds a time up, so that many messages share a read.
+Nanos coarse(Nanos time) { return (time / kReadGrain + 1) * kReadGrain; }
+
+// Returns since when a message could have been handled.
+store::Millis due_since(const store::Message &message) {
+    return message.due == store::kPost ? message.stored : message.due;
+}
+
+}  // namespace
+
+Deliveries::Deliveries(System &system, const ClaimGroup &partition, const Actors &actors, const Ptr<Cell> &parent,
+                       store::Millis claimed, std::vector<store::Attempt> first_changes)
+    : system_(system), partition_(partition), actors_(actors), parent_(parent), claimed_(claimed),
+      catches_up_until_(partition.workers ? 0 : system.clock().mono() + kSecond), reads_{0},
+      attempts_(std::move(first_changes)) {
+    for (auto each = actors.begin(); catches_up_until_ != 0 && each != actors.end(); ++each) {
+        expected_.emplace(each->first, catches_up_until_);
+        set_expected(each->first, true);
+    }
+}
+
+std::vector<store::Attempt> Deliveries::unrecord_starts() const {
+    std::vector<store::Attempt> changes;
+    for (const BusyKeys *keys : {&recent_, &held_}) {
+        for (const auto &[key, busy] : *keys) {
+            if (busy.unrecorded) {
+                changes.push_back(*busy.unrecorded);
+            }
+        }
+    }
+    return changes;
+}
+
+DurableActor *Deliveries::find_actor(const std::string &key) const {
+    const auto found = actors_.find(key);
+    return found == actors_.end() ? nullptr : DurableActor::of(found->second.get());
+}
+
+Deliveries::Busy *Deliveries::find_busy(const std::string &key) {
+    for (BusyKeys *keys : {&recent_, &held_}) {
+        if (const auto found = keys->find(key); found != keys->end()) {
+            return &found->second;
+        }
+    }
+    return nullptr;
+}
+
+void Deliveries::opened(DurableActor &actor) {
+    if (catches_up_until_ != 0) {
+        expected_.emplace(actor.id.key, catches_up_until_);
+    }
+    actor.posts().set_expected(expected_.contains(actor.id.key));
+    if (Busy *busy = find_busy(actor.id.key); busy && busy->stage == Busy::Stage::starting) {
+        offer(actor.id.key, *busy);
+    }
+}
+
+void Deliveries::closed(const DurableActor &actor) {
+    if (const Busy *busy = find_busy(actor.id.key); !busy || busy->stage != Busy::Stage::offered) {
+        return;
+    }
+    if (const std::optional<store::Message> first = actor.first_stored()) {
+        give_back(*first, actor.taken() > 0 && !partition_.workers ? 0 : kFailedStartPause);
+    } else {
+        release(actor.id.key);
+    }
+}
+
+void Deliveries::confirmed(const DurableActor &actor, const Step &step, Now now) {
+    constexpr store::Millis kSoon = 10'000;
+    for (const store::Reminder &reminder : step.reminders) {
+        const store::Millis left = reminder.message.due - now.wall / kMillisecond;
+        if (reminder.change != store::Reminder::Change::cancel && left < kSoon) {
+            read_at(coarse(now.mono + std::max<store::Millis>(left, 0) * kMillisecond));
+        }
+    }
+    Busy *busy = find_busy(actor.id.key);
+    if (!busy) {
+        return;
+    }
+    if (step.error && busy->unstored) {  // its batch has stored it
+        busy->needs_read = true;
+        return release(actor.id.key);
+    }
+    if (step.error && !step.parks) {  // its batch has set the time of the backlog
+        if (const Nanos pause = pause_after(step.handled->attempts); pause < kSoon * kMillisecond) {
+            read_at(coarse(now.mono + pause));
+        }
+        return forget(actor.id.key);
+    }
+    if (step.handled) {
+        const int64_t size = std::min(store::row_size(*step.handled), busy->bytes);
+        busy->bytes -= size;
+        bytes_ -= size;
+        busy->rows -= busy->rows > 0 ? 1 : 0;
+    }
+    apply_reminders(step, busy->waiting);
+    if (busy->stage == Busy::Stage::offered ? !actor.has_stored() : busy->waiting.empty()) {
+        release(actor.id.key);
+    }
+}
+
+// ---- Reading
+
+Wait Deliveries::wait_of(const std::string &key, const Busy &busy) const {
+    const DurableActor *actor = find_actor(key);
+    return !actor ? Wait::start : busy.stage == Busy::Stage::offered ? actor->wait() : Wait::turn;
+}
+
+void Deliveries::add_load(PathLoad &load) const {
+    load.bytes += bytes_ + kBytesOfBusyKey * (std::ssize(recent_) + std::ssize(held_));
+    for (const auto &[key, busy] : recent_) {
+        const Wait wait = busy.unstored ? Wait::commit : wait_of(key, busy);  // or they could starve the stored ones
+        load.queued += wait == Wait::start ? kStartWeight : wait == Wait::turn ? 1 : 0;
+    }
+}
+
+// While more messages wait than the threads can take, it reads again only when there is room for many.
+//
+// A read must see the changes that keep a key from being delivered. The release of a key can wait, since the store
+// goes on hiding that key meanwhile.
+bool Deliveries::is_due(const PathLoad &load, Nanos now) {
+    const auto holds = [](const store::Backlog &change) { return change.due == store::kAtClaim; };
+    if (next_read() > now || !attempts_.empty() || gather_ > 0 || std::ranges::any_of(backlogs_, holds)) {
+        return false;
+    }
+    reads_.erase(reads_.begin(), reads_.upper_bound(now));
+    const bool waits = last_.has_more && load.queued > kMaxQueued / 2 && now < last_.time + kSecond;
+    if (waits) {
+        read_at(coarse(now));
+    }
+    return !waits;
+}
+
+// It looks at one row even if no message can be delivered, so that the backlogs still grow and reach their limit.
+store::Read::Partition Deliveries::begin_read(const store::Claim &claim, const PathLoad &load, Nanos now) {
+    store::Read::Partition read{claim, {}};
+    read.most_ahead = load.bytes < kMaxAheadOfPath ? kMaxAheadOfKey : 0;
+    read.full_at = partition_.layout->settings.max_backlog;
+    last_.time = now;
+    last_.quota = last_.most = last_.rows_in_memory = 0;
+    read.seen = seen_;
+    if (system_.guardians().closing()) {
+        return read;
+    }
+    const int64_t room = load.bytes < kMaxBytesOfPath ? kMaxQueued - load.queued : 0;
+    int64_t quota = room > 0 ? room / (last_.has_started_actors ? kStartWeight : 1) / load.readers + 1 : 0;
+    int64_t backlogs = quota;
+    if (partition_.workers) {
+        const int64_t idle = std::max<int64_t>(std::ssize(suspects_) - 1, 0);  // suspects need one worker in turn
+        const QueueWorkers::Room free = partition_.workers->room(std::ssize(recent_) + std::ssize(held_) - idle, now);
+        last_.lacks_workers = free.jobs <= quota;
+        quota = std::min(quota, free.jobs);
+        backlogs = std::min(quota, free.repeats);
+    }
+    last_.quota = static_cast<int32_t>(quota);
+    read.most_backlogs = static_cast<int32_t>(backlogs);
+    read.most = last_.quota + (partition_.workers ? 0 : 1);
+    for (auto &[key, busy] : recent_) {
+        busy.needs_read = true;
+        read.busy.push_back(key);
+        last_.rows_in_memory += busy.rows;
+    }
+    last_.most = read.most;
+    return read;
+}
+
+void Deliveries::deliver(store::Due due, PathLoad &load, Nanos now) {
+    constexpr int64_t kMaxGathered = 16'384;  // by all partitions of a read
+    full_ = {due.full.begin(), due.full.end()};
+    hold_crowding(due);
+    release_large(load);
+    if (due.strays > 0) {  // where there are mostly strays, many more will follow
+        const int64_t more = 2 * due.strays >= last_.most ? 8 * int64_t{std::max(last_.most, last_.gathered)} : 0;
+        gather_ = last_.rows_in_memory + last_.most + static_cast<int32_t>(std::min(more, kMaxGathered / load.readers));
+    }
+    last_.gathered = gather_;
+    const size_t before = recent_.size();
+    const bool has_met_post = due.strays > 0 || !due.skipped.empty() || due.messages.empty() ||
+                              std::ranges::any_of(due.messages, [](auto &each) { return each.due == store::kPost; });
+    last_.has_more = due.has_more;
+    last_.has_more = !admit(due.messages, load, now) || due.has_more;
+    const bool hides_posts = (last_.has_more && has_met_post) || !backlogs_.empty();
+    has_unread_posts_ = hides_posts || due.has_backlogs;
+    catches_up_until_ = hides_posts ? catches_up_until_ : 0;
+    for (auto next = expected_.begin(); next != expected_.end();) {
+        const std::string &key = (next++)->first;
+        if (const Busy *busy = find_busy(key); busy ? busy->stage <= Busy::Stage::suspect : !hides_posts) {
+            set_expected(key, false);
+        }
+    }
+    if (last_.has_more && !last_.lacks_workers && load.bytes < kMaxBytesOfPath && !system_.guardians().closing()) {
+        read_at(recent_.size() > before || !due.skipped.empty() ? 0 : coarse(now));
+    }
+    review(now);
+}
+
+void Deliveries::release_large(PathLoad &load) {
+    for (; !too_large_.empty() && load.bytes < kMaxLargeOfPath; too_large_.pop_front()) {
+        const auto &[key, size] = too_large_.front();
+        if (const Busy *busy = find_busy(key); busy && busy->stage == Busy::Stage::too_large) {
+            load.bytes += size;
+            release(key);
+        }
+    }
+}
+
+// Gives the messages to their keys, which become busy. Returns false if it has left some for a later read.
+bool Deliveries::admit(std::vector<store::Message> &messages, PathLoad &load, Nanos now) {
+    const bool is_queue = partition_.workers != nullptr;
+    if (is_queue) {  // so that neither new jobs nor repeated ones can starve the others
+        std::ranges::stable_sort(messages, {}, [](const auto &job) { return std::max(job.backlog_due, job.stored); });
+    }
+    const int32_t quota = load.queued < kMaxQueued ? last_.quota : 0;
+    int32_t left[] = {quota, quota, quota};
+    bool is_complete = true;
+    BusyKeys added;
+    for (store::Message &message : messages) {
+        auto entry = added.find(message.actor.key);
+        if (entry == added.end()) {
+            int32_t &own = left[is_queue || message.backlog_due != 0 ? 0 : message.due == store::kPost ? 1 : 2];
+            if (own == 0 || find_busy(message.actor.key)) {
+                is_complete = false;
+                continue;
+            }
+            --own;
+            entry = added.try_emplace(message.actor.key).first;
+            if (load.bytes >= kMaxLargeOfPath && store::row_size(message) > kMaxSmall) {
+                entry->second.stage = Busy::Stage::too_large;
+                too_large_.emplace_back(message.actor.key, store::row_size(message));
+                continue;
+            }
+        } else if (entry->second.bytes >= kMaxAheadOfKey || load.bytes >= kMaxAheadOfPath) {
+            continue;
+        }
+        Busy &busy = entry->second;
+        busy.bytes += store::row_size(message);
+        load.bytes += store::row_size(message);
+        busy.rows += message.backlog_due == 0 ? 1 : 0;
+        busy.has_expected = message.due == store::kPost || !last_.has_more;
+        busy.waiting.push_back(std::move(message));
+    }
+    last_.has_started_actors = last_.has_started_actors && added.empty();
+    while (!added.empty()) {
+        auto &[key, busy] = *recent_.insert(added.extract(added.begin())).position;
+        const bool must_start = !find_actor(key);
+        last_.has_started_actors = last_.has_started_actors || must_start;
+        load.queued += must_start ? kStartWeight : 1;
+        bytes_ += busy.bytes;
+        busy.since = now;
+        if (busy.stage != Busy::Stage::too_large) {
+            begin(key, busy);
+        }
+    }
+    return is_complete;
+}
+
+// A message can end its process, and leave no failure behind. To find it, the store must know that its handler has
+// begun, which costs a commit. So that is recorded only for a message that the previous owner may have begun too. That
+// owner can have been some steps ahead of its commits, but no more than an actor may have unconfirmed.
+void Deliveries::begin(const std::string &key, Busy &busy) {
+    const DurableActor *actor = find_actor(key);
+    const bool is_early = !actor || actor->taken() <= int64_t{Output::kMaxSteps};
+    const auto may_have_begun = [&](const store::Message &message) {
+        return message.starts > 0 || (is_early && due_since(message) <= claimed_);
+    };
+    if (std::ranges::any_of(busy.waiting, may_have_begun)) {
+        busy.has_expected = busy.has_expected && busy.waiting.size() == 1;
+        busy.waiting.resize(1);
+        bytes_ +=
+            store::row_size(busy.waiting.front()) - std::exchange(busy.bytes, store::row_size(busy.waiting.front()));
+        busy.rows = std::min(busy.rows, 1);
+    }
+    const store::Message &first = busy.waiting.front();
+    if (first.is_alone) {
+        blame(first);
+    } else if (first.starts > 0) {
+        busy.stage = Busy::Stage::suspect;
+        suspects_.push_back(key);
+    } else if (may_have_begun(first)) {
+        record_start(busy, false);
+    } else {
+        offer(key, busy);
+    }
+}
+
+// The process has ended while this message was the only suspect that ran. All its starts now count as attempts, with
+// the first one, which was not recorded.
+void Deliveries::blame(const store::Message &message) {
+    using Then = store::Attempt::Then;
+    const std::string key = message.actor.key;
+    const int32_t attempts = std::max(message.attempts, message.starts) + 1;
+    const bool parks = attempts >= partition_.layout->settings.attempts;
+    attempts_.push_back({store::row_of(message), parks ? Then::parks : Then::waits, attempts,
+                         "its process ended while the handler ran", parks ? 0 : message.starts});
+    system_.log().error("the stored message " + store::public_id(message) + " (" + printable(message.type) + ") for " +
+                        name_in_text(message.actor) + " seems to end its process, and has failed " +
+                        std::to_string(attempts) + " times; " +
+                        (parks ? "it is parked until `motet state retry`" : "`motet state discard` can delete it"));
+    if (parks) {
+        given_up_.emplace_back(message).error = attempts_.back().error;
+    } else {
+        set_backlog(key, pause_after(attempts - 1));
+    }
+    forget(key);
+}
+
+void Deliveries::record_start(Busy &busy, bool is_alone) {
+    const store::Message &message = busy.waiting.front();
+    busy.stage = Busy::Stage::recording;
+    busy.unrecorded = std::make_unique<store::Attempt>(store::Attempt{
+        store::row_of(message), store::Attempt::Then::stays, message.attempts, message.error, message.starts});
+    store::Attempt &record = attempts_.emplace_back(*busy.unrecorded);
+    ++record.starts;
+    record.is_alone = is_alone;
+}
+
+void Deliveries::offer(const std::string &key, Busy &busy) {
+    DurableActor *actor = find_actor(key);
+    busy.stage = actor ? Busy::Stage::offered : Busy::Stage::starting;
+    if (actor) {
+        actor->offer(std::exchange(busy.waiting, {}));
+        if (busy.has_expected) {
+            set_expected(key, false);
+        }
+    } else if (parent_ && parent_->allows_handlers()) {
+        (void)parent_->tell(types::durable_start, view_of(key), nullptr, {});
+    }
+}
+
+// Holds each busy key that has many more posts, because each read passes over them, and they count towards its limit.
+void Deliveries::hold_crowding(const store::Due &due) {
+    const int64_t most = std::min(64 * store::kRowSize, partition_.layout->settings.max_backlog / 16);
+    for (const store::Due::Skipped &post : due.skipped) {
+        seen_ = std::max(seen_, post.id);
+        if (Busy *busy = find_busy(post.key); busy && (busy->skipped += post.size) > most) {
+            hold(post.key, *busy);
+        }
+    }
+    for (const store::Message &message : due.messages) {
+        seen_ = message.due == store::kPost && message.backlog_due == 0 ? std::max(seen_, message.id) : seen_;
+    }
+}
+
+// A key that waits for a thread stays longer, because it is what tells that the threads are behind. One that waits for
+// a commit is about to be free, and holding it would only add work for a store that is slow already.
+void Deliveries::review(Nanos now) {
+    constexpr Nanos kSlow = 250 * kMillisecond;
+    constexpr Nanos kStartWait = kSecond;
+    constexpr Nanos kTurnWait = 5 * kSecond;
+    for (auto next = recent_.begin(); next != recent_.end();) {
+        const auto each = next++;
+        auto &[key, busy] = *each;
+        const Nanos age = now - busy.since;
+        const auto is_slow = [&](Wait wait) {
+            return wait == Wait::handler || (wait != Wait::commit && age >= kTurnWait);
+        };
+        if (busy.stage == Busy::Stage::starting && age >= kStartWait) {
+            give_back(busy.waiting.front(), kFailedStartPause);
+        } else if (busy.stage <= Busy::Stage::suspect ||
+                   (busy.stage == Busy::Stage::offered && age >= kSlow && is_slow(wait_of(key, busy)))) {
+            hold(key, busy);
+            held_.insert(recent_.extract(each));
+        }
+    }
+}
+
+void Deliveries::hold(const std::string &key, Busy &busy) {
+    if (!std::exchange(busy.is_held, true)) {
+        backlogs_.push_back({{partition_.id.first, key}, partition_.id.second, store::kAtClaim});
+    }
+}
+
+void Deliveries::set_backlog(const std::string &key, Nanos pause) {
+    const Now now = system_.clock().now();
+    backlogs_.push_back({{partition_.id.first, key}, partition_.id.second, (now.wall + pause) / kMillisecond});
+    read_at(pause == 0 ? 0 : coarse(now.mono + pause));
+}
+
+// An actor has left the messages of a key. If it has taken none, they wait for a moment, because the next actor may
+// fail to start too. The first one gets back the fields with which it was read, so that a recorded start does not count
+// against it.
+void Deliveries::give_back(const store::Message &first, Nanos pause) {
+    const std::string key = first.actor.key;
+    if (is_unstored(first)) {
+        given_up_.push_back(first);
+        find_busy(key)->needs_read = true;
+        return release(key);
+    }
+    attempts_.push_back({store::row_of(first), store::Attempt::Then::waits, first.attempts, first.error, first.starts});
+    set_backlog(key, pause);
+    forget(key);
+}
+
+void Deliveries::release(const std::string &key) {
+    if (find_busy(key)->is_held) {
+        set_backlog(key, 0);
+    }
+    forget(key);
+}
+
+void Deliveries::forget(const std::string &key) {
+    BusyKeys::node_type busy = recent_.extract(key);
+    if (!busy) {
+        busy = held_.extract(key);
+    }
+    bytes_ -= busy.mapped().bytes;
+    if (busy.mapped().needs_read) {
+        has_unread_posts_ = true;
+        read_at(0);
+    }
+}
+
+// ---- Posts from outside
+
+void Deliveries::expect(const std::string &key, Nanos now) {
+    constexpr Nanos kPatience = 10 * kSecond;
+    has_unread_posts_ = true;
+    if (partition_.workers) {
+        return;
+    }
+    if (Busy *busy = find_busy(key)) {
+        busy->has_expected = false;
+        busy->needs_read = true;
+    }
+    expected_.emplace(key, now + kPatience);
+    set_expected(key, true);
+    read_at(0);
+}
+
+// key can be a part of the entry that it erases.
+void Deliveries::set_expected(const std::string &key, bool is_expected) {
+    const auto entry = expected_.find(key);
+    if (entry == expected_.end()) {
+        return;
+    }
+    if (DurableActor *actor = find_actor(key)) {
+        actor->posts().set_expected(is_expected);
+    }
+    if (!is_expected) {
+        expected_.erase(entry);
+    }
+}
+
+void Deliveries::expire(Nanos now) {
+    catches_up_until_ = now < catches_up_until_ ? catches_up_until_ : 0;
+    for (auto next = expected_.begin(); next != expected_.end();) {
+        if (const auto &[key, until] = *next++; now >= until) {
+            set_expected(key, false);
+        }
+    }
+}
+
+bool Deliveries::is_idle(const std::string &key) const {
+    return !has_unread_posts_ && !has_changes() && !partition_.workers && !recent_.contains(key) &&
+           !held_.contains(key) && !system_.guardians().closing();
+}
+
+void Deliveries::deliver_unstored(store::Message message, store::Receipt receipt, Nanos now) {
+    auto &[key, busy] = *recent_.try_emplace(message.actor.key).first;
+    busy.since = now;
+    busy.bytes = store::row_size(message);
+    bytes_ += busy.bytes;
+    busy.needs_read = false;
+    busy.unstored = std::make_unique<store::Receipt>(std::move(receipt));
+    busy.waiting.push_back(std::move(message));
+    offer(key, busy);
+}
+
+const store::Receipt *Deliveries::find_unstored(const std::string &key) {
+    const Busy *busy = find_busy(key);
+    return busy ? busy->unstored.get() : nullptr;
+}
+
+// ---- Changes of rows
+
+void Deliveries::add_changes(store::Batch &batch) {
+    batch.attempts.insert(batch.attempts.end(), attempts_.begin(), attempts_.end());
+    batch.backlogs.insert(batch.backlogs.end(), backlogs_.begin(), backlogs_.end());
+    if (gather_ > 0) {
+        batch.gathers.push_back({partition_.id.first, partition_.id.second, gather_});
+    }
+    for (const store::Message &message : given_up_) {
+        if (is_unstored(message)) {
+            batch.posts.push_back(post_of(message));
+        } else {
+            add_parking(batch, message, message.error);
+        }
+    }
+    sent_ = {attempts_.size(), backlogs_.size(), given_up_.size()};
+}
+
+// A start is recorded only between two batches, so this one had them all.
+void Deliveries::confirm_changes() {
+    const auto [attempts, backlogs, given_up] = std::exchange(sent_, {});
+    if (std::exchange(gather_, 0) > 0 || backlogs > 0) {
+        read_at(0);
+    }
+    attempts_.erase(attempts_.begin(), attempts_.begin() + static_cast<ptrdiff_t>(attempts));
+    backlogs_.erase(backlogs_.begin(), backlogs_.begin() + static_cast<ptrdiff_t>(backlogs));
+    given_up_.erase(given_up_.begin(), given_up_.begin() + static_cast<ptrdiff_t>(given_up));
+    for (auto each = recent_.begin(); attempts > 0 && each != recent_.end(); ++each) {
+        if (auto &[key, busy] = *each; busy.stage == Busy::Stage::recording) {
+            busy.since = system_.clock().mono();
+            offer(key, busy);
+        }
+    }
+}
+
+// ---- Suspects
+
+std::optional<Deliveries::Trial> Deliveries::try_suspect(uint64_t random, bool is_alone) {
+    std::swap(suspects_[random % suspects_.size()], suspects_.back());
+    const std::string key = std::move(suspects_.back());
+    suspects_.pop_back();
+    const auto found = held_.find(key);
+    if (found == held_.end() || found->second.stage != Busy::Stage::suspect) {
+        return std::nullopt;
+    }
+    Busy &busy = recent_.insert(held_.extract(found)).position->second;
+    record_start(busy, is_alone);
+    return Trial{key, attempts_.back()};
+}
+
+bool Deliveries::is_running(const Trial &trial) const {
+    return std::ranges::any_of(std::array{&recent_, &held_}, [&](const BusyKeys *keys) {
+        const auto found = keys->find(trial.key);
+        return found != keys->end() && found->second.unrecorded &&
+               found->second.unrecorded->message.id == trial.record.message.id;
+    });
+}
+
+void Deliveries::note_company(Trial &trial) {
+    if (std::exchange(trial.record.is_alone, false)) {
+        attempts_.push_back(trial.record);
+    }
+}
+
+}  // namespace motet::durable

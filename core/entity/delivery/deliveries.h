@@ -1,0 +1,171 @@
+// Deliveries brings the stored messages of one partition to its actors. docs/internals/store.md has the design.
+//
+// A key is busy from the read of its messages until the steps for these are stored, or one has failed. No further
+// message is delivered to a busy key, so none is handled twice or out of order. A key that stays busy for long is held:
+// its rows move into a backlog, so that reads no longer pass over them, and the key costs nothing until it is free.
+//
+// Knows: when to read and what, and which changes of rows the next commit must make. Must never know: the store.
+#pragma once
+
+#include <array>
+
+#include "core/entity/step/durable_actor.h"
+
+namespace motet::durable {
+
+// What the partitions of one path have in memory. Each path has its own limits, so that none holds up another.
+struct PathLoad {
+    int64_t queued = 0;  // keys whose messages wait for a thread; one whose actor must start counts several times
+    int64_t bytes = 0;
+    int64_t readers = 0;  // partitions that take part in the next read
+};
+
+class Deliveries {
+  public:
+    using Actors = std::unordered_map<std::string, Ptr<Cell>>;
+
+    // It lasts as long as the claim, which was made at this time. parent: see Request::Kind::host.
+    Deliveries(System &system, const ClaimGroup &partition, const Actors &actors, const Ptr<Cell> &parent,
+               store::Millis claimed, std::vector<store::Attempt> first_changes);
+
+    // Returns the changes that take back the recorded starts. A lost claim interrupts messages too, but it must not
+    // make suspects of them, so the next claim begins with these.
+    std::vector<store::Attempt> unrecord_starts() const;
+
+    void opened(DurableActor &actor);
+    void closed(const DurableActor &actor);
+
+    // Notes a step that is stored.
+    void confirmed(const DurableActor &actor, const Step &step, Now now);
+
+    // ---- Reading
+
+    // Makes it read at this time, in addition to each second.
+    void read_at(Nanos time) { reads_.insert(time); }
+    Nanos next_read() const { return reads_.empty() ? INT64_MAX : *reads_.begin(); }
+
+    // These are called in this order. is_due() can put the read off, and deliver() takes the result of the request.
+    void add_load(PathLoad &load) const;
+    bool is_due(const PathLoad &load, Nanos now);
+    store::Read::Partition begin_read(const store::Claim &claim, const PathLoad &load, Nanos now);
+    void deliver(store::Due due, PathLoad &load, Nanos now);
+
+    // Returns whether the backlog of this key has reached durable.max-backlog.
+    bool is_full(const std::string &key) const { return full_.contains(key); }
+
+    // ---- Posts from outside
+
+    // Notes that a post for this key is stored, before its caller learns that. The mailbox of the actor then waits
+    // until the post has been read, so that the next ask of that caller cannot overtake it.
+    void expect(const std::string &key, Nanos now);
+
+    // Ends the waits that have taken too long, because the reads are far behind or fail.
+    void expire(Nanos now);
+
+    // Returns whether the store is known to have no earlier post from outside for this key.
+    bool is_idle(const std::string &key) const;
+
+    // Gives a post to its actor without storing it; see is_unstored(). REQUIRES: no read since is_idle().
+    void deliver_unstored(store::Message message, store::Receipt receipt, Nanos now);
+
+    // Returns the receipt that such a post of this key will get; nullptr if there is none.
+    const store::Receipt *find_unstored(const std::string &key);
+
+    // ---- Changes of rows
+
+    bool has_changes() const { return !attempts_.empty() || !backlogs_.empty() || !given_up_.empty() || gather_ > 0; }
+    void add_changes(store::Batch &batch);
+    void confirm_changes();
+
+    // ---- For Suspects
+
+    bool has_suspect() const { return !suspects_.empty(); }
+
+    // Delivers the message of a suspect, and returns its key and what it has recorded; nothing if it is gone.
+    struct Trial {
+        std::string key;
+        store::Attempt record;
+    };
+    std::optional<Trial> try_suspect(uint64_t random, bool is_alone);
+    bool is_running(const Trial &trial) const;
+    void note_company(Trial &trial);
+
+  private:
+    struct Busy {
+        enum class Stage : uint8_t {
+            too_large,  // waits without its messages, until its path has room in memory
+            suspect,    // waits for try_suspect()
+            recording,  // waits until the store has recorded the start of its message
+            starting,   // waits for its actor
+            offered,
+        };
+        Stage stage = Stage::starting;
+        bool is_held = false;
+        std::list<store::Message> waiting;  // until they are offered
+        Nanos since = 0;                    // of the stage
+        int64_t bytes = 0;
+        int32_t rows = 0;                            // those among its messages that were read from no backlog
+        int64_t skipped = 0;                         // the size of its further posts that reads have met
+        std::unique_ptr<store::Attempt> unrecorded;  // its message as it was read, if its start has been recorded
+        std::unique_ptr<store::Receipt> unstored;    // of its only message, if that has no row
+        bool has_expected = false;                   // its messages include the posts that the actor waits for
+        bool needs_read = true;                      // when it is free, because the store can have more for it
+    };
+    using BusyKeys = std::map<std::string, Busy>;
+
+    DurableActor *find_actor(const std::string &key) const;
+    Busy *find_busy(const std::string &key);
+    DurableActor::Wait wait_of(const std::string &key, const Busy &busy) const;
+    void release_large(PathLoad &load);
+    bool admit(std::vector<store::Message> &messages, PathLoad &load, Nanos now);
+    void begin(const std::string &key, Busy &busy);
+    void blame(const store::Message &message);
+    void record_start(Busy &busy, bool is_alone);
+    void offer(const std::string &key, Busy &busy);
+    void set_expected(const std::string &key, bool is_expected);
+    void hold_crowding(const store::Due &due);
+    void review(Nanos now);
+    void hold(const std::string &key, Busy &busy);
+    void set_backlog(const std::string &key, Nanos pause);
+    void give_back(const store::Message &first, Nanos pause);
+    void release(const std::string &key);
+    void forget(const std::string &key);
+
+    System &system_;
+    const ClaimGroup &partition_;
+    const Actors &actors_;
+    const Ptr<Cell> &parent_;
+    const store::Millis claimed_;
+
+    BusyKeys recent_;  // which each read names
+    BusyKeys held_;    // which reads leave out because of their backlogs
+    std::vector<std::string> suspects_;
+    std::deque<std::pair<std::string, int64_t>> too_large_;  // with the size of the first message
+    std::set<std::string> full_;
+    int64_t bytes_ = 0;
+    int64_t seen_ = 0;  // see store::Read
+
+    std::map<std::string, Nanos> expected_;  // the keys whose mailboxes wait, and until when at most
+    Nanos catches_up_until_;  // the previous owner can have confirmed posts, so each actor waits for the first reads
+    bool has_unread_posts_ = true;  // or may have, for a key that is not busy
+
+    std::set<Nanos> reads_;
+    struct LastRead {
+        Nanos time = 0;
+        int32_t quota = 0;  // of new keys, for each of the three kinds of messages
+        int32_t most = 0;
+        int32_t rows_in_memory = 0;
+        int32_t gathered = 0;
+        bool lacks_workers = false;
+        bool has_more = false;
+        bool has_started_actors = true;
+    } last_;
+
+    std::vector<store::Attempt> attempts_;
+    std::vector<store::Backlog> backlogs_;
+    std::vector<store::Message> given_up_;  // those that blame() has parked, and unstored ones that need a row
+    int32_t gather_ = 0;
+    std::array<size_t, 3> sent_{};  // how many of the three lists the last batch has
+};
+
+}  // namespace motet::durable

@@ -1,0 +1,55 @@
+#include "core/entity/delivery/waiting_messages.h"
+
+#include <algorithm>
+
+#include "core/base/text.h"
+
+namespace motet::durable {
+
+void WaitingMessages::add(const Layout &layout, const store::Waiting &partition, store::Millis now) {
+    if (partition.count == 0) {
+        return;
+    }
+    OfPath &path = paths_[layout.path];
+    path.layout = &layout;
+    path.count += partition.count;
+    path.size += partition.size;
+    const store::Millis since = partition.since == 0 ? now : std::clamp<store::Millis>(partition.since, 0, now);
+    if (const Nanos age = (now - since) * kMillisecond; age > path.age) {
+        path.age = age;
+        path.key = layout.has_entities() ? printable(partition.key) : "";
+        path.error = printable(partition.error);
+    }
+}
+
+// A work queue is there so that jobs can wait. So they are a problem only if the oldest fails, or the queue fills up.
+void WaitingMessages::write_to(StoreReport &report) const {
+    constexpr Nanos kOld = 10 * kSecond;
+    constexpr size_t kMaxProblems = 10;
+    report.waiting = {};
+    for (const auto &[name, path] : paths_) {
+        const Durability &settings = path.layout->settings;
+        const ActorId oldest{name, name, path.key};
+        report.waiting.count += path.count;
+        report.waiting.size += path.size;
+        if (path.age > report.waiting.age) {
+            report.waiting.age = path.age;
+            report.waiting.oldest = oldest;
+        }
+        const bool fills_up = settings.is_work_queue() && path.size >= settings.max_backlog / 2;
+        if (fills_up || (path.age >= kOld && (!settings.is_work_queue() || !path.error.empty()))) {
+            std::string text = std::to_string(path.count) +
+                               (path.count == 1 ? " stored message waits for " : " stored messages wait for ") + name +
+                               "; the oldest" + (path.key.empty() ? "" : ", with the key " + path.key + ",") +
+                               " has waited for " + std::to_string(path.age / kSecond) + " s" +
+                               (path.error.empty() ? "" : ", and has failed: " + path.error);
+            report.waiting.problems.push_back(
+                {path.error.empty() ? "backlog" : "post", std::move(text), oldest, path.age});
+        }
+    }
+    std::vector<Problem> &problems = report.waiting.problems;
+    std::ranges::stable_sort(problems, std::greater(), &Problem::age);
+    problems.resize(std::min(problems.size(), kMaxProblems));
+}
+
+}  // namespace motet::durable

@@ -1,0 +1,31 @@
+// WaitingMessages adds up the survey of a node's partitions, for the metrics and the console.
+// Knows: when a backlog is a problem. Must never know: the store, how a problem is shown.
+#pragma once
+
+#include <map>
+
+#include "core/entity/step/layout.h"
+#include "core/entity/step/store_report.h"
+#include "core/store/store.h"
+
+namespace motet::durable {
+
+class WaitingMessages {
+  public:
+    void add(const Layout &layout, const store::Waiting &partition, store::Millis now);
+    void write_to(StoreReport &report) const;
+
+  private:
+    struct OfPath {
+        const Layout *layout = nullptr;
+        int64_t count = 0;
+        int64_t size = 0;
+        Nanos age = -1;  // this and the following: of the oldest message
+        std::string key;
+        std::string error;
+    };
+
+    std::map<std::string, OfPath> paths_;
+};
+
+}  // namespace motet::durable

@@ -1,0 +1,276 @@
+#include "core/entity/durable/durables.h"
+
+#include <msgpack.hpp>
+
+#include <algorithm>
+
+#include "core/base/patience.h"
+#include "core/base/thread.h"
+#include "core/entity/writer/writer.h"
+#include "core/local/actor/context.h"
+#include "core/local/actor/entity_ref.h"
+#include "core/local/actor/path.h"
+#include "core/local/message/body.h"
+#include "core/local/message/decode.h"
+
+namespace motet::durable {
+
+namespace {
+
+constexpr const char *kEndpoint = "store";
+
+// The partitions are numbers of 16 bits in big endian.
+struct WakeFields {
+    std::string_view path;
+    Bytes partitions;
+
+    static constexpr std::string_view names[] = {"path", "partitions"};
+    auto fields(auto use) { return use(path, partitions); }
+};
+
+class WakeReceiver final : public Behavior {
+  public:
+    explicit WakeReceiver(WriterQueue &queue) : queue_(queue) {}
+
+    Code receive(Context &, const Envelope &envelope) override {
+        const auto wake = decode<WakeFields>(envelope.payload());
+        const auto layout = wake ? queue_.find_layout(wake->path) : nullptr;
+        if (envelope.type() != types::durable_wake || !layout) {
+            return Code::UNHANDLED;
+        }
+        const Bytes numbers = wake->partitions;
+        for (size_t i = 0; i + 1 < numbers.size() && i / 2 < static_cast<size_t>(layout->count); i += 2) {
+            queue_.wake({layout->path, numbers[i] << 8 | numbers[i + 1]});
+        }
+        return Code::OK;
+    }
+
+  private:
+    WriterQueue &queue_;
+};
+
+}  // namespace
+
+Durables::Durables(std::unique_ptr<store::Store> store) : queue_([this] { notify(); }), store_(std::move(store)) {}
+
+Durables::~Durables() = default;
+
+Status Durables::start(System &system) {
+    system_ = &system;
+    system.monitor().add_source(
+        [this](std::vector<Problem> &problems) { report().add_problems(system_->clock().mono(), problems); });
+    return {};
+}
+
+Status Durables::open() {
+    {
+        const std::lock_guard lock(mutex_);
+        if (state_ != State::unused) {
+            return state_ == State::open ? Status() : Status(Code::CLOSED, "the system is closed");
+        }
+        writer_ = std::make_unique<Writer>(*system_, queue_, *store_);
+        if (!system_->driver()) {
+            Result<std::thread> thread = start_thread("motet-store", [this] { work(); });
+            if (!thread.ok()) {
+                return std::move(thread.status());
+            }
+            thread_ = std::move(thread.value());
+        }
+        state_ = State::open;
+    }
+    notify();
+    return spawn_endpoint();
+}
+
+Status Durables::spawn_endpoint() {
+    const auto props = Props::internal([this](Context &) { return std::make_unique<WakeReceiver>(queue_); });
+    const Ptr<Cell> parent = system_->guardians().system();
+    Result<Ptr<Cell>> made =
+        parent ? system_->spawn(*parent, Ptr<const Props>(props), kEndpoint) : Status(Code::CLOSED);
+    const std::lock_guard lock(mutex_);
+    if (made.ok() && state_ == State::open) {
+        endpoint_ = made.value();
+    }
+    return std::move(made.status());
+}
+
+decltype(Props::make_gates) Durables::gates_of(std::shared_ptr<ClaimGroup> partition, bool is_keyed) {
+    return [this, partition = std::move(partition), is_keyed](Cell &cell) {
+        const auto actor =
+            std::make_shared<DurableActor>(cell, queue_, partition, is_keyed ? unescape_name(cell.name()) : "");
+        return Gates{actor, actor};
+    };
+}
+
+void Durables::on_open(std::function<void(const std::string &)> call) {
+    if (const std::lock_guard lock(mutex_); state_ != State::closed) {
+        on_open_.push_back(std::move(call));
+    }
+    notify();
+}
+
+Status Durables::with_store(std::function<Status(store::Store *)> work) {
+    {
+        const std::lock_guard lock(mutex_);
+        if (state_ != State::open) {
+            return state_ == State::closed ? Status(Code::CLOSED, "the system is closed")
+                                           : Status(Code::INVALID_STATE, "this node runs no durable actor");
+        }
+        if (constexpr size_t kMaxQueuedWork = 256; queued_work_.size() >= kMaxQueuedWork) {
+            return {Code::QUEUE_FULL,
+                    std::to_string(kMaxQueuedWork) + " listings and commands already wait for the store"};
+        }
+        queued_work_.push_back(std::move(work));
+    }
+    notify();
+    return {};
+}
+
+std::string Durables::hindrance() const {
+    const StoreReport now = report();
+    return now.name.empty() ? "" : now.trouble(system_->clock().mono());
+}
+
+Status Durables::explain(Status late) const {
+    const StoreReport now = report();
+    if (now.unconfirmed_bytes == 0) {
+        return late;
+    }
+    return {Code::OUTCOME_UNKNOWN, "the system has closed before the store " + now.name + " had confirmed all steps" +
+                                       (now.error.empty() ? "" : ": " + now.error)};
+}
+
+void Durables::notify() {
+    {
+        const std::lock_guard lock(mutex_);
+        if (state_ != State::open || std::exchange(has_work_, true)) {
+            return;
+        }
+        if (system_->driver()) {
+            set_timer(0);
+        }
+    }
+    changed_.notify_one();
+}
+
+void Durables::work() {
+    std::unique_lock lock(mutex_);
+    while (state_ == State::open) {
+        has_work_ = false;
+        lock.unlock();
+        const Nanos next = run();
+        const Nanos pause = next - system_->clock().mono();
+        lock.lock();
+        if (pause > 0 && !has_work_ && state_ == State::open) {
+            changed_.wait_for(lock, std::chrono::nanoseconds(pause));
+        }
+    }
+    lock.unlock();
+    writer_->finish();
+    lock.lock();
+    has_finished_ = true;
+    changed_.notify_all();
+}
+
+void Durables::set_timer(Nanos time) {
+    const auto due = [](RefCounted &object, int64_t, uint64_t) { static_cast<Durables &>(object).simulate(); };
+    system_->timers().cancel(timer_);
+    system_->timers().schedule_at(timer_, std::max(time, system_->clock().mono()) + store_->delay(),
+                                  {due, Ptr<RefCounted>(this)});
+}
+
+void Durables::simulate() {
+    std::unique_lock lock(mutex_);
+    has_work_ = false;
+    lock.unlock();
+    const Nanos next = run();
+    lock.lock();
+    if (!has_work_) {
+        set_timer(next);
+    }
+}
+
+Nanos Durables::run() {
+    const Nanos next = writer_->run();
+    decltype(on_open_) on_open;
+    decltype(queued_work_) queued_work;
+    {
+        const std::lock_guard lock(mutex_);
+        queued_work.swap(queued_work_);
+        if (!writer_->report().id.empty()) {
+            on_open.swap(on_open_);
+        } else if (!writer_->report().error.empty()) {
+            (void)if_memory_allows([&]() MOTET_REQUIRES(mutex_) { on_open = on_open_; });
+        }
+    }
+    for (const auto &call : on_open) {
+        patiently([&] { call(writer_->report().id); });
+    }
+    (void)if_memory_allows([&] {
+        send_wakes(writer_->take_posted());
+        for (const auto &work : queued_work) {
+            writer_->with_store(work);
+        }
+    });
+    return next;
+}
+
+// A wake-up only saves time, so it can be lost.
+void Durables::send_wakes(const std::set<PartitionId> &posted) {
+    std::map<std::pair<std::string, std::string>, ByteVector> wakes;  // by node and path
+    for (const auto &[path, number] : posted) {
+        const std::shared_ptr<const Layout> layout = queue_.find_layout(path);
+        // A reply can be the first message of this node to its entities. Later ones then know which node to wake.
+        if (EntityProvider *entities = system_->extensions().entities();
+            !layout && entities && path.starts_with(host_path("")) && std::ranges::count(path, '/') == 2) {
+            entities->group(path.substr(host_path("").size()))->look_up();
+        }
+        if (const auto owner =
+                layout && layout->owner_of && number < layout->count ? layout->owner_of(number) : std::nullopt) {
+            ByteVector &numbers = wakes[{owner->text(), path}];
+            numbers.push_back(static_cast<uint8_t>(number >> 8));
+            numbers.push_back(static_cast<uint8_t>(number));
+        }
+    }
+    for (const auto &[to, numbers] : wakes) {
+        std::unique_lock lock(mutex_);
+        const Ptr<Cell> sender = endpoint_;
+        lock.unlock();
+        if (const Result<Ref> there = system_->resolve(to.first + "/system/" + kEndpoint); there.ok() && sender) {
+            (void)there.value()->tell(types::durable_wake, encode_body<WakeFields>(to.second, Bytes(numbers)),
+                                      sender.get(), {});
+        }
+    }
+}
+
+// The actors have stopped, so their steps are stored, or the time for that has run out. The writer's last commit is
+// not worth a long wait.
+void Durables::close(Nanos patience) {
+    std::thread thread;
+    Ptr<Cell> endpoint;  // these are destroyed after the lock is released
+    decltype(on_open_) on_open;
+    decltype(queued_work_) queued_work;
+    {
+        const std::lock_guard lock(mutex_);
+        state_ = State::closed;
+        system_->timers().cancel(timer_);
+        thread.swap(thread_);
+        endpoint = std::move(endpoint_);
+        on_open.swap(on_open_);
+        queued_work.swap(queued_work_);
+    }
+    if (thread.joinable()) {
+        std::unique_lock lock(mutex_);
+        changed_.notify_all();
+        changed_.wait_for(lock, std::chrono::nanoseconds(std::clamp<Nanos>(patience, 0, kSecond)),
+                          [this]() MOTET_REQUIRES(mutex_) { return has_finished_; });
+        lock.unlock();
+        store_->interrupt();
+        thread.join();
+    }
+    writer_.reset();
+    store_.reset();
+    queue_.close();
+}
+
+}  // namespace motet::durable

@@ -1,0 +1,78 @@
+// Durables serves the durable actors of one node. It opens the store for the first of them, and runs the Writer: on a
+// thread, or with a timer in a simulation.
+// Knows: the actor /system/store of each node. Must never know: what the writer requests.
+#pragma once
+
+#include <condition_variable>
+#include <thread>
+
+#include "core/entity/step/writer_queue.h"
+#include "core/local/actor/system.h"
+
+namespace motet::durable {
+
+class Writer;
+
+class Durables final : public Extension {
+  public:
+    explicit Durables(std::unique_ptr<store::Store> store);
+    ~Durables() override;
+
+    static Durables &of(System &system) { return *system.extensions().find<Durables>(); }
+
+    // Replaces the store of the settings. REQUIRES: open() has not been called.
+    void use(std::unique_ptr<store::Store> store) { store_ = std::move(store); }
+
+    // Begins to open the store, unless it has. Errors: CLOSED, NO_THREAD.
+    Status open();
+
+    WriterQueue &queue() { return queue_; }
+    StoreReport report() const { return queue_.report(); }
+
+    // Returns the value of Props::make_gates for the actors of a partition. is_keyed: their names are their keys.
+    decltype(Props::make_gates) gates_of(std::shared_ptr<ClaimGroup> partition, bool is_keyed);
+
+    // Calls a function once with the id of the store, between two requests of the writer. Until then, it
+    // calls it with an empty id after each failure.
+    void on_open(std::function<void(const std::string &id)> call);
+
+    // Runs work between two requests of the writer; see Writer::with_store(). A close drops it. Errors: INVALID_STATE
+    // (this node uses no store), QUEUE_FULL, CLOSED.
+    Status with_store(std::function<Status(store::Store *)> work);
+
+    // Takes the error of a close whose actors have not stopped. Returns OUTCOME_UNKNOWN if steps are unconfirmed.
+    Status explain(Status late) const;
+
+    // Extension
+    Status start(System &system) override;
+    std::string hindrance() const override;
+    void close(Nanos) override;
+
+  private:
+    void notify();
+    void work();
+    void simulate();
+    void set_timer(Nanos time) MOTET_REQUIRES(mutex_);
+    Nanos run();
+    Status spawn_endpoint();
+    void send_wakes(const std::set<PartitionId> &posted);
+
+    System *system_ = nullptr;
+    WriterQueue queue_;
+    std::unique_ptr<store::Store> store_;
+    std::unique_ptr<Writer> writer_;  // from open() until close()
+
+    std::mutex mutex_;
+    std::condition_variable changed_;
+    enum class State { unused, open, closed };
+    State state_ MOTET_GUARDED_BY(mutex_) = State::unused;
+    bool has_finished_ MOTET_GUARDED_BY(mutex_) = false;  // the thread
+    bool has_work_ MOTET_GUARDED_BY(mutex_) = false;
+    std::thread thread_ MOTET_GUARDED_BY(mutex_);
+    Timer timer_ MOTET_GUARDED_BY(mutex_);
+    Ptr<Cell> endpoint_ MOTET_GUARDED_BY(mutex_);
+    std::vector<std::function<void(const std::string &)>> on_open_ MOTET_GUARDED_BY(mutex_);
+    std::vector<std::function<Status(store::Store *)>> queued_work_ MOTET_GUARDED_BY(mutex_);
+};
+
+}  // namespace motet::durable

@@ -1,0 +1,114 @@
+#include "core/entity/durable/properties.h"
+
+#include "core/entity/durable/durables.h"
+#include "core/entity/durable/work_queue.h"
+#include "core/features/topic/topic_path.h"
+
+namespace motet::durable {
+
+namespace {
+
+class DurableStrategy final : public SpawnStrategy {
+  public:
+    bool applies(const System &) const override { return settings.is_on || settings.is_work_queue(); }
+
+    Result<Ptr<Cell>> spawn(Cell &parent, const Props &props, ActorName name) const override {
+        if (Status prepared = prepare_spawn(parent, props, name, true); !prepared.ok()) {
+            return prepared;
+        }
+        System &system = parent.system();
+        const auto layout =
+            std::make_shared<const Layout>(Layout{parent.tree().local_path() + "/" + name.text(), settings});
+        Result<Ptr<Cell>> made = system.spawner().create(
+            parent, props_for(system, props, std::make_shared<ClaimGroup>(layout, 0)), std::move(name));
+        if (made.ok()) {
+            Durables::of(system).queue().add_layout(layout);
+        }
+        return made;
+    }
+
+    Durability settings;
+};
+
+Durability &durability_of(Props &props) { return own_strategy<DurableStrategy>(props, SpawnStage::storage).settings; }
+
+constexpr Property kDurableProperties[] = {
+#include "core/entity/durable/properties.def"
+};
+
+// The path names the state, so it must be the same after each restart and on each node.
+bool has_fixed_path(const Cell &parent, const ActorName &name) {
+    for (const Cell *above = &parent; above->parent(); above = above->parent()) {
+        if (above->tree().name().is_generated() || above->routing()) {
+            return false;
+        }
+    }
+    return !name.is_generated() && (parent.tree().local_path() + "/").starts_with("/user/");
+}
+
+const char *find_conflict(const Cell &parent, const Props &props, const ActorName &name) {
+    for (const SpawnStage stage : kSpawnStages) {
+        if (stage > SpawnStage::storage && props.strategies.applies(stage, parent.system())) {
+            return "a router, a map, a worker process or an actor on another node cannot be durable; let a durable "
+                   "actor ask it, or use a work queue";
+        }
+    }
+    if (props.batch_size > 1) {
+        return "a durable actor handles one message in each step; leave out batch-size";
+    }
+    if (find_durability(props)->is_work_queue() && (props.make_behavior || props.polled || !props.type.empty())) {
+        return "a work queue has no handler; its workers add themselves to its service";
+    }
+    return has_fixed_path(parent, name) ? nullptr
+                                        : "the path of a durable actor names its state; it and its parents need "
+                                          "names, below /user and outside of routers and partitions";
+}
+
+Result<Ptr<Extension>> make_durables(Config &config) {
+    auto made = store::make_store(config.text("store.url"), config.duration("store.timeout"));
+    if (!made.ok()) {
+        constexpr std::string_view kSetting = "store.url";
+        std::string text = made.status().message();
+        if (text.starts_with(kSetting) && config.text("store.url") == config.text("cluster.url")) {
+            text.replace(0, kSetting.size(), "cluster.url");  // the user has probably set only that
+        }
+        return Status(made.status().code(), text);
+    }
+    return Ptr<Extension>(make_counted<Durables>(std::move(made.value())));
+}
+
+}  // namespace
+
+const Durability *find_durability(const Props &props) {
+    const auto *strategy = props.strategies.find<DurableStrategy>(SpawnStage::storage);
+    return strategy && (strategy->settings.is_on || strategy->settings.is_work_queue()) ? &strategy->settings : nullptr;
+}
+
+Status prepare_spawn(const Cell &parent, const Props &props, const ActorName &name, bool can_run) {
+    System &system = parent.system();
+    const std::string actor = "actor \"" + name.text() + "\": ";
+    if (const char *conflict = find_conflict(parent, props, name)) {
+        return {Code::BAD_VALUE, actor + conflict};
+    }
+    const Durability &settings = *find_durability(props);
+    if (settings.is_work_queue()) {
+        if (const Result<Ref> service = system.resolve(path_of_service(settings.workers)); !service.ok()) {
+            return {service.status().code(), actor + "work-queue: " + service.status().message()};
+        }
+    }
+    return can_run ? Durables::of(system).open() : Status();
+}
+
+Ptr<Props> props_for(System &system, const Props &props, const std::shared_ptr<ClaimGroup> &partition) {
+    Ptr<Props> made = props.copy();
+    made->make_gates = Durables::of(system).gates_of(partition, partition->layout->has_entities());
+    if (partition->layout->settings.is_work_queue()) {
+        made->make_behavior = make_work_queue;
+    }
+    return made;
+}
+
+constinit const Module kDurableModule{
+    .properties = kDurableProperties, .extend = make_durables, .extends_simulated = true};
+
+}  // namespace motet::durable

@@ -1,0 +1,22 @@
+// The properties of durable actors and work queues, and the strategy that spawns a plain one.
+// Knows: the properties and their valid combinations. Must never know: members.
+#pragma once
+
+#include "core/entity/step/layout.h"
+#include "core/local/actor/spawn/modules.h"
+
+namespace motet::durable {
+
+extern const Module kDurableModule;
+
+// Returns nullptr unless the props describe a durable actor or a work queue.
+const Durability *find_durability(const Props &props);
+
+// Checks such props and their place, and opens the store if this node can run the actors. Errors: BAD_VALUE, BAD_NAME,
+// and those of Durables::open().
+Status prepare_spawn(const Cell &parent, const Props &props, const ActorName &name, bool can_run);
+
+// Returns the props for the actors of a partition that starts on this node.
+Ptr<Props> props_for(System &system, const Props &props, const std::shared_ptr<ClaimGroup> &partition);
+
+}  // namespace motet::durable

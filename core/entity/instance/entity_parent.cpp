@@ -1,0 +1,458 @@
+#include "core/entity/instance/entity_parent.h"
+
+#include <atomic>
+#include <memory>
+
+#include "core/base/flat_map.h"
+#include "core/entity/durable/key_listing.h"
+#include "core/entity/instance/false_starts.h"
+#include "core/entity/instance/waiting_keys.h"
+#include "core/entity/step/durable_actor.h"
+#include "core/features/router/protocol.h"
+#include "core/local/actor/actor_timers.h"
+#include "core/local/actor/ask/open_asks.h"
+#include "core/local/actor/context.h"
+#include "core/local/actor/lifecycle/grace_period.h"
+#include "core/local/actor/lifecycle/handover.h"
+#include "core/local/actor/mailbox/mailbox_load.h"
+#include "core/local/actor/path.h"
+#include "core/local/actor/stash.h"
+#include "core/local/actor/system.h"
+
+namespace motet {
+
+namespace {
+
+Envelope *traced(const Context &context, Envelope *copy) {
+    if (copy) {
+        copy->set_trace(context.trace());
+    }
+    return copy;
+}
+
+class EntityParent final : public Behavior {
+  public:
+    EntityParent(PartitionSettings settings, std::string name, Ptr<LocalPartition> local, Ptr<const Props> entity)
+        : settings_(std::move(settings)), name_(std::move(name)), partition_(std::move(local)),
+          entity_(std::move(entity)) {}
+
+    Code receive(Context &context, const Envelope &envelope) override;
+    bool takes_poison() const override { return true; }
+    bool passes_messages() const override { return !ends_since_; }
+    void pass_on(Cell &self, Envelope *message) override;
+    Ptr<Cell> receiver_of(Cell &self, std::string_view key) override;
+
+  private:
+    static constexpr int64_t kSweep = 1;  // timers
+    static constexpr int64_t kTick = 2;
+    static constexpr int64_t kPortion = 3;
+    static constexpr Nanos kPortionPause = 2 * kMillisecond;
+    static constexpr Nanos kOften = 250 * kMillisecond;
+    static constexpr Nanos kTogether = kSecond;      // for actors that must end, before the others move without them
+    static constexpr Nanos kPatience = 5 * kSecond;  // before the log names them
+    static constexpr size_t kMaxLeft = 100;          // if more actors remain, the whole partition waits for them
+
+    struct Entity {
+        Ptr<Cell> actor;
+        Nanos used_at = 0;    // the last sweep that has found it in use
+        int64_t given = 0;    // messages, also direct ones
+        bool is_used = true;  // since the last sweep
+        bool ending = false;
+        bool is_wanted = false;  // the store has messages for its successor
+
+        void count_message() {
+            ++given;
+            is_used = true;
+        }
+        bool is_leaving() const { return actor->inbox().returns_messages() || actor->stopped(); }
+    };
+
+    void begin(Context &context);
+    void tick(Context &context);
+    static void schedule_tick(Context &context);
+    void start(Context &context, const std::string &key);
+    void route(Context &context, const Envelope &envelope);
+    void route_by_key(Context &context, const Envelope &envelope, const std::string &name);
+    Entity *find_ready(std::string_view name);
+    bool must_wait(const std::string &name, FlatMap<Entity>::Iterator found);
+    void wait_for_successor(Context &context, const std::string &name);
+    void resume(Context &context, const std::string &name);
+    void broadcast(Context &context, const Envelope &wrapper);
+    static void forward(Context &context, Envelope *copy, Entity &entity);
+    Ptr<Cell> make(Context &context, const std::string &name);
+    void sweep(Context &context);
+    static void end(Entity &entity, StopAfter what);
+    void end_all(Context &context);
+    void leave_behind(Context &context);
+    bool may_lose_claim(Context &context, Nanos now);
+    void ended(Context &context, const ActorRef &gone);
+
+    const PartitionSettings settings_;
+    const std::string name_;  // of all these entities, "rooms"
+    const Ptr<LocalPartition> partition_;
+    const Ptr<const Props> entity_;
+    // By name. Unlike the family, it keeps an entity until this actor has taken the messages that it has returned.
+    FlatMap<Entity> entities_;
+    FalseStarts false_starts_;
+    WaitingKeys waiting_;              // empty while the partition ends: all messages are then in the stash
+    LocalPartition::Names elsewhere_;  // must end on other nodes first
+    std::shared_ptr<std::atomic<Nanos>> calls_end_;  // when the calls of durable ones were over; see may_lose_claim()
+    std::optional<Nanos> ends_since_;                // when the last of them began to end
+    bool named_ = false;                             // the log names those that do not end
+};
+
+Code EntityParent::receive(Context &context, const Envelope &envelope) {
+    switch (envelope.type()) {
+    case types::pre_start:
+    case types::post_restart:
+        begin(context);
+        return Code::OK;
+    case types::pre_restart:
+    case types::post_stop:
+        waiting_.give_up(context.self());
+        return Code::OK;
+    case types::check:
+        tick(context);
+        return Code::OK;
+    case types::terminated:
+        ended(context, *envelope.sender());
+        return Code::OK;
+    case types::durable_start:
+        start(context, {envelope.payload().begin(), envelope.payload().end()});
+        return Code::OK;
+    case types::poison_pill:
+    case types::stop_after_calls:
+        end_all(context);
+        return Code::OK;
+    default:
+        if (is_signal(envelope.type())) {
+            return Code::UNHANDLED;
+        }
+        route(context, envelope);
+        return Code::OK;
+    }
+}
+
+void EntityParent::begin(Context &context) {
+    if (settings_.passivate_after > 0) {
+        const Nanos often = settings_.passivate_after / 2 + 1;
+        (void)context.self().timers().start(kSweep, {.delay = often, .interval = often}, types::check, {}, {});
+    }
+    elsewhere_ = partition_->elsewhere();
+    if (partition_->ends()) {  // this began before the restart
+        end_all(context);
+    } else if (!elsewhere_.empty()) {
+        schedule_tick(context);
+    }
+}
+
+void EntityParent::schedule_tick(Context &context) {
+    if (!context.self().timers().active(kTick)) {
+        (void)context.self().timers().start(kTick, {.delay = kOften}, types::check, {}, {});
+    }
+}
+
+void EntityParent::tick(Context &context) {
+    sweep(context);
+    false_starts_.resume(context.system().clock().mono());
+    if (ends_since_ && !partition_->ends()) {  // the partition belongs to this node again
+        ends_since_.reset();
+        elsewhere_ = partition_->elsewhere();
+        (void)context.unstash_all();
+    } else if (ends_since_) {
+        leave_behind(context);
+    } else if (!elsewhere_.empty() && partition_->is_free()) {
+        elsewhere_ = partition_->elsewhere();
+    }
+    for (const std::string &name : waiting_.names()) {
+        resume(context, name);
+    }
+    if (ends_since_ || !elsewhere_.empty() || false_starts_.has_pauses()) {
+        schedule_tick(context);
+    }
+}
+
+// The store has messages for this key. It asks again if no entity starts.
+void EntityParent::start(Context &context, const std::string &key) {
+    const std::string name = name_of_key(key);
+    if (const auto found = entities_.find(name); found != entities_.end()) {
+        found->second.is_wanted = found->second.actor->stopped();
+        return;
+    }
+    if (ends_since_ || elsewhere_.contains(name) || false_starts_.is_paused(name)) {
+        return;
+    }
+    if (Ptr<Cell> made = make(context, name)) {
+        (void)entities_.add(name, Entity{std::move(made)});
+    }
+}
+
+void EntityParent::route(Context &context, const Envelope &envelope) {
+    if (envelope.type() == types::list_keys) {
+        return durable::list_keys(context, partition_->allocator->path());
+    }
+    if (ends_since_) {
+        return context.stash_or_drop();  // for the next owner of the partition
+    }
+    if (const std::string_view key = addressed_key(envelope, name_); !key.empty()) {
+        route_by_key(context, envelope, std::string(key));
+    } else if (envelope.type() == types::broadcast) {
+        broadcast(context, envelope);
+    } else {
+        context.drop(Code::INVALID, kNeedsEntity);
+    }
+}
+
+// name: the key, as it is in the path of the entity.
+void EntityParent::route_by_key(Context &context, const Envelope &envelope, const std::string &name) {
+    auto found = entities_.find(name);
+    if (must_wait(name, found) || waiting_.has(name)) {
+        return wait_for_successor(context, name);
+    }
+    if (found == entities_.end()) {
+        Ptr<Cell> made = make(context, name);
+        if (!made) {
+            return;
+        }
+        found = entities_.add(name, Entity{std::move(made)});
+    }
+    forward(context, traced(context, envelope.copy()), found->second);
+}
+
+// Only the first message of an entity, and one that must wait, need the handler.
+void EntityParent::pass_on(Cell &self, Envelope *message) {
+    if (Entity *entity = find_ready(addressed_key(*message, name_))) [[likely]] {
+        (void)deliver_to_instance(*entity->actor, message);
+    } else {
+        Behavior::pass_on(self, message);
+    }
+}
+
+Ptr<Cell> EntityParent::receiver_of(Cell &, std::string_view key) {
+    const Entity *entity = find_ready(key);
+    return entity ? entity->actor : Ptr<Cell>();
+}
+
+// Returns the entity that takes a message for a key now, and counts this message; nullptr if there is none.
+EntityParent::Entity *EntityParent::find_ready(std::string_view name) {
+    const auto found = entities_.find(name);
+    if (found == entities_.end() || must_wait(found->first, found) || waiting_.has(name)) {
+        return nullptr;
+    }
+    found->second.count_message();
+    return &found->second;
+}
+
+// Returns whether an earlier entity of this name must end first, here or on another node.
+bool EntityParent::must_wait(const std::string &name, FlatMap<Entity>::Iterator found) {
+    return (found == entities_.end() ? false_starts_.is_paused(name) : found->second.is_leaving()) ||
+           elsewhere_.contains(name);
+}
+
+void EntityParent::wait_for_successor(Context &context, const std::string &name) {
+    if (false_starts_.refuses(name)) {
+        context.drop(Code::STOPPED, "the entity has stopped itself " + std::to_string(FalseStarts::kMost) +
+                                        " times in a row before it had handled a message");
+    } else if (const Code code = waiting_.add(context.self(), name, context.envelope()->copy()); code != Code::OK) {
+        context.drop(code);
+    }
+}
+
+// Passes on the waiting messages of a key, or their next portion, if it can have an instance now.
+void EntityParent::resume(Context &context, const std::string &name) {
+    const bool is_refused = false_starts_.refuses(name);
+    if (!waiting_.has(name) || (must_wait(name, entities_.find(name)) && !is_refused)) {
+        return;
+    }
+    if (!is_refused && waiting_.exceeds_portion(name)) {
+        start(context, unescape_name(name));
+        if (const auto found = entities_.find(name); found != entities_.end()) {
+            waiting_.take_portion(name, [&](Envelope *message) { forward(context, message, found->second); });
+            (void)context.self().timers().start(kPortion, {.delay = kPortionPause}, types::check, {}, {});
+            return;
+        }
+    }
+    waiting_.release(name);  // they are routed again, before all others
+}
+
+// Each copy is addressed to its entity, so that it reaches the next instance if this one returns it.
+void EntityParent::broadcast(Context &context, const Envelope &wrapper) {
+    Unwrapped inner;
+    if (const Code code = unwrap(wrapper, context.system(), inner); code != Code::OK) {
+        return context.drop(code);
+    }
+    const std::unique_ptr<Envelope, void (*)(Envelope *)> content(inner.envelope,
+                                                                  [](Envelope *own) { own->destroy(); });
+    Hops hops = wrapper.hops();
+    hops.first.insert(hops.first.begin(), "");
+    ++hops.all;
+    for (auto &[name, entity] : entities_) {
+        if (!entity.is_leaving()) {
+            hops.first[0] = name_ + '/' + name;
+            content->clear_hops();
+            content->set_hops(hops);
+            forward(context, traced(context, content->copy()), entity);
+        }
+    }
+}
+
+// copy: nullptr if there was no memory for it.
+void EntityParent::forward(Context &context, Envelope *copy, Entity &entity) {
+    if (!copy) {
+        return context.system().dead_letters().count(Code::NO_MEMORY, 1);
+    }
+    entity.count_message();
+    (void)deliver_to_instance(*entity.actor, copy);
+}
+
+// Returns nothing for a key that does not belong here, which only a faulty peer or store can have. The message is then
+// a dead letter.
+Ptr<Cell> EntityParent::make(Context &context, const std::string &name) {
+    if (hash_of_entity(name) % static_cast<size_t>(settings_.count) != partition_->number ||
+        !check_actor_name(name).ok() || name_of_key(unescape_name(name)) != name) {
+        context.drop(Code::INVALID, "its key is not valid, or belongs to another partition");
+        return {};
+    }
+    Result<Ptr<Cell>> made =
+        context.system().spawner().spawn_from(SpawnStage::composition, context.self(), entity_, ActorName::of(name));
+    if (!made.ok()) {
+        context.system().log().error(name_ + '/' + name + ": " + made.status().message());
+        context.drop(made.status().code(), made.status().message());
+        return {};
+    }
+    return std::move(made.value());
+}
+
+// An entity without messages from here can have received others, such as posts, or can be working. The messages of its
+// timers and reminders do not count.
+void EntityParent::sweep(Context &context) {
+    if (settings_.passivate_after == 0) {
+        return;
+    }
+    const Nanos now = context.system().clock().mono();
+    for (auto &[name, entity] : entities_) {
+        Usage &usage = entity.actor->state().usage();
+        const bool has_taken = usage.take_use();
+        const durable::DurableActor *stored = durable::DurableActor::of(entity.actor.get());
+        const bool is_busy =
+            !MailboxLoad(*entity.actor).is_idle() || (stored && stored->wait() == durable::DurableActor::Wait::handler);
+        if (std::exchange(entity.is_used, false) || has_taken || (is_busy && !usage.is_scheduled())) {
+            entity.used_at = now;
+        } else if (PolledActor *polled = entity.actor->polled(); polled && polled->direct().clear(DirectState::kOpen)) {
+            // The engine cannot see whether direct messages wait. The entity is busy until it has come to this mark.
+            entity.actor->deliver_unbounded(
+                patiently([] { return Envelope::certain(types::catch_up_mark, {}, nullptr, {}); }));
+        } else if (now - entity.used_at >= settings_.passivate_after) {
+            end(entity, StopAfter::messages);
+        }
+    }
+}
+
+void EntityParent::end(Entity &entity, StopAfter what) {
+    if (!std::exchange(entity.ending, true)) {
+        hand_over(*entity.actor, what);
+    }
+}
+
+void EntityParent::end_all(Context &context) {
+    ends_since_ = context.system().clock().mono();
+    named_ = false;
+    calls_end_ = nullptr;
+    partition_->begin_to_end();
+    waiting_.give_up(context.self());
+    for (auto &[name, entity] : entities_) {
+        end(entity, StopAfter::calls);
+    }
+    if (entities_.empty()) {
+        context.self().deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
+    } else {
+        schedule_tick(context);
+    }
+}
+
+// The partition does not wait for actors that take long to end, for example because they finish a stream. They keep
+// only their own keys, so that the asks to all other keys are answered in time.
+void EntityParent::leave_behind(Context &context) {
+    const Nanos now = context.system().clock().mono();
+    if (now - *ends_since_ < kTogether || !may_lose_claim(context, now)) {
+        return;
+    }
+    const bool is_quiet = now - *ends_since_ < kPatience || std::exchange(named_, true);
+    LocalPartition::Names names;
+    for (const auto &[name, entity] : entities_) {
+        names.insert(name);
+        if (is_quiet) {
+            continue;
+        }
+        if (const std::optional<std::string> more = context.system().log().admit("actors that do not end", now)) {
+            context.system().log().warning(name_ + '/' + name + " must stop, because its partition moves to another " +
+                                           "node, but still runs after " + std::to_string(kPatience / kSecond) +
+                                           " s: messages for its key wait" + *more);
+        }
+    }
+    if (names.size() <= kMaxLeft) {
+        partition_->leave(std::move(names));
+    }
+}
+
+// The next owner claims the whole partition in the store, after which an entity that is left here cannot commit. So
+// durable entities keep their partition until their calls are over, and then get some time for their last steps.
+bool EntityParent::may_lose_claim(Context &context, Nanos now) {
+    if (entities_.empty() || !durable::DurableActor::of(entities_.begin()->second.actor.get())) {
+        return true;
+    }
+    if (System &system = context.system(); !calls_end_) {
+        calls_end_ = std::make_shared<std::atomic<Nanos>>(INT64_MAX);
+        system.extensions().get<GracePeriod>().await_actor(
+            context.self(), *ends_since_ + system.config().duration("actor.grace-period") - now,
+            [end = calls_end_, &system] { end->store(system.clock().mono()); });
+    }
+    return now - (kPatience - kTogether) >= calls_end_->load();
+}
+
+void EntityParent::ended(Context &context, const ActorRef &gone) {
+    const std::string name = static_cast<const Cell &>(gone).name();
+    if (!ends_since_) {
+        waiting_.take_returned(context.self());
+    }
+    if (const auto found = entities_.find(name); found != entities_.end() && found->second.actor.get() == &gone) {
+        const Entity entity = std::move(found->second);
+        entities_.erase(found);
+        const durable::DurableActor *stored = durable::DurableActor::of(entity.actor.get());
+        const int64_t given = entity.given + (stored ? stored->taken() : 0);
+        const ColdState *cold = entity.actor->state().cold_if_any();
+        const int64_t returned = cold ? cold->ending.returned : 0;
+        false_starts_.ended(name, !entity.ending && returned > 0 && returned >= given, context.system().clock().mono());
+        waiting_.begin_portions(name, given - returned);
+        if (false_starts_.has_pauses()) {
+            schedule_tick(context);
+        }
+        if (entity.is_wanted) {
+            start(context, unescape_name(name));
+        }
+    }
+    if (!ends_since_) {
+        resume(context, name);
+    } else if (entities_.empty()) {
+        context.self().deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
+    }
+}
+
+}  // namespace
+
+Ptr<const Props> entity_parent_props(const PartitionSettings &settings, Ptr<EntityGroup> group,
+                                     Ptr<LocalPartition> local, Ptr<const Props> entity, int64_t most_waiting) {
+    Ptr<Props> props = entity->for_maker();
+    props->input_gate = entity->input_gate;
+    // A strategy can take long to create an entity, or wait.
+    props->is_proxy = !entity->strategies[SpawnStage::composition] && !entity->strategies[SpawnStage::execution];
+    props->entities = group;
+    props->stash_capacity = most_waiting;
+    props->make_behavior = [settings, name = group->name(), local = std::move(local),
+                            entity = std::move(entity)](Context &) -> Result<std::unique_ptr<Behavior>> {
+        return std::unique_ptr<Behavior>(std::make_unique<EntityParent>(settings, name, local, entity));
+    };
+    return props;
+}
+
+}  // namespace motet

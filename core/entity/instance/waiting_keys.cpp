@@ -1,0 +1,77 @@
+#include "core/entity/instance/waiting_keys.h"
+
+#include <algorithm>
+
+#include "core/base/patience.h"
+#include "core/local/actor/cell.h"
+#include "core/local/actor/entity_ref.h"
+
+namespace motet {
+
+std::vector<std::string> WaitingKeys::names() const {
+    std::vector<std::string> all;
+    for (const auto &[name, queue] : queues_) {
+        all.push_back(name);
+    }
+    return all;
+}
+
+Code WaitingKeys::add(Cell &parent, const std::string &name, Envelope *message) {
+    Queue &queue = patiently([&] { return queues_.try_emplace(name, parent).first; })->second;
+    const Code code = queue.messages.push(message);
+    if (queue.messages.size() == 0) {
+        queues_.erase(name);
+    }
+    return code;
+}
+
+void WaitingKeys::take_returned(Cell &parent) {
+    std::map<std::string, std::vector<Envelope *>> returned;
+    while (Envelope *message = parent.stash().pop()) {
+        const std::string_view path = addressed_entity(*message);
+        patiently([&] { returned[std::string(path.substr(path.find('/') + 1))].push_back(message); });
+    }
+    for (auto &each : returned) {
+        Queue &queue = patiently([&] { return queues_.try_emplace(each.first, parent).first; })->second;
+        queue.messages.push_front(each.second);
+    }
+}
+
+void WaitingKeys::begin_portions(const std::string &name, int64_t handled) {
+    constexpr int64_t kSmallest = 8;
+    if (const auto found = queues_.find(name); found != queues_.end()) {
+        found->second.portion = std::max(kSmallest, 2 * handled);
+    }
+}
+
+bool WaitingKeys::exceeds_portion(const std::string &name) const {
+    const Queue &queue = queues_.at(name);
+    return queue.messages.size() > queue.portion;
+}
+
+void WaitingKeys::take_portion(const std::string &name, const std::function<void(Envelope *)> &take) {
+    Queue &queue = queues_.at(name);
+    for (int64_t count = std::min(queue.portion, queue.messages.size()); count > 0; --count) {
+        take(queue.messages.pop());
+    }
+    queue.portion *= 2;
+}
+
+void WaitingKeys::release(const std::string &name) {
+    (void)queues_.at(name).messages.unstash_all();
+    queues_.erase(name);
+}
+
+void WaitingKeys::give_up(Cell &parent) {
+    take_returned(parent);
+    for (auto &[name, queue] : queues_) {
+        std::vector<Envelope *> messages;
+        while (Envelope *message = queue.messages.pop()) {
+            patiently([&] { messages.push_back(message); });
+        }
+        parent.stash().push_front(messages);
+    }
+    queues_.clear();
+}
+
+}  // namespace motet

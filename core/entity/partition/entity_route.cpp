@@ -1,0 +1,220 @@
+#include "core/entity/partition/entity_route.h"
+
+#include "core/entity/handover/remote_proxy.h"
+#include "core/local/actor/ask/call.h"
+#include "core/local/actor/ask/open_asks.h"
+#include "core/local/actor/path.h"
+#include "core/local/actor/system.h"
+
+namespace motet {
+
+// Returns about how much memory a waiting message takes, with its hop.
+static int64_t waiting_size(const Envelope &message) { return static_cast<int64_t>(message.payload().size()) + 256; }
+
+static Ref through_gateway(Peer &gateway, const std::string &name, std::string_view escaped_key) {
+    const ActorPath path{gateway.address, {"entities", name, std::string(escaped_key)}};
+    return Ref(make_counted<RemoteRef>(Ptr<Peer>(&gateway), path));
+}
+
+Code EntityRoute::deliver(Envelope *envelope, uint64_t hash) {
+    System &system = *shared_.system;
+    for (;;) {
+        bool is_broken = false;
+        if (const Snapshot<Way>::Reading way = way_.read(); is_open_.load()) [[likely]] {
+            if (way->is_usable(hash)) [[likely]] {
+                return send(*way, envelope, hash);
+            }
+            is_broken = true;
+        }
+        if (!shared_.can_have_cluster) {
+            return refuse(
+                envelope, Code::INVALID,
+                "entities need a cluster, but this node can be in none: cluster.enabled or remote.enabled is off");
+        }
+        const bool closes = system.guardians().closing();
+        std::unique_lock lock(mutex_);
+        if (is_open_.load() && !is_broken) {
+            continue;  // it has just opened
+        }
+        if (is_closed_ || closes) {
+            lock.unlock();
+            return refuse(envelope, Code::STOPPED);
+        }
+        // Like a proxy whose stash is full, this accepts the message: a sender could not wait for room here.
+        if (is_full()) {
+            lock.unlock();
+            look_up();
+            (void)refuse(envelope, Code::MAILBOX_FULL,
+                         "the messages that wait for hosts of entities on this node fill actor.mailbox-size");
+            return Code::OK;
+        }
+        is_open_.store(false);
+        const bool is_first = waiting_.empty();
+        hold_ask(*envelope);
+        count(waiting_size(*envelope));
+        waiting_.push_back(envelope);
+        lock.unlock();
+        if (is_first) {
+            shared_.wake();
+        }
+        return Code::OK;
+    }
+}
+
+// A name without a host can fill the limit of the node. The others then still have a reserve, to find their ways.
+bool EntityRoute::is_full() const {
+    const int64_t limit = shared_.system->mailboxes().size();
+    return shared_.waiting.load() >= (bytes_ < limit / 16 ? limit + limit / 2 : limit);
+}
+
+void EntityRoute::count(int64_t bytes) {
+    bytes_ += bytes;
+    shared_.waiting += bytes;
+}
+
+Code EntityRoute::send(const Way &way, Envelope *envelope, uint64_t hash) {
+    Ref next;
+    if (way.router) [[likely]] {
+        return way.proxies[hash % way.proxies.size()]->deliver(envelope);
+    }
+    return if_memory_allows(
+               [&] { next = through_gateway(*way.gateway.peer(), name(), addressed_key(*envelope, name())); })
+               ? next->deliver(envelope)
+               : refuse(envelope, Code::NO_MEMORY);
+}
+
+Code EntityRoute::refuse(Envelope *envelope, Code cause, std::string_view why) {
+    const std::string entity = patiently([&] { return std::string(addressed_entity(*envelope)); });
+    return shared_.system->dead_letters().take(envelope, cause, entity, 0, why);
+}
+
+Ref EntityRoute::next_receiver(std::string_view escaped_key) const {
+    const uint64_t hash = hash_of_entity(escaped_key);
+    const Snapshot<Way>::Reading way = way_.read();
+    if (!is_open_.load() || !way->is_usable(hash)) {
+        return {};
+    }
+    return way->router ? Ref(way->proxies[hash % way->proxies.size()])
+                       : through_gateway(*way->gateway.peer(), name(), escaped_key);
+}
+
+Ptr<Cell> EntityRoute::local_instance(std::string_view escaped_key) const {
+    const uint64_t hash = hash_of_entity(escaped_key);
+    const Snapshot<Way>::Reading way = way_.read();
+    const Ptr<Cell> parent =
+        way->router ? way->proxies[hash % way->proxies.size()]->children().find(kInstanceName) : Ptr<Cell>();
+    return parent ? parent->children().find(escaped_key) : Ptr<Cell>();
+}
+
+void EntityRoute::look_up() {
+    constexpr Nanos kDuration = 10 * kSecond;
+    const Nanos now = shared_.system->clock().mono();
+    if (shared_.can_have_cluster && look_up_until_.exchange(now + kDuration) <= now) {
+        shared_.wake();
+    }
+}
+
+void EntityRoute::take_back(std::vector<Envelope *> &messages) {
+    const std::lock_guard lock(mutex_);
+    for (; !messages.empty() && !is_closed_; messages.pop_back()) {
+        is_open_.store(false);
+        count(waiting_size(*messages.back()));
+        waiting_.push_front(messages.back());
+    }
+}
+
+bool EntityRoute::has_waiting() const {
+    const std::lock_guard lock(mutex_);
+    return !waiting_.empty();
+}
+
+EntityRoute::Way EntityRoute::way() const {
+    const Snapshot<Way>::Reading way = way_.read();
+    return *way;
+}
+
+void EntityRoute::set_way(Way way) {
+    is_open_.store(false);
+    way_.change([&](Way &present) { present = std::move(way); });
+}
+
+bool EntityRoute::open_if_idle() {
+    const std::lock_guard lock(mutex_);
+    is_open_.store(waiting_.empty() && !is_closed_);
+    return is_open_.load();
+}
+
+Envelope *EntityRoute::pop() {
+    Envelope *first = waiting_.pop_front();
+    count(first ? -waiting_size(*first) : 0);
+    return first;
+}
+
+bool EntityRoute::flush() {
+    constexpr int kAtOnce = 1000;
+    const Snapshot<Way>::Reading way = way_.read();
+    for (int sent = 0; sent < kAtOnce; ++sent) {
+        std::unique_lock lock(mutex_);
+        if (waiting_.empty()) {
+            is_open_.store(!is_closed_);
+            return false;
+        }
+        const uint64_t hash = hash_of_entity(addressed_key(*waiting_.front(), name()));
+        if (!way->is_usable(hash)) {
+            return false;
+        }
+        Envelope *next = pop();
+        lock.unlock();
+        if (const Call *call = Call::of(next->sender()); call && is_given_up(call->status())) {
+            (void)refuse(next, call->status(), "not sent: its ask has ended");
+        } else {
+            (void)send(*way, next, hash);
+        }
+    }
+    return true;
+}
+
+// The order is that of the arrival, and asks mostly have the same timeout. So only the first messages are looked at,
+// unless the queue is half full.
+void EntityRoute::drop_ended_asks() {
+    const bool is_crowded = shared_.waiting.load() >= shared_.system->mailboxes().size() / 2;
+    const auto has_ended = [](const Envelope &message) {
+        return message.question && !message.sender()->awaits_answer() && Call::of(message.sender()) &&
+               is_given_up(Call::of(message.sender())->status());
+    };
+    EnvelopeList ended;
+    {
+        const std::lock_guard lock(mutex_);
+        EnvelopeList kept;
+        while (!waiting_.empty() && (is_crowded || has_ended(*waiting_.front()))) {
+            if (has_ended(*waiting_.front())) {
+                ended.push_back(pop());
+            } else {
+                kept.push_back(waiting_.pop_front());
+            }
+        }
+        if (is_crowded) {
+            waiting_ = std::move(kept);
+        }
+    }
+    while (Envelope *message = ended.pop_front()) {
+        (void)refuse(message, Call::of(message->sender())->status(), "not sent: its ask has ended");
+    }
+}
+
+void EntityRoute::close() {
+    EnvelopeList left;
+    {
+        const std::lock_guard lock(mutex_);
+        is_closed_ = true;
+        while (Envelope *message = pop()) {
+            left.push_back(message);
+        }
+    }
+    set_way({});
+    while (Envelope *message = left.pop_front()) {
+        (void)refuse(message, Code::STOPPED, "this node has closed before it had found a host");
+    }
+}
+
+}  // namespace motet

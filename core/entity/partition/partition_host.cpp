@@ -1,0 +1,395 @@
+#include "core/entity/partition/partition_host.h"
+
+#include <algorithm>
+#include <map>
+
+#include "core/entity/durable/durables.h"
+#include "core/entity/durable/properties.h"
+#include "core/entity/handover/remote_proxy.h"
+#include "core/entity/partition/partition_proxy.h"
+#include "core/entity/partition/partition_router.h"
+#include "core/entity/partition/report.h"
+#include "core/local/actor/path.h"
+#include "core/local/actor/system.h"
+
+namespace motet {
+
+namespace {
+
+// Without its quorum lease, a node cannot know that the others have not given its actors to another node.
+class QuorumLeaseGate final : public InputGate {
+  public:
+    explicit QuorumLeaseGate(Ptr<Cluster> cluster) : cluster_(std::move(cluster)) {}
+    bool allows_handlers() const override { return cluster_->fencing_token() != 0; }
+
+  private:
+    const Ptr<Cluster> cluster_;
+};
+
+}  // namespace
+
+Result<Ptr<PartitionHost>> PartitionHost::create(Ptr<System> system, Ptr<Cluster> cluster) {
+    auto host = Ptr<PartitionHost>::adopt(new PartitionHost(system, std::move(cluster)));
+    Result<Ptr<Handover>> handover =
+        Handover::create(std::move(system), [host](std::string_view partitions, std::string_view state) {
+            return host->still_has(partitions, state);
+        });
+    if (!handover.ok()) {
+        return std::move(handover.status());
+    }
+    const std::lock_guard lock(host->mutex_);
+    host->handover_ = std::move(handover.value());
+    return host;
+}
+
+Result<Ptr<Cell>> PartitionHost::spawn(const PartitionSettings &layout, Cell &parent, const Props &props,
+                                       ActorName name, Ptr<EntityRoute> route) {
+    System &system = parent.system();
+    Ptr<Cluster> cluster;
+    Ptr<Handover> handover;
+    {
+        const std::lock_guard lock(mutex_);
+        cluster = cluster_;
+        handover = handover_;
+    }
+    if (!cluster) {
+        return Status(Code::CLOSED, "actor \"" + name.text() + "\" was not created: the system is closing");
+    }
+    const auto all = Ptr<PartitionHost>(this);
+    const Ptr<Props> one = props.for_made();
+    one->strategies[SpawnStage::distribution] = nullptr;
+    one->input_gate = std::make_shared<QuorumLeaseGate>(cluster);
+    const std::string path = shared_path(ActorPath::parse(parent.path() + "/" + name.text()).value().local_text());
+    const bool has_family = layout.count > 0 && !layout.is_automatic;
+    const Ptr<durable::Durables> durables(
+        layout.can_run && durable::find_durability(props) ? &durable::Durables::of(system) : nullptr);
+    const auto allocator = make_counted<Allocator>(path, cluster, handover, layout, durables);
+    if (const Status wrong = has_family ? families_.check(path, layout) : Status(); !wrong.ok()) {
+        return Status(wrong.code(), "actor \"" + name.text() + "\": " + wrong.message());
+    }
+    const std::shared_ptr<const Starter> starter =
+        make_starter(system, layout, one, cluster, allocator, std::move(route));
+    if (starter->layout && !parent.children().find(name.text())) {  // first, because an entity can post at once
+        durable::Durables::of(system).queue().add_layout(starter->layout);
+    }
+    Result<Ptr<Cell>> made =
+        layout.count > 0
+            ? spawn_partitions(all, cluster, allocator, parent, props, starter, std::move(name))
+            : system.spawner().create(
+                  parent, proxy_props(all, cluster, make_counted<LocalPartition>(allocator), props, starter),
+                  std::move(name));
+    if (made.ok()) {
+        if (has_family) {
+            families_.add(path, layout, made.value());
+        }
+        remember({made.value(), allocator, layout.count});
+    }
+    return made;
+}
+
+Ptr<Cluster> PartitionHost::cluster() {
+    const std::lock_guard lock(mutex_);
+    return cluster_;
+}
+
+void PartitionHost::remember(Spawned spawned) {
+    std::vector<Spawned> before;  // destroyed after the lock is released
+    const std::lock_guard lock(mutex_);
+    before = spawned_;
+    std::erase_if(spawned_, [](const Spawned &each) { return each.actor->stopped(); });
+    if (cluster_) {
+        spawned_.push_back(spawned);
+    }
+}
+
+std::unique_ptr<PartitionHost::Hold> PartitionHost::begin(Ptr<LocalPartition> local) {
+    auto one = std::make_unique<Hold>(Ptr<PartitionHost>(this), std::move(local), true);
+    const std::lock_guard lock(mutex_);
+    if (leaving_ || !cluster_) {
+        return nullptr;
+    }
+    running_.insert(one.get());
+    cluster_->add_acts(1);
+    if (running_.size() == 1) {
+        had_lease_ = true;
+        watch_right();
+    }
+    return one;
+}
+
+std::unique_ptr<PartitionHost::Hold> PartitionHost::wait(Ptr<LocalPartition> local, bool others_wait) {
+    auto one = std::make_unique<Hold>(Ptr<PartitionHost>(this), std::move(local), others_wait);
+    const std::lock_guard lock(mutex_);
+    waiting_.insert(one.get());
+    return one;
+}
+
+void PartitionHost::let_go(const Hold &one) {
+    std::vector<std::function<void()>> none_left;
+    {
+        const std::lock_guard lock(mutex_);
+        if (running_.erase(&one) > 0 && cluster_) {
+            cluster_->add_acts(-1);
+        }
+        waiting_.erase(&one);
+        if (running_.empty() && waiting_.empty()) {
+            none_left.swap(none_left_);
+        }
+    }
+    for (const std::function<void()> &call : none_left) {
+        call();
+    }
+}
+
+void PartitionHost::leave(bool now, std::function<void()> none_left) {
+    Ptr<System> system;
+    {
+        const std::lock_guard lock(mutex_);
+        leaving_ = true;
+        hurries_.store(now);
+        if (system_ && (!running_.empty() || !waiting_.empty())) {
+            none_left_.push_back(none_left);
+            system = system_;
+        }
+    }
+    if (system) {
+        system->events().publish(types::check, {});
+    } else {
+        none_left();
+    }
+}
+
+// Checks again when the quorum lease ends, because it usually was renewed. After its end, checks more
+// often, because a handler can have started at the last moment.
+void PartitionHost::watch_right() {
+    constexpr Nanos kOften = 250 * kMillisecond;
+    const auto tick = [](RefCounted &object, int64_t, uint64_t) {
+        auto &all = static_cast<PartitionHost &>(object);
+        Ptr<System> system;
+        bool had_lease = false;
+        {
+            const std::lock_guard lock(all.mutex_);
+            if (!all.cluster_ || all.running_.empty()) {
+                return;
+            }
+            system = all.cluster_->fencing_token() == 0 ? all.system_ : Ptr<System>();
+            had_lease = std::exchange(all.had_lease_, !system);
+            all.watch_right();
+        }
+        if (system) {
+            system->dispatchers().polled().cancel_disallowed(had_lease);
+        }
+    };
+    const Nanos next = std::max(cluster_->quorum_lease().until(), system_->clock().mono() + kOften);
+    system_->timers().cancel(right_timer_);
+    system_->timers().schedule_at(right_timer_, next, {tick, Ptr<RefCounted>(this)});
+}
+
+// Reads the state of the cluster first. Everything that starts later reads it again after it was stored here.
+std::optional<Handover::Kept> PartitionHost::still_has(std::string_view path, std::string_view state) {
+    Ptr<Cluster> cluster;
+    {
+        const std::lock_guard lock(mutex_);
+        cluster = cluster_;
+    }
+    const StateVersion present = cluster ? cluster->version() : StateVersion();
+    std::vector<std::pair<Ptr<LocalPartition>, bool>> partitions;  // and whether it runs there
+    {
+        const std::lock_guard lock(mutex_);
+        for (const auto *some : {&running_, &waiting_}) {
+            for (const Hold *one : *some) {
+                if (one->others_wait() && one->partition().allocator->path() == path) {
+                    partitions.emplace_back(&one->partition(), some == &running_);
+                }
+            }
+        }
+    }
+    Handover::Kept kept;
+    for (const auto &[local, runs] : partitions) {
+        const Assignment now = local->assignment();
+        if (!now.fits) {  // the asking node has another layout, so its numbers have another meaning
+            return std::nullopt;
+        }
+        if (now.is_owned_by(cluster->self()) && now.postponed == 0) {  // else the asking node may have the next owners
+            continue;
+        }
+        if (std::optional<LocalPartition::Names> left = runs ? local->left() : std::nullopt) {
+            kept.actors[local->number] = std::move(*left);
+        } else {
+            kept.whole.insert(local->number);
+        }
+    }
+    if (!cluster || present.fingerprint.text() != state || cluster->version() != present) {
+        return std::nullopt;
+    }
+    kept.token = cluster->quorum_lease().last_token();  // last, so that no actor that has ended had a higher one
+    return kept;
+}
+
+PartitionHost::Remainder PartitionHost::remainder() {
+    std::vector<Spawned> spawned;
+    {
+        const std::lock_guard lock(mutex_);
+        spawned = spawned_;
+    }
+    std::erase_if(spawned, [](const Spawned &each) { return each.actor->stopped(); });
+    for (const Spawned &each : spawned) {  // all publish their shares first, because one counts for its whole family
+        (void)each.allocator->assignment_of(0);
+    }
+    Remainder rest;
+    for (const Spawned &each : spawned) {
+        if (each.allocator->must_stay()) {
+            rest.staying.insert(each.allocator->path());
+        }
+    }
+    std::set<const LocalPartition *> moving;
+    const std::lock_guard lock(mutex_);
+    for (const auto *some : {&running_, &waiting_}) {
+        for (const Hold *one : *some) {
+            if (one->others_wait() && !rest.staying.contains(one->partition().allocator->path())) {
+                moving.insert(&one->partition());
+            }
+        }
+    }
+    rest.moving = moving.size();
+    return rest;
+}
+
+bool PartitionHost::has_backlog(const std::string &path) {
+    std::vector<Ptr<LocalPartition>> partitions;
+    {
+        const std::lock_guard lock(mutex_);
+        for (const Hold *held : waiting_) {
+            if (held->partition().waiting > 0 && held->partition().allocator->path() == path) {
+                partitions.emplace_back(&held->partition());
+            }
+        }
+    }
+    return std::ranges::any_of(partitions, [](const Ptr<LocalPartition> &each) {
+        const Assignment now = each->assignment();
+        return !now.owner || now.reachable;
+    });
+}
+
+std::string PartitionHost::mismatch() {
+    Ptr<Handover> handover;
+    {
+        const std::lock_guard lock(mutex_);
+        handover = handover_;
+    }
+    return handover ? handover->mismatch() : "";
+}
+
+void PartitionHost::close(Nanos) {
+    Ptr<System> system;  // destroyed after the lock is released
+    Ptr<Cluster> cluster;
+    Ptr<Handover> handover;
+    std::vector<Spawned> spawned;
+    {
+        const std::lock_guard lock(mutex_);
+        spawned.swap(spawned_);
+        if (system_) {
+            system_->timers().cancel(right_timer_);
+        }
+        system = std::exchange(system_, nullptr);
+        cluster = std::exchange(cluster_, nullptr);
+        handover = std::exchange(handover_, nullptr);
+    }
+    if (handover) {
+        handover->close();
+    }
+    families_.close();
+}
+
+static std::string describe_cause(const LocalPartition &partition) {
+    const Assignment assignment = partition.assignment();
+    return !assignment.owner       ? partition.allocator->describe_missing_owner()
+           : !assignment.reachable ? "its owner " + assignment.owner->address.text() + " is unreachable"
+                                   : "it belongs to " + assignment.owner->address.text() +
+                                         ", where it starts when all members have confirmed that it has ended";
+}
+
+static std::string describe_wait(const PartitionsReport &report, const LocalPartition &longest, size_t partitions) {
+    const std::string cause = describe_cause(longest);
+    const std::string what =
+        report.count == 0 ? "the singleton " : "partition " + std::to_string(longest.number) + " of ";
+    return std::to_string(report.waiting) + " messages have waited up to " +
+           std::to_string(report.longest_wait / kSecond) + " s for " + what + report.group +
+           (partitions > 1 ? " and " + std::to_string(partitions - 1) + " more" : "") + ": " + cause;
+}
+
+std::vector<PartitionsReport> PartitionHost::reports(Nanos now) {
+    constexpr Nanos kUsualWait = 5 * kSecond;
+    std::map<std::string, PartitionsReport> reports;
+    std::map<std::string, std::map<size_t, Ptr<LocalPartition>>> waits;  // by path and number
+    {
+        const std::lock_guard lock(mutex_);
+        for (const Spawned &each : spawned_) {
+            if (!each.actor->stopped()) {
+                reports[each.allocator->path()] = {each.allocator->path(), each.count, {}, each.allocator->starts};
+            }
+        }
+        for (const Hold *held : running_) {
+            if (const auto report = reports.find(held->partition().allocator->path()); report != reports.end()) {
+                report->second.here.push_back(held->partition().number);
+            }
+        }
+        for (const Hold *held : waiting_) {
+            if (held->partition().waiting > 0 && reports.contains(held->partition().allocator->path())) {
+                waits[held->partition().allocator->path()][held->partition().number] =
+                    Ptr<LocalPartition>(&held->partition());
+            }
+        }
+    }
+    std::vector<PartitionsReport> list;
+    for (auto &[path, report] : reports) {
+        std::sort(report.here.begin(), report.here.end());
+        const LocalPartition *longest = nullptr;
+        for (const auto &[number, partition] : waits[path]) {
+            const Nanos since = partition->waiting_since;
+            report.waiting += partition->waiting;
+            if (now - since > report.longest_wait) {
+                report.longest_wait = now - since;
+                longest = partition.get();
+            }
+        }
+        if (report.longest_wait >= kUsualWait) {
+            report.problem = describe_wait(report, *longest, waits[path].size());
+        }
+        list.push_back(std::move(report));
+    }
+    return list;
+}
+
+std::string PartitionHost::explain_partition(const std::string &path, size_t number) {
+    Ptr<LocalPartition> partition;
+    {
+        const std::lock_guard lock(mutex_);
+        for (const Hold *held : waiting_) {
+            if (LocalPartition &one = held->partition(); one.number == number && one.allocator->path() == path) {
+                partition = Ptr<LocalPartition>(&one);
+            }
+        }
+    }
+    return partition && partition->waiting > 0 ? "its partition does not run: " + describe_cause(*partition) : "";
+}
+
+std::string PartitionHost::explain_wait(const std::string &path) {
+    Ptr<Allocator> allocator;
+    {
+        const std::lock_guard lock(mutex_);
+        for (const Spawned &each : spawned_) {
+            if (each.allocator->path() == (each.count == 0 ? path : path.substr(0, path.rfind('/')))) {
+                allocator = each.allocator;
+            }
+        }
+    }
+    return allocator ? allocator->describe_missing_store() : "";
+}
+
+std::vector<PartitionsReport> partition_reports(System &system) {
+    PartitionHost *host = system.extensions().find<PartitionHost>();
+    return host ? host->reports(system.clock().mono()) : std::vector<PartitionsReport>();
+}
+
+}  // namespace motet

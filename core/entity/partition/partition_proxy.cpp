@@ -1,0 +1,481 @@
+#include "core/entity/partition/partition_proxy.h"
+
+#include "core/entity/handover/peer_session.h"
+#include "core/entity/handover/senders.h"
+#include "core/entity/handover/transfer_order.h"
+#include "core/entity/partition/proxy_machine.h"
+#include "core/local/actor/actor_timers.h"
+#include "core/local/actor/context.h"
+#include "core/local/actor/lifecycle/handover.h"
+#include "core/local/actor/stash.h"
+#include "core/local/actor/system.h"
+#include "core/remote/peer/remote_ref.h"
+
+namespace motet {
+
+namespace {
+
+// Drives a ProxyMachine, which makes all decisions.
+class PartitionProxy final : public Behavior {
+  public:
+    PartitionProxy(Ptr<PartitionHost> all, Ptr<Cluster> cluster, Ptr<LocalPartition> local,
+                   std::shared_ptr<const Starter> starter)
+        : all_(std::move(all)), cluster_(std::move(cluster)), partition_(std::move(local)),
+          starter_(std::move(starter)), machine_(cluster_->self(), partition_->allocator->of_singleton()) {}
+
+    Code receive(Context &context, const Envelope &envelope) override;
+    bool takes_poison() const override { return true; }
+    bool passes_messages() const override {
+        return machine_.route() == Machine::Route::local ||
+               (machine_.route() == Machine::Route::owner && remote_ && !session_.has_ended());
+    }
+    void pass_on(Cell &self, Envelope *message) override {
+        if (!starter_->settings.entities) {
+            message->pass(self.hop());
+        }
+        (void)(machine_.route() == Machine::Route::local ? actor_->deliver(message) : remote_->deliver(message));
+    }
+    Ptr<Cell> receiver_of(Cell &, std::string_view) override {
+        return machine_.route() == Machine::Route::local ? actor_ : Ptr<Cell>();
+    }
+
+  private:
+    using Machine = ProxyMachine;
+
+    void subscribe(Context &context);
+    void on_question(Context &context, const Envelope &question);
+    void on_answer(Context &context, const Envelope &answer);
+    void on_recall(Context &context, const Envelope &recall);
+    void give_back(Context &context);
+    void on_flushed(Context &context, const Envelope &flushed);
+    void route(Context &context, const Envelope &envelope);
+    void add_to_backlog(Context &context, const Envelope &envelope);
+    Machine::Backlog backlog(Context &context) const;
+    void forget_ended(const View &view);
+    Machine::Facts facts(Context &context);
+    void follow(Context &context);
+    void apply(Context &context, Machine::Effects effects);
+    bool carry_out(Context &context, Machine::Effect effect);
+    void update_holds(Context &context);
+    bool acquire(Context &context);
+    void transfer(Context &context, bool with_stash);
+    void hand_over(Context &context, Envelope *message, ActorRef &proxy);
+    static void check_in(Context &context, Nanos delay);
+
+    const Ptr<PartitionHost> all_;
+    const Ptr<Cluster> cluster_;
+    const Ptr<LocalPartition> partition_;
+    const std::shared_ptr<const Starter> starter_;
+    Machine machine_;
+
+    Ptr<Cell> actor_;
+    Senders senders_;
+    Ref remote_;                   // the receiver of a route to another node, from its first message on
+    PeerSession session_;          // with the owner of entities, from its confirmation on
+    ReturnedMessages inherited_;   // the start of the backlog; the stash has the rest
+    int64_t inherited_bytes_ = 0;  // that have come from other nodes since it was last empty
+    uint64_t handed_over_ = 0;     // messages
+    uint64_t followed_ = 0;        // the digest of the last assignment, if follow() has read it
+
+    // See ProxyMachine::Holds.
+    std::unique_ptr<PartitionHost::Hold> actor_hold_;
+    std::unique_ptr<PartitionHost::Hold> older_messages_hold_;
+    std::unique_ptr<PartitionHost::Hold> leave_hold_;
+};
+
+Code PartitionProxy::receive(Context &context, const Envelope &envelope) {
+    switch (envelope.type()) {
+    case types::pre_start:
+        subscribe(context);
+        [[fallthrough]];
+    case types::post_restart:
+    case types::check:
+        follow(context);
+        return Code::OK;
+    case types::post_stop:
+        if (partition_->allocator->of_singleton()) {
+            partition_->allocator->end();
+        }
+        [[fallthrough]];
+    case types::pre_restart:
+        context.self().stash().push_front(inherited_.list);
+        return Code::OK;
+    case types::terminated:
+        actor_ = nullptr;
+        (void)partition_->take_back();
+        apply(context, machine_.on_stopped(facts(context)));
+        return Code::OK;
+    case types::partition_question:
+        on_question(context, envelope);
+        return Code::OK;
+    case types::partition_answer:
+        on_answer(context, envelope);
+        return Code::OK;
+    case types::partition_recall:
+        on_recall(context, envelope);
+        return Code::OK;
+    case types::flushed:
+        on_flushed(context, envelope);
+        return Code::OK;
+    case types::stop_after_calls:
+    case types::poison_pill:
+        if (actor_) {  // it ends after the messages that it already has
+            (void)context.forward(*actor_);
+            return Code::OK;
+        }
+        give_back(context);
+        [[fallthrough]];
+    case types::cluster_shutting_down:  // no node that this one can reach will run it
+        carry_out(context, Machine::Effect::finish);
+        return Code::OK;
+    default:
+        break;
+    }
+    if (kClusterEvents.contains(envelope.type())) {
+        follow(context);
+    } else {
+        route(context, envelope);
+    }
+    return Code::OK;
+}
+
+// The parent of partitions follows the cluster for them, and wakes those that a change concerns.
+void PartitionProxy::subscribe(Context &context) {
+    if (partition_->allocator->of_singleton()) {
+        subscribe_to_changes(context);
+        partition_->allocator->begin(context.system().log());
+    } else {
+        context.system().events().subscribe({types::cluster_shutting_down, types::cluster_shutting_down},
+                                            context.self());
+    }
+}
+
+void PartitionProxy::follow(Context &context) {
+    const Machine::Facts now = facts(context);
+    followed_ = now.assignment.digest(cluster_->self());
+    apply(context, machine_.on_change(now));
+}
+
+// Only yes needs an answer.
+void PartitionProxy::on_question(Context &context, const Envelope &question) {
+    const auto *asker = dynamic_cast<const RemoteRef *>(question.sender());
+    const HandoverMark mark = HandoverMark::read(question.payload());
+    if (asker && machine_.confirms(mark, partition_->assignment()) && senders_.add(context, *cluster_, *asker)) {
+        (void)context.reply(types::partition_answer, question.payload());
+    }
+}
+
+void PartitionProxy::on_answer(Context &context, const Envelope &answer) {
+    const bool was_confirmed = machine_.route() == Machine::Route::owner;
+    Machine::Effects effects = machine_.on_answer(HandoverMark::read(answer.payload()), facts(context));
+    const auto *owner = dynamic_cast<const RemoteRef *>(answer.sender());
+    if (owner && starter_->settings.entities && !was_confirmed && machine_.route() == Machine::Route::owner) {
+        session_ = PeerSession(*owner);
+    }
+    apply(context, std::move(effects));
+}
+
+// The proxy of an automatic sender is replaced. Its waiting messages go to whatever comes next.
+void PartitionProxy::give_back(Context &context) {
+    if (!starter_->settings.is_automatic) {
+        return;
+    }
+    ReturnedMessages waiting;
+    while (Envelope *message = context.self().stash().pop()) {
+        patiently([&] { waiting.list.push_back(message); });
+    }
+    starter_->route->take_back(waiting.list);
+}
+
+// This node answers only when it no longer sends to the asking one, which asks again until then.
+void PartitionProxy::on_recall(Context &context, const Envelope &recall) {
+    if (const auto *asker = dynamic_cast<const RemoteRef *>(recall.sender())) {
+        const HandoverMark mark = HandoverMark::read(recall.payload());
+        follow(context);
+        if (!machine_.sends_to(mark.node)) {
+            Senders::answer(context, mark, *asker);
+        }
+    }
+}
+
+// The secret number tells what was flushed: the messages of a sender to this node, or a transfer from this node.
+void PartitionProxy::on_flushed(Context &context, const Envelope &flushed) {
+    const HandoverMark mark = HandoverMark::read(flushed.payload());
+    if (mark.node != context.system().uid()) {
+        return;
+    }
+    if (senders_.on_flushed(mark, flushed.sender())) {
+        follow(context);
+    } else {
+        machine_.on_arrival(mark.number);
+        update_holds(context);
+    }
+}
+
+void PartitionProxy::route(Context &context, const Envelope &envelope) {
+    if (machine_.route() == Machine::Route::owner && session_.has_ended()) {
+        session_ = {};
+        apply(context, machine_.on_owner_lost(facts(context)));
+    }
+    switch (machine_.route()) {
+    case Machine::Route::local:
+        return (void)context.forward(*actor_);
+    case Machine::Route::successor:
+        if (!inherited_.list.empty()) {  // it must not overtake the rest of a transfer
+            return add_to_backlog(context, envelope);
+        }
+        [[fallthrough]];
+    case Machine::Route::owner:
+        if (!remote_) {
+            Result<Ref> found = machine_.route() == Machine::Route::owner
+                                    ? find_proxy(context, machine_.owner().address, kInstanceName)
+                                    : find_proxy(context, machine_.successor().address);
+            if (!found.ok()) {
+                return context.drop(found.status().code(), found.status().message());
+            }
+            remote_ = std::move(found.value());
+        }
+        if (machine_.route() == Machine::Route::successor) {
+            Envelope *copy = envelope.copy();
+            return copy ? hand_over(context, copy, *remote_) : context.drop(Code::NO_MEMORY);
+        }
+        return (void)context.forward(*remote_);
+    case Machine::Route::incompatible:  // its key can belong elsewhere in the layout of the cluster
+        return context.drop(Code::INCOMPATIBLE, partition_->allocator->mismatch());
+    case Machine::Route::ended:
+        return context.drop(Code::STOPPED, context.self().path() + ": the singleton has ended on " +
+                                               machine_.owner().address.text() +
+                                               ": there is none until that node spawns it again or has left");
+    case Machine::Route::wait:
+    case Machine::Route::stranded:
+        return add_to_backlog(context, envelope);
+    }
+}
+
+void PartitionProxy::add_to_backlog(Context &context, const Envelope &envelope) {
+    const Machine::Backlog before = backlog(context);
+    const auto capacity = static_cast<size_t>(context.self().props().stash_capacity);
+    inherited_bytes_ = inherited_.list.empty() ? 0 : inherited_bytes_;
+    const bool has_room = inherited_.list.size() < capacity && inherited_bytes_ < context.system().mailboxes().size();
+    if (Envelope *copy = context.has_forwarded() && has_room ? envelope.copy() : nullptr) {
+        inherited_bytes_ += std::ssize(envelope.payload());
+        inherited_.list.push_back(copy);
+    } else {
+        context.stash_or_drop();
+    }
+    if (before == Machine::Backlog::empty) {
+        partition_->waiting_since = context.system().clock().mono();
+    }
+    partition_->waiting = context.self().stash().size() + static_cast<int64_t>(inherited_.list.size());
+    if (backlog(context) != before) {
+        update_holds(context);
+        follow(context);
+    }
+}
+
+ProxyMachine::Backlog PartitionProxy::backlog(Context &context) const {
+    return !inherited_.list.empty()            ? Machine::Backlog::inherited
+           : context.self().stash().size() > 0 ? Machine::Backlog::own
+                                               : Machine::Backlog::empty;
+}
+
+void PartitionProxy::forget_ended(const View &view) {
+    senders_.forget_ended(view);
+    for (auto next = machine_.transfers().begin(); next != machine_.transfers().end();) {
+        if (const auto &[node, secret] = *next++; !can_answer(view, view.state.find(node.uid))) {
+            machine_.on_arrival(secret);
+        }
+    }
+}
+
+ProxyMachine::Facts PartitionProxy::facts(Context &context) {
+    partition_->rests_at = followed_ = 0;
+    if (!senders_.empty() || !machine_.transfers().empty()) {
+        cluster_->inspect([this](const Membership &machine, Now) { forget_ended(machine.view()); });
+    }
+    return {.now = context.system().clock().mono(),
+            .assignment = partition_->assignment(),
+            .backlog = backlog(context),
+            .hurries = all_->hurries(),
+            .has_stragglers = partition_->left().has_value(),
+            .has_senders = !senders_.empty(),
+            .secret = context.system().secret_number()};
+}
+
+void PartitionProxy::apply(Context &context, Machine::Effects effects) {
+    partition_->allocator->log_moves(context.system().log());
+    for (;;) {
+        bool has_started = false;
+        for (const Machine::Effect effect : effects.list) {
+            has_started = carry_out(context, effect) || has_started;
+        }
+        if (!has_started) {
+            break;
+        }
+        effects = machine_.on_started(facts(context));
+    }
+    update_holds(context);
+    check_in(context, effects.check_in);
+}
+
+// Returns whether the partition was acquired.
+bool PartitionProxy::carry_out(Context &context, Machine::Effect effect) {
+    switch (effect) {
+    case Machine::Effect::acquire:
+        return acquire(context);
+    case Machine::Effect::reacquire:
+        return partition_->is_free() && partition_->take_back();
+    case Machine::Effect::recall:
+        senders_.ask(context, types::partition_recall);
+        break;
+    case Machine::Effect::find_senders:
+        senders_.ask(context, types::flush);
+        break;
+    case Machine::Effect::stop:
+    case Machine::Effect::abort:
+        motet::hand_over(*actor_, effect == Machine::Effect::abort ? StopAfter::handler : StopAfter::calls);
+        break;
+    case Machine::Effect::report_slow:
+        if (machine_.state() == Machine::State::draining) {
+            senders_.report(context);
+        } else if (!partition_->ends()) {  // otherwise the parent of the entities names the slow ones
+            context.system().log().warning(
+                actor_->full_path() + " must stop, because it moves to another node, but still runs after " +
+                std::to_string(Machine::kPatience / kSecond) + " s: the next one waits for that");
+        }
+        break;
+    case Machine::Effect::report_unowned:
+        check_in(context, partition_->allocator->warn_if_unowned(context.system()));
+        break;
+    case Machine::Effect::reroute:
+        remote_ = nullptr;
+        session_ = machine_.route() == Machine::Route::owner ? session_ : PeerSession();
+        break;
+    case Machine::Effect::transfer:
+    case Machine::Effect::pass_on:
+        transfer(context, effect == Machine::Effect::transfer);
+        break;
+    case Machine::Effect::ask_arrival:  // the proxy replies after all earlier messages
+        for (const auto &[node, secret] : machine_.transfers()) {
+            tell_proxy(context, node.address, types::flush, {context.system().uid(), secret});
+        }
+        break;
+    case Machine::Effect::ask_owner:
+        tell_proxy(context, machine_.owner().address, types::partition_question, machine_.question());
+        break;
+    case Machine::Effect::release:
+        patiently([&] { restore_transfer_order(inherited_.list, context.self().tree().local_path()); });
+        context.self().stash().push_front(inherited_.list);
+        (void)context.unstash_all();
+        partition_->waiting = 0;
+        break;
+    case Machine::Effect::finish:
+        context.self().deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
+        break;
+    }
+    return false;
+}
+
+// Takes new holds before it releases old ones, so that other nodes never see a gap.
+void PartitionProxy::update_holds(Context &context) {
+    const Machine::Holds holds = machine_.holds(backlog(context));
+    if (holds.older_messages && !older_messages_hold_) {
+        older_messages_hold_ = all_->wait(partition_, true);
+    }
+    if (holds.leave && !leave_hold_) {
+        leave_hold_ = all_->wait(partition_, false);
+    }
+    if (!holds.actor) {
+        actor_hold_.reset();
+    }
+    if (!holds.older_messages) {
+        older_messages_hold_.reset();
+    }
+    if (!holds.leave) {
+        leave_hold_.reset();
+    }
+    const bool rests = holds == Machine::Holds() && backlog(context) == Machine::Backlog::empty && senders_.empty();
+    partition_->rests_at = rests ? followed_ : 0;
+}
+
+// The hold comes before the question, so that an answer of this node cannot miss an actor that starts at the same time.
+bool PartitionProxy::acquire(Context &context) {
+    System &system = context.system();
+    actor_hold_ = all_->begin(partition_);
+    if (!actor_hold_ || !partition_->is_free()) {
+        return false;
+    }
+    Result<Ptr<Cell>> made = starter_->start(context.self(), partition_, ActorName::of(kInstanceName));
+    if (!made.ok()) {
+        system.log().error(context.self().full_path() + ": the singleton cannot begin: " + made.status().message());
+        return false;
+    }
+    system.log().write(partition_->allocator->of_singleton() ? LogLevel::info : LogLevel::debug, [&] {
+        return context.self().path() + ": the singleton of the cluster is on this node from now on";
+    });
+    ++partition_->allocator->starts;
+    actor_ = std::move(made.value());
+    context.self().watch(*actor_);
+    return true;
+}
+
+// What does not fit into the queue to the successor stays here as inherited, for the next change or check.
+void PartitionProxy::transfer(Context &context, bool with_stash) {
+    const Result<Ref> proxy = find_proxy(context, machine_.successor().address);
+    if (!proxy.ok()) {
+        return;
+    }
+    Stash &stash = context.self().stash();
+    const int64_t kept = with_stash ? 0 : stash.size();
+    stash.push_front(inherited_.list);
+    const auto *remote = dynamic_cast<const RemoteRef *>(proxy.value().get());
+    while (stash.size() > kept) {
+        Envelope *message = stash.pop();
+        if (!inherited_.list.empty() || (remote && remote->is_full(message->payload().size()))) {
+            patiently([&] { inherited_.list.push_back(message); });
+        } else {
+            hand_over(context, message, *proxy.value());
+        }
+    }
+}
+
+void PartitionProxy::hand_over(Context &context, Envelope *message, ActorRef &proxy) {
+    ++handed_over_;
+    message->pass(patiently([&] {
+        return transfer_hop(handed_over_, context.system().uid(), shared_path(context.self().tree().local_path()));
+    }));
+    (void)proxy.deliver(message);
+}
+
+// Does nothing for a delay of 0.
+void PartitionProxy::check_in(Context &context, Nanos delay) {
+    constexpr int64_t kTimer = 1;
+    if (delay > 0) {
+        (void)context.self().timers().start(kTimer, {.delay = delay}, types::check, {}, {});
+    }
+}
+
+}  // namespace
+
+// Without member_data_changed: the data of the program move no partition.
+void subscribe_to_changes(Context &context) {
+    for (const TypeRange events :
+         {TypeRange{kClusterEvents.first, types::member_data_changed - 1},
+          TypeRange{types::member_data_changed + 1, kClusterEvents.last}, TypeRange{types::check, types::check}}) {
+        context.system().events().subscribe(events, context.self());
+    }
+}
+
+Ptr<const Props> proxy_props(Ptr<PartitionHost> all, Ptr<Cluster> cluster, Ptr<LocalPartition> local,
+                             const Props &maker, std::shared_ptr<const Starter> starter) {
+    Ptr<Props> props = maker.for_maker();
+    props->is_proxy = true;
+    props->stash_capacity = starter->most_waiting;
+    props->make_behavior = [all = std::move(all), cluster = std::move(cluster), local = std::move(local),
+                            starter = std::move(starter)](Context &) -> Result<std::unique_ptr<Behavior>> {
+        return std::unique_ptr<Behavior>(std::make_unique<PartitionProxy>(all, cluster, local, starter));
+    };
+    return props;
+}
+
+}  // namespace motet

@@ -1,0 +1,61 @@
+#include "core/entity/partition/starter.h"
+
+#include "core/base/random.h"
+#include "core/entity/durable/durables.h"
+#include "core/entity/durable/properties.h"
+#include "core/entity/instance/entity_parent.h"
+
+namespace motet {
+
+// An entity that stops itself returns its whole mailbox, which must fit wherever its key moves.
+static int64_t most_waiting_in(const PartitionSettings &settings, const System &system) {
+    constexpr int64_t kOfAll = 100'000;
+    const int64_t share = std::max<int64_t>(kOfAll / std::max(settings.count, 1), 1000);
+    return settings.entities ? share + system.mailboxes().capacity() : share;
+}
+
+Result<Ptr<Cell>> Starter::start(Cell &parent, const Ptr<LocalPartition> &local, ActorName name) const {
+    System &system = parent.system();
+    Ptr<const Props> props = actor;
+    std::shared_ptr<durable::ClaimGroup> partition;
+    if (layout) {
+        partition = std::make_shared<durable::ClaimGroup>(layout, static_cast<int32_t>(local->number));
+        props = durable::props_for(system, *actor, partition);
+    }
+    if (settings.entities) {
+        props = entity_parent_props(settings, route, local, props, most_waiting);
+    }
+    Result<Ptr<Cell>> made = system.spawner().spawn_from(SpawnStage::composition, parent, props, std::move(name));
+    if (made.ok() && partition && settings.entities) {
+        durable::Durables::of(system).queue().push({durable::Request::Kind::host, made.value(), nullptr, partition});
+    }
+    return made;
+}
+
+std::shared_ptr<const Starter> make_starter(const System &system, const PartitionSettings &settings,
+                                            Ptr<const Props> actor, const Ptr<Cluster> &cluster,
+                                            const Ptr<Allocator> &allocator, Ptr<EntityRoute> route) {
+    std::shared_ptr<durable::Layout> layout;
+    const durable::Durability any;  // a sender needs none of these settings, and check_post refuses other targets
+    if (const durable::Durability *durability = settings.is_automatic ? &any : durable::find_durability(*actor)) {
+        layout = std::make_shared<durable::Layout>(durable::Layout{
+            allocator->path(), *durability, std::max(settings.count, 1), settings.entities, settings.can_run});
+        layout->owner_of = [allocator](int32_t number) {
+            const Assignment now = allocator->assignment_of(static_cast<size_t>(number));
+            return now.owner && now.reachable ? std::optional(now.owner->address) : std::nullopt;
+        };
+        layout->cluster = [cluster] {
+            const Id128 id = cluster->inspect([](const Membership &machine, Now) { return machine.cluster(); });
+            return static_cast<int32_t>(Random::mix(id.high ^ Random::mix(id.low)) >> 33 | 1);
+        };
+        layout->check_post = [allocator](const durable::WriterQueue &own) { return allocator->check_post(own); };
+        layout->may_claim = [allocator, cluster](int32_t number) {
+            return cluster->fencing_token() != 0 &&
+                   allocator->assignment_of(static_cast<size_t>(number)).is_owned_by(cluster->self());
+        };
+    }
+    return std::make_shared<const Starter>(
+        Starter{settings, std::move(actor), std::move(layout), std::move(route), most_waiting_in(settings, system)});
+}
+
+}  // namespace motet

@@ -1,0 +1,395 @@
+#include "core/entity/placement/allocator.h"
+
+#include "core/base/hash.h"
+#include "core/base/patience.h"
+#include "core/entity/placement/families.h"
+#include "core/local/actor/system.h"
+
+namespace motet {
+
+// Returns the properties that must be equal on all nodes, as text.
+static std::string describe_layout(const PartitionSettings &of) {
+    return (of.count == 0 ? "a singleton" : std::to_string(of.count)) +
+           (of.key.empty() ? "" : " by the key \"" + of.key + "\"") + (of.entities ? " for entities" : "") +
+           of.describe_placement();
+}
+
+// The position of the count, so that others can read it.
+static constexpr uint32_t kCountAt = 18;
+
+static uint32_t layout_for(int64_t count, std::string_view text) {
+    const uint64_t rest = stable_hash(text) % (1 << kCountAt);
+    return static_cast<uint32_t>(static_cast<uint64_t>(count) << kCountAt | rest | 1);
+}
+
+uint32_t layout_of(const PartitionSettings &settings) { return layout_for(settings.count, describe_layout(settings)); }
+
+static std::vector<uint32_t> hashes_of_paths(const std::vector<std::string> &paths) {
+    std::vector<uint32_t> hashes;
+    for (const std::string &path : paths) {
+        hashes.push_back(Participation::in(path, 0).path);
+    }
+    return hashes;
+}
+
+Allocator::Allocator(std::string path, Ptr<Cluster> cluster, Ptr<Handover> handover, const PartitionSettings &of,
+                     Ptr<durable::Durables> durables)
+    : path_(std::move(path)), cluster_(std::move(cluster)), handover_(std::move(handover)),
+      of_singleton_(of.count == 0), sends_only_(of.sends_only), is_automatic_(of.is_automatic), can_run_(of.can_run),
+      durables_(std::move(durables)), role_(of.role), family_(of.family), text_(describe_layout(of)),
+      participation_(Participation::in(path_, layout_for(of.count, text_))),
+      allocation_(participation_, of.role, static_cast<size_t>(of.count), *of.strategy, hashes_of_paths(of.family)),
+      agreement_(static_cast<bool>(durables_)), release_{of.version} {}
+
+// Returns whether they have changed. A node that only sends or is refused has no layout, so it is never a candidate.
+bool Allocator::update_records() {
+    const bool stands_aside = sends_only_ || agreement_.refused_by() || allocation_.yields();
+    const Records now{stands_aside ? std::nullopt : layout_, agreement_.record(), release_};
+    return layout_ && exchange_records(now) != now;
+}
+
+Allocator::Records Allocator::exchange_records(const Records &records) {
+    const std::lock_guard lock(records_mutex_);
+    return std::exchange(records_, records);
+}
+
+// It reads the records with the lock of the cluster, so the last of several threads writes the newest.
+// The records of an automatic sender would replace those of a host that the program starts on the same node.
+Status Allocator::publish() {
+    if (is_automatic_) {
+        return {};
+    }
+    return cluster_->update_reserved_data(kPathsKey, [this](std::string &value) {
+        const std::lock_guard lock(records_mutex_);
+        std::string changed = value;
+        Status status = records_.store.write_to(changed, participation_.path);
+        if (status.ok()) {
+            status = records_.release.write_to(changed, participation_.path);
+        }
+        if (!records_.layout) {
+            participation_.erase_from(changed);
+        } else if (status.ok()) {
+            status = Participation{participation_.path, *records_.layout}.write_to(changed);
+        }
+        if (status.ok()) {
+            value = std::move(changed);
+        }
+        return status;
+    });
+}
+
+void Allocator::begin(Logger &log) {
+    const std::string store = durables_ ? durables_->report().id : "";
+    {
+        const std::lock_guard lock(mutex_);
+        if (!store.empty()) {
+            agreement_.on_store(store);
+        }
+        (void)assignment(0);  // an earlier spawn on this node can have left the record of its refusal
+        layout_ = participation_.layout;
+        update_records();
+    }
+    if (const Status status = publish(); status.code() == Code::TOO_LARGE) {
+        log.error("this node takes no part in " + path_ + ": " + status.message());
+    }
+    if (durables_ && store.empty()) {
+        durables_->on_open([self = Ptr<Allocator>(this)](const std::string &id) { self->on_store(id); });
+    }
+}
+
+void Allocator::on_store(const std::string &id) {
+    {
+        const std::lock_guard lock(mutex_);
+        agreement_.on_store(id);
+    }
+    (void)assignment_of(0);
+}
+
+void Allocator::end() {
+    {
+        const std::lock_guard lock(mutex_);
+        layout_ = Participation::kEnded;
+        update_records();
+    }
+    (void)publish();  // fails only if begin() has failed, or the system is closed
+    if (!is_automatic_) {
+        handover_->end(path_);
+    }
+}
+
+Status Allocator::set_share(const Share &share) {
+    if (Status allowed = Families::check_share(path_, family_, share); !allowed.ok() || is_automatic_) {
+        return allowed;
+    }
+    return publish_share(&share);
+}
+
+// changed: nullptr if the program wants the same as before.
+Status Allocator::publish_share(const Share *changed) {
+    return cluster_->update_reserved_data(kSharesKey, [&](std::string &value) {
+        const std::lock_guard lock(records_mutex_);
+        const bool drains = is_drained(value);
+        Share wanted = changed ? *changed : offer_.wanted;
+        Status status = (drains && !sends_only_ ? Share::none() : wanted).write_to(value, participation_.path);
+        if (status.ok()) {
+            offer_ = {std::move(wanted), drains};
+        }
+        return status;
+    });
+}
+
+bool Allocator::is_offer_drained() {
+    const std::lock_guard lock(records_mutex_);
+    return offer_.is_drained;
+}
+
+bool Allocator::must_stay() {
+    const std::lock_guard lock(mutex_);
+    return !is_automatic_ && assignment(0).postponed == 0 && !allocation_.yields() &&
+           allocation_.gives_any_to(cluster_->self());
+}
+
+Assignment Allocator::assignment(size_t number) {
+    Assignment result = cluster_->inspect([allocation = &allocation_, number](const Membership &machine, Now now) {
+        return allocation->assignment(machine, now, number);
+    });
+    const std::optional<ChosenStore> &chosen = allocation_.chosen_store();
+    if (chosen && !chosen->record.is_pending() && (!last_store_ || last_store_->record != chosen->record)) {
+        last_store_ = chosen;
+        takes_posts_ = false;
+    }
+    if (can_run_) {
+        agreement_.follow(chosen);
+    }
+    if (agreement_.refused_by()) {
+        result.owner.reset();
+        result.fits = result.keeps = result.reachable = result.over = result.awaits_start = false;
+        result.wait = 0;
+    }
+    // An automatic sender is about to be replaced if the hosts have other settings, or if its own node has become one.
+    // Its messages wait for that.
+    if (is_automatic_ && (!result.fits || result.is_owned_by(cluster_->self()))) {
+        result = Assignment();
+    }
+    return result;
+}
+
+Assignment Allocator::assignment_of(size_t number) {
+    std::unique_lock lock(mutex_);
+    const Assignment now = assignment(number);
+    if (layout_ == Participation::kEnded) {
+        return now;  // the records can belong to a later spawn
+    }
+    if (now.owner) {
+        unowned_ = {};
+    }
+    std::string mismatch = now.fits                  ? ""
+                           : agreement_.refused_by() ? describe_refusal(*agreement_.refused_by())
+                                                     : describe_mismatch(*allocation_.overruled_by());
+    if (mismatch != mismatch_) {
+        mismatch_ = std::move(mismatch);
+        handover_->set_mismatch(path_, mismatch_);
+    }
+    if (layout_ && release_.version > 0) {
+        release_.reach = std::max(release_.reach, allocation_.reach());
+    }
+    const bool has_changed = update_records();
+    const bool is_share_stale =
+        layout_ && !of_singleton_ && !is_automatic_ && allocation_.drains() != is_offer_drained();
+    lock.unlock();
+    if (is_share_stale) {
+        (void)patiently([this] { return publish_share(nullptr); });
+    }
+    if (has_changed) {
+        (void)patiently([this] { return publish(); });
+    }
+    return now;
+}
+
+std::vector<uint64_t> Allocator::digests() {
+    const std::lock_guard lock(mutex_);
+    std::vector<uint64_t> digests = cluster_->inspect(
+        [allocation = &allocation_](const Membership &machine, Now now) { return allocation->digests(machine, now); });
+    if (agreement_.refused_by()) {
+        digests.assign(digests.size(), 0);
+    }
+    return digests;
+}
+
+void Allocator::log_moves(Logger &log) {
+    std::vector<std::string> moves;
+    {
+        const std::lock_guard lock(mutex_);
+        moves = allocation_.take_moves();
+    }
+    for (const std::string &text : moves) {
+        log.write(LogLevel::info, [&] { return path_ + ": " + text; });
+    }
+}
+
+Status Allocator::check_post(const durable::WriterQueue &own) {
+    if (takes_posts_) {
+        return {};
+    }
+    const durable::StoreReport store = own.report();
+    const std::lock_guard lock(mutex_);
+    (void)assignment(0);
+    if (!last_store_ || !last_store_->excludes(StoreRecord::opened(store.id))) {
+        takes_posts_ = true;
+        return {};
+    }
+    return {Code::INCOMPATIBLE, "no member would read a post to " + path_ + " from the store " + store.name + ", as " +
+                                    last_store_->node.address.text() + " reports: " +
+                                    (last_store_->record.is_durable()
+                                         ? "it has another store; members need the same database in store.url"
+                                         : "it is not durable; set the property durable on the members that run it")};
+}
+
+std::string Allocator::mismatch() {
+    const std::lock_guard lock(mutex_);
+    return mismatch_;
+}
+
+std::string Allocator::describe_mismatch(const Member &older) const {
+    const uint32_t count = *participation_.layout_at(older) >> kCountAt;
+    const bool same_count = count == participation_.layout >> kCountAt;
+    return "the partitions " + path_ + " are " + text_ + " here, but " +
+           (same_count   ? "with another key, role, strategy, family or entities"
+            : count == 0 ? "a singleton"
+                         : std::to_string(count)) +
+           " on " + older.node.address.text() + ", which is older: this node has none until they are the same";
+}
+
+std::string Allocator::describe_refusal(const ChosenStore &chosen) const {
+    const bool are_both_durable = durables_ && chosen.record.is_durable();
+    return path_ +
+           (are_both_durable ? " has the store " + durables_->report().name + " here, but another store"
+            : durables_      ? " is durable here, but not durable"
+                             : " is not durable here, but durable") +
+           " in the cluster, as " + chosen.node.address.text() + " reports: this node never runs it. " +
+           (are_both_durable ? "Members need the same database in store.url"
+                             : "Members need the same value of the property durable") +
+           "; restart this node with that of the cluster, or stop all members that run it before you change theirs";
+}
+
+std::string Allocator::describe_missing_store() {
+    std::unique_lock lock(mutex_);
+    const std::optional<ChosenStore> chosen = assignment(0).owner ? std::nullopt : allocation_.chosen_store();
+    lock.unlock();
+    if (!chosen || !chosen->record.is_durable()) {
+        return {};
+    }
+    if (std::string own = durables_ ? durables_->hindrance() : ""; !own.empty()) {
+        return own;
+    }
+    const std::string node = chosen->node.address.text();
+    return chosen->record.stage == StoreRecord::Stage::opening ? node + " still opens its store"
+           : chosen->record.is_pending()
+               ? node + " cannot open its store; its log has the reason"
+               : "no member that is up can run " + path_ + " from the store that has its states";
+}
+
+// While a cluster starts, partitions have no owner for some seconds.
+Nanos Allocator::warn_if_unowned(System &system) {
+    constexpr Nanos kUnownedPatience = 10 * kSecond;
+    const Nanos now = system.clock().mono();
+    {
+        const std::lock_guard lock(mutex_);
+        unowned_.since = unowned_.since.value_or(now);
+        if (now < *unowned_.since + kUnownedPatience) {
+            return *unowned_.since + kUnownedPatience - now;
+        }
+        if (std::exchange(unowned_.has_warned, true)) {
+            return 0;
+        }
+    }
+    system.log().warning("messages for " + path_ + " have waited for " + std::to_string(kUnownedPatience / kSecond) +
+                         " s: " + describe_missing_owner());
+    return 0;
+}
+
+std::string Allocator::describe_missing_owner() {
+    if (!cluster_->inspect([](const Membership &machine, Now) { return machine.state().own() && !machine.ended(); })) {
+        return "this node is not a member of a cluster";
+    }
+    if (std::string store = describe_missing_store(); !store.empty()) {
+        return store;
+    }
+    std::string paths = family_.empty() ? path_ : "";
+    for (const std::string &path : family_) {
+        paths += (paths.empty() ? "" : " and ") + path;
+    }
+    return "no member that is up" + (role_.empty() ? "" : " and has the role \"" + role_ + "\"") + " has spawned " +
+           paths + " with a handler";
+}
+
+std::optional<Handover::Names> Allocator::ask_for(size_t number) {
+    StateVersion state;
+    std::vector<UniqueAddress> others;
+    {
+        const std::lock_guard lock(mutex_);
+        const Assignment now = assignment(number);
+        if (now.wait > 0 || !now.is_owned_by(cluster_->self())) {
+            return std::nullopt;
+        }
+        state = allocation_.version();
+        others = allocation_.others();
+    }
+    std::optional<Handover::Released> released = handover_->ask_all(path_, number, state, others);
+    if (!released || !cluster_->raise_token_above(released->token)) {
+        return std::nullopt;
+    }
+    if (durables_) {
+        std::unique_lock lock(mutex_);
+        agreement_.on_start();
+        lock.unlock();
+        if (!assignment_of(number).fits) {
+            return std::nullopt;
+        }
+    }
+    return std::move(released->elsewhere);
+}
+
+bool LocalPartition::is_free() {
+    std::optional<Names> busy = allocator->ask_for(number);
+    const std::lock_guard lock(mutex_);
+    if (busy) {
+        elsewhere_ = std::move(*busy);
+    }
+    return busy.has_value();
+}
+
+LocalPartition::Names LocalPartition::elsewhere() const {
+    const std::lock_guard lock(mutex_);
+    return elsewhere_;
+}
+
+void LocalPartition::begin_to_end() {
+    const std::lock_guard lock(mutex_);
+    ends_ = true;
+}
+
+void LocalPartition::leave(Names names) {
+    const std::lock_guard lock(mutex_);
+    if (ends_) {
+        left_ = std::move(names);
+    }
+}
+
+bool LocalPartition::ends() const {
+    const std::lock_guard lock(mutex_);
+    return ends_;
+}
+
+bool LocalPartition::take_back() {
+    const std::lock_guard lock(mutex_);
+    ends_ = false;
+    return std::exchange(left_, std::nullopt).has_value();
+}
+
+std::optional<LocalPartition::Names> LocalPartition::left() const {
+    const std::lock_guard lock(mutex_);
+    return left_;
+}
+
+}  // namespace motet

@@ -1,0 +1,175 @@
+// Allocator serves the actors of this node that belong to one singleton, or to the partitions with one path. It writes
+// the participation of this node into its member data, keeps the allocation up to date, and asks for handovers.
+//
+// A drained node publishes the weight 0. A singleton has no weights, so the node withdraws its participation instead,
+// for as long as another member can run it.
+//
+// Knows: the allocation. Must never know: the actors.
+#pragma once
+
+#include <atomic>
+
+#include "core/base/lock_check.h"
+#include "core/entity/durable/durables.h"
+#include "core/entity/handover/handover.h"
+#include "core/entity/placement/allocation.h"
+#include "core/entity/placement/partition_settings.h"
+
+namespace motet {
+
+// Returns the layout that a Participation with these settings has.
+uint32_t layout_of(const PartitionSettings &settings);
+
+class Allocator final : public RefCounted {
+  public:
+    // of: the partitions; a count of 0 means a singleton. durables: nullptr unless they are durable and can run here.
+    Allocator(std::string path, Ptr<Cluster> cluster, Ptr<Handover> handover, const PartitionSettings &of,
+              Ptr<durable::Durables> durables);
+
+    const std::string &path() const { return path_; }
+    bool of_singleton() const { return of_singleton_; }
+
+    // An actor of this node takes part from now on, until end(). Logs an error if the node has too many paths.
+    void begin(Logger &log);
+    void end();
+
+    // Sets how many partitions this node wants, and which ones. Errors: BAD_VALUE, TOO_LARGE, CLOSED.
+    Status set_share(const Share &share);
+
+    // Returns the node that must run one of them, and what this node must do.
+    Assignment assignment_of(size_t number);
+
+    // Returns whether this node is the owner of some, although it has done all that a drain can do.
+    bool must_stay();
+
+    // Returns Assignment::digest() of each partition.
+    std::vector<uint64_t> digests();
+
+    // Logs the changes of the partitions of this node that assignment_of() has found.
+    void log_moves(Logger &log);
+
+    // Messages wait, and no member can run them. Logs a warning when that lasts. Returns when to call it again; 0: not.
+    Nanos warn_if_unowned(System &system);
+
+    // Returns nothing if this node may not start a partition yet. Otherwise returns its actors that can still run on
+    // other nodes. All others may start, and this node has a higher fencing token than their previous owners had.
+    std::optional<Handover::Names> ask_for(size_t number);
+
+    // See durable::Layout. It takes no lock while the answer stays yes.
+    Status check_post(const durable::WriterQueue &own);
+
+    // Returns why the last assignment_of() has found that this node does not fit.
+    std::string mismatch();
+
+    // Returns why no member can run them.
+    std::string describe_missing_owner();
+
+    // Returns that reason if it is a store; otherwise an empty text.
+    std::string describe_missing_store();
+
+    std::atomic<uint64_t> starts{0};  // on this node, for the report
+
+  private:
+    // What this node has in its member data for the path.
+    struct Records {
+        std::optional<uint32_t> layout;
+        StoreRecord store;
+        VersionRecord release;
+
+        bool operator==(const Records &) const = default;
+    };
+
+    struct Offer {
+        Share wanted;             // by the program
+        bool is_drained = false;  // this node has published the weight 0 instead
+    };
+
+    // Messages wait, and no member can run them.
+    struct Unowned {
+        std::optional<Nanos> since;
+        bool has_warned = false;
+    };
+
+    bool update_records() MOTET_REQUIRES(mutex_);
+    Records exchange_records(const Records &records);
+    Status publish();
+    bool is_offer_drained();
+    Status publish_share(const Share *changed);
+    void on_store(const std::string &id);
+    std::string describe_refusal(const ChosenStore &chosen) const;
+    Assignment assignment(size_t number) MOTET_REQUIRES(mutex_);
+    std::string describe_mismatch(const Member &older) const;
+
+    const std::string path_;
+    const Ptr<Cluster> cluster_;
+    const Ptr<Handover> handover_;
+    const bool of_singleton_;
+    const bool sends_only_;
+    const bool is_automatic_;
+    const bool can_run_;
+    const Ptr<durable::Durables> durables_;
+    const std::string role_;
+    const std::vector<std::string> family_;
+    const std::string text_;  // the properties that must be equal on all nodes
+    const Participation participation_;
+    std::mutex mutex_;
+    Allocation allocation_ MOTET_GUARDED_BY(mutex_);
+    std::string mismatch_ MOTET_GUARDED_BY(mutex_);  // the last value that handover_ got
+    Unowned unowned_ MOTET_GUARDED_BY(mutex_);
+    std::optional<uint32_t> layout_ MOTET_GUARDED_BY(mutex_);  // from begin() on
+    StoreAgreement agreement_ MOTET_GUARDED_BY(mutex_);
+    VersionRecord release_ MOTET_GUARDED_BY(mutex_);
+    std::optional<ChosenStore> last_store_ MOTET_GUARDED_BY(mutex_);  // that was not pending
+    std::atomic<bool> takes_posts_{false};
+
+    std::mutex records_mutex_;  // is taken with the lock of the cluster, which comes after mutex_
+    Records records_ MOTET_GUARDED_BY(records_mutex_);
+    Offer offer_ MOTET_GUARDED_BY(records_mutex_);
+};
+
+// One partition, or the singleton, as seen by this node. If a partition moves and some of its actors do not end, only
+// these stay behind. The others can start on the new node, and these follow when they have ended here.
+class LocalPartition final : public RefCounted {
+  public:
+    using Names = Handover::Names;
+
+    explicit LocalPartition(Ptr<Allocator> of, size_t with_number = 0)
+        : allocator(std::move(of)), number(with_number) {}
+
+    const Ptr<Allocator> allocator;
+    const size_t number;
+
+    // For the report: the messages that wait for it on this node, and when the first one came.
+    std::atomic<int64_t> waiting{0};
+    std::atomic<Nanos> waiting_since{0};
+
+    // The digest of the assignment that its actor has followed, if that needs no further event until the digest
+    // changes. Otherwise 0, and always while the actor reads an assignment.
+    std::atomic<uint64_t> rests_at{0};
+
+    Assignment assignment() const { return allocator->assignment_of(number); }
+
+    // Returns whether it may start here. elsewhere() then returns the actors that must first end on other nodes.
+    bool is_free();
+    Names elsewhere() const;
+
+    // begin_to_end(): it runs here, and must end. leave(): only these actors of it still run here.
+    void begin_to_end();
+    void leave(Names names);
+
+    // ends(): whether it must end. left(): the actors of it that still run here; nothing: all.
+    bool ends() const;
+    std::optional<Names> left() const;
+
+    // It belongs to this node again, which continues with the remaining actors, or it has ended. Returns false if all
+    // of it was still running.
+    bool take_back();
+
+  private:
+    mutable std::mutex mutex_;
+    Names elsewhere_ MOTET_GUARDED_BY(mutex_);
+    bool ends_ MOTET_GUARDED_BY(mutex_) = false;
+    std::optional<Names> left_ MOTET_GUARDED_BY(mutex_);
+};
+
+}  // namespace motet

@@ -1,0 +1,180 @@
+#include "core/entity/properties.h"
+
+#include <algorithm>
+
+#include "core/base/config/cluster_use.h"
+#include "core/base/config/keys.h"
+#include "core/entity/directory/entity_directory.h"
+#include "core/entity/durable/properties.h"
+#include "core/entity/partition/partition_host.h"
+#include "core/local/actor/cell.h"
+#include "core/local/actor/path.h"
+#include "core/local/actor/system.h"
+#include "core/remote/peer/placement.h"
+
+namespace motet {
+
+namespace {
+
+bool has_behavior(const Props &props) {
+    const durable::Durability *durability = durable::find_durability(props);
+    return props.make_behavior || props.polled || props.strategies[SpawnStage::composition] ||
+           (durability && durability->is_work_queue());
+}
+
+bool has_generated_part(const Cell &parent, const ActorName &name) {
+    for (const Cell *above = &parent; above->parent(); above = above->parent()) {
+        if (above->tree().name().is_generated()) {
+            return true;
+        }
+    }
+    return name.is_generated();
+}
+
+class DistributionStrategy final : public SpawnStrategy {
+  public:
+    static DistributionStrategy &of(Props &props) {
+        return own_strategy<DistributionStrategy>(props, SpawnStage::distribution);
+    }
+
+    bool applies(const System &) const override { return singleton || partitions.count > 0 || hosts; }
+    Result<Ptr<Cell>> spawn(Cell &parent, const Props &props, ActorName name) const override;
+
+    bool singleton = false;
+    std::string singleton_role;
+    PartitionSettings partitions;
+    bool hosts = false;
+    PartitionSettings entities{.count = 256, .entities = true};
+
+  private:
+    PartitionSettings chosen() const {
+        return singleton ? PartitionSettings{.role = singleton_role} : hosts ? entities : partitions;
+    }
+    Status check_host(const Cell &parent, const Props &props, const ActorName &name) const;
+    Status check(const System &system, const Props &props, const std::string &actor) const;
+    bool has_role(const System &system) const;
+    std::string describe() const {
+        return singleton ? "singleton is on" : hosts ? "it hosts entities" : "partitions is set";
+    }
+};
+
+PartitionSettings &partitions_of(Props &props) { return DistributionStrategy::of(props).partitions; }
+
+PartitionSettings &entities_of(Props &props) { return DistributionStrategy::of(props).entities; }
+
+template <PartitionSettings &settings_of(Props &)>
+Status set_allocation_strategy(Props &props, const PropertyValue &value) {
+    settings_of(props).strategy = &AllocationStrategy::all()[static_cast<size_t>(value.number())];
+    return {};
+}
+
+template <PartitionSettings &settings_of(Props &)>
+Status set_preferred_partitions(Props &props, const PropertyValue &value) {
+    return settings_of(props).share.set_preferred(value.text()).ok() ? Status() : value.refusal();
+}
+
+constexpr Property kPartitionProperties[] = {
+#include "core/entity/properties.def"
+};
+
+Result<Ptr<Cell>> DistributionStrategy::spawn(Cell &parent, const Props &props, ActorName name) const {
+    const std::string actor = "actor \"" + name.text() + "\": ";
+    PartitionHost *const host = parent.system().extensions().find<PartitionHost>();
+    if (!host) {
+        return Status(Code::INVALID_STATE,
+                      actor + describe() +
+                          (is_cluster_client(parent.system().config())
+                               ? std::string(", but this node is a client of its cluster; ") +
+                                     (hosts ? "it sends to entities without hosting them"
+                                            : "send to the actor's path on a member")
+                               : ", but this node can be in no cluster: cluster.enabled or remote.enabled is off"));
+    }
+    if (Status wrong = check(parent.system(), props, actor); !wrong.ok()) {
+        return wrong;
+    }
+    if (has_generated_part(parent, name)) {
+        return Status(Code::BAD_VALUE, actor + describe() +
+                                           ", so it needs a name, and so does each of its parents: the nodes recognize "
+                                           "it by its path, and an automatic name can differ between them");
+    }
+    if (Status wrong = hosts ? check_host(parent, props, name) : Status(); !wrong.ok()) {
+        return Status(wrong.code(), actor + wrong.message());
+    }
+    PartitionSettings settings = chosen();
+    settings.sends_only = !has_behavior(props);
+    settings.can_run = !settings.sends_only && has_role(parent.system());
+    if (const durable::Durability *durability = durable::find_durability(props)) {
+        settings.version = settings.can_run ? static_cast<uint32_t>(durability->version) : 0;
+        if (Status prepared = durable::prepare_spawn(parent, props, name, settings.can_run); !prepared.ok()) {
+            return prepared;
+        }
+    }
+    return hosts ? EntityDirectory::of(parent.system()).host(settings, parent, props, name.text())
+                 : host->spawn(settings, parent, props, std::move(name));
+}
+
+Status DistributionStrategy::check_host(const Cell &parent, const Props &props, const ActorName &name) const {
+    if (singleton || partitions.count > 0) {
+        return {Code::BAD_VALUE, "entities cannot also be a singleton or partitions; host the props of one entity"};
+    }
+    if (&parent != parent.system().user_guardian().get()) {
+        return {Code::BAD_VALUE, "senders know entities only by their name, so the system hosts them, and no actor"};
+    }
+    if (!has_behavior(props) && props.type.empty()) {
+        return {Code::INVALID, "entities need a handler; a node that only sends to them does not host them"};
+    }
+    return check_entities_name(name.text());
+}
+
+bool DistributionStrategy::has_role(const System &system) const {
+    const std::vector<std::string> roles = system.config().list("cluster.roles");
+    const std::string role = chosen().role;
+    return role.empty() || std::find(roles.begin(), roles.end(), role) != roles.end();
+}
+
+Status DistributionStrategy::check(const System &system, const Props &props, const std::string &actor) const {
+    if (singleton && partitions.count > 0) {
+        return Status(Code::BAD_VALUE, actor + "singleton is on and partitions is " + std::to_string(partitions.count) +
+                                           "; leave out one of the two");
+    }
+    if (const Address *node = node_of(props)) {
+        return Status(Code::BAD_VALUE, actor + describe() + " and remote is " + node->text() +
+                                           ": the cluster decides where it is; leave out one of the two");
+    }
+    if (props.strategies.applies(SpawnStage::execution, system)) {
+        return Status(Code::BAD_VALUE, actor + describe() +
+                                           ", but the actor runs outside of this node, where fencing cannot stop it; "
+                                           "spawn it as a child of the singleton or partition");
+    }
+    const PartitionSettings settings = chosen();
+    if (settings.count > 0 && system.config().boolean("remote.untrusted-mode") && !uses_keys(system.config())) {
+        return Status(Code::INVALID_STATE, actor + describe() +
+                                               ", but remote.untrusted-mode is on without keys: all "
+                                               "other nodes are clients of this one; give it keys");
+    }
+    if (const Status wrong = settings.count > 0 ? settings.share.check(settings.count) : Status(); !wrong.ok()) {
+        return Status(wrong.code(), actor + wrong.message());
+    }
+    if (const durable::Durability *durability = settings.count > 0 ? durable::find_durability(props) : nullptr) {
+        if (durability->is_work_queue() || !hosts) {
+            return Status(
+                Code::BAD_VALUE,
+                actor +
+                    (durability->is_work_queue()
+                         ? "a work queue has no partitions; make it a singleton"
+                         : "partitions cannot be durable, because a state belongs to a key; host entities instead"));
+        }
+    }
+    if (has_role(system) && !has_behavior(props) && !props.type.empty()) {
+        return Status(Code::INVALID, actor + "no actor type \"" + props.type +
+                                         "\" is registered here; register it, or leave it out to only send messages");
+    }
+    return {};
+}
+
+}  // namespace
+
+constinit const Module kEntityModule{
+    .properties = kPartitionProperties, .extend = EntityDirectory::make, .extends_simulated = true};
+
+}  // namespace motet

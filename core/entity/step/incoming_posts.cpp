@@ -1,0 +1,126 @@
+#include "core/entity/step/incoming_posts.h"
+
+#include "core/base/patience.h"
+#include "core/local/actor/ask/ask.h"
+#include "core/local/actor/system.h"
+
+namespace motet::durable {
+
+bool IncomingPosts::add(Envelope *post) {
+    constexpr int64_t kMaxOfNode = int64_t{256} << 20;
+    std::unique_lock lock(mutex_);
+    if (state_ != State::open) {
+        return false;
+    }
+    if (queue_.add_incoming(size_of(*post)) > kMaxOfNode) {
+        queue_.add_incoming(-size_of(*post));
+        lock.unlock();
+        actor_.system().dead_letters().take(post, Code::QUEUE_FULL, actor_, 0,
+                                            "256 MiB of posts already wait for the store of its node; repeat it later");
+        return true;
+    }
+    waiting_.push_back(post);
+    const bool is_first = !std::exchange(is_announced_, true);
+    lock.unlock();
+    if (is_first) {
+        queue_.push({Request::Kind::posts, Ptr<Cell>(&actor_)});
+    }
+    return true;
+}
+
+bool IncomingPosts::finish(bool can_be_stored) {
+    const std::lock_guard lock(mutex_);
+    const bool may_end = taken_ == 0 && (waiting_.empty() || !can_be_stored);
+    state_ = std::max(state_, may_end ? State::finished : State::finishing);
+    return state_ >= State::finished;
+}
+
+void IncomingPosts::close() {
+    EnvelopeList reversed;
+    {
+        const std::lock_guard lock(mutex_);
+        state_ = State::closed;
+        while (Envelope *post = waiting_.pop_front()) {
+            queue_.add_incoming(-size_of(*post));
+            reversed.push_front(post);
+        }
+    }
+    while (Envelope *post = reversed.pop_front()) {
+        actor_.inbox().put_back(post);
+    }
+}
+
+bool IncomingPosts::is_empty() const {
+    const std::lock_guard lock(mutex_);
+    return taken_ == 0 && waiting_.empty();
+}
+
+void IncomingPosts::set_expected(bool is_expected) {
+    if (is_expected_.exchange(is_expected) && !is_expected) {
+        actor_.wake();
+    }
+}
+
+bool IncomingPosts::has_more() {
+    const std::lock_guard lock(mutex_);
+    is_announced_ = !waiting_.empty();
+    return is_announced_;
+}
+
+OwnedEnvelope IncomingPosts::take() {
+    const std::lock_guard lock(mutex_);
+    OwnedEnvelope post(state_ < State::finished ? waiting_.pop_front() : nullptr);
+    is_announced_ = post != nullptr;
+    taken_ += post ? 1 : 0;
+    return post;
+}
+
+void IncomingPosts::end_taken(int64_t size) {
+    queue_.add_incoming(-size);
+    std::unique_lock lock(mutex_);
+    const bool is_awaited = --taken_ == 0 && state_ == State::finishing;
+    lock.unlock();
+    if (is_awaited) {
+        actor_.wake();
+    }
+}
+
+void IncomingPosts::confirm(OwnedEnvelope post) {
+    constexpr uint8_t kNoFields[] = {0x80};
+    if (post->sender()) {
+        patiently([&] {
+            hold(post->sender())->deliver(Envelope::certain(types::posted, kNoFields, &actor_, post->trace()));
+        });
+    }
+    release(std::move(post));
+}
+
+void IncomingPosts::release(OwnedEnvelope post) { end_taken(size_of(*post)); }
+
+// A dead letter says that the post has no effect, so a caller must not get one for a post that may be stored.
+void IncomingPosts::refuse(OwnedEnvelope post, Code code, std::string_view why) {
+    const int64_t size = size_of(*post);
+    if (code != Code::OUTCOME_UNKNOWN) {
+        actor_.system().dead_letters().take(post.release(), code, actor_, 0, why);
+    } else if (!patiently([&] { return Ask::fail(post->sender(), post->trace(), code, std::string(why), &actor_); })) {
+        actor_.system().dead_letters().take(post.release(), Code::STOPPED, actor_, 0, why);
+    }
+    end_taken(size);
+}
+
+void IncomingPosts::put_back(OwnedEnvelope post) {
+    std::unique_lock lock(mutex_);
+    if (state_ == State::closed) {
+        lock.unlock();
+        return refuse(std::move(post), Code::STOPPED, {});
+    }
+    waiting_.push_front(post.release());
+    const bool is_first = !std::exchange(is_announced_, true);
+    lock.unlock();
+    if (is_first) {
+        queue_.push({Request::Kind::posts, Ptr<Cell>(&actor_)});
+    }
+    end_taken(0);
+}
+
+}  // namespace motet::durable

@@ -1,0 +1,65 @@
+// Layout describes the durable actors that were spawned under one path. A ClaimGroup is those of them that share a
+// claim, for as long as they run on this node. Knows: how a message finds its key and partition. Must never know: how
+// nodes agree where a partition runs.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/base/clock.h"
+#include "core/base/status.h"
+#include "core/local/message/address.h"
+
+namespace motet::durable {
+
+class QueueWorkers;
+class WriterQueue;
+
+// See properties.def.
+struct Durability {
+    bool is_on = false;
+    int32_t version = 0;
+    std::vector<std::string> retired_fields;
+    int32_t attempts = 20;
+    Nanos remember_ids = 168 * 3600 * kSecond;
+    int64_t max_backlog = int64_t{256} << 20;
+
+    std::string workers;  // empty unless it is a work queue
+    int32_t jobs_per_worker = 1;
+    Nanos job_timeout = 3600 * kSecond;
+
+    bool is_work_queue() const { return !workers.empty(); }
+};
+
+struct Layout {
+    std::string path;
+    Durability settings;
+    int32_t count = 1;
+    bool is_keyed = false;  // they are entities
+    bool can_run = true;    // this node has their handler, and their role
+
+    // For a cluster. Return the node that runs a partition, and whether this node may claim it now.
+    std::function<std::optional<Address>(int32_t number)> owner_of = {};
+    std::function<bool(int32_t number)> may_claim = {};
+    std::function<int32_t()> cluster = {};  // returns its number for store::make_owner(), which is above 0
+    // Returns INCOMPATIBLE if the members that run the actors do not read the store of this node.
+    std::function<Status(const WriterQueue &own)> check_post = {};
+
+    bool has_entities() const { return is_keyed; }
+    bool is_plain() const { return !may_claim; }
+};
+
+using PartitionId = std::pair<std::string, int32_t>;  // path and number
+
+struct ClaimGroup {
+    ClaimGroup(std::shared_ptr<const Layout> of, int32_t number);
+
+    const std::shared_ptr<const Layout> layout;
+    const PartitionId id;
+    const std::shared_ptr<QueueWorkers> workers;  // nullptr unless it is a work queue
+};
+
+}  // namespace motet::durable

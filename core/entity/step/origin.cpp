@@ -1,0 +1,148 @@
+#include "core/entity/step/origin.h"
+
+#include <msgpack.hpp>
+#include <sodium.h>
+
+#include "core/base/hash.h"
+#include "core/entity/step/stored_message.h"
+#include "core/local/message/body.h"
+#include "core/local/message/decode.h"
+#include "core/local/message/post.h"
+#include "core/store/rules.h"
+
+namespace motet::durable {
+
+namespace {
+
+// A receipt stays for days, also if no caller ever wants its reply.
+constexpr size_t kMaxRememberedReply = size_t{1} << 20;
+
+std::string name_of_type(TypeId type) { return TypeTable::of_process().name(type); }
+
+std::string string_of(const ByteVector &bytes) { return {bytes.begin(), bytes.end()}; }
+
+void post_back(store::Batch &batch, const Origin &origin, store::Message outcome) {
+    static const std::string kOfReply = Origin{Origin::Kind::reply}.encode();
+    outcome.actor = {origin.path, origin.key};
+    outcome.count = std::max(origin.count, 1);  // the database divides by it
+    outcome.origin = kOfReply;
+    batch.posts.push_back(post_of(std::move(outcome)));
+}
+
+void add_receipt(store::Batch &batch, const store::Message &post, Origin origin, std::string type, std::string data) {
+    batch.receipts.push_back({post.actor.path, std::move(origin.key), origin.expires, origin.digest, origin.client,
+                              std::move(type), std::move(data), store::partition_of_key(post.actor.key, post.count)});
+}
+
+void add_failure(store::Batch &batch, const store::Message &post, const Status &failure, bool is_parked) {
+    const Origin origin = Origin::of(post);
+    if (origin.kind == Origin::Kind::caller) {
+        const std::string text =
+            (is_parked ? "the post is parked until `motet state retry`: " : "") + failure.message();
+        add_receipt(batch, post, origin, name_of_type(types::failure),
+                    string_of(encode_stored_failure(failure.code(), text)));
+    } else if (origin.kind == Origin::Kind::actor) {
+        store::Message notice;
+        notice.type = name_of_type(types::post_failed);
+        notice.data = string_of(
+            encode_body<keys::PostFailed>(origin.is_for_entity ? name_in_text(post.actor) : post.actor.path,
+                                          failure.code(), failure.message(), is_parked, post.type, view_of(post.data)));
+        notice.trace = post.trace;
+        post_back(batch, origin, std::move(notice));
+    }
+}
+
+}  // namespace
+
+Origin Origin::of(const store::Message &message) {
+    return message.origin.empty() ? Origin() : decode<Origin>(view_of(message.origin)).value_or(Origin());
+}
+
+std::string Origin::encode() const {
+    ByteSink sink;
+    sink.bytes.reserve(64 + key.size() + path.size());
+    BodyPacker packer(sink);
+    packer.pack_array(9).pack(static_cast<int>(kind)).pack(key).pack(path).pack(count).pack(is_for_entity);
+    packer.pack(expires).pack(digest).pack(client).pack(seed);
+    return string_of(sink.bytes);
+}
+
+int64_t digest_of(const store::Message &message) {
+    const bool is_msgpack = message.type.find('+') == std::string::npos;
+    const std::optional<uint64_t> hash = is_msgpack ? hash_of_content(view_of(message.data)) : std::nullopt;
+    return static_cast<int64_t>(stable_hash(message.type) + (hash ? *hash : stable_hash(message.data)));
+}
+
+// The handler of a post that wants a reply can begin without a row, and a crash then leaves nothing of it. The
+// repetition must get the same id, so that comes from the post itself. A client must not be able to find two posts with
+// one id, which needs a cryptographic hash.
+std::string message_id_of(const store::Message &message) {
+    const Origin origin = Origin::of(message);
+    if (origin.seed == 0) {
+        return store::public_id(message);
+    }
+    const std::string text =
+        store::store_id_of(origin.seed) + store::store_id_of(static_cast<uint64_t>(origin.digest)) + origin.key;
+    unsigned char hash[16];
+    char digits[2 * sizeof hash + 1];
+    const std::string input = message.actor.path + '\0' + text;
+    crypto_generichash(hash, sizeof hash, view_of(input).data(), input.size(), nullptr, 0);
+    return sodium_bin2hex(digits, sizeof digits, hash, sizeof hash);
+}
+
+store::Post post_of(store::Message message) {
+    Origin origin = Origin::of(message);
+    return {std::move(message), origin.kind == Origin::Kind::caller ? std::move(origin.key) : "", origin.expires,
+            origin.digest, origin.client};
+}
+
+// A durable sender takes a failure to mean that it must compensate, so a reply that cannot be stored fails the step.
+// For a caller, the step stands, as it does when the reply to an ask is too large for the network.
+Result<store::Message> make_reply(const store::Message &post, TypeId type, Bytes payload, const TraceContext &trace) {
+    const Origin::Kind kind = Origin::of(post).kind;
+    store::Message reply;
+    if (kind != Origin::Kind::actor && kind != Origin::Kind::caller) {
+        return reply;
+    }
+    if (type < types::first_user) {
+        if (type == types::failure) {
+            const Status failure = decode_failure(payload);
+            reply.type = name_of_type(type);
+            reply.data = string_of(encode_failure(failure.code(), failure.message().substr(0, 64 << 10)));
+        }
+        return reply;
+    }
+    Result<store::Message> row =
+        kind == Origin::Kind::caller && payload.size() > kMaxRememberedReply
+            ? Status(Code::TOO_LARGE, "it has " + std::to_string(payload.size()) + " bytes, and at most 1 MiB is kept")
+            : make_row(type, payload);
+    if (row.ok()) {
+        row.value().trace = stored_trace(trace);
+    } else if (kind == Origin::Kind::caller) {
+        reply.type = name_of_type(types::failure);
+        reply.data = string_of(
+            encode_failure(row.status().code(),
+                           "the post has taken effect, but its reply cannot be stored: " + row.status().message()));
+        return reply;
+    }
+    return row;
+}
+
+void add_success(store::Batch &batch, const store::Message &post, const store::Message *reply) {
+    if (reply && is_engines(reply->type)) {
+        return add_failure(batch, post, decode_failure(view_of(reply->data)), false);
+    }
+    Origin origin = Origin::of(post);
+    if (origin.kind == Origin::Kind::caller) {
+        add_receipt(batch, post, std::move(origin), reply ? reply->type : name_of_type(types::posted),
+                    reply ? reply->data : "\x80");
+    } else if (origin.kind == Origin::Kind::actor && reply) {
+        post_back(batch, origin, *reply);
+    }
+}
+
+void add_parking(store::Batch &batch, const store::Message &post, std::string_view error) {
+    add_failure(batch, post, {Code::FAILED, std::string(error)}, true);
+}
+
+}  // namespace motet::durable

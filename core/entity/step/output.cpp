@@ -1,0 +1,183 @@
+#include "core/entity/step/output.h"
+
+#include <algorithm>
+
+#include "core/base/patience.h"
+#include "core/local/actor/ask/call.h"
+#include "core/local/actor/ask/open_asks.h"
+#include "core/local/actor/system.h"
+#include "core/local/message/signals.h"
+
+namespace motet::durable {
+
+// A held reply or forward counts as a holder of its ask, so the actor does not keep that as unanswered.
+void HeldStep::add(const ActorRef *target, OwnedEnvelope message) {
+    Envelope &added = *message;
+    sends.push_back({hold(target), std::move(message)});
+    bytes += sizeof(Send) + sizeof(Envelope) + added.payload().size();
+    if (target) {
+        target->add_holder();
+        hold_ask(added);
+    }
+}
+
+// An ask that an earlier step has handled may have had an effect there. A handler cannot fail with TYPE_MISMATCH, which
+// would decline its message. So if the state was the reason, the asker gets that code from here.
+void HeldStep::fail(const Cell &actor, Code code, std::string_view text) {
+    const Code told = code == Code::FAILED && has_unfit_state ? Code::TYPE_MISMATCH : code;
+    const ActorRef *asker = cause ? cause->sender() : nullptr;
+    holds_end = false;  // for ever, so that the reader gets no regular end before the failure
+    sends = patiently([&] {
+        decltype(sends) failures;
+        const auto notify = [&](const ActorRef *ask, const Envelope &about) {
+            if (ask && ask->is_ask()) {
+                OwnedEnvelope failure(
+                    Envelope::certain(types::failure, encode_failure(ask == asker ? told : Code::OUTCOME_UNKNOWN, text),
+                                      &actor, about.trace()));
+                failures.push_back({hold(ask), std::move(failure)});
+            }
+        };
+        if (asker && !is_declined(code)) {
+            notify(asker, *cause);
+        }
+        for (const Send &send : sends) {
+            for (const ActorRef *ask : {static_cast<const ActorRef *>(send.target.get()), send.message->sender()}) {
+                notify(ask == asker ? nullptr : ask, *send.message);
+            }
+        }
+        return failures;
+    });
+}
+
+void HeldStep::lose(Cell &actor, Code code, const std::string &text) {
+    DeadLetters &letters = actor.system().dead_letters();
+    const auto is_ask = [](const ActorRef *ref) { return ref && ref->is_ask(); };
+    for (const Send &send : sends) {  // the step may count, so its messages are missing
+        if (code == Code::OUTCOME_UNKNOWN && !is_ask(send.target.get()) && !is_ask(send.message->sender())) {
+            if (Envelope *copy = send.message->copy()) {
+                letters.take(copy, Code::STOPPED, send.target ? *send.target : actor, 0, text);
+            }
+        }
+    }
+    fail(actor, code, text);
+    release(actor.system());
+    if (cause && !is_ask(cause->sender())) {
+        letters.take(cause.release(), Code::STOPPED, actor, 0, text);
+    }
+}
+
+void HeldStep::release(System &system) {
+    if (std::exchange(holds_end, false)) {  // the message may go on to an actor that produces the stream
+        Call::of(cause->sender())->divert_end(nullptr);
+    }
+    for (Send &send : std::exchange(sends, {})) {
+        const Envelope &message = *send.message;
+        const bool is_sent = if_memory_allows([&] {
+            if (send.target) {
+                (void)send.target->deliver(send.message.release());
+            } else {
+                system.events().publish(message.type(), message.payload(), message.sender(), message.trace());
+            }
+        });
+        if (!is_sent) {
+            system.dead_letters().count(Code::NO_MEMORY, 1);
+        }
+    }
+}
+
+void Output::count(const HeldSteps &held, int sign) {
+    int64_t change = 0;
+    for (const HeldStep &each : held) {
+        change += sign * static_cast<int64_t>(each.bytes);
+    }
+    bytes_ += static_cast<size_t>(change);
+    queue_.add_unconfirmed(change);
+}
+
+HeldSteps::iterator Output::first_unconfirmed() {
+    return std::find_if(held_.begin(), held_.end(), [](const HeldStep &held) { return held.step != nullptr; });
+}
+
+void Output::append(HeldSteps &held) {
+    const std::lock_guard lock(mutex_);
+    count(held, 1);
+    held_.splice(held_.end(), held);
+}
+
+void Output::confirm() {
+    const std::lock_guard lock(mutex_);
+    if (const auto first = first_unconfirmed(); first != held_.end()) {
+        first->step = nullptr;
+    }
+}
+
+void Output::flush() {
+    std::unique_lock lock(mutex_);
+    if (std::exchange(is_flushing_, true)) {
+        return;
+    }
+    while (!held_.empty() && !held_.front().step) {
+        HeldSteps ready;
+        ready.splice(ready.end(), held_, held_.begin(), first_unconfirmed());
+        count(ready, -1);
+        lock.unlock();
+        for (; !ready.empty(); ready.pop_front()) {
+            ready.front().release(actor_.system());
+        }
+        lock.lock();
+    }
+    is_flushing_ = false;
+    const bool is_awaited = std::exchange(is_awaited_, false);
+    lock.unlock();
+    if (is_awaited) {
+        actor_.wake();
+    }
+}
+
+HeldSteps Output::take_unconfirmed() {
+    HeldSteps taken;
+    const std::lock_guard lock(mutex_);
+    taken.splice(taken.end(), held_, first_unconfirmed(), held_.end());
+    count(taken, -1);
+    return taken;
+}
+
+bool Output::await_empty() {
+    const std::lock_guard lock(mutex_);
+    is_awaited_ = !held_.empty() || is_flushing_;
+    return !is_awaited_;
+}
+
+bool Output::await_capacity() {
+    const std::lock_guard lock(mutex_);
+    is_awaited_ = held_.size() >= kMaxSteps || bytes_ >= kPauseAt;
+    return !is_awaited_;
+}
+
+bool Output::is_empty() const {
+    const std::lock_guard lock(mutex_);
+    return held_.empty() && !is_flushing_;
+}
+
+bool Output::has_handled() const {
+    const std::lock_guard lock(mutex_);
+    return std::ranges::any_of(held_, [](const HeldStep &held) { return held.step && held.step->handled; });
+}
+
+size_t Output::bytes() const {
+    const std::lock_guard lock(mutex_);
+    return bytes_;
+}
+
+std::vector<std::shared_ptr<const Step>> Output::unconfirmed() const {
+    std::vector<std::shared_ptr<const Step>> steps;
+    const std::lock_guard lock(mutex_);
+    for (const HeldStep &held : held_) {
+        if (held.step) {
+            steps.push_back(held.step);
+        }
+    }
+    return steps;
+}
+
+}  // namespace motet::durable

@@ -1,0 +1,90 @@
+// Output holds the messages that the steps of one actor have sent, and releases them in order when their steps are
+// stored.
+// Knows: which steps are unconfirmed. Must never know: states, how a step is stored.
+#pragma once
+
+#include <list>
+
+#include "core/base/pool_allocator.h"
+#include "core/entity/step/writer_queue.h"
+
+namespace motet::durable {
+
+struct DestroyEnvelope {
+    void operator()(Envelope *envelope) const { envelope->destroy(); }
+};
+using OwnedEnvelope = std::unique_ptr<Envelope, DestroyEnvelope>;
+
+// One step with its messages.
+struct HeldStep {
+    struct Send {
+        Ref target;  // none for an event
+        OwnedEnvelope message;
+    };
+
+    std::shared_ptr<Step> step;  // until it is stored
+    OwnedEnvelope cause;         // its message, unless that is a stored one or a signal
+    std::vector<Send, PoolAllocator<Send>> sends;
+    size_t bytes = 0;              // of all these
+    bool has_unfit_state = false;  // the program cannot read the stored state, or would erase a field of it
+    bool holds_end = false;        // of the stream that its cause has asked for
+
+    void add(const ActorRef *target, OwnedEnvelope message);
+
+    // Replaces the messages by a failure for each ask that depends on them, and on the cause unless that was declined.
+    void fail(const Cell &actor, Code code, std::string_view text);
+
+    // Fails these asks now, because the step is lost. Its cause becomes a dead letter.
+    void lose(Cell &actor, Code code, const std::string &text) MOTET_OUTWARD;
+
+    void release(System &system) MOTET_OUTWARD;
+};
+
+using HeldSteps = std::list<HeldStep, PoolAllocator<HeldStep>>;
+
+// Any thread can use it.
+class Output {
+  public:
+    static constexpr size_t kMaxBytes = size_t{64} << 20;
+    static constexpr size_t kMaxSteps = 64;
+
+    Output(Cell &actor, WriterQueue &queue) : actor_(actor), queue_(queue) {}
+
+    // Takes the elements of the list. The caller then calls flush().
+    void append(HeldSteps &held);
+
+    // Notes that the oldest unconfirmed step is stored. The caller then calls flush().
+    void confirm();
+
+    // Sends the messages that wait for no step.
+    void flush() MOTET_OUTWARD;
+
+    // Removes the unconfirmed steps, and all behind them.
+    HeldSteps take_unconfirmed();
+
+    // Return whether nothing is held, and whether another step may begin. After false, the actor gets a wake-up.
+    bool await_empty();
+    bool await_capacity();
+
+    bool is_empty() const;
+    bool has_handled() const;  // an unconfirmed step has handled a stored message
+    size_t bytes() const;
+    std::vector<std::shared_ptr<const Step>> unconfirmed() const;
+
+  private:
+    static constexpr size_t kPauseAt = size_t{1} << 20;
+
+    HeldSteps::iterator first_unconfirmed() MOTET_REQUIRES(mutex_);
+    void count(const HeldSteps &held, int sign) MOTET_REQUIRES(mutex_);
+
+    Cell &actor_;
+    WriterQueue &queue_;
+
+    mutable std::mutex mutex_;
+    HeldSteps held_ MOTET_GUARDED_BY(mutex_);
+    size_t bytes_ MOTET_GUARDED_BY(mutex_) = 0;
+    bool is_flushing_ MOTET_GUARDED_BY(mutex_) = false;  // one thread at a time, for the order
+    bool is_awaited_ MOTET_GUARDED_BY(mutex_) = false;
+};
+
+}  // namespace motet::durable

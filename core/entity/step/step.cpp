@@ -1,0 +1,88 @@
+#include "core/entity/step/step.h"
+
+#include <algorithm>
+
+#include "core/base/patience.h"
+#include "core/entity/step/origin.h"
+#include "core/store/rules.h"
+
+namespace motet::durable {
+
+bool renew(store::Message &reminder, const store::Reminder &change) {
+    if (change.change != store::Reminder::Change::renew || reminder.schedule != change.message.schedule) {
+        return false;
+    }
+    reminder.type = change.message.type;
+    reminder.data = change.message.data;
+    return true;
+}
+
+void apply_reminders(const Step &step, std::list<store::Message> &messages) {
+    for (const store::Reminder &change : step.reminders) {
+        messages.remove_if([&](store::Message &each) {
+            return change.cancels_all()
+                       ? !each.name.empty()
+                       : each.name == change.message.name && !patiently([&] { return renew(each, change); });
+        });
+    }
+}
+
+Nanos pause_after(int32_t earlier) { return std::min(100 * kMillisecond << std::clamp(earlier, 0, 10), 60 * kSecond); }
+
+void BatchBuilder::add(const store::ActorId &actor, int32_t partition, const Step &step) {
+    if (step.save) {
+        const auto [found, is_first] = saves_.emplace(reinterpret_cast<uintptr_t>(&actor), batch_.saves.size());
+        if (is_first) {
+            batch_.saves.push_back({actor, nullptr});
+        }
+        batch_.saves[found->second].state = *step.save;
+    }
+    for (const store::Reminder &change : step.reminders) {
+        add_reminder(actor, change);
+    }
+    batch_.posts.insert(batch_.posts.end(), step.posts.begin(), step.posts.end());
+    if (step.handled) {
+        add_handled(actor, partition, step);
+    }
+}
+
+void BatchBuilder::add_handled(const store::ActorId &actor, int32_t partition, const Step &step) {
+    using Then = store::Attempt::Then;
+    const store::Message &message = *step.handled;
+    const int32_t attempts = message.attempts + (step.is_excused ? 0 : 1);
+    if (!step.error) {
+        if (!is_unstored(message)) {
+            batch_.handled.push_back(store::row_of(message));
+        }
+        add_success(batch_, message, step.reply.get());
+    } else if (is_unstored(message)) {
+        store::Message &row = batch_.posts.emplace_back(post_of(message)).message;
+        row.attempts = attempts;
+        row.error = *step.error;
+    } else if (step.parks) {
+        batch_.attempts.push_back({store::row_of(message), Then::parks, attempts, *step.error});
+        add_parking(batch_, message, *step.error);
+    } else {
+        batch_.attempts.push_back({store::row_of(message), Then::waits, attempts, *step.error});
+        batch_.backlogs.push_back({actor, partition, batch_.now + pause_after(message.attempts) / kMillisecond});
+    }
+}
+
+void BatchBuilder::add_reminder(const store::ActorId &actor, const store::Reminder &change) {
+    using Change = store::Reminder::Change;
+    if (change.cancels_all()) {  // later changes must follow it, and so cannot be merged into earlier ones
+        for (auto each = reminders_.lower_bound({&actor, ""});
+             each != reminders_.end() && each->first.first == &actor;) {
+            each = reminders_.erase(each);
+        }
+        return batch_.reminders.push_back(change);
+    }
+    const auto [found, is_first] = reminders_.emplace(std::pair(&actor, change.message.name), batch_.reminders.size());
+    if (is_first) {
+        batch_.reminders.push_back(change);
+    } else if (store::Reminder &earlier = batch_.reminders[found->second]; !renew(earlier.message, change)) {
+        earlier = {change.change == Change::cancel ? Change::cancel : Change::replace, change.message};
+    }
+}
+
+}  // namespace motet::durable

@@ -1,0 +1,65 @@
+// A Step is what one handler of a durable actor changes in the store. BatchBuilder joins steps into one transaction.
+// Knows: which change replaces which. Must never know: actors, the store.
+#pragma once
+
+#include <list>
+#include <map>
+
+#include "core/base/pool_allocator.h"
+#include "core/entity/step/layout.h"
+#include "core/entity/step/step_history.h"
+#include "core/store/store.h"
+
+namespace motet::durable {
+
+struct Step {
+    static constexpr size_t kMaxBytes = size_t{16} << 20;
+
+    StepNumber number = 0;
+    uint32_t load = 0;                                        // how often its actor had lost its state before
+    std::optional<std::shared_ptr<const store::State>> save;  // nullptr deletes the state
+    std::vector<store::Post> posts;
+    std::vector<store::Reminder> reminders;   // in their order
+    std::unique_ptr<store::Message> handled;  // the stored message that caused it
+    std::unique_ptr<store::Message> reply;    // to that message; see make_reply()
+    std::optional<std::string> error;         // with which that message has failed
+    std::string message_id;                   // of that message, once its handler has asked for it
+    bool is_excused = false;                  // the failure does not count as an attempt
+    bool parks = false;
+    bool ignores_reply = false;  // its message is the reply to a post, and the actor does not handle that
+    bool starts_instance = false;
+    bool is_last = false;  // it is that of PostStop
+    size_t bytes = 0;
+
+    bool changes_store() const { return save || handled || !posts.empty() || !reminders.empty(); }
+};
+
+// Gives a reminder the content of a change that keeps its time. Returns false if the change ends it instead.
+bool renew(store::Message &reminder, const store::Reminder &change);
+
+// The writer reads due reminders ahead of time, so a step can cancel or replace one that is already in memory. The old
+// reminder must not arrive after that step, so this removes it. One that is only renewed keeps its place.
+void apply_reminders(const Step &step, std::list<store::Message> &messages);
+
+// Returns how long a key waits after its message has failed. earlier: the attempts before that one.
+Nanos pause_after(int32_t earlier);
+
+class BatchBuilder {
+  public:
+    explicit BatchBuilder(store::Millis now) { batch_.now = now; }
+
+    store::Batch &batch() { return batch_; }
+
+    // REQUIRES: each actor has one ActorId, which outlives the builder.
+    void add(const store::ActorId &actor, int32_t partition, const Step &step);
+
+  private:
+    void add_handled(const store::ActorId &actor, int32_t partition, const Step &step);
+    void add_reminder(const store::ActorId &actor, const store::Reminder &change);
+
+    store::Batch batch_;
+    PooledMap<size_t> saves_;  // their positions in the batch, by the address of the ActorId
+    std::map<std::pair<const store::ActorId *, std::string>, size_t> reminders_;
+};
+
+}  // namespace motet::durable

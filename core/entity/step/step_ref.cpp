@@ -1,0 +1,310 @@
+#include "core/entity/step/step_ref.h"
+
+#include <algorithm>
+
+#include "core/base/patience.h"
+#include "core/base/text.h"
+#include "core/entity/step/erased_fields.h"
+#include "core/entity/step/origin.h"
+#include "core/entity/step/schedule.h"
+#include "core/entity/step/stored_message.h"
+#include "core/features/contract/contracts.h"
+#include "core/local/actor/context.h"
+#include "core/local/actor/entity_ref.h"
+#include "core/local/actor/path.h"
+
+namespace motet::durable {
+
+static std::string describe_state(const store::ActorId &id, const store::State &state) {
+    return "the stored " + printable(state.type) + " of " + name_in_text(id);
+}
+
+static Status unreadable_state(const store::ActorId &id, const store::State &state, std::string_view reason) {
+    return {Code::TYPE_MISMATCH,
+            describe_state(id, state) + " cannot be read, and stays as it is: " + std::string(reason)};
+}
+
+static Status step_has_ended(const store::ActorId &id) {
+    return {Code::INVALID_STATE,
+            name_in_text(id) + ": this step has ended with its handler; tell the actor a message instead"};
+}
+
+// Returns the open step, and adds to its size.
+Result<Step *> StepRef::writable(size_t more) const {
+    if (!actor_.history_.is_current(number_)) {
+        return step_has_ended(actor_.id);
+    }
+    if (actor_.open_.empty()) {
+        return Status(Code::INVALID_STATE,
+                      name_in_text(actor_.id) +
+                          " can change its store only in a step; a hook that follows a failure or an "
+                          "interrupted handler can only read, because the actor may know dropped changes");
+    }
+    HeldStep &held = actor_.open_.front();
+    if (held.step->bytes + more > Step::kMaxBytes) {
+        return Status(Code::TOO_LARGE, name_in_text(actor_.id) + ": this step would store " +
+                                           std::to_string(held.step->bytes + more) +
+                                           " bytes, but at most 16 MiB are accepted");
+    }
+    held.step->bytes += more;
+    return held.step.get();
+}
+
+Status StepRef::check_readable() const {
+    const int32_t version = actor_.partition->layout->settings.version;
+    if (!actor_.history_.is_current(number_)) {
+        return step_has_ended(actor_.id);
+    }
+    if (actor_.phase_ != DurableActor::Phase::started && actor_.load_.load() == 0) {
+        return {Code::INVALID_STATE, name_in_text(actor_.id) + " has not loaded its state"};
+    }
+    if (actor_.state_ && actor_.state_->version > version) {
+        return unreadable_state(actor_.id, *actor_.state_,
+                                "it has the version " + std::to_string(actor_.state_->version) +
+                                    ", but durable.version of this program is " + std::to_string(version));
+    }
+    return actor_.rejection_.ok() ? Status() : Status(actor_.rejection_.code(), actor_.rejection_.message());
+}
+
+Result<std::shared_ptr<const store::State>> StepRef::state() const {
+    const std::lock_guard lock(actor_.mutex_);
+    if (Status readable = check_readable(); !readable.ok()) {
+        return readable;
+    }
+    actor_.was_read_ = true;
+    return actor_.open_.empty() ? actor_.state_ : actor_.open_.front().step->save.value_or(actor_.state_);
+}
+
+Status StepRef::reject_state(std::string_view reason) const {
+    Result<std::shared_ptr<const store::State>> present = state();
+    if (!present.ok() || !present.value()) {
+        return present.ok() ? Status(Code::INVALID_STATE, name_in_text(actor_.id) + " has no state")
+                            : std::move(present.status());
+    }
+    const std::lock_guard lock(actor_.mutex_);
+    actor_.rejection_ = unreadable_state(actor_.id, *present.value(), reason);
+    return {actor_.rejection_.code(), actor_.rejection_.message()};
+}
+
+// A program must not overwrite a state that it cannot understand, such as one that a newer version has written. A
+// handler that reads the state finds that out and rejects it. If no handler has read it, the engine checks it here
+// against the contract of its type. But readers skip unknown fields without an error, so the engine always looks for
+// those. A deletion needs no such check, because it is meant to erase all fields.
+Status StepRef::check_replacement(const store::State &loaded, bool was_read, const store::State *next) const {
+    const Contracts &contracts = Contracts::of(system());
+    if (!was_read) {
+        const Status fits = next && next->type != loaded.type
+                                ? Status(Code::TYPE_MISMATCH, "read it before a " + next->type + " replaces it")
+                                : contracts.check(loaded.type, view_of(loaded.data));
+        if (!fits.ok()) {
+            return unreadable_state(actor_.id, loaded, fits.message());
+        }
+    }
+    const std::string loss = next ? describe_erased_fields(contracts.reader_of(loaded.type), loaded, *next,
+                                                           actor_.partition->layout->settings.retired_fields)
+                                  : "";
+    return loss.empty() ? Status()
+                        : Status(Code::TYPE_MISMATCH, describe_state(actor_.id, loaded) + " stays as it is: " + loss);
+}
+
+// Only the state from the store is checked. This program has written all later ones, so they cost nothing.
+Status StepRef::save(std::optional<TypeId> type, Bytes payload) const {
+    std::shared_ptr<const store::State> next;
+    if (type) {
+        Result<store::Message> row = make_row(*type, payload);
+        if (!row.ok()) {
+            return std::move(row.status());
+        }
+        next = std::allocate_shared<store::State>(PoolAllocator<store::State>(),
+                                                  store::State{std::move(row.value().type),
+                                                               actor_.partition->layout->settings.version,
+                                                               std::move(row.value().data)});
+    }
+    std::unique_lock lock(actor_.mutex_);
+    if (Status readable = check_readable(); !readable.ok()) {
+        return readable;
+    }
+    if (actor_.state_ && !actor_.is_checked_ && (actor_.open_.empty() || !actor_.open_.front().step->save)) {
+        const std::shared_ptr<const store::State> loaded = actor_.state_;
+        const bool was_read = actor_.was_read_;
+        lock.unlock();
+        if (Status replaces = check_replacement(*loaded, was_read, next.get()); !replaces.ok()) {
+            return replaces;
+        }
+        lock.lock();
+        if (Status readable = check_readable(); !readable.ok()) {  // another thread can have rejected it meanwhile
+            return readable;
+        }
+    }
+    const auto earlier = actor_.open_.empty() ? nullptr : actor_.open_.front().step->save.value_or(nullptr);
+    Result<Step *> step = writable(payload.size() - std::min(payload.size(), earlier ? earlier->data.size() : 0));
+    if (step.ok() && !type) {  // a reminder would bring the actor back
+        store::Reminder all{store::Reminder::Change::cancel, {}};
+        all.message.actor = actor_.id;
+        step.value()->reminders.push_back(std::move(all));
+    }
+    if (step.ok()) {
+        step.value()->save = std::move(next);
+    }
+    return std::move(step.status());
+}
+
+// A post is a row in the store of this node, so it arrives only if the target reads the same store. The row also needs
+// the partitions of the target, which are known for a target that this node has spawned as durable, and for entities
+// whose host it has found. Before that, a post to an entity is stored with a guess, which the store corrects.
+Status StepRef::post(ActorRef &target, TypeId type, Bytes payload, const TraceContext &trace) const {
+    const Cell *cell = Cell::from(&target);
+    const DurableActor *receiver = DurableActor::of(cell);
+    std::shared_ptr<const Layout> layout;
+    std::optional<std::string> key;
+    if (receiver) {
+        layout = receiver->partition->layout;
+        key = receiver->id.key;
+    } else if (const EntityRef *entity = EntityRef::from(&target)) {
+        const std::string path = host_path(entity->group().name());
+        key = unescape_name(entity->escaped_key());
+        layout = actor_.queue_.find_layout(path);
+        if (!layout && !entity->group().next_receiver(entity->escaped_key())) {
+            entity->group().look_up();
+            layout = std::make_shared<const Layout>(Layout{.path = path, .settings = {}, .is_keyed = true});
+        }
+        if (!layout || !layout->has_entities()) {
+            return {Code::NOT_FOUND, "a post needs a durable target, but " + entity->path() + " is not hosted as one"};
+        }
+    } else if (cell) {
+        layout = actor_.queue_.find_layout(cell->tree().local_path());
+    } else if (const Result<ActorPath> path = ActorPath::parse(target.path()); path.ok()) {
+        layout = actor_.queue_.find_layout(path.value().local_text());
+        if (layout && layout->is_plain() && !system().is_own(path.value().address.value_or(system().address()))) {
+            layout = nullptr;  // that is another actor, which may have another store
+        }
+    }
+    if (!layout) {
+        return {Code::NOT_FOUND, "a post needs a durable target, but this node has not spawned " +
+                                     target.public_path() +
+                                     " as one; a node that only sends spawns it without a handler"};
+    }
+    if (Status reaches = layout->check_post ? layout->check_post(actor_.queue_) : Status(); !reaches.ok()) {
+        return reaches;
+    }
+    Result<store::Message> row = make_post(system(), *layout, std::move(key), type, payload, trace);
+    if (!row.ok()) {
+        return std::move(row.status());
+    }
+    row.value().origin = Origin{Origin::Kind::actor, actor_.id.key, actor_.id.path, actor_.partition->layout->count,
+                                layout->has_entities()}
+                             .encode();
+    const std::lock_guard lock(actor_.mutex_);
+    Result<Step *> step = writable(size_of(row.value()));
+    if (step.ok()) {
+        step.value()->posts.push_back({std::move(row.value()), "", 0});
+    }
+    return std::move(step.status());
+}
+
+Status StepRef::change_reminder(std::string_view name, store::Reminder change) const {
+    if (name.empty() || name.size() > kMaxStoredNameSize || printable(name) != name) {
+        return {Code::INVALID, "the name of a reminder has 1 to " + std::to_string(kMaxStoredNameSize) +
+                                   " bytes of printable text, and is not " + excerpt(name)};
+    }
+    change.message.actor = actor_.id;
+    change.message.count = actor_.partition->layout->count;
+    change.message.name = name;
+    const std::lock_guard lock(actor_.mutex_);
+    Result<Step *> step = writable(size_of(change.message));
+    if (step.ok()) {
+        step.value()->reminders.push_back(std::move(change));
+    }
+    return std::move(step.status());
+}
+
+Status StepRef::remind(std::string_view name, std::string_view schedule, TypeId type, Bytes payload) const {
+    using Change = store::Reminder::Change;
+    Result<FirstTime> first = first_time(schedule, wall_time(system()));
+    Result<store::Message> row = first.ok() ? make_row(type, payload) : std::move(first.status());
+    if (!row.ok()) {
+        return std::move(row.status());
+    }
+    row.value().due = first.value().due;
+    row.value().schedule = first.value().repeats ? schedule : "";
+    return change_reminder(name, {first.value().repeats ? Change::renew : Change::replace, std::move(row.value())});
+}
+
+Status StepRef::cancel_reminder(std::string_view name) const {
+    return change_reminder(name, {store::Reminder::Change::cancel, {}});
+}
+
+Step *StepRef::open_step() const {
+    return actor_.history_.is_current(number_) && !actor_.open_.empty() ? actor_.open_.front().step.get() : nullptr;
+}
+
+StepRef::StoredMessage StepRef::stored_message() const {
+    const std::lock_guard lock(actor_.mutex_);
+    const Step *step = open_step();
+    return step && step->handled ? StoredMessage{step->handled->attempts + 1, !step->handled->error.empty()}
+                                 : StoredMessage();
+}
+
+const char *StepRef::message_id() const {
+    const std::lock_guard lock(actor_.mutex_);
+    Step *step = open_step();
+    if (step && step->handled && step->message_id.empty()) {
+        step->message_id = patiently([&] { return message_id_of(*step->handled); });
+    }
+    return step ? step->message_id.c_str() : "";
+}
+
+void StepRef::excuse_failure() const {
+    const std::lock_guard lock(actor_.mutex_);
+    if (Step *step = open_step()) {
+        step->is_excused = true;
+    }
+}
+
+// A task that lives as long as its actor sends nothing but late messages. While no step is unconfirmed they go straight
+// to their target, so that the task learns of a full mailbox or a closed system as any other sender does.
+Code StepRef::tell(ActorRef &target, Envelope *message) const {
+    bool follows_its_step = false;
+    {
+        const std::lock_guard lock(actor_.mutex_);
+        follows_its_step = !actor_.history_.is_current(number_) && !actor_.history_.is_dropped(number_);
+    }
+    return message && follows_its_step && actor_.is_settled() ? target.deliver(message)
+                                                              : actor_.send_in(number_, &target, message);
+}
+
+// The reply to a post is a part of its step. As with an ask, only the first one counts.
+Code StepRef::reply(const ActorRef *asker, TypeId type, Bytes payload, const TraceContext &trace) const {
+    if (asker) {
+        return actor_.send_in(number_, asker, Envelope::make(type, payload, &actor_.cell_, trace));
+    }
+    std::unique_lock lock(actor_.mutex_);
+    Step *step = open_step();
+    if (!step || !step->handled) {
+        lock.unlock();
+        return Context::answer(actor_.cell_, nullptr, type, payload, trace);
+    }
+    Result<store::Message> row = step->reply ? store::Message() : make_reply(*step->handled, type, payload, trace);
+    if (!row.ok()) {
+        lock.unlock();
+        drop("its reply cannot be stored: " + row.status().message());
+    } else if (!row.value().type.empty()) {
+        step->bytes += size_of(row.value());
+        step->reply = std::make_unique<store::Message>(std::move(row.value()));
+    }
+    return row.status().code();
+}
+
+void StepRef::drop(std::string_view reason, bool has_unfit_state) const {
+    Status dropped =
+        patiently([&] { return Status(Code::FAILED, std::string(reason.empty() ? code_text(Code::FAILED) : reason)); });
+    const std::lock_guard lock(actor_.mutex_);
+    if (actor_.history_.is_current(number_) && actor_.drop_reason_.ok()) {
+        actor_.drop_reason_ = std::move(dropped);
+        if (!actor_.open_.empty()) {
+            actor_.open_.front().has_unfit_state = has_unfit_state;
+        }
+    }
+}
+
+}  // namespace motet::durable

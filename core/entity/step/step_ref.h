@@ -1,0 +1,61 @@
+// StepRef is what a handler can do in its step. It names the step by its number, so that a thread or task which has
+// outlived its handler never acts in a later step. motet/durable.h describes the functions, and
+// docs/durable-actors.md the rules. Any thread can use it while it holds a reference to the actor.
+#pragma once
+
+#include <optional>
+
+#include "core/entity/step/durable_actor.h"
+
+namespace motet::durable {
+
+class StepRef {
+  public:
+    explicit StepRef(DurableActor &actor, StepNumber number = kCurrentStep) : actor_(actor), number_(number) {}
+
+    // Returns the step of the handler that the engine runs on this thread, if its actor is durable.
+    static std::optional<StepRef> of_this_thread() {
+        auto *actor = static_cast<DurableActor *>(CurrentGate::get());
+        return actor ? std::optional<StepRef>(*actor) : std::nullopt;
+    }
+
+    System &system() const { return actor_.cell_.system(); }
+
+    Result<std::shared_ptr<const store::State>> state() const;  // nullptr: it has none
+    Status reject_state(std::string_view reason) const;
+    Status save(std::optional<TypeId> type, Bytes payload) const;  // no type: deletes state and reminders
+    Status post(ActorRef &target, TypeId type, Bytes payload, const TraceContext &trace) const;
+    Status remind(std::string_view name, std::string_view schedule, TypeId type, Bytes payload) const;
+    Status cancel_reminder(std::string_view name) const;
+
+    struct StoredMessage {
+        int32_t attempt = 0;  // 0: the step handles none
+        bool has_failed = false;
+    };
+    StoredMessage stored_message() const;
+    const char *message_id() const;  // valid until the handler ends
+
+    // Keeps a failure of this step from counting as an attempt of its stored message.
+    void excuse_failure() const;
+
+    // These take a message as DurableActor::send() does. They also fail with NOT_STORED after a dropped step.
+    Code tell(ActorRef &target, Envelope *message) const MOTET_OUTWARD;
+    Code publish(Envelope *event) const MOTET_OUTWARD { return actor_.send_in(number_, nullptr, event); }
+    Code reply(const ActorRef *asker, TypeId type, Bytes payload, const TraceContext &trace) const MOTET_OUTWARD;
+
+    // Makes the step fail at its end, without a failure of the actor. Has no effect after that end.
+    // has_unfit_state: its ask fails with TYPE_MISMATCH, and not with FAILED.
+    void drop(std::string_view reason, bool has_unfit_state = false) const;
+
+  private:
+    Result<Step *> writable(size_t more) const MOTET_REQUIRES(actor_.mutex_);
+    Step *open_step() const MOTET_REQUIRES(actor_.mutex_);  // nullptr: it has ended
+    Status check_readable() const MOTET_REQUIRES(actor_.mutex_);
+    Status check_replacement(const store::State &loaded, bool was_read, const store::State *next) const;
+    Status change_reminder(std::string_view name, store::Reminder change) const;
+
+    DurableActor &actor_;
+    const StepNumber number_;
+};
+
+}  // namespace motet::durable

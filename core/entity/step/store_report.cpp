@@ -1,0 +1,62 @@
+#include "core/entity/step/store_report.h"
+
+#include <algorithm>
+
+namespace motet::durable {
+
+void StoreLatency::add(Nanos time, Nanos now) {
+    sum_ += static_cast<double>(time);
+    sum_of_squares_ += static_cast<double>(time) * static_cast<double>(time);
+    if (now >= second_ends_) {
+        seconds_.add(static_cast<Nanos>(sum_of_squares_ / std::max(sum_, 1.0)));
+        second_ends_ = now + kSecond;
+        sum_ = sum_of_squares_ = 0;
+    }
+}
+
+Nanos StoreReport::wait(Nanos now) const {
+    return std::max<Nanos>(now - (error.empty() ? busy_since.value_or(now) : failing_since), 0);
+}
+
+std::string StoreReport::trouble(Nanos now) const {
+    constexpr Nanos kSlowAfter = 5 * kSecond;
+    if (!error.empty()) {
+        return "the store " + name + " fails: " + error;
+    }
+    if (!rival.empty()) {
+        return rival;
+    }
+    return wait(now) < kSlowAfter
+               ? ""
+               : "the store " + name + " has not answered for " + std::to_string(wait(now) / kSecond) + " s";
+}
+
+void StoreReport::add_problems(Nanos now, std::vector<Problem> &problems) const {
+    constexpr Nanos kSlowRound = 250 * kMillisecond;
+    constexpr Nanos kIsShown = 30 * kSecond;
+    constexpr Nanos kLateReminder = 60 * kSecond;
+    if (const std::string text = trouble(now); !text.empty()) {
+        problems.push_back({text == rival ? "split" : "store", "durable actors wait, because " + text, {}, wait(now)});
+    } else if (const Nanos time = latency.usual(); time >= kSlowRound) {
+        problems.push_back({"slow-store", "the store " + name + " is slow: its requests take " +
+                                              std::to_string(time / kMillisecond) +
+                                              " ms, and each reply of a durable actor waits for them"});
+    }
+    if (!lost_claim.empty() && now - lost_claim_at < kIsShown) {
+        problems.push_back({"claims", lost_claim, {}, now - lost_claim_at});
+    }
+    if (lag >= kLateReminder) {
+        problems.push_back({"backlog", "reminders are up to " + std::to_string(lag / kSecond) + " s late"});
+    }
+    if (!unhosted.empty()) {
+        problems.push_back({"unhosted", unhosted});
+    }
+    problems.insert(problems.end(), waiting.problems.begin(), waiting.problems.end());
+    if (parked > 0) {
+        problems.push_back({"parked", "the store " + name + " has " + std::to_string(parked) +
+                                          (parked == 1 ? " parked message" : " parked messages") +
+                                          "; `motet state parked` shows the errors"});
+    }
+}
+
+}  // namespace motet::durable

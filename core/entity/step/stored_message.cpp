@@ -1,0 +1,139 @@
+#include "core/entity/step/stored_message.h"
+
+#include <algorithm>
+
+#include "core/base/text.h"
+#include "core/entity/step/origin.h"
+#include "core/entity/step/step.h"
+#include "core/features/contract/contracts.h"
+#include "core/local/actor/ask/call.h"
+#include "core/local/actor/path.h"
+#include "core/local/message/fields.h"
+#include "core/local/message/post.h"
+#include "core/local/message/wrapper.h"
+
+namespace motet::durable {
+
+TypeId learn_type(std::string_view name) {
+    TypeTable &table = TypeTable::of_process();
+    const Result<TypeId> type = table.learn(name);
+    if (type.ok()) {
+        table.release(type.value());
+    }
+    return type.ok() ? type.value() : 0;
+}
+
+std::string stored_trace(const TraceContext &trace) {
+    std::string bytes(trace.none() ? 0 : TraceContext::kSize, '\0');
+    if (!trace.none()) {
+        trace.to_bytes(reinterpret_cast<uint8_t *>(bytes.data()));
+    }
+    return bytes;
+}
+
+namespace {
+
+// Replaces a wrapper by the message inside. Returns false if it has none.
+bool open_wrapper(TypeId &type, Bytes &payload) {
+    const auto inner = content_of_wrapper(payload);
+    if (!inner) {
+        return false;
+    }
+    type = learn_type(inner->type);
+    payload = inner->payload;
+    return true;
+}
+
+}  // namespace
+
+std::string name_in_text(const store::ActorId &actor) {
+    return actor.key.empty() ? actor.path : actor.path.substr(actor.path.rfind('/') + 1) + '/' + name_of_key(actor.key);
+}
+
+Result<store::Message> make_row(TypeId type, Bytes payload) {
+    const char *name = TypeTable::of_process().name(type);
+    if (!name || type < types::first_user || is_engines(name)) {
+        return Status(Code::INVALID, "only types of programs can be stored, and not " +
+                                         (name ? std::string(name) : "an unknown type"));
+    }
+    store::Message row;
+    row.type = name;
+    if (payload.size() > Step::kMaxBytes) {
+        return Status(Code::TOO_LARGE, row.type + " has " + std::to_string(payload.size()) +
+                                           " bytes, but a step can store at most 16 MiB");
+    }
+    if (row.type.find('+') == std::string::npos && !all_refs(payload, is_lasting_path)) {
+        return Status(Code::INVALID, row.type + " has an actor reference, which would not outlive its process; store "
+                                                "the reference of an entity, or a path such as /user/accounts as text");
+    }
+    row.data.assign(reinterpret_cast<const char *>(payload.data()), payload.size());
+    return row;
+}
+
+Result<store::Message> make_post(System &system, const Layout &layout, std::optional<std::string> key, TypeId type,
+                                 Bytes payload, const TraceContext &trace) {
+    if (layout.settings.is_work_queue()) {
+        key = std::to_string(system.secret_number());  // each job has its own actor
+    } else if (!key && layout.has_entities()) {
+        return Status(Code::INVALID, "a post to " + layout.path + " needs a key: post to the reference of one entity");
+    }
+    if (type == types::consistent_hashable_envelope) {
+        (void)open_wrapper(type, payload);  // otherwise make_row() refuses it
+    }
+    Result<store::Message> row = make_row(type, payload);
+    if (row.ok()) {
+        row.value().actor = {layout.path, std::move(key).value_or("")};
+        row.value().count = layout.count;
+        row.value().trace = stored_trace(trace);
+    }
+    return row;
+}
+
+// An ask that wants a reply repeats its post until its deadline, so the id must last at least that long.
+Result<OpenedPost> open_post(System &system, const Layout &layout, const std::string &key, const Envelope &post,
+                             uint64_t seed) {
+    const std::optional<PostFields> fields = decode<PostFields>(post.payload());
+    if (!fields || fields->id.size() > kMaxStoredNameSize) {
+        return Status(Code::MALFORMED,
+                      "a Post needs a message, and an id of at most " + std::to_string(kMaxStoredNameSize) + " bytes");
+    }
+    const Call *call = fields->wants_reply ? Call::of(post.sender()) : nullptr;
+    if (call && (fields->id.empty() || call->is_stream())) {
+        return Status(Code::INVALID, call->is_stream() ? "a post has one reply, and not a stream of them"
+                                                       : "a post that wants a reply needs an id that is not empty");
+    }
+    Result<store::Message> row =
+        make_post(system, layout, key, learn_type(fields->type), fields->payload, post.trace());
+    Status fits =
+        row.ok() ? Contracts::of(system).check(row.value().type, view_of(row.value().data)) : std::move(row.status());
+    if (!fits.ok()) {
+        return fits;
+    }
+    if (fields->id.empty()) {
+        return OpenedPost{{std::move(row.value()), "", 0}};
+    }
+    // The id must outlast the repetitions of its call. But a client must not decide how long the store keeps a reply.
+    constexpr Nanos kLongestOfClient = 3600 * kSecond;
+    const Nanos repeats = call ? call->time_left() : 0;
+    const Nanos lasts =
+        std::max(layout.settings.remember_ids, fields->client != 0 ? std::min(repeats, kLongestOfClient) : repeats);
+    Origin origin{.kind = Origin::Kind::caller,
+                  .key = std::to_string(key.size()) + ":" + key + std::string(fields->id),
+                  .expires = wall_time(system) + lasts / kMillisecond,
+                  .digest = digest_of(row.value()),
+                  .client = static_cast<int64_t>(fields->client),
+                  .seed = call ? seed | 1 : 0};
+    row.value().origin = origin.encode();
+    return OpenedPost{{std::move(row.value()), std::move(origin.key), origin.expires, origin.digest, origin.client},
+                      call != nullptr,
+                      fields->is_repeated};
+}
+
+Envelope *make_envelope(const store::Message &message) {
+    const Bytes trace = view_of(message.trace);
+    const TypeId type = learn_type(message.type);
+    return Envelope::certain(is_engines(message.type) && type != types::post_failed ? 0 : type, view_of(message.data),
+                             nullptr, TraceContext::from_bytes(trace.data(), trace.size()));
+}
+
+}  // namespace motet::durable

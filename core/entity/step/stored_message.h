@@ -1,0 +1,52 @@
+// Converts between the messages of the engine and the rows of a store.
+// Knows: which payloads can be stored, and how they name their key. Must never know: steps.
+#pragma once
+
+#include "core/entity/step/layout.h"
+#include "core/local/actor/system.h"
+#include "core/store/store.h"
+
+namespace motet::durable {
+
+constexpr size_t kMaxStoredNameSize = 256;  // of a reminder, and of the id of a post
+
+inline Bytes view_of(std::string_view data) { return {reinterpret_cast<const uint8_t *>(data.data()), data.size()}; }
+
+inline store::Millis wall_time(const System &system) { return system.clock().now().wall / kMillisecond; }
+
+// Returns "accounts/ada" for an entity, and the path of another actor.
+std::string name_in_text(const store::ActorId &actor);
+
+// Returns about how much memory a stored message takes.
+inline size_t size_of(const store::Message &message) {
+    return sizeof message + message.actor.key.size() + message.data.size() + message.origin.size();
+}
+
+// Returns a row with only a type and data. Errors: INVALID, TOO_LARGE.
+Result<store::Message> make_row(TypeId type, Bytes payload);
+
+// Returns the row of a post. key: of its receiver; none: the actors have no keys. Errors: INVALID,
+// TOO_LARGE.
+Result<store::Message> make_post(System &system, const Layout &layout, std::optional<std::string> key, TypeId type,
+                                 Bytes payload, const TraceContext &trace);
+
+// Returns what a motet.Post stores for its receiver. seed: see Origin. Errors: those of make_post(), MALFORMED,
+// TYPE_MISMATCH.
+struct OpenedPost {
+    store::Post stored;
+    bool wants_reply = false;
+    bool is_repeated = false;
+};
+Result<OpenedPost> open_post(System &system, const Layout &layout, const std::string &key, const Envelope &post,
+                             uint64_t seed);
+
+std::string stored_trace(const TraceContext &trace);
+
+// Returns the number of a type; 0 if this process can learn no further names.
+TypeId learn_type(std::string_view name);
+
+// Returns the message of a row, without a sender. Its type is 0 if this process can learn no further names. Throws
+// std::bad_alloc.
+Envelope *make_envelope(const store::Message &message);
+
+}  // namespace motet::durable

@@ -1,0 +1,80 @@
+#include "core/entity/step/writer_queue.h"
+
+#include "core/base/patience.h"
+
+namespace motet::durable {
+
+void WriterQueue::push(Request request) {
+    const bool is_first = patiently([&] {
+        const std::lock_guard lock(mutex_);
+        if (!is_closed_) {
+            requests_.push_back(std::move(request));
+        }
+        return requests_.size() == 1;
+    });
+    if (is_first) {
+        notify_();
+    }
+}
+
+void WriterQueue::wake(const PartitionId &id) {
+    {
+        const std::lock_guard lock(mutex_);
+        const auto layout = layouts_.find(id.first);
+        if (layout == layouts_.end() || id.second >= layout->second->count || !woken_.insert(id).second) {
+            return;
+        }
+    }
+    notify_();
+}
+
+void WriterQueue::take(std::deque<Request> &requests, std::set<PartitionId> &woken) {
+    const std::lock_guard lock(mutex_);
+    requests.swap(requests_);
+    woken.swap(woken_);
+}
+
+void WriterQueue::close() {
+    std::deque<Request> requests;  // both are destroyed after the lock is released
+    decltype(layouts_) layouts;
+    const std::lock_guard lock(mutex_);
+    is_closed_ = true;
+    requests.swap(requests_);
+    layouts.swap(layouts_);
+}
+
+void WriterQueue::add_layout(std::shared_ptr<const Layout> layout) {
+    const std::lock_guard lock(mutex_);
+    if (!is_closed_) {
+        layouts_[layout->path].swap(layout);
+    }
+}
+
+std::shared_ptr<const Layout> WriterQueue::find_layout(std::string_view path) const {
+    const std::lock_guard lock(mutex_);
+    const auto found = layouts_.find(path);
+    return found == layouts_.end() ? nullptr : found->second;
+}
+
+std::vector<std::shared_ptr<const Layout>> WriterQueue::layouts() const {
+    std::vector<std::shared_ptr<const Layout>> all;
+    const std::lock_guard lock(mutex_);
+    for (const auto &[path, layout] : layouts_) {
+        all.push_back(layout);
+    }
+    return all;
+}
+
+StoreReport WriterQueue::report() const {
+    const std::lock_guard lock(mutex_);
+    StoreReport report = report_;
+    report.unconfirmed_bytes = unconfirmed_.load(std::memory_order_relaxed) + incoming_.load(std::memory_order_relaxed);
+    return report;
+}
+
+void WriterQueue::set_report(const StoreReport &report) {
+    const std::lock_guard lock(mutex_);
+    report_ = report;
+}
+
+}  // namespace motet::durable

@@ -1,0 +1,78 @@
+// WriterQueue is what the Writer shares with other threads: their requests, and its report.
+// Knows: the layouts of this node, and how much waits. Must never know: what a request causes.
+#pragma once
+
+#include <deque>
+#include <mutex>
+#include <set>
+
+#include "core/entity/step/step.h"
+#include "core/entity/step/store_report.h"
+#include "core/local/actor/cell.h"
+
+namespace motet::durable {
+
+struct Request {
+    enum class Kind : uint8_t {
+        host,  // the cell creates the actors of the partition, when it gets a DurableStart
+        open,
+        step,
+        posts,  // the actor has IncomingPosts
+        close,
+    };
+    Kind kind;
+    Ptr<Cell> cell;
+    std::shared_ptr<const Step> step = nullptr;
+    std::shared_ptr<ClaimGroup> partition = nullptr;  // for host
+};
+
+class WriterQueue {
+  public:
+    // Of all actors of the node. Above it, none takes a message.
+    static constexpr int64_t kMaxUnconfirmed = int64_t{64} << 20;
+
+    // notify is called when the queue is no longer empty.
+    explicit WriterQueue(std::function<void()> notify) : notify_(std::move(notify)) {}
+
+    // Waits for memory. It has no effect after close().
+    void push(Request request);
+
+    // Makes the writer read the stored messages of a partition.
+    void wake(const PartitionId &id);
+
+    // Moves all that waits to these containers. REQUIRES: they are empty.
+    void take(std::deque<Request> &requests, std::set<PartitionId> &woken);
+
+    void close();
+
+    void add_layout(std::shared_ptr<const Layout> layout);
+    std::shared_ptr<const Layout> find_layout(std::string_view path) const;  // nullptr: there is none
+    std::vector<std::shared_ptr<const Layout>> layouts() const;
+
+    void add_unconfirmed(int64_t bytes) { unconfirmed_.fetch_add(bytes, std::memory_order_relaxed); }
+    bool is_full() const { return unconfirmed_.load(std::memory_order_relaxed) >= kMaxUnconfirmed; }
+
+    // Counts the bytes of all IncomingPosts, and returns their sum.
+    int64_t add_incoming(int64_t bytes) { return incoming_.fetch_add(bytes, std::memory_order_relaxed) + bytes; }
+
+    // Counts the asks of all AwaitedReplies, and returns their number. Only the writer calls it.
+    int64_t add_awaited(int64_t count) { return awaited_ += count; }
+
+    StoreReport report() const;
+    void set_report(const StoreReport &report);
+
+  private:
+    const std::function<void()> notify_;
+    std::atomic<int64_t> unconfirmed_{0};
+    std::atomic<int64_t> incoming_{0};
+    int64_t awaited_ = 0;
+
+    mutable std::mutex mutex_;
+    bool is_closed_ MOTET_GUARDED_BY(mutex_) = false;
+    std::deque<Request> requests_ MOTET_GUARDED_BY(mutex_);
+    std::set<PartitionId> woken_ MOTET_GUARDED_BY(mutex_);
+    std::map<std::string, std::shared_ptr<const Layout>, std::less<>> layouts_ MOTET_GUARDED_BY(mutex_);
+    StoreReport report_ MOTET_GUARDED_BY(mutex_);
+};
+
+}  // namespace motet::durable

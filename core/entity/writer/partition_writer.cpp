@@ -1,0 +1,279 @@
+#include "core/entity/writer/partition_writer.h"
+
+#include <algorithm>
+
+#include "core/base/patience.h"
+#include "core/base/text.h"
+#include "core/entity/step/origin.h"
+#include "core/entity/step/stored_message.h"
+#include "core/local/actor/lifecycle/handover.h"
+#include "core/store/rules.h"
+
+namespace motet::durable {
+
+namespace {
+
+void report_parked(Cell &actor, const Step &step) {
+    const store::Message &message = *step.handled;
+    const char *outcome = step.reminders.empty() ? "is parked until `motet state retry`" : "waits for its next time";
+    const std::string why = "the stored message " + store::public_id(message) + " has failed " +
+                            std::to_string(message.attempts + 1) + " times, and " + outcome + ": " + *step.error;
+    actor.system().dead_letters().take(make_envelope(message), Code::UNHANDLED, actor, 0, why);
+}
+
+}  // namespace
+
+void PartitionWriter::open(const Ptr<Cell> &cell) {
+    DurableActor &actor = *DurableActor::of(cell.get());
+    actors_[actor.id.key] = cell;
+    if (deliveries) {
+        deliveries->opened(actor);
+    }
+    unloaded.push_back(cell);
+}
+
+void PartitionWriter::close(const Cell &cell) {
+    const DurableActor &actor = *DurableActor::of(&cell);
+    const auto found = actors_.find(actor.id.key);
+    if (found == actors_.end() || found->second.get() != &cell) {
+        return;
+    }
+    if (deliveries) {
+        deliveries->closed(actor);
+    }
+    actors_.erase(found);
+}
+
+bool PartitionWriter::is_over() const {
+    return actors_.empty() && (!parent || parent->stopped()) &&
+           std::ranges::all_of(posting, [](const Ptr<Cell> &cell) { return cell->stopped(); }) && posts_.empty() &&
+           unsettled_.empty();
+}
+
+void PartitionWriter::claimed(System &system, store::Claim stored) {
+    deliveries.emplace(system, *partition, actors_, parent, wall_time(system), std::exchange(unrecorded_, {}));
+    claim = std::move(stored);
+}
+
+void PartitionWriter::lose(Code code, const std::string &why, bool ends) {
+    if (deliveries) {
+        unrecorded_ = deliveries->unrecord_starts();
+    }
+    claim.reset();
+    deliveries.reset();
+    unloaded.clear();
+    replies.fail_all(why);
+    put_back_unstored();
+    if (code == Code::OUTCOME_UNKNOWN) {
+        unsettled_.splice(unsettled_.end(), posts_);
+    }
+    for (Taken &each : std::exchange(unsettled_, {})) {
+        DurableActor::of(each.actor.get())->posts().refuse(std::move(each.post), Code::OUTCOME_UNKNOWN, why);
+    }
+    undo_changes();
+    for (const auto &[key, cell] : actors_) {
+        if (ends) {
+            cell->deliver_system(new SystemMessage{.kind = SystemKind::stop, .subject = {}, .code = code, .text = why});
+        }
+        DurableActor::of(cell.get())->lose(code, why);
+        unloaded.push_back(cell);
+    }
+}
+
+void PartitionWriter::release_unloaded() {
+    std::erase_if(unloaded, [](const Ptr<Cell> &cell) { return cell->stopped(); });
+    std::erase_if(posting, [](const Ptr<Cell> &cell) { return cell->stopped(); });
+    for (const Ptr<Cell> &cell : unloaded) {
+        if (cell->inbox().returns_messages()) {
+            hand_over(*cell, StopAfter::handler);
+        }
+    }
+}
+
+void PartitionWriter::wake() {
+    if (deliveries) {
+        deliveries->read_at(0);
+    }
+}
+
+// The actors take turns. The size of a backlog is known only some commits later, so one batch adds no more than a small
+// part of the limit to it. An unstored post ends the turn, because it must reach its actor before the next is stored.
+bool PartitionWriter::add_changes(System &system, store::Batch &batch, int64_t bytes, uint64_t seed) {
+    const int64_t share =
+        std::min(bytes / std::max<int64_t>(std::ssize(posting), 1), partition->layout->settings.max_backlog / 16);
+    deliveries->add_changes(batch);
+    for (size_t turns = posting.size(); turns > 0 && bytes > 0; --turns, posting.pop_front()) {
+        const Ptr<Cell> cell = posting.front();
+        IncomingPosts &incoming = DurableActor::of(cell.get())->posts();
+        const int64_t before = bytes;
+        while (OwnedEnvelope post = incoming.take()) {
+            bytes -= patiently([&] { return add_post(system, cell, post, batch, seed, bytes == before); });
+            const bool is_unstored =
+                !unsettled_.empty() && unsettled_.back().message && unsettled_.back().actor == cell;
+            if (is_unstored || bytes <= before - share) {
+                if (incoming.has_more()) {
+                    patiently([&] { posting.push_back(cell); });
+                }
+                break;
+            }
+        }
+    }
+    return !posts_.empty() || deliveries->has_changes();
+}
+
+// Returns its size. Takes the post only if it does not throw.
+//
+// A caller that waits for the reply gains nothing from a row. So its post goes straight to an idle receiver, and needs
+// one commit instead of two. A repetition always gets a row, because it may be what has ended the previous host.
+int64_t PartitionWriter::add_post(System &system, const Ptr<Cell> &cell, OwnedEnvelope &post, store::Batch &batch,
+                                  uint64_t seed, bool is_first) {
+    constexpr int64_t kMaxUnstored = int64_t{16} << 10;
+    const Layout &layout = *partition->layout;
+    DurableActor &actor = *DurableActor::of(cell.get());
+    Result<OpenedPost> opened = open_post(system, layout, actor.id.key, *post, seed);
+    if (opened.ok() && opened.value().wants_reply) {
+        if (Status room = replies.check_room(opened.value().stored); !room.ok()) {
+            opened = std::move(room);
+        }
+    }
+    if (!opened.ok()) {
+        actor.posts().refuse(std::move(post), opened.status().code(), opened.status().message());
+        return store::kRowSize;
+    }
+    store::Post &stored = opened.value().stored;
+    const int64_t size = store::row_size(stored.message);
+    std::list<Taken> own(1);
+    Taken &taken = own.front();
+    taken.actor = cell;
+    taken.wants_reply = opened.value().wants_reply;
+    taken.receipt = {{}, stored.once, stored.expires, stored.digest, stored.client};
+    if (const store::Receipt *running = deliveries->find_unstored(actor.id.key);
+        running && running->once == stored.once) {
+        taken.post = std::move(post);
+        patiently([&] { answer(taken, *running, false, 0); });
+        return size;
+    }
+    if (taken.wants_reply && is_first && !opened.value().is_repeated && size <= kMaxUnstored &&
+        layout.settings.attempts > 1 && (unsettled_.empty() || unsettled_.front().message) &&
+        deliveries->is_idle(actor.id.key)) {
+        taken.kind = Taken::Kind::unstored;
+        taken.message = std::make_unique<store::Message>(std::move(stored.message));
+    } else if (partition->workers ? queue_size >= layout.settings.max_backlog : deliveries->is_full(actor.id.key)) {
+        taken.kind = Taken::Kind::refused;
+    } else {
+        batch.posts.push_back(std::move(stored));
+        queue_size += partition->workers ? size : 0;
+    }
+    taken.post = std::move(post);
+    std::list<Taken> &list = taken.kind == Taken::Kind::stored ? posts_ : unsettled_;
+    list.splice(list.end(), own);
+    return size;
+}
+
+// known: the receipt of its id. is_stored: otherwise that belongs to an unstored post, which can still be lost.
+// If it throws, the post has no answer yet.
+//
+// The ids are common to all senders, because a request must not count twice when its repetition takes another way. Only
+// the reply is private.
+void PartitionWriter::answer(Taken &taken, const store::Receipt &known, bool is_stored, Nanos now) {
+    DurableActor &actor = *DurableActor::of(taken.actor.get());
+    IncomingPosts &incoming = actor.posts();
+    if (taken.wants_reply && taken.receipt.client != 0 && taken.receipt.client != known.client) {
+        return incoming.refuse(std::move(taken.post), Code::UNTRUSTED,
+                               "another sender has used this id, and a client gets only the replies to its own posts");
+    }
+    if (taken.receipt.digest != known.digest) {
+        return incoming.refuse(std::move(taken.post), Code::ALREADY_EXISTS,
+                               "an earlier post with this id and other content was accepted, and counts; use a new id "
+                               "only if this is a new request");
+    }
+    if (is_stored && known.type.empty()) {
+        deliveries->expect(actor.id.key, now);
+    }
+    if (is_stored && !taken.wants_reply) {
+        return incoming.confirm(std::move(taken.post));
+    }
+    if (known.type.empty()) {
+        replies.add(taken.receipt.once, *taken.post, *taken.actor, taken.wants_reply);
+    } else {
+        AwaitedReplies::answer(known, *taken.post->sender(), *taken.actor, taken.post->trace());
+    }
+    incoming.release(std::move(taken.post));
+}
+
+void PartitionWriter::add_unsettled(store::Recall &recall) const {
+    recall.claims.push_back(*claim);
+    for (const Taken &each : unsettled_) {
+        recall.ids.emplace_back(partition->id.first, each.receipt.once);
+    }
+}
+
+void PartitionWriter::settle(std::span<std::optional<store::Receipt>> &receipts, Nanos now) {
+    for (; !unsettled_.empty() && !receipts.empty(); receipts = receipts.subspan(1)) {
+        Taken &taken = unsettled_.front();
+        const std::optional<store::Receipt> &known = receipts.front();
+        DurableActor &actor = *DurableActor::of(taken.actor.get());
+        if (known || taken.kind == Taken::Kind::stored) {
+            answer(taken, known ? *known : taken.receipt, true, now);
+        } else if (taken.kind == Taken::Kind::unstored) {
+            deliveries->deliver_unstored(std::move(*taken.message), taken.receipt, now);
+            answer(taken, taken.receipt, false, now);
+        } else {
+            const std::string why = "the stored messages that wait for " + actor.id.path +
+                                    (actor.id.key.empty() ? "" : " with the key " + excerpt(actor.id.key)) +
+                                    " have reached durable.max-backlog, " +
+                                    std::to_string(partition->layout->settings.max_backlog) +
+                                    " bytes; repeat the post when some are handled. `motet state messages` shows them";
+            actor.posts().refuse(std::move(taken.post), Code::QUEUE_FULL, why);
+        }
+        unsettled_.pop_front();
+    }
+}
+
+void PartitionWriter::put_back_unstored() {
+    unsettled_.remove_if([](Taken &each) {
+        if (each.kind == Taken::Kind::unstored) {
+            DurableActor::of(each.actor.get())->posts().put_back(std::move(each.post));
+        }
+        return each.kind == Taken::Kind::unstored;
+    });
+}
+
+void PartitionWriter::confirm_changes(bool has_repeats, Nanos now) {
+    while (!posts_.empty()) {
+        if (has_repeats && !posts_.front().receipt.once.empty()) {
+            unsettled_.splice(unsettled_.end(), posts_, posts_.begin());
+        } else {
+            answer(posts_.front(), posts_.front().receipt, true, now);
+            posts_.pop_front();
+        }
+    }
+    deliveries->confirm_changes();
+}
+
+void PartitionWriter::undo_changes() {
+    for (; !posts_.empty(); posts_.pop_back()) {
+        DurableActor::of(posts_.back().actor.get())->posts().put_back(std::move(posts_.back().post));
+    }
+}
+
+void PartitionWriter::confirmed(Cell &cell, const Step &step, Now now) {
+    if (step.parks) {
+        report_parked(cell, step);
+    } else if (step.error) {
+        if (const Origin origin = Origin::of(*step.handled); origin.kind == Origin::Kind::caller) {
+            replies.fail(origin.key, "its handler has failed, and will run again: " + *step.error);
+        }
+    } else if (step.ignores_reply && !is_engines(step.handled->type)) {
+        cell.system().dead_letters().take(make_envelope(*step.handled), Code::UNHANDLED, cell, 0,
+                                          "it is the reply to a post of this actor, which does not handle it");
+    }
+    if (partition->workers && step.handled && (!step.error || step.parks)) {
+        queue_size -= store::row_size(*step.handled);
+    }
+    if (deliveries) {
+        deliveries->confirmed(*DurableActor::of(&cell), step, now);
+    }
+}
+
+}  // namespace motet::durable

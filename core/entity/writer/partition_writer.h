@@ -1,0 +1,92 @@
+// PartitionWriter is one partition of this node, as the Writer sees it: its claim, its actors, the posts that they get
+// from outside, and the Deliveries of their stored messages.
+// Knows: what the partition adds to a batch beside the steps. Must never know: the store, other partitions.
+#pragma once
+
+#include "core/entity/delivery/awaited_replies.h"
+#include "core/entity/delivery/deliveries.h"
+
+namespace motet::durable {
+
+class PartitionWriter {
+  public:
+    PartitionWriter(std::shared_ptr<ClaimGroup> of, WriterQueue &queue) : partition(std::move(of)), replies(queue) {}
+    PartitionWriter(const PartitionWriter &) = delete;
+
+    const std::shared_ptr<ClaimGroup> partition;
+    std::optional<store::Claim> claim;
+    std::optional<Deliveries> deliveries;  // while it has the claim
+    AwaitedReplies replies;
+    Nanos claim_at = 0;              // the earliest time for the next one
+    Ptr<Cell> parent;                // see Request::Kind::host
+    std::deque<Ptr<Cell>> unloaded;  // actors that wait for their states
+    std::deque<Ptr<Cell>> posting;   // actors with IncomingPosts
+    int64_t queue_size = 0;          // of a work queue: its last survey, and the changes that are known since
+
+    void open(const Ptr<Cell> &actor);
+    void close(const Cell &actor);
+
+    // Returns whether no actor of it runs, or will.
+    bool is_over() const;
+
+    void claimed(System &system, store::Claim stored);
+
+    // Gives up the claim; see DurableActor::lose(). ends: the actors stop, and do not restart.
+    void lose(Code code, const std::string &why, bool ends);
+
+    // Stops the actors that must move to another node, but would first wait for their states.
+    void release_unloaded();
+
+    // Makes it read at once, if it has a claim.
+    void wake();
+
+    // ---- Its part of a batch
+
+    bool has_changes() const { return deliveries && (!posting.empty() || deliveries->has_changes()); }
+
+    // Adds its changes, with posts of about this size. Returns false if there were none after all. The batch then ends
+    // with confirm_changes(), with lose(), or with undo_changes() if it is not stored. seed: see Origin.
+    bool add_changes(System &system, store::Batch &batch, int64_t bytes, uint64_t seed);
+    void confirm_changes(bool has_repeats, Nanos now);
+    void undo_changes();
+
+    // ---- The posts whose answers depend on what the store remembers of their ids
+
+    bool has_unsettled() const { return !unsettled_.empty(); }
+    void add_unsettled(store::Recall &recall) const;
+
+    // Takes the receipts of the first ones from the front of the span.
+    void settle(std::span<std::optional<store::Receipt>> &receipts, Nanos now);
+
+    // Follows a recall that has failed. The next batch must not take later posts before those that are not stored.
+    void put_back_unstored();
+
+    // Notes a step that is stored.
+    void confirmed(Cell &actor, const Step &step, Now now);
+
+  private:
+    struct Taken {
+        enum class Kind : uint8_t {
+            stored,    // unless it repeats an earlier post
+            refused,   // its receiver is full. A repetition must still succeed, or its caller would take it for refused
+            unstored,  // its handler runs at once, unless it repeats an earlier post
+        };
+        Kind kind = Kind::stored;
+        Ptr<Cell> actor;
+        OwnedEnvelope post;
+        bool wants_reply = false;
+        store::Receipt receipt;                   // that it would get
+        std::unique_ptr<store::Message> message;  // of an unstored one
+    };
+
+    int64_t add_post(System &system, const Ptr<Cell> &cell, OwnedEnvelope &post, store::Batch &batch, uint64_t seed,
+                     bool is_first);
+    void answer(Taken &taken, const store::Receipt &known, bool is_stored, Nanos now);
+
+    Deliveries::Actors actors_;
+    std::vector<store::Attempt> unrecorded_;  // from the loss of a claim until the next one
+    std::list<Taken> posts_;                  // of the open batch
+    std::list<Taken> unsettled_;
+};
+
+}  // namespace motet::durable

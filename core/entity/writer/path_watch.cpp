@@ -1,0 +1,120 @@
+#include "core/entity/writer/path_watch.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/text.h"
+#include "core/entity/step/stored_message.h"
+
+namespace motet::durable {
+
+constexpr store::Millis kHeartbeatLasts = 12'000;  // cli/state.cpp waits for that
+constexpr store::Millis kFreshHeartbeat = 2500;
+
+// A member of a cluster sends one in each round of its writer, which comes at least once a second.
+Status PathWatch::heartbeat(const std::string &node) {
+    const Nanos interval = is_in_cluster_ ? kSecond / 2 : 4 * kSecond;
+    const Nanos now = system_.clock().mono();
+    if (now < heartbeat_at_) {
+        return {};
+    }
+    Status status = store_.heartbeat({node, wall_time(system_), kHeartbeatLasts});
+    heartbeat_at_ = status.ok() ? now + interval : now;
+    return status;
+}
+
+void PathWatch::withdraw(const std::string &node) {
+    if (is_in_cluster_) {
+        (void)store_.heartbeat({node, wall_time(system_), kHeartbeatLasts - kFreshHeartbeat});
+    }
+}
+
+// After a restart of the whole cluster, the claims are those of another cluster too. So a rival counts only while its
+// last heartbeat is fresh, which delays a start after a crash by 2.5 s. One that has shown that it runs keeps its
+// partitions until its heartbeat has expired. It also gets some more checks, because no node can send heartbeats while
+// the store is away.
+Result<bool> PathWatch::admits(const std::string &path, int32_t cluster) {
+    constexpr Nanos kBetweenChecks = 200 * kMillisecond;
+    constexpr int kChecksAfterExpiry = 12;
+    const Nanos now = system_.clock().mono();
+    heartbeat_at_ = std::exchange(is_in_cluster_, true) ? heartbeat_at_ : now;
+    const auto known = refusals_.find(path);
+    if (known != refusals_.end() && now - known->second.checked_at < kBetweenChecks) {
+        return false;
+    }
+    Result<store::Rival> rival = store_.find_rival({wall_time(system_), path, cluster});
+    if (!rival.ok()) {
+        return std::move(rival.status());
+    }
+    const bool is_absent = rival.value().node.empty();
+    const bool is_fresh = !is_absent && kHeartbeatLasts - rival.value().left < kFreshHeartbeat;
+    Refusal &refusal = refusals_.try_emplace(path, Refusal{"", now}).first->second;
+    refusal.checked_at = now;
+    refusal.absent = is_absent ? refusal.absent + 1 : 0;
+    if (refusal.is_confirmed ? refusal.absent >= kChecksAfterExpiry : !is_fresh) {
+        refusals_.erase(path);
+        return true;
+    }
+    if (is_fresh) {
+        refusal.node = rival.value().node;
+        if (now - refusal.since > (kFreshHeartbeat + 500) * kMillisecond &&
+            !std::exchange(refusal.is_confirmed, true)) {
+            system_.log().error(describe_rival());
+        }
+    }
+    return false;
+}
+
+// A path that is no longer checked is no longer wanted here.
+std::string PathWatch::describe_rival() const {
+    for (const auto &[path, refusal] : refusals_) {
+        if (refusal.is_confirmed && system_.clock().mono() - refusal.checked_at < 5 * kSecond) {
+            return "another cluster runs " + printable(path) + " from the store " + store_.name() + ", on " +
+                   printable(refusal.node) + "; stop one of the two clusters, or give each a store of its own";
+        }
+    }
+    return {};
+}
+
+// A path has no node for a moment while a cluster starts, or while its only node restarts. So it is reported only after
+// about a minute. That time is counted in surveys, because no node can send heartbeats while the store is away. A path
+// that this node can run is never reported: if it does not start, the node has another problem, which says why.
+Status PathWatch::survey(std::string &problem) {
+    constexpr int kSurveysUntilReport = 7;
+    constexpr size_t kNamed = 3;
+    const Nanos now = system_.clock().mono();
+    if (now < survey_at_) {
+        return {};
+    }
+    // The paths below /archive come before /user, and are meant to have no node.
+    Result<std::vector<store::StoredPath>> found = store_.list_paths({wall_time(system_), "/user", true});
+    if (!found.ok()) {
+        return std::move(found.status());
+    }
+    std::map<std::string, int> unhosted;
+    std::string names;
+    size_t reported = 0;
+    bool has_news = false;
+    for (const store::StoredPath &each : found.value()) {
+        if (const auto layout = queue_.find_layout(each.path); layout && layout->can_run) {
+            continue;
+        }
+        const int surveys = unhosted[each.path] = std::min(unhosted_[each.path], kSurveysUntilReport) + 1;
+        has_news = has_news || surveys == kSurveysUntilReport;
+        if (surveys >= kSurveysUntilReport && ++reported <= kNamed) {
+            names += (names.empty() ? "" : ", ") + printable(each.path);
+        }
+    }
+    unhosted_.swap(unhosted);
+    survey_at_ = now + (unhosted_.empty() ? 30 : 10) * kSecond;
+    problem = reported == 0 ? ""
+                            : "the store " + store_.name() + " has states or messages under " + names +
+                                  (reported > kNamed ? " and " + std::to_string(reported - kNamed) + " more" : "") +
+                                  ", which no node hosts; if a release has changed the path, use `motet state move`";
+    if (has_news) {
+        system_.log().warning(problem);
+    }
+    return {};
+}
+
+}  // namespace motet::durable

@@ -1,0 +1,672 @@
+#include "core/entity/writer/writer.h"
+
+#include <algorithm>
+
+#include "core/base/hash.h"
+#include "core/base/patience.h"
+#include "core/base/text.h"
+#include "core/entity/delivery/waiting_messages.h"
+#include "core/entity/step/stored_message.h"
+#include "core/store/rules.h"
+
+namespace motet::durable {
+
+constexpr const char *kHasLeft = "its receiver has stopped or moved before it had handled the post";
+
+Writer::Writer(System &system, WriterQueue &queue, store::Store &store)
+    : system_(system), queue_(queue), store_(store),
+      node_(system.address().text() + "#" + std::to_string(system.uid())) {
+    report_.name = store.name();
+    queue_.set_report(report_);
+}
+
+Nanos Writer::run() {
+    now_ = system_.clock().mono();
+    patiently([&] { take_requests(); });
+    if (now_ >= tick_at_) {
+        patiently([&] { tick(); });
+    }
+    if (now_ < retry_at_) {
+        return std::min(retry_at_, tick_at_);
+    }
+    Status status(Code::NO_MEMORY);
+    if (!if_memory_allows([&] { status = make_requests(); })) {  // it may have stopped anywhere, so all begins again
+        batch_.reset();
+        for (auto &entry : hosted_) {
+            patiently([&] { entry.second.lose(Code::OUTCOME_UNKNOWN, code_text(Code::NO_MEMORY), false); });
+        }
+    }
+    patiently([&] { note_result(status); });
+    partitions_at_ = now_ < partitions_at_ && status.ok() ? partitions_at_ : partitions_due();
+    const Nanos next = std::min(steps_.empty() && is_open_ ? tick_at_ : now_, partitions_at_);
+    return std::max(next, std::min(retry_at_, tick_at_));
+}
+
+void Writer::finish() {
+    if (is_open_ && !batch_) {
+        (void)if_memory_allows([&] {
+            take_requests();
+            partitions_at_ = 0;
+            if (commit().ok()) {
+                paths_.withdraw(node_);
+            }
+        });
+    }
+}
+
+void Writer::with_store(const std::function<Status(store::Store *)> &work) {
+    report_.busy_since = system_.clock().mono();
+    queue_.set_report(report_);
+    if (!work(is_open_ ? &store_ : nullptr).ok()) {
+        is_open_ = false;
+    }
+    survey_at_ = std::min(survey_at_, tick_at_);
+    report_.busy_since.reset();
+    queue_.set_report(report_);
+}
+
+void Writer::take_requests() {
+    std::set<PartitionId> woken;
+    if (requests_.empty()) {
+        queue_.take(requests_, woken);
+    }
+    for (; !requests_.empty(); requests_.pop_front()) {
+        take(requests_.front());
+    }
+    for (const PartitionId &id : woken) {
+        if (const auto found = hosted_.find(id); found != hosted_.end()) {
+            found->second.wake();
+            partitions_at_ = 0;
+        }
+    }
+}
+
+void Writer::take(Request &request) {
+    partitions_at_ = request.kind == Request::Kind::step ? partitions_at_ : 0;
+    switch (request.kind) {
+    case Request::Kind::host:
+        host(request.partition).parent = request.cell;
+        break;
+    case Request::Kind::open:
+        host(DurableActor::of(request.cell.get())->partition).open(request.cell);
+        break;
+    case Request::Kind::step:
+        steps_.push_back(std::move(request));
+        break;
+    case Request::Kind::posts:
+        if (!request.cell->stopped()) {  // otherwise its partition may have come back since
+            host(DurableActor::of(request.cell.get())->partition).posting.push_back(request.cell);
+        }
+        break;
+    case Request::Kind::close:
+        if (PartitionWriter *hosted = find(*request.cell)) {
+            hosted->close(*request.cell);
+        }
+        break;
+    }
+}
+
+// A partition that comes back to this node needs a new claim. All its earlier actors have ended by then.
+PartitionWriter &Writer::host(const std::shared_ptr<ClaimGroup> &partition) {
+    if (const auto old = hosted_.find(partition->id); old != hosted_.end() && old->second.partition != partition) {
+        old->second.replies.fail_all(kHasLeft);
+        hosted_.erase(old);
+    }
+    return hosted_.try_emplace(partition->id, partition, queue_).first->second;
+}
+
+PartitionWriter *Writer::find(const Cell &actor) {
+    const std::shared_ptr<ClaimGroup> &partition = DurableActor::of(&actor)->partition;
+    const auto found = hosted_.find(partition->id);
+    return found == hosted_.end() || found->second.partition != partition ? nullptr : &found->second;
+}
+
+// The read of each second finds reminders, posts whose wake-up was lost, and claims that are lost.
+void Writer::tick() {
+    for (auto each = hosted_.begin(); each != hosted_.end();) {
+        if (each->second.is_over()) {
+            each->second.replies.fail_all(kHasLeft);
+            each = hosted_.erase(each);
+        } else {
+            ++each;
+        }
+    }
+    for (auto &[id, hosted] : hosted_) {
+        hosted.wake();
+        hosted.replies.sweep();
+        if (hosted.deliveries) {
+            hosted.deliveries->expire(now_);
+        }
+        if (failures_ > 0) {
+            hosted.release_unloaded();
+        }
+    }
+    report_.lag = now_ < lag_until_ ? report_.lag : 0;
+    tick_at_ = now_ + kSecond;
+    partitions_at_ = 0;
+}
+
+Nanos Writer::partitions_due() const {
+    Nanos next = INT64_MAX;
+    for (const auto &[id, hosted] : hosted_) {
+        next = std::min(next, !hosted.claim                                    ? hosted.claim_at
+                              : hosted.has_changes() || hosted.has_unsettled() ? now_
+                                                                               : hosted.deliveries->next_read());
+        if (hosted.claim && !hosted.unloaded.empty()) {
+            next = std::min(next, std::max(now_, load_limit_.next_time()));
+        }
+    }
+    return next;
+}
+
+// No request follows a commit that is in doubt. So all others know the versions of the claims.
+Status Writer::make_requests() {
+    report_.busy_since = now_;
+    queue_.set_report(report_);
+    for (const auto request : {&Writer::open, &Writer::commit, &Writer::recall, &Writer::watch_paths,
+                               &Writer::serve_partitions, &Writer::survey}) {
+        if (Status status = (this->*request)(); !status.ok()) {
+            return status;
+        }
+    }
+    return {};
+}
+
+// Each of these passes over all partitions, which would add much to the time of a single save.
+Status Writer::serve_partitions() {
+    if (now_ < partitions_at_) {
+        return {};
+    }
+    for (const auto request : {&Writer::claim, &Writer::load, &Writer::read}) {
+        if (Status status = (this->*request)(); !status.ok()) {
+            return status;
+        }
+    }
+    suspects_.advance(hosted_, system_, now_);
+    return {};
+}
+
+void Writer::note_result(const Status &status) {
+    const Nanos now = system_.clock().mono();
+    if (status.ok() && failures_ > 0) {
+        system_.log().info("the store " + report_.name + " works again");
+    }
+    if (status.ok()) {
+        failures_ = 0;
+        report_.error.clear();
+        report_.latency.add(now - now_, now);
+    } else {
+        const bool is_new = std::exchange(report_.error, status.message()) != status.message();
+        if (const std::optional<std::string> more = is_new ? system_.log().admit("store", now) : std::nullopt) {
+            system_.log().error("durable actors wait for the store " + report_.name + ": " + report_.error + *more);
+        }
+        report_.failing_since = failures_ == 0 ? now_ : report_.failing_since;
+        retry_at_ = now + (10 * kMillisecond << failures_);
+        failures_ = std::min(failures_ + 1, 7);
+        is_open_ = false;
+        ++report_.errors;
+    }
+    report_.busy_since.reset();
+    queue_.set_report(report_);
+}
+
+Status Writer::open() {
+    if (is_open_) {
+        return {};
+    }
+    Result<std::string> id = store_.open(system_.name());
+    if (!id.ok()) {
+        return std::move(id.status());
+    }
+    if (!report_.id.empty() && id.value() != report_.id) {
+        return {Code::INCOMPATIBLE, "it has the id " + id.value() + ", but had " + report_.id +
+                                        " before; bring that store back, or restart the node to use this one"};
+    }
+    if (report_.id.empty()) {
+        system_.log().info("durable actors use the store " + report_.name);
+    }
+    report_.id = std::move(id.value());
+    queue_.set_report(report_);  // before any actor runs
+    is_open_ = true;
+    return {};
+}
+
+// It directly follows the commit, so that no batch or read comes between the choice of an unstored post and its
+// delivery. Like a load, it presents the claims: an outdated copy would let a handler run for the second time.
+Status Writer::recall() {
+    Status status;
+    while (now_ >= partitions_at_ && status.ok()) {
+        store::Recall request{{}, {}, wall_time(system_)};
+        std::vector<PartitionWriter *> waiting;
+        for (auto &[id, hosted] : hosted_) {
+            if (hosted.has_unsettled()) {
+                hosted.add_unsettled(request);
+                waiting.push_back(&hosted);
+            }
+        }
+        if (waiting.empty()) {
+            return {};
+        }
+        auto found = store_.recall(request);
+        if (!found.ok() || found.value().empty()) {
+            status = found.ok() ? recheck(request.claims) : std::move(found.status());
+        }
+        std::span<std::optional<store::Receipt>> receipts;
+        if (status.ok()) {
+            receipts = found.value();
+        }
+        for (PartitionWriter *hosted : waiting) {
+            status.ok() ? hosted->settle(receipts, now_) : hosted->put_back_unstored();
+        }
+    }
+    return status;
+}
+
+Status Writer::watch_paths() {
+    report_.rival = paths_.describe_rival();
+    Status status = hosted_.empty() ? Status() : paths_.heartbeat(node_);
+    return status.ok() ? paths_.survey(report_.unhosted) : std::move(status);
+}
+
+// Each attempt has a new owner, because an earlier one without an answer can still arrive.
+//
+// A claim makes the reminders for the start of its partition due, which takes long if there are many. So one request
+// has only as many claims as the store makes in a moment, and the partitions for which an actor waits come first.
+Status Writer::claim() {
+    constexpr Nanos kAgain = 250 * kMillisecond;
+    constexpr Nanos kMoment = 100 * kMillisecond;
+    std::vector<PartitionWriter *> due;
+    for (auto &[id, hosted] : hosted_) {
+        if (!hosted.claim && now_ >= hosted.claim_at) {
+            due.push_back(&hosted);
+        }
+    }
+    std::stable_partition(due.begin(), due.end(),
+                          [](const PartitionWriter *hosted) { return !hosted->unloaded.empty(); });
+    due.resize(std::min(due.size(), claims_at_once_));
+    std::ranges::sort(due, {}, [](const PartitionWriter *hosted) { return hosted->partition->id; });
+    std::vector<store::Claim> claims;
+    for (PartitionWriter *each : due) {
+        PartitionWriter &hosted = *each;
+        const PartitionId &id = hosted.partition->id;
+        const Layout &layout = *hosted.partition->layout;
+        Result<bool> may_claim = !hosted.is_over() && (layout.is_plain() || layout.may_claim(id.second));
+        const int32_t cluster = layout.is_plain() ? 0 : layout.cluster();
+        if (may_claim.value() && cluster != 0 && (claims.empty() || claims.back().path != id.first)) {
+            may_claim = paths_.admits(id.first, cluster);
+        }
+        if (!may_claim.ok()) {
+            return std::move(may_claim.status());
+        }
+        if (may_claim.value()) {
+            const int64_t owner = store::make_owner(cluster, system_.secret_number());
+            claims.push_back({id.first, id.second, layout.count, owner, 0, node_});
+        } else {
+            hosted.claim_at = now_ + kAgain;
+            hosted.release_unloaded();
+        }
+    }
+    const Nanos begin = system_.clock().mono();
+    Status claimed = claims.empty() ? Status() : store_.claim(claims);
+    if (system_.clock().mono() - begin > kMoment) {
+        claims_at_once_ = std::max<size_t>(claims.size() / 2, 4);
+    } else if (claims.size() == claims_at_once_) {
+        claims_at_once_ *= 2;
+    }
+    for (size_t i = 0; claimed.ok() && i < claims.size(); ++i) {
+        PartitionWriter &hosted = hosted_.at({claims[i].path, claims[i].partition});
+        hosted.claimed(system_, std::move(claims[i]));
+        hosted.claim_at = now_ + kAgain;
+        survey_at_ = hosted.partition->workers ? 0 : survey_at_;  // the limit of a work queue needs its size
+    }
+    return claimed;
+}
+
+// The store can return only the first states. So the partitions take turns in the request, and any can be the first.
+Status Writer::load() {
+    std::vector<PartitionWriter *> waiting;
+    for (auto &[id, hosted] : hosted_) {
+        if (hosted.is_over()) {  // another node may have its claim by now
+            hosted.unloaded.clear();
+        } else if (hosted.claim && !hosted.unloaded.empty()) {
+            waiting.push_back(&hosted);
+        }
+    }
+    if (waiting.empty() || now_ < load_limit_.next_time()) {
+        return {};
+    }
+    const auto first = static_cast<ptrdiff_t>(system_.secret_number() % waiting.size());
+    std::rotate(waiting.begin(), waiting.begin() + first, waiting.end());
+    store::Load request{{}, {}, load_limit_.bytes()};
+    std::vector<PartitionWriter *> owners;
+    for (size_t turn = 0; !waiting.empty(); ++turn) {
+        waiting.resize(std::min(waiting.size(), load_limit_.states() - owners.size()));
+        for (PartitionWriter *hosted : waiting) {
+            if (turn == 0) {
+                request.claims.push_back(*hosted->claim);
+            }
+            request.actors.push_back(DurableActor::of(hosted->unloaded[turn].get())->id);
+            owners.push_back(hosted);
+        }
+        std::erase_if(waiting, [&](const PartitionWriter *hosted) { return hosted->unloaded.size() == turn + 1; });
+    }
+    const Nanos begin = system_.clock().mono();
+    auto states = store_.load(request);
+    if (!states.ok()) {
+        const store::ActorId &actor = request.actors[0];
+        const std::string which =
+            load_limit_.states() > 1 ? "" : ", for the state of " + actor.path + " " + printable(actor.key);
+        load_limit_.failed(begin, system_.clock().mono());
+        std::deque<Ptr<Cell>> &unloaded = owners[0]->unloaded;  // a state that cannot be loaded must not block the rest
+        std::rotate(unloaded.begin(), unloaded.begin() + 1, unloaded.end());
+        return {states.status().code(), states.status().message() + which};
+    }
+    load_limit_.succeeded(begin);
+    for (size_t i = 0; i < std::min(states.value().size(), owners.size()); ++i) {
+        DurableActor::of(owners[i]->unloaded.front().get())->loaded(std::move(states.value()[i]));
+        owners[i]->unloaded.pop_front();
+    }
+    return states.value().empty() ? recheck(request.claims) : Status();
+}
+
+// A load or read has found another owner or version for one of these claims. Either that claim is lost, or the answer
+// came from an outdated copy of the store. A check can tell, because it writes.
+Status Writer::recheck(std::span<const store::Claim> claims) {
+    Result<std::vector<store::Claim>> found = store_.check(claims);
+    if (!found.ok()) {
+        return std::move(found.status());
+    }
+    bool is_outdated = true;
+    for (size_t i = 0; i < claims.size(); ++i) {
+        if (found.value()[i].owner != claims[i].owner || found.value()[i].version != claims[i].version) {
+            lose(claims[i], found.value()[i], Code::NOT_STORED);
+            is_outdated = false;
+        }
+    }
+    if (is_outdated) {
+        return {Code::IO, "a query was answered from an outdated copy; send all statements of Motet to the primary"};
+    }
+    return {};
+}
+
+Status Writer::read() {
+    constexpr int64_t kMaxBytes = int64_t{4} << 20;
+    std::map<std::string_view, PathLoad> loads;
+    for (auto &[id, hosted] : hosted_) {
+        if (hosted.deliveries && hosted.deliveries->next_read() <= now_) {
+            loads.try_emplace(id.first);
+        }
+    }
+    if (loads.empty()) {
+        return {};
+    }
+    std::vector<std::pair<PartitionWriter *, PathLoad *>> due;
+    for (auto &[id, hosted] : hosted_) {
+        if (const auto load = loads.find(id.first); load != loads.end() && hosted.deliveries) {
+            hosted.deliveries->add_load(load->second);
+            due.emplace_back(&hosted, &load->second);
+        }
+    }
+    std::erase_if(due, [&](const auto &each) { return !each.first->deliveries->is_due(*each.second, now_); });
+    if (due.empty()) {
+        return {};
+    }
+    // The store fills the first ones first.
+    std::rotate(due.begin(), due.begin() + static_cast<ptrdiff_t>(system_.secret_number() % due.size()), due.end());
+    store::Read request{{}, wall_time(system_), kMaxBytes};
+    for (const auto &[hosted, load] : due) {
+        ++load->readers;
+    }
+    for (const auto &[hosted, load] : due) {
+        request.partitions.push_back(hosted->deliveries->begin_read(*hosted->claim, *load, now_));
+    }
+    Result<std::vector<store::Due>> results = store_.read(request);
+    std::vector<store::Claim> doubted;
+    for (size_t i = 0; i < due.size(); ++i) {
+        const auto &[hosted, load] = due[i];
+        if (!results.ok()) {
+            hosted->wake();
+        } else if (store::Due &result = results.value()[i]; result.is_claimed) {
+            for (const store::Message &message : result.messages) {
+                note_lag(message, request.now);
+            }
+            hosted->deliveries->deliver(std::move(result), *load, now_);
+        } else if (!hosted->is_over()) {
+            doubted.push_back(*hosted->claim);
+        }
+    }
+    return doubted.empty() ? std::move(results.status()) : recheck(doubted);
+}
+
+// The highest value stays for the interval of a scrape. A message that has failed is late on purpose.
+void Writer::note_lag(const store::Message &message, store::Millis now) {
+    if (message.due > store::kOverdue && message.attempts == 0 && (now - message.due) * kMillisecond > report_.lag) {
+        report_.lag = (now - message.due) * kMillisecond;
+        lag_until_ = now_ + 30 * kSecond;
+    }
+}
+
+// By this request, a node without partitions also detects that its store is away. Counting the jobs of a long work
+// queue takes long, so the pause after a survey grows with its cost.
+Status Writer::survey() {
+    constexpr Nanos kPauseForEachRow = 100'000;
+    if (now_ < std::max(survey_at_, no_survey_until_)) {
+        return {};
+    }
+    std::vector<store::Claim> claims;
+    std::vector<std::shared_ptr<const Layout>> layouts;
+    for (const std::shared_ptr<const Layout> &layout : queue_.layouts()) {
+        for (int32_t number = 0; layout->can_run && number < layout->count; ++number) {
+            if (layout->is_plain() || layout->owner_of(number) == system_.address()) {  // also if its actor has ended
+                claims.push_back({layout->path, number});
+                layouts.push_back(layout);
+            }
+        }
+    }
+    const store::Millis now = wall_time(system_);
+    Result<store::Survey> survey = store_.survey(claims, now);
+    if (!survey.ok()) {
+        return std::move(survey.status());
+    }
+    WaitingMessages waiting;
+    for (size_t i = 0; i < std::min(claims.size(), survey.value().partitions.size()); ++i) {
+        waiting.add(*layouts[i], survey.value().partitions[i], now);
+        if (const auto hosted = hosted_.find({claims[i].path, claims[i].partition}); hosted != hosted_.end()) {
+            hosted->second.queue_size = survey.value().partitions[i].size;
+        }
+    }
+    waiting.write_to(report_);
+    report_.parked = survey.value().parked;
+    survey_at_ = now_ + 5 * kSecond;
+    no_survey_until_ = now_ + (survey.value().cost + std::ssize(claims)) * kPauseForEachRow;
+    return {};
+}
+
+// ---- Committing a batch, and settling one whose answer was lost
+
+Status Writer::commit() {
+    if (!batch_) {
+        build_batch();
+    }
+    if (!batch_) {
+        return {};
+    }
+    batch_->nonce = static_cast<int64_t>(system_.secret_number());  // an earlier request may have used the same ids
+    bool has_repeats = false;
+    Result<bool> stored = store_.commit(*batch_, has_repeats);
+    if (!stored.ok()) {
+        is_in_doubt_ = true;
+        return std::move(stored.status());
+    }
+    if (!stored.value()) {
+        return settle();
+    }
+    confirm(has_repeats);
+    return {};
+}
+
+// Returns the partitions that have added something. bytes: for the posts from outside.
+std::set<const PartitionWriter *> Writer::add_changes(store::Batch &batch, int64_t bytes) {
+    std::vector<PartitionWriter *> changed;
+    for (auto each = hosted_.begin(); now_ >= partitions_at_ && each != hosted_.end(); ++each) {
+        if (each->second.has_changes()) {
+            changed.push_back(&each->second);
+        }
+    }
+    std::set<const PartitionWriter *> touched;
+    for (PartitionWriter *hosted : changed) {
+        if (hosted->add_changes(system_, batch, bytes / std::ssize(changed) + 1, stable_hash(report_.id))) {
+            touched.insert(hosted);
+        }
+    }
+    return touched;
+}
+
+// A batch is what has gathered while the last one ran. The changes of the partitions come first, because a step that
+// fails must replace what they say about its key.
+void Writer::build_batch() {
+    constexpr size_t kMaxSteps = 4096;
+    constexpr size_t kMaxBytes = size_t{4} << 20;
+    std::erase_if(steps_, [](const Request &each) {
+        return DurableActor::of(each.cell.get())->is_void(*each.step) || each.cell->stopped();
+    });
+    BatchBuilder builder(wall_time(system_));
+    std::set<const PartitionWriter *> touched = add_changes(builder.batch(), kMaxBytes);
+    if (steps_.empty() && touched.empty()) {
+        return;
+    }
+    std::set<const ClaimGroup *> partitions;
+    size_t bytes = 0;
+    for (batch_size_ = 0; batch_size_ < std::min(steps_.size(), kMaxSteps) && bytes < kMaxBytes; ++batch_size_) {
+        const Request &next = steps_[batch_size_];
+        const DurableActor &actor = *DurableActor::of(next.cell.get());
+        builder.add(actor.id, actor.partition->id.second, *next.step);
+        if (partitions.insert(actor.partition.get()).second) {
+            touched.insert(find(*next.cell));
+        }
+        bytes += next.step->bytes;
+    }
+    batch_ = std::move(builder.batch());
+    touched.erase(nullptr);
+    for (const PartitionWriter *hosted : touched) {
+        batch_->claims.push_back(*hosted->claim);  // without one, its steps would be void
+    }
+    std::ranges::sort(batch_->claims, {},
+                      [](const store::Claim &claim) { return std::tie(claim.path, claim.partition); });
+    is_in_doubt_ = false;
+}
+
+// The store has refused the batch. An earlier attempt has raised the versions of all its claims or of none. So each
+// claim that this node still has shows the outcome.
+Status Writer::settle() {
+    partitions_at_ = 0;
+    const std::vector<store::Claim> own = batch_->claims;
+    Result<std::vector<store::Claim>> checked = store_.check(own);
+    if (!checked.ok()) {
+        return std::move(checked.status());
+    }
+    const auto has = [&](size_t i, int commits) {
+        return checked.value()[i].owner == own[i].owner && checked.value()[i].version == own[i].version + commits;
+    };
+    bool is_stored = false;
+    bool is_known = !is_in_doubt_;
+    for (size_t i = 0; i < own.size(); ++i) {
+        is_stored = is_stored || (is_in_doubt_ && has(i, 1));
+        is_known = is_known || is_stored || has(i, 0);
+    }
+    if (is_stored) {
+        confirm(true);  // the answer that would have told is lost
+    }
+    batch_.reset();
+    for (size_t i = 0; i < own.size(); ++i) {
+        if (!has(i, is_stored ? 1 : 0)) {
+            lose(own[i], checked.value()[i], is_known ? Code::NOT_STORED : Code::OUTCOME_UNKNOWN);
+        } else if (const auto hosted = hosted_.find({own[i].path, own[i].partition}); hosted != hosted_.end()) {
+            hosted->second.undo_changes();
+        }
+    }
+    return {};
+}
+
+void Writer::confirm(bool has_repeats) {
+    const Now now = system_.clock().now();
+    ++report_.commits;
+    report_.steps += batch_size_;
+    report_.commit_time += now.mono - now_;
+    if (std::ranges::any_of(batch_->attempts, [](auto &each) { return each.then == store::Attempt::Then::parks; })) {
+        survey_at_ = std::min(survey_at_, tick_at_);
+    }
+    for (const store::Claim &claim : batch_->claims) {
+        if (const auto found = hosted_.find({claim.path, claim.partition});
+            found != hosted_.end() && found->second.claim) {
+            ++found->second.claim->version;
+            found->second.confirm_changes(has_repeats, now.mono);
+            partitions_at_ = found->second.has_unsettled() ? 0 : partitions_at_;
+        }
+    }
+    for (; batch_size_ > 0; --batch_size_, steps_.pop_front()) {
+        Cell &cell = *steps_.front().cell;
+        const Step &step = *steps_.front().step;
+        Output &output = DurableActor::of(&cell)->output();
+        report_.failed_messages += step.error ? 1 : 0;
+        output.confirm();
+        output.flush();
+        if (PartitionWriter *hosted = step.handled || !step.reminders.empty() ? find(cell) : nullptr) {
+            hosted->confirmed(cell, step, now);
+            partitions_at_ = 0;
+        }
+    }
+    for (const store::Receipt &receipt : batch_->receipts) {
+        if (const auto found = hosted_.find({receipt.path, receipt.partition}); found != hosted_.end()) {
+            found->second.replies.answer(receipt);
+        }
+    }
+    std::set<std::pair<int32_t, std::string_view>> receivers;
+    for (const store::Post &post : batch_->posts) {
+        const store::Message &message = post.message;
+        receivers.insert({store::partition_of_key(message.actor.key, message.count), message.actor.path});
+    }
+    for (const auto &[number, path] : receivers) {
+        PartitionId id{path, number};
+        if (const auto found = hosted_.find(id); found != hosted_.end() && !found->second.is_over()) {
+            found->second.wake();
+            partitions_at_ = 0;
+        } else {
+            posted_.insert(std::move(id));
+        }
+    }
+    batch_.reset();
+}
+
+// Nothing decides between two nodes that run one plain actor, so the later one keeps it.
+void Writer::lose(const store::Claim &own, const store::Claim &found, Code code) {
+    const auto hosted = hosted_.find({own.path, own.partition});
+    if (hosted == hosted_.end()) {
+        return;
+    }
+    if (hosted->second.is_over()) {  // it has moved on, and its last changes came too late
+        return hosted->second.lose(code, {}, false);
+    }
+    const bool went_back = found.owner != 0 && found.version < own.version;
+    const bool has_rival = !went_back && found.owner != 0 && found.node != node_;
+    const bool ends = has_rival && hosted->second.partition->layout->is_plain();
+    const std::string why = went_back   ? "the store has lost confirmed steps, as after a restore or a failover"
+                            : ends      ? found.node + " runs it too; in a cluster, make it a singleton"
+                            : has_rival ? found.node + " has claimed it in the store"
+                                        : "its claim in the store was revoked";
+    ++report_.lost_claims;
+    report_.lost_claim = "the node has lost a claim of " + own.path + ": " + why;
+    report_.lost_claim_at = now_;
+    if (const std::optional<std::string> more = system_.log().admit(went_back ? "lost steps" : "lost claims", now_)) {
+        system_.log().write(went_back || ends ? LogLevel::error : LogLevel::warning, [&] {
+            return own.path + (own.count > 1 ? "/" + std::to_string(own.partition) : "") +
+                   (ends ? " is stopped: " : " must load its states again: ") + why + *more;
+        });
+    }
+    hosted->second.lose(code, why, ends);
+    if (ends) {
+        hosted->second.claim_at = INT64_MAX;
+    }
+}
+
+}  // namespace motet::durable

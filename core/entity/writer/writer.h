@@ -1,0 +1,90 @@
+// Writer makes all requests of a node to its store: it commits the steps in groups, claims partitions, loads states and
+// reads stored messages. It has no thread or timer. docs/internals/store.md explains why its protocol is safe.
+// Knows: claims, and which batch is in doubt. Must never know: the kind of store, handlers.
+#pragma once
+
+#include "core/entity/writer/load_limit.h"
+#include "core/entity/writer/path_watch.h"
+#include "core/entity/writer/suspects.h"
+
+namespace motet::durable {
+
+class Writer {
+  public:
+    Writer(System &system, WriterQueue &queue, store::Store &store);
+
+    // Makes at most one request of each kind, and blocks meanwhile. Returns when to call it again, unless the queue
+    // gets work before.
+    Nanos run();
+
+    // Stores what the actors have left behind at their stop, unless the store fails. That keeps an orderly close from
+    // counting against the stored messages that it has interrupted.
+    void finish();
+
+    // Runs work with the store, or with nullptr if that is not open. It returns the error of the store, if any.
+    void with_store(const std::function<Status(store::Store *)> &work);
+
+    // Returns the partitions of other nodes that have got posts since the last call.
+    std::set<PartitionId> take_posted() { return std::exchange(posted_, {}); }
+
+    const StoreReport &report() const { return report_; }
+
+  private:
+    void take_requests();
+    void take(Request &request);
+    PartitionWriter &host(const std::shared_ptr<ClaimGroup> &partition);
+    PartitionWriter *find(const Cell &actor);
+    void tick();
+    Nanos partitions_due() const;
+
+    Status make_requests();
+    Status serve_partitions();
+    void note_result(const Status &status);
+    Status open();
+    Status recall();
+    Status watch_paths();
+    Status claim();
+    Status load();
+    Status recheck(std::span<const store::Claim> claims);
+    Status read();
+    void note_lag(const store::Message &message, store::Millis now);
+    Status survey();
+
+    Status commit();
+    std::set<const PartitionWriter *> add_changes(store::Batch &batch, int64_t bytes);
+    void build_batch();
+    Status settle();
+    void confirm(bool has_repeats);
+    void lose(const store::Claim &own, const store::Claim &found, Code code);
+
+    System &system_;
+    WriterQueue &queue_;
+    store::Store &store_;
+    const std::string node_;
+    PathWatch paths_{system_, queue_, store_};
+    StoreReport report_;
+    Nanos now_ = 0;
+    Nanos tick_at_ = 0;
+    Nanos partitions_at_ = 0;  // until then, no partition needs more than the commit of its steps
+    Nanos survey_at_ = 0;
+    Nanos no_survey_until_ = 0;
+    Nanos lag_until_ = 0;
+
+    bool is_open_ = false;
+    int failures_ = 0;  // in a row
+    Nanos retry_at_ = 0;
+    LoadLimit load_limit_;
+    size_t claims_at_once_ = 4;
+
+    std::deque<Request> requests_;
+    std::map<PartitionId, PartitionWriter> hosted_;
+    std::set<PartitionId> posted_;
+    Suspects suspects_;
+
+    std::deque<Request> steps_;          // that are not confirmed
+    std::optional<store::Batch> batch_;  // of the first ones
+    size_t batch_size_ = 0;
+    bool is_in_doubt_ = false;  // an attempt to commit it has had no answer
+};
+
+}  // namespace motet::durable

@@ -1,0 +1,300 @@
+#include "core/store/memory/memory_store.h"
+
+#include <atomic>
+#include <utility>
+
+#include "core/base/lock_check.h"
+#include "core/store/rules.h"
+#include "core/store/sqlite/sqlite_file.h"
+#include "core/store/sqlite/sqlite_store.h"
+
+namespace motet::store {
+
+MemoryDatabase::MemoryDatabase(uint64_t seed)
+    : random_(seed), id_(store_id_of(random_.next())), file_(std::make_shared<SqliteFile>("")),
+      sql_(make_sqlite_store(file_)) {}
+
+MemoryDatabase::~MemoryDatabase() = default;
+
+void MemoryDatabase::set_faults(double share) {
+    const std::lock_guard lock(mutex_);
+    faults_ = share;
+}
+
+void MemoryDatabase::set_away(bool is_away) {
+    const std::lock_guard lock(mutex_);
+    is_away_ = is_away;
+}
+
+void MemoryDatabase::set_checks_claims(bool checks_claims) {
+    const std::lock_guard lock(mutex_);
+    checks_claims_ = checks_claims;
+}
+
+void MemoryDatabase::set_lagging(bool is_lagging) {
+    std::unique_ptr<Store> standby;
+    if (is_lagging) {
+        standby = make_sqlite_store(std::const_pointer_cast<SqliteFile>(snapshot()));
+        (void)standby->open("simulation");
+    }
+    const std::lock_guard lock(mutex_);
+    standby_ = std::move(standby);
+}
+
+void MemoryDatabase::set_largest_load(int64_t bytes) {
+    const std::lock_guard lock(mutex_);
+    largest_load_ = bytes;
+}
+
+MemoryDatabase::Snapshot MemoryDatabase::snapshot() {
+    const std::lock_guard lock(mutex_);
+    reopen();
+    const auto copy = std::make_shared<SqliteFile>("");
+    copy->open(true);
+    copy->copy_from(*file_);
+    return copy;
+}
+
+void MemoryDatabase::restore(const Snapshot &snapshot) {
+    const std::lock_guard lock(mutex_);
+    file_->copy_from(*snapshot);
+    reopen();
+    late_.clear();
+}
+
+void MemoryDatabase::revoke(const std::string &path, int32_t partition) {
+    const std::lock_guard lock(mutex_);
+    const Claim claim{path, partition};
+    if (Result<std::vector<Claim>> stored = sql().check({&claim, 1}); stored.ok() && stored.value()[0].owner != 0) {
+        stored.value()[0].owner = 0;
+        (void)sql().claim(stored.value());
+    }
+}
+
+// Most simulations have no durable actor, so the tables are created at their first use. The name of the system is
+// checked for each connection instead of here, because one that fails must not disturb the others.
+void MemoryDatabase::reopen() { is_open_ = sql_->open("simulation").ok(); }
+
+Store &MemoryDatabase::sql() {
+    if (!is_open_) {
+        reopen();
+    }
+    return *sql_;
+}
+
+Result<std::vector<std::shared_ptr<const State>>> MemoryDatabase::load(Load load) {
+    if (!checks_claims_) {
+        load.claims.clear();
+    }
+    auto states = (standby_ ? *standby_ : sql()).load(load);
+    int64_t bytes = 0;
+    for (size_t at = 0; states.ok() && at < states.value().size(); ++at) {
+        bytes += states.value()[at] ? std::ssize(states.value()[at]->data) : 0;
+    }
+    if (bytes > largest_load_) {
+        return Status(Code::TIMEOUT, "the simulated store has not answered in time");
+    }
+    return states;
+}
+
+Result<std::vector<std::optional<Receipt>>> MemoryDatabase::recall(Recall recall) {
+    if (!checks_claims_) {
+        recall.claims.clear();
+    }
+    return (standby_ ? *standby_ : sql()).recall(recall);
+}
+
+// To ignore claims, each request presents the claims that are stored, even those of another node.
+Result<std::vector<Due>> MemoryDatabase::read(const Read &read) {
+    if (checks_claims_) {
+        return (standby_ ? *standby_ : sql()).read(read);
+    }
+    Read unchecked = read;
+    for (Read::Partition &partition : unchecked.partitions) {
+        if (Result<std::vector<Claim>> stored = sql().check({&partition.claim, 1}); stored.ok()) {
+            partition.claim = stored.value()[0];
+        }
+    }
+    return sql().read(unchecked);
+}
+
+Result<bool> MemoryDatabase::commit(const Batch &batch, bool &has_repeats) {
+    if (checks_claims_) {
+        return sql().commit(batch, has_repeats);
+    }
+    Batch unchecked = batch;
+    if (Result<std::vector<Claim>> stored = sql().check(batch.claims); stored.ok()) {
+        unchecked.claims = std::move(stored.value());
+    }
+    return sql().commit(unchecked, has_repeats);
+}
+
+class MemoryStore final : public Store {
+  public:
+    explicit MemoryStore(std::shared_ptr<MemoryDatabase> database) : database_(std::move(database)) {}
+
+    std::string name() const override { return "memory"; }
+
+    Result<std::string> open(const std::string &system) override {
+        const std::lock_guard lock(database_->mutex_);
+        is_open_ = false;
+        if (Status status = reach(); !status.ok()) {
+            return status;
+        }
+        std::string &stored = database_->system_;
+        if (stored.empty()) {
+            stored = system;
+        }
+        if (Status status = stored.empty() ? store_is_empty() : check_store_system(stored, system); !status.ok()) {
+            return status;
+        }
+        database_->reopen();  // a request that has failed can have left a transaction open
+        is_open_ = true;
+        return database_->id_;
+    }
+
+    Status claim(std::span<Claim> claims) override {
+        const auto unanswered = [&] {
+            write_unanswered([copy = std::vector<Claim>(claims.begin(), claims.end())](
+                                 MemoryDatabase &database) mutable { (void)database.sql().claim(copy); });
+        };
+        return request([&](Store &sql) { return sql.claim(claims); }, unanswered);
+    }
+
+    Result<std::vector<Claim>> check(std::span<const Claim> claims) override {
+        return request([&](Store &sql) { return sql.check(claims); });
+    }
+
+    Result<std::vector<std::shared_ptr<const State>>> load(const Load &load) override {
+        return request([&](Store &) { return database_->load(load); });
+    }
+
+    Result<std::vector<Due>> read(const Read &read) override {
+        return request([&](Store &) { return database_->read(read); });
+    }
+
+    Result<bool> commit(const Batch &batch, bool &has_repeats) override {
+        const auto unanswered = [&] {
+            write_unanswered([batch](MemoryDatabase &database) {
+                bool ignored = false;
+                (void)database.commit(batch, ignored);
+            });
+        };
+        return request([&](Store &) { return database_->commit(batch, has_repeats); }, unanswered);
+    }
+
+    Result<std::vector<StoredState>> list_states(const StateQuery &query) override {
+        return request([&](Store &sql) { return sql.list_states(query); });
+    }
+
+    Result<std::vector<std::string>> list_keys(const ActorId &first, int32_t most) override {
+        return request([&](Store &sql) { return sql.list_keys(first, most); });
+    }
+
+    Result<bool> delete_state(const ActorId &actor) override {
+        return request([&](Store &sql) { return sql.delete_state(actor); });
+    }
+
+    Result<std::vector<StoredMessage>> list_messages(const MessageQuery &query) override {
+        return request([&](Store &sql) { return sql.list_messages(query); });
+    }
+
+    Result<std::vector<std::optional<Receipt>>> recall(const Recall &recall) override {
+        return request([&](Store &) { return database_->recall(recall); });
+    }
+
+    Result<int64_t> retry(const Selection &selection) override {
+        return request([&](Store &sql) { return sql.retry(selection); });
+    }
+
+    Result<int64_t> discard(const Selection &selection) override {
+        return request([&](Store &sql) { return sql.discard(selection); });
+    }
+
+    Result<Survey> survey(std::span<const Claim> claims, Millis now) override {
+        return request([&](Store &sql) { return sql.survey(claims, now); });
+    }
+
+    Status backup(const std::string &) override {
+        return {Code::INVALID, "only a SQLite store can write a backup, and this one is in memory"};
+    }
+
+    Status heartbeat(const Heartbeat &heartbeat) override {
+        return request([&](Store &sql) { return sql.heartbeat(heartbeat); });
+    }
+
+    Result<std::vector<StoredPath>> list_paths(const PathQuery &query) override {
+        return request([&](Store &sql) { return sql.list_paths(query); });
+    }
+
+    Result<Rival> find_rival(const RivalQuery &query) override {
+        return request([&](Store &sql) { return sql.find_rival(query); });
+    }
+
+    Result<Moved> move_path(const Move &move) override {
+        return request([&](Store &sql) { return sql.move_path(move); });
+    }
+
+    void interrupt() override { is_interrupted_ = true; }
+
+    Nanos delay() override {
+        const std::lock_guard lock(database_->mutex_);
+        const bool is_slow = database_->random_.unit() < database_->faults_ * kSlowShare;
+        return kMillisecond / 2 +
+               static_cast<Nanos>(database_->random_.below(is_slow ? 499 * kMillisecond : kMillisecond));
+    }
+
+  private:
+    static constexpr double kSlowShare = 0.25;  // of the faults
+
+    Status reach() const {
+        if (is_interrupted_) {
+            return store_is_interrupted();
+        }
+        return database_->is_away_ ? Status(Code::IO, "the simulated store is away") : Status();
+    }
+
+    // Returns the result of `answer`. After a fault it runs `unanswered` instead. Both need the lock.
+    template <typename Answer>
+    MOTET_UNANALYZED auto request(Answer answer, const std::function<void()> &unanswered = nullptr)
+        -> decltype(answer(std::declval<Store &>())) {
+        const std::lock_guard lock(database_->mutex_);
+        if (Status status = is_open_ ? reach() : store_is_not_open(); !status.ok()) {
+            is_open_ = false;
+            return status;
+        }
+        for (MemoryDatabase::LateWrite &late : database_->late_) {
+            if (--late.waits < 0) {
+                late.apply(*database_);
+            }
+        }
+        std::erase_if(database_->late_, [](const auto &late) { return late.waits < 0; });
+        if (database_->random_.unit() >= database_->faults_ * (1 - kSlowShare)) {
+            return answer(database_->sql());
+        }
+        if (unanswered) {
+            unanswered();
+        }
+        is_open_ = false;
+        return Status(Code::IO, "the connection to the simulated store was lost");
+    }
+
+    void write_unanswered(std::function<void(MemoryDatabase &)> write) {
+        const uint64_t fate = database_->random_.below(3);
+        if (fate == 1) {
+            write(*database_);
+        } else if (fate == 2) {
+            database_->late_.push_back({1 + static_cast<int64_t>(database_->random_.below(3)), std::move(write)});
+        }
+    }
+
+    const std::shared_ptr<MemoryDatabase> database_;
+    bool is_open_ = false;
+    std::atomic<bool> is_interrupted_ = false;
+};
+
+std::unique_ptr<Store> connect(std::shared_ptr<MemoryDatabase> database) {
+    return std::make_unique<MemoryStore>(std::move(database));
+}
+
+}  // namespace motet::store

@@ -1,0 +1,85 @@
+// MemoryDatabase is the store of a simulation. It outlives its nodes, and has faults that follow from a seed. Below the
+// faults it is the SQLite store, in memory, so that simulations run the real statements.
+// Knows: how requests fail. Must never know: the time, nodes, the tables.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <vector>
+
+#include "core/base/random.h"
+#include "core/store/store.h"
+
+namespace motet::store {
+
+class SqliteFile;
+
+// Any thread can call it.
+class MemoryDatabase {
+  public:
+    using Snapshot = std::shared_ptr<const SqliteFile>;
+
+    explicit MemoryDatabase(uint64_t seed);
+    ~MemoryDatabase();
+
+    // Sets the share of requests that have a fault, from 0 to 1. Such a request takes up to 500 ms, or fails. A claim
+    // or commit that fails has no effect, has it at once, or has it after up to three later requests.
+    void set_faults(double share);
+
+    // While the database is away, each request fails without an effect.
+    void set_away(bool is_away);
+
+    // With false, commits, loads and reads ignore the claims. That shows whether a test can find two writers.
+    void set_checks_claims(bool checks_claims);
+
+    // While the database lags, loads and reads see the rows as they were at this call, as on a standby.
+    void set_lagging(bool is_lagging);
+
+    // Makes each load time out whose states have more bytes than this.
+    void set_largest_load(int64_t bytes);
+
+    // restore() takes all rows back to a snapshot, as a failover to an outdated standby does.
+    Snapshot snapshot();
+    void restore(const Snapshot &snapshot);
+
+    // Sets the owner of a claim to 0.
+    void revoke(const std::string &path, int32_t partition);
+
+  private:
+    friend class MemoryStore;
+
+    struct LateWrite {
+        int64_t waits = 0;  // for this number of requests
+        std::function<void(MemoryDatabase &)> apply;
+    };
+
+    // These need the lock.
+    Store &sql();
+    void reopen();
+    Result<std::vector<std::shared_ptr<const State>>> load(Load load);
+    Result<std::vector<std::optional<Receipt>>> recall(Recall recall);
+    Result<std::vector<Due>> read(const Read &read);
+    Result<bool> commit(const Batch &batch, bool &has_repeats);
+
+    std::mutex mutex_;
+    Random random_;
+    const std::string id_;
+    std::string system_;
+    const std::shared_ptr<SqliteFile> file_;
+    const std::unique_ptr<Store> sql_;
+    std::unique_ptr<Store> standby_;
+    int64_t largest_load_ = INT64_MAX;
+    bool is_open_ = false;
+    std::vector<LateWrite> late_;
+    double faults_ = 0;
+    bool is_away_ = false;
+    bool checks_claims_ = true;
+};
+
+// Returns a new connection, which is not open yet.
+std::unique_ptr<Store> connect(std::shared_ptr<MemoryDatabase> database);
+
+}  // namespace motet::store

@@ -1,0 +1,153 @@
+#include "core/store/migrations.h"
+
+#include "core/base/text.h"
+#include "core/base/version.h"
+#include "core/store/postgres/postgres_connection.h"
+#include "core/store/sqlite/sqlite_file.h"
+
+namespace motet::store {
+
+namespace {
+
+// The advisory lock is the one that each write to the store shares. ALTER TABLE waits behind a dump, and all statements
+// of the running nodes would queue behind it, including the renewals of their leases. So a migration gives up quickly,
+// and its node tries again. It is one message, so the server never holds these locks while it waits for the node.
+constexpr const char *kPgBeforeMigrations = R"(
+BEGIN ISOLATION LEVEL READ COMMITTED;
+SET LOCAL synchronous_commit = on;
+SET LOCAL lock_timeout = '10s';
+DO $migration$
+BEGIN
+PERFORM pg_advisory_xact_lock(x'4d6f746574'::bigint);
+SET LOCAL lock_timeout = '200ms';
+)";
+
+struct StoredFormat {
+    int64_t number = 0;
+    int64_t needs = 0;
+    std::string release = {};  // that has applied the last migration
+};
+
+const Migration &migration_to(const Formats &formats, int64_t number) {
+    return formats.migrations[static_cast<size_t>(number - formats.first - 1)];
+}
+
+std::string migration_script(const Formats &formats, int64_t number) {
+    const Migration &migration = migration_to(formats, number);
+    return migration.sql + ";\nINSERT INTO " + formats.table + " (format, needs, motet_version) VALUES (" +
+           std::to_string(number) + ", " + std::to_string(migration.needs) + ", '" + kEngineVersion + "');";
+}
+
+Status check_format(const Formats &formats, const StoredFormat &stored, Opener opener) {
+    const auto refusal = [&](const char *advice) {
+        const std::string origin = stored.release.empty() ? "" : " from Motet " + printable(stored.release);
+        return Status(Code::INCOMPATIBLE, formats.subject + " has format " + std::to_string(stored.number) + origin +
+                                              ", and this is Motet " + kEngineVersion + " with format " +
+                                              std::to_string(formats.latest()) + "; " + advice);
+    };
+    if (stored.needs > formats.latest()) {
+        return refusal("use that release or the one before it");
+    }
+    if (stored.number < formats.first) {
+        return refusal("no migration begins there, so restore a backup");
+    }
+    if (opener == Opener::visitor) {
+        return stored.number < formats.for_visitors ? refusal("upgrade a member first, or use the older release")
+                                                    : Status();
+    }
+    for (int64_t number = formats.latest(); number > stored.number; --number) {
+        if (migration_to(formats, number).needs > stored.number) {
+            return refusal("a migration would lock out the older release, so upgrade one release at a time");
+        }
+    }
+    return {};
+}
+
+// The format is read again after a migration, because a node of another release may have been faster.
+Status migrate_with(const Formats &formats, Opener opener, const auto &read, const auto &apply) {
+    StoredFormat stored{formats.first};
+    const auto check = [&] {
+        Status status = read(stored);
+        return status.ok() ? check_format(formats, stored, opener) : std::move(status);
+    };
+    if (Status status = check(); !status.ok() || opener == Opener::visitor || stored.number >= formats.latest()) {
+        return status;
+    }
+    if (const Status status = apply(); !status.ok()) {
+        return {status.code(), "cannot migrate " + formats.subject + " from format " + std::to_string(stored.number) +
+                                   " to " + std::to_string(formats.latest()) + ": " + status.message()};
+    }
+    return check();
+}
+
+// The store and the members each have their own file, so the name of the table is the same for both.
+StoredFormat sqlite_format(SqliteFile &file, const Formats &formats) {
+    if (file.number("SELECT count(*) FROM sqlite_master WHERE name = 'formats'") == 0) {
+        return {formats.first};
+    }
+    SqliteFile::Rows row =
+        file.query("SELECT format, max(needs) OVER (), motet_version FROM formats ORDER BY format DESC LIMIT 1");
+    return row.next() ? StoredFormat{row.number(0), row.number(1), row.bytes(2)} : StoredFormat{formats.first};
+}
+
+std::string pg_has_formats(const Formats &formats) {
+    return "EXISTS (SELECT FROM pg_tables WHERE schemaname || '.' || tablename = '" + formats.table + "')";
+}
+
+}  // namespace
+
+void apply_migrations(SqliteFile &file, const Formats &formats) {
+    const int64_t stored = sqlite_format(file, formats).number;
+    for (int64_t number = formats.first + 1; number <= formats.latest(); ++number) {
+        if (stored < number) {
+            file.run_script(migration_script(formats, number).c_str());
+        }
+    }
+}
+
+std::string postgres_migrations(const Formats &formats) {
+    std::string sql = "DECLARE stored_format bigint := 0;\nBEGIN\nIF " + pg_has_formats(formats) +
+                      " THEN stored_format := (SELECT coalesce(max(format), 0) FROM " + formats.table + "); END IF;\n";
+    for (int64_t number = formats.first + 1; number <= formats.latest(); ++number) {
+        sql += "IF stored_format < " + std::to_string(number) + " THEN EXECUTE $step$" +
+               migration_script(formats, number) + "$step$; END IF;\n";
+    }
+    return sql + "END;\n";
+}
+
+Status migrate(SqliteFile &file, const Formats &formats, Opener opener) {
+    const auto read = [&](StoredFormat &stored) {
+        stored = sqlite_format(file, formats);
+        return file.finish();
+    };
+    Status status = migrate_with(formats, opener, read, [&] {
+        file.begin_write();
+        apply_migrations(file, formats);
+        return file.finish();
+    });
+    if (!status.ok()) {
+        file.fail({status.code(), status.message()});  // so that no statement runs on tables that were refused
+    }
+    return status;
+}
+
+Status migrate(PostgresConnection &connection, const Formats &formats, Opener opener) {
+    const auto read = [&](StoredFormat &stored) {
+        bool exists = false;
+        Status status = connection.run(("SELECT " + pg_has_formats(formats)).c_str(), {},
+                                       [&](const PgRow &row) { exists = row.number(0) != 0; });
+        if (!status.ok() || !exists) {
+            return status;
+        }
+        const std::string last =
+            "SELECT format, max(needs) OVER (), motet_version FROM " + formats.table + " ORDER BY format DESC LIMIT 1";
+        return connection.run(last.c_str(), {}, [&](const PgRow &row) {
+            stored = {row.number(0), row.number(1), row.bytes(2)};
+        });
+    };
+    return migrate_with(formats, opener, read, [&] {
+        return connection.run_script(kPgBeforeMigrations + postgres_migrations(formats) + "END $migration$;\nCOMMIT;");
+    });
+}
+
+}  // namespace motet::store

@@ -1,0 +1,375 @@
+#include "core/store/postgres/postgres_connection.h"
+
+#include <dlfcn.h>
+#include <libpq-fe.h>
+#include <poll.h>
+#include <sys/eventfd.h>
+
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "core/base/fork.h"
+#include "core/base/text.h"
+#include "core/store/rules.h"
+
+namespace motet::store {
+
+namespace {
+
+struct Libpq {
+    void *checked(void *found) {
+        if (found == nullptr && error.empty()) {
+            const char *reason = dlerror();
+            error = reason != nullptr ? reason : "unknown error";
+        }
+        return found;
+    }
+    void *find(const char *name) { return library != nullptr ? checked(dlsym(library, name)) : nullptr; }
+
+    std::string error;
+    void *library = checked(dlopen("libpq.so.5", RTLD_NOW | RTLD_LOCAL));
+
+#define MOTET_LIBPQ(name) decltype(&PQ##name) name = reinterpret_cast<decltype(&PQ##name)>(find("PQ" #name))
+    MOTET_LIBPQ(clear);
+    MOTET_LIBPQ(connectPoll);
+    MOTET_LIBPQ(connectStartParams);
+    MOTET_LIBPQ(conninfo);
+    MOTET_LIBPQ(conninfoFree);
+    MOTET_LIBPQ(conninfoParse);
+    MOTET_LIBPQ(consumeInput);
+    MOTET_LIBPQ(errorMessage);
+    MOTET_LIBPQ(finish);
+    MOTET_LIBPQ(flush);
+    MOTET_LIBPQ(getResult);
+    MOTET_LIBPQ(getlength);
+    MOTET_LIBPQ(getvalue);
+    MOTET_LIBPQ(isBusy);
+    MOTET_LIBPQ(nfields);
+    MOTET_LIBPQ(ntuples);
+    MOTET_LIBPQ(resultErrorField);
+    MOTET_LIBPQ(resultStatus);
+    MOTET_LIBPQ(sendQuery);
+    MOTET_LIBPQ(sendQueryParams);
+    MOTET_LIBPQ(serverVersion);
+    MOTET_LIBPQ(setNoticeReceiver);
+    MOTET_LIBPQ(setnonblocking);
+    MOTET_LIBPQ(socket);
+    MOTET_LIBPQ(status);
+#undef MOTET_LIBPQ
+};
+
+const Libpq &libpq() {
+    static const Libpq *const loaded = new Libpq;  // never destroyed: a store can run while the process exits
+    return *loaded;
+}
+
+std::string_view pg_error_field(const PGresult *result, int field) {
+    const char *value = libpq().resultErrorField(result, field);
+    return value != nullptr ? value : "";
+}
+
+Status pg_error(std::string_view lines) {
+    std::string text(lines.substr(0, lines.find_last_not_of('\n') + 1));
+    std::erase(text, '\t');
+    std::ranges::replace(text, '\n', ' ');
+    return {Code::IO, printable(text)};
+}
+
+void pg_visit_rows(const PGresult *result, const PostgresConnection::OnRow &on_row) {
+    const Libpq &pq = libpq();
+    const int columns = pq.nfields(result);
+    PgRow row;
+    for (int at = 0; at < pq.ntuples(result); ++at) {
+        row.values.clear();
+        for (int column = 0; column < columns; ++column) {
+            row.values.emplace_back(pq.getvalue(result, at, column), pq.getlength(result, at, column));
+        }
+        on_row(row);
+    }
+}
+
+constexpr std::string_view kPgReadOnly = "the server does not accept writes";
+
+// A pooler that balances load, such as Pgpool-II, sends a query to a standby, which can lag. It sends one with a
+// locking clause to the primary, and this clause locks nothing, because it does not apply to the query in WITH.
+// Other poolers keep a connection open while the server behind them becomes a standby. There the cast fails, since
+// plain SQL has no other way to raise an error. The server evaluates it once, also if there are no rows.
+std::string pg_on_primary(std::string_view sql) {
+    if (!sql.substr(std::min(sql.find_first_not_of(" \n"), sql.size())).starts_with("SELECT")) {
+        return std::string(sql);
+    }
+    return "WITH answer AS (" + std::string(sql) +
+           ") SELECT * FROM answer WHERE CAST(CASE current_setting('transaction_read_only') WHEN 'off' THEN 'true' "
+           "ELSE '" +
+           std::string(kPgReadOnly) + "' END AS bool) FOR SHARE";
+}
+
+// Returns the options of a connection for each of its hosts. They include those of the environment and of a service.
+std::vector<std::map<std::string, std::string>> pg_options_by_host(PGconn *connection) {
+    const Libpq &pq = libpq();
+    const std::unique_ptr<PQconninfoOption, decltype(pq.conninfoFree)> options(pq.conninfo(connection),
+                                                                               pq.conninfoFree);
+    std::map<std::string, std::string> all;
+    for (const PQconninfoOption *option = options.get(); option != nullptr && option->keyword != nullptr; ++option) {
+        if (option->val != nullptr) {
+            all[option->keyword] = option->val;
+        }
+    }
+    const auto commas = [&](const char *name) { return static_cast<size_t>(std::ranges::count(all[name], ',')); };
+    std::vector hosts(std::max(commas("host"), commas("hostaddr")) + 1, all);
+    for (const char *name : {"host", "hostaddr", "port"}) {
+        if (commas(name) + 1 == hosts.size()) {  // otherwise it applies to all, or libpq rejects it
+            std::string_view rest = all[name];
+            for (auto &host : hosts) {
+                const std::string_view item = rest.substr(0, rest.find(','));
+                host[name] = item.empty() && name == std::string_view("port") ? "5432" : item;  // not PGPORT
+                rest.remove_prefix(std::min(item.size() + 1, rest.size()));
+            }
+        }
+    }
+    return hosts;
+}
+
+}  // namespace
+
+Result<std::string> postgres_name_of(const std::string &url) {
+    const Libpq &pq = libpq();
+    if (!pq.error.empty()) {
+        return Status(Code::BAD_VALUE, "store.url: PostgreSQL needs the package libpq5 or libpq: " + pq.error);
+    }
+    const std::unique_ptr<PQconninfoOption, decltype(pq.conninfoFree)> options(pq.conninfoParse(url.c_str(), nullptr),
+                                                                               pq.conninfoFree);
+    const size_t user_end = url.rfind('@');
+    bool is_valid = options && (user_end == url.npos || url.find_first_of("@/?", url.find("://") + 3) == user_end);
+    std::map<std::string, std::string> parts;
+    for (const PQconninfoOption *option = options.get(); is_valid && option->keyword != nullptr; ++option) {
+        if (option->val != nullptr && *option->dispchar != '*') {
+            parts[option->keyword] = option->val;
+            is_valid = folded(option->val).find("password=") == url.npos;
+        }
+    }
+    const std::string &user = parts["user"];
+    const std::string &port = parts["port"];
+    if (!is_valid || user.find(':') != url.npos || port.find_first_not_of("0123456789,") != url.npos) {
+        return Status(
+            Code::BAD_VALUE,
+            "store.url: the URL of PostgreSQL is malformed or has an unknown parameter; after the scheme, use "
+            "USER:PASSWORD@HOST:PORT/DATABASE?NAME=VALUE, and percent-encode spaces and @ / ? & = % in each part");
+    }
+    return printable("postgresql://" + user + (user.empty() ? "" : "@") + parts["host"] + (port.empty() ? "" : ":") +
+                     port + "/" + parts["dbname"]);
+}
+
+PostgresConnection::PostgresConnection(std::string url, Nanos timeout)
+    : url_(std::move(url)), timeout_(std::min(timeout, INT32_MAX * kMillisecond)),
+      wake_(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {}
+
+void PostgresConnection::close() { libpq().finish(std::exchange(connection_, nullptr)); }
+
+void PostgresConnection::interrupt() {
+    is_interrupted_ = true;
+    eventfd_write(wake_.get(), 1);
+}
+
+Status PostgresConnection::last_error() const { return pg_error(libpq().errorMessage(connection_)); }
+
+// If the wait for a synchronous standby is canceled, the server reports success, and only adds a warning.
+void PostgresConnection::on_notice(void *connection, const PGresult *notice) {
+    if (pg_error_field(notice, PG_DIAG_SOURCE_FUNCTION) == "SyncRepWaitForLSN") {
+        static_cast<PostgresConnection *>(connection)->lacks_standby_ = true;
+    }
+}
+
+Status PostgresConnection::open() {
+    Status status = is_interrupted_ ? store_is_interrupted() : connect();
+    if (!status.ok()) {
+        close();
+    }
+    return status;
+}
+
+// libpq applies the environment and the file of services only when it begins to connect.
+std::vector<std::string> PostgresConnection::hosts() {
+    start_connecting({});
+    std::vector<std::string> found;
+    for (Options &options : pg_options_by_host(connection_)) {
+        const std::string &host = options["hostaddr"].empty() ? options["host"] : options["hostaddr"];
+        if (!host.empty() && host.front() != '/' && host.front() != '@') {
+            found.push_back(host);
+        }
+    }
+    close();
+    return found;
+}
+
+// Without options, it takes those of the URL.
+void PostgresConnection::start_connecting(const Options &options) {
+    close();
+    lacks_standby_ = false;
+    // Later values override earlier ones. The timeout of TCP ends the wait for a server that is cut off.
+    const std::string tcp_timeout = std::to_string(std::max(timeout_ / 3, kSecond) / kMillisecond);
+    std::vector<const char *> names{"fallback_application_name", "tcp_user_timeout"};
+    std::vector<const char *> values{"motet", tcp_timeout.c_str()};
+    const auto add = [&](const char *name, const char *value) {
+        names.push_back(name);
+        values.push_back(value);
+    };
+    for (const auto &[name, value] : options) {
+        add(name.c_str(), value.c_str());
+    }
+    if (options.empty()) {
+        add("dbname", url_.c_str());
+    }
+    add("client_encoding", "UTF8");
+    add("target_session_attrs", "any");
+    add(nullptr, nullptr);
+    connection_ = libpq().connectStartParams(names.data(), values.data(), options.empty() ? 1 : 0);
+    libpq().setNoticeReceiver(connection_, on_notice, this);
+}
+
+// libpq can look for a host that accepts writes, but it believes the greeting, and PgBouncer repeats the first greeting
+// of its server for ever. So this tries the hosts itself. Each gets a share of the time, because a pooler accepts
+// connections and does not answer while its server is down.
+Status PostgresConnection::connect() {
+    const Nanos end = SystemClock().mono() + timeout_;
+    start_connecting({});
+    const std::vector<Options> hosts = pg_options_by_host(connection_);
+    Status status;
+    std::string reasons;
+    for (size_t tried = 0; tried < hosts.size() && !is_interrupted_; ++tried) {
+        const size_t host = (host_ + tried) % hosts.size();
+        const Nanos now = SystemClock().mono();
+        deadline_ = now + (end - now) / static_cast<Nanos>(hosts.size() - tried);
+        if (hosts.size() > 1) {
+            start_connecting(hosts[host]);
+        }
+        status = finish_connecting();
+        if (status.ok()) {
+            status = end_request(libpq().sendQuery(connection_, pg_on_primary("SELECT 1").c_str()) == 1, nullptr);
+        }
+        if (status.ok() || hosts.size() == 1) {
+            host_ = host;
+            return status;
+        }
+        reasons += (tried > 0 ? "; host " : "host ") + std::to_string(host + 1) + ": " + status.message();
+    }
+    return is_interrupted_ ? store_is_interrupted() : Status(status.code(), reasons);
+}
+
+Status PostgresConnection::finish_connecting() {
+    const Libpq &pq = libpq();
+    for (auto state = PGRES_POLLING_WRITING; state != PGRES_POLLING_OK; state = pq.connectPoll(connection_)) {
+        if (state == PGRES_POLLING_FAILED || pq.status(connection_) == CONNECTION_BAD) {
+            return last_error();
+        }
+        if (Status status = await_socket(state == PGRES_POLLING_READING ? POLLIN : POLLOUT); !status.ok()) {
+            return status;
+        }
+    }
+    close_in_child(pq.socket(connection_));
+    if (const int version = pq.serverVersion(connection_) / 10'000; version < 14) {
+        return {Code::INCOMPATIBLE, "the server is PostgreSQL " + std::to_string(version) + "; use 14 or later"};
+    }
+    return pq.setnonblocking(connection_, 1) == 0 ? Status() : last_error();
+}
+
+Status PostgresConnection::await_socket(short events) {
+    while (!is_interrupted_) {
+        // Waits at most a second, because wake_ is missing if the process had no descriptor left.
+        const Nanos left = std::clamp<Nanos>(deadline_ - SystemClock().mono(), 0, kSecond);
+        pollfd files[] = {{libpq().socket(connection_), events, 0}, {wake_.get(), POLLIN, 0}};
+        if (poll(files, 2, static_cast<int>((left + kMillisecond - 1) / kMillisecond)) > 0 && files[0].revents != 0) {
+            return {};
+        }
+        if (left == 0) {
+            return {Code::TIMEOUT, "the server has not answered within " + std::to_string(timeout_ / kMillisecond) +
+                                       " ms (store.timeout)"};
+        }
+    }
+    return store_is_interrupted();
+}
+
+Status PostgresConnection::await_result() {
+    const Libpq &pq = libpq();
+    for (int unsent = pq.flush(connection_); unsent >= 0; unsent = pq.flush(connection_)) {
+        if (unsent == 0 && pq.isBusy(connection_) == 0) {
+            return {};
+        }
+        if (Status status = await_socket(unsent > 0 ? POLLIN | POLLOUT : POLLIN); !status.ok()) {
+            return status;
+        }
+        if (pq.consumeInput(connection_) == 0) {
+            break;
+        }
+    }
+    return last_error();
+}
+
+Status PostgresConnection::receive(const OnRow &on_row) {
+    const Libpq &pq = libpq();
+    for (Code code = Code::OK;;) {
+        if (Status status = await_result(); !status.ok()) {
+            return status;
+        }
+        const std::unique_ptr<PGresult, decltype(pq.clear)> result(pq.getResult(connection_), pq.clear);
+        if (!result) {
+            return lacks_standby_ ? Status(Code::IO, "the wait for the synchronous standby was canceled")
+                                  : Status(code);
+        }
+        if (const ExecStatusType kind = pq.resultStatus(result.get());
+            kind == PGRES_TUPLES_OK || kind == PGRES_COMMAND_OK) {
+            if (on_row) {
+                pg_visit_rows(result.get(), on_row);
+            }
+        } else if (pg_error_field(result.get(), PG_DIAG_SQLSTATE) == "MT001") {
+            code = Code::REFUSED;
+        } else {
+            const std::string_view reason = pg_error_field(result.get(), PG_DIAG_MESSAGE_PRIMARY);
+            const bool is_read_only = reason.find(kPgReadOnly) != reason.npos;
+            return reason.empty() ? last_error() : pg_error(is_read_only ? kPgReadOnly : reason);
+        }
+    }
+}
+
+Status PostgresConnection::begin_request() {
+    deadline_ = SystemClock().mono() + timeout_;
+    return is_interrupted_ ? store_is_interrupted() : connection_ == nullptr ? store_is_not_open() : Status();
+}
+
+Status PostgresConnection::end_request(bool is_sent, const OnRow &on_row) {
+    Status status = is_sent ? receive(on_row) : last_error();
+    if (!status.ok() && status.code() != Code::REFUSED) {
+        close();
+    }
+    return status;
+}
+
+// The statement has no name, because a pooler can give each transaction another session.
+Status PostgresConnection::run(const char *sql, std::initializer_list<std::string_view> parameters,
+                               const OnRow &on_row) {
+    if (Status status = begin_request(); !status.ok()) {
+        return status;
+    }
+    std::vector<const char *> values;
+    std::vector<int> sizes;
+    for (const std::string_view parameter : parameters) {
+        values.push_back(parameter.data());
+        sizes.push_back(static_cast<int>(std::min<size_t>(parameter.size(), INT32_MAX)));  // libpq rejects that size
+    }
+    const std::vector<int> binary(values.size(), 1);
+    const int sent = libpq().sendQueryParams(connection_, pg_on_primary(sql).c_str(), static_cast<int>(values.size()),
+                                             nullptr, values.data(), sizes.data(), binary.data(), 1);
+    return end_request(sent == 1, on_row);
+}
+
+Status PostgresConnection::run_script(const std::string &sql) {
+    if (Status status = begin_request(); !status.ok()) {
+        return status;
+    }
+    return end_request(libpq().sendQuery(connection_, sql.c_str()) == 1, nullptr);
+}
+
+}  // namespace motet::store

@@ -1,0 +1,76 @@
+// PostgresConnection runs one statement at a time with the libpq of the system, which it loads at the first use.
+// Knows: URLs, sockets, timeouts. Must never know: the tables.
+#pragma once
+
+#include <atomic>
+#include <functional>
+#include <initializer_list>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/clock.h"
+#include "core/base/descriptor.h"
+#include "core/base/status.h"
+#include "core/store/postgres/postgres_values.h"
+
+struct pg_conn;
+struct pg_result;
+
+namespace motet::store {
+
+// Returns a URL without its secrets. Errors: BAD_VALUE if libpq is missing, or if it could take a part of a password
+// for something that its errors show.
+Result<std::string> postgres_name_of(const std::string &url);
+
+// Each error closes the connection. It never cancels a statement: the server would stop waiting for its standby.
+class PostgresConnection {
+  public:
+    using OnRow = std::function<void(const PgRow &)>;
+
+    // REQUIRES: postgres_name_of() has accepted the URL.
+    PostgresConnection(std::string url, Nanos timeout);
+    ~PostgresConnection() { close(); }
+
+    // Connects to a host of the URL that accepts writes. It begins with the one that did so last.
+    Status open();
+    void close();
+
+    // Returns the hosts that open() would try, without the folders of Unix sockets. It closes the connection.
+    std::vector<std::string> hosts();
+
+    // A parameter whose data() is a null pointer is NULL. The SQLSTATE MT001 gives REFUSED, and keeps the connection.
+    // A query must begin with SELECT. Then it runs on a server that accepts writes or fails, also behind a pooler.
+    Status run(const char *sql, std::initializer_list<std::string_view> parameters, const OnRow &on_row = nullptr);
+
+    // Sends several statements in one message.
+    Status run_script(const std::string &sql);
+
+    void interrupt();
+
+  private:
+    using Options = std::map<std::string, std::string>;
+
+    void start_connecting(const Options &options);
+    Status connect();
+    Status finish_connecting();
+    Status begin_request();
+    Status end_request(bool is_sent, const OnRow &on_row);
+    Status receive(const OnRow &on_row);
+    Status await_result();
+    Status await_socket(short events);
+    Status last_error() const;
+    static void on_notice(void *connection, const pg_result *notice);
+
+    const std::string url_;
+    const Nanos timeout_;
+    const Descriptor wake_;
+    std::atomic<bool> is_interrupted_ = false;
+    pg_conn *connection_ = nullptr;
+    size_t host_ = 0;  // its place in the list of the URL
+    Nanos deadline_ = 0;
+    bool lacks_standby_ = false;
+};
+
+}  // namespace motet::store

@@ -1,0 +1,19 @@
+// The tables and procedures of a store in PostgreSQL. Existing stores keep theirs, so a change needs a migration.
+// Knows: SQL. Must never know: connections.
+#pragma once
+
+#include <string>
+
+#include "core/store/migrations.h"
+
+namespace motet::store {
+
+// What a row of motet.read() stands for if it is not a message to deliver. Due has their meanings.
+enum PgFinding { kPgLostClaim = -1, kPgStray = -2, kPgSkipped = -3, kPgFull = -4, kPgHasBacklogs = -5 };
+
+// Returns statements that create the store unless it exists. Several nodes can run them at once.
+std::string postgres_schema(const std::string &id, const std::string &system);
+
+Formats postgres_store_formats();
+
+}  // namespace motet::store

@@ -1,0 +1,64 @@
+#include "core/store/rules.h"
+
+#include <algorithm>
+#include <charconv>
+#include <cinttypes>
+#include <cstdio>
+
+#include "core/base/text.h"
+
+namespace motet::store {
+
+int64_t purge_limit(const Batch &batch) {
+    const int64_t added = std::ssize(batch.receipts) +
+                          std::ranges::count_if(batch.posts, [](const Post &post) { return !post.once.empty(); });
+    return added == 0 ? 0 : 2 * added + 100;
+}
+
+std::string store_id_of(uint64_t random) {
+    char digits[17];
+    std::snprintf(digits, sizeof digits, "%016" PRIx64, random);
+    return digits;
+}
+
+std::string public_id(const Message &message) {
+    return std::to_string(message.id) + "-" + store_id_of(static_cast<uint64_t>(message.nonce));
+}
+
+std::optional<std::pair<int64_t, int64_t>> parse_public_id(std::string_view text) {
+    const char *const end = text.data() + text.size();
+    Message message;
+    uint64_t nonce = 0;
+    if (const char *dash = std::from_chars(text.data(), end, message.id).ptr; dash != end) {
+        std::from_chars(dash + 1, end, nonce, 16);
+    }
+    message.nonce = static_cast<int64_t>(nonce);
+    return public_id(message) == text ? std::optional(std::pair(message.id, message.nonce)) : std::nullopt;
+}
+
+Status check_first_format(int64_t format) {
+    if (format == kFirstStoreFormat) {
+        return {};
+    }
+    return {Code::INCOMPATIBLE, "the store has format " + std::to_string(format) + ", but migrations begin at format " +
+                                    std::to_string(kFirstStoreFormat) +
+                                    "; use the version of Motet that has created it"};
+}
+
+Status check_store_system(const std::string &stored, const std::string &own) {
+    if (own.empty() || own == stored) {
+        return {};
+    }
+    return {Code::INCOMPATIBLE, "the store belongs to the system " + excerpt(stored) + ", and this one is " +
+                                    excerpt(own) + "; give each system its own store.url"};
+}
+
+Status store_is_empty() { return {Code::NOT_FOUND, "no node has created a store there; check store.url"}; }
+
+Status store_is_erased() { return {Code::IO, "the contents of the store were erased; restore a backup"}; }
+
+Status store_is_not_open() { return {Code::INVALID_STATE, "the store is not open"}; }
+
+Status store_is_interrupted() { return {Code::CLOSED, "the request to the store was interrupted"}; }
+
+}  // namespace motet::store

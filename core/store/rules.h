@@ -1,0 +1,63 @@
+// What all stores have in common: the format, the partition of a key, and their errors.
+// Knows: the contract of a Store. Must never know: a database.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "core/base/hash.h"
+#include "core/base/status.h"
+#include "core/store/store.h"
+
+namespace motet::store {
+
+constexpr int64_t kFirstStoreFormat = 2;  // in which a store is created; migrations.h has the later ones
+
+constexpr int32_t kMaxOfBacklog = 256;  // a read returns at most this many posts of one backlog, and as many reminders
+constexpr int64_t kRowSize = 256;       // what a message costs beside its data, roughly
+constexpr int64_t kSurveyCostOfBacklog = 10;  // in rows of a plain count
+
+// The size of a message for all limits. A row keeps the size with which it was inserted.
+inline int64_t row_size(const Message &message) { return kRowSize + std::ssize(message.data); }
+
+// The count can come from a damaged row, which must not end each process that reads it.
+inline int32_t partition_of_key(std::string_view key, int32_t count) {
+    return static_cast<int32_t>(stable_hash(key) % static_cast<uint64_t>(std::max(count, 1)));
+}
+
+// Returns the number of the backlog of a key, which is above 0. Two keys with the same one would share a backlog. They
+// would then wait for each other, but keep their order.
+inline int64_t backlog_of(std::string_view key) { return static_cast<int64_t>((stable_hash(key) & INT64_MAX) | 1); }
+
+inline MessageId row_of(const Message &message) {
+    const ActorId &actor = message.actor;
+    return {actor.path, partition_of_key(actor.key, message.count), backlog_of(actor.key), message.due, message.id};
+}
+
+// Returns the latest Message::due of the reminders and backlogs that are due.
+inline Millis last_due(Millis now) { return std::clamp(now, kOverdue, kAtClaim - 1); }
+
+// The id of a message for programs and operators, such as "1042-5f0c9d3e7a1b8264". The number alone would come again
+// after a failover, after a restore and in another store, but the nonce does not.
+std::string public_id(const Message &message);
+std::optional<std::pair<int64_t, int64_t>> parse_public_id(std::string_view text);
+
+// Returns how many expired receipts a batch deletes at most. That is more than it adds, so they cannot pile up.
+int64_t purge_limit(const Batch &batch);
+
+std::string store_id_of(uint64_t random);
+
+// These return the errors of Store::open().
+Status check_first_format(int64_t format);
+Status check_store_system(const std::string &stored, const std::string &own);
+Status store_is_empty();
+Status store_is_erased();
+
+Status store_is_not_open();
+Status store_is_interrupted();
+
+}  // namespace motet::store

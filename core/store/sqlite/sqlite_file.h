@@ -1,0 +1,151 @@
+// SqliteFile is a connection to a SQLite database, which other processes of the machine can use at the same time.
+// Knows: files, statements, transactions. Must never know: the tables.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+
+#include "core/base/clock.h"
+#include "core/base/status.h"
+#include "core/store/sqlite/fair_lock.h"
+#include "core/store/sqlite/lockable_file.h"
+
+struct sqlite3;
+struct sqlite3_stmt;
+
+namespace motet::store {
+
+// Returns the absolute path of what follows "sqlite:" in a setting. Errors: BAD_VALUE.
+Result<std::string> sqlite_path(const std::string &setting, const std::string &file);
+
+// After an error, statements do nothing until open(). SQLite ends the transaction at some errors, and would commit each
+// later statement alone.
+class SqliteFile {
+  public:
+    // A parameter that is bound as a blob. Strings are bound as text.
+    struct Blob {
+        std::string_view bytes;
+    };
+
+    // A running statement. Its parameters must outlive it.
+    class Rows {
+      public:
+        template <typename... Values>
+        Rows(SqliteFile &file, const char *sql, const Values &...values) : file_(file), statement_(file.prepare(sql)) {
+            if (statement_ != nullptr) {
+                (bind(values), ...);
+            }
+        }
+        Rows(const Rows &) = delete;
+        ~Rows();
+
+        bool next();
+        int64_t number(int column) const;
+        int32_t small(int column) const { return static_cast<int32_t>(number(column)); }
+        std::string bytes(int column) const;
+
+      private:
+        void bind(int64_t value);
+        void bind(const std::string &text);
+        void bind(Blob blob);
+
+        SqliteFile &file_;
+        sqlite3_stmt *const statement_;
+        int bound_ = 0;
+    };
+
+    // With an empty path, the database is in memory, and lasts as long as this object. patience: how long a call
+    // waits for one other user of the file. The error after that time is what names a frozen process in the log.
+    explicit SqliteFile(std::string path, Nanos patience = 5 * kSecond);
+    ~SqliteFile();
+
+    const std::string &path() const { return path_; }
+
+    // Returns the file, for locks of the caller within kFreeBytes. They last as long as this object.
+    const LockableFile &locks() const { return file_; }
+    static constexpr LockableFile::Range kFreeBytes{int64_t{1} << 52, int64_t{1} << 52};
+
+    // Connects again. After the first success, it accepts only the file that it has found then.
+    void open(bool creates);
+
+    // Switches to a write-ahead log. That changes the file, so the caller first checks that it is a store.
+    void use_log();
+
+    // Begins a transaction that writes, after those of all writers that have waited longer. Statements that only read
+    // need none, or a plain BEGIN. They never wait for a writer.
+    void begin_write();
+
+    // sql: a literal, because its address names the prepared statement. It can call partition_of(key, count).
+    template <typename... Values> Rows query(const char *sql, const Values &...values) {
+        return {*this, sql, values...};
+    }
+
+    // Returns the first value of the result, or 0.
+    template <typename... Values> int64_t number(const char *sql, const Values &...values) {
+        Rows rows = query(sql, values...);
+        return rows.next() ? rows.number(0) : 0;
+    }
+
+    // Returns the number of changed rows.
+    template <typename... Values> int64_t run(const char *sql, const Values &...values) {
+        query(sql, values...).next();
+        return changes();
+    }
+
+    void run_script(const char *sql);
+
+    // Commits the open transaction, if there is one, and lets the next writer begin. Returns the first error since
+    // open().
+    Status finish();
+
+    void fail(Status status);
+    Status copy_to(const std::string &target);
+
+    // Replaces all content by that of another database. REQUIRES: both are open, and in memory.
+    void copy_from(const SqliteFile &source);
+
+    void interrupt() { is_interrupted_ = true; }
+
+  private:
+    // A file beside the database, as the connection has opened it.
+    struct Companion {
+        std::string path;
+        Inode inode;
+
+        bool is_gone() const { return !path.empty() && inode_of(path) != inode; }
+    };
+
+    bool is_in_memory() const { return path_.empty(); }
+    Status open_file(bool creates);
+    void configure();
+    void take_turn();
+    bool waits_again(int attempts);
+    void limit_log();
+    void save_deleted_log();
+    void check_inode();
+    void disconnect();
+    sqlite3_stmt *prepare(const char *sql);
+    void note(int result);
+    int64_t changes() const;
+
+    const std::string path_;
+    const Nanos patience_;
+    LockableFile file_;
+    FairLock turn_{file_};
+    Companion log_;
+    Companion index_;
+    int log_pages_ = 0;     // after the last commit of this connection
+    int pinned_pages_ = 0;  // the size of the log when a reader last kept it from starting again
+    Nanos busy_limit_ = 0;  // of each wait for a lock of SQLite
+    Nanos busy_since_ = 0;
+    sqlite3 *connection_ = nullptr;
+    std::unordered_map<const char *, sqlite3_stmt *> statements_;
+    Status error_;
+    bool is_writing_ = false;
+    std::atomic<bool> is_interrupted_ = false;
+};
+
+}  // namespace motet::store

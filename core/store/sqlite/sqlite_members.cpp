@@ -1,0 +1,240 @@
+#include "core/store/sqlite/sqlite_members.h"
+
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+#include <system_error>
+#include <utility>
+
+#include "core/base/hash.h"
+#include "core/base/text.h"
+#include "core/store/sqlite/lockable_file.h"
+#include "core/store/sqlite/sqlite_file.h"
+
+namespace motet::store {
+
+namespace {
+
+// The first format. Each INSERT names its columns, so that the next release can add one.
+constexpr const char *kSqliteMembersSchema = R"(
+    PRAGMA application_id = 0x4d6f746d;
+    CREATE TABLE clusters (name TEXT PRIMARY KEY, founded INTEGER, version INTEGER) WITHOUT ROWID;
+    CREATE TABLE members (cluster TEXT, uid INTEGER, address TEXT, since INTEGER, beat INTEGER, wait INTEGER,
+        evicted INTEGER, unreachable BLOB, key TEXT, workers TEXT, PRIMARY KEY (cluster, uid)) WITHOUT ROWID;
+    CREATE TABLE clients (cluster TEXT, key TEXT, address TEXT, expires INTEGER, PRIMARY KEY (cluster, key));
+)";
+constexpr int64_t kSqliteMembersApplication = 0x4d6f746d;
+
+constexpr const char *kSqliteMembersFormat2 =
+    "CREATE TABLE formats (format INTEGER PRIMARY KEY, needs INTEGER, motet_version TEXT)";
+
+// Commits are lost only when the machine fails, which also ends all members. So there is one era, and no commit is
+// synced to the disk.
+constexpr const char *kSqliteEra = "sqlite";
+
+class SqliteMembers final : public MemberTable {
+  public:
+    SqliteMembers(std::string path, std::string cluster, Nanos timeout, std::string key)
+        : file_(std::move(path), timeout), cluster_(std::move(cluster)), keys_{std::move(key)} {}
+
+    std::string name() const override { return "sqlite:" + file_.path(); }
+
+    Result<TableContent> run(const TableRound &round) override {
+        if (Status status = std::exchange(is_open_, false) ? Status() : open(round.uid, Opener::node); !status.ok()) {
+            return status;
+        }
+        file_.begin_write();
+        const TableContent before = read();
+        TableContent table = before;
+        apply_round(table, round, kSqliteEra, SystemClock().now().wall);
+        table.settled = true;
+        write(before, table);
+        if (Status status = file_.finish(); !status.ok()) {
+            return status;
+        }
+        is_open_ = true;
+        for (MemberRow &row : table.rows) {
+            row.dead = row.uid != round.uid && !file_.locks().obstacle(Lock::exclusive, sign_of_life(row.uid));
+        }
+        return table;
+    }
+
+    Result<std::vector<KeyRow>> read_keys(const KeyRound &round) override {
+        const Opener opener = round.client.empty() ? Opener::node : Opener::visitor;
+        if (Status status = std::exchange(is_open_, false) ? Status() : open(round.uid, opener); !status.ok()) {
+            return status;
+        }
+        const Nanos now = SystemClock().now().wall;
+        publish(round, now);
+        std::vector<KeyRow> found;
+        for (SqliteFile::Rows rows =
+                 file_.query("SELECT key, address, workers FROM members WHERE cluster = ? ORDER BY since", cluster_);
+             rows.next();) {
+            found.push_back({false, rows.bytes(0), rows.bytes(1), rows.bytes(2)});
+        }
+        for (SqliteFile::Rows rows = file_.query(
+                 "SELECT key, address FROM clients WHERE cluster = ? AND expires > ? ORDER BY rowid", cluster_, now);
+             round.client.empty() && rows.next();) {
+            found.push_back({true, rows.bytes(0), rows.bytes(1), ""});
+        }
+        if (Status status = file_.finish(); !status.ok()) {
+            return status;
+        }
+        is_open_ = true;
+        return found;
+    }
+
+    void interrupt() override { file_.interrupt(); }
+
+  private:
+    using Lock = LockableFile::Lock;
+
+    // A node locks this byte before it has a row, and the kernel frees it when the process ends. So a row whose byte is
+    // free belongs to a dead node. If two uids share a byte, the others only have to wait for a lease.
+    static LockableFile::Range sign_of_life(uint64_t uid) {
+        return {SqliteFile::kFreeBytes.start + static_cast<int64_t>(uid % SqliteFile::kFreeBytes.length)};
+    }
+
+    Status open(uint64_t uid, Opener opener) {
+        file_.open(true);
+        if (file_.locks().is_open()) {
+            file_.fail(file_.locks().set(Lock::shared, sign_of_life(uid)) ? join_folder() : cannot_lock(file_.path()));
+        }
+        if (file_.number("PRAGMA application_id") != kSqliteMembersApplication) {
+            create();
+        }
+        file_.use_log();
+        file_.run_script("PRAGMA synchronous = NORMAL");
+        return migrate(file_, sqlite_member_formats(), opener);
+    }
+
+    // After the file was deleted, a new node would found a second cluster in a new file, while the leases of the first
+    // one still run. So the nodes also agree on the file through a lock on its folder, in a range for its name.
+    Status join_folder() {
+        const std::filesystem::path path = file_.path();
+        if (!folder_.is_open() && !folder_.open(path.parent_path())) {
+            return cannot_lock(path.parent_path());
+        }
+        const auto start = static_cast<int64_t>(stable_hash(path.filename().string()) >> 34 << 32);
+        if (!folder_.agree({start, int64_t{1} << 32}, file_.locks().inode().second)) {
+            return {Code::IO, printable(file_.path()) + " was deleted, moved or replaced, and nodes that use the old " +
+                                  "file are still running; stop them"};
+        }
+        return {};
+    }
+
+    static Status cannot_lock(const std::string &path) {
+        const std::string reason = std::generic_category().message(errno);
+        return {Code::IO, "cannot lock " + printable(path) + ": " + reason};
+    }
+
+    void create() {
+        file_.begin_write();
+        if (file_.number("SELECT count(*) FROM sqlite_master") == 0) {
+            file_.run_script(kSqliteMembersSchema);
+            apply_migrations(file_, sqlite_member_formats());
+        } else if (file_.number("PRAGMA application_id") != kSqliteMembersApplication) {
+            file_.fail({Code::INCOMPATIBLE, printable(file_.path()) + " is the database of another program; " +
+                                                "give the cluster its own file"});
+        }
+        file_.run("COMMIT");
+    }
+
+    // A member whose row is unchanged writes nothing, and so waits for no writer.
+    void publish(const KeyRound &round, Nanos now) {
+        keys_ = round.keys.empty() ? keys_ : round.keys;
+        const std::string keys = joined(keys_, " ");
+        if (!round.client.empty() && !keys.empty()) {
+            file_.begin_write();
+            file_.run("DELETE FROM clients WHERE expires < ?", now);
+            for (const std::string &key : keys_) {
+                file_.run("INSERT INTO clients (cluster, key, address, expires) VALUES (?1, ?2, ?3, ?4) "
+                          "ON CONFLICT DO UPDATE SET address = ?3, expires = ?4",
+                          cluster_, key, round.client, now + kClientRowLife);
+            }
+        } else if (file_.number("SELECT workers <> ? OR key <> ? FROM members WHERE cluster = ? AND uid = ?",
+                                round.workers, keys, cluster_, round.uid) != 0) {
+            file_.begin_write();
+            file_.run("UPDATE members SET workers = ?, key = ? WHERE cluster = ? AND uid = ?", round.workers, keys,
+                      cluster_, round.uid);
+        }
+    }
+
+    // A cluster that does not exist yet has no era, so that its first round gives it a version.
+    TableContent read() {
+        TableContent table;
+        if (SqliteFile::Rows row = file_.query("SELECT founded, version FROM clusters WHERE name = ?", cluster_);
+            row.next()) {
+            table = {kSqliteEra, true, static_cast<uint64_t>(row.number(0)), static_cast<uint64_t>(row.number(1))};
+        }
+        for (SqliteFile::Rows rows = file_.query("SELECT * FROM members WHERE cluster = ? ORDER BY since", cluster_);
+             rows.next();) {
+            MemberRow &row = table.rows.emplace_back();
+            row.uid = static_cast<uint64_t>(rows.number(1));
+            row.address = rows.bytes(2);
+            row.since = static_cast<uint64_t>(rows.number(3));
+            row.beat = static_cast<uint64_t>(rows.number(4));
+            row.wait = rows.number(5);
+            row.evicted = rows.number(6) != 0;
+            const std::string uids = rows.bytes(7);
+            for (size_t at = 0; at + sizeof(uint64_t) <= uids.size(); at += sizeof(uint64_t)) {
+                std::memcpy(&row.unreachable.emplace_back(), uids.data() + at, sizeof(uint64_t));
+            }
+        }
+        return table;
+    }
+
+    // Only its own node adds a row, so a new one gets the key of this node.
+    void write(const TableContent &before, const TableContent &after) {
+        if (after.version != before.version) {
+            file_.run("REPLACE INTO clusters (name, founded, version) VALUES (?, ?, ?)", cluster_, after.founded,
+                      after.version);
+        }
+        for (const MemberRow &row : before.rows) {
+            if (after.find(row.uid) == nullptr) {
+                file_.run("DELETE FROM members WHERE cluster = ? AND uid = ?", cluster_, row.uid);
+            }
+        }
+        for (const MemberRow &row : after.rows) {
+            if (const MemberRow *old = before.find(row.uid); old == nullptr || *old != row) {
+                const SqliteFile::Blob uids{{reinterpret_cast<const char *>(row.unreachable.data()),
+                                             row.unreachable.size() * sizeof(uint64_t)}};
+                file_.run("INSERT INTO members (cluster, uid, address, since, beat, wait, evicted, unreachable, key, "
+                          "workers) VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, '') "
+                          "ON CONFLICT DO UPDATE SET beat = ?5, wait = ?6, evicted = ?7, unreachable = ?8",
+                          cluster_, row.uid, row.address, row.since, row.beat, row.wait, row.evicted, uids,
+                          joined(keys_, " "));
+            }
+        }
+    }
+
+    LockableFile folder_;
+    SqliteFile file_;
+    const std::string cluster_;
+    std::vector<std::string> keys_;
+    bool is_open_ = false;
+};
+
+}  // namespace
+
+Result<std::unique_ptr<MemberTable>> make_sqlite_members(const std::string &file, const std::string &cluster,
+                                                         Nanos timeout, const std::string &key) {
+    Result<std::string> path = sqlite_path("cluster.url", file);
+    if (!path.ok()) {
+        return std::move(path.status());
+    }
+    // Nodes that reach one store through different symbolic links must find the same table.
+    std::error_code ignored;
+    std::filesystem::path store = path.value();
+    for (int links = 0; links < 40 && std::filesystem::is_symlink(store, ignored); ++links) {
+        store = store.parent_path() / std::filesystem::read_symlink(store, ignored);
+    }
+    return std::unique_ptr<MemberTable>(
+        std::make_unique<SqliteMembers>(store.string() + "-members", cluster, timeout, key));
+}
+
+Formats sqlite_member_formats() {
+    return {.subject = "the table of members", .table = "formats", .migrations = {{kSqliteMembersFormat2}}};
+}
+
+}  // namespace motet::store

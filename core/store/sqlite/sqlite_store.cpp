@@ -1,0 +1,374 @@
+#include "core/store/sqlite/sqlite_store.h"
+
+#include <algorithm>
+#include <iterator>
+#include <string_view>
+#include <utility>
+
+#include "core/base/random.h"
+#include "core/base/text.h"
+#include "core/store/rules.h"
+#include "core/store/sqlite/sqlite_file.h"
+#include "core/store/sqlite/sqlite_messages.h"
+
+namespace motet::store {
+
+namespace {
+
+// The first format. Each INSERT of a node names its columns, so that the next release can add one.
+constexpr const char *kSqliteSchema = R"(
+    PRAGMA application_id = 0x4d6f7465;
+    CREATE TABLE store (id TEXT, format INTEGER, system TEXT, last_message INTEGER);
+    CREATE TABLE claims (path TEXT, part INTEGER, count INTEGER, owner INTEGER, version INTEGER, node TEXT,
+        PRIMARY KEY (path, part)) WITHOUT ROWID;
+    CREATE TABLE nodes (node TEXT PRIMARY KEY, expires INTEGER) WITHOUT ROWID;
+    CREATE TABLE states (path TEXT, key BLOB, type TEXT, version INTEGER, data BLOB, PRIMARY KEY (path, key));
+)";
+constexpr int64_t kSqliteApplication = 0x4d6f7465;
+
+// The earlier trigger did not name its columns.
+constexpr const char *kSqliteFormat3 = R"(
+    CREATE TABLE formats (format INTEGER PRIMARY KEY, needs INTEGER, motet_version TEXT);
+    DROP TRIGGER put_in;
+    CREATE TRIGGER put_in AFTER UPDATE OF backlog ON messages WHEN old.backlog = 0 AND new.backlog <> 0 BEGIN
+        INSERT INTO backlogs (path, id, part, due, count, size, key)
+            VALUES (new.path, new.backlog, new.part, 1, 1, new.size, new.key)
+            ON CONFLICT DO UPDATE SET count = count + 1, size = size + new.size;
+    END;
+)";
+
+class SqliteStore final : public Store {
+  public:
+    explicit SqliteStore(std::shared_ptr<SqliteFile> file) : shared_file_(std::move(file)), file_(*shared_file_) {}
+
+    std::string name() const override { return "sqlite:" + file_.path(); }
+
+    Result<std::string> open(const std::string &system) override {
+        file_.open(!system.empty());
+        if (file_.number("PRAGMA application_id") != kSqliteApplication) {
+            create(system);
+        }
+        file_.fail(check_first_format(file_.number("SELECT format FROM store")));
+        std::string id;
+        if (Rows row = file_.query("SELECT id, system FROM store"); row.next()) {
+            id = row.bytes(0);
+            file_.fail(check_store_system(row.bytes(1), system));
+            has_existed_ = true;
+        } else {
+            file_.fail(store_is_erased());
+        }
+        file_.use_log();
+        Status status = migrate(file_, sqlite_store_formats(), system.empty() ? Opener::visitor : Opener::node);
+        return status.ok() ? Result<std::string>(std::move(id)) : std::move(status);
+    }
+
+    Status claim(std::span<Claim> claims) override {
+        file_.begin_write();
+        for (Claim &claim : claims) {
+            if (messages_.count_of(claim.path) != claim.count) {
+                messages_.end_backlogs(claim.path);
+                file_.run("UPDATE claims SET owner = 0, count = ? WHERE path = ?", claim.count, claim.path);
+                file_.run(
+                    "UPDATE messages SET count = ?1, part = partition_of(key, ?1) WHERE path = ?2 AND count <> ?1",
+                    claim.count, claim.path);
+            }
+            claim.version = stored_claim(claim).version;
+            file_.run("REPLACE INTO claims (path, part, count, owner, version, node) VALUES (?, ?, ?, ?, ?, ?)",
+                      claim.path, claim.partition, claim.count, claim.owner, claim.version, claim.node);
+            messages_.note_claim(claim);
+        }
+        return file_.finish();
+    }
+
+    Result<std::vector<Claim>> check(std::span<const Claim> claims) override {
+        file_.begin_write();
+        file_.run("UPDATE store SET last_message = last_message + 1");  // only a change syncs the log
+        std::vector<Claim> stored;
+        for (const Claim &claim : claims) {
+            stored.push_back(stored_claim(claim));
+        }
+        return finish(std::move(stored));
+    }
+
+    Result<std::vector<std::shared_ptr<const State>>> load(const Load &load) override {
+        file_.run("BEGIN");
+        std::vector<std::shared_ptr<const State>> states;
+        if (!are_current(load.claims)) {
+            return finish(std::move(states));
+        }
+        int64_t bytes = 0;
+        for (const ActorId &actor : load.actors) {
+            Rows row = file_.query("SELECT * FROM states WHERE path = ? AND key = ?", actor.path, Blob{actor.key});
+            states.push_back(row.next() ? std::make_shared<const State>(state_of(row)) : nullptr);
+            bytes += states.back() ? std::ssize(states.back()->data) : 0;
+            if (bytes >= load.most_bytes) {
+                break;
+            }
+        }
+        return finish(std::move(states));
+    }
+
+    Result<std::vector<Due>> read(const Read &read) override {
+        file_.run("BEGIN");
+        std::vector<Due> all;
+        SqliteMessages::Budget budget{read.most_bytes, read.most_bytes};
+        for (const Read::Partition &partition : read.partitions) {
+            const Claim stored = stored_claim(partition.claim);
+            const bool is_claimed = stored.owner == partition.claim.owner && stored.version == partition.claim.version;
+            all.push_back(is_claimed ? messages_.read(partition, read.now, budget) : Due());
+        }
+        return finish(std::move(all));
+    }
+
+    Result<bool> commit(const Batch &batch, bool &has_repeats) override {
+        file_.begin_write();
+        for (const Claim &claim : batch.claims) {
+            if (file_.run(
+                    "UPDATE claims SET version = version + 1 WHERE path = ? AND part = ? AND owner = ? AND version = ?",
+                    claim.path, claim.partition, claim.owner, claim.version) == 0) {
+                file_.run("ROLLBACK");
+                return finish(false);
+            }
+        }
+        for (const auto &[actor, state] : batch.saves) {
+            if (state) {
+                file_.run("INSERT INTO states (path, key, type, version, data) VALUES (?1, ?2, ?3, ?4, ?5) "
+                          "ON CONFLICT DO UPDATE SET type = ?3, version = ?4, data = ?5",
+                          actor.path, Blob{actor.key}, state->type, state->version, Blob{state->data});
+            } else {
+                erase_state(actor);
+            }
+        }
+        has_repeats = messages_.write(batch);
+        return finish(true);
+    }
+
+    Result<std::vector<StoredState>> list_states(const StateQuery &query) override {
+        std::vector<StoredState> page;
+        const ActorId first = std::max(query.after, ActorId{query.path, ""});
+        int64_t bytes = 0;
+        for (Rows rows = file_.query("SELECT * FROM states WHERE (path, key) >= (?, ?) ORDER BY path, key", first.path,
+                                     Blob{first.key});
+             std::ssize(page) < query.most && bytes < query.most_bytes && next_of_path(rows, query.path);) {
+            if (ActorId actor{rows.bytes(0), rows.bytes(1)}; actor != query.after) {
+                page.push_back({std::move(actor), state_of(rows)});
+                bytes += std::ssize(page.back().state.data);
+            }
+        }
+        return finish(std::move(page));
+    }
+
+    Result<std::vector<std::string>> list_keys(const ActorId &first, int32_t most) override {
+        std::vector<std::string> keys;
+        for (Rows rows = file_.query("SELECT key FROM states WHERE path = ? AND key >= ? ORDER BY key LIMIT ?",
+                                     first.path, Blob{first.key}, most);
+             rows.next();) {
+            keys.push_back(rows.bytes(0));
+        }
+        return finish(std::move(keys));
+    }
+
+    Result<bool> delete_state(const ActorId &actor) override {
+        file_.begin_write();
+        const bool had_reminders = messages_.erase_reminders(actor);
+        const bool has_existed = erase_state(actor) || had_reminders;
+        if (has_existed) {
+            file_.run("UPDATE claims SET owner = 0 WHERE path = ? AND part = partition_of(?, count)", actor.path,
+                      Blob{actor.key});
+        }
+        return finish(has_existed);
+    }
+
+    Result<std::vector<StoredMessage>> list_messages(const MessageQuery &query) override {
+        return finish(messages_.list(query));
+    }
+
+    Result<std::vector<std::optional<Receipt>>> recall(const Recall &recall) override {
+        file_.run("BEGIN");
+        return finish(are_current(recall.claims) ? messages_.recall(recall) : std::vector<std::optional<Receipt>>());
+    }
+
+    Result<int64_t> retry(const Selection &selection) override {
+        file_.begin_write();
+        return finish(messages_.retry(selection));
+    }
+
+    Result<int64_t> discard(const Selection &selection) override {
+        file_.begin_write();
+        return finish(messages_.discard(selection));
+    }
+
+    Result<Survey> survey(std::span<const Claim> claims, Millis now) override {
+        file_.run("BEGIN");
+        return finish(messages_.survey(claims, now));
+    }
+
+    Status backup(const std::string &file) override { return file_.copy_to(file); }
+
+    Status heartbeat(const Heartbeat &heartbeat) override {
+        file_.begin_write();
+        file_.run("DELETE FROM nodes WHERE expires <= ?", heartbeat.now);
+        file_.run("REPLACE INTO nodes (node, expires) VALUES (?, ?)", heartbeat.node, heartbeat.now + heartbeat.lasts);
+        return file_.finish();
+    }
+
+    Result<std::vector<StoredPath>> list_paths(const PathQuery &query) override {
+        std::vector<StoredPath> page;
+        for (std::string path = query.after; std::ssize(page) < query.most && !(path = path_after(path)).empty();) {
+            std::string host = host_of(path, query.now);
+            if ((host.empty() || !query.only_unhosted) &&
+                file_.number("SELECT EXISTS (SELECT 1 FROM states WHERE path = ?1) "
+                             "OR EXISTS (SELECT 1 FROM messages WHERE path = ?1)",
+                             path) != 0) {
+                page.push_back({path, std::move(host)});
+            }
+        }
+        return finish(std::move(page));
+    }
+
+    Result<Rival> find_rival(const RivalQuery &query) override {
+        Rival rival;
+        if (Rows row = file_.query("SELECT node, expires FROM claims CROSS JOIN nodes USING (node) WHERE path = ? "
+                                   "AND (owner >> 32) NOT IN (0, ?) AND expires > ? ORDER BY expires DESC LIMIT 1",
+                                   query.path, query.cluster, query.now);
+            row.next()) {
+            rival = {row.bytes(0), row.number(1) - query.now};
+        }
+        return finish(std::move(rival));
+    }
+
+    Result<Moved> move_path(const Move &move) override {
+        file_.begin_write();
+        Moved moved;
+        moved.host = host_of(move.from, move.now);
+        if (Rows row = file_.query("SELECT count(*), min(key) FROM states AS own WHERE path = ? AND EXISTS "
+                                   "(SELECT 1 FROM states WHERE path = ? AND key = own.key)",
+                                   move.from, move.to);
+            moved.host.empty() && row.next()) {
+            moved.existing = row.number(0);
+            moved.example = row.bytes(1);
+        }
+        if (moved.host.empty() && (moved.existing == 0 || move.skips_existing)) {
+            move_rows(move, moved);
+        }
+        return finish(std::move(moved));
+    }
+
+    void interrupt() override { file_.interrupt(); }
+
+  private:
+    using Blob = SqliteFile::Blob;
+    using Rows = SqliteFile::Rows;
+
+    static State state_of(const Rows &row) { return {row.bytes(2), row.small(3), row.bytes(4)}; }
+
+    static bool next_of_path(Rows &rows, const std::string &path) {
+        return rows.next() && (path.empty() || rows.bytes(0) == path);
+    }
+
+    // REQUIRES: no Rows exist.
+    template <typename T> Result<T> finish(T value) {
+        Status status = file_.finish();
+        return status.ok() ? Result<T>(std::move(value)) : Result<T>(std::move(status));
+    }
+
+    void create(const std::string &system) {
+        file_.begin_write();
+        if (file_.number("PRAGMA application_id") == kSqliteApplication) {  // another process was faster
+            file_.run("COMMIT");
+            return;
+        }
+        if (file_.number("SELECT count(*) FROM sqlite_master") > 0) {
+            file_.fail({Code::INCOMPATIBLE,
+                        printable(file_.path()) + " is the database of another program; give the store its own file"});
+        } else if (has_existed_ || system.empty()) {
+            file_.fail(has_existed_ ? store_is_erased() : store_is_empty());
+        }
+        file_.run_script(kSqliteSchema);
+        messages_.create_tables();
+        file_.run("INSERT INTO store VALUES (?, ?, ?, 0)", store_id_of(random_number()), kFirstStoreFormat, system);
+        apply_migrations(file_, sqlite_store_formats());
+        file_.run("COMMIT");
+    }
+
+    // Returns an empty text after the last path.
+    std::string path_after(const std::string &path) {
+        Rows row = file_.query("SELECT path FROM claims WHERE path > ? ORDER BY path LIMIT 1", path);
+        return row.next() ? row.bytes(0) : "";
+    }
+
+    std::string host_of(const std::string &path, Millis now) {
+        Rows row = file_.query(
+            "SELECT node FROM claims CROSS JOIN nodes USING (node) WHERE path = ? AND expires > ? LIMIT 1", path, now);
+        return row.next() ? row.bytes(0) : "";
+    }
+
+    // The states move first, so that those which are left name the keys whose messages stay. The target gets a claim
+    // without an owner if it has none, because list_paths() finds the paths by their claims.
+    void move_rows(const Move &move, Moved &moved) {
+        const int32_t count =
+            messages_.count_of(move.to) > 0 ? messages_.count_of(move.to) : std::max(messages_.count_of(move.from), 1);
+        messages_.end_backlogs(move.from);
+        moved.states = file_.run("UPDATE OR IGNORE states SET path = ? WHERE path = ?", move.to, move.from);
+        moved.messages = file_.run(
+            "UPDATE OR IGNORE messages SET path = ?2, count = ?3, part = partition_of(key, ?3) WHERE path = ?1 "
+            "AND NOT EXISTS (SELECT 1 FROM states WHERE path = ?1 AND key = messages.key)",
+            move.from, move.to, count);
+        file_.run("DELETE FROM messages WHERE path = ?1 AND name <> '' "
+                  "AND NOT EXISTS (SELECT 1 FROM states WHERE path = ?1 AND key = messages.key)",
+                  move.from);
+        if (moved.states + moved.messages > 0) {
+            file_.run("INSERT OR IGNORE INTO once (path, value, expires, digest, client, type, data) "
+                      "SELECT ?, value, expires, digest, client, type, data FROM once WHERE path = ?",
+                      move.to, move.from);
+            file_.run(
+                "INSERT OR IGNORE INTO claims (path, part, count, owner, version, node) VALUES (?, 0, ?, 0, 0, '')",
+                move.to, count);
+            file_.run("UPDATE claims SET owner = 0 WHERE path IN (?, ?)", move.from, move.to);
+        }
+    }
+
+    Claim stored_claim(const Claim &claim) {
+        Rows row = file_.query("SELECT * FROM claims WHERE path = ? AND part = ?", claim.path, claim.partition);
+        if (!row.next()) {
+            return {claim.path, claim.partition, claim.count};
+        }
+        return {claim.path, claim.partition, row.small(2), row.number(3), row.number(4), row.bytes(5)};
+    }
+
+    bool are_current(std::span<const Claim> claims) {
+        return std::ranges::all_of(claims, [&](const Claim &claim) {
+            const Claim stored = stored_claim(claim);
+            return stored.owner == claim.owner && stored.version == claim.version;
+        });
+    }
+
+    bool erase_state(const ActorId &actor) {
+        return file_.run("DELETE FROM states WHERE path = ? AND key = ?", actor.path, Blob{actor.key}) > 0;
+    }
+
+    const std::shared_ptr<SqliteFile> shared_file_;
+    SqliteFile &file_;
+    SqliteMessages messages_{file_};
+    bool has_existed_ = false;
+};
+
+}  // namespace
+
+Result<std::unique_ptr<Store>> make_sqlite_store(const std::string &file) {
+    Result<std::string> path = sqlite_path("store.url", file);
+    if (!path.ok()) {
+        return std::move(path.status());
+    }
+    return make_sqlite_store(std::make_shared<SqliteFile>(path.value()));
+}
+
+std::unique_ptr<Store> make_sqlite_store(std::shared_ptr<SqliteFile> file) {
+    return std::make_unique<SqliteStore>(std::move(file));
+}
+
+Formats sqlite_store_formats() {
+    return {.subject = "the store", .table = "formats", .first = kFirstStoreFormat, .migrations = {{kSqliteFormat3}}};
+}
+
+}  // namespace motet::store

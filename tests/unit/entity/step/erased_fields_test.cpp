@@ -1,0 +1,94 @@
+#include "core/entity/step/erased_fields.h"
+
+#include <gtest/gtest.h>
+
+#include "core/local/message/codec.h"
+#include "tests/unit/features/contract/schemas.h"
+
+namespace motet::durable {
+namespace {
+
+const contract::Schema &account_schema() {
+    static const contract::Schema schema = contract::schema_of(R"({'name': 'Account', 'was': ['Customer'],
+        'type': {'record': 'Account'}, 'records': {
+        'Account': [{'name': 'bonus_points', 'type': 'int', 'default': 0, 'was': ['points']},
+                    {'name': 'home', 'type': {'optional': {'record': 'Place'}}},
+                    {'name': 'visits', 'type': {'optional': {'list': {'record': 'Place'}}}},
+                    {'name': 'places', 'type': {'optional': {'map': ['text', {'record': 'Place'}]}}},
+                    {'name': 'pair', 'type': {'optional': {'tuple': ['int', {'either': ['int', {'record': 'Place'}]}]}}},
+                    {'name': 'tier', 'type': {'optional': {'enum': ['gold', 'other'], 'fallback': 'other'}}},
+                    {'name': 'last', 'type': {'optional': {'union': {'Place': {'record': 'Place'}}, 'fallback': 'Place'}}},
+                    {'name': 'extra', 'type': {'optional': 'any'}}],
+        'Place': [{'name': 'city', 'type': {'optional': 'text'}},
+                  {'name': 'within', 'type': {'optional': {'record': 'Place'}}}]}})");
+    return schema;
+}
+
+store::State state_from_json(std::string json, const std::string &type = "Account") {
+    std::replace(json.begin(), json.end(), '\'', '"');
+    return {type, 0, type.ends_with("+json") ? json : json_to_msgpack(json).value()};
+}
+
+// Returns only the names from the text of the error.
+std::string erased_names(const contract::Schema *reader, const store::State &stored, const store::State &next,
+                         const std::vector<std::string> &retired = {}) {
+    std::string text = describe_erased_fields(reader, stored, next, retired);
+    text = text.empty() ? text : text.substr(text.find('"'), text.rfind('"') - text.find('"'));
+    std::erase(text, '"');
+    return text;
+}
+
+std::string erased_of_account(const std::string &stored, const std::vector<std::string> &retired = {}) {
+    return erased_names(&account_schema(), state_from_json(stored), state_from_json("{}"), retired);
+}
+
+TEST(ErasedFields, AreFoundAtEachDepthAndCanBeRetired) {
+    for (const auto &[stored, name] : std::vector<std::pair<std::string, std::string>>{
+             {"{'bonus': 5000}", "bonus"},
+             {"{'bonus': 0}", "bonus"},
+             {"{'points': 1, 'bonusPoints': 2}", "points"},
+             {"{'home': {'fax': 1}}", "home.fax"},
+             {"{'home': {'within': {'within': {'fax': 1}}}}", "home.fax"},
+             {"{'visits': [{'city': 'a'}, {'fax': 1}, {'fax': 2}]}", "visits.fax"},
+             {"{'places': {'work': {'fax': 1}}}", "places.fax"},
+             {"{'pair': [1, {'fax': 1}]}", "pair.fax"},
+             {"{'last': {'$type': 'Place', 'fax': 1}}", "last.fax"},
+             {"{'last': {'$type': 'Ship', 'port': 1}}", "last.Ship"},
+             {"{'tier': 'platinum'}", "tier.platinum"}}) {
+        EXPECT_EQ(erased_of_account(stored, {"fax"}), name) << stored;
+        EXPECT_EQ(erased_of_account(stored, {"fax", name}), "") << stored;
+    }
+    EXPECT_EQ(erased_of_account("{'b': 1, 'old_name': 1, 'a': 1}", {"OldName"}), "a, b");
+}
+
+TEST(ErasedFields, DoNotIncludeWhatTheProgramHasSeen) {
+    for (const char *stored :
+         {"{'BonusPoints': 1}", "{'points': 1}", "{'home': {'city': 'a'}}", "{'places': {'work': {}}}",
+          "{'extra': {'a': {'b': 1}}}", "{'tier': 'gold'}", "{'tier': null}", "{'unknown': null}"}) {
+        EXPECT_EQ(erased_of_account(stored), "") << stored;
+    }
+}
+
+TEST(ErasedFields, DoNotIncludeWhatTheProgramPassesThrough) {
+    EXPECT_EQ(erased_names(&account_schema(), state_from_json("{'a': 1, 'b': 1}"), state_from_json("{'a': 2}")), "b");
+}
+
+TEST(ErasedFields, AreFoundWhenTheTypeChanges) {
+    const store::State stored = state_from_json("{'bonus': 1}", "Customer");
+    EXPECT_EQ(erased_names(&account_schema(), stored, state_from_json("{}")), "bonus");
+    EXPECT_EQ(erased_names(&account_schema(), stored, state_from_json("{'bonus': 0}", "Closed")), "bonus");
+    EXPECT_EQ(erased_names(&account_schema(), state_from_json("{'points': 1}"), state_from_json("{}", "Closed")), "");
+}
+
+TEST(ErasedFields, OfATypeWithoutASchemaAreItsOutermostKeys) {
+    for (const char *type : {"Account", "Account+json"}) {
+        const store::State stored = state_from_json("{'a': 1, 'b': 1, 'c': {'key': 1}}", type);
+        EXPECT_EQ(erased_names(nullptr, stored, state_from_json("{'b': null, 'c': {}}", type)), "a");
+        EXPECT_EQ(erased_names(nullptr, stored, state_from_json("{}", "Closed")), "");
+    }
+    EXPECT_EQ(erased_names(nullptr, state_from_json("{'a': 1}", "A+own"), state_from_json("{}", "A+own")), "");
+    EXPECT_EQ(erased_names(nullptr, {"A", 0, "\xdf\xff\xff\xff\xff"}, {"A", 0, ""}), "");
+}
+
+}  // namespace
+}  // namespace motet::durable

@@ -1,0 +1,523 @@
+#include "tests/unit/store/fixture.h"
+
+namespace motet::store {
+
+class StoreContract : public StoreFixture, public testing::WithParamInterface<const char *> {
+  protected:
+    using Change = Reminder::Change;
+
+    void SetUp() override { create(GetParam()); }
+
+    static Batch numbered(int count) {
+        Batch batch;
+        for (int number = 0; number < count; ++number) {
+            const std::string key = std::to_string(number);
+            batch.saves.push_back(save(key, key));
+            batch.posts.push_back(post(key, "x"));
+        }
+        return batch;
+    }
+
+    static Selection one(const Message &message) { return {.id = std::pair(message.id, message.nonce)}; }
+
+    // Return the data of all pages, with a bar after each.
+    std::string state_pages(StateQuery query) {
+        std::string all;
+        for (std::vector<StoredState> page; !(page = must(store->list_states(query))).empty(); all += '|') {
+            for (const StoredState &row : page) {
+                all += row.state.data;
+                query.after = row.actor;
+            }
+        }
+        return all;
+    }
+
+    std::string message_pages(MessageQuery query) {
+        std::string all;
+        for (std::vector<StoredMessage> page; !(page = must(store->list_messages(query))).empty(); all += '|') {
+            for (const StoredMessage &row : page) {
+                all += row.message.data;
+                query.after = row.row;
+            }
+        }
+        return all;
+    }
+};
+
+INSTANTIATE_TEST_SUITE_P(, StoreContract, testing::Values("Memory", "Sqlite", "Postgres"),
+                         [](const auto &kind) { return std::string(kind.param); });
+
+TEST_P(StoreContract, BelongsToTheFirstSystem) {
+    EXPECT_EQ(store->open("").status().code(), Code::NOT_FOUND);
+    EXPECT_TRUE(std::filesystem::is_empty(folder));
+    const std::string id = reopen();
+    EXPECT_EQ(id.size(), 16u);
+    EXPECT_TRUE(fails(store->open("other"), R"(system "shop", and this one is "other")"));
+    EXPECT_FALSE(store->commit({}).ok());
+    EXPECT_EQ(must(store->open("")), id);
+    EXPECT_EQ(reopen(), id);
+}
+
+TEST_P(StoreContract, EmptyRequestsSucceed) {
+    start(0);
+    commit({});
+    EXPECT_TRUE(must(store->check({})).empty());
+    EXPECT_TRUE(must(store->load({})).empty());
+    EXPECT_TRUE(must(store->read({})).empty());
+}
+
+TEST_P(StoreContract, StatesOutliveTheConnection) {
+    start();
+    commit({.saves = {save("a", "1"), save("b", "2"), save("", "")}});
+    commit({.saves = {{{kPath, "a"}, std::make_shared<State>(State{"New", 4, "3"})}, {{kPath, "b"}}, {{kPath, "c"}}}});
+    reopen();
+    const auto states = must(store->load({claims, {{kPath, "b"}, {kPath, "a"}, {"/x", "a"}, {kPath, ""}}, 100}));
+    ASSERT_TRUE(states.size() == 4 && !states[0] && states[1] && !states[2] && states[3]);
+    EXPECT_EQ(states[1]->type + states[1]->data, "New3");
+    EXPECT_EQ(states[1]->version, 4);
+    EXPECT_EQ(states[3]->data, "");
+}
+
+TEST_P(StoreContract, LoadEndsAtItsLimitInBytes) {
+    start();
+    commit({.saves = {save("a", "123"), save("c", "45"), save("d", "6")}});
+    const std::vector<ActorId> actors{{kPath, "a"}, {kPath, "b"}, {kPath, "c"}, {kPath, "d"}};
+    for (const auto &[bytes, count] : {std::pair{1, 1u}, {3, 1u}, {4, 3u}, {5, 3u}, {6, 4u}, {7, 4u}}) {
+        EXPECT_EQ(must(store->load({claims, actors, bytes})).size(), count) << bytes;
+    }
+}
+
+TEST_P(StoreContract, LoadReturnsNothingIfAClaimDiffers) {
+    start(2);
+    commit({.saves = {save("a", "1")}});
+    const auto loaded = [&](const Claim &second) { return must(store->load({{claims[0], second}, {{kPath, "a"}}})); };
+    const Claim &own = claims[1];
+    EXPECT_EQ(loaded(own).size(), 1u);
+    EXPECT_TRUE(loaded({kPath, 1, 2, own.owner, own.version + 1}).empty());
+    EXPECT_TRUE(loaded({kPath, 1, 2, own.owner, own.version - 1}).empty());
+    EXPECT_TRUE(loaded({kPath, 1, 2, 77, own.version}).empty());
+    EXPECT_TRUE(loaded({"/unclaimed", 1, 2, own.owner, own.version}).empty());
+}
+
+TEST_P(StoreContract, KeepsAnyBytesOfAnyLength) {
+    std::string bytes("\0\xff'", 3);
+    for (Random random(1); bytes.size() < 10'000;) {
+        bytes += static_cast<char>(random.next());
+    }
+    const std::string large(8 << 20, 'x');
+    const Message sent{{kPath, bytes}, 1, 0, 5, bytes + "n", bytes + "s", 0, "", bytes + "t", large, bytes + "r"};
+    start();
+    commit({.saves = {save(bytes + "1", large), save(bytes + "2", bytes)},
+            .reminders = {{Change::replace, sent}},
+            .posts = {post(bytes, "1", bytes + "1"), post(bytes, "2", bytes + "2")}});
+    EXPECT_TRUE(load(bytes + "1") == large && load(bytes + "2") == bytes);
+    EXPECT_EQ(state_pages({.most = 1}).size(), large.size() + bytes.size() + 2);
+    commit({.attempts = {failure(due().at(0), bytes)}});
+    const std::vector<Message> all = due();
+    ASSERT_EQ(all.size(), 3u);
+    EXPECT_TRUE(all[0].actor == sent.actor && all[0].name == sent.name && all[0].schedule == sent.schedule);
+    EXPECT_TRUE(all[0].type == sent.type && all[0].data == large && all[0].trace == sent.trace &&
+                all[0].error == bytes);
+    EXPECT_TRUE(due({.busy = {bytes}}).empty());
+    commit({.backlogs = {{{kPath, bytes}, 0, kAtClaim}}, .gathers = {{kPath, 0, 9}}, .now = 100});
+    EXPECT_EQ(results({.full_at = 1}).at(0).full, std::vector{bytes});
+    EXPECT_TRUE(must(store->delete_state({kPath, bytes + "2"})));
+}
+
+TEST_P(StoreContract, OneLostClaimRefusesTheWholeBatch) {
+    start(2);
+    commit(numbered(10));
+    std::vector<Claim> taken{{kPath, 1, 2, 77, 0, "successor"}};
+    must(store->claim(taken));
+    EXPECT_EQ(taken[0].version, 1);
+    EXPECT_FALSE(must(store->commit({.claims = claims, .saves = {save("a", "1")}, .posts = {post("a", "1")}})));
+    EXPECT_EQ(load("a"), "none");
+    EXPECT_EQ(message_pages({.key = "a"}), "");
+
+    const auto stored = must(store->check(std::vector<Claim>{claims[1], {"/x", 0, 1, 5, 5}, claims[0]}));
+    EXPECT_TRUE(stored.at(0).owner == 77 && stored[0].node == "successor" && stored[0].count == 2);
+    EXPECT_TRUE(stored.at(1).owner == 0 && stored[1].version == 0 && stored[1].path == "/x");
+    EXPECT_TRUE(stored.at(2).owner == claims[0].owner && stored[2].version == 1);
+    const auto read = must(store->read({{{claims[1], {}, 9}, {claims[0], {}, 9}, {{"/x", 0, 1, 5}, {}, 9}}, 9, 99}));
+    EXPECT_TRUE(!read.at(0).is_claimed && read[0].messages.empty());
+    EXPECT_TRUE(read.at(1).is_claimed && !read[1].messages.empty());
+    EXPECT_FALSE(read.at(2).is_claimed);
+}
+
+TEST_P(StoreContract, RepeatedBatchIsRefused) {
+    start();
+    const Batch batch{.claims = claims, .posts = {post("a", "1")}};
+    commit(batch);
+    EXPECT_FALSE(must(store->commit(batch)));
+    EXPECT_FALSE(must(store->read({{{batch.claims[0], {}, 9}}, 9, 99})).at(0).is_claimed);
+    EXPECT_EQ(data_of(due()), "1");
+}
+
+TEST_P(StoreContract, IdsRiseAndAreNotUsedAgain) {
+    start();
+    commit(numbered(1000));
+    Batch batch;
+    for (const Message &message : due()) {
+        EXPECT_EQ(message.actor.key, std::to_string(batch.handled.size()));
+        batch.handled.push_back(row_of(message));
+    }
+    commit(batch);
+    reopen();
+    batch.posts = {post("a", "1")};
+    commit(batch);
+    EXPECT_EQ(data_of(due()), "1");
+    EXPECT_GT(due().at(0).id, batch.handled.at(999).id);
+}
+
+TEST_P(StoreContract, ReadKeepsItsOrderAndLimits) {
+    start();
+    commit({.reminders = {reminder("c", 101, "C"), reminder("b", 100, "B"), reminder("a", 50, "A")},
+            .posts = {post("a", "1"), post("", "2"), post("c", "3")}});
+    EXPECT_EQ(data_of(due()), "AB123");
+    EXPECT_EQ(data_of(due({.now = 101, .most = 2})), "AB12");
+    EXPECT_EQ(data_of(due({.most = 0})), "");
+    EXPECT_EQ(data_of(due({.bytes = 3 * kRowSize})), "AB1");
+    EXPECT_EQ(data_of(due({.most = 3, .busy = {"a", ""}})), "3");
+    const Due crowded = results({.most = 2, .busy = {"a", ""}}).at(0);
+    EXPECT_TRUE(crowded.messages.empty() && crowded.has_more && crowded.skipped.size() == 2);
+    EXPECT_TRUE(crowded.skipped.at(1).key.empty() && crowded.skipped[1].size == kRowSize + 1);
+    EXPECT_EQ(data_of(due({.most = 1, .busy = {"a", ""}, .seen = crowded.skipped[1].id})), "3");
+    EXPECT_TRUE(results({.bytes = 1}).at(0).has_more);
+    EXPECT_FALSE(results({.most = 4}).at(0).has_more);
+    start(4);
+    commit(numbered(100));
+    const std::vector<Message> first = due({.bytes = 5 * kRowSize});
+    ASSERT_EQ(first.size(), 5u);
+    EXPECT_EQ(row_of(first.back()).partition, 0);
+}
+
+TEST_P(StoreContract, RemindersAreRenewedReplacedAndCanceled) {
+    start();
+    commit({.reminders = {reminder("r", 10, "1", Change::renew, "daily")}});
+    const Message first = due().at(0);
+    commit({.attempts = {failure(first, "no")}, .reminders = {reminder("r", 20, "2", Change::renew, "daily")}});
+    Message now = due().at(0);
+    EXPECT_TRUE(now.id == first.id && now.due == 10 && now.data == "2" && now.attempts == 1);
+    commit({.reminders = {reminder("r", 30, "3", Change::renew, "hourly")}});
+    now = due().at(0);
+    EXPECT_TRUE(now.id > first.id && now.due == 30 && now.attempts == 0 && now.error.empty());
+    commit({.attempts = {parking(now, "no")}, .reminders = {reminder("r", 40, "4", Change::renew, "hourly")}});
+    now = due().at(0);
+    EXPECT_EQ(now.due, 40);
+    commit({.reminders = {reminder("r", 40, "5", Change::replace, "hourly"), reminder("s", 50, "6")}});
+    commit({.handled = {row_of(now)}, .attempts = {parking(now, "no")}});
+    EXPECT_EQ(data_of(due()), "56");
+    commit({.reminders = {reminder("r", 0, "", Change::cancel), reminder("t", 0, "", Change::cancel)}});
+    EXPECT_EQ(message_pages({}), "6|");
+}
+
+TEST_P(StoreContract, ClaimMakesStartRemindersDue) {
+    start();
+    commit({.reminders = {reminder("r", kAtClaim, "1")}});
+    EXPECT_TRUE(due({.now = INT64_MAX}).empty());
+    start(7);
+    EXPECT_EQ(due({.now = 0}).at(0).due, kOverdue);
+}
+
+TEST_P(StoreContract, MessagesFollowTheCountOfTheClaims) {
+    start(0);
+    Batch batch = numbered(100);
+    for (size_t at = 0; at < batch.posts.size(); ++at) {
+        batch.posts[at].message.count = at % 2 == 0 ? 50 : INT32_MAX;
+    }
+    commit(batch);
+    start(64);
+    EXPECT_EQ(due().size(), 100u);
+    commit(batch);
+    EXPECT_EQ(due().size(), 200u);
+    const Claim last = claims.back();
+    start(50);
+    EXPECT_EQ(due().size(), 200u);
+    EXPECT_FALSE(must(store->commit({.claims = {last}})));
+    EXPECT_EQ(load("7"), "7");
+}
+
+TEST_P(StoreContract, PostCountsOnceForItsPathUntilItExpires) {
+    start();
+    Post elsewhere = post("a", "5", "x");
+    elsewhere.message.actor.path = "/user/b";
+    commit({.posts = {post("a", "1", "y"), post("a", "2"), post("b", "3", "y"), post("a", "4", "x"), elsewhere},
+            .now = 1000});
+    reopen();
+    commit({.posts = {post("a", "6", "x")}, .now = 1000});
+    EXPECT_EQ(message_pages({}), "1245|");
+    const auto found = must(store->recall({claims, {{"/user/b", "y"}, {"/user/b", "x"}, {"/user/b", ""}}, 1000}));
+    EXPECT_TRUE(found.size() == 3 && !found[0] && found[1] && !found[2]);
+    EXPECT_FALSE(must(store->recall({claims, {{"/user/b", "x"}}, 1001})).at(0));
+    commit({.posts = {post("a", "7", "x")}, .now = 1001});
+    EXPECT_EQ(message_pages({}), "12475|");
+}
+
+TEST_P(StoreContract, ReceiptGetsTheReplyOfItsPost) {
+    start();
+    Post first = post("a", "1", "x");
+    first.digest = -5;
+    first.client = 6;
+    first.message.origin = std::string("o\0", 2);
+    first.message.attempts = 1;
+    for (const bool is_repeat : {false, true}) {
+        bool has_repeats = !is_repeat;
+        EXPECT_TRUE(must(store->commit({.posts = {first}}, has_repeats)));
+        EXPECT_EQ(has_repeats, is_repeat);
+    }
+    EXPECT_TRUE(due().at(0).origin == first.message.origin && due().at(0).attempts == 1);
+    const Receipt open = must(store->recall({claims, {{kPath, "x"}}})).at(0).value();
+    EXPECT_TRUE(open.digest == -5 && open.client == 6 && open.type.empty());
+    const std::vector<Claim> outdated = claims;
+    commit({.receipts = {{kPath, "x", 1000, -5, 6, "Sum", "12"}, {kPath, "y", 1000, 1, 0, "Sum", "34"}}});
+    commit({.receipts = {{kPath, "x", 999, -5, 6, "Sum", "of an earlier post with this id"}}});
+    const auto found = must(store->recall({claims, {{kPath, "x"}, {kPath, "y"}, {kPath, "x"}}, 0, 3}));
+    ASSERT_EQ(found.size(), 2u);
+    EXPECT_EQ(found[0].value().type + found[0].value().data + found[1].value().data, "Sum1234");
+    EXPECT_TRUE(must(store->recall({outdated, {{kPath, "x"}}})).empty());
+}
+
+TEST_P(StoreContract, ExpiredValuesArePurgedInPieces) {
+    start();
+    Batch batch = numbered(300);
+    for (Post &each : batch.posts) {
+        each.once = each.message.actor.key;
+    }
+    commit(batch);
+    Batch later{.posts = {post("a", "", "new")}, .now = 1001};
+    later.posts[0].expires = 2000;
+    commit(later);
+    commit(batch);
+    EXPECT_EQ(data_of(due()).size(), 300u + 102u);
+}
+
+TEST_P(StoreContract, ParkedMessagesAreRetriedOrDiscarded) {
+    start();
+    commit({.reminders = {reminder("r", 9, "R")}, .posts = {post("a", "1"), post("a", "2"), post("a", "3")}});
+    const std::vector<Message> all = due();
+    commit({.attempts = {parking(all.at(0), "x"), failure(all.at(1), "y", Attempt::Then::waits), parking(all[1], "z"),
+                         parking(all.at(2), "x")}});
+    EXPECT_EQ(data_of(due()), "3");
+    EXPECT_EQ(must(store->survey({}, 0)).parked, 3);
+    EXPECT_EQ(message_pages({.only_parked = true, .most = 2}), "R1|2|");
+    const Message parked = must(store->list_messages({.only_parked = true})).at(1).message;
+    EXPECT_TRUE(parked.attempts == 1 && parked.error == "z" && parked.due == kParked);
+
+    EXPECT_EQ(must(store->retry(one(all[3]))) + must(store->retry({.id = std::pair(all[1].id, 1)})), 0);
+    EXPECT_EQ(must(store->retry(one(all[1]))), 1);
+    const Message again = due().at(0);
+    EXPECT_TRUE(again.id == all[1].id && again.due == kPost && again.attempts == 0 && again.error.empty());
+    EXPECT_EQ(must(store->discard(one(all[2]))), 1);
+    EXPECT_EQ(must(store->retry({})), 1);
+    EXPECT_EQ(due().at(0).due, kOverdue);
+    commit({.attempts = {parking(all[1], "x"), parking(all[3], "x")}});
+    EXPECT_EQ(must(store->discard({.only_parked = true})), 2);
+    EXPECT_EQ(message_pages({}), "R|");
+    commit({});
+}
+
+TEST_P(StoreContract, DiscardingAWaitingMessageRevokesItsClaim) {
+    start(7);
+    commit({.reminders = {reminder("r", 5000, "R")}, .posts = {post("a", "1"), post("a", "2"), post("b", "3")}});
+    const Message first = must(store->list_messages({.key = "a"})).at(0).message;
+    commit({.attempts = {failure(first, "no", Attempt::Then::waits)}});
+    EXPECT_EQ(must(store->discard({.id = std::pair(first.id, first.nonce + 1)})), 0);
+    EXPECT_EQ(must(store->discard(one(first))), 1);
+    for (const Claim &claim : must(store->check(claims))) {
+        EXPECT_EQ(claim.owner == 0, claim.partition == partition_of_key("a", 7));
+    }
+    start(7);
+    EXPECT_EQ(results({}).at(partition_of_key("a", 7)).strays, 0);
+    EXPECT_EQ(must(store->discard({.path = "/user/a"})), 0);
+    EXPECT_EQ(must(store->discard({.path = kPath, .key = "a"})), 2);
+    EXPECT_EQ(message_pages({}), "3|");
+    EXPECT_EQ(must(store->discard({.path = kPath})), 1);
+}
+
+TEST_P(StoreContract, RowKeepsItsNonceAndItsRecordedStarts) {
+    start();
+    commit({.reminders = {reminder("r", 5, "R")}, .posts = {post("a", "1")}, .now = 77, .nonce = -2});
+    commit({.attempts = {{row_of(due().at(1)), Attempt::Then::stays, 0, "", 2, true}}});
+    const std::vector<Message> all = due();
+    EXPECT_EQ(public_id(all.at(0)) + " " + public_id(all.at(1)), "1-fffffffffffffffe 2-fffffffffffffffe");
+    EXPECT_TRUE(all[1].stored == 77 && all[1].starts == 2 && all[1].is_alone && !all[0].is_alone);
+    EXPECT_EQ(parse_public_id(public_id(all[1])), one(all[1]).id);
+    for (const char *text : {"", "2", "2-", "2-fe", "-fffffffffffffffe", "2-fffffffffffffffe0", "2xfffffffffffffffe"}) {
+        EXPECT_FALSE(parse_public_id(text)) << text;
+    }
+}
+
+TEST_P(StoreContract, BacklogHidesItsKeyUntilItIsDue) {
+    start();
+    commit({.posts = {post("a", "1"), post("b", "x"), post("a", "2"), post("a", "3")}});
+    const std::vector<Message> all = due();
+    commit({.attempts = {failure(all.at(0), "no", Attempt::Then::waits)}, .backlogs = {{{kPath, "a"}, 0, 200}}});
+    EXPECT_EQ(results({}).at(0).strays, 2);
+    commit({.gathers = {{kPath, 0, 2}}});
+    EXPECT_EQ(results({}).at(0).strays, 1);
+    commit({.reminders = {reminder("r", 50, "R")}, .gathers = {{kPath, 0, 2}}, .now = 100});
+    EXPECT_EQ(results({}).at(0).strays, 0);
+    EXPECT_EQ(data_of(due()), "x");
+    EXPECT_EQ(data_of(due({.now = 200})), "xR1");
+    EXPECT_EQ(data_of(due({.now = 200, .busy = {"a"}})) + data_of(due({.now = 200, .backlogs = 0})), "xx");
+    EXPECT_EQ(due({.now = 200}).back().backlog_due, 200);
+    EXPECT_TRUE(results({.now = 200, .backlogs = 1}).at(0).has_more);
+    EXPECT_EQ(results({.full_at = 4 * kRowSize + 4}).at(0).full, std::vector<std::string>{"a"});
+    EXPECT_TRUE(results({.full_at = 4 * kRowSize + 5}).at(0).full.empty());
+
+    commit({.handled = {row_of(all[0])}, .reminders = {reminder("r", 0, "", Change::cancel)}});
+    EXPECT_EQ(data_of(due({.now = 200})), "x23");
+    EXPECT_EQ(data_of(due({.now = 200, .ahead = 0})), "x2");
+    commit({.handled = {row_of(all.at(2)), row_of(all.at(3))}, .posts = {post("a", "4")}});
+    EXPECT_EQ(data_of(due()), "x4");
+}
+
+TEST_P(StoreContract, HeldBacklogLastsUntilItsOwnerOrTheNextClaimEndsIt) {
+    start();
+    const Backlog held_a{{kPath, "a"}, 0, kAtClaim}, held_b{{kPath, "b"}, 0, kAtClaim};
+    commit({.backlogs = {held_a, held_b}, .posts = {post("a", "1")}, .gathers = {{kPath, 0, 9}}});
+    EXPECT_EQ(data_of(due({.now = INT64_MAX})), "");
+    start();
+    commit({.posts = {post("b", "2")}});
+    EXPECT_EQ(data_of(due()), "21");
+    commit({.backlogs = {held_a, held_b, {{kPath, "b"}, 0, 5000}}});
+    EXPECT_EQ(data_of(due()), "2");
+    start(2);
+    EXPECT_EQ(due().size(), 2u);
+}
+
+TEST_P(StoreContract, SurveyNamesTheOldestDueMessage) {
+    start();
+    commit({.reminders = {reminder("later", 500, "L"), reminder("start", kAtClaim, "S")}, .now = 10});
+    EXPECT_EQ(must(store->survey(claims, 100)).partitions.at(0).count, 0);
+    commit({.posts = {post("b", "1")}, .now = 20});
+    commit({.attempts = {failure(due().at(0), "no", Attempt::Then::waits)}, .posts = {post("c", "22")}, .now = 30});
+    Waiting waiting = must(store->survey(claims, 100)).partitions.at(0);
+    EXPECT_TRUE(waiting.count == 2 && waiting.size == 2 * kRowSize + 3 && waiting.since == 20);
+    EXPECT_EQ(waiting.key + waiting.error, "bno");
+    commit({.reminders = {reminder("early", 15, "E")}});
+    waiting = must(store->survey(claims, 100)).partitions.at(0);
+    EXPECT_TRUE(waiting.count == 3 && waiting.since == 15 && waiting.key == "a");
+}
+
+// A backlog whose count is too low would end with messages in it, which no read could find again.
+TEST_P(StoreContract, BacklogsCountTheirMessagesThroughAllChanges) {
+    start();
+    Random random(1);
+    for (int round = 0; round < 150; ++round) {
+        const auto key = [&] { return std::string(1, static_cast<char>('a' + random.below(3))); };
+        Batch batch{.backlogs = {{{kPath, key()}, 0, random.below(2) == 0 ? kAtClaim : 50}},
+                    .posts = {post(key(), std::string(random.below(9), 'x')), post(key(), "")},
+                    .gathers = {{kPath, 0, static_cast<int32_t>(random.below(4))}},
+                    .now = 100};
+        if (random.below(4) == 0) {
+            batch.reminders = {reminder("r", 50, "R", static_cast<Change>(random.below(3)))};
+        }
+        for (const StoredMessage &row : must(store->list_messages({}))) {
+            if (const uint64_t fate = random.below(12); row.message.due != kParked && fate < 5) {
+                fate < 3 ? batch.attempts.push_back(failure(row.message, "no", static_cast<Attempt::Then>(fate)))
+                         : batch.handled.push_back(row_of(row.message));
+            }
+        }
+        commit(batch);
+        if (round % 10 == 0) {
+            must(round % 20 == 0 ? store->retry({}) : store->discard({.path = kPath, .key = key()}));
+            start();
+        }
+        std::pair<int64_t, int64_t> listed;
+        for (const StoredMessage &row : must(store->list_messages({}))) {
+            listed.first += row.message.due != kParked ? 1 : 0;
+            listed.second += row.message.due != kParked ? row_size(row.message) : 0;
+        }
+        const Waiting waiting = must(store->survey(claims, 100)).partitions.at(0);
+        ASSERT_EQ(std::pair(waiting.count, waiting.size), listed) << round;
+    }
+}
+
+TEST_P(StoreContract, ListsComeInPages) {
+    start();
+    Batch batch{.saves = {save("", "0"), save("", "1"), save("\xff", "3"), save("b", "2"), save("", "4")},
+                .posts = {post("", "0"), post("", "1"), post("b", "2"), post("", "3"), post("", "4")}};
+    batch.saves[0].actor.path = batch.posts[0].message.actor.path = "/user/Z";
+    batch.saves[4].actor.path = batch.posts[4].message.actor.path = "/user/accounts2";
+    commit(batch);
+    EXPECT_EQ(state_pages({.most = 2}), "01|23|4|");
+    EXPECT_EQ(state_pages({.path = kPath, .most_bytes = 2}), "12|3|");
+    EXPECT_EQ(state_pages({.path = "/user/a"}), "");
+    EXPECT_EQ(message_pages({.most = 2}), "01|23|4|");
+    EXPECT_EQ(message_pages({.path = kPath, .most_bytes = 2}), "12|3|");
+    EXPECT_EQ(message_pages({.path = kPath, .key = "", .most = 1}), "1|3|");
+}
+
+TEST_P(StoreContract, DeletingAStateRevokesItsClaim) {
+    start(7);
+    commit({.saves = {save("a", "1"), save("b", "2")}});
+    EXPECT_FALSE(must(store->delete_state({kPath, "c"})));
+    commit({});
+    EXPECT_TRUE(must(store->delete_state({kPath, "a"})));
+    EXPECT_EQ(state_pages({}), "2|");
+    for (const Claim &claim : must(store->check(claims))) {
+        EXPECT_EQ(claim.owner == 0, claim.partition == partition_of_key("a", 7));
+        EXPECT_EQ(claim.version, 2);
+    }
+}
+
+TEST_P(StoreContract, DeletionsEndTheRemindersOfOneActor) {
+    start();
+    Reminder other = reminder("x", 50, "o");
+    other.message.actor.key = "ab";
+    commit({.reminders = {reminder("x", 10, "1"), reminder("y", 20, "2"), other}, .posts = {post("a", "p")}});
+    commit({.attempts = {failure(due().at(0), "waits in a backlog", Attempt::Then::waits)}});
+    commit({.reminders = {reminder("", 0, "", Reminder::Change::cancel), reminder("y", 30, "3")}});
+    EXPECT_EQ(message_pages({}), "p3o|");
+    EXPECT_EQ(must(store->survey(claims, 100)).partitions.at(0).count, 3);
+    EXPECT_TRUE(must(store->delete_state({kPath, "a"})));
+    EXPECT_FALSE(must(store->delete_state({kPath, "a"})));
+    EXPECT_EQ(message_pages({}), "po|");
+}
+
+TEST_P(StoreContract, ListsTheKeysOfOnePathInTheOrderOfTheirBytes) {
+    start();
+    Save other = save("b", "");
+    other.actor.path += "2";
+    commit({.saves = {save("\xff", ""), save("b", ""), save("ba", ""), save("B", ""), other}});
+    EXPECT_EQ(must(store->list_keys({kPath, ""}, 2)), (std::vector<std::string>{"B", "b"}));
+    EXPECT_EQ(must(store->list_keys({kPath, "b"}, 9)), (std::vector<std::string>{"b", "ba", "\xff"}));
+}
+
+TEST_P(StoreContract, OnlySqliteWritesBackups) {
+    start();
+    EXPECT_EQ(store->backup(folder + "/copy").code(), url.starts_with("sqlite:") ? Code::OK : Code::INVALID);
+}
+
+TEST_P(StoreContract, InterruptFailsAllLaterCalls) {
+    start();
+    store->interrupt();
+    EXPECT_TRUE(fails(store->commit({claims, {save("a", "1")}}), "interrupted"));
+    EXPECT_TRUE(fails(store->open("shop"), "interrupted"));
+    reopen();
+    EXPECT_EQ(load("a"), "none");
+}
+
+TEST(StoreUrl, ShowsNoPassword) {
+    for (const char *url : {"postgresql://u:secret@h:1/d", "postgres://u@h:1/d?password=secret&sslpassword=secret",
+                            "postgres://u:se%40cret#@h:1/d"}) {
+        EXPECT_EQ(must(make_store(url, kSecond))->name(), "postgresql://u@h:1/d");
+    }
+    for (const char *url :
+         {"", "sqlite:", "sqlite::memory:", "sqlite://u:secret@h", "host=h password=secret", "mysql://u:secret@h",
+          "postgres:/u:secret@h", "postgres://u:1/secret@h", "postgres://u:a@secret@h", "postgres://u:secret%zz@h",
+          "postgres://u:secret/d", "postgres://u:secret@[::1", "postgres://h?password=a@secret",
+          "postgres://h?password=a&secret", "postgres://h/d;Password=secret", "postgres://u%3Asecret@h"}) {
+        const auto made = make_store(url, kSecond);
+        EXPECT_EQ(made.status().code(), Code::BAD_VALUE) << url;
+        EXPECT_FALSE(fails(made, "secret"));
+    }
+}
+
+TEST(StoreUrl, FileBecomesAbsolute) {
+    EXPECT_EQ(must(make_store("sqlite:///srv/a.db", kSecond))->name(), "sqlite:/srv/a.db");
+    EXPECT_EQ(must(make_store("sqlite:a.db", kSecond))->name(), "sqlite:" + std::filesystem::absolute("a.db").string());
+}
+
+}  // namespace motet::store

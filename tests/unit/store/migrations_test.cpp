@@ -1,0 +1,179 @@
+// Later releases are played by the real history of the tables, with further migrations at its end.
+#include "core/store/migrations.h"
+
+#include <thread>
+
+#include "core/store/members.h"
+#include "core/store/postgres/postgres_connection.h"
+#include "core/store/postgres/postgres_members.h"
+#include "core/store/postgres/postgres_schema.h"
+#include "core/store/sqlite/sqlite_file.h"
+#include "core/store/sqlite/sqlite_members.h"
+#include "core/store/sqlite/sqlite_store.h"
+#include "tests/unit/store/fixture.h"
+
+namespace motet::store {
+
+class StoreMigrations : public StoreFixture, public testing::WithParamInterface<const char *> {
+  protected:
+    void SetUp() override {
+        create(GetParam());
+        start();
+        commit({.saves = {save("a", "1")}});
+    }
+
+    void migrate_members_instead() {
+        later = is_postgres ? postgres_member_formats() : sqlite_member_formats();
+        path += "-members";
+    }
+
+    void add_columns(std::initializer_list<const char *> tables) {
+        for (const char *table : tables) {
+            later.migrations.push_back({"ALTER TABLE " + schema + table + " ADD COLUMN extra int DEFAULT 7"});
+        }
+    }
+
+    // Like a node, it tries again after a lock timeout, which a slow machine can cause.
+    Status start_later_release(Opener opener = Opener::node, int attempts = 100) const {
+        if (is_postgres) {
+            PostgresConnection connection(url, 300 * kSecond);
+            must(connection.open());
+            Status status = migrate(connection, later, opener);
+            return attempts > 1 && fails(status, "lock timeout") ? start_later_release(opener, attempts - 1)
+                                                                 : std::move(status);
+        }
+        SqliteFile database(path, 300 * kSecond);
+        database.open(false);
+        return migrate(database, later, opener);
+    }
+
+    int32_t version_of_state() { return must(store->load({{}, {{kPath, "a"}}})).at(0)->version; }
+
+    std::unique_ptr<MemberTable> member() {
+        return must(make_member_table(url, "shop", 300 * kSecond, std::string(64, 'k')));
+    }
+
+    static TableRound join(uint64_t uid) {
+        TableRound round;
+        round.kind = TableRound::Kind::join;
+        round.uid = uid;
+        return round;
+    }
+
+    const bool is_postgres = GetParam() == std::string("Postgres");
+    const std::string schema = is_postgres ? "motet." : "";
+    const Migration raise_version{"UPDATE " + schema + "states SET version = version + 1"};
+    Formats later = is_postgres ? postgres_store_formats() : sqlite_store_formats();
+    std::string path = file;
+};
+
+INSTANTIATE_TEST_SUITE_P(, StoreMigrations, testing::Values("Sqlite", "Postgres"),
+                         [](const auto &kind) { return std::string(kind.param); });
+
+TEST_P(StoreMigrations, RunningNodeWritesEachTableAfterItGotAColumn) {
+    commit({.posts = {post("a", "2", "first")}});
+    const Message first = due().at(0);
+    add_columns({"store", "states", "messages", "once", "backlogs", "nodes", is_postgres ? "floors" : "claims"});
+    must(start_later_release());
+
+    commit({.saves = {save("b", "3")},
+            .attempts = {failure(first, "failed", Attempt::Then::waits)},
+            .backlogs = {{{kPath, "c"}, 0, kAtClaim}},
+            .reminders = {reminder("later", 5000, "4")},
+            .receipts = {{kPath, "answered", 1000}},
+            .posts = {post("b", "5", "second")}});
+    EXPECT_EQ(load("a") + load("b"), "13");
+    EXPECT_EQ(due().size(), 2u);
+    must(store->heartbeat({"another node", 0, 1000}));
+
+    reopen();  // a rollback
+    start();
+    const Moved moved = must(store->move_path({0, kPath, "/user/moved"}));
+    EXPECT_EQ(moved.states, 2);
+    EXPECT_EQ(moved.messages, 3);
+}
+
+TEST_P(StoreMigrations, ConcurrentStartsApplyEachMigrationOnce) {
+    later.migrations.push_back(raise_version);
+    add_columns({"states"});
+    std::thread nodes[6];
+    for (std::thread &node : nodes) {
+        node = std::thread([this] { EXPECT_NO_THROW(must(start_later_release())); });
+    }
+    for (std::thread &node : nodes) {
+        commit({.posts = {post("a", "x")}});
+        node.join();
+    }
+    EXPECT_EQ(version_of_state(), 4);
+    EXPECT_EQ(data_of(due()), "xxxxxx");
+}
+
+TEST_P(StoreMigrations, FailedMigrationUndoesThoseBeforeIt) {
+    later.migrations.push_back(raise_version);
+    add_columns({"states", "missing"});
+    EXPECT_TRUE(fails(start_later_release(), "cannot migrate the store from format"));
+    EXPECT_EQ(version_of_state(), 3);
+    later.migrations.pop_back();
+    must(start_later_release());
+    EXPECT_EQ(version_of_state(), 4);
+}
+
+TEST_P(StoreMigrations, ReleaseIsLockedOutOnlyByTheOneAfterTheNext) {
+    later.migrations.push_back(raise_version);
+    const Migration drop{"DROP TABLE " + schema + "nodes", later.latest()};
+    later.migrations.push_back(drop);
+    EXPECT_TRUE(fails(start_later_release(), "upgrade one release at a time"));
+    EXPECT_EQ(version_of_state(), 3);
+
+    later.migrations.pop_back();
+    must(start_later_release());
+    reopen();
+    later.migrations.push_back(drop);
+    add_columns({"states"});
+    must(start_later_release());
+    EXPECT_FALSE(store->heartbeat({"node", 0, 1000}).ok());
+    EXPECT_TRUE(fails(store->open("shop"), "the store has format " + std::to_string(later.latest()) + " from Motet "));
+    EXPECT_FALSE(store->commit({claims}).ok());
+    EXPECT_TRUE(fails(another()->open(""), "use that release or the one before it"));
+}
+
+TEST_P(StoreMigrations, VisitorMigratesNothing) {
+    later.migrations.push_back(raise_version);
+    must(start_later_release(Opener::visitor));
+    later.for_visitors = later.latest();
+    EXPECT_TRUE(fails(start_later_release(Opener::visitor), "upgrade a member first"));
+    EXPECT_EQ(version_of_state(), 3);
+}
+
+TEST_P(StoreMigrations, MembersUseTheTableOfTheNextReleaseButNotOfALaterOne) {
+    migrate_members_instead();
+    const auto running = member();
+    must(running->run(join(1)));
+    add_columns({"clusters", "members", "clients"});
+    must(start_later_release());
+    must(member()->run(join(2)));
+    must(member()->read_keys({3, "a client", ""}));
+    EXPECT_EQ(must(running->run(join(1))).rows.size(), 2u);
+    EXPECT_EQ(must(running->read_keys({1, "", ""})).size(), 3u);
+
+    later.migrations.push_back({"DROP TABLE " + schema + "clients", later.latest()});
+    must(start_later_release());
+    EXPECT_TRUE(fails(member()->run(join(4)), "the table of members has format " + std::to_string(later.latest())));
+}
+
+class BlockedMigrations : public StoreMigrations {};
+INSTANTIATE_TEST_SUITE_P(Postgres, BlockedMigrations, testing::Values("Postgres"));
+
+TEST_P(BlockedMigrations, MigrationBehindADumpGivesWayToRunningNodes) {
+    PostgresConnection dump(url, 300 * kSecond);
+    must(dump.open());
+    must(dump.run_script("BEGIN; LOCK motet.states IN ACCESS SHARE MODE"));
+    add_columns({"states"});
+    EXPECT_TRUE(fails(start_later_release(Opener::node, 1), "lock timeout"));
+    commit({.saves = {save("a", "2")}});
+    dump.close();
+    must(start_later_release());
+    EXPECT_EQ(psql("SELECT extra FROM motet.states"), "7");
+}
+
+}  // namespace motet::store

@@ -1,0 +1,140 @@
+// Which paths are hosted, and how their rows move.
+#include <numeric>
+#include <set>
+
+#include "tests/unit/store/fixture.h"
+
+namespace motet::store {
+
+class StorePaths : public StoreFixture, public testing::WithParamInterface<const char *> {
+  protected:
+    static constexpr const char *kTarget = "/user/wallets";
+
+    void SetUp() override { create(GetParam()); }
+
+    std::string paths(const PathQuery &query = {}) {
+        std::string all;
+        for (const auto &[path, host] : must(store->list_paths(query))) {
+            all += path + "=" + host + " ";
+        }
+        return all;
+    }
+
+    // Returns a line for each state and each message, sorted.
+    std::string rows(const std::string &path) {
+        std::multiset<std::string> all;
+        StateQuery states;
+        MessageQuery messages;
+        states.path = messages.path = path;
+        for (const StoredState &row : must(store->list_states(states))) {
+            all.insert(row.actor.key + "=" + row.state.data + " ");
+        }
+        for (const StoredMessage &row : must(store->list_messages(messages))) {
+            EXPECT_EQ(row.row.partition, partition_of_key(row.message.actor.key, row.message.count));
+            all.insert(row.message.actor.key + "<" + row.message.data + " ");
+        }
+        return std::accumulate(all.begin(), all.end(), std::string());
+    }
+
+    // Takes the only claim that the fixture commits with.
+    void claim_target(int32_t count) {
+        claims = {{kTarget, 0, count, --last_owner, 0, "other"}};
+        must(store->claim(claims));
+    }
+
+    void commit_to_target(Batch batch) {
+        for (Save &each : batch.saves) {
+            each.actor.path = kTarget;
+        }
+        for (Reminder &each : batch.reminders) {
+            each.message.actor.path = kTarget;
+        }
+        for (Post &each : batch.posts) {
+            each.message.actor.path = kTarget;
+        }
+        commit(std::move(batch));
+    }
+};
+
+INSTANTIATE_TEST_SUITE_P(, StorePaths, testing::Values("Sqlite", "Postgres"),
+                         [](const auto &each) { return std::string(each.param); });
+
+TEST_P(StorePaths, RivalIsARunningNodeOfAnotherCluster) {
+    must(store->open("shop"));
+    claims = {{"/user/a", 0, 2, make_owner(7, UINT64_MAX), 0, "member"},
+              {"/user/a", 1, 2, make_owner(0, UINT64_MAX), 0, "plain"}};
+    must(store->claim(claims));
+    const auto rival = [&](const char *path, int32_t cluster) { return store->find_rival({0, path, cluster}).value(); };
+    must(store->heartbeat({"plain", 0, 2'000'000}));
+    EXPECT_EQ(rival("/user/a", 9).node, "");
+    must(store->heartbeat({"member", 0, 1'000'000}));
+    EXPECT_EQ(rival("/user/a", 9).node, "member");
+    EXPECT_GT(rival("/user/a", 9).left, 1000);
+    EXPECT_LE(rival("/user/a", 9).left, 1'000'000);
+    EXPECT_EQ(rival("/user/a", 7).node, "");
+    EXPECT_EQ(rival("/user/b", 9).node, "");
+    must(store->heartbeat({"member", 0, -1}));
+    EXPECT_EQ(rival("/user/a", 9).node, "");
+}
+
+TEST_P(StorePaths, PathIsHostedWhileItsNodeSendsHeartbeats) {
+    start(3);
+    EXPECT_EQ(paths(), "");
+    commit({.saves = {save("a", "1")}});
+    claim_target(1);
+    commit_to_target({.posts = {post("a", "p")}});
+    must(store->heartbeat({"node", 0, 1'000'000}));
+    EXPECT_EQ(paths(), "/user/accounts=node /user/wallets= ");
+    EXPECT_EQ(paths({0, "", false, 1}), "/user/accounts=node ");
+    EXPECT_EQ(paths({0, kPath}), "/user/wallets= ");
+    EXPECT_EQ(paths({0, "", true, 1}), "/user/wallets= ");
+    EXPECT_EQ(must(store->move_path({0, kPath, kTarget})).host, "node");
+    EXPECT_EQ(rows(kPath), "a=1 ");
+    must(store->heartbeat({"node", 0, -1}));
+    EXPECT_EQ(paths(), "/user/accounts= /user/wallets= ");
+}
+
+TEST_P(StorePaths, MoveTakesAllRowsAndFencesBothOwners) {
+    const std::string long_key(3000, 'k');
+    start(3);
+    commit({.saves = {save("a", "1"), save(long_key, "2")},
+            .reminders = {reminder("kept", 50, "r"), reminder("both", 50, "old")},
+            .posts = {post("a", "p", "id"), post("b", "q")}});
+    const std::vector<Claim> old_claims = claims;
+    claim_target(7);
+    commit_to_target({.reminders = {reminder("both", 50, "new")}});
+    const Moved moved = must(store->move_path({0, kPath, kTarget}));
+    EXPECT_EQ(std::pair(moved.states, moved.messages), std::pair(int64_t{2}, int64_t{3}));
+    EXPECT_FALSE(must(store->commit({old_claims, {save("a", "late")}})));
+    EXPECT_FALSE(must(store->commit({claims})));
+    claim_target(7);
+    commit_to_target({.reminders = {reminder("kept", 50, "s")}, .posts = {post("a", "again", "id")}});
+    EXPECT_EQ(rows(kPath), "");
+    EXPECT_EQ(rows(kTarget), "a<new a<p a<s a=1 b<q " + long_key + "=2 ");
+}
+
+TEST_P(StorePaths, MoveNeverReplacesAState) {
+    start(2);
+    commit({.saves = {save("a", "1"), save("b", "2")},
+            .reminders = {reminder("both", 50, "r")},
+            .posts = {post("a", "p"), post("b", "q")}});
+    claim_target(1);
+    commit_to_target({.saves = {save("a", "new")}, .reminders = {reminder("both", 50, "s")}});
+    const Moved refused = must(store->move_path({0, kPath, kTarget}));
+    EXPECT_EQ(refused.existing, 1);
+    EXPECT_EQ(refused.example, "a");
+    EXPECT_EQ(rows(kTarget), "a<s a=new ");
+    commit({});  // the claim stands
+    EXPECT_EQ(must(store->move_path({0, kPath, kTarget, true})).states, 1);
+    EXPECT_EQ(rows(kPath), "a<p a<r a=1 ");
+    EXPECT_EQ(rows(kTarget), "a<s a=new b<q b=2 ");
+}
+
+TEST_P(StorePaths, TargetThatWasNeverClaimedIsListed) {
+    start(2);
+    commit({.saves = {save("a", "1")}});
+    must(store->move_path({0, kPath, kTarget}));
+    EXPECT_EQ(paths(), "/user/wallets= ");
+}
+
+}  // namespace motet::store

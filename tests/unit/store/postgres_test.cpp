@@ -1,0 +1,256 @@
+#include <libpq-fe.h>
+#include <unistd.h>
+
+#include <future>
+
+#include "tests/soon.h"
+#include "tests/unit/store/fixture.h"
+
+namespace motet::store {
+
+class PostgresFaults : public StoreFixture {
+  protected:
+    using Session = std::unique_ptr<PGconn, decltype(&PQfinish)>;
+
+    void SetUp() override { create("Postgres"); }
+
+    static void server(const std::string &action) {
+        const int control = std::stoi(postgres_variable("POSTGRES_CONTROL"));
+        char done;
+        ASSERT_TRUE(dprintf(control, "%s\n", action.c_str()) > 0 && ::read(control, &done, 1) == 1);
+    }
+
+    Session session(const char *sql) {
+        Session opened(PQconnectdb(url.c_str()), PQfinish);
+        PQclear(PQexec(opened.get(), sql));
+        EXPECT_STREQ(PQerrorMessage(opened.get()), "");
+        return opened;
+    }
+
+    static bool soon_waiting(int sessions, const std::string &event) {
+        const std::string sql =
+            "SELECT count(*) FROM pg_stat_activity WHERE '" + event + "' IN (wait_event, wait_event_type)";
+        return soon([&] { return psql(sql) == std::to_string(sessions); });
+    }
+
+    // Runs a request on another connection. It repeats it after a lock timeout, which a slow machine can cause.
+    template <typename Request> auto in_background(Request request) {
+        return std::async(std::launch::async, [request, other = another()] {
+            for (;;) {
+                must(other->open("shop"));
+                if (auto result = request(*other); !fails(result, "lock timeout")) {
+                    return result;
+                }
+            }
+        });
+    }
+
+    // Defaults of the server that a store must not depend on.
+    void use_unsafe_defaults() {
+        url += "?options=-cdefault_transaction_isolation%3Dserializable%20-csynchronous_commit%3Doff%20-cclient_min_"
+               "messages%3Derror";
+        store = another();
+    }
+};
+
+TEST_F(PostgresFaults, NodesCreateOneSchemaAtOnce) {
+    use_unsafe_defaults();
+    std::vector<std::future<std::string>> nodes;
+    Session blocker = session("BEGIN; CREATE SCHEMA motet");
+    while (nodes.size() < 4) {
+        nodes.push_back(std::async(std::launch::async, [&] { return must(another()->open("shop")); }));
+    }
+    EXPECT_TRUE(soon_waiting(4, "Lock"));
+    blocker.reset();
+    for (auto &node : nodes) {
+        const std::string id = node.get();
+        EXPECT_EQ(id, psql("SELECT id FROM motet.store"));
+    }
+}
+
+TEST_F(PostgresFaults, UserNeedsOnlyItsPasswordAndSchema) {
+    psql("DROP USER IF EXISTS shop; CREATE USER shop PASSWORD 'right'");
+    url += "?user=shop&password=secret";
+    const auto wrong = another()->open("shop");
+    EXPECT_TRUE(fails(wrong, "password authentication failed"));
+    EXPECT_FALSE(fails(wrong, "secret"));
+    url += "&password=right";
+    EXPECT_TRUE(fails(another()->open("shop"), "permission denied"));
+    psql("CREATE SCHEMA motet AUTHORIZATION shop");
+    reopen();
+    start();
+    commit({.saves = {save("a", "1")}, .posts = {post("a", "1", "once")}});
+}
+
+TEST_F(PostgresFaults, TriesEachHostAndNamesItsFault) {
+    url.insert(url.find('@') + 1, "127.0.0.1:1,");
+    reopen();
+    url += "?options=-cdefault_transaction_read_only%3Don";
+    const auto refused = another()->open("shop");
+    EXPECT_TRUE(fails(refused, "host 1: connection to server at \"127.0.0.1\", port 1 failed"));
+    EXPECT_TRUE(fails(refused, "host 2: the server does not accept writes"));
+}
+
+// A pooler can keep a connection while its server becomes a standby.
+TEST_F(PostgresFaults, QueriesFailWhenTheServerStopsAcceptingWrites) {
+    start();
+    psql("ALTER SYSTEM SET default_transaction_read_only = on; SELECT pg_reload_conf()");
+    EXPECT_TRUE(soon([&] { return bool(fails(store->load({}), "does not accept writes")); }));
+    psql("ALTER SYSTEM RESET default_transaction_read_only");
+    server("restart");
+}
+
+TEST_F(PostgresFaults, RefusesANewerFormat) {
+    start();
+    psql("UPDATE motet.store SET format = 99");
+    EXPECT_TRUE(fails(store->open("shop"), "has format 99"));
+}
+
+TEST_F(PostgresFaults, DroppedSchemaWaitsForItsBackup) {
+    start();
+    commit({.saves = {save("a", "1")}, .posts = {post("a", "2")}});
+    shell("pg_dump --schema=motet --format=custom --file=" + file + " $POSTGRES_URL");
+    psql("DROP SCHEMA motet CASCADE");
+    EXPECT_TRUE(fails(store->commit({claims}), "does not exist"));
+    EXPECT_TRUE(fails(store->open("shop"), "erased"));
+    shell("pg_restore --single-transaction --dbname=$POSTGRES_URL " + file);
+    must(store->open("shop"));
+    commit({.posts = {post("a", "3")}});
+    EXPECT_EQ(load("a") + data_of(due()), "123");
+}
+
+TEST_F(PostgresFaults, CommitsOutliveTheServer) {
+    use_unsafe_defaults();
+    start();
+    for (const char *end : {"stop", "kill"}) {
+        commit({.saves = {save("a", end)}});
+        server(end);
+        EXPECT_FALSE(store->commit({claims}).ok());
+        EXPECT_TRUE(fails(store->open("shop"), "Connection refused"));
+        server("start");
+        must(store->open("shop"));
+        EXPECT_EQ(load("a"), end);
+    }
+}
+
+TEST_F(PostgresFaults, PausedServerCausesTimeouts) {
+    start();
+    std::unique_ptr<Store> impatient;
+    Nanos timeout = 100 * kMillisecond;
+    ASSERT_TRUE(soon([&] { return (impatient = must(make_store(url, timeout *= 2)))->open("shop").ok(); }));
+    server("pause");
+    EXPECT_TRUE(fails(impatient->commit({claims}), "store.timeout"));
+    EXPECT_TRUE(fails(impatient->open("shop"), "store.timeout"));
+    server("resume");
+    EXPECT_TRUE(soon([&] { return must(store->check(claims)).at(0).version == 1; }));
+}
+
+TEST_F(PostgresFaults, CheckWaitsForAnInterruptedCommit) {
+    start();
+    psql("CREATE FUNCTION motet.hold() RETURNS trigger LANGUAGE plpgsql SET lock_timeout = 0 AS "
+         "'BEGIN PERFORM pg_advisory_xact_lock(1); RETURN NULL; END';"
+         "CREATE TRIGGER hold AFTER INSERT ON motet.states EXECUTE FUNCTION motet.hold()");
+    Session blocker = session("SELECT pg_advisory_lock(1)");
+    auto writing = std::async(std::launch::async, [&] { return store->commit({claims, {save("a", "1")}}); });
+    EXPECT_TRUE(soon_waiting(1, "Lock"));
+    store->interrupt();
+    EXPECT_TRUE(fails(writing.get(), "interrupted"));
+    auto checking = in_background([&](Store &other) { return other.check(claims); });
+    EXPECT_TRUE(soon_waiting(2, "Lock"));
+    blocker.reset();
+    EXPECT_EQ(must(checking.get()).at(0).version, 1);
+}
+
+// The client stops before the message Sync, which would end the transaction of an ordinary statement.
+TEST_F(PostgresFaults, StoppedClientHoldsNoLock) {
+    start();
+    const Session stopped = session("");
+    ASSERT_EQ(PQenterPipelineMode(stopped.get()), 1);
+    const std::string held = psql("SELECT array_agg(claims) FROM motet.claims");
+    const char *value = held.c_str();
+    PQsendQueryParams(
+        stopped.get(),
+        "CALL motet.commit($1, '{}', '{}', '{}', '{}', '{}', '{}', '{}', '{}', '{}', '{}', 0, 0, 0, NULL)", 1, nullptr,
+        &value, nullptr, nullptr, 0);
+    PQsendFlushRequest(stopped.get());
+    PQclear(PQgetResult(stopped.get()));
+    start(2);
+    EXPECT_EQ(claims[0].version, 1);
+}
+
+TEST_F(PostgresFaults, PostDuringAChangeOfTheCountIsFound) {
+    use_unsafe_defaults();
+    start();
+    Session blocker = session("BEGIN; LOCK motet.once");  // the sender waits after it has read the count
+    auto sending = in_background([&](Store &other) { return other.commit({.posts = {post("a", "1", "once")}}); });
+    EXPECT_TRUE(soon_waiting(1, "Lock"));
+    std::vector<Claim> next{{kPath, 0, 7, 1}};
+    auto claiming = in_background([&](Store &other) { return other.claim(next); });
+    EXPECT_TRUE(soon_waiting(2, "Lock"));
+    auto later = in_background([&](Store &other) { return other.commit({.posts = {post("a", "1")}}); });
+    EXPECT_TRUE(soon_waiting(3, "Lock"));
+    blocker.reset();
+    EXPECT_TRUE(must(sending.get()) && must(later.get()));
+    must(claiming.get());
+    start(7);
+    EXPECT_EQ(data_of(due()), "11");
+}
+
+TEST_F(PostgresFaults, FloorHidesNeitherALateCommitNorARetriedPost) {
+    start();
+    commit({.backlogs = {{{kPath, "a"}, 0, kAtClaim}}, .posts = {post("b", "parked")}});
+    commit({.attempts = {parking(due().at(0), "no")}});
+    const Session late = session("BEGIN; SELECT pg_current_xact_id(); "
+                                 "INSERT INTO motet.messages (path, part, due, key, count, data, hash, size) "
+                                 "VALUES ('/user/accounts', 0, 0, 'b', 1, 'late', 2, 1)");
+    const auto gather = [&] {
+        for (int i = 0; i < 3; ++i) {
+            commit({.posts = {post("a", "")}, .gathers = {{kPath, 0, 9}}});
+        }
+    };
+    gather();
+    PQclear(PQexec(late.get(), "COMMIT"));
+    gather();
+    EXPECT_EQ(data_of(due()), "late");
+    commit({.handled = {row_of(due().at(0))}});
+    EXPECT_TRUE(soon([&] { return gather(), psql("SELECT id > 8 FROM motet.floors") == "t"; }));
+    EXPECT_EQ(must(store->retry({})), 1);
+    EXPECT_EQ(data_of(due()), "parked");
+}
+
+TEST_F(PostgresFaults, CommitWithoutItsStandbyIsNotConfirmed) {
+    use_unsafe_defaults();
+    start();
+    psql("ALTER SYSTEM SET synchronous_standby_names = 'absent'");
+    server("restart");
+    auto writing = in_background([&](Store &other) { return other.commit({claims}); });
+    const auto cancel = [] {
+        EXPECT_TRUE(soon_waiting(1, "SyncRep"));
+        psql("SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'");
+    };
+    cancel();
+    EXPECT_TRUE(fails(writing.get(), "standby"));
+    auto checking = in_background([&](Store &other) { return other.check(claims); });
+    cancel();
+    EXPECT_TRUE(fails(checking.get(), "standby"));
+    psql("ALTER SYSTEM RESET synchronous_standby_names");
+    server("restart");
+}
+
+TEST_F(PostgresFaults, FailedWriteStoresAndPrintsNothing) {
+    start();
+    psql("CREATE FUNCTION motet.fail() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE WARNING 'soon'; RAISE "
+         "disk_full; END $$;"
+         "CREATE TRIGGER fail AFTER INSERT ON motet.messages EXECUTE FUNCTION motet.fail()");
+    const Batch batch{.claims = claims, .saves = {save("a", "1")}, .posts = {post("a", "2", "once")}};
+    testing::internal::CaptureStderr();
+    EXPECT_TRUE(fails(store->commit(batch), "disk_full"));
+    EXPECT_EQ(testing::internal::GetCapturedStderr(), "");
+    psql("DROP FUNCTION motet.fail CASCADE");
+    must(store->open("shop"));
+    EXPECT_EQ(load("a"), "none");
+    commit(batch);
+    EXPECT_EQ(load("a") + data_of(due()), "12");
+}
+
+}  // namespace motet::store
