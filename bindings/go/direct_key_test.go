@@ -276,7 +276,7 @@ func TestAnEntityKnowsItsLastingReference(t *testing.T) {
 	if self := next(t, seen).(*Ref); !self.Equal(room) || self.String() != "rooms/a%20b" || self.Name() != "a b" {
 		t.Errorf("%v is not %v", self, room)
 	}
-	wantNext(t, seen, "singleton")
+	wantNext(t, seen, "instance")
 	wantParts(t, next(t, seen).(error).Error(), "rooms/a%20b is an entity")
 	if _, err := system.Entity("rooms", ""); err == nil || !strings.Contains(err.Error(), "the key is empty") {
 		t.Error(err)

@@ -69,7 +69,7 @@ Status spawn_below(Cell &parent, const motet_props_t *props, const char *name, c
 }
 
 Status not_of_this_node(const motet_ref_t *parent) {
-    return {Code::INVALID, "parent " + to_ref(parent)->full_path() + " is not an actor of this node"};
+    return {Code::INVALID, "parent " + to_ref(parent)->public_full_path() + " is not an actor of this node"};
 }
 
 // Returns a status as a number. Keeps its message for the failure that the handler may return.

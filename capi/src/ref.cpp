@@ -46,7 +46,7 @@ int64_t motet_ref_path(const motet_ref_t *ref, char *buffer, size_t capacity) {
             return MOTET_E_INVALID;
         }
         as_ref(ref)->add_holder();  // the receiver of a message with this path can reply to it
-        return copy_text(as_ref(ref)->public_full_path(), buffer, capacity);
+        return copy_text(as_ref(ref)->resolvable_path(), buffer, capacity);
     });
 }
 
@@ -72,7 +72,7 @@ int32_t motet_ref_equal(const motet_ref_t *left, const motet_ref_t *right) {
 
 uint64_t motet_ref_hash(const motet_ref_t *ref) {
     return guard_or(uint64_t{0}, [&]() -> uint64_t {
-        return ref == nullptr ? 0 : std::hash<std::string>()(as_ref(ref)->public_full_path());
+        return ref == nullptr ? 0 : std::hash<std::string>()(as_ref(ref)->resolvable_path());
     });
 }
 
@@ -124,7 +124,7 @@ int32_t motet_ref_notify_writable(const motet_ref_t *target, size_t size, const 
         }
         const auto tell = [target = motet::Ref(to_ref(target)), actor = motet::Ref(to_ref(actor))](Code code) {
             actor->deliver(motet::patiently([&] {
-                const std::string error = code == Code::OK ? "" : target->path() + " does not become writable";
+                const std::string error = code == Code::OK ? "" : target->public_path() + " does not become writable";
                 return motet::Envelope::certain(motet::types::writable, motet::encode_failure(code, error),
                                                 target.get(), {});
             }));

@@ -114,7 +114,7 @@ Result<Ptr<Node>> motet::capi::find_node(const motet_system_t *system) {
 Status motet::capi::check_subscriber(const motet::System &system, const motet_ref_t *subscriber) {
     const motet::Cell *actor = to_cell(subscriber);
     if (actor == nullptr || &actor->system() != &system) {
-        return {Code::INVALID, "subscriber " + to_ref(subscriber)->full_path() +
+        return {Code::INVALID, "subscriber " + to_ref(subscriber)->public_full_path() +
                                    " is not an actor of this system; only these receive its events"};
     }
     return {};

@@ -180,7 +180,7 @@ static void an_entity_is_found_only_by_its_key(void) {
 
     motet_ref_t *parent = NULL;
     CHECK_OK(motet_ref_parent(entity.self, &parent));
-    CHECK_CODE(9, motet_ref_name(parent, field, sizeof field)); /* singleton */
+    CHECK_CODE(8, motet_ref_name(parent, field, sizeof field)); /* instance */
     motet_ref_free(parent);
     CHECK((state_of(entity.self) & MOTET_DIRECT_FENCED) != 0);
     CHECK_CODE(0, motet_direct_actor(polled.dispatcher, entity.self));
@@ -217,7 +217,7 @@ static void no_direct_message_passes_one_that_waits_at_a_proxy(void) {
     polled_t polled = begin_cluster();
     motet_ref_t *orders = host_entities(&polled, "0s");
     const made_t entity = start_entity(&polled, orders);
-    const char *const proxies[] = {"/user/orders/0", "/user/orders/0/singleton"};
+    const char *const proxies[] = {"/user/orders/$proxy-0", "/user/orders/$proxy-0/instance"};
     for (size_t i = 0; i < 2; i++) {
         motet_ref_t *proxy = NULL;
         CHECK_OK(motet_system_ref(polled.system, proxies[i], &proxy));

@@ -53,7 +53,7 @@ unreachable: it does not answer
 
 stuck: accounts/c17 has handled bank.Pay for 252 s
   node   motet.tcp://bank@10.0.0.1:2552
-  actor  /user/accounts/3/singleton/c17
+  actor  accounts/c17
   trace  4bf92f35
     main.pay
      bank.go:41

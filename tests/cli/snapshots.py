@@ -32,7 +32,7 @@ def accounts(**fields):
     }
 
 
-C17 = {"actor": "/user/accounts/3/singleton/c17", "group": "/user/accounts", "key": "c17"}
+C17 = {"actor": "accounts/c17", "group": "/user/accounts", "key": "c17"}
 SNAPSHOT = {
     "system": "bank",
     "node": address(1),

@@ -118,7 +118,7 @@ TEST(PartitionParts, PathAndKeyReachAnActorInside) {
     cluster.run_for(10 * kSecond);
     for (int key = 0; key < 10; ++key) {
         const std::string path = cluster.locate(*shops[0], key, "cart/items");
-        EXPECT_TRUE(path.ends_with("/singleton/" + std::to_string(key) + "/cart/items")) << path;
+        EXPECT_TRUE(path.ends_with("/instance/" + std::to_string(key) + "/cart/items")) << path;
         EXPECT_EQ(cluster.locate(*shops[1], key) + "/items", path);
     }
     EXPECT_PRED2(has_part, cluster.locate(*shops[2], 1, "cart/basket"), "it has no child \"basket\"");
@@ -152,7 +152,37 @@ TEST(PartitionParts, NameWithoutAHostIsForgottenAndCanStillGetOne) {
     cluster.run_for(kSecond);
     EXPECT_TRUE(EntityDirectory::of(system).take_entries().empty());
     const Ptr<Cell> host = cluster.spawn(1, "shop", {{"entities", "on"}}).value();
-    EXPECT_PRED2(has_part, cluster.ask(*entity, locate, {}), "/singleton/a");
+    EXPECT_PRED2(has_part, cluster.ask(*entity, locate, {}), "/instance/a");
+}
+
+TEST(PartitionParts, ErrorsAndDeadLettersOfAnEntityShowNoProxy) {
+    CartCluster cluster(1);
+    const Ptr<Cell> host = cluster.spawn(1, "shop", {{"entities", "on"}}).value();
+    cluster.run_for(10 * kSecond);
+    System &sender = cluster.nodes[2]->system();
+    const Ref entity = EntityRef::make(sender, "shop", "7").value();
+    std::string texts = cluster.ask(*entity, types::child_envelope, CartCluster::envelope(7, "cart/basket"));
+    cluster.items_wait = true;
+    texts += cluster.ask(*entity, types::child_envelope, CartCluster::envelope(7, "cart/items"));
+    EXPECT_PRED2(has_part, texts, "ask to shop/7/cart: it has no child");
+    EXPECT_PRED2(has_part, texts, "its message is at shop/7 on ");
+
+    host->deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
+    texts += cluster.ask(*entity, types::child_envelope, CartCluster::envelope(7, "cart"));
+    size_t letters = 0;
+    for (System *system : {&host->system(), &sender}) {
+        for (const DeadLetterBody &letter : system->dead_letters().recent()) {
+            ++letters;
+            texts += ' ' + letter.target + ' ' + letter.sender;
+            for (const std::string &hop : letter.hops.first) {
+                texts += ' ' + hop;
+            }
+        }
+    }
+    EXPECT_GE(letters, 2u);
+    for (const char *word : {"singleton", "proxy", "/instance", "$entities"}) {
+        EXPECT_FALSE(has_part(texts, word)) << texts;
+    }
 }
 
 TEST(PartitionParts, ChildrenLoseNoMessageInAMove) {

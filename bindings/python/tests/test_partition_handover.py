@@ -348,7 +348,7 @@ def test_only_a_broadcast_reaches_several_entities():
         assert await receivers(system.entity("workers", 7), order(1)) == ["7"]
         assert await receivers(system.entity("workers", "bob"), Work("ada")) == ["bob"]
         assert await receivers(host, motet.router.Broadcast(Work("cy"))) == ["7", "ada", "bob"]
-        for target in host, await system.resolve("/user/workers/0/singleton"):
+        for target in host, await system.resolve("/user/workers/$proxy-0/instance"):
             with pytest.raises(motet.InvalidError, match="it names no entity"):
                 await target.ask(Work("ada"), 60)
 

@@ -9,7 +9,7 @@
 namespace motet {
 
 // The child of a proxy, on the node where the partition or singleton runs.
-inline constexpr const char *kInstanceName = "singleton";
+inline constexpr const char *kInstanceName = "instance";
 
 // Returns the local path that a proxy, or its parent, has on the nodes that can run it.
 std::string shared_path(std::string local_path);

@@ -52,11 +52,11 @@ void Senders::forget_ended(const View &view) {
                   [&view](const auto &entry) { return !can_answer(view, view.state.living_at(entry.first)); });
 }
 
-void Senders::report(Context &context) const {
+void Senders::report(Context &context, const std::string &partition) const {
     System &system = context.system();
     if (const std::optional<std::string> more = system.log().admit("recalls", system.clock().mono())) {
-        system.log().warning(context.self().path() + " must move to another node, but still waits for the last " +
-                             "messages of " + by_node_.begin()->first.text() + *more);
+        system.log().warning(partition + " must move to another node, but still waits for the last " + "messages of " +
+                             by_node_.begin()->first.text() + *more);
     }
 }
 

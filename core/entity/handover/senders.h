@@ -28,7 +28,7 @@ class Senders {
     void forget_ended(const View &view);
 
     // Logs that the actor still waits for a sender. REQUIRES: !empty().
-    void report(Context &context) const;
+    void report(Context &context, const std::string &partition) const;
 
     bool empty() const { return by_node_.empty(); }
 

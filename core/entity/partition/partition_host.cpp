@@ -311,10 +311,8 @@ static std::string describe_cause(const LocalPartition &partition) {
 
 static std::string describe_wait(const PartitionsReport &report, const LocalPartition &longest, size_t partitions) {
     const std::string cause = describe_cause(longest);
-    const std::string what =
-        report.count == 0 ? "the singleton " : "partition " + std::to_string(longest.number) + " of ";
     return std::to_string(report.waiting) + " messages have waited up to " +
-           std::to_string(report.longest_wait / kSecond) + " s for " + what + report.group +
+           std::to_string(report.longest_wait / kSecond) + " s for " + longest.describe() +
            (partitions > 1 ? " and " + std::to_string(partitions - 1) + " more" : "") + ": " + cause;
 }
 

@@ -337,10 +337,10 @@ bool PartitionProxy::carry_out(Context &context, Machine::Effect effect) {
         break;
     case Machine::Effect::report_slow:
         if (machine_.state() == Machine::State::draining) {
-            senders_.report(context);
+            senders_.report(context, partition_->describe());
         } else if (!partition_->ends()) {  // otherwise the parent of the entities names the slow ones
             context.system().log().warning(
-                actor_->full_path() + " must stop, because it moves to another node, but still runs after " +
+                partition_->describe() + " must stop, because it moves to another node, but still runs after " +
                 std::to_string(Machine::kPatience / kSecond) + " s: the next one waits for that");
         }
         break;
@@ -407,12 +407,11 @@ bool PartitionProxy::acquire(Context &context) {
     }
     Result<Ptr<Cell>> made = starter_->start(context.self(), partition_, ActorName::of(kInstanceName));
     if (!made.ok()) {
-        system.log().error(context.self().full_path() + ": the singleton cannot begin: " + made.status().message());
+        system.log().error(partition_->describe() + " cannot start: " + made.status().message());
         return false;
     }
-    system.log().write(partition_->allocator->of_singleton() ? LogLevel::info : LogLevel::debug, [&] {
-        return context.self().path() + ": the singleton of the cluster is on this node from now on";
-    });
+    system.log().write(partition_->allocator->of_singleton() ? LogLevel::info : LogLevel::debug,
+                       [&] { return partition_->describe() + " runs on this node from now on"; });
     ++partition_->allocator->starts;
     actor_ = std::move(made.value());
     context.self().watch(*actor_);

@@ -172,11 +172,12 @@ Result<Ptr<Cell>> spawn_partitions(Ptr<PartitionHost> all, Ptr<Cluster> cluster,
     if (!router.ok()) {
         return router;
     }
+    const std::string prefix(settings.entities ? kProxyPrefix : "");
     std::vector<Routee> proxies;
     for (const Ptr<LocalPartition> &local : locals) {
         Result<Ptr<Cell>> made =
             system.spawner().create(*router.value(), proxy_props(all, cluster, local, *starter->actor, starter),
-                                    ActorName::of(std::to_string(local->number)));
+                                    ActorName::of(prefix + std::to_string(local->number)));
         if (!made.ok()) {
             router.value()->deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
             return made;

@@ -350,6 +350,11 @@ std::optional<Handover::Names> Allocator::ask_for(size_t number) {
     return std::move(released->elsewhere);
 }
 
+std::string LocalPartition::describe() const {
+    return (allocator->of_singleton() ? "the singleton " : "partition " + std::to_string(number) + " of ") +
+           allocator->path();
+}
+
 bool LocalPartition::is_free() {
     std::optional<Names> busy = allocator->ask_for(number);
     const std::lock_guard lock(mutex_);

@@ -149,6 +149,9 @@ class LocalPartition final : public RefCounted {
 
     Assignment assignment() const { return allocator->assignment_of(number); }
 
+    // Returns "the singleton /user/till", or "partition 17 of /user/accounts".
+    std::string describe() const;
+
     // Returns whether it may start here. elsewhere() then returns the actors that must first end on other nodes.
     bool is_free();
     Names elsewhere() const;

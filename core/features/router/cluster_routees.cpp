@@ -71,7 +71,7 @@ std::vector<Routee> ClusterRoutees::make_missing(Cell &self) {
             }
             Result<Routee> routee = make_routee_(self, node, number);
             if (!routee.ok()) {
-                self.system().log().warning(self.full_path() + ": no routee at " + node.text() + ": " +
+                self.system().log().warning(self.public_full_path() + ": no routee at " + node.text() + ": " +
                                             routee.status().message());
                 continue;
             }

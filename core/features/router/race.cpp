@@ -100,7 +100,7 @@ void Race::ended(Status status, Envelope *answer) {
     } else if (failed) {
         (void)if_memory_allows([&] {  // otherwise the caller gets a timeout
             fail(*question_, status.code(),
-                 router_->path() + ": none of its " + std::to_string(routees_.size()) +
+                 router_->public_path() + ": none of its " + std::to_string(routees_.size()) +
                      " routees has answered; the last: " + status.message(),
                  *router_);
         });

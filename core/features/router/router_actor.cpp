@@ -205,7 +205,7 @@ void RouterActor::resize(int64_t change) {
     if (wanted > now) {
         Status grown = grow(self_, router_, make_routee_, wanted - now);
         if (!grown.ok()) {
-            self_.system().log().warning(self_.full_path() + ": the pool did not grow: " + grown.message());
+            self_.system().log().warning(self_.public_full_path() + ": the pool did not grow: " + grown.message());
         }
         return;
     }

@@ -209,7 +209,7 @@ void GivenJobs::close(const ActorRef &proxy, const std::string &reason, bool was
     unfinished_streams_ = 0;
     unfinished_bytes_ = 0;
     lock.unlock();
-    const std::string text = "ask to " + proxy.path() + ": " + reason;
+    const std::string text = "ask to " + proxy.public_path() + ": " + reason;
     const auto fail = [&](const ActorRef *ask, const TraceContext &trace, Code code) {
         if (ask && ask->awaits_answer()) {
             Ask::fail(ask, trace, code, text + (code == Code::FAILED ? "" : "; the handler had not begun"), &proxy);

@@ -198,7 +198,7 @@ void Worker::update() {
         }
         System &system = proxy->system();
         for (const auto &[level, line] : effects.log) {
-            system.log().write(level, [&, &text = line] { return proxy->path() + ": " + text; });
+            system.log().write(level, [&, &text = line] { return proxy->public_path() + ": " + text; });
         }
         if (effects.stop || !effects.fail.empty()) {
             proxy->deliver_system(patiently([&] {

@@ -155,7 +155,7 @@ Status WorkerProcess::start() {
     const std::string id = command.environment[Channel::kVariable] = Channel::identify(of_worker.descriptor());
     command.environment.emplace("PYTHONUNBUFFERED", "1");  // otherwise Python holds back lines that it writes to a pipe
     started = child_.start(command, of_worker.descriptor(), Channel::kVariable + ("=" + id));
-    log_.prefix = proxy_->path().substr(system.address().text().size()) + " [" + std::to_string(child_.id()) + "]: ";
+    log_.prefix = without_proxies(proxy_->tree().local_path()) + " [" + std::to_string(child_.id()) + "]: ";
     publish([&](State &state) { state.pid = child_.id(); });
     if (settings_->start_timeout > 0) {
         ready_by_ = clock_.mono() + std::min(settings_->start_timeout, kNever / 2);

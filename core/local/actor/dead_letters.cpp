@@ -49,25 +49,33 @@ static bool is_expendable(TypeId type, const char *name) {
            ((type == 0 || type >= types::first_user) && name && is_engines(name));
 }
 
-// A message for an entity can end at any station on its way, such as "/user/rooms/6". Its sender knows none
-// of them, so the entity is named instead. Returns an empty text for other targets.
-static std::string entity_behind(const Envelope &message, const std::string &target) {
-    const std::string_view entity = addressed_entity(message);
-    if (entity.empty() && target.find(kEntitiesPrefix) == std::string::npos) {
-        return {};
+// Returns the receiver of a message as its sender knows it. One for an entity can end at any proxy on its way, or at
+// the path that the entity has in a frame.
+static std::string public_target(const Envelope &message, const std::string &place) {
+    std::string target = without_proxies(place);
+    if (const std::string_view entity = addressed_entity(message);
+        !entity.empty() &&
+        target.substr(0, target.find('#')).ends_with(host_path(entity.substr(0, entity.find('/'))))) {
+        return std::string(entity);
     }
-    const Result<ActorPath> path = ActorPath::parse(target);
-    if (!path.ok()) {
-        return {};
+    if (target.find(kEntitiesPrefix) != std::string::npos) {
+        if (const Result<ActorPath> path = ActorPath::parse(target); path.ok() && path.value().is_entity()) {
+            return path.value().elements[1] + '/' + path.value().elements[2];
+        }
     }
-    const std::vector<std::string> &names = path.value().elements;
-    if (path.value().is_entity()) {
-        return names[1] + '/' + names[2];
-    }
-    const std::string name(entity.substr(0, entity.find('/')));
-    const bool is_station = (names.size() == 3 || names.size() == 4) && names[0] == "user" &&
-                            (names[1] == name || names[1] == std::string(kSenderPrefix) + name);
-    return is_station ? std::string(entity) : "";
+    return target;
+}
+
+// Leaves out the proxies of entities. They are hops only of messages that have waited there.
+static Hops public_hops(const Envelope &message) {
+    Hops hops = message.hops();
+    const auto is_proxy = [](const std::string &hop) {
+        const std::string shown = without_proxies(hop);
+        return shown != hop && shown.find("/user/") != std::string::npos;
+    };
+    hops.all -= static_cast<uint16_t>(std::erase_if(hops.first, is_proxy));
+    std::ranges::transform(hops.first, hops.first.begin(), without_proxies);
+    return hops;
 }
 
 Code DeadLetters::take(Envelope *envelope, Code cause, const std::string &place, uint64_t limit, std::string_view why,
@@ -84,9 +92,7 @@ Code DeadLetters::take(Envelope *envelope, Code cause, const std::string &place,
         envelope->destroy();
         return cause;
     }
-    std::string entity;
-    (void)if_memory_allows([&] { entity = entity_behind(*envelope, place); });
-    const std::string &target = entity.empty() ? place : entity;
+    const std::string target = public_target(*envelope, place);
     (void)if_memory_allows([&] {
         // A timeout races with the timer of the ask, so its text begins like that of Ask::time_out().
         const char *name = cause == Code::TIMEOUT ? type_name() : nullptr;
@@ -103,7 +109,7 @@ Code DeadLetters::take(Envelope *envelope, Code cause, const std::string &place,
                     envelope->sender() ? envelope->sender()->public_path() : "",
                     envelope->payload().size(),
                     envelope->trace(),
-                    envelope->hops(),
+                    public_hops(*envelope),
                     limit};
             keep(body);
             system_.monitor().note_lost(cause, target, body.type);

@@ -19,10 +19,6 @@ namespace motet {
 
 class Cell;
 
-// A member that only sends to the entities "rooms" has its proxies below "/user/$entities-rooms". So the program can
-// still host them later, below "/user/rooms".
-constexpr std::string_view kSenderPrefix = "$entities-";
-
 // Returns "/user/rooms", the path of the actor that stands for the entities with a name on each of their hosts.
 inline std::string host_path(std::string_view name) { return std::string("/user/").append(name); }
 

@@ -280,7 +280,7 @@ void apply_outcome(Cell &cell, Envelope *message, Code code, std::string_view te
         message->destroy();
     } else if (code == Code::UNHANDLED && type == types::terminated) {
         const std::string reason = patiently(
-            [&] { return "it watches " + message->sender()->full_path() + " and does not handle Terminated"; });
+            [&] { return "it watches " + message->sender()->public_full_path() + " and does not handle Terminated"; });
         fail_with_message(cell, message, code, reason);
     } else if (is_declined(code) && !is_signal(type)) {
         cell.system().dead_letters().take(message, code, cell, 0, text);

@@ -30,6 +30,19 @@ inline std::string with_incarnation(std::string path, uint64_t incarnation) {
 // A node also has each entity at a path of its own, "/entities/rooms/a". That is the form of an entity in a frame.
 constexpr std::string_view kEntitiesPrefix = "/entities/";
 
+// A member that only sends to the entities "rooms" has its proxies below "/user/$entities-rooms". So the program can
+// still host them later, below "/user/rooms".
+constexpr std::string_view kSenderPrefix = "$entities-";
+
+// In the tree, two actors of the engine stand between entities and their host: "/user/rooms/$proxy-6/instance/a". The
+// name of the first begins with this prefix.
+constexpr std::string_view kProxyPrefix = "$proxy-";
+
+// Returns a path as errors, traces and the console show it, without those two actors, which no program has created. An
+// entity or its descendant becomes "rooms/a" or "rooms/a/cart", and the two themselves become their host,
+// "/user/rooms". Other paths stay as they are.
+std::string without_proxies(std::string path);
+
 // An ask is a ref too, to which its reply is sent. Until then, it counts the holders of its message. These are
 // mailboxes in which the message waits, and actors that have handled it and can still reply.
 class ActorRef : public RefCounted {
@@ -69,16 +82,19 @@ class ActorRef : public RefCounted {
     // Returns "rooms/a" for the ref of an entity, and for each of its instances. It is empty for all other refs.
     virtual std::string lasting_path() const { return {}; }
 
-    // Return path() and full_path() as programs and operators see them. For an entity, both are its lasting path. The
-    // engine itself watches and supervises instances, so it keeps using their places in the tree.
-    std::string public_path() const {
-        std::string lasting = lasting_path();
-        return lasting.empty() ? path() : lasting;
-    }
-    std::string public_full_path() const {
+    // Returns the text by which a program finds this ref again: the lasting path of an entity, and otherwise
+    // full_path(). The engine itself watches and supervises instances, so it keeps using their places in the tree.
+    std::string resolvable_path() const {
         std::string lasting = lasting_path();
         return lasting.empty() ? full_path() : lasting;
     }
+
+    // Return path() and full_path() for errors, traces and logs; see without_proxies().
+    std::string public_path() const {
+        std::string lasting = lasting_path();
+        return lasting.empty() ? without_proxies(path()) : lasting;
+    }
+    std::string public_full_path() const { return without_proxies(resolvable_path()); }
 
     // Returns whether both name the same incarnation of the same actor.
     static bool same(const ActorRef &left, const ActorRef &right) {

@@ -70,7 +70,7 @@ std::string describe(const TypeTable &types, TypeId type, Bytes payload) {
 
 std::string describe(const TypeTable &types, const Envelope &envelope) {
     return describe(types, envelope.type(), envelope.payload()) + " from " +
-           (envelope.sender() ? envelope.sender()->path() : "no sender");
+           (envelope.sender() ? envelope.sender()->public_path() : "no sender");
 }
 
 }  // namespace motet

@@ -37,7 +37,7 @@ std::string line_of(std::string_view text, size_t most) {
 
 std::string name_with_node(const Cell &actor) {
     const ActorId id = ActorMonitor::id_of(actor);
-    if (!id.key.empty()) {
+    if (!id.path.starts_with('/')) {  // an entity, or an actor below one
         return line_of(id.text() + " on " + actor.system().address().text(), wire::Trail::kMaxName);
     }
     return line_of(actor.system().address().text() + id.path, wire::Trail::kMaxName);

@@ -166,7 +166,8 @@ ActorId ActorMonitor::id_of(const Cell &actor) {
     while (entity->parent() && entity->parent()->state().tag().is_entity) {
         entity = entity->parent();
     }
-    return {actor.tree().local_path(), tag.group == 0 ? "" : actor.system().monitor().groups_.name(tag.group),
+    return {without_proxies(actor.tree().local_path()),
+            tag.group == 0 ? "" : actor.system().monitor().groups_.name(tag.group),
             tag.is_entity ? unescape_name(entity->name()) : ""};
 }
 
@@ -369,7 +370,7 @@ Nanos ActorMonitor::hang_time() const {
 }
 
 std::string ActorMonitor::describe(const Cell &actor) const {
-    const std::string path = actor.tree().local_path();
+    const std::string path = without_proxies(actor.tree().local_path());
     const int64_t waiting = top_actors_.waiting(actor);
     const std::lock_guard lock(mutex_);
     for (const HandlerReport &seen : findings_.report.handlers) {

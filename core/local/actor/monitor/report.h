@@ -38,7 +38,7 @@ struct GroupReport {
 
 // Names an actor.
 struct ActorId {
-    std::string path;   // without the address
+    std::string path;   // without the address; see without_proxies()
     std::string group;  // the name of its group
     std::string key;    // of an entity; else empty
 

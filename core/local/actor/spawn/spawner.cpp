@@ -93,8 +93,9 @@ Result<Ptr<Cell>> Spawner::create(Cell &parent, Ptr<const Props> props, ActorNam
         return Status(Code::CLOSED, "actor \"" + name.text() + "\" was not created: the system is closing");
     }
     if (parent.tree().path_size() + 1 + name.size() > kMaxLocalPathSize) {
-        return Status(Code::BAD_NAME, "actor \"" + name.text() + "\" below " + parent.path() + ": a path has at most " +
-                                          std::to_string(kMaxLocalPathSize) + " bytes besides the address");
+        return Status(Code::BAD_NAME, "actor \"" + name.text() + "\" below " + parent.public_path() +
+                                          ": a path has at most " + std::to_string(kMaxLocalPathSize) +
+                                          " bytes besides the address");
     }
     if (!props->make_behavior && !props->polled) {
         return Status(Code::INVALID,

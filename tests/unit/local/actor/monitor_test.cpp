@@ -22,7 +22,7 @@ TEST(Groups, NumbersAndIdsAreLeftOutOfNames) {
     EXPECT_EQ(name_pattern("worker-7"), "worker-*");
     EXPECT_EQ(name_pattern("face3"), "face*");
     EXPECT_EQ(name_pattern("session-ab3f09c1-77aa"), "session-*");
-    EXPECT_EQ(name_pattern("/user/accounts/3/singleton/c17"), "/user/accounts/*");
+    EXPECT_EQ(name_pattern("/user/accounts/3/instance/c17"), "/user/accounts/*");
     EXPECT_EQ(name_pattern("/temp/$a"), "/temp/*");
 }
 
@@ -78,7 +78,7 @@ TEST(Faults, ManyNotesOfOneGroupDoNotHideAnother) {
 
 TEST(Faults, RareFailuresAreNotAStorm) {
     Faults faults;
-    const ActorId actor{"/user/accounts/3/singleton/c7", "/user/accounts", "c7"};
+    const ActorId actor{"accounts/c7", "/user/accounts", "c7"};
     MonitorReport report;
     for (Nanos now = 0; now < 1000 * kSecond; now += 20 * kSecond) {
         faults.add_failure(actor, "no money", {now, now});

@@ -146,7 +146,7 @@ TEST(OutboundLane, SingleUseNamesGetNoEntryInTheTables) {
 
 TEST(OutboundLane, EntityThatRepliesGetsNoEntryInTheTables) {
     Writer writer;
-    FakeActor entity(std::string(kOwn) + "/user/rooms/6/singleton/a", 9);
+    FakeActor entity(std::string(kOwn) + "/user/rooms/$proxy-6/instance/a", 9);
     entity.lasting = "rooms/a";
     writer.append("reply", &entity, "/temp/$a#3");
     writer.append("tell", &entity);

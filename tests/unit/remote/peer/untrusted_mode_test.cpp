@@ -52,7 +52,7 @@ TEST(Trust, AdmitsClientsOnlyToTheEntitiesThatTheHostHasOpened) {
     EXPECT_TRUE(host.admits(types::client_question, "/system/receptionist"));
     EXPECT_TRUE(host.admits(types::entities_question, "/system/entities"));
     for (const char *path : {"/entities/vaults/a", "/entities/rooms/*", "/entities/rooms/..", "/entities/rooms/a/cart",
-                             "/entities/rooms", "/user/rooms", "/user/rooms/1/singleton/a", "/system/entities"}) {
+                             "/entities/rooms", "/user/rooms", "/user/rooms/$proxy-1/instance/a", "/system/entities"}) {
         EXPECT_FALSE(host.admits(word, path)) << path;
     }
     for (const std::string &path : {std::string("vaults/a"), client.text() + "/entities/vaults/a"}) {

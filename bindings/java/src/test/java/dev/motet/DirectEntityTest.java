@@ -152,7 +152,7 @@ class DirectEntityTest {
         }));
         MotetException refused = ActorTest.failure(system.entity("watchers", 1).ask(new Numbered(1), LONG));
         assertTrue(refused.getMessage().contains("is an entity"), refused::getMessage);
-        assertEquals("singleton", next());
+        assertEquals("instance", next());
     }
 
     @Test
