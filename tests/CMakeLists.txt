@@ -213,14 +213,12 @@ foreach(function 14allocate_blockEm 10free_blockEPvm 22allocate_counted_blockEm 
 endforeach()
 set(seeds 2000)
 set(rounds 20)
-set(step 1)
 if(MOTET_SANITIZE)
     set(seeds 60)
     set(rounds 4)
-    set(step 17)
     target_compile_options(test_stress PRIVATE -O0)
 endif()
-target_compile_definitions(test_stress PRIVATE MOTET_STRESS_SEEDS=${seeds} MOTET_STRESS_ROUNDS=${rounds} MOTET_EXHAUSTION_STEP=${step})
+target_compile_definitions(test_stress PRIVATE MOTET_STRESS_SEEDS=${seeds} MOTET_STRESS_ROUNDS=${rounds})
 add_google_tests(test_stress COST 10)
 
 # The library from outside: in C++, with damaged input, as a peer of other languages, and in C. The build starts its steps in this

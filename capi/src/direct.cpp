@@ -240,8 +240,8 @@ int32_t motet_direct_fail(motet_dispatcher_t *dispatcher, uint64_t actor, int64_
         const auto failure = static_cast<Code>(code);
         const motet::Status reason(failure, message != nullptr ? message : motet::code_text(failure));
         const motet::ActorRef *from = to_ref(sender);
-        motet::Envelope *failed = motet::patiently(
-            [&] { return motet::Envelope::certain(type, to_bytes(data, size), from, to_trace(trace, trace_size)); });
+        motet::Envelope *failed =
+            motet::Envelope::certain(type, to_bytes(data, size), from, to_trace(trace, trace_size));
         return to_number(found.value()->fail_direct(actor, handled, failed, reason));
     });
 }

@@ -3,7 +3,6 @@
 #include "capi/src/guard.h"
 #include "capi/src/objects.h"
 #include "capi/src/send.h"
-#include "core/base/patience.h"
 #include "core/entity/step/step_ref.h"
 
 using motet::Code;
@@ -59,8 +58,7 @@ const char *missing_data(const uint8_t *data, size_t size) { return data == null
 
 void motet::capi::drop_for_reply(const std::optional<StepRef> &step, int32_t code) noexcept {
     if (step) {
-        step->drop(
-            patiently([&] { return std::string("its reply cannot be sent: ") + code_text(static_cast<Code>(code)); }));
+        step->drop(std::string("its reply cannot be sent: ") + code_text(static_cast<Code>(code)));
     }
 }
 

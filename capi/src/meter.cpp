@@ -59,7 +59,7 @@ void motet_meter_record(uint64_t meter, const motet_ref_t *actor, int64_t durati
 
 void motet_meter_describe(uint64_t meter, uint64_t sequence, const char *stack) {
     if (to_meter(meter) != nullptr && stack != nullptr) {
-        (void)motet::if_memory_allows([&] { to_meter(meter)->describe(sequence, stack); });
+        to_meter(meter)->describe(sequence, stack);
     }
 }
 

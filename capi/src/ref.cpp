@@ -123,11 +123,9 @@ int32_t motet_ref_notify_writable(const motet_ref_t *target, size_t size, const 
             return MOTET_E_INVALID;
         }
         const auto tell = [target = motet::Ref(to_ref(target)), actor = motet::Ref(to_ref(actor))](Code code) {
-            actor->deliver(motet::patiently([&] {
-                const std::string error = code == Code::OK ? "" : target->public_path() + " does not become writable";
-                return motet::Envelope::certain(motet::types::writable, motet::encode_failure(code, error),
-                                                target.get(), {});
-            }));
+            const std::string error = code == Code::OK ? "" : target->public_path() + " does not become writable";
+            actor->deliver(
+                motet::Envelope::certain(motet::types::writable, motet::encode_failure(code, error), target.get(), {}));
         };
         const motet::Ref first = first_receiver(target);
         if (auto *remote = dynamic_cast<motet::RemoteRef *>(first.get())) {

@@ -15,8 +15,8 @@
 #define MOTET_GUARDED_BY(lock)
 #define MOTET_REQUIRES(lock)
 #define MOTET_OUTWARD
-// The analysis cannot follow the function: it releases a lock of its caller for a while, calls work that needs one, or
-// runs before other threads know the object.
+// The analysis cannot follow the function: it releases a lock of its caller for a while, or runs before
+// other threads know the object.
 #define MOTET_UNANALYZED
 
 #else

@@ -201,19 +201,14 @@ void Logger::log(LogLevel level, std::string_view text, const char *file) {
         return;
     }
     const size_t category = category_of(file);
-    const bool is_written = level >= levels_[category];
-    const bool had_memory = if_memory_allows([&] {
-        const std::string line = printable(text);
-        if (level >= LogLevel::info) {
-            state_->keep(level, category, line);
-        }
-        const int64_t tag = overrides()[category] ? kOverriddenLogTag : 0;
-        if (is_written && (!queue_ || !queue_->add(level, state_->name, kLogCategories[category], line, tag))) {
-            print_log_line({level, log_time(), state_->name, std::string(kLogCategories[category]), line});
-        }
-    });
-    if (is_written && !had_memory) {
-        count_dropped_log_line();
+    const std::string line = printable(text);
+    if (level >= LogLevel::info) {
+        state_->keep(level, category, line);
+    }
+    const int64_t tag = overrides()[category] ? kOverriddenLogTag : 0;
+    if (level >= levels_[category] &&
+        (!queue_ || !queue_->add(level, state_->name, kLogCategories[category], line, tag))) {
+        print_log_line({level, log_time(), state_->name, std::string(kLogCategories[category]), line});
     }
 }
 
@@ -242,10 +237,10 @@ std::optional<std::string> Logger::admit(LogLevel level, const LogTopic &topic, 
 
 void Logger::summarize(Nanos now) {
     std::vector<RepeatedLines::Summary> due;
-    (void)if_memory_allows([&] {
+    {
         const std::lock_guard lock(state_->mutex);
         state_->repeated.expire(now, due);
-    });
+    }
     for (const RepeatedLines::Summary &summary : due) {
         log(summary.level, summary.text, summary.file);
     }

@@ -15,7 +15,6 @@
 
 #include "core/base/clock.h"
 #include "core/base/lock_check.h"
-#include "core/base/patience.h"
 
 namespace motet {
 
@@ -82,11 +81,11 @@ class Logger {
     }
     void log(LogLevel level, std::string_view text, const char *file = __builtin_FILE()) MOTET_OUTWARD;
 
-    // Writes the result of text(). If there is no memory for it, writes nothing.
+    // Writes the result of text().
     template <typename Text>
     void write(LogLevel level, Text &&text, const char *file = __builtin_FILE()) MOTET_OUTWARD {
         if (enabled(level, file)) {
-            (void)if_memory_allows([&] { log(level, text(), file); });
+            log(level, text(), file);
         }
     }
 

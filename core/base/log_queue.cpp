@@ -5,7 +5,6 @@
 #include <chrono>
 #include <utility>
 
-#include "core/base/patience.h"
 #include "core/base/standard_error.h"
 #include "core/base/thread.h"
 
@@ -27,25 +26,23 @@ bool LogQueue::add(LogLevel level, std::string_view system, std::string_view cat
     }
     const bool is_full = lines_.size() >= kMax || size_ >= kMaxLogBytes;
     const bool is_warning = level >= LogLevel::warning;
-    const bool had_memory = if_memory_allows([&]() MOTET_REQUIRES(mutex_) {
-        if (!is_full) {
-            lines_.push_back(std::make_shared<LogLine>(
-                LogLine{level, log_time(), std::string(system), std::string(category), std::string(text), tag}));
-            size_ += text.size();
-            if (is_warning) {
-                watch(lines_.back());
-            }
-            return;
+    if (!is_full) {
+        lines_.push_back(std::make_shared<LogLine>(
+            LogLine{level, log_time(), std::string(system), std::string(category), std::string(text), tag}));
+        size_ += text.size();
+        if (is_warning) {
+            watch(lines_.back());
         }
+    } else {
         if (lines_.back()->lost == 0) {
             lines_.push_back(
                 std::make_shared<LogLine>(LogLine{LogLevel::warning, log_time(), std::string(system), "system", {}}));
         }
         ++lines_.back()->lost;
         count_dropped_log_line();
-    });
+    }
     changed_.notify_one();
-    return had_memory && !(is_full && is_warning);
+    return !(is_full && is_warning);
 }
 
 // If no thread can be started, the warning waits for the next one, or for flush().
@@ -85,7 +82,7 @@ void LogQueue::print_warnings_until(Steady::time_point due) {
         warnings_.pop_front();
         if (line) {
             lock.unlock();
-            (void)if_memory_allows([&] { print_log_line(*line); });
+            print_log_line(*line);
             lock.lock();
         }
     }

@@ -37,7 +37,7 @@ class LogQueue {
     explicit LogQueue(Nanos patience = 2 * kSecond) : patience_(patience) {}
     ~LogQueue() { close(); }
 
-    // Returns false if the queue is closed, if there is no memory for the line, or if it is a warning or an error and
+    // Returns false if the queue is closed, or if it is a warning or an error and
     // the queue is full. The caller then writes the line to standard error.
     bool add(LogLevel level, std::string_view system, std::string_view category, std::string_view text,
              int64_t tag = 0);

@@ -25,7 +25,6 @@
 #include "core/base/json.h"
 #include "core/base/lock_check.h"
 #include "core/base/log_queue.h"
-#include "core/base/patience.h"
 #include "core/base/thread.h"
 
 namespace motet {
@@ -156,9 +155,8 @@ class ErrorWriter final : public spdlog::sinks::base_sink<spdlog::details::null_
         write_whole_line({message.payload.data(), message.payload.size()});
         std::unique_lock lock(state_mutex_);
         bytes_ -= message.payload.size();
-        std::string report;
-        if (lines_ == 1 && dropped_ > 0 &&
-            if_memory_allows([&]() MOTET_REQUIRES(state_mutex_) { report = report_of_dropped(); })) {
+        if (lines_ == 1 && dropped_ > 0) {
+            const std::string report = report_of_dropped();
             dropped_ = 0;
             lock.unlock();
             write_whole_line(report);
@@ -196,8 +194,6 @@ void print_log_line(const LogLine &line) {
     }
 }
 
-void flush_standard_error() {
-    (void)if_memory_allows([] { ErrorWriter::of_process().drain(); });
-}
+void flush_standard_error() { ErrorWriter::of_process().drain(); }
 
 }  // namespace motet

@@ -343,11 +343,11 @@ Status Node::reload_keys() const {
 Node::~Node() {
     if (!shutdown_) {  // the start has failed before
         if (system_) {
-            (void)patiently([&] { return system_->close(kLeastEnd); });
+            (void)system_->close(kLeastEnd);
         }
     } else if (!closed()) {
         waiting_ = 1;
-        (void)patiently([&] { return shutdown_->run(ShutdownReason::unknown, phases::actor_system_terminate, 0); });
+        (void)shutdown_->run(ShutdownReason::unknown, phases::actor_system_terminate, 0);
         (void)wait_and_end();
     }
 }
@@ -391,9 +391,7 @@ void Node::kill() {
 }
 
 Status Node::begin_shut_down(ShutdownReason reason, std::string_view from, Nanos within) {
-    Status begun = Status(Code::NO_MEMORY);
-    (void)if_memory_allows([&] { begun = shutdown_->run(reason, from, within); });
-    return begun;
+    return shutdown_->run(reason, from, within);
 }
 
 // A waiting thread does the rest when the phases are done. Without one, a new thread does it.
@@ -403,7 +401,7 @@ void Node::phases_done(Status outcome, Nanos deadline) {
         state_ = State::phases_done;
         deadline_ = deadline;
         outcome_ = outcome.code();
-        patiently([&]() MOTET_REQUIRES(mutex_) { outcome_text_ = outcome.message(); });
+        outcome_text_ = outcome.message();
         changed_.notify_all();
         if (waiting_ > 0) {
             return;
@@ -413,10 +411,7 @@ void Node::phases_done(Status outcome, Nanos deadline) {
 }
 
 void Node::end_elsewhere() {
-    Status begun = Status(Code::NO_MEMORY);
-    (void)if_memory_allows([&] {
-        begun = system_->run_elsewhere("motet-close", [self = Ptr<Node>(this)] { (void)self->wait_and_end(); });
-    });
+    Status begun = system_->run_elsewhere("motet-close", [self = Ptr<Node>(this)] { (void)self->wait_and_end(); });
     if (!begun.ok()) {
         system_->log().write(LogLevel::error,
                              [&] { return "the system ends when it is closed or freed: " + begun.message(); });
@@ -435,11 +430,11 @@ Status Node::wait_and_end() {
         state_ = State::ending;
         const Nanos deadline = deadline_;
         lock.unlock();
-        const Status ended = patiently([&] { return end(deadline); });
+        const Status ended = end(deadline);
         lock.lock();
         if (outcome_ == Code::OK || ended.code() == Code::OUTCOME_UNKNOWN) {
             outcome_ = ended.code();
-            patiently([&]() MOTET_REQUIRES(mutex_) { outcome_text_ = ended.message(); });
+            outcome_text_ = ended.message();
         }
         state_ = State::closed;
         changed_.notify_all();
@@ -552,11 +547,7 @@ void Node::add_terminate_tasks() {
         done();
     });
     add_task(phases::actor_system_terminate, "stop the actors", [system](const Done &done) {
-        system->guardians().begin_stop_users([system, done] {
-            if (!if_memory_allows([&] { system->extensions().drain(done); })) {
-                done();
-            }
-        });
+        system->guardians().begin_stop_users([system, done] { system->extensions().drain(done); });
     });
 }
 

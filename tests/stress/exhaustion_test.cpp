@@ -1,5 +1,5 @@
-// The operating system refuses memory and threads. Then the caller gets an error, and nothing aborts, hangs or leaks.
-// Guarantees to actors hold as soon as there is memory again.
+// The operating system refuses a thread, or the memory for a payload. Then the caller gets an error, and nothing
+// aborts, hangs or leaks.
 #include <atomic>
 #include <barrier>
 #include <chrono>
@@ -153,7 +153,7 @@ class Exhaustion : public testing::Test {
         }
         for (int i = 0; i < 2; ++i) {  // creates objects that exist once in a process
             Life life;
-            run(life, Refusals::Of::memory, i, 0, false);
+            run(life, i, 0, false);
         }
         make_caches();
     }
@@ -177,14 +177,14 @@ class Exhaustion : public testing::Test {
     void TearDown() override { motet_config_free(config_); }
 
     // Returns how many requests were refused.
-    int64_t run(Life &life, Refusals::Of what, int64_t first, int64_t count, bool again = true) {
+    int64_t run(Life &life, int64_t first, int64_t count, bool again = true) {
         const int64_t blocks = blocks_in_use();
         const int64_t objects = objects_in_use();
         motet_system_t *system = nullptr;
         bool owed = false;
         int64_t refused = 0;
         {
-            Refusals refusals(what, first, count);
+            Refusals refusals(Refusals::Of::threads, first, count);
             if (life.codes.add(motet_system_start(config_, &system))) {
                 owed = live(life, system);
                 if (first % 2 == 0) {
@@ -210,63 +210,54 @@ class Exhaustion : public testing::Test {
         return refused;
     }
 
-    // Refuses the first request, then the second, and so on, until a run has fewer requests. Returns their number.
-    int64_t refuse_each(Refusals::Of what, int64_t count, int64_t step, int32_t code) {
-        int untouched = 0;
-        int64_t first = 1;
-        std::set<int32_t> seen;
-        for (; untouched < 3 && !HasFailure(); first += step) {
-            SCOPED_TRACE("request number " + std::to_string(first) + " is refused, and " + std::to_string(count - 1) +
-                         " after it");
-            Life life;
-            untouched = run(life, what, first, count) > 0 ? 0 : untouched + 1;
-            seen.merge(life.codes.seen());
-        }
-        EXPECT_TRUE(seen.contains(code)) << "no call returned " << motet_code_name(code);
-        seen.erase(code);
-        for (int32_t expected : {MOTET_E_TIMEOUT, MOTET_E_STOPPED, MOTET_E_FAILED, MOTET_E_CLOSED}) {
-            seen.erase(expected);  // from an ask or a tell to an actor that could not start, or has stopped
-        }
-        for (int32_t other : seen) {
-            ADD_FAILURE() << "a call returned " << motet_code_name(other);
-        }
-        return first - 1;
-    }
-
     motet_config_t *config_ = nullptr;
 };
 
-TEST_F(Exhaustion, OfMemoryOnceIsAnErrorOfTheCall) {
-    EXPECT_GT(refuse_each(Refusals::Of::memory, 1, MOTET_EXHAUSTION_STEP, MOTET_E_NO_MEMORY), 100);
-}
-
-TEST_F(Exhaustion, OfMemoryForAWhileIsWaitedFor) {
-    EXPECT_GT(refuse_each(Refusals::Of::memory, 7, 5 * MOTET_EXHAUSTION_STEP, MOTET_E_NO_MEMORY), 100);
-}
-
-// The guardians have their first turns on a thread of the engine, while the start continues.
-TEST_F(Exhaustion, OfMemoryDoesNotFailAGuardian) {
-    for (int64_t first = 1; first <= 3 && !HasFailure(); ++first) {
-        motet_system_t *system = nullptr;
+// Refuses the first thread, then the second, and so on, until a run needs fewer.
+TEST_F(Exhaustion, OfThreadsIsAnErrorOfTheCall) {
+    int64_t first = 1;
+    std::set<int32_t> seen;
+    for (int untouched = 0; untouched < 3 && !HasFailure(); ++first) {
+        SCOPED_TRACE("thread number " + std::to_string(first) + " is refused");
         Life life;
-        {
-            const Refusals refusals(Refusals::Of::memory_of_other_threads, first, 1);
-            ASSERT_TRUE(life.codes.add(motet_system_start(config_, &system)));
-            EXPECT_TRUE(soon([&] { return refusals.refused() == 1; }));
-        }
-        life.word = motet_system_type(system, "exhaustion.Word");
-        life.tick = motet_system_type(system, "exhaustion.Tick");
-        motet_ref_t *worker = spawn(life, system, work, "default", "worker");
-        life.tell(worker, life.word);
-        EXPECT_TRUE(life.codes.add(motet_system_close(system, 20'000)));
-        EXPECT_EQ(life.handled, 1) << "request number " << first << " was refused";
-        motet_ref_free(worker);
-        motet_system_free(system);
+        untouched = run(life, first, 1) > 0 ? 0 : untouched + 1;
+        seen.merge(life.codes.seen());
+    }
+    EXPECT_GT(first, 4);
+    EXPECT_EQ(seen.erase(MOTET_E_NO_THREAD), 1u);
+    for (int32_t expected : {MOTET_E_TIMEOUT, MOTET_E_STOPPED, MOTET_E_FAILED, MOTET_E_CLOSED}) {
+        seen.erase(expected);  // from an ask or a tell to an actor that could not start, or has stopped
+    }
+    for (int32_t other : seen) {
+        ADD_FAILURE() << "a call returned " << motet_code_name(other);
     }
 }
 
-TEST_F(Exhaustion, OfThreadsIsAnErrorOfTheCall) {
-    EXPECT_GT(refuse_each(Refusals::Of::threads, 1, 1, MOTET_E_NO_THREAD), 3);
+TEST_F(Exhaustion, OfMemoryForAPayloadIsAnErrorOfTheCall) {
+    motet_system_t *system = nullptr;
+    Life life;
+    ASSERT_TRUE(life.codes.add(motet_system_start(config_, &system)));
+    life.word = motet_system_type(system, "exhaustion.Word");
+    life.tick = motet_system_type(system, "exhaustion.Tick");
+    motet_ref_t *worker = spawn(life, system, work, "default", "worker");
+    const std::vector<uint8_t> payload(Refusals::kSmallestPayload);
+    const auto tell = [&] {
+        return motet_ref_tell(worker, nullptr, life.word, payload.data(), payload.size(), nullptr, 0);
+    };
+    {
+        const Refusals refusals(Refusals::Of::payloads, 1, 2);
+        EXPECT_EQ(tell(), MOTET_E_NO_MEMORY);
+        motet_future_t *future = nullptr;
+        motet_error_t *error =
+            motet_ref_ask(worker, life.word, payload.data(), payload.size(), 20'000, nullptr, 0, &future);
+        EXPECT_EQ(motet_error_code(error), MOTET_E_NO_MEMORY);
+        motet_error_free(error);
+    }
+    EXPECT_EQ(tell(), MOTET_OK);
+    EXPECT_TRUE(life.codes.add(motet_system_close(system, 20'000)));
+    EXPECT_EQ(life.handled, 1);
+    motet_ref_free(worker);
+    motet_system_free(system);
 }
 
 }  // namespace

@@ -8,7 +8,6 @@
 #include <cstddef>
 #include <cstdlib>
 #include <new>
-#include <thread>
 
 namespace {
 
@@ -20,10 +19,9 @@ struct Gate {
     std::atomic<int64_t> left{0};  // requests until the first refusal; none are refused if 0 or less
     std::atomic<int64_t> to_refuse{0};
     std::atomic<int64_t> refused{0};
-    std::atomic<std::thread::id> spared{};  // its requests do not count
 
     bool refuses() {
-        if (to_refuse.load(std::memory_order_relaxed) == 0 || spared.load() == std::this_thread::get_id()) {
+        if (to_refuse.load(std::memory_order_relaxed) == 0) {
             return false;
         }
         if (left.fetch_sub(1) > 1 || to_refuse.fetch_sub(1) <= 0) {
@@ -34,12 +32,12 @@ struct Gate {
     }
 };
 
-Gate memory;
+Gate payloads;
 Gate threads;
 Gate *closed = nullptr;
 
 void *give(std::size_t size) noexcept {
-    void *object = memory.refuses() ? nullptr : std::malloc(size == 0 ? 1 : size);
+    void *object = std::malloc(size == 0 ? 1 : size);
     if (object) {
         objects.fetch_add(1, std::memory_order_relaxed);
     }
@@ -48,7 +46,7 @@ void *give(std::size_t size) noexcept {
 
 void *give_aligned(std::size_t size, std::align_val_t alignment) noexcept {
     void *object = nullptr;
-    if (memory.refuses() || posix_memalign(&object, static_cast<std::size_t>(alignment), size) != 0) {
+    if (posix_memalign(&object, static_cast<std::size_t>(alignment), size) != 0) {
         return nullptr;
     }
     objects.fetch_add(1, std::memory_order_relaxed);
@@ -99,15 +97,12 @@ void __real__ZN5motet18free_counted_blockEPvm(void *block, std::size_t size);
 void __wrap__ZN5motet18free_counted_blockEPvm(void *block, std::size_t size);
 
 void *__wrap__ZN5motet14allocate_blockEm(std::size_t size) {
-    if (memory.refuses()) {
-        return nullptr;
-    }
     blocks.fetch_add(1, std::memory_order_relaxed);
     return __real__ZN5motet14allocate_blockEm(size);
 }
 
 void *__wrap__ZN5motet22allocate_counted_blockEm(std::size_t size) {
-    if (memory.refuses()) {
+    if (size >= motet::stress::Refusals::kSmallestPayload && payloads.refuses()) {
         return nullptr;
     }
     blocks.fetch_add(1, std::memory_order_relaxed);
@@ -120,9 +115,6 @@ void __wrap__ZN5motet18free_counted_blockEPvm(void *block, std::size_t size) {
 }
 
 void *__wrap__ZN5motet6PoolednwEm(std::size_t size) {
-    if (memory.refuses()) {
-        throw std::bad_alloc();
-    }
     blocks.fetch_add(1, std::memory_order_relaxed);
     return __real__ZN5motet6PoolednwEm(size);
 }
@@ -146,8 +138,7 @@ int64_t blocks_in_use() { return blocks.load(std::memory_order_relaxed); }
 int64_t objects_in_use() { return objects.load(std::memory_order_relaxed); }
 
 Refusals::Refusals(Of what, int64_t first, int64_t count) {
-    closed = what == Of::threads ? &threads : &memory;
-    closed->spared.store(what == Of::memory_of_other_threads ? std::this_thread::get_id() : std::thread::id());
+    closed = what == Of::threads ? &threads : &payloads;
     closed->refused.store(0);
     closed->left.store(first);
     closed->to_refuse.store(count);

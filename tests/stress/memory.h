@@ -6,6 +6,7 @@
 // Knows: operator new, core/base/block_pool.h, pthread_create(). Must never know: the purpose of a request.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 
 namespace motet::stress {
@@ -19,7 +20,9 @@ int64_t objects_in_use();
 // While it exists, some requests are refused. first: number of the first refused request, from 1. count: how many.
 class Refusals {
   public:
-    enum class Of { memory, memory_of_other_threads, threads };  // other: than the one that creates this object
+    static constexpr std::size_t kSmallestPayload = 8192;
+
+    enum class Of { payloads, threads };
     Refusals(Of what, int64_t first, int64_t count = 1);
     ~Refusals();
     Refusals(const Refusals &) = delete;

@@ -8,7 +8,6 @@
 #include <string>
 #include <vector>
 
-#include "core/base/patience.h"
 #include "core/base/thread.h"
 
 namespace motet::otlp {
@@ -115,7 +114,7 @@ void MetricsExporter::finish() {
 void MetricsExporter::run(Nanos interval) {
     for (bool last = false;;) {
         const auto next = std::chrono::steady_clock::now() + std::chrono::nanoseconds(interval);
-        (void)if_memory_allows([this] { send(); });
+        send();
         if (last) {
             return;
         }

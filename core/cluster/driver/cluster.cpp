@@ -287,7 +287,7 @@ void Cluster::emit(const ClusterEvent &event) {
     const bool ends =
         event.kind == ClusterEvent::Kind::member_downed || event.kind == ClusterEvent::Kind::member_removed;
     if (other && ends && event.previous && takes_work(*event.previous)) {
-        (void)if_memory_allows([&] { note_crash(*system_, event.member.node.address, crashes_); });
+        note_crash(*system_, event.member.node.address, crashes_);
     }
     if (other && event.kind == ClusterEvent::Kind::member_removed) {
         packets_.forget(event.member.node.address);

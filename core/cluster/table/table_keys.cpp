@@ -4,8 +4,6 @@
 #include <sstream>
 #include <utility>
 
-#include "core/base/patience.h"
-
 namespace motet {
 
 std::vector<PostedKey> KeyHistory::after_read(Nanos now, const std::vector<KeyRow> &rows) {
@@ -118,30 +116,26 @@ void TableKeys::read() {
             return;
         }
     }
-    patiently([this] {
-        KeyRound round = round_;
-        round.keys = rotation_.published();
-        for (const std::string &worker : board_ ? board_->workers() : std::vector<std::string>()) {
-            round.workers += (round.workers.empty() ? "" : " ") + worker;
-        }
-        link_->read_keys(std::move(round),
-                         [self = Ptr<TableKeys>(this)](Result<std::vector<KeyRow>> rows) { self->on_read(rows); });
-    });
+    KeyRound round = round_;
+    round.keys = rotation_.published();
+    for (const std::string &worker : board_ ? board_->workers() : std::vector<std::string>()) {
+        round.workers += (round.workers.empty() ? "" : " ") + worker;
+    }
+    link_->read_keys(std::move(round),
+                     [self = Ptr<TableKeys>(this)](Result<std::vector<KeyRow>> rows) { self->on_read(rows); });
 }
 
 // After an error the keys stay as they are, so all connections outlast an outage of the database.
 void TableKeys::on_read(const Result<std::vector<KeyRow>> &rows) {
-    (void)if_memory_allows([&] {
-        const Status status = rows.ok() ? apply(rows.value()) : Status(rows.status().code(), rows.status().message());
-        if (!status.ok()) {
-            rotation_.after_failure();
-        }
-        if (!std::exchange(has_failed_, !status.ok()) && has_failed_) {
-            system_.log().warning("cannot read the keys and addresses in the table of members (cluster.url), so new "
-                                  "nodes cannot be reached: " +
-                                  status.message());
-        }
-    });
+    const Status status = rows.ok() ? apply(rows.value()) : Status(rows.status().code(), rows.status().message());
+    if (!status.ok()) {
+        rotation_.after_failure();
+    }
+    if (!std::exchange(has_failed_, !status.ok()) && has_failed_) {
+        system_.log().warning("cannot read the keys and addresses in the table of members (cluster.url), so new "
+                              "nodes cannot be reached: " +
+                              status.message());
+    }
     std::unique_lock lock(mutex_);
     is_reading_ = false;
     const bool again = is_wanted_again_;

@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "core/base/lock_check.h"
-#include "core/base/patience.h"
 #include "core/base/thread.h"
 
 namespace motet {
@@ -57,14 +56,11 @@ class TableThread final : public TableLink {
     void add(Result<Value> (MemberTable::*call)(const Round &), Round round,
              std::function<void(Result<Value>)> answer) {
         Request request = [this, call, round = std::move(round), answer = std::move(answer)] {
-            Result<Value> result = Status(Code::NO_MEMORY);
-            (void)if_memory_allows([&] {
-                result = (*table_.*call)(round);
-                if (!result.ok()) {
-                    result = Status(result.status().code(), table_->name() + ": " + result.status().message());
-                }
-            });
-            (void)if_memory_allows([&] { answer(std::move(result)); });
+            Result<Value> result = (*table_.*call)(round);
+            if (!result.ok()) {
+                result = Status(result.status().code(), table_->name() + ": " + result.status().message());
+            }
+            answer(std::move(result));
         };
         const std::lock_guard lock(mutex_);
         if (!is_closed_) {

@@ -2,7 +2,6 @@
 
 #include <iterator>
 
-#include "core/base/patience.h"
 #include "core/entity/step/stored_message.h"
 #include "core/local/actor/ask/ask.h"
 
@@ -67,8 +66,7 @@ void AwaitedReplies::answer(const store::Receipt &receipt) {
 void AwaitedReplies::answer(const store::Receipt &receipt, const ActorRef &ask, const Cell &receiver,
                             const TraceContext &trace) {
     if (const TypeId type = learn_type(receipt.type); type != 0) {
-        hold(&ask)->deliver(
-            patiently([&] { return Envelope::certain(type, view_of(receipt.data), &receiver, trace); }));
+        hold(&ask)->deliver(Envelope::certain(type, view_of(receipt.data), &receiver, trace));
     } else {
         Ask::fail(&ask, trace, Code::FAILED,
                   "the post has taken effect, but its host cannot use the name of the type of its reply", &receiver);

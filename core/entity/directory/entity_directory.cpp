@@ -98,9 +98,9 @@ void EntityDirectory::wake() {
     const bool is_first = !std::exchange(has_spawned_, true) && !is_closed_;
     lock.unlock();
     if (actor) {
-        actor->deliver_unbounded(patiently([] { return Envelope::certain(types::check, {}, nullptr, {}); }));
+        actor->deliver_unbounded(Envelope::certain(types::check, {}, nullptr, {}));
     } else if (const Ptr<Cell> parent = is_first ? shared_.system->guardians().system() : Ptr<Cell>()) {
-        (void)patiently([&] { return shared_.system->spawn(*parent, entity_finder_props(*this), kEntityFinder); });
+        (void)shared_.system->spawn(*parent, entity_finder_props(*this), kEntityFinder);
     }
 }
 

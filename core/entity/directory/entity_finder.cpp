@@ -199,7 +199,7 @@ bool EntityFinder::update(const Entry &entry, Search &search) {
         search.retiring = way;
         route.set_way({});
         for (const Ptr<Cell> &proxy : way.proxies) {
-            proxy->deliver_unbounded(patiently([] { return Envelope::certain(types::poison_pill, {}, nullptr, {}); }));
+            proxy->deliver_unbounded(Envelope::certain(types::poison_pill, {}, nullptr, {}));
         }
     }
     if (!search.retiring.is_empty() && !end_retirement(search)) {

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "core/base/patience.h"
 #include "core/base/thread.h"
 #include "core/entity/writer/writer.h"
 #include "core/local/actor/context.h"
@@ -200,18 +199,16 @@ Nanos Durables::run() {
         if (!writer_->report().id.empty()) {
             on_open.swap(on_open_);
         } else if (!writer_->report().error.empty()) {
-            (void)if_memory_allows([&]() MOTET_REQUIRES(mutex_) { on_open = on_open_; });
+            on_open = on_open_;
         }
     }
     for (const auto &call : on_open) {
-        patiently([&] { call(writer_->report().id); });
+        call(writer_->report().id);
     }
-    (void)if_memory_allows([&] {
-        send_wakes(writer_->take_posted());
-        for (const auto &work : queued_work) {
-            writer_->with_store(work);
-        }
-    });
+    send_wakes(writer_->take_posted());
+    for (const auto &work : queued_work) {
+        writer_->with_store(work);
+    }
     return next;
 }
 

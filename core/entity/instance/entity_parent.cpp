@@ -340,8 +340,7 @@ void EntityParent::sweep(Context &context) {
             entity.used_at = now;
         } else if (PolledActor *polled = entity.actor->polled(); polled && polled->direct().clear(DirectState::kOpen)) {
             // The engine cannot see whether direct messages wait. The entity is busy until it has come to this mark.
-            entity.actor->deliver_unbounded(
-                patiently([] { return Envelope::certain(types::catch_up_mark, {}, nullptr, {}); }));
+            entity.actor->deliver_unbounded(Envelope::certain(types::catch_up_mark, {}, nullptr, {}));
         } else if (now - entity.used_at >= settings_.passivate_after) {
             end(entity, StopAfter::messages);
         }

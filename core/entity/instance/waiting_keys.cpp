@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "core/base/patience.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/entity_ref.h"
 
@@ -17,7 +16,7 @@ std::vector<std::string> WaitingKeys::names() const {
 }
 
 Code WaitingKeys::add(Cell &parent, const std::string &name, Envelope *message) {
-    Queue &queue = patiently([&] { return queues_.try_emplace(name, parent).first; })->second;
+    Queue &queue = queues_.try_emplace(name, parent).first->second;
     const Code code = queue.messages.push(message);
     if (queue.messages.size() == 0) {
         queues_.erase(name);
@@ -29,10 +28,10 @@ void WaitingKeys::take_returned(Cell &parent) {
     std::map<std::string, std::vector<Envelope *>> returned;
     while (Envelope *message = parent.stash().pop()) {
         const std::string_view path = addressed_entity(*message);
-        patiently([&] { returned[std::string(path.substr(path.find('/') + 1))].push_back(message); });
+        returned[std::string(path.substr(path.find('/') + 1))].push_back(message);
     }
     for (auto &each : returned) {
-        Queue &queue = patiently([&] { return queues_.try_emplace(each.first, parent).first; })->second;
+        Queue &queue = queues_.try_emplace(each.first, parent).first->second;
         queue.messages.push_front(each.second);
     }
 }
@@ -67,7 +66,7 @@ void WaitingKeys::give_up(Cell &parent) {
     for (auto &[name, queue] : queues_) {
         std::vector<Envelope *> messages;
         while (Envelope *message = queue.messages.pop()) {
-            patiently([&] { messages.push_back(message); });
+            messages.push_back(message);
         }
         parent.stash().push_front(messages);
     }

@@ -73,18 +73,14 @@ void EntityRoute::count(int64_t bytes) {
 }
 
 Code EntityRoute::send(const Way &way, Envelope *envelope, uint64_t hash) {
-    Ref next;
     if (way.router) [[likely]] {
         return way.proxies[hash % way.proxies.size()]->deliver(envelope);
     }
-    return if_memory_allows(
-               [&] { next = through_gateway(*way.gateway.peer(), name(), addressed_key(*envelope, name())); })
-               ? next->deliver(envelope)
-               : refuse(envelope, Code::NO_MEMORY);
+    return through_gateway(*way.gateway.peer(), name(), addressed_key(*envelope, name()))->deliver(envelope);
 }
 
 Code EntityRoute::refuse(Envelope *envelope, Code cause, std::string_view why) {
-    const std::string entity = patiently([&] { return std::string(addressed_entity(*envelope)); });
+    const std::string entity(addressed_entity(*envelope));
     return shared_.system->dead_letters().take(envelope, cause, entity, 0, why);
 }
 

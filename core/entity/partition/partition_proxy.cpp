@@ -182,7 +182,7 @@ void PartitionProxy::give_back(Context &context) {
     }
     ReturnedMessages waiting;
     while (Envelope *message = context.self().stash().pop()) {
-        patiently([&] { waiting.list.push_back(message); });
+        waiting.list.push_back(message);
     }
     starter_->route->take_back(waiting.list);
 }
@@ -364,7 +364,7 @@ bool PartitionProxy::carry_out(Context &context, Machine::Effect effect) {
         tell_proxy(context, machine_.owner().address, types::partition_question, machine_.question());
         break;
     case Machine::Effect::release:
-        patiently([&] { restore_transfer_order(inherited_.list, context.self().tree().local_path()); });
+        restore_transfer_order(inherited_.list, context.self().tree().local_path());
         context.self().stash().push_front(inherited_.list);
         (void)context.unstash_all();
         partition_->waiting = 0;
@@ -431,7 +431,7 @@ void PartitionProxy::transfer(Context &context, bool with_stash) {
     while (stash.size() > kept) {
         Envelope *message = stash.pop();
         if (!inherited_.list.empty() || (remote && remote->is_full(message->payload().size()))) {
-            patiently([&] { inherited_.list.push_back(message); });
+            inherited_.list.push_back(message);
         } else {
             hand_over(context, message, *proxy.value());
         }
@@ -440,9 +440,7 @@ void PartitionProxy::transfer(Context &context, bool with_stash) {
 
 void PartitionProxy::hand_over(Context &context, Envelope *message, ActorRef &proxy) {
     ++handed_over_;
-    message->pass(patiently([&] {
-        return transfer_hop(handed_over_, context.system().uid(), shared_path(context.self().tree().local_path()));
-    }));
+    message->pass(transfer_hop(handed_over_, context.system().uid(), shared_path(context.self().tree().local_path())));
     (void)proxy.deliver(message);
 }
 

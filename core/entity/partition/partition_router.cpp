@@ -3,7 +3,6 @@
 #include <msgpack.hpp>
 
 #include "core/base/hash.h"
-#include "core/base/patience.h"
 #include "core/entity/instance/entity_parent.h"
 #include "core/entity/partition/partition_proxy.h"
 #include "core/features/router/protocol.h"
@@ -27,9 +26,7 @@ ByteVector encode_share_reply(const Share &share, Bytes request) {
     });
 }
 
-void wake_actor(Cell &actor) {
-    actor.deliver_unbounded(patiently([] { return Envelope::certain(types::check, {}, nullptr, {}); }));
-}
+void wake_actor(Cell &actor) { actor.deliver_unbounded(Envelope::certain(types::check, {}, nullptr, {})); }
 
 class PartitionRouter final : public Router {
   public:

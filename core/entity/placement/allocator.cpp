@@ -1,7 +1,6 @@
 #include "core/entity/placement/allocator.h"
 
 #include "core/base/hash.h"
-#include "core/base/patience.h"
 #include "core/entity/placement/families.h"
 #include "core/local/actor/system.h"
 
@@ -198,10 +197,10 @@ Assignment Allocator::assignment_of(size_t number) {
         layout_ && !of_singleton_ && !is_automatic_ && allocation_.drains() != is_offer_drained();
     lock.unlock();
     if (is_share_stale) {
-        (void)patiently([this] { return publish_share(nullptr); });
+        (void)publish_share(nullptr);
     }
     if (has_changed) {
-        (void)patiently([this] { return publish(); });
+        (void)publish();
     }
     return now;
 }

@@ -1,6 +1,5 @@
 #include "core/entity/step/durable_actor.h"
 
-#include "core/base/patience.h"
 #include "core/base/text.h"
 #include "core/entity/step/origin.h"
 #include "core/entity/step/schedule.h"
@@ -53,8 +52,7 @@ void warn_of_dropped_step(Cell &actor, const std::string &reason) {
 bool has_mail(Cell &actor) { return actor.locked_mailbox()->waiting() > 0 || !actor.inbox().set_aside().empty(); }
 
 void restart(Cell &actor, Code code, const std::string &why) {
-    actor.deliver_system(patiently(
-        [&] { return new SystemMessage{.kind = SystemKind::restart, .subject = {}, .code = code, .text = why}; }));
+    actor.deliver_system(new SystemMessage{.kind = SystemKind::restart, .subject = {}, .code = code, .text = why});
 }
 
 constexpr Nanos kLastStepTime = 5 * kSecond;
@@ -63,10 +61,8 @@ constexpr Nanos kLastStepTime = 5 * kSecond;
 void abandon_last_step(RefCounted &object, int64_t, uint64_t) {
     auto &actor = static_cast<Cell &>(object);
     if (actor.polled()->dispatcher().abandon_turn(actor)) {
-        (void)if_memory_allows([&] {
-            warn_of_dropped_step(actor, "its stop hook has not ended within " +
-                                            std::to_string(kLastStepTime / kSecond) + " s");
-        });
+        warn_of_dropped_step(actor,
+                             "its stop hook has not ended within " + std::to_string(kLastStepTime / kSecond) + " s");
     }
 }
 
@@ -169,8 +165,8 @@ Inbox::Popped DurableActor::take_own(bool yields) {
         }
         store::Message &first = stored_.front();
         is_reminder = !first.name.empty();
-        message = patiently([&] { return make_envelope(first); });
-        next_ = patiently([&] { return std::make_unique<store::Message>(std::move(first)); });
+        message = make_envelope(first);
+        next_ = std::make_unique<store::Message>(std::move(first));
         stored_.pop_front();
     }
     taken_.fetch_add(1, std::memory_order_relaxed);
@@ -246,9 +242,9 @@ void DurableActor::begin(const Envelope *message) {
         return;
     }
     turns_.has_failed = false;
-    HeldSteps open = patiently([] { return HeldSteps(1); });
+    HeldSteps open(1);
     HeldStep &held = open.front();
-    held.step = patiently([] { return std::allocate_shared<Step>(PoolAllocator<Step>()); });
+    held.step = std::allocate_shared<Step>(PoolAllocator<Step>());
     held.bytes = sizeof(HeldStep) + sizeof(Step) + (message ? message->payload().size() : 0);
     std::unique_lock lock(mutex_);
     if (!message && phase_ != Phase::loading) {
@@ -257,10 +253,7 @@ void DurableActor::begin(const Envelope *message) {
         rejection_ = {};
     }
     if (message && !next_ && !is_signal(message->type())) {
-        held.cause.reset(patiently([&] {
-            Envelope *copy = message->copy();
-            return copy ? copy : throw std::bad_alloc();
-        }));
+        held.cause.reset(message->certain_copy());
     }
     history_.begin(!message);
     Step &step = *held.step;
@@ -272,16 +265,14 @@ void DurableActor::begin(const Envelope *message) {
     failure_ = {};
     drop_reason_ = {};
     if (step.handled && !step.handled->schedule.empty()) {
-        failure_ = patiently([&] { return repeat_reminder(step, wall_time(cell_.system())); });
+        failure_ = repeat_reminder(step, wall_time(cell_.system()));
     }
     const StepNumber number = step.number;
     const bool holds_end = held.holds_end = held.cause && is_stream(held.cause->sender());
     open_.swap(open);
     lock.unlock();
     if (holds_end) {
-        Call::of(message->sender())->divert_end(patiently([&] {
-            return Ref::adopt(new EndTarget(cell_, number, *message->sender()));
-        }));
+        Call::of(message->sender())->divert_end(Ref::adopt(new EndTarget(cell_, number, *message->sender())));
     }
 }
 
@@ -304,17 +295,17 @@ void DurableActor::conclude(HeldStep &held) {
         step.posts.clear();
         step.reminders.clear();
         step.reply.reset();
-        step.ignores_reply = step.handled && failure_.code() == Code::UNHANDLED &&
-                             patiently([&] { return Origin::of(*step.handled).kind; }) == Origin::Kind::reply;
+        step.ignores_reply =
+            step.handled && failure_.code() == Code::UNHANDLED && Origin::of(*step.handled).kind == Origin::Kind::reply;
         if (step.starts_instance && !stored_.empty()) {  // otherwise it would start the actor again without end
             const store::Message &first = stored_.front();
-            step.handled = patiently([&] { return std::make_unique<store::Message>(first); });
+            step.handled = std::make_unique<store::Message>(first);
         }
         if (step.handled && !step.ignores_reply) {
-            step.error = patiently([&] { return printable(text.substr(0, kMaxError)); });
+            step.error = printable(text.substr(0, kMaxError));
             step.parks = !step.is_excused && step.handled->attempts + 1 >= partition->layout->settings.attempts;
             if (step.parks && !step.handled->schedule.empty()) {  // only this time is given up
-                (void)patiently([&] { return repeat_reminder(step, wall_time(cell_.system())); });
+                (void)repeat_reminder(step, wall_time(cell_.system()));
             }
             step.bytes += step.handled->data.size();  // its batch can have a copy
             posts_.set_paused(!step.parks);
@@ -357,9 +348,7 @@ void DurableActor::end(Code code, std::string_view text) {
         } else {
             if (failure_.ok() && !drop_reason_.ok()) {  // a failure of the handler would say more
                 failure_ = std::move(drop_reason_);
-                unreported = is_reported(open_.front())
-                                 ? ""
-                                 : patiently([&]() MOTET_REQUIRES(mutex_) { return std::string(failure_.message()); });
+                unreported = is_reported(open_.front()) ? "" : std::string(failure_.message());
             }
             conclude(open_.front());
             step = open_.front().step;
@@ -370,11 +359,10 @@ void DurableActor::end(Code code, std::string_view text) {
         }
     }
     if (!unreported.empty()) {
-        (void)if_memory_allows([&] { warn_of_dropped_step(cell_, unreported); });
+        warn_of_dropped_step(cell_, unreported);
     }
     if (!lost.empty()) {
-        const std::string why =
-            patiently([&] { return cell_.public_path() + " lost its claim while the handler ran"; });
+        const std::string why = cell_.public_path() + " lost its claim while the handler ran";
         lost.front().lose(cell_, Code::NOT_STORED, why);
         restart(cell_, Code::NOT_STORED, why);  // an instance that was starting has ignored that of lose()
     } else if (step) {
@@ -390,7 +378,7 @@ void DurableActor::end(Code code, std::string_view text) {
 HeldSteps DurableActor::drop_open_step() {
     const std::lock_guard lock(mutex_);
     if (Step *step = open_.empty() ? nullptr : open_.front().step.get(); step && step->handled && !is_void(*step)) {
-        patiently([&]() MOTET_REQUIRES(mutex_) { stored_.push_front(*step->handled); });
+        stored_.push_front(*step->handled);
     }
     history_.end();
     note_dropped(open_);
@@ -400,7 +388,7 @@ HeldSteps DurableActor::drop_open_step() {
 // REQUIRES: the list begins with a step that is open or unconfirmed, unless it is empty.
 void DurableActor::note_dropped(const HeldSteps &steps) {
     if (!steps.empty()) {
-        patiently([&]() MOTET_REQUIRES(mutex_) { history_.drop_since(steps.front().step->number); });
+        history_.drop_since(steps.front().step->number);
     }
 }
 
@@ -408,7 +396,7 @@ void DurableActor::note_dropped(const HeldSteps &steps) {
 StepNumber DurableActor::last_step() {
     const std::lock_guard lock(mutex_);
     if (cell_.polled() && !open_.empty() && open_.front().step->is_last && !turns_.last_step_limit) {
-        turns_.last_step_limit = patiently([] { return std::make_unique<Timer>(); });
+        turns_.last_step_limit = std::make_unique<Timer>();
         cell_.system().timers().schedule(*turns_.last_step_limit, kLastStepTime,
                                          {abandon_last_step, Ptr<RefCounted>(&cell_)});
     }
@@ -446,9 +434,8 @@ void DurableActor::close() {
         }
     }
     for (HeldStep &held : lost) {
-        held.lose(cell_, Code::OUTCOME_UNKNOWN, patiently([&] {
-                      return cell_.public_path() + " has ended before the store had confirmed its step";
-                  }));
+        held.lose(cell_, Code::OUTCOME_UNKNOWN,
+                  cell_.public_path() + " has ended before the store had confirmed its step");
     }
     if (turns_.has_asked_for_load) {
         queue_.push({Request::Kind::close, Ptr<Cell>(&cell_)});
@@ -458,7 +445,7 @@ void DurableActor::close() {
 // The first reason counts, because later failures are usually its consequences. A decline is the exception: it does not
 // notify the asker, so a real failure replaces it. A handler that its node has canceled says nothing about its message.
 void DurableActor::abort(Code code, std::string_view text) {
-    Status failure = patiently([&] { return Status(code, std::string(text.empty() ? code_text(code) : text)); });
+    Status failure(code, std::string(text.empty() ? code_text(code) : text));
     const bool is_interrupted = !allows_handlers() || cell_.system().guardians().closing();
     const std::lock_guard lock(mutex_);
     if (is_interrupted && !open_.empty()) {
@@ -487,7 +474,7 @@ bool DurableActor::opens_soon() const {
     if (!allows_handlers()) {
         return false;
     }
-    const bool is_failing = !patiently([&] { return queue_.report(); }).error.empty();
+    const bool is_failing = !queue_.report().error.empty();
     const std::lock_guard lock(mutex_);
     return !is_failing || phase_ != Phase::loading;
 }
@@ -519,7 +506,7 @@ void DurableActor::loaded(std::shared_ptr<const store::State> state) {
 // stored messages in memory are all dropped, and the new value of load_ makes each step void that is still open or
 // queued. The actor restarts, because its own fields can reflect the lost steps too.
 void DurableActor::lose(Code code, const std::string &why) {
-    const std::string text = patiently([&] { return cell_.public_path() + ": " + why; });
+    const std::string text = cell_.public_path() + ": " + why;
     HeldSteps lost;
     bool has_started = false;
     {

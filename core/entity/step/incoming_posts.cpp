@@ -1,6 +1,5 @@
 #include "core/entity/step/incoming_posts.h"
 
-#include "core/base/patience.h"
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/system.h"
 
@@ -88,9 +87,7 @@ void IncomingPosts::end_taken(int64_t size) {
 void IncomingPosts::confirm(OwnedEnvelope post) {
     constexpr uint8_t kNoFields[] = {0x80};
     if (post->sender()) {
-        patiently([&] {
-            hold(post->sender())->deliver(Envelope::certain(types::posted, kNoFields, &actor_, post->trace()));
-        });
+        hold(post->sender())->deliver(Envelope::certain(types::posted, kNoFields, &actor_, post->trace()));
     }
     release(std::move(post));
 }
@@ -102,7 +99,7 @@ void IncomingPosts::refuse(OwnedEnvelope post, Code code, std::string_view why) 
     const int64_t size = size_of(*post);
     if (code != Code::OUTCOME_UNKNOWN) {
         actor_.system().dead_letters().take(post.release(), code, actor_, 0, why);
-    } else if (!patiently([&] { return Ask::fail(post->sender(), post->trace(), code, std::string(why), &actor_); })) {
+    } else if (!Ask::fail(post->sender(), post->trace(), code, std::string(why), &actor_)) {
         actor_.system().dead_letters().take(post.release(), Code::STOPPED, actor_, 0, why);
     }
     end_taken(size);

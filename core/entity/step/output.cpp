@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "core/base/patience.h"
 #include "core/local/actor/ask/call.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/system.h"
@@ -27,26 +26,24 @@ void HeldStep::fail(const Cell &actor, Code code, std::string_view text) {
     const Code told = code == Code::FAILED && has_unfit_state ? Code::TYPE_MISMATCH : code;
     const ActorRef *asker = cause ? cause->sender() : nullptr;
     holds_end = false;  // for ever, so that the reader gets no regular end before the failure
-    sends = patiently([&] {
-        decltype(sends) failures;
-        const auto notify = [&](const ActorRef *ask, const Envelope &about) {
-            if (ask && ask->is_ask()) {
-                OwnedEnvelope failure(
-                    Envelope::certain(types::failure, encode_failure(ask == asker ? told : Code::OUTCOME_UNKNOWN, text),
-                                      &actor, about.trace()));
-                failures.push_back({hold(ask), std::move(failure)});
-            }
-        };
-        if (asker && !is_declined(code)) {
-            notify(asker, *cause);
+    decltype(sends) failures;
+    const auto notify = [&](const ActorRef *ask, const Envelope &about) {
+        if (ask && ask->is_ask()) {
+            OwnedEnvelope failure(Envelope::certain(types::failure,
+                                                    encode_failure(ask == asker ? told : Code::OUTCOME_UNKNOWN, text),
+                                                    &actor, about.trace()));
+            failures.push_back({hold(ask), std::move(failure)});
         }
-        for (const Send &send : sends) {
-            for (const ActorRef *ask : {static_cast<const ActorRef *>(send.target.get()), send.message->sender()}) {
-                notify(ask == asker ? nullptr : ask, *send.message);
-            }
+    };
+    if (asker && !is_declined(code)) {
+        notify(asker, *cause);
+    }
+    for (const Send &send : sends) {
+        for (const ActorRef *ask : {static_cast<const ActorRef *>(send.target.get()), send.message->sender()}) {
+            notify(ask == asker ? nullptr : ask, *send.message);
         }
-        return failures;
-    });
+    }
+    sends = std::move(failures);
 }
 
 void HeldStep::lose(Cell &actor, Code code, const std::string &text) {
@@ -72,15 +69,10 @@ void HeldStep::release(System &system) {
     }
     for (Send &send : std::exchange(sends, {})) {
         const Envelope &message = *send.message;
-        const bool is_sent = if_memory_allows([&] {
-            if (send.target) {
-                (void)send.target->deliver(send.message.release());
-            } else {
-                system.events().publish(message.type(), message.payload(), message.sender(), message.trace());
-            }
-        });
-        if (!is_sent) {
-            system.dead_letters().count(Code::NO_MEMORY, 1);
+        if (send.target) {
+            (void)send.target->deliver(send.message.release());
+        } else {
+            system.events().publish(message.type(), message.payload(), message.sender(), message.trace());
         }
     }
 }

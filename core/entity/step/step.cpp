@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "core/base/patience.h"
 #include "core/entity/step/origin.h"
 #include "core/store/rules.h"
 
@@ -20,9 +19,7 @@ bool renew(store::Message &reminder, const store::Reminder &change) {
 void apply_reminders(const Step &step, std::list<store::Message> &messages) {
     for (const store::Reminder &change : step.reminders) {
         messages.remove_if([&](store::Message &each) {
-            return change.cancels_all()
-                       ? !each.name.empty()
-                       : each.name == change.message.name && !patiently([&] { return renew(each, change); });
+            return change.cancels_all() ? !each.name.empty() : each.name == change.message.name && !renew(each, change);
         });
     }
 }

@@ -27,7 +27,7 @@ class StepHistory {
     }
     void end() { is_running_ = false; }
 
-    // Notes that this step and all later ones so far do not count. Throws std::bad_alloc, and then changes nothing.
+    // Notes that this step and all later ones so far do not count.
     void drop_since(StepNumber first);
 
     bool is_current(StepNumber step) const { return step == kCurrentStep || (is_running_ && step == last_); }

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "core/base/patience.h"
 #include "core/base/text.h"
 #include "core/entity/step/erased_fields.h"
 #include "core/entity/step/origin.h"
@@ -249,7 +248,7 @@ const char *StepRef::message_id() const {
     const std::lock_guard lock(actor_.mutex_);
     Step *step = open_step();
     if (step && step->handled && step->message_id.empty()) {
-        step->message_id = patiently([&] { return message_id_of(*step->handled); });
+        step->message_id = message_id_of(*step->handled);
     }
     return step ? step->message_id.c_str() : "";
 }
@@ -296,8 +295,7 @@ Code StepRef::reply(const ActorRef *asker, TypeId type, Bytes payload, const Tra
 }
 
 void StepRef::drop(std::string_view reason, bool has_unfit_state) const {
-    Status dropped =
-        patiently([&] { return Status(Code::FAILED, std::string(reason.empty() ? code_text(Code::FAILED) : reason)); });
+    Status dropped(Code::FAILED, std::string(reason.empty() ? code_text(Code::FAILED) : reason));
     const std::lock_guard lock(actor_.mutex_);
     if (actor_.history_.is_current(number_) && actor_.drop_reason_.ok()) {
         actor_.drop_reason_ = std::move(dropped);

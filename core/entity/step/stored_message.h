@@ -45,8 +45,7 @@ std::string stored_trace(const TraceContext &trace);
 // Returns the number of a type; 0 if this process can learn no further names.
 TypeId learn_type(std::string_view name);
 
-// Returns the message of a row, without a sender. Its type is 0 if this process can learn no further names. Throws
-// std::bad_alloc.
+// Returns the message of a row, without a sender. Its type is 0 if this process can learn no further names.
 Envelope *make_envelope(const store::Message &message);
 
 }  // namespace motet::durable

@@ -1,17 +1,14 @@
 #include "core/entity/step/writer_queue.h"
 
-#include "core/base/patience.h"
-
 namespace motet::durable {
 
 void WriterQueue::push(Request request) {
-    const bool is_first = patiently([&] {
-        const std::lock_guard lock(mutex_);
-        if (!is_closed_) {
-            requests_.push_back(std::move(request));
-        }
-        return requests_.size() == 1;
-    });
+    std::unique_lock lock(mutex_);
+    if (!is_closed_) {
+        requests_.push_back(std::move(request));
+    }
+    const bool is_first = requests_.size() == 1;
+    lock.unlock();
     if (is_first) {
         notify_();
     }

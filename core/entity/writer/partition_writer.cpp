@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "core/base/patience.h"
 #include "core/base/text.h"
 #include "core/entity/step/origin.h"
 #include "core/entity/step/stored_message.h"
@@ -107,12 +106,12 @@ bool PartitionWriter::add_changes(System &system, store::Batch &batch, int64_t b
         IncomingPosts &incoming = DurableActor::of(cell.get())->posts();
         const int64_t before = bytes;
         while (OwnedEnvelope post = incoming.take()) {
-            bytes -= patiently([&] { return add_post(system, cell, post, batch, seed, bytes == before); });
+            bytes -= add_post(system, cell, post, batch, seed, bytes == before);
             const bool is_unstored =
                 !unsettled_.empty() && unsettled_.back().message && unsettled_.back().actor == cell;
             if (is_unstored || bytes <= before - share) {
                 if (incoming.has_more()) {
-                    patiently([&] { posting.push_back(cell); });
+                    posting.push_back(cell);
                 }
                 break;
             }
@@ -150,7 +149,7 @@ int64_t PartitionWriter::add_post(System &system, const Ptr<Cell> &cell, OwnedEn
     if (const store::Receipt *running = deliveries->find_unstored(actor.id.key);
         running && running->once == stored.once) {
         taken.post = std::move(post);
-        patiently([&] { answer(taken, *running, false, 0); });
+        answer(taken, *running, false, 0);
         return size;
     }
     if (taken.wants_reply && is_first && !opened.value().is_repeated && size <= kMaxUnstored &&

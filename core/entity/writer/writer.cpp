@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "core/base/hash.h"
-#include "core/base/patience.h"
 #include "core/base/text.h"
 #include "core/entity/delivery/waiting_messages.h"
 #include "core/entity/step/stored_message.h"
@@ -22,21 +21,23 @@ Writer::Writer(System &system, WriterQueue &queue, store::Store &store)
 
 Nanos Writer::run() {
     now_ = system_.clock().mono();
-    patiently([&] { take_requests(); });
+    take_requests();
     if (now_ >= tick_at_) {
-        patiently([&] { tick(); });
+        tick();
     }
     if (now_ < retry_at_) {
         return std::min(retry_at_, tick_at_);
     }
     Status status(Code::NO_MEMORY);
-    if (!if_memory_allows([&] { status = make_requests(); })) {  // it may have stopped anywhere, so all begins again
+    try {
+        status = make_requests();
+    } catch (const std::bad_alloc &) {  // states can be large. It may have stopped anywhere, so all begins again
         batch_.reset();
         for (auto &entry : hosted_) {
-            patiently([&] { entry.second.lose(Code::OUTCOME_UNKNOWN, code_text(Code::NO_MEMORY), false); });
+            entry.second.lose(Code::OUTCOME_UNKNOWN, code_text(Code::NO_MEMORY), false);
         }
     }
-    patiently([&] { note_result(status); });
+    note_result(status);
     partitions_at_ = now_ < partitions_at_ && status.ok() ? partitions_at_ : partitions_due();
     const Nanos next = std::min(steps_.empty() && is_open_ ? tick_at_ : now_, partitions_at_);
     return std::max(next, std::min(retry_at_, tick_at_));
@@ -44,13 +45,11 @@ Nanos Writer::run() {
 
 void Writer::finish() {
     if (is_open_ && !batch_) {
-        (void)if_memory_allows([&] {
-            take_requests();
-            partitions_at_ = 0;
-            if (commit().ok()) {
-                paths_.withdraw(node_);
-            }
-        });
+        take_requests();
+        partitions_at_ = 0;
+        if (commit().ok()) {
+            paths_.withdraw(node_);
+        }
     }
 }
 

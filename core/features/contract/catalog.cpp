@@ -32,12 +32,7 @@ Result<bool> Catalog::add(Schema schema) {
                                            std::to_string(kMaxCatalogSize) + " bytes in all");
     }
     const Schema &added = *schemas_.emplace_back(std::make_shared<const Schema>(std::move(schema)));
-    try {
-        by_name_[added.name] = &added;
-    } catch (const std::bad_alloc &) {
-        schemas_.pop_back();
-        throw;
-    }
+    by_name_[added.name] = &added;
     size_ += added.json.size();
     return true;
 }

@@ -200,7 +200,7 @@ void Contracts::wake() {
         actor = actor_ && !std::exchange(is_woken_, true) ? actor_ : nullptr;
     }
     if (actor) {
-        actor->deliver_unbounded(patiently([] { return Envelope::certain(types::check, {}, nullptr, {}); }));
+        actor->deliver_unbounded(Envelope::certain(types::check, {}, nullptr, {}));
     }
 }
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "core/base/json.h"
-#include "core/base/patience.h"
 #include "core/base/text.h"
 #include "core/local/message/types.h"
 
@@ -42,7 +41,7 @@ Result<bool> Exchange::declare(Schema schema) {
     }
     Result<bool> added = own_.add(std::move(schema));
     if (added.ok() && added.value()) {
-        patiently([this] { digest_.add(own_.schemas().back()->json); });
+        digest_.add(own_.schemas().back()->json);
     }
     return added;
 }
@@ -120,11 +119,7 @@ void Exchange::on_page(const UniqueAddress &from, const Page &page) {
     if (release.source != from || release.download.complete() || page.first != release.download.request().first) {
         return;  // it is late, or the answer to a repeated request
     }
-    Status added;
-    if (!if_memory_allows([&] { added = release.download.add(page.lines); })) {
-        releases_.erase(found);  // the next advance() starts it again
-        return;
-    }
+    Status added = release.download.add(page.lines);
     size_t guest_memory = 0;
     for (const auto &[key, other] : releases_) {
         guest_memory += other.of_guests ? other.download.memory() : 0;

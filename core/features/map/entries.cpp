@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "core/base/hash.h"
-#include "core/base/patience.h"
 #include "core/features/map/parts.h"
 
 namespace motet {
@@ -100,7 +99,7 @@ void Entries::set(std::string_view key, Entry entry) {
     const std::optional<Part> part = Part::parse(stored->first);
     if (!stored->second.removed() &&
         !(part && (part->kind == Part::Kind::share || part->kind == Part::Kind::summary))) {
-        patiently([&] { present_.emplace(stored->first, &stored->second); });
+        present_.emplace(stored->first, &stored->second);
     }
 }
 

@@ -31,7 +31,7 @@ class LastChangesActor final : public Behavior {
         }
     }
     ~LastChangesActor() override {
-        Status loss = patiently([this] { return report_loss(); });
+        Status loss = report_loss();
         if (maps_) {
             maps_->end_sending(std::move(loss));
         }

@@ -1,6 +1,5 @@
 #include "core/features/map/maps.h"
 
-#include "core/base/patience.h"
 #include "core/local/actor/monitor/monitor.h"
 #include "core/local/actor/system.h"
 
@@ -13,7 +12,7 @@ void Maps::begin_spawn() {
 
 void Maps::end_spawn(Cell *map) {
     if (map) {
-        patiently([&] { add(*map); });
+        add(*map);
     }
     const std::lock_guard lock(mutex_);
     --spawning_;
@@ -124,7 +123,7 @@ void Maps::drain(std::shared_ptr<void> hold) {
         }
     }
     for (const Ptr<Cell> &map : awaited) {
-        map->deliver_unbounded(patiently([] { return Envelope::certain(types::check, kAnyPayload, nullptr, {}); }));
+        map->deliver_unbounded(Envelope::certain(types::check, kAnyPayload, nullptr, {}));
     }
 }
 

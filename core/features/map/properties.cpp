@@ -1,6 +1,5 @@
 #include "core/features/map/properties.h"
 
-#include "core/base/patience.h"
 #include "core/features/map/maps.h"
 #include "core/features/map/replicated_map.h"
 #include "core/local/actor/context.h"
@@ -29,9 +28,8 @@ class MapStrategy final : public SpawnStrategy {
             return parent.system().spawner().create(parent, map, std::move(name));
         }
         const std::string given = name.text();
-        Result<Ptr<Cell>> created = Status(Code::NO_MEMORY);
         maps->begin_spawn();
-        (void)if_memory_allows([&] { created = parent.system().spawner().create(parent, map, std::move(name)); });
+        Result<Ptr<Cell>> created = parent.system().spawner().create(parent, map, std::move(name));
         maps->end_spawn(created.ok() ? created.value().get() : nullptr);
         if (created.ok() || props.polled) {  // a binding with a handler for the actor expects a new one
             return created;

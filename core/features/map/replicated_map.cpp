@@ -222,7 +222,7 @@ void ReplicatedMap::end() {
     for (const auto &[node, copy] : copies_.refs()) {
         (void)copy->tell(types::map_exchange, encode_exchange({.kind = Exchange::Kind::end}), &self_, {});
     }
-    patiently([this] { send_last_changes(self_, replica_, copies_); });
+    send_last_changes(self_, replica_, copies_);
 }
 
 void ReplicatedMap::follow() {

@@ -54,7 +54,7 @@ Code unwrap(const Envelope &wrapper, System &system, Unwrapped &inner) {
     }
     const Code code = make_inner(wrapper, name, payload, system, inner.envelope);
     if (code == Code::OK && wrapper.passed_on()) {
-        patiently([&] { inner.envelope->set_hops(wrapper.hops()); });
+        inner.envelope->set_hops(wrapper.hops());
     }
     return code;
 }

@@ -11,12 +11,7 @@ Race::Race(Envelope *question, std::vector<Ref> routees, Nanos within, Nanos int
       waiting_(asked_) {}
 
 Code Race::start(Envelope *question, std::vector<Ref> routees, Nanos within, Nanos interval, Ref router) {
-    Ptr<Race> race;
-    if (!if_memory_allows([&] {
-            race = Ptr<Race>::adopt(new Race(question, std::move(routees), within, interval, std::move(router)));
-        })) {
-        return router->system().dead_letters().take(question, Code::NO_MEMORY, *router);
-    }
+    const auto race = Ptr<Race>::adopt(new Race(question, std::move(routees), within, interval, std::move(router)));
     if (interval > 0) {
         race->ask_next();
         return Code::OK;
@@ -39,13 +34,10 @@ void Race::fail(const Envelope &question, Code code, std::string_view text, cons
 Nanos Race::left() const { return deadline_ - system_.clock().now().mono; }
 
 void Race::ask(const Ref &routee) {
-    Result<Ptr<Ask>> asked = Status(Code::NO_MEMORY);
-    (void)if_memory_allows([&] {
-        asked = Ask::send(
-            system_, *routee, question_->message(),
-            AskOptions(std::max<Nanos>(left(), 1), question_->sender()).without_caller(), question_->trace(),
-            [race = Ptr<Race>(this)](Status status, Envelope *answer) { race->ended(std::move(status), answer); });
-    });
+    Result<Ptr<Ask>> asked = Ask::send(
+        system_, *routee, question_->message(),
+        AskOptions(std::max<Nanos>(left(), 1), question_->sender()).without_caller(), question_->trace(),
+        [race = Ptr<Race>(this)](Status status, Envelope *answer) { race->ended(std::move(status), answer); });
     if (!asked.ok()) {
         ended(std::move(asked.status()), nullptr);
     }
@@ -98,12 +90,10 @@ void Race::ended(Status status, Envelope *answer) {
     } else if (answer) {
         answer->destroy();
     } else if (failed) {
-        (void)if_memory_allows([&] {  // otherwise the caller gets a timeout
-            fail(*question_, status.code(),
-                 router_->public_path() + ": none of its " + std::to_string(routees_.size()) +
-                     " routees has answered; the last: " + status.message(),
-                 *router_);
-        });
+        fail(*question_, status.code(),
+             router_->public_path() + ": none of its " + std::to_string(routees_.size()) +
+                 " routees has answered; the last: " + status.message(),
+             *router_);
     }
 }
 

@@ -198,9 +198,6 @@ Code Router::choose_and_send(Envelope *envelope, std::optional<uint64_t> key, bo
         case Choice::Who::first_answer:
             break;
         }
-        if (!if_memory_allows([&] { racers.reserve(routees->size()); })) {
-            return router.system().dead_letters().take(envelope, Code::NO_MEMORY, router);
-        }
         for (const Routee &routee : *routees) {
             racers.push_back(hold(&routee.target()));
         }
@@ -217,7 +214,7 @@ Code Router::choose_and_send(Envelope *envelope, std::optional<uint64_t> key, bo
 
 Code Router::send_to_one(Envelope *envelope, const Routee &routee, std::optional<uint64_t> key, Cell &router) {
     if (key && routee.actor && offload_of(*routee.actor)) {
-        envelope->pass_own(patiently([&] { return make_counted<KeyedHop>(hop_, *envelope, *key); }));
+        envelope->pass_own(make_counted<KeyedHop>(hop_, *envelope, *key));
     } else {
         envelope->pass(hop_);
     }
@@ -261,11 +258,8 @@ Code Router::send_to_all(Envelope *envelope, const Routees &routees, Cell &route
 
 Code Router::refuse_without_key(Envelope *envelope, Cell &router) const {
     System &system = router.system();
-    std::string why;
-    (void)if_memory_allows([&] {
-        const char *type = system.types().name(envelope->type());
-        why = "a " + std::string(type ? type : "message") + " without a key: " + logic_->lack();
-    });
+    const char *type = system.types().name(envelope->type());
+    const std::string why = "a " + std::string(type ? type : "message") + " without a key: " + logic_->lack();
     return system.dead_letters().take(envelope, Code::INVALID, router, 0, why);
 }
 
@@ -287,14 +281,12 @@ Code Router::refuse(Envelope *envelope, Cell &router) const {
         envelope->destroy();
         return Code::OK;
     }
-    (void)if_memory_allows([&] {
-        const std::string text = lack(router);
-        if (settings_.logic == Logic::scatter_gather || settings_.logic == Logic::tail_chopping) {
-            Race::fail(*envelope, Code::STOPPED, text, router);
-        } else {
-            Ask::fail(*envelope, Code::STOPPED, text, &router);
-        }
-    });
+    const std::string text = lack(router);
+    if (settings_.logic == Logic::scatter_gather || settings_.logic == Logic::tail_chopping) {
+        Race::fail(*envelope, Code::STOPPED, text, router);
+    } else {
+        Ask::fail(*envelope, Code::STOPPED, text, &router);
+    }
     return router.system().dead_letters().take(envelope, Code::STOPPED, router);
 }
 

@@ -25,11 +25,8 @@ Status TicketTable::open(uint64_t key, std::unique_ptr<Span> &span, Nanos now) {
                                             " bytes, and trace.ticket-memory is " + std::to_string(max_bytes_));
     }
     make_space(size);
-    // Both allocations come before the first change, so that a lack of memory changes nothing.
-    std::set<Deadline> deadline{{now + timeout_, key}};
-    Open &entry = open_[key];
-    entry = {std::move(span), now + timeout_};
-    open_deadlines_.merge(deadline);
+    open_[key] = {std::move(span), now + timeout_};
+    open_deadlines_.insert({now + timeout_, key});
     open_bytes_ += size;
     return {};
 }

@@ -53,7 +53,7 @@ Result<std::string> Tickets::hand_off(std::unique_ptr<Span> &span) {
         }
     }
     if (was_empty) {
-        actor->deliver_unbounded(patiently([] { return Envelope::certain(types::check, {}, nullptr, {}); }));
+        actor->deliver_unbounded(Envelope::certain(types::check, {}, nullptr, {}));
     }
     return text;
 }

@@ -14,9 +14,7 @@
 
 namespace motet {
 
-void wake_directory(Cell &actor) {
-    actor.deliver_unbounded(patiently([] { return Envelope::certain(types::check, {}, nullptr, {}); }));
-}
+void wake_directory(Cell &actor) { actor.deliver_unbounded(Envelope::certain(types::check, {}, nullptr, {})); }
 
 namespace {
 
@@ -285,7 +283,7 @@ void DirectoryActor::update_subscribers() {
         topic_table_->change_subscribers(system_, changes);
     }
     for (const Directory::Change &changed : changes) {
-        patiently([&] { listings_.changed(changed.topic); });
+        listings_.changed(changed.topic);
     }
 }
 

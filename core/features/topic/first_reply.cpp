@@ -15,10 +15,10 @@ void FirstReply::ask(const Envelope &question, const std::vector<ActorRef *> &re
     for (ActorRef *receiver : receivers) {
         Code code = Code::NO_MEMORY;
         if (!Cell::from(receiver)) {
-            (void)if_memory_allows([&] { code = first->ask_remote(question, *receiver); });
+            code = first->ask_remote(question, *receiver);
         } else if (Envelope *copy = Envelope::share(question.message(), first.get(), question.trace())) {
             if (question.passed_on()) {
-                (void)if_memory_allows([&] { copy->set_hops(question.hops()); });
+                copy->set_hops(question.hops());
             }
             copy->pass(hop);
             (void)receiver->deliver(copy);  // a refusal comes back as a failure
@@ -41,7 +41,7 @@ Code FirstReply::ask_remote(const Envelope &question, ActorRef &receiver) {
             if (reply) {
                 self->deliver(reply);
             } else {
-                (void)if_memory_allows([&] { Ask::fail(self.get(), trace, status.code(), status.message(), nullptr); });
+                Ask::fail(self.get(), trace, status.code(), status.message(), nullptr);
             }
         });
     if (!sent.ok()) {
@@ -50,7 +50,7 @@ Code FirstReply::ask_remote(const Envelope &question, ActorRef &receiver) {
     {
         const std::lock_guard lock(mutex_);
         if (open_ > 0) {
-            (void)if_memory_allows([&]() MOTET_REQUIRES(mutex_) { remote_asks_.push_back(sent.value()); });
+            remote_asks_.push_back(sent.value());
             return Code::OK;
         }
     }

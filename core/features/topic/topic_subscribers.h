@@ -44,8 +44,8 @@ class TopicSubscribers {
     // Returns the receiver that a change adds; nullptr: none.
     static Ref receiver_of(System &system, const Directory::Change &change);
 
-    // Applies a change. It can be repeated after a lack of memory. receiver: the result of receiver_of(). Removed refs
-    // go to released, which must have space for one more.
+    // Applies a change. receiver: the result of receiver_of(). Removed refs
+    // go to released.
     void apply(const Directory::Change &change, const Ref &receiver, std::vector<Ref> &released);
 
     bool empty() const { return here_.empty() && nodes_.empty() && groups_.empty(); }

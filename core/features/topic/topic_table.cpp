@@ -3,7 +3,6 @@
 #include <chrono>
 #include <utility>
 
-#include "core/base/patience.h"
 #include "core/cluster/state/available_nodes.h"
 #include "core/local/actor/system.h"
 
@@ -135,7 +134,7 @@ void TopicTable::close(System &system) {
         subscribers.swap(subscribers_);
         hold.swap(hold_);
     }
-    for (Queued &left : patiently([this] { return take(SIZE_MAX); })) {
+    for (Queued &left : take(SIZE_MAX)) {
         system.dead_letters().take(left.envelope.release(), Code::CLOSED, left.topic.name);
     }
 }
@@ -181,29 +180,24 @@ bool TopicTable::open(uint64_t nodes_version) {
 void TopicTable::change_subscribers(System &system, const std::vector<Directory::Change> &changes) {
     std::vector<Ref> added;
     std::vector<Ref> released;  // after the lock
-    patiently([&] {
-        added.reserve(changes.size());
-        released.reserve(changes.size() + 1);
-        while (added.size() < changes.size()) {
-            added.push_back(TopicSubscribers::receiver_of(system, changes[added.size()]));
-        }
-    });
+    added.reserve(changes.size());
+    while (added.size() < changes.size()) {
+        added.push_back(TopicSubscribers::receiver_of(system, changes[added.size()]));
+    }
     const uint64_t turn = system.secret_number() >> 1;
     const std::lock_guard lock(mutex_);
     for (size_t place = 0; place < changes.size() && !closed_; ++place) {
         const std::string &topic = changes[place].topic;
-        patiently([&]() MOTET_REQUIRES(mutex_) {
-            const auto subscribers = subscribers_.try_emplace(topic, system.address().text() + topic, turn).first;
-            subscribers->second.apply(changes[place], added[place], released);
-            if (subscribers->second.empty()) {
-                subscribers_.erase(subscribers);
-            }
-        });
+        const auto subscribers = subscribers_.try_emplace(topic, system.address().text() + topic, turn).first;
+        subscribers->second.apply(changes[place], added[place], released);
+        if (subscribers->second.empty()) {
+            subscribers_.erase(subscribers);
+        }
     }
 }
 
 void TopicTable::set_unknown(const std::set<Address> &members) {
-    std::set<Address> copy = patiently([&] { return members; });
+    std::set<Address> copy = members;
     const std::lock_guard lock(mutex_);
     unknown_.swap(copy);
 }

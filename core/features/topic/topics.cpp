@@ -15,13 +15,7 @@ class TopicRef final : public ActorRef {
     TopicRef(System &system, Ptr<TopicTable> topic_table, TopicPath topic)
         : system_(&system), topic_table_(std::move(topic_table)), topic_(std::move(topic)) {}
 
-    Code deliver(Envelope *envelope) override {
-        Code code = Code::NO_MEMORY;
-        if (!if_memory_allows([&] { code = accept(TopicTable::OwnedEnvelope(envelope)); })) {
-            system_->dead_letters().count(code, 1);
-        }
-        return code;
-    }
+    Code deliver(Envelope *envelope) override { return accept(TopicTable::OwnedEnvelope(envelope)); }
 
     // A topic never stops, so it has nothing to report to a watcher.
     void deliver_system(SystemMessage *message) override { delete message; }

@@ -11,8 +11,6 @@
 #include <system_error>
 #include <vector>
 
-#include "core/base/patience.h"
-
 namespace motet {
 
 namespace {
@@ -188,7 +186,7 @@ std::string ChildProcess::finish() {
         return {};
     }
     signal(SIGKILL);
-    (void)if_memory_allows([this] { follow_descendants(); });
+    follow_descendants();
     groups_.clear();
     if (!has_exited()) {
         kill(id_, SIGKILL);  // it can have left its group

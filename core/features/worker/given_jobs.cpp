@@ -23,14 +23,13 @@ static int64_t bytes_in_mailbox(const Envelope &message) { return static_cast<in
 bool GivenJobs::add(const Envelope &message) {
     Job job{decltype(Job::message)(message.copy())};
     const std::lock_guard lock(mutex_);
-    if (is_closed_ || !job.message ||
-        !if_memory_allows([&]() MOTET_REQUIRES(mutex_) { unfinished_.emplace(given_ + 1, std::move(job)); })) {
+    if (is_closed_ || !job.message) {
         return false;
     }
-    ++given_;
+    unfinished_.emplace(++given_, std::move(job));
     unfinished_bytes_ += bytes_in_mailbox(message);
     if (const std::optional<uint64_t> key = KeyedHop::key_of(message); key && keys_.size() < kMaxKept) {
-        (void)if_memory_allows([&]() MOTET_REQUIRES(mutex_) { keys_.emplace(given_, *key); });
+        keys_.emplace(given_, *key);
     }
     unfinished_streams_ += is_stream(message.sender()) ? 1 : 0;
     if (message.sender()) {
@@ -60,8 +59,7 @@ void GivenJobs::read_reports() {
         if (!report) {
             return;
         }
-        (void)if_memory_allows([&]()
-                                   MOTET_REQUIRES(mutex_) { on_report(*report); });  // else an ask ends by its timeout
+        on_report(*report);
     }
 }
 
@@ -96,7 +94,7 @@ void GivenJobs::on_report(JobReport report) {
     const ActorRef *ask = job.mapped().message->sender();
     unfinished_bytes_ -= bytes_in_mailbox(*job.mapped().message);
     if (report.kind == JobReport::Kind::ended) {
-        (void)if_memory_allows([&]() MOTET_REQUIRES(mutex_) { note_outcome(report); });
+        note_outcome(report);
     }
     if (is_stream(ask)) {
         --unfinished_streams_;

@@ -120,7 +120,7 @@ class JobReports::Observer final : public HandlerObserver {
         if (const Job *job = Job::of(envelope)) {
             job->end(envelope, code);
         } else if (is_start && (code == Code::OK || is_declined(code))) {
-            patiently([&] { (void)reports_->channel_.send({"failing", ""}); });
+            (void)reports_->channel_.send({"failing", ""});
         }
     }
 
@@ -154,7 +154,7 @@ class JobReports::Intake final : public Routing {
             envelope->destroy();
             return Code::OK;
         }
-        envelope->pass_own(patiently([&] { return make_counted<Job>(*reports_, *actor_, *envelope, number); }));
+        envelope->pass_own(make_counted<Job>(*reports_, *actor_, *envelope, number));
         if (actor_->routing() || envelope->type() == types::child_envelope) {  // its handler may have no observer
             reports_->send(JobReport::Kind::begun, number);
         }
@@ -191,7 +191,7 @@ Ptr<const Props> JobReports::intake_props(Cell &actor) {
 
 // The parent needs to know of a begin only after a crash, so that causes no signal.
 void JobReports::send(JobReport::Kind kind, int64_t number, CallOutcome outcome) {
-    const auto signal = [this] { return patiently([&] { return channel_.send({"reports"}); }); };
+    const auto signal = [this] { return channel_.send({"reports"}); };
     const std::lock_guard lock(ring_mutex_);
     while (!ring_.write({kind, number, outcome}) && signal()) {
         std::this_thread::sleep_for(std::chrono::milliseconds(1));
@@ -216,11 +216,11 @@ void JobReports::report_end(int64_t number, const Envelope &message, Code code) 
         send(JobReport::Kind::kept, number);
         return send(JobReport::Kind::answered, number);
     }
-    patiently([&]() MOTET_REQUIRES(mutex_) { kept_.emplace(number, hold(message.sender())); });
+    kept_.emplace(number, hold(message.sender()));
     lock.unlock();
     if (call) {  // a stream counts as work, and a failure as a sign of sickness, so neither can wait for a heartbeat
         const auto ended = [self = Ptr<JobReports>(this), number](Code) { self->report_answer(number); };
-        patiently([&] { message.sender()->call()->wait(static_cast<uint64_t>(number), Call::Until::ended, ended); });
+        message.sender()->call()->wait(static_cast<uint64_t>(number), Call::Until::ended, ended);
     }
 }
 

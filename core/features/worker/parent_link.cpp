@@ -42,9 +42,7 @@ void override_log_levels(Logger &log, const Channel::Packet &packet) {
     }
 }
 
-void wake_agent(Cell &agent) {
-    agent.deliver_unbounded(patiently([] { return Envelope::certain(types::check, {}, nullptr, {}); }));
-}
+void wake_agent(Cell &agent) { agent.deliver_unbounded(Envelope::certain(types::check, {}, nullptr, {})); }
 
 // The actor /system/parent. A Check makes it read the channel. A timer repeats that until the actor is created.
 class ParentAgent final : public Behavior {
@@ -244,13 +242,11 @@ void ParentLink::beat_until_end(Cell &agent) const {
         if (pollfd input = {end.fd, POLLIN, 0}; ::poll(&input, 1, 0) > 0) {
             wake_agent(agent);
         }
-        (void)if_memory_allows([&] {
-            reports_->send_heartbeat();
-            Channel::Packet problems = pack_problems(agent.system().monitor().report().problems);
-            if (problems != sent && reports_->channel().send(problems)) {
-                sent = std::move(problems);
-            }
-        });
+        reports_->send_heartbeat();
+        Channel::Packet problems = pack_problems(agent.system().monitor().report().problems);
+        if (problems != sent && reports_->channel().send(problems)) {
+            sent = std::move(problems);
+        }
     }
     reports_->close();
 }

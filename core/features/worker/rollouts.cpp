@@ -291,14 +291,11 @@ void Rollouts::close(Nanos) {
 }
 
 void replace_workers(Cell &target, const Envelope &request) {
-    Status begun(Code::NO_MEMORY);
-    (void)if_memory_allows([&] {
-        const auto fields = decode<ReplaceWorkersFields>(request.payload());
-        begun = !fields ? Status(Code::MALFORMED, "a ReplaceWorkers has a list of texts, a map of texts and a boolean")
-                        : target.system().extensions().get<Rollouts>().begin(
-                              target, {{fields->command, fields->environment}, fields->one_at_a_time},
-                              hold(request.sender()));
-    });
+    const auto fields = decode<ReplaceWorkersFields>(request.payload());
+    const Status begun =
+        !fields ? Status(Code::MALFORMED, "a ReplaceWorkers has a list of texts, a map of texts and a boolean")
+                : target.system().extensions().get<Rollouts>().begin(
+                      target, {{fields->command, fields->environment}, fields->one_at_a_time}, hold(request.sender()));
     if (!begun.ok() && !Ask::fail(request, begun.code(), begun.message(), &target)) {
         target.system().log().write(LogLevel::warning, [&] { return begun.message(); });
     }

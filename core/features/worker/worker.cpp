@@ -21,7 +21,7 @@ void Worker::catch_up() {
     {
         const std::lock_guard lock(mutex_);
         catching_up_at_ = catching_up_at_ > 0 ? catching_up_at_ : clock_.mono();
-        patiently([&]() MOTET_REQUIRES(mutex_) { fail_replacement("the actor stops"); });
+        fail_replacement("the actor stops");
     }
     update();
 }
@@ -70,12 +70,10 @@ Worker::Progress Worker::follow_replacement(bool may_take_over) {
 void Worker::cancel_replacement() {
     {
         const std::lock_guard lock(mutex_);
-        patiently([&]() MOTET_REQUIRES(mutex_) {
-            if (replacement_.is_on_trial()) {
-                retired_.take(current_);
-            }
-            fail_replacement("it was canceled");
-        });
+        if (replacement_.is_on_trial()) {
+            retired_.take(current_);
+        }
+        fail_replacement("it was canceled");
     }
     update();
 }
@@ -94,11 +92,9 @@ void Worker::detach(bool is_restart) {
     const std::lock_guard lock(mutex_);
     released = std::exchange(proxy_, nullptr);
     phase_ = Phase::detached;
-    patiently([&]() MOTET_REQUIRES(mutex_) {
-        Effects none;
-        stop_all(is_restart);
-        publish(none, clock_.mono());
-    });
+    Effects none;
+    stop_all(is_restart);
+    publish(none, clock_.mono());
 }
 
 void Worker::poison(bool awaits_calls) {
@@ -161,11 +157,9 @@ bool Worker::wait_if_full(ActorRef &intake, size_t bytes) {
         return false;
     }
     is_queue_full_.store(true);
-    patiently([&] {
-        remote->notify_writable(bytes, [self = shared_from_this()](Code) {
-            self->is_queue_full_.store(false);
-            self->update();
-        });
+    remote->notify_writable(bytes, [self = shared_from_this()](Code) {
+        self->is_queue_full_.store(false);
+        self->update();
     });
     return true;
 }
@@ -189,7 +183,7 @@ static void report_crash_loop(const WorkerProcess &last, const std::string &fail
 void Worker::update() {
     for (bool again = true; std::exchange(again, false);) {
         std::unique_lock lock(mutex_);
-        const Effects effects = patiently([&]() MOTET_REQUIRES(mutex_) { return decide(); });
+        const Effects effects = decide();
         const Ptr<Cell> proxy = proxy_;
         const std::shared_ptr<const std::function<void()>> listener = listener_;
         lock.unlock();
@@ -201,18 +195,16 @@ void Worker::update() {
             system.log().write(level, [&, &text = line] { return proxy->public_path() + ": " + text; });
         }
         if (effects.stop || !effects.fail.empty()) {
-            proxy->deliver_system(patiently([&] {
-                return new SystemMessage{.kind = effects.stop ? SystemKind::stop : SystemKind::fail,
-                                         .subject = {},
-                                         .code = effects.stop ? Code::OK : Code::FAILED,
-                                         .text = effects.fail};
-            }));
+            proxy->deliver_system(new SystemMessage{.kind = effects.stop ? SystemKind::stop : SystemKind::fail,
+                                                    .subject = {},
+                                                    .code = effects.stop ? Code::OK : Code::FAILED,
+                                                    .text = effects.fail});
         }
         if (!effects.finding.sickness.empty()) {
-            (void)if_memory_allows([&] { report_sickness(effects.finding, *proxy, settings_->index); });
+            report_sickness(effects.finding, *proxy, settings_->index);
         }
         if (effects.crashed) {
-            (void)if_memory_allows([&] { report_crash_loop(*effects.crashed, effects.fail, *proxy); });
+            report_crash_loop(*effects.crashed, effects.fail, *proxy);
         }
         if (Routing *routing = effects.gives_back ? proxy->parent()->routing() : nullptr) {
             routing->take_back(*proxy, *proxy->parent());
@@ -226,14 +218,12 @@ void Worker::update() {
             }
         }
         if (effects.start) {
-            patiently([&] {
-                const Status started = system.extensions().find<WorkerProcesses>()->run(
-                    effects.start, *proxy, [self = shared_from_this()] { self->update(); });
-                again = !started.ok();
-                if (again) {
-                    effects.start->abandon("no worker process was started: " + std::string(code_text(started.code())));
-                }
-            });
+            const Status started = system.extensions().find<WorkerProcesses>()->run(
+                effects.start, *proxy, [self = shared_from_this()] { self->update(); });
+            again = !started.ok();
+            if (again) {
+                effects.start->abandon("no worker process was started: " + std::string(code_text(started.code())));
+            }
         }
     }
 }

@@ -64,25 +64,21 @@ void WorkerProcess::abandon(std::string failure) {
 void WorkerProcess::run(Cell &proxy, Ptr<KeyBoard> board, const std::function<void()> &changed) {
     board_ = std::move(board);
     proxy_ = &proxy;
-    std::string failure;
-    if (!if_memory_allows([&] { failure = supervise(changed); })) {
-        patiently([&] { failure = "there was no memory to supervise the worker process, so it " + child_.finish(); });
-    }
+    const std::string failure = supervise(changed);
     channel_ = Channel();
     jobs_.read_reports();
     publish([](State &state) { state.intake = nullptr; });
     changed();  // first, so that a sender whose ask fails below can try again at once
     const bool was_orderly = failure.empty() && !is_killed_;
-    (void)if_memory_allows(
-        [&] { jobs_.close(proxy, failure.empty() ? "its worker process was stopped" : failure, was_orderly); });
+    jobs_.close(proxy, failure.empty() ? "its worker process was stopped" : failure, was_orderly);
     if (address_) {
         Remoting &remoting = *proxy.system().extensions().find<Remoting>();
-        patiently([&] { (void)remoting.share_key(*address_, false); });
+        (void)remoting.share_key(*address_, false);
         if (board_) {
-            patiently([&] { board_->set_worker(*address_, false); });
+            board_->set_worker(*address_, false);
         }
         if (!failure.empty()) {  // ends the other asks and the watches that wait for it
-            patiently([&] { remoting.node_lost(*address_, 0, failure); });
+            remoting.node_lost(*address_, 0, failure);
         }
     }
     abandon(std::move(failure));

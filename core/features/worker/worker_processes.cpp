@@ -79,7 +79,7 @@ void WorkerProcesses::report_health(const std::string &problem) const {
 // The asks of a node fail soon after its actors have stopped. A process has sent all its replies when it has exited.
 void WorkerProcesses::drain(std::shared_ptr<void> hold) {
     if (parent_) {
-        (void)if_memory_allows([this] { parent_->report_close(); });
+        parent_->report_close();
     }
     const bool have_stopped = system_ && system_->guardians().closing();
     const std::lock_guard lock(mutex_);
@@ -132,17 +132,14 @@ Status WorkerProcesses::run(const Ptr<WorkerProcess> &process, Cell &proxy, cons
         }
         running_.try_emplace(process.get());
     }
-    Status started(Code::NO_MEMORY, "");
-    (void)if_memory_allows([&] {
-        started = proxy.system().run_elsewhere("motet-process", [all = Ptr<WorkerProcesses>(this), process,
-                                                                 notify = changed, cell = Ptr<Cell>(&proxy),
-                                                                 system = Ptr<System>(&proxy.system())]() mutable {
-            process->run(*cell, all->key_board, notify);
-            notify = nullptr;
-            cell = nullptr;  // before close() returns, so that the system is not destroyed on this thread
-            system = nullptr;
-            all->remove(*process);
-        });
+    Status started = proxy.system().run_elsewhere("motet-process", [all = Ptr<WorkerProcesses>(this), process,
+                                                                    notify = changed, cell = Ptr<Cell>(&proxy),
+                                                                    system = Ptr<System>(&proxy.system())]() mutable {
+        process->run(*cell, all->key_board, notify);
+        notify = nullptr;
+        cell = nullptr;  // before close() returns, so that the system is not destroyed on this thread
+        system = nullptr;
+        all->remove(*process);
     });
     if (!started.ok()) {
         remove(*process);

@@ -48,10 +48,7 @@ class WorkerProxy final : public Behavior {
 
   private:
     void put_back(const Envelope &envelope) {
-        Envelope *again = patiently([&] {
-            Envelope *copy = envelope.copy();
-            return copy ? copy : throw std::bad_alloc();
-        });
+        Envelope *again = envelope.certain_copy();
         hold_ask(*again);
         self_.inbox().set_aside().push_front(again);
     }

@@ -19,7 +19,7 @@ void ColdState::drop_failed_message() {
 
 ColdState &ActorState::cold() {
     if (!cold_) {
-        cold_ = patiently([] { return std::make_unique<ColdState>(); });
+        cold_ = std::make_unique<ColdState>();
     }
     return *cold_;
 }

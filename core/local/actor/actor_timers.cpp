@@ -31,15 +31,12 @@ Status check(int64_t key, const TimerPlan &plan) {
     return {};
 }
 
-// Runs on the timer thread. If there is no memory for a tick, its timer ends.
+// Runs on the timer thread.
 void deliver_tick(RefCounted &object, int64_t key, uint64_t generation) {
     auto &owner = static_cast<Cell &>(object);
     const Tick tick{key, generation};
-    Envelope *envelope =
-        Envelope::make(types::timer_tick, {reinterpret_cast<const uint8_t *>(&tick), sizeof tick}, nullptr, {});
-    if (envelope) {
-        owner.deliver_unbounded(envelope);
-    }
+    owner.deliver_unbounded(
+        Envelope::certain(types::timer_tick, {reinterpret_cast<const uint8_t *>(&tick), sizeof tick}, nullptr, {}));
 }
 
 }  // namespace

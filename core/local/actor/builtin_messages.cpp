@@ -44,8 +44,7 @@ Envelope *receive_builtin(Cell &cell, Envelope *message) {
         return cell.timers().redeem(message);
     case types::terminated:  // the actor may have ended the watch since this was queued
         if (const ActorRef *ended = message->sender();
-            ended &&
-            (is_ended_entity_of(cell, *ended) || patiently([&] { return cell.watches().get().forget(*ended); }))) {
+            ended && (is_ended_entity_of(cell, *ended) || cell.watches().get().forget(*ended))) {
             return message;
         }
         break;
@@ -81,7 +80,7 @@ Envelope *receive_builtin(Cell &cell, Envelope *message) {
         break;
     case types::catch_up_mark:  // unlike an echo, this answer must not be lost, because nothing asks again
         if (message->sender()) {
-            hold(message->sender())->deliver(patiently([&] { return Envelope::certain(type, {}, &cell, {}); }));
+            hold(message->sender())->deliver(Envelope::certain(type, {}, &cell, {}));
         }
         break;
     default:

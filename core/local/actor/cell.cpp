@@ -69,7 +69,7 @@ void announce_message(Cell &cell) {
     }
     LockedMailbox::Pushed pushed = is_full ? LockedMailbox::Pushed{Code::MAILBOX_FULL} : locked.push(envelope);
     if (pushed.code == Code::MAILBOX_FULL) {
-        (void)if_memory_allows([&] { apply_overflow(cell, *envelope); });  // else the next refused message tries again
+        apply_overflow(cell, *envelope);
     }
     if (pushed.code != Code::OK) {
         return refuse(cell, envelope, pushed.code);
@@ -83,19 +83,16 @@ void announce_message(Cell &cell) {
     }
     if (pushed.high_watermark) {
         const MailboxSettings &settings = locked.settings();
-        (void)if_memory_allows([&] {
-            cell.system().events().publish(
-                types::mailbox_high_watermark,
-                encode_high_watermark(cell.public_path(), settings.high_watermark, settings.capacity));
-        });
+        cell.system().events().publish(
+            types::mailbox_high_watermark,
+            encode_high_watermark(cell.public_path(), settings.high_watermark, settings.capacity));
     }
     return Code::OK;
 }
 
 [[gnu::noinline]] Code send_to_entity(Cell &instance, Envelope *envelope) {
-    const auto lasting = patiently([&] {
-        return make_counted<EntityRef>(instance.system(), Ptr<EntityGroup>(instance.entity_group()), instance.name());
-    });
+    const auto lasting =
+        make_counted<EntityRef>(instance.system(), Ptr<EntityGroup>(instance.entity_group()), instance.name());
     return lasting->deliver(envelope);
 }
 
@@ -149,7 +146,7 @@ void announce_message(Cell &cell) {
 
 template <typename Part> Part &create_once(std::unique_ptr<Part> &part, Cell &owner) {
     if (!part) {
-        part = patiently([&] { return std::make_unique<Part>(owner); });
+        part = std::make_unique<Part>(owner);
     }
     return *part;
 }
@@ -267,12 +264,12 @@ bool is_among_hops(const Cell &cell, const Envelope &message) {
     if (!message.passed_on()) {
         return false;
     }
-    const std::string own = patiently([&cell] { return cell.tree().local_path(); });
-    const std::vector<std::string> hops = patiently([&] { return message.hops().first; });
+    const std::string own = cell.tree().local_path();
+    const std::vector<std::string> hops = message.hops().first;
     return std::any_of(hops.begin(), hops.end(), [&own](const std::string &hop) { return hop.ends_with(own); });
 }
 
-bool Cell::run(int throughput) { return run_turn(*this, throughput); }
+bool Cell::run(int throughput) noexcept { return run_turn(*this, throughput); }
 
 ActorTimers &Cell::timers() { return create_once(state_.cold().timers, *this); }
 Continuations &Cell::continuations() { return create_once(state_.cold().continuations, *this); }
@@ -281,7 +278,7 @@ Stash &Cell::stash() { return create_once(state_.cold().stash, *this); }
 const Ptr<const Hop> &Cell::hop() {
     Ptr<const Hop> &hop = state_.cold().hop;
     if (!hop) {
-        hop = patiently([this] { return make_counted<Hop>(path()); });
+        hop = make_counted<Hop>(path());
     }
     return hop;
 }

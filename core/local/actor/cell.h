@@ -107,7 +107,7 @@ class Cell final : public ActorRef, public Runnable, public Pooled {
     // ---- In a turn of the actor. After stopped(), any thread can read its state
 
     // Runnable
-    bool run(int throughput) override;
+    bool run(int throughput) noexcept override;
 
     ActorState &state() { return state_; }
     const ActorState &state() const { return state_; }

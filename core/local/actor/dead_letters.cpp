@@ -14,19 +14,16 @@ static std::string reason(Code cause, uint64_t limit, std::string_view why) {
            (limit == 0 ? "" : ": " + std::to_string(limit) + " bytes are allowed");
 }
 
-Code DeadLetters::take(Envelope *envelope, Code cause, const ActorRef &target, uint64_t limit, std::string_view why) {
-    std::string path;
-    (void)if_memory_allows([&] { path = target.public_path(); });
+Code DeadLetters::take(Envelope *envelope, Code cause, const ActorRef &target, uint64_t limit,
+                       std::string_view why) noexcept {
     if (target.awaits_answer() && envelope->type() != types::failure) {  // the answer is lost, and no other will come
-        (void)if_memory_allows([&] {
-            const char *type = system_.types().name(envelope->type());
-            Ask::fail(&target, envelope->trace(), cause,
-                      "the answer, a " + std::string(type ? type : "message") + " of " +
-                          std::to_string(envelope->payload().size()) + " bytes, was lost: " + reason(cause, limit, why),
-                      envelope->sender());
-        });
+        const char *type = system_.types().name(envelope->type());
+        Ask::fail(&target, envelope->trace(), cause,
+                  "the answer, a " + std::string(type ? type : "message") + " of " +
+                      std::to_string(envelope->payload().size()) + " bytes, was lost: " + reason(cause, limit, why),
+                  envelope->sender());
     }
-    return take(envelope, cause, path, limit, why);
+    return take(envelope, cause, target.public_path(), limit, why);
 }
 
 // An Identify or Flush for a missing or forbidden actor gets its answer without a sender. Returns false for other
@@ -79,7 +76,7 @@ static Hops public_hops(const Envelope &message) {
 }
 
 Code DeadLetters::take(Envelope *envelope, Code cause, const std::string &place, uint64_t limit, std::string_view why,
-                       const char *type) {
+                       const char *type) noexcept {
     if (cause == Code::STOPPED && answer_for_missing(*envelope)) {
         envelope->destroy();
         return Code::OK;
@@ -87,37 +84,28 @@ Code DeadLetters::take(Envelope *envelope, Code cause, const std::string &place,
     if (cause == Code::UNTRUSTED) {
         (void)answer_for_missing(*envelope);
     }
-    const auto type_name = [&] { return type ? type : system_.types().name(envelope->type()); };
-    if (cause != Code::UNTRUSTED && is_expendable(envelope->type(), type_name())) {
+    const char *const name = type ? type : system_.types().name(envelope->type());
+    if (cause != Code::UNTRUSTED && is_expendable(envelope->type(), name)) {
         envelope->destroy();
         return cause;
     }
     const std::string target = public_target(*envelope, place);
-    (void)if_memory_allows([&] {
-        // A timeout races with the timer of the ask, so its text begins like that of Ask::time_out().
-        const char *name = cause == Code::TIMEOUT ? type_name() : nullptr;
-        const std::string ask = name ? "ask of " + std::string(name) : "ask";
-        Ask::fail(*envelope, cause, ask + " to " + target + ": " + reason(cause, limit, why), nullptr);
-    });
+    // A timeout races with the timer of the ask, so its text begins like that of Ask::time_out().
+    const std::string ask = name && cause == Code::TIMEOUT ? "ask of " + std::string(name) : "ask";
+    Ask::fail(*envelope, cause, ask + " to " + target + ": " + reason(cause, limit, why), nullptr);
     if (envelope->type() != types::dead_letter) {  // a stopped subscriber must not cause an endless chain
-        DeadLetterBody body;
-        const bool kept = if_memory_allows([&] {
-            const char *name = type_name();
-            body = {cause,
-                    name ? name : "unknown",
-                    target,
-                    envelope->sender() ? envelope->sender()->public_path() : "",
-                    envelope->payload().size(),
-                    envelope->trace(),
-                    public_hops(*envelope),
-                    limit};
-            keep(body);
-            system_.monitor().note_lost(cause, target, body.type);
-        });
+        const DeadLetterBody body{cause,
+                                  name ? name : "unknown",
+                                  target,
+                                  envelope->sender() ? envelope->sender()->public_path() : "",
+                                  envelope->payload().size(),
+                                  envelope->trace(),
+                                  public_hops(*envelope),
+                                  limit};
+        keep(body);
+        system_.monitor().note_lost(cause, target, body.type);
         count(cause, 1);
-        if (kept) {
-            (void)if_memory_allows([&] { publish(body, why); });
-        }
+        publish(body, why);
     }
     envelope->destroy();
     return cause;
@@ -139,10 +127,8 @@ void DeadLetters::publish(const DeadLetterBody &body, std::string_view why) {
 }
 
 void DeadLetters::count(Code cause, uint64_t number) {
-    patiently([&] {
-        std::lock_guard lock(mutex_);
-        counts_[cause] += number;
-    });
+    std::lock_guard lock(mutex_);
+    counts_[cause] += number;
 }
 
 // ", by way of /user/a, /user/b and 3 more"

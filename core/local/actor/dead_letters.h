@@ -41,9 +41,9 @@ class DeadLetters {
     // Identify to a stopped actor it returns OK, because that gets an answer. limit: of the payload, if that is too
     // large. why: more detail than the cause. type: its name, if it has no number.
     Code take(Envelope *envelope, Code cause, const ActorRef &target, uint64_t limit = 0,
-              std::string_view why = {}) MOTET_OUTWARD;
+              std::string_view why = {}) noexcept MOTET_OUTWARD;
     Code take(Envelope *envelope, Code cause, const std::string &target, uint64_t limit = 0, std::string_view why = {},
-              const char *type = nullptr) MOTET_OUTWARD;
+              const char *type = nullptr) noexcept MOTET_OUTWARD;
 
     // Counts messages of which only the number is known, such as those in a lost frame.
     void count(Code cause, uint64_t number);

@@ -42,10 +42,8 @@ Status send_to_child(Cell &cell, const Envelope &wrapper) {
     } else if (const Code code = make_inner(wrapper, type, payload, cell.system(), next); code != Code::OK) {
         return Status(code);
     }
-    patiently([&] {
-        next->set_hops(wrapper.hops());
-        next->pass(cell.hop());
-    });
+    next->set_hops(wrapper.hops());
+    next->pass(cell.hop());
     cell.state().cold().ending.has_addressed_children = true;
     (void)child->deliver(next);
     return {};
@@ -69,8 +67,7 @@ Code make_inner(const Envelope &wrapper, std::string_view type, Bytes payload, S
 }
 
 void pass_to_child(Cell &cell, Envelope *wrapper) {
-    Status sent(Code::NO_MEMORY);
-    (void)if_memory_allows([&] { sent = send_to_child(cell, *wrapper); });
+    Status sent = send_to_child(cell, *wrapper);
     if (sent.ok()) {
         release_handled(cell, wrapper);
     } else {

@@ -51,7 +51,7 @@ void note_usage(Cell &cell, const Inbox::Popped &popped) {
 // For a message that comes after a poison pill, while the last coroutines run.
 void keep_or_discard(Cell &cell, Envelope *message) {
     if (cell.inbox().returns_messages() && !is_signal(message->type())) {
-        patiently([&] { return &cell.stash(); })->keep(message);
+        cell.stash().keep(message);
     } else {
         discard_late_message(cell, message);
     }

@@ -53,10 +53,7 @@ std::vector<Ref> Selection::lookup(System &system, const std::vector<std::string
 }
 
 Code Selection::deliver(Envelope *envelope) {
-    std::vector<Ref> receivers;
-    if (!if_memory_allows([&] { receivers = this->receivers(); })) {
-        return system_->dead_letters().take(envelope, Code::NO_MEMORY, *this);
-    }
+    const std::vector<Ref> receivers = this->receivers();
     if (receivers.empty()) {
         return system_->dead_letters().take(envelope, Code::STOPPED, *this);
     }
@@ -76,7 +73,7 @@ Code Selection::deliver(Envelope *envelope) {
 }
 
 void Selection::deliver_system(SystemMessage *message) {
-    const std::vector<Ref> receivers = patiently([&] { return this->receivers(); });
+    const std::vector<Ref> receivers = this->receivers();
     if (receivers.size() == 1) {
         receivers[0]->deliver_system(message);
         return;

@@ -75,10 +75,9 @@ Result<Ptr<System>> System::start(const Config &config, Seams seams) {
         set_log_format(LogFormat::json);
     }
     auto system = Ptr<System>::adopt(new System(config, std::move(seams)));
-    Status started = Status(Code::NO_MEMORY);
-    (void)if_memory_allows([&] { started = system->begin(); });
+    Status started = system->begin();
     if (!started.ok()) {
-        (void)patiently([&] { return system->shut_down(kSecond); });
+        (void)system->shut_down(kSecond);
         return started;
     }
     return system;
@@ -221,7 +220,7 @@ bool System::await(std::unique_lock<std::mutex> &lock, std::condition_variable &
 bool System::await_close(std::unique_lock<std::mutex> &lock, std::condition_variable &changed, Nanos timeout,
                          const std::function<bool()> &condition) const {
     lock.unlock();
-    const std::vector<EventLoop *> loops = patiently([&] { return dispatchers_.loops_of_caller(); });
+    const std::vector<EventLoop *> loops = dispatchers_.loops_of_caller();
     lock.lock();
     if (loops.empty()) {
         return await(lock, changed, timeout, condition);
@@ -230,7 +229,7 @@ bool System::await_close(std::unique_lock<std::mutex> &lock, std::condition_vari
         bool has_worked = false;
         lock.unlock();
         for (EventLoop *loop : loops) {
-            has_worked = patiently([&] { return loop->run(); }) > 0 || has_worked;
+            has_worked = loop->run() > 0 || has_worked;
         }
         lock.lock();
         // Simulated time passes only in a wait, and it must pass also if the actors never become idle.

@@ -34,8 +34,7 @@ inline Code run_in_trace(Cell &cell, const Envelope &message, const TraceContext
     Context context(cell, &message, trace);
     CurrentTrace current(trace);
     CurrentCall call(message.sender());
-    Code code = Code::NO_MEMORY;
-    (void)if_memory_allows([&] { code = handler(context); });
+    Code code = handler(context);
     if (code != Code::OK) [[unlikely]] {
         code = outcome_of_error(cell, message, code);
     }
@@ -101,7 +100,7 @@ void fail_with_message(Cell &cell, Envelope *message, Code code, std::string_vie
     } else if (!cell.output_gate()) {  // a gate notifies the asker itself, behind the messages that it still holds
         // A retriable code is about a call that the handler has made. The ask itself has begun, so a retry is not safe.
         const Code reported = code_retriable(code) ? Code::FAILED : code;
-        (void)if_memory_allows([&] { Ask::fail(*message, reported, text, &cell); });  // else it ends by its timeout
+        Ask::fail(*message, reported, text, &cell);
     }
     cold.drop_failed_message();
     cold.failed_message = message;
@@ -279,8 +278,8 @@ void apply_outcome(Cell &cell, Envelope *message, Code code, std::string_view te
         LifecycleDriver(cell).signal_handled(*message, code, text);
         message->destroy();
     } else if (code == Code::UNHANDLED && type == types::terminated) {
-        const std::string reason = patiently(
-            [&] { return "it watches " + message->sender()->public_full_path() + " and does not handle Terminated"; });
+        const std::string reason =
+            "it watches " + message->sender()->public_full_path() + " and does not handle Terminated";
         fail_with_message(cell, message, code, reason);
     } else if (is_declined(code) && !is_signal(type)) {
         cell.system().dead_letters().take(message, code, cell, 0, text);

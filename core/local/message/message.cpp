@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "core/base/block_pool.h"
-#include "core/base/patience.h"
 #include "core/base/ref_bank.h"
 #include "core/base/segment.h"
 #include "core/local/message/actor_ref.h"
@@ -92,10 +91,13 @@ Envelope *Envelope::make_unfilled(TypeId type, size_t size, const ActorRef *send
     return make(type, Bytes(static_cast<const uint8_t *>(nullptr), size), sender, trace);
 }
 
-Envelope *Envelope::certain(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace) {
-    Envelope *envelope = make(type, payload, sender, trace);
-    return envelope ? envelope : throw std::bad_alloc();
+static Envelope *or_end_process(Envelope *made) { return made ? made : throw std::bad_alloc(); }
+
+Envelope *Envelope::certain(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace) noexcept {
+    return or_end_process(make(type, payload, sender, trace));
 }
+
+Envelope *Envelope::certain_copy() const noexcept { return or_end_process(copy()); }
 
 Envelope *Envelope::share(Message &message, const ActorRef *sender, const TraceContext &trace) {
     void *block = allocate_counted_block(sizeof(SharingEnvelope));
@@ -131,10 +133,7 @@ uint32_t Envelope::arrival() const {
 Envelope *Envelope::numbered(uint32_t arrival) {
     Envelope *sharing = this;
     if (contains_message()) {
-        sharing = patiently([this] {
-            Envelope *same = copy();
-            return same ? same : throw std::bad_alloc();
-        });
+        sharing = certain_copy();
         sharing->question = question;
         sharing->weighed = weighed;
         destroy();
@@ -154,10 +153,7 @@ void Envelope::pass(const Ptr<const Hop> &by) {
         RefBank::retain(*by);
         hops_ = by.get();
     } else if (passed_ < Hops::kKept) {
-        try {
-            hops_ = new Hop(by, hops_);
-        } catch (const std::bad_alloc &) {  // the hop is then only counted
-        }
+        hops_ = new Hop(by, hops_);
     }
     passed_ += passed_ < kMaxPassed ? 1 : 0;
 }

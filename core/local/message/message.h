@@ -92,8 +92,10 @@ class Envelope : public QueueNode {
     // Does the same, but the caller writes the payload of this size later, through unfilled().
     static Envelope *make_unfilled(TypeId type, size_t size, const ActorRef *sender, const TraceContext &trace);
 
-    // Does the same as make(), but throws std::bad_alloc.
-    static Envelope *certain(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace);
+    // Do the same as make() and copy(), for a message that cannot be refused. They end the process if there is no
+    // memory.
+    static Envelope *certain(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace) noexcept;
+    Envelope *certain_copy() const noexcept;
 
     // Creates an envelope around a message that can have other holders. Keeps references to both.
     static Envelope *share(Message &message, const ActorRef *sender, const TraceContext &trace);

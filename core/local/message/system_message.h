@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "core/base/block_pool.h"
-#include "core/base/patience.h"
 #include "core/base/ref_counted.h"
 #include "core/base/status.h"
 #include "core/base/trace/context.h"
@@ -70,10 +69,8 @@ struct SystemMessage {
     TraceContext trace = {};
     SystemMessage *next = nullptr;  // belongs to its queue
 
-    // Creates a message that must be sent. Waits for memory.
-    static SystemMessage *certain(SystemMessage message) {
-        return patiently([&] { return new SystemMessage(std::move(message)); });
-    }
+    // Creates a message that must be sent. Ends the process if there is no memory.
+    static SystemMessage *certain(SystemMessage message) noexcept { return new SystemMessage(std::move(message)); }
 
     static void *operator new(std::size_t size) { return Pooled::operator new(size); }
     static void operator delete(void *block, std::size_t size) { Pooled::operator delete(block, size); }

@@ -4,20 +4,11 @@
 
 namespace motet {
 
-// Changes the sequence completely; or not at all, if there is no memory.
-template <typename Change> void CoordinatedShutdown::change(Change &&how) {
-    ShutdownSequence changed = sequence_;
-    how(changed);
-    sequence_ = std::move(changed);
-}
-
 Result<TaskNumber> CoordinatedShutdown::add(std::string_view phase, std::string name, Begin begin) {
     std::lock_guard lock(mutex_);
-    ShutdownSequence changed = sequence_;
-    Result<TaskNumber> task = changed.add(phase, std::move(name));
+    Result<TaskNumber> task = sequence_.add(phase, std::move(name));
     if (task.ok()) {
         tasks_.emplace(task.value(), Task{std::move(begin)});
-        sequence_ = std::move(changed);
     }
     return task;
 }
@@ -34,8 +25,7 @@ bool CoordinatedShutdown::cancel(TaskNumber task) {
 
 Status CoordinatedShutdown::run(ShutdownReason reason, std::string_view from, Nanos within) {
     std::unique_lock lock(mutex_);
-    Status begun;
-    change([&](ShutdownSequence &sequence) { begun = sequence.run(now(), reason, from, within); });
+    Status begun = sequence_.run(now(), reason, from, within);
     go_on(lock);
     return begun;
 }
@@ -53,9 +43,7 @@ bool CoordinatedShutdown::complete(TaskNumber task, const Status &outcome) {
         return false;
     }
     ended = tasks_.extract(known);
-    patiently([&]() MOTET_REQUIRES(mutex_) {
-        change([&](ShutdownSequence &sequence) { sequence.completed(now(), task, outcome); });
-    });
+    sequence_.completed(now(), task, outcome);
     go_on(lock);
     lock.unlock();
     return true;
@@ -82,7 +70,7 @@ void CoordinatedShutdown::on_timer(uint64_t number) {
     if (number == timer_number_) {  // and it was not set again meanwhile
         timer_deadline_ = INT64_MAX;
     }
-    patiently([&]() MOTET_REQUIRES(mutex_) { change([&](ShutdownSequence &sequence) { sequence.on_timer(now()); }); });
+    sequence_.on_timer(now());
     go_on(lock);
 }
 
@@ -107,9 +95,7 @@ void CoordinatedShutdown::carry_out(ShutdownSequence::Effect &effect) {
     if (const auto *line = std::get_if<ShutdownSequence::WriteLine>(&effect)) {
         log_.log(line->level, line->text);
     } else if (const auto *task = std::get_if<ShutdownSequence::BeginTask>(&effect)) {
-        if (!if_memory_allows([&] { begin(task->task); })) {
-            complete(task->task, Status(Code::NO_MEMORY));
-        }
+        begin(task->task);
     } else {
         const auto &finish = std::get<ShutdownSequence::Finish>(effect);
         drop_waiting();

@@ -45,7 +45,6 @@ class CoordinatedShutdown final : public RefCounted {
     };
     using Tasks = std::unordered_map<TaskNumber, Task>;
 
-    template <typename Change> void change(Change &&how) MOTET_REQUIRES(mutex_);
     Nanos now() const { return timers_.clock().now().mono; }
     void set_timer() MOTET_REQUIRES(mutex_);
     void on_timer(uint64_t number);

@@ -5,7 +5,6 @@
 #include <future>
 #include <memory>
 
-#include "core/base/patience.h"
 #include "core/entity/durable/durables.h"
 
 namespace motet {
@@ -21,14 +20,11 @@ struct QueuedCommand {
             return {};
         }
         Result<std::string> result = Status(Code::NO_MEMORY);
-        Status status(Code::NO_MEMORY);
-        (void)if_memory_allows([&] {
-            const durable::StoreReport report = durables.report();
-            status = store ? command.run(*store, result) : Status(Code::IO, "it is not open: " + report.error);
-            if (!status.ok()) {
-                result = Status(status.code(), "the store " + report.name + ": " + status.message());
-            }
-        });
+        const durable::StoreReport report = durables.report();
+        Status status = store ? command.run(*store, result) : Status(Code::IO, "it is not open: " + report.error);
+        if (!status.ok()) {
+            result = Status(status.code(), "the store " + report.name + ": " + status.message());
+        }
         outcome.set_value(std::move(result));
         return status;
     }

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/base/patience.h"
-
 namespace motet {
 
 LargeReceiver::~LargeReceiver() {
@@ -71,7 +69,7 @@ bool LargeReceiver::complete(Now now, uint32_t number, Message &whole) {
 // Gives a message the envelope that has the memory for its payload.
 void LargeReceiver::replace(Partial &partial, Envelope *whole) {
     partial.memory.emplace(partial.size);
-    patiently([&] { whole->set_hops(partial.message.envelope->hops()); });
+    whole->set_hops(partial.message.envelope->hops());
     std::exchange(partial.message.envelope, whole)->destroy();
 }
 
@@ -87,7 +85,12 @@ bool LargeReceiver::store(Partial &partial, Bytes bytes) {
     Envelope *&envelope = partial.message.envelope;
     if (envelope->payload().size() != partial.size) {
         if (!earns_memory(partial.filled + bytes.size(), partial.size)) {
-            return if_memory_allows([&] { partial.early.insert(partial.early.end(), bytes.begin(), bytes.end()); });
+            try {
+                partial.early.insert(partial.early.end(), bytes.begin(), bytes.end());
+            } catch (const std::bad_alloc &) {
+                return false;
+            }
+            return true;
         }
         Envelope *whole =
             Envelope::make_unfilled(envelope->type(), partial.size, envelope->sender(), envelope->trace());

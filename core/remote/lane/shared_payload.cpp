@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <vector>
 
-#include "core/base/patience.h"
 #include "core/base/segment.h"
 #include "core/local/message/large_arrays.h"
 #include "core/local/message/types.h"
@@ -49,7 +48,7 @@ bool can_share(TypeId type, std::string_view name) {
 std::optional<wire::Offer> offer_payload(const Message &message) {
     wire::Offer offer;
     if (message.size() >= kLargePayload) {
-        (void)if_memory_allows([&] { offer.arrays = find_large_arrays(message.payload(), kMaxBesideArrays); });
+        offer.arrays = find_large_arrays(message.payload(), kMaxBesideArrays);
     }
     if (offer.arrays.empty() || offer.arrays.size() > wire::Offer::kMaxArrays) {
         return std::nullopt;
@@ -60,20 +59,16 @@ std::optional<wire::Offer> offer_payload(const Message &message) {
 }
 
 Message *take_payload(int process, const wire::Offer &offer, TypeId type, size_t size) {
-    uint8_t *segment = nullptr;
-    bool taken = false;
-    (void)if_memory_allows([&] {
-        const std::optional<ForeignSegment> from = size >= kLargePayload && fill_payload(offer.arrays, size)
-                                                       ? ForeignSegment::open(process, offer.segment, size)
-                                                       : std::nullopt;
-        segment = from ? from->make_empty() : nullptr;
-        taken = segment != nullptr && copy_around(*from, offer.arrays, segment, size) &&
-                find_large_arrays({segment, size}, kMaxBesideArrays) == offer.arrays &&
-                std::ranges::all_of(offer.arrays, [&](const Extent &array) {
-                    const Extent pages = whole_pages(array);
-                    return pages.size == 0 || from->map(pages, segment);
-                });
-    });
+    const std::optional<ForeignSegment> from = size >= kLargePayload && fill_payload(offer.arrays, size)
+                                                   ? ForeignSegment::open(process, offer.segment, size)
+                                                   : std::nullopt;
+    uint8_t *const segment = from ? from->make_empty() : nullptr;
+    const bool taken = segment != nullptr && copy_around(*from, offer.arrays, segment, size) &&
+                       find_large_arrays({segment, size}, kMaxBesideArrays) == offer.arrays &&
+                       std::ranges::all_of(offer.arrays, [&](const Extent &array) {
+                           const Extent pages = whole_pages(array);
+                           return pages.size == 0 || from->map(pages, segment);
+                       });
     if (!taken && segment != nullptr) {
         free_segment(segment);
     }

@@ -5,7 +5,6 @@
 #include <memory>
 #include <utility>
 
-#include "core/base/patience.h"
 #include "core/local/actor/system.h"
 #include "core/remote/peer/peer.h"
 #include "core/remote/transport/transport.h"
@@ -106,7 +105,7 @@ IoTaskQueue::Waiting IoTaskQueue::take() {
     waiting.peers.swap(ready_);
     if (transport_.take_alarm()) {
         for (Held &held : held_) {
-            patiently([&] { waiting.peers.push_back(std::move(held.peer)); });
+            waiting.peers.push_back(std::move(held.peer));
         }
         held_.clear();
         set_alarm();

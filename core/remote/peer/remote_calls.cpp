@@ -88,8 +88,7 @@ class RemoteCalls::RemoteCall final : public RemoteRef, public Call {
         }
         ++unsent_ends_;  // before the end, so that the stream counts as open without a gap
         const Due due = end_by(envelope->type(), envelope->payload());
-        const auto last = patiently([] { return std::make_shared<ReturnedMessages>(); });
-        patiently([&] { last->list.reserve(2); });
+        const auto last = std::make_shared<ReturnedMessages>();
         last->list.push_back(envelope);
         const bool is_item = envelope->type() != types::failure && envelope->type() != types::stream_end;
         if (Envelope *end = is_item ? make_end(1) : nullptr) {
@@ -103,7 +102,7 @@ class RemoteCalls::RemoteCall final : public RemoteRef, public Call {
             answered();
         };
         if (const size_t size = size_in_queue(envelope->payload().size()); is_full(size)) {
-            patiently([&] { notify_writable(size, send); });
+            notify_writable(size, send);
         } else {
             send(Code::OK);
         }
@@ -118,7 +117,7 @@ class RemoteCalls::RemoteCall final : public RemoteRef, public Call {
             calls_.calls_.erase(entry_);
         }
         if (type == types::failure) {
-            note_error(patiently([&] { return decode_failure(reply); }).code());
+            note_error(decode_failure(reply).code());
         }
         return end(kReplied);
     }
@@ -141,7 +140,7 @@ class RemoteCalls::RemoteCall final : public RemoteRef, public Call {
         if (!is_full(size_in_queue(size))) {
             return false;
         }
-        patiently([&] { notify_writable(size_in_queue(size), [this](Code) { clear_congestion(); }); });
+        notify_writable(size_in_queue(size), [this](Code) { clear_congestion(); });
         return true;
     }
 
@@ -169,7 +168,7 @@ Ref RemoteCalls::open(Peer &caller, const Peer &from, uint64_t ask, const wire::
 ClientId RemoteCalls::pass_on(Call &call) {
     if (auto *remote = call.take_wants_end() ? dynamic_cast<RemoteCall *>(&call) : nullptr) {
         remote->note_watched();
-        (void)if_memory_allows([&] { remote->peer().update_call({wire::CallAction::watch, remote->incarnation()}); });
+        remote->peer().update_call({wire::CallAction::watch, remote->incarnation()});
     }
     RemoteCall *stream = RemoteCall::of_client(call);
     if (!stream) {
@@ -201,8 +200,7 @@ void RemoteCalls::cancel(const std::function<bool(const Call &)> &chosen) {
         const std::lock_guard lock(mutex_);
         for (const auto &[key, call] : calls_) {
             if (chosen(*call)) {
-                patiently([&] { due.emplace_back(); });
-                due.back() = call->end(Code::CANCELED);
+                due.push_back(call->end(Code::CANCELED));
             }
         }
     }
@@ -229,15 +227,14 @@ Status RemoteCalls::admit(Call &call) {
                 RemoteCall &stream = **each;
                 const Code status = stream.status();
                 if (status == Code::TIMEOUT) {
-                    patiently([&] { due.emplace_back(); });
-                    due.back() = stream.give_up(Code::TIMEOUT);
+                    due.push_back(stream.give_up(Code::TIMEOUT));
                 }
                 each = stream.is_open_here(status) ? std::next(each) : open.erase(each);
             }
         }
         has_room = open.size() < max_streams_;
         if (has_room) {
-            patiently([&] { open.insert(fresh); });
+            open.insert(fresh);
         }
     }
     for (const Call::Due &each : due) {
@@ -258,8 +255,7 @@ bool RemoteCalls::change(const Peer &peer, uint64_t first, uint64_t last, const 
         const std::lock_guard lock(mutex_);
         const auto end = calls_.upper_bound(Key{key_of_peer(peer), last, UINT64_MAX});
         for (auto each = calls_.lower_bound(Key{key_of_peer(peer), first, 0}); each != end; ++each) {
-            patiently([&] { due.emplace_back(); });
-            due.back() = change(*each->second);
+            due.push_back(change(*each->second));
         }
     }
     for (const Call::Due &each : due) {

@@ -59,7 +59,7 @@ class ChildProxy final : public Behavior {
 
     void poison_again(Context &context) const {
         if (child_->poison != 0) {
-            context.self().deliver(patiently([&] { return Envelope::certain(child_->poison, {}, nullptr, {}); }));
+            context.self().deliver(Envelope::certain(child_->poison, {}, nullptr, {}));
         }
     }
 

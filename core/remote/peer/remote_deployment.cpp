@@ -130,9 +130,7 @@ void RemoteDeployment::on_report(const Peer &peer, const wire::System &message) 
     const Ptr<Cell> proxy = child->proxy;
     const auto tell_proxy = [&](ChildReport report) {
         const auto number = static_cast<uint8_t>(report);
-        proxy->deliver_unbounded(patiently([&] {
-            return Envelope::certain(types::remote_child, {&number, 1}, nullptr, message.context());
-        }));
+        proxy->deliver_unbounded(Envelope::certain(types::remote_child, {&number, 1}, nullptr, message.context()));
     };
     if (event == "created") {
         tell_proxy(ChildReport::created);

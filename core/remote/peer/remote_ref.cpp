@@ -64,7 +64,7 @@ Code RemoteRef::give_up(Envelope *envelope, Code cause) {
     const uint64_t limit = cause == Code::TOO_LARGE ? peer_->queue.large().settings().max_message : 0;
     std::string why = peer_->queue.explain(cause);
     if (cause == Code::UNREACHABLE) {
-        (void)if_memory_allows([&] { why = "no node answers at " + peer_->text; });
+        why = "no node answers at " + peer_->text;
     }
     return peer_->system->dead_letters().take(envelope, cause, *this, limit, why);
 }
@@ -147,12 +147,9 @@ void RemoteRef::notify_writable(size_t bytes, WritableWaiters::Callback callback
 
 // Waits for memory, because a system message must be sent.
 void RemoteRef::deliver_system(SystemMessage *message) {
-    std::unique_ptr<SystemMessage> owned(message);
-    const auto shared = patiently([&] { return std::shared_ptr<SystemMessage>(std::move(owned)); });
-    patiently([&] {
-        peer_->node.io_tasks.post(
-            [self = Ptr<RemoteRef>(this), shared](Now now) { self->peer().messenger.send(now, *self, *shared); });
-    });
+    const std::shared_ptr<SystemMessage> shared(message);
+    peer_->node.io_tasks.post(
+        [self = Ptr<RemoteRef>(this), shared](Now now) { self->peer().messenger.send(now, *self, *shared); });
 }
 
 }  // namespace motet

@@ -109,14 +109,8 @@ std::string SendQueue::explain(Code cause) const {
     if (cause != Code::GATED && cause != Code::QUARANTINED) {
         return {};
     }
-    std::string why;
-    (void)if_memory_allows([&] {
-        const std::lock_guard lock(reason_mutex_);
-        if (!reason_.empty()) {
-            why = std::string(code_text(cause)) + ": " + reason_;
-        }
-    });
-    return why;
+    const std::lock_guard lock(reason_mutex_);
+    return reason_.empty() ? "" : std::string(code_text(cause)) + ": " + reason_;
 }
 
 void SendQueue::set_client(bool is_client) {

@@ -10,7 +10,6 @@
 
 #include "core/base/fork.h"
 #include "core/base/lock_check.h"
-#include "core/base/patience.h"
 
 namespace motet::store {
 
@@ -101,7 +100,7 @@ void LockableFile::close() {
     const std::lock_guard lock(spares.mutex);
     spares.close_unused();
     if (Descriptor file = std::move(descriptor_); has_foreign_lock(file)) {
-        (void)if_memory_allows([&]() MOTET_REQUIRES(spares.mutex) { spares.all.emplace(inode_, std::move(file)); });
+        spares.all.emplace(inode_, std::move(file));
     }
 }
 

@@ -15,7 +15,6 @@
 
 #include "core/base/descriptor.h"
 #include "core/base/hash.h"
-#include "core/base/patience.h"
 #include "core/store/sqlite/lockable_file.h"
 
 namespace motet::store {
@@ -225,10 +224,8 @@ class SharedDatabase : public sqlite3_file {
 };
 
 // No exception may pass through SQLite.
-template <auto Method, typename... Arguments> int call_database(sqlite3_file *file, Arguments... arguments) {
-    int result = SQLITE_IOERR_NOMEM;
-    (void)if_memory_allows([&] { result = (static_cast<SharedDatabase *>(file)->*Method)(arguments...); });
-    return result;
+template <auto Method, typename... Arguments> int call_database(sqlite3_file *file, Arguments... arguments) noexcept {
+    return (static_cast<SharedDatabase *>(file)->*Method)(arguments...);
 }
 
 int close_database(sqlite3_file *file) {

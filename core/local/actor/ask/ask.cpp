@@ -162,7 +162,7 @@ void Ask::follow(Until until) {
             self->close(kReplied, Status(until == Until::ended ? Code::OK : state), nullptr);
         }
     };
-    patiently([&] { outer->call()->wait(incarnation_, until, changed); });
+    outer->call()->wait(incarnation_, until, changed);
     if (ended()) {
         outer->call()->forget(incarnation_);
     }
@@ -204,8 +204,7 @@ Result<Ptr<Ask>> Ask::post(Ptr<Ask> ask, const AskOptions &options, Envelope *qu
     }
     Code sent = target->deliver(held.release());
     if (sent != Code::OK) {
-        std::string text;
-        (void)if_memory_allows([&] { text = "ask to " + target->public_path() + ": " + code_text(sent); });
+        std::string text = "ask to " + target->public_path() + ": " + code_text(sent);
         if (Status error(sent, std::move(text)); !ask->repeater_ || !ask->repeater_->overcomes(error)) {
             ask->close(kReplied, std::move(error), nullptr);
         }
@@ -241,12 +240,12 @@ AskDone Ask::take_done(Code state) {
         system_->asks().note_given_up(incarnation_, is_stream(), system_->clock().mono());
         for (const Sent &holder : holders) {
             const auto action = state == Code::TIMEOUT ? wire::CallAction::timeout : wire::CallAction::cancel;
-            (void)if_memory_allows([&] { holder.node->update_call({action, incarnation_}); });
+            holder.node->update_call({action, incarnation_});
         }
     }
     for (const Sent &holder : holders) {
         if (holder.wants_end && !is_given_up(state)) {
-            (void)if_memory_allows([&] { holder.node->update_call(wire::call_ended(incarnation_, result())); });
+            holder.node->update_call(wire::call_ended(incarnation_, result()));
         }
     }
     system_->asks().remove(*this, is_counted_ ? type_ : 0);
@@ -257,7 +256,7 @@ AskDone Ask::take_done(Code state) {
     return done;
 }
 
-void Ask::close(Code state, Status status, Envelope *envelope) {
+void Ask::close(Code state, Status status, Envelope *envelope) noexcept {
     note_error(status.code());
     AskDone done = take_done(state);
     if (done) {
@@ -313,7 +312,7 @@ void Ask::node_lost(const RefCounted &node, uint64_t time, const std::string &re
             return is_lost;
         });
     }
-    if (repeater_ && lost > 0 && repeater_->overcomes(patiently([&] { return Status(Code::UNREACHABLE, reason); }))) {
+    if (repeater_ && lost > 0 && repeater_->overcomes(Status(Code::UNREACHABLE, reason))) {
         return;
     }
     if (is_over && holders > 0) {  // the parent of a worker process ends its streams, and knows the cause
@@ -325,15 +324,13 @@ void Ask::node_lost(const RefCounted &node, uint64_t time, const std::string &re
         is_over = remove_holder() == 0;
     }
     if (is_over) {
-        std::string text;
-        (void)if_memory_allows([&] { text = "ask to " + target_->public_path() + ": " + reason; });
+        std::string text = "ask to " + target_->public_path() + ": " + reason;
         close(Code::CANCELED, Status(Code::UNREACHABLE, std::move(text)), nullptr);
     }
 }
 
 void Ask::cancel() {
-    std::string text;
-    (void)if_memory_allows([&] { text = code_text(Code::CANCELED); });
+    std::string text = code_text(Code::CANCELED);
     close(Code::CANCELED, Status(Code::CANCELED, std::move(text)), nullptr);
 }
 
@@ -353,17 +350,17 @@ void Ask::end_outer() {
     }
 }
 
-Code Ask::deliver(Envelope *envelope) {
+Code Ask::deliver(Envelope *envelope) noexcept {
     if (is_stream() && envelope->type() != types::failure) {
         return end_stream(envelope);
     }
     if (repeater_ && envelope->type() == types::failure && !is_stored_failure(envelope->payload()) &&
-        repeater_->overcomes(patiently([&] { return decode_failure(envelope->payload()); }))) {
+        repeater_->overcomes(decode_failure(envelope->payload()))) {
         envelope->destroy();
         return Code::OK;
     }
     const bool has_failed = envelope->type() == types::failure;
-    Status failure = has_failed ? patiently([&] { return decode_failure(envelope->payload()); }) : Status();
+    Status failure = has_failed ? decode_failure(envelope->payload()) : Status();
     note_error(failure.code());
     // If a later actor has skipped the message, it was too late for those that have passed it on.
     const bool is_late = has_failed && was_too_late(failure);
@@ -376,7 +373,7 @@ Code Ask::deliver(Envelope *envelope) {
     }
     if (has_failed) {
         if (failure.code() == Code::STOPPED && system_->guardians().closing()) {
-            failure = patiently(closed);
+            failure = closed();
         } else if (failure.code() == Code::TIMEOUT) {
             system_->asks().count_timeout();
         }
@@ -393,21 +390,19 @@ static uint64_t key_of_watcher(const ActorRef &watcher) { return std::hash<std::
 
 void Ask::deliver_system(SystemMessage *message) {
     if (message->kind == SystemKind::stop) {  // the system closes
-        close(Code::CANCELED, patiently(closed), nullptr);
+        close(Code::CANCELED, closed(), nullptr);
     } else if (message->kind == SystemKind::terminated && kind_ == Kind::stop) {
-        Envelope *stopped = patiently([&] {
-            return Envelope::certain(types::stopped,
-                                     encode_terminated(message->existence_confirmed, message->address_terminated),
-                                     message->subject.get(), message->trace);
-        });
+        Envelope *stopped = Envelope::certain(
+            types::stopped, encode_terminated(message->existence_confirmed, message->address_terminated),
+            message->subject.get(), message->trace);
         close(kReplied, Status(), stopped);
     } else if (message->kind == SystemKind::watch) {
         const auto notify = [self = hold(this), watcher = message->subject](Code) {
             watcher->deliver_system(SystemMessage::certain({SystemKind::terminated, self}));
         };
-        patiently([&] { wait(key_of_watcher(*message->subject), Until::ended, notify); });
+        wait(key_of_watcher(*message->subject), Until::ended, notify);
     } else if (message->kind == SystemKind::unwatch) {
-        patiently([&] { forget(key_of_watcher(*message->subject)); });
+        forget(key_of_watcher(*message->subject));
     }
     delete message;
 }
@@ -436,8 +431,7 @@ Code Ask::deliver_item(Envelope *item) {
     std::unique_lock lock(mutex_);
     const bool is_open = reader_ != nullptr;
     const bool is_mixed = is_open && !reader_->window.is_producer(item->sender() ? item->sender()->incarnation() : 0);
-    if (is_open && !is_mixed &&
-        patiently([&]() MOTET_REQUIRES(mutex_) { return reader_->window.receive(item->payload().size()); })) {
+    if (is_open && !is_mixed && reader_->window.receive(item->payload().size())) {
         reader_->active_at = now;
         const auto on_item = reader_->on_item;
         lock.unlock();
@@ -447,12 +441,11 @@ Code Ask::deliver_item(Envelope *item) {
     lock.unlock();
     item->destroy();
     if (is_open) {
-        close(Code::CANCELED, patiently([&] {
-                  return Status(Code::MALFORMED,
-                                "stream from " + target_->public_path() + ": " +
-                                    (is_mixed ? "items of two producers" : "more items than the reader has allowed") +
-                                    "; only one actor may send them");
-              }),
+        close(Code::CANCELED,
+              Status(Code::MALFORMED,
+                     "stream from " + target_->public_path() + ": " +
+                         (is_mixed ? "items of two producers" : "more items than the reader has allowed") +
+                         "; only one actor may send them"),
               nullptr);
     }
     return status();
@@ -473,9 +466,9 @@ Code Ask::end_stream(Envelope *envelope) {
     std::unique_lock lock(mutex_);
     const bool is_whole = sent && (!reader_ || reader_->window.received() >= *sent);
     lock.unlock();
-    close(kReplied, is_whole ? Status() : patiently([&] {
-              return Status(Code::TRANSPORT, "stream from " + target_->public_path() + ": some of its items were lost");
-          }),
+    close(kReplied,
+          is_whole ? Status()
+                   : Status(Code::TRANSPORT, "stream from " + target_->public_path() + ": some of its items were lost"),
           nullptr);
     return Code::OK;
 }
@@ -485,7 +478,7 @@ void Ask::receive(Envelope *envelope, AskHolder &node, uint64_t time, SharedIo *
         (void)deliver(envelope);
         return;
     }
-    patiently([&] {
+    {
         const std::lock_guard lock(mutex_);
         const auto is_known = [&](const Sent &sent) {
             return sent.node.get() == &node && sent.role == Sent::Role::producer;
@@ -493,7 +486,7 @@ void Ask::receive(Envelope *envelope, AskHolder &node, uint64_t time, SharedIo *
         if (done_ && std::ranges::none_of(sent_, is_known)) {
             sent_.push_back({Ptr<AskHolder>(&node), time, input, Sent::Role::producer});
         }
-    });
+    }
     (void)deliver_item(envelope);
 }
 
@@ -511,19 +504,16 @@ void Ask::read(uint64_t count) {
     }
 }
 
-// Credit that is not sent for lack of memory is repeated by the timer.
 void Ask::send_credit(Credit credit) {
     grant(credit).notify();
-    (void)if_memory_allows([&] {
-        std::unique_lock lock(mutex_);
-        const SentList nodes = sent_;
-        lock.unlock();
-        for (const Sent &sent : nodes) {
-            if (sent.role == Sent::Role::producer) {
-                sent.node->update_call({wire::CallAction::credit, incarnation_, credit.items, credit.bytes});
-            }
+    std::unique_lock lock(mutex_);
+    const SentList nodes = sent_;
+    lock.unlock();
+    for (const Sent &sent : nodes) {
+        if (sent.role == Sent::Role::producer) {
+            sent.node->update_call({wire::CallAction::credit, incarnation_, credit.items, credit.bytes});
         }
-    });
+    }
 }
 
 // ---- Timeouts, which first find out where the message is
@@ -588,30 +578,26 @@ void Ask::on_timer() {
         send_credit(credit);
     }
     if (now >= next.inquire_at) {
-        (void)if_memory_allows([&] {
-            for (const Holder &holder : holders()) {
-                report_place(*holder.node, {});  // an earlier report on a stream is out of date
-                holder.node->send_place({incarnation_, {}});
-            }
-        });
+        for (const Holder &holder : holders()) {
+            report_place(*holder.node, {});  // an earlier report on a stream is out of date
+            holder.node->send_place({incarnation_, {}});
+        }
     }
 }
 
 Status Ask::time_out(std::string_view what, Nanos time) {
     std::string text;
-    (void)if_memory_allows([&] {
-        const char *name = system_->types().name(type_);
-        const std::string message = name ? name : "unknown";
-        const std::string duration = std::to_string(time / kMillisecond) + " ms";
-        if (kind_ == Kind::wait) {
-            text = "the deadline of the call has passed";
-        } else if (const std::string target = target_->public_path(); kind_ == Kind::stop) {
-            text = target + " had not stopped " + duration + " after it was sent " + message;
-        } else {
-            text = "ask of " + message + " to " + target + ": " + std::string(what) + " " + duration;
-            text += WaitGraph::of(*system_).explain(*this, target) + (repeater_ ? repeater_->explain() : "");
-        }
-    });
+    const char *name = system_->types().name(type_);
+    const std::string message = name ? name : "unknown";
+    const std::string duration = std::to_string(time / kMillisecond) + " ms";
+    if (kind_ == Kind::wait) {
+        text = "the deadline of the call has passed";
+    } else if (const std::string target = target_->public_path(); kind_ == Kind::stop) {
+        text = target + " had not stopped " + duration + " after it was sent " + message;
+    } else {
+        text = "ask of " + message + " to " + target + ": " + std::string(what) + " " + duration;
+        text += WaitGraph::of(*system_).explain(*this, target) + (repeater_ ? repeater_->explain() : "");
+    }
     return Status(Code::TIMEOUT, std::move(text));
 }
 

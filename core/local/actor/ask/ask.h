@@ -136,7 +136,7 @@ class Ask final : public ActorRef, public Call, public Pooled {
     // Notes that the reader of a stream has taken some items, and sends credit for them.
     void read(uint64_t count) MOTET_OUTWARD;
 
-    Code deliver(Envelope *envelope) MOTET_OUTWARD override;
+    Code deliver(Envelope *envelope) noexcept MOTET_OUTWARD override;
     void deliver_system(SystemMessage *message) MOTET_OUTWARD override;
     System &system() const override { return *system_; }
     std::string path() const override;
@@ -179,7 +179,7 @@ class Ask final : public ActorRef, public Call, public Pooled {
     static Result<Ptr<Ask>> post(Ptr<Ask> ask, const AskOptions &options, Envelope *question);
     Status open(const AskOptions &options);
     void follow(Until until);
-    void close(Code state, Status status, Envelope *envelope) MOTET_OUTWARD;
+    void close(Code state, Status status, Envelope *envelope) noexcept MOTET_OUTWARD;
     void end_outer() MOTET_OUTWARD;
     bool ended();
     AskDone take_done(Code state) MOTET_OUTWARD;

@@ -33,17 +33,15 @@ void AskLoad::count(const ActorRef *sender) {
     };
     begin(clock.mono());
     bool waits = false;
-    (void)if_memory_allows([&] {
-        if (is_own) {
-            const uint64_t key = Random::keyed(reinterpret_cast<uintptr_t>(this), counted_++).next();
-            call->wait(key, Call::Until::ended, [ended](Code) { ended(); });
-            waits = true;
-        } else {
-            call->want_end();
-            const auto done = [ended, kept = hold(sender)](const Status &, Envelope *) { ended(); };
-            waits = Ask::wait_for(*sender, Call::Until::ended, done).ok();
-        }
-    });
+    if (is_own) {
+        const uint64_t key = Random::keyed(reinterpret_cast<uintptr_t>(this), counted_++).next();
+        call->wait(key, Call::Until::ended, [ended](Code) { ended(); });
+        waits = true;
+    } else {
+        call->want_end();
+        const auto done = [ended, kept = hold(sender)](const Status &, Envelope *) { ended(); };
+        waits = Ask::wait_for(*sender, Call::Until::ended, done).ok();
+    }
     if (!waits) {
         end(CallOutcome::neutral, clock.mono());
     }

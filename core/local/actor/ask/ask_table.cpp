@@ -39,10 +39,8 @@ Status AskTable::admit_stream(Nanos start) const {
 }
 
 void AskTable::note_given_up(uint64_t incarnation, bool is_stream, Nanos now) {
-    (void)if_memory_allows([&] {
-        const std::lock_guard lock(mutex_);
-        given_up_.add({incarnation, is_stream}, now);
-    });
+    const std::lock_guard lock(mutex_);
+    given_up_.add({incarnation, is_stream}, now);
 }
 
 bool AskTable::was_given_up(uint64_t incarnation, bool only_stream, Nanos now) {
@@ -83,7 +81,7 @@ AskTable::Ended AskTable::ended() const {
 }
 
 void AskTable::node_lost(const RefCounted &node, uint64_t time, const std::string &reason) const {
-    for (const Ref &ask : patiently([this] { return all(); })) {
+    for (const Ref &ask : all()) {
         static_cast<Ask &>(*ask).node_lost(node, time, reason);
     }
 }

@@ -88,36 +88,32 @@ void AskWatch::note_error(const Ask &ask, const Status &error) {
     if (!is_watched(ask) || error.code() == Code::CLOSED || (error.code() == Code::CANCELED && ask.is_stream())) {
         return;
     }
-    (void)if_memory_allows([&] {
-        const Key key(group_asked(ask), ask.type_);
-        const Nanos now = system_.clock().mono();
-        // A caller that leaves after so long mostly has a timeout of its own.
-        const bool has_lost_patience = error.code() == Code::CANCELED && now - ask.start() >= slow_after_ / 2;
-        const bool is_routine = is_routine_error(error.code()) && !has_lost_patience;
-        const std::lock_guard lock(mutex_);
-        Target &target = target_of(key, now);
-        target.is_only_here = target.is_only_here && is_handled_here(&ask.target());
-        ++(is_routine ? target.next.declined : target.next.failed);
-        if (!is_routine || (target.next.failed == 0 && !Evidence(target, &Counts::failed).lasts(now))) {
-            target.code = error.code();
-            target.error.assign(error.message(), 0, std::min(error.message().find('\n'), kLongestAskText));
-        }
-    });
+    const Key key(group_asked(ask), ask.type_);
+    const Nanos now = system_.clock().mono();
+    // A caller that leaves after so long mostly has a timeout of its own.
+    const bool has_lost_patience = error.code() == Code::CANCELED && now - ask.start() >= slow_after_ / 2;
+    const bool is_routine = is_routine_error(error.code()) && !has_lost_patience;
+    const std::lock_guard lock(mutex_);
+    Target &target = target_of(key, now);
+    target.is_only_here = target.is_only_here && is_handled_here(&ask.target());
+    ++(is_routine ? target.next.declined : target.next.failed);
+    if (!is_routine || (target.next.failed == 0 && !Evidence(target, &Counts::failed).lasts(now))) {
+        target.code = error.code();
+        target.error.assign(error.message(), 0, std::min(error.message().find('\n'), kLongestAskText));
+    }
 }
 
 void AskWatch::note_timeout_of_outsider(const std::string &caller, ActorRef *receiver) {
     if (!is_handled_here(receiver)) {
         return;
     }
-    (void)if_memory_allows([&] {
-        const ActorId id = ActorMonitor::id_of(*Cell::from(receiver));
-        const Nanos now = system_.clock().mono();
-        const std::lock_guard lock(mutex_);
-        Target &target = target_of({id.group, 0}, now);
-        ++target.next.failed;
-        target.code = Code::TIMEOUT;
-        target.error = id.text() + " has not answered " + caller + " in time";
-    });
+    const ActorId id = ActorMonitor::id_of(*Cell::from(receiver));
+    const Nanos now = system_.clock().mono();
+    const std::lock_guard lock(mutex_);
+    Target &target = target_of({id.group, 0}, now);
+    ++target.next.failed;
+    target.code = Code::TIMEOUT;
+    target.error = id.text() + " has not answered " + caller + " in time";
 }
 
 // A direct ask is in the table too, because its language promotes it long before it is slow.

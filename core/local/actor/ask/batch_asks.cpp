@@ -20,12 +20,10 @@ static bool continues_after_failure(const Cell &cell, Code code) {
 void BatchAsks::add(const Envelope &member) {
     ++members_;
     if (Call::of(member.sender())) {
-        (void)if_memory_allows([&] {  // otherwise the ask ends by its timeout
-            std::unique_ptr<Envelope, Destroy> ask(Envelope::share(member.message(), member.sender(), member.trace()));
-            if (ask) {
-                asks_.push_back(std::move(ask));
-            }
-        });
+        std::unique_ptr<Envelope, Destroy> ask(Envelope::share(member.message(), member.sender(), member.trace()));
+        if (ask) {
+            asks_.push_back(std::move(ask));
+        }
     }
 }
 
@@ -46,9 +44,7 @@ Code BatchAsks::fail(Cell &cell, Code code, std::string_view text) {
     const Code reported = is_excused || code_retriable(code) ? Code::FAILED : code;
     for (const auto &ask : asks) {
         if (ask && ask->sender()->call()->status() == Code::OK) {
-            (void)if_memory_allows([&] {
-                Ask::fail(ask->sender(), ask->trace(), reported, text.empty() ? code_text(code) : text, &cell);
-            });
+            Ask::fail(ask->sender(), ask->trace(), reported, text.empty() ? code_text(code) : text, &cell);
         }
     }
     cell.state().cold().batch.has_failed = !is_excused;

@@ -77,7 +77,6 @@ Call::Due Call::end(Code status) {
             shedder_->answered(attempt_, now - start_ - attempt_.waited);
         }
     }
-    patiently([&]() MOTET_REQUIRES(mutex_) { due.waiters.reserve(waiters_.size()); });
     for (auto &[key, waiter] : waiters_) {
         due.waiters.push_back(std::move(waiter.notify));
     }
@@ -89,7 +88,7 @@ Call::Due Call::take_writable() {
     Due due;
     for (auto waiter = waiters_.begin(); is_writable() && waiter != waiters_.end();) {
         if (waiter->second.until == Until::writable) {
-            patiently([&] { due.waiters.push_back(std::move(waiter->second.notify)); });
+            due.waiters.push_back(std::move(waiter->second.notify));
             waiter = waiters_.erase(waiter);
         } else {
             ++waiter;
@@ -153,9 +152,7 @@ Envelope *Call::make_end(uint64_t more) const {
     std::unique_lock lock(mutex_);
     const uint64_t items = sent_.items + more;
     lock.unlock();
-    Envelope *end = nullptr;
-    (void)if_memory_allows([&] { end = Envelope::make(types::stream_end, encode_stream_end(items), nullptr, {}); });
-    return end;
+    return Envelope::make(types::stream_end, encode_stream_end(items), nullptr, {});
 }
 
 Code Call::finish() {

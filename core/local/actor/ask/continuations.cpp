@@ -97,7 +97,7 @@ void Continuations::cancel_all() {
     for (const auto &[number, entry] : ended) {
         entry->future->cancel();
         const Message *message = &entry->message->message();
-        if (patiently([&] { return abandoned.insert(message).second; })) {
+        if (abandoned.insert(message).second) {
             abandon_handling(owner_, *entry->message);
         }
         const Envelope *unseen = entry->future->done() ? entry->future->reply() : nullptr;

@@ -13,14 +13,10 @@ constexpr std::string_view kTooLate = "not begun: it has waited too long for its
 // Returns false if the sender is not an ask.
 static bool fail_unanswered(Cell &cell, const ActorRef *sender, const TraceContext &trace) {
     const bool stopped = cell.state().lifecycle().state() == ActorLifecycle::State::terminated;
-    bool is_ask = false;
-    (void)if_memory_allows([&] {
-        std::string text =
-            cell.public_full_path() + (stopped ? " has stopped" : " was restarted") + " before it had answered";
-        text += end_reason_of(cell).empty() ? "" : ": " + std::string(end_reason_of(cell));
-        is_ask = Ask::fail(sender, trace, stopped ? Code::STOPPED : Code::FAILED, text, &cell);
-    });
-    return is_ask;
+    std::string text =
+        cell.public_full_path() + (stopped ? " has stopped" : " was restarted") + " before it had answered";
+    text += end_reason_of(cell).empty() ? "" : ": " + std::string(end_reason_of(cell));
+    return Ask::fail(sender, trace, stopped ? Code::STOPPED : Code::FAILED, text, &cell);
 }
 
 void note_place(const Cell &cell, const ActorRef *sender, CallPlace::Stage stage) {
@@ -41,7 +37,7 @@ static void keep_ask(Cell &cell, const ActorRef &ask) {
         call->place().note(CallPlace::Stage::unanswered);
     }
     if (open.size() < kMax) {
-        (void)if_memory_allows([&] { open.push_back(hold(&ask)); });
+        open.push_back(hold(&ask));
     }
 }
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/base/patience.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/system.h"
 #include "core/local/message/decode.h"
@@ -69,7 +68,7 @@ bool PostRepeater::overcomes(const Status &error) {
         return false;
     }
     if (!std::exchange(has_failed_, true)) {
-        (void)if_memory_allows([&]() MOTET_REQUIRES(mutex_) { last_error_ = error.message(); });
+        last_error_ = error.message();
         schedule(std::min(20 * kMillisecond << std::min(repetitions_, 6), kSecond));
     }
     return true;
@@ -107,11 +106,9 @@ void PostRepeater::on_timer() {
     lock.lock();
     ++repetitions_;
     lock.unlock();
-    (void)if_memory_allows([&] {
-        PostFields post = decode<PostFields>(post_).value();
-        post.is_repeated = true;
-        (void)target_->deliver(Envelope::certain(types::post, encode_post(post), ask.get(), trace_));
-    });
+    PostFields post = decode<PostFields>(post_).value();
+    post.is_repeated = true;
+    (void)target_->deliver(Envelope::certain(types::post, encode_post(post), ask.get(), trace_));
 }
 
 }  // namespace motet

@@ -2,9 +2,7 @@
 
 namespace motet {
 
-static Status copy_of_status(const Status &status) {
-    return patiently([&] { return Status(status.code(), status.message()); });
-}
+static Status copy_of_status(const Status &status) { return Status(status.code(), status.message()); }
 
 Result<Ptr<Stream>> Stream::open(ActorRef &target, TypeId type, Bytes payload, AskOptions options,
                                  const TraceContext &trace) {

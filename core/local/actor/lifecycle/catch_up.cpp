@@ -8,8 +8,7 @@
 namespace motet {
 
 void CatchUp::begin(System &system, Ptr<Cell> root, Blocked blocked, std::function<void()> done) {
-    const auto all =
-        patiently([&] { return Ptr<CatchUp>::adopt(new CatchUp(system, std::move(root), blocked, std::move(done))); });
+    const auto all = Ptr<CatchUp>::adopt(new CatchUp(system, std::move(root), blocked, std::move(done)));
     all->next_round();
 }
 
@@ -59,7 +58,7 @@ std::vector<Ptr<Cell>> CatchUp::busy_actors() const {
 }
 
 void CatchUp::next_round() {
-    const std::vector<Ptr<Cell>> busy = patiently([&] { return busy_actors(); });
+    const std::vector<Ptr<Cell>> busy = busy_actors();
     if (busy.empty()) {
         root_ = nullptr;
         std::exchange(done_, nullptr)();
@@ -74,18 +73,16 @@ void CatchUp::next_round() {
     least_shared_ = shared > 0 ? std::min(least_shared_, shared) : least_shared_;
     {
         const std::lock_guard lock(mutex_);
-        patiently([&]() MOTET_REQUIRES(mutex_) {
-            for (const Ptr<Cell> &cell : busy) {
-                behind_.insert(cell.get());
-            }
-        });
+        for (const Ptr<Cell> &cell : busy) {
+            behind_.insert(cell.get());
+        }
     }
     for (const Ptr<Cell> &cell : busy) {
         if (Offload *offload = offload_of(*cell)) {
             offload->catch_up();
         }
         cell->deliver_system(SystemMessage::certain({SystemKind::watch, hold(this)}));  // it may stop before the mark
-        cell->deliver_unbounded(patiently([&] { return Envelope::certain(types::catch_up_mark, {}, this, {}); }));
+        cell->deliver_unbounded(Envelope::certain(types::catch_up_mark, {}, this, {}));
     }
 }
 

@@ -17,13 +17,11 @@ inline std::optional<std::string> admit_failure(System &system, LogLevel level, 
                               system.clock().mono());
 }
 
-// Writes the result of what(), and the error. If there is no memory for it, writes nothing.
+// Writes the result of what(), and the error.
 template <typename What> void log_failure(System &system, LogLevel level, std::string_view error, What &&what) {
-    (void)if_memory_allows([&] {
-        if (const std::optional<std::string> addition = admit_failure(system, level, "failures", error)) {
-            system.log().log(level, what() + ": " + std::string(error) + *addition);
-        }
-    });
+    if (const std::optional<std::string> addition = admit_failure(system, level, "failures", error)) {
+        system.log().log(level, what() + ": " + std::string(error) + *addition);
+    }
 }
 
 }  // namespace motet

@@ -100,16 +100,11 @@ void cancel_streams(System &system, const std::vector<OpenCall> &calls, const st
 
 }  // namespace
 
-void GracePeriod::cancel_all_streams(System &system) {
-    patiently([&] { cancel_streams(system, list_open_calls(system), {nullptr}); });
-}
+void GracePeriod::cancel_all_streams(System &system) { cancel_streams(system, list_open_calls(system), {nullptr}); }
 
 void GracePeriod::await_actor(Cell &actor, Nanos longest, std::function<void()> done) {
     const Nanos now = actor.system().clock().mono();
-    add(actor.system(), patiently([&] {
-            return std::vector<Waiter>{{Ptr<Cell>(&actor), now, now + longest, done}};
-        }),
-        0);
+    add(actor.system(), std::vector<Waiter>{{Ptr<Cell>(&actor), now, now + longest, done}}, 0);
 }
 
 // Messages can still be on their way from nodes and clients that have only just learned that this one leaves. They are
@@ -118,7 +113,7 @@ void GracePeriod::await_node(System &system, std::function<void()> done) {
     constexpr Nanos kInFlight = kSecond;
     const Nanos cutoff = system.clock().mono() + kInFlight;
     system.asks().set_cutoff(cutoff);
-    check(system, patiently([&] { return std::vector<Waiter>{{nullptr, cutoff, INT64_MAX, done}}; }));
+    check(system, std::vector<Waiter>{{nullptr, cutoff, INT64_MAX, done}});
 }
 
 void GracePeriod::add(System &system, std::vector<Waiter> waiters, Nanos delay) {
@@ -141,8 +136,7 @@ void GracePeriod::add(System &system, std::vector<Waiter> waiters, Nanos delay) 
         system.timers().schedule(timer_, delay, {tick, Ptr<RefCounted>(this)});
     }
     for (Waiter &waiter : waiters) {
-        patiently([&]() MOTET_REQUIRES(mutex_) { waiters_.emplace_back(); });
-        waiters_.back() = std::move(waiter);
+        waiters_.push_back(std::move(waiter));
     }
 }
 
@@ -151,22 +145,20 @@ void GracePeriod::add(System &system, std::vector<Waiter> waiters, Nanos delay) 
 void GracePeriod::check(System &system, std::vector<Waiter> waiters) {
     constexpr Nanos kPause = 10 * kMillisecond;
     constexpr Nanos kPausePerItem = 5 * kMicrosecond;  // so that the readings take a small share of the timer thread
-    const std::vector<OpenCall> calls = patiently([&] { return list_open_calls(system); });
+    const std::vector<OpenCall> calls = list_open_calls(system);
     std::unordered_map<const Cell *, OldestCalls> oldest;
     const Nanos now = system.clock().mono();
-    patiently([&] {
-        std::unordered_set<const Cell *> late;
-        for (const Waiter &waiter : waiters) {
-            oldest.try_emplace(waiter.actor.get());
-            if (now >= waiter.deadline) {
-                late.insert(waiter.actor.get());
-            }
+    std::unordered_set<const Cell *> late;
+    for (const Waiter &waiter : waiters) {
+        oldest.try_emplace(waiter.actor.get());
+        if (now >= waiter.deadline) {
+            late.insert(waiter.actor.get());
         }
-        find_oldest(calls, oldest);
-        if (!late.empty()) {
-            cancel_streams(system, calls, late);
-        }
-    });
+    }
+    find_oldest(calls, oldest);
+    if (!late.empty()) {
+        cancel_streams(system, calls, late);
+    }
     for (Waiter &waiter : waiters) {
         const OldestCalls &its = oldest.find(waiter.actor.get())->second;
         const bool is_quiet = its.under_way > waiter.cutoff;
@@ -202,13 +194,10 @@ bool delay_stop_for_calls(Cell &cell) {
     }
     System &system = cell.system();
     const auto stop = [self = Ptr<Cell>(&cell)] {
-        self->deliver_unbounded(patiently([] { return Envelope::certain(types::poison_pill, {}, nullptr, {}); }));
+        self->deliver_unbounded(Envelope::certain(types::poison_pill, {}, nullptr, {}));
     };
-    patiently([&] {
-        const Nanos longest =
-            cell.inbox().returns_messages() ? system.config().duration("actor.grace-period") : kMaxDelay;
-        system.extensions().get<GracePeriod>().await_actor(cell, longest, stop);
-    });
+    const Nanos longest = cell.inbox().returns_messages() ? system.config().duration("actor.grace-period") : kMaxDelay;
+    system.extensions().get<GracePeriod>().await_actor(cell, longest, stop);
     return true;
 }
 

@@ -41,7 +41,7 @@ Guardians::~Guardians() = default;
 void Guardians::start() {
     auto props = make_counted<Props>();
     props->make_behavior = [](Context &) -> Result<std::unique_ptr<Behavior>> {
-        return patiently([] { return std::unique_ptr<Behavior>(new Guardian); });  // a failure would close the system
+        return std::unique_ptr<Behavior>(new Guardian);
     };
     props->supervision.directive = Directive::escalate;
     auto make = [&](Cell *parent, const std::string &name) {
@@ -114,7 +114,7 @@ void Guardians::on_root_failed() {
     if (is_stopping) {
         send_stop_to_users();
     }
-    patiently([&] { request_close(); });
+    request_close();
 }
 
 Status Guardians::stop_users(Nanos timeout) {
@@ -124,7 +124,7 @@ Status Guardians::stop_users(Nanos timeout) {
     (void)polled.stall_time(system_.clock().now().mono);  // starts the measurement
     const Ptr<Cell> guardian = user();
     const bool stopped = !guardian || stop_and_wait(*guardian, timeout);
-    for (const Ref &ask : patiently([&] { return system_.asks().close(); })) {
+    for (const Ref &ask : system_.asks().close()) {
         ask->deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
     }
     if (stopped) {

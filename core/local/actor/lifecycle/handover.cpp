@@ -14,16 +14,13 @@ namespace motet {
 void hand_over(Cell &cell, StopAfter what) {
     cell.inbox().set_returns_messages(true);
     if (System &system = cell.system(); what == StopAfter::calls && !cell.entity_group()) {
-        patiently([&] {
-            system.extensions().get<GracePeriod>().await_actor(cell, system.config().duration("actor.grace-period"),
-                                                               [] {});
-        });
+        system.extensions().get<GracePeriod>().await_actor(cell, system.config().duration("actor.grace-period"), [] {});
     }
     if (what == StopAfter::handler) {
         cell.deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
     } else {
         const TypeId pill = what == StopAfter::calls ? types::stop_after_calls : types::poison_pill;
-        cell.deliver_unbounded(patiently([&] { return Envelope::certain(pill, {}, nullptr, {}); }));
+        cell.deliver_unbounded(Envelope::certain(pill, {}, nullptr, {}));
     }
 }
 
@@ -50,11 +47,9 @@ bool let_children_catch_up(Cell &cell, bool have_caught_up) {
     }
     cold->ending.has_addressed_children = !have_caught_up;
     const auto caught_up = [self = Ptr<Cell>(&cell)] {
-        self->deliver_unbounded(
-            patiently([] { return Envelope::certain(types::children_caught_up, {}, nullptr, {}); }));
+        self->deliver_unbounded(Envelope::certain(types::children_caught_up, {}, nullptr, {}));
     };
-    CatchUp::begin(cell.system(), Ptr<Cell>(&cell), CatchUp::Blocked::awaited,
-                   patiently([&] { return std::function<void()>(caught_up); }));
+    CatchUp::begin(cell.system(), Ptr<Cell>(&cell), CatchUp::Blocked::awaited, caught_up);
     return true;
 }
 
@@ -71,14 +66,14 @@ void return_messages(Cell &cell) {
     if (!cell.inbox().returns_messages() || cell.inbox().set_aside().empty()) {
         return;
     }
-    auto messages = patiently([] { return std::make_unique<ReturnedMessages>(); });
+    auto messages = std::make_unique<ReturnedMessages>();
     while (Envelope *left = cell.inbox().set_aside().pop_front()) {
         if (is_poison(left->type())) {
             left->destroy();  // the actor has ended without it
         } else if (is_signal(left->type()) || !has_come_from_parent(cell, *left)) {
             discard_late_message(cell, left);
         } else {
-            patiently([&] { messages->list.push_back(left); });
+            messages->list.push_back(left);
         }
     }
     if (!messages->list.empty()) {

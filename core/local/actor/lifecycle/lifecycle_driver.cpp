@@ -62,7 +62,7 @@ void LifecycleDriver::restart(const SystemMessage &directive) {
     state_.set_cause(directive.trace);
     const LifecycleEffects effects = lifecycle_.restart();
     if (effects != LifecycleEffects()) {
-        patiently([&] { state_.cold().restart_reason = {directive.code, directive.text}; });
+        state_.cold().restart_reason = {directive.code, directive.text};
     }
     apply(effects);
 }
@@ -78,7 +78,7 @@ void LifecycleDriver::child_terminated() {
     if (cell_.children().empty()) {
         apply(lifecycle_.children_stopped());
     } else {
-        send_to(patiently([&] { return cell_.tree().family().take_last_to_stop(); }), SystemKind::stop);
+        send_to(cell_.tree().family().take_last_to_stop(), SystemKind::stop);
     }
 }
 
@@ -199,8 +199,7 @@ void LifecycleDriver::create_instance() {
         const TraceContext trace = cause();
         Context context(cell_, nullptr, trace);
         CurrentTrace current(trace);
-        Result<std::unique_ptr<Behavior>> made = Status(Code::NO_MEMORY);
-        (void)if_memory_allows([&] { made = props.make_behavior(context); });
+        Result<std::unique_ptr<Behavior>> made = props.make_behavior(context);
         (void)state_.take_explanation();  // the status has it too
         if (!made.ok()) {
             const Failure failure{made.status().code(), made.status().message()};
@@ -213,14 +212,14 @@ void LifecycleDriver::create_instance() {
         state_.set_behavior(std::move(made.value()));
     }
     if (props.make_handler_observer) {
-        state_.cold().handler_observer = patiently([&] { return props.make_handler_observer(cell_); });
+        state_.cold().handler_observer = props.make_handler_observer(cell_);
     }
     apply(lifecycle_.created());
 }
 
 void LifecycleDriver::queue_signal() {
     const auto make = [&](TypeId type, Bytes body) { return Envelope::certain(type, body, nullptr, cause()); };
-    cell_.inbox().set_aside().push_front(patiently([&] {
+    const auto signal = [&] {
         switch (lifecycle_.signal()) {
         case ActorLifecycle::Signal::pre_start:
             return make(types::pre_start, pre_start_body(cell_.props()));
@@ -233,7 +232,8 @@ void LifecycleDriver::queue_signal() {
         default:
             return make(types::post_stop, {});
         }
-    }));
+    };
+    cell_.inbox().set_aside().push_front(signal());
 }
 
 void LifecycleDriver::send_to_children(SystemKind kind, const ActorRef *except) {
@@ -241,7 +241,7 @@ void LifecycleDriver::send_to_children(SystemKind kind, const ActorRef *except) 
         return;
     }
     const Family &family = cell_.children();
-    send_to(patiently([&] { return kind == SystemKind::stop ? family.first_to_stop() : family.all(); }), kind, except);
+    send_to(kind == SystemKind::stop ? family.first_to_stop() : family.all(), kind, except);
 }
 
 void LifecycleDriver::send_to(const std::vector<Ptr<Cell>> &children, SystemKind kind, const ActorRef *except) {
@@ -254,11 +254,11 @@ void LifecycleDriver::send_to(const std::vector<Ptr<Cell>> &children, SystemKind
 
 void LifecycleDriver::notify_supervisor(const Failure &failure) {
     if (cell_.props().on_failure) {
-        patiently([&] { cell_.props().on_failure(lifecycle_.failed_at(), failure.text); });
+        cell_.props().on_failure(lifecycle_.failed_at(), failure.text);
     }
     const Envelope *failed = state_.cold().failed_message;
     auto *message = SystemMessage::certain({SystemKind::failed, hold(&cell_), failure.code});
-    patiently([&] { message->text = failure.text; });
+    message->text = failure.text;
     message->at = lifecycle_.failed_at();
     message->delay = count_failure();
     message->props = Ptr<const Props>(&cell_.props());
@@ -270,10 +270,7 @@ void LifecycleDriver::notify_supervisor(const Failure &failure) {
         return;
     }
     System &system = cell_.system();
-    patiently([&] {
-        system.log().error("closing: a failure was escalated to the root: " +
-                           describe_origin(*message, system.types()));
-    });
+    system.log().error("closing: a failure was escalated to the root: " + describe_origin(*message, system.types()));
     system.guardians().on_root_failed();
     delete message;
 }

@@ -29,12 +29,10 @@ void send_directive(Cell &child, Directive directive, const SystemMessage &failu
     const SystemKind kind = directive == Directive::restart  ? SystemKind::restart
                             : directive == Directive::resume ? SystemKind::resume
                                                              : SystemKind::stop;
-    auto *message = patiently([&] {
-        return new SystemMessage{
-            .kind = kind, .subject = {}, .code = failure.code, .text = failure.text, .trace = failure.trace};
-    });
+    auto *message = new SystemMessage{
+        .kind = kind, .subject = {}, .code = failure.code, .text = failure.text, .trace = failure.trace};
     if (directive == Directive::restart && failure.delay > 0) {
-        auto delayed = patiently([&] { return make_counted<DelayedRestart>(child, message); });
+        auto delayed = make_counted<DelayedRestart>(child, message);
         child.system().timers().schedule(delayed->timer, failure.delay, {DelayedRestart::send, delayed});
     } else {
         child.deliver_system(message);
@@ -60,7 +58,7 @@ void log_directive(System &system, Directive directive, bool with_siblings, cons
 bool count_restarts(Cell &parent, const std::vector<Ptr<Cell>> &children, const Supervisor &supervisor) {
     const Nanos now = parent.system().clock().now().mono;
     return std::all_of(children.begin(), children.end(), [&](const Ptr<Cell> &child) {
-        return patiently([&] { return parent.tree().family().count_restart(*child, supervisor, now); });
+        return parent.tree().family().count_restart(*child, supervisor, now);
     });
 }
 
@@ -87,8 +85,8 @@ bool supervise(Cell &parent, const SystemMessage &failure) {
         }
         return false;
     }
-    const std::vector<Ptr<Cell>> children = patiently(
-        [&] { return decision.includes_siblings ? parent.children().all() : std::vector{Ptr<Cell>(&child)}; });
+    const std::vector<Ptr<Cell>> children =
+        decision.includes_siblings ? parent.children().all() : std::vector{Ptr<Cell>(&child)};
     if (decision.directive == Directive::restart && supervisor.limits_restarts() &&
         !count_restarts(parent, children, supervisor)) {
         decision.directive = Directive::stop;

@@ -13,13 +13,10 @@ namespace {
 
 // Terminated goes through the mailbox, so that it comes after all that its subject has sent.
 void queue_terminated(Cell &cell, const SystemMessage &message) {
-    if (is_ended_entity_of(cell, *message.subject) ||
-        patiently([&] { return cell.watches().get().announce(*message.subject); })) {
-        cell.deliver_unbounded(patiently([&] {
-            return Envelope::certain(types::terminated,
-                                     encode_terminated(message.existence_confirmed, message.address_terminated),
-                                     message.subject.get(), message.trace);
-        }));
+    if (is_ended_entity_of(cell, *message.subject) || cell.watches().get().announce(*message.subject)) {
+        cell.deliver_unbounded(Envelope::certain(
+            types::terminated, encode_terminated(message.existence_confirmed, message.address_terminated),
+            message.subject.get(), message.trace));
     }
 }
 
@@ -42,12 +39,10 @@ void process_system_message(Cell &cell, SystemMessage &message) {
         return is_followed_by_stop(message) ? void() : driver.start(message.trace);
     case SystemKind::stop:
         if (message.code != Code::OK) {
-            patiently(
-                [&] { cell.state().cold().end_reason = "the actor has failed and was stopped: " + message.text; });
+            cell.state().cold().end_reason = "the actor has failed and was stopped: " + message.text;
         } else if (cell.props().stops_last && cell.system().guardians().closing() &&
                    cell.state().lifecycle().is_running() && cell.allows_handlers()) {
-            return cell.deliver_unbounded(
-                patiently([&] { return Envelope::certain(types::poison_pill, {}, nullptr, message.trace); }));
+            return cell.deliver_unbounded(Envelope::certain(types::poison_pill, {}, nullptr, message.trace));
         }
         return driver.stop(message.trace);
     case SystemKind::fail:

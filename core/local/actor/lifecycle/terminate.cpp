@@ -83,7 +83,7 @@ void terminate_actor(Cell &cell) {
         cold->timers.reset();
         cold->continuations.reset();
         if (cold->routing) {
-            patiently([&] { cold->routing->close(cell); });
+            cold->routing->close(cell);
         }
     }
     cell.tree().accept_children(false);

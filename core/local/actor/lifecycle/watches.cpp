@@ -3,14 +3,10 @@
 #include <algorithm>
 #include <mutex>
 
-#include "core/base/patience.h"
-
 namespace motet {
 
 constinit Watches LazyWatches::closed_(true);
 
-// watch() and unwatch() allocate all memory before they change anything. A change that is never sent would keep the
-// actor alive forever.
 void Watches::watch(ActorRef &target, std::unique_ptr<SystemMessage> message) {
     {
         std::lock_guard lock(lock_);
@@ -25,7 +21,6 @@ void Watches::watch(ActorRef &target, std::unique_ptr<SystemMessage> message) {
         if (std::any_of(first, last, same)) {
             return;
         }
-        changes_.reserve(changes_.size() + 1);
         targets_->emplace(target.incarnation(), Target{hold(&target)});
         changes_.push_back({hold(&target), std::move(message)});
     }
@@ -39,7 +34,6 @@ void Watches::unwatch(ActorRef &target, std::unique_ptr<SystemMessage> message) 
         if (closed_) {
             return;
         }
-        changes_.reserve(changes_.size() + 1);
         removed = remove(target);
         if (!removed) {
             return;
@@ -120,7 +114,6 @@ std::vector<Watches::Target> Watches::close() {
     }
     std::vector<Target> targets;
     if (left) {
-        patiently([&] { targets.reserve(left->size()); });
         for (auto &[incarnation, target] : *left) {
             targets.push_back(std::move(target));
         }
@@ -161,13 +154,11 @@ Watches &LazyWatches::get() {
 }
 
 void LazyWatches::update_watchers(const SystemMessage &message) {
-    patiently([&] {
-        if (message.kind == SystemKind::watch) {
-            get().add_watcher(message.subject);
-        } else {
-            get().remove_watcher(*message.subject);
-        }
-    });
+    if (message.kind == SystemKind::watch) {
+        get().add_watcher(message.subject);
+    } else {
+        get().remove_watcher(*message.subject);
+    }
 }
 
 Watches *LazyWatches::close() {

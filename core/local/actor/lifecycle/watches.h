@@ -69,7 +69,7 @@ class LazyWatches {
 
     Watches &get();
 
-    // Applies a watch or unwatch that another actor has sent. Waits for memory.
+    // Applies a watch or unwatch that another actor has sent.
     void update_watchers(const SystemMessage &message);
 
     // Prevents a later creation. Returns the Watches if they exist.

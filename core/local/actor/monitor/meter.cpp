@@ -6,7 +6,6 @@
 
 #include <algorithm>
 
-#include "core/base/patience.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/polled/polled_dispatcher.h"
 
@@ -89,12 +88,13 @@ Meter &Meters::open_for_this_thread() {
             }
         }
     };
-    Meter *meter = shared_;
-    if (!is_simulated_ && if_memory_allows([&] { meter = &open({}); })) {
-        static thread_local OwnMeter own;
-        own.replace(this, meter);
+    if (is_simulated_) {
+        return *shared_;
     }
-    return *meter;
+    static thread_local OwnMeter own;
+    Meter &meter = open({});
+    own.replace(this, &meter);
+    return meter;
 }
 
 void Meters::add_counts(std::vector<GroupReport> &groups) const {
@@ -133,23 +133,21 @@ Meters::Sample Meters::sample(Nanos now, Nanos stack_after, size_t groups) {
         const std::lock_guard lock(mutex_);
         found.has_progress = std::exchange(has_closed_progress_, false);
         is_sampling_.store(true);
-        (void)if_memory_allows([&]() MOTET_REQUIRES(mutex_) {
-            for (Meter &meter : meters_) {
-                const uint64_t actor = meter.actor.load();
-                const uint64_t sequence = actor == 0 ? 0 : meter.sequence.load();
-                const uint64_t messages = messages_of(meter, groups);
-                const uint64_t begun = messages - std::exchange(meter.seen_messages_, messages);
-                if (sequence != 0 && sequence == meter.seen_sequence_) {
-                    found.running.push_back(read(meter, actor, now - meter.seen_since_, stack_after));
-                    continue;
-                }
-                found.has_progress |= meter.seen_sequence_ != 0 || begun > (sequence == 0 ? 0 : 1);
-                meter.seen_sequence_ = sequence;
-                meter.seen_since_ = now;
-                meter.stack_.clear();
-                meter.wants_stack.store(0, std::memory_order_relaxed);
+        for (Meter &meter : meters_) {
+            const uint64_t actor = meter.actor.load();
+            const uint64_t sequence = actor == 0 ? 0 : meter.sequence.load();
+            const uint64_t messages = messages_of(meter, groups);
+            const uint64_t begun = messages - std::exchange(meter.seen_messages_, messages);
+            if (sequence != 0 && sequence == meter.seen_sequence_) {
+                found.running.push_back(read(meter, actor, now - meter.seen_since_, stack_after));
+                continue;
             }
-        });
+            found.has_progress |= meter.seen_sequence_ != 0 || begun > (sequence == 0 ? 0 : 1);
+            meter.seen_sequence_ = sequence;
+            meter.seen_since_ = now;
+            meter.stack_.clear();
+            meter.wants_stack.store(0, std::memory_order_relaxed);
+        }
         is_sampling_.store(false);
     }
     for (Running &running : found.running) {
@@ -168,13 +166,11 @@ std::vector<Ptr<Cell>> Meters::busy_actors() {
     {
         const std::lock_guard lock(mutex_);
         is_sampling_.store(true);
-        (void)if_memory_allows([&]() MOTET_REQUIRES(mutex_) {
-            for (Meter &meter : meters_) {
-                if (const uint64_t actor = meter.actor.load(); actor != 0) {
-                    found.push_back(read(meter, actor, 0, INT64_MAX));
-                }
+        for (Meter &meter : meters_) {
+            if (const uint64_t actor = meter.actor.load(); actor != 0) {
+                found.push_back(read(meter, actor, 0, INT64_MAX));
             }
-        });
+        }
         is_sampling_.store(false);
     }
     std::vector<Ptr<Cell>> actors;

@@ -82,7 +82,7 @@ void ActorMonitor::start() {
 void ActorMonitor::schedule() {
     const auto run = [](RefCounted &system, int64_t, uint64_t) {
         ActorMonitor &monitor = static_cast<System &>(system).monitor();
-        (void)if_memory_allows([&] { monitor.tick(); });
+        monitor.tick();
         monitor.system_.log().summarize(monitor.system_.clock().mono());
         monitor.schedule();
     };
@@ -131,7 +131,7 @@ void ActorMonitor::note_stop(const Cell &actor) {
 void ActorMonitor::note_failure(const Cell &actor, std::string_view text) {
     if (const Group group = actor.state().tag().group; group != 0) {
         groups_.count_failure(group);
-        (void)if_memory_allows([&] { faults_.add_failure(id_of(actor), text, system_.clock().now()); });
+        faults_.add_failure(id_of(actor), text, system_.clock().now());
     }
 }
 
@@ -152,7 +152,7 @@ void ActorMonitor::record(Meter &meter, Cell &actor, Nanos duration) {
 
 void ActorMonitor::note_problem(const char *source, const std::string &subject, Problem problem, Nanos listed_for) {
     const Nanos now = system_.clock().mono();
-    (void)if_memory_allows([&] { faults_.add_note(source, subject, {std::move(problem), now, now + listed_for}); });
+    faults_.add_note(source, subject, {std::move(problem), now, now + listed_for});
 }
 
 void ActorMonitor::add_source(Source source) {

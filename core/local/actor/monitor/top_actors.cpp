@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "core/base/patience.h"
 #include "core/local/actor/mailbox/mailbox_load.h"
 
 namespace motet {
@@ -35,8 +34,7 @@ void TopActors::record(Cell &actor, Nanos duration, uint64_t messages) {
 TopActors::Backlog *TopActors::backlog_of(Cell &actor) {
     auto found = backlogs_.find(&actor);
     if (found == backlogs_.end() && backlogs_.size() < kMax && !is_closed_) {
-        (void)if_memory_allows(
-            [&]() MOTET_REQUIRES(mutex_) { found = backlogs_.emplace(&actor, Backlog{Ptr<Cell>(&actor)}).first; });
+        found = backlogs_.emplace(&actor, Backlog{Ptr<Cell>(&actor)}).first;
     }
     return found == backlogs_.end() ? nullptr : &found->second;
 }

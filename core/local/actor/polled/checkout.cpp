@@ -17,7 +17,7 @@ size_t Checkout::begin(size_t most, Nanos now) {
     begun_at_ = now;
     failed_batch_.reset();
     most = std::min(most, limit_);
-    patiently([&] { messages_.reserve(most); });
+    messages_.reserve(most);
     return most;
 }
 

@@ -38,7 +38,7 @@ Mailbox::Pushed PolledActor::push(Inbox &inbox, Envelope *&envelope, bool bounde
 }
 
 Checkout &PolledActor::begin_checkout(Cell &cell) {
-    checkout_ = patiently([&] { return std::make_unique<Checkout>(cell, checkout_limit_); });
+    checkout_ = std::make_unique<Checkout>(cell, checkout_limit_);
     return *checkout_;
 }
 

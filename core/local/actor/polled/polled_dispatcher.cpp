@@ -90,7 +90,7 @@ void PolledDispatcher::close() {
 Nanos PolledDispatcher::stall_time(Nanos now) {
     const Nanos age = watch_.age(*this, now);
     if (has_delegated_.load() && !progress().working) {
-        (void)if_memory_allows([&] { replies_.add({DeliveryKind::revoke, 0}); });
+        replies_.add({DeliveryKind::revoke, 0});
     }
     return age;
 }
@@ -155,11 +155,11 @@ void PolledDispatcher::remove(const Cell &cell) {
         }
     }
     if (removed && !cell.polled()) {
-        patiently([&] { replies_.add({.kind = DeliveryKind::message, .number = number, .router = hold(&cell)}); });
+        replies_.add({.kind = DeliveryKind::message, .number = number, .router = hold(&cell)});
     }
 }
 
-int64_t PolledDispatcher::poll(Batch &batch, int64_t max, Nanos timeout) {
+int64_t PolledDispatcher::poll(Batch &batch, int64_t max, Nanos timeout) noexcept {
     batch.clear();
     if (max <= 0) {
         return static_cast<int64_t>(Code::INVALID);
@@ -423,7 +423,7 @@ Code PolledDispatcher::refuse_direct(Cell &cell, Envelope *message, Code cause, 
     }
     if (cause == Code::MAILBOX_FULL && cell.polled()->direct().set(DirectState::kFull)) {
         // The actor may have become idle meanwhile, and would then never clear the flag.
-        patiently([&] { replies_.add({DeliveryKind::revoke, cell.polled()->number()}); });
+        replies_.add({DeliveryKind::revoke, cell.polled()->number()});
     }
     return system_->dead_letters().take(message, cause == Code::NO_MEMORY ? Code::MAILBOX_FULL : cause, cell, 0, why);
 }
@@ -446,11 +446,9 @@ Code PolledDispatcher::fail_direct(uint64_t actor, int64_t handled, Envelope *me
         return Code::NOT_FOUND;
     }
     const Code reported = code_retriable(reason.code()) ? Code::FAILED : reason.code();  // the handler has begun
-    (void)if_memory_allows([&] { Ask::fail(asker.get(), trace, reported, reason.message(), cell.get()); });
-    cell->deliver_system(patiently([&] {
-        return new SystemMessage{
-            .kind = SystemKind::fail, .subject = {}, .code = reason.code(), .text = reason.message(), .trace = trace};
-    }));
+    Ask::fail(asker.get(), trace, reported, reason.message(), cell.get());
+    cell->deliver_system(new SystemMessage{
+        .kind = SystemKind::fail, .subject = {}, .code = reason.code(), .text = reason.message(), .trace = trace});
     return complete(actor, handled, Code::OK, {}).status().code();
 }
 

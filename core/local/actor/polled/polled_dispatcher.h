@@ -56,7 +56,7 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
     Ptr<Cell> find(uint64_t actor) const;
 
     // See motet/dispatcher.h and motet/binding/dispatcher.h.
-    int64_t poll(Batch &batch, int64_t max, Nanos timeout);
+    int64_t poll(Batch &batch, int64_t max, Nanos timeout) noexcept;
     int64_t await(Batch &batch, uint64_t correlation, Nanos timeout);
     Result<bool> complete(uint64_t actor, int64_t handled, Code code, std::string text);  // true: the turn is delegated
     Code fail_batch(uint64_t actor, int32_t first);

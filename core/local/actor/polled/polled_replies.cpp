@@ -40,7 +40,7 @@ Code PolledReplies::ask(ActorRef &target, uint64_t correlation, TypeId type, Byt
 Code PolledReplies::stream(ActorRef &target, uint64_t correlation, TypeId type, Bytes payload, AskOptions options,
                            const TraceContext &trace) {
     options.on_item = [this, owner = Ptr<RefCounted>(&owner_), correlation](Envelope *item) {
-        patiently([&] { add({DeliveryKind::item, correlation, {}, item}); });
+        add({DeliveryKind::item, correlation, {}, item});
     };
     return ask(target, correlation, type, payload, options, trace);
 }
@@ -90,8 +90,8 @@ void PolledReplies::request(DeliveryKind kind, uint64_t number, Answered answere
         std::lock_guard lock(mutex_);
         requests_.emplace(number, std::move(answered));
     }
-    Envelope *envelope = patiently([&] { return Envelope::certain(0, {}, nullptr, {}); });
-    if (!patiently([&] { return add({kind, number, {}, envelope}); })) {
+    Envelope *envelope = Envelope::certain(0, {}, nullptr, {});
+    if (!add({kind, number, {}, envelope})) {
         answer(number, Code::CLOSED, kDispatcherClosed);
     }
 }

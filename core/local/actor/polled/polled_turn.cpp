@@ -35,10 +35,8 @@ static bool comes_last(const Cell &cell, const Envelope &message) {
 // The watch ended when Terminated was checked out, but the actor has not seen it. Its subject ignores the system
 // message.
 static void watch_again(Cell &cell, const Envelope &terminated) {
-    patiently([&] {
-        cell.watches().get().watch(*hold(terminated.sender()),
-                                   std::make_unique<SystemMessage>(SystemMessage{SystemKind::unwatch, hold(&cell)}));
-    });
+    cell.watches().get().watch(*hold(terminated.sender()),
+                               std::make_unique<SystemMessage>(SystemMessage{SystemKind::unwatch, hold(&cell)}));
 }
 
 static bool may_run_direct_messages(const Cell &cell) {
@@ -47,7 +45,7 @@ static bool may_run_direct_messages(const Cell &cell) {
 }
 
 static void add_to_checkout(Cell &cell, Envelope *message) {
-    patiently([&] { cell.polled()->checkout()->add(message); });
+    cell.polled()->checkout()->add(message);
     if (HandlerObserver *observer = handler_observer_of(cell)) {
         observer->begins(*message);
     }

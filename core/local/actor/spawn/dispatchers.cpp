@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <thread>
 
-#include "core/base/patience.h"
 #include "core/base/text.h"
 #include "core/local/dispatch/event_loop.h"
 #include "core/local/dispatch/thread_pool.h"
@@ -201,7 +200,6 @@ bool Dispatchers::shut_down(const Clock &clock, Nanos deadline) {
     {
         std::lock_guard lock(mutex_);
         closed_ = true;
-        patiently([&]() MOTET_REQUIRES(mutex_) { running.reserve(named_.size() + pinned_.size()); });
         for (auto &[name, named] : named_) {
             running.push_back(named.dispatcher.get());
         }

@@ -88,7 +88,7 @@ Result<Ptr<Cell>> Spawner::spawn_from(SpawnStage first, Cell &parent, Ptr<const 
     return create(parent, std::move(props), std::move(name));
 }
 
-Result<Ptr<Cell>> Spawner::create(Cell &parent, Ptr<const Props> props, ActorName name) {
+Result<Ptr<Cell>> Spawner::create(Cell &parent, Ptr<const Props> props, ActorName name) noexcept {
     if (system_.guardians().closing() && &parent != system_.guardians().system().get()) {
         return Status(Code::CLOSED, "actor \"" + name.text() + "\" was not created: the system is closing");
     }
@@ -115,7 +115,6 @@ Result<Ptr<Cell>> Spawner::create(Cell &parent, Ptr<const Props> props, ActorNam
     if (entities_below(parent) && props->input_gate.get() == parent.input_gate() && !props->make_gates) {
         mailbox.value().has_gate = false;  // it obeys that of its parent, and so takes no more memory than others
     }
-    Status added = Status(Code::NO_MEMORY);
     Dispatcher *runs = nullptr;
     std::unique_ptr<PolledActor> polled;
     if (props->run_elsewhere()) {
@@ -130,15 +129,12 @@ Result<Ptr<Cell>> Spawner::create(Cell &parent, Ptr<const Props> props, ActorNam
         }
         runs = found.value();
     }
-    Ptr<Cell> cell;
-    (void)if_memory_allows([&] {
-        const MonitorTag tag = system_.monitor().tag_of_child(parent, name, *props);
-        cell = make_counted<Cell>(system_, &parent, std::move(name), *props, *runs, mailbox.value());
-        cell->state().set_tag(tag);
-        (void)polled.release();
-        Status joined = props->polled ? props->polled->add(*cell) : Status();
-        added = joined.ok() ? parent.tree().family().add(*cell) : std::move(joined);
-    });
+    const MonitorTag tag = system_.monitor().tag_of_child(parent, name, *props);
+    Ptr<Cell> cell = make_counted<Cell>(system_, &parent, std::move(name), *props, *runs, mailbox.value());
+    cell->state().set_tag(tag);
+    (void)polled.release();
+    Status joined = props->polled ? props->polled->add(*cell) : Status();
+    Status added = joined.ok() ? parent.tree().family().add(*cell) : std::move(joined);
     if (!added.ok()) {
         release(*props, *runs, cell.get());
         return added;
