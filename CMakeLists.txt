@@ -14,6 +14,7 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 option(MOTET_TESTS "Build the tests" ON)
 option(MOTET_BINDINGS "Build the Python and Java bindings" ON)
 option(MOTET_BENCH "Build the benchmarks" OFF)
+option(MOTET_ASSERTIONS "Check the invariants of the engine; see core/base/assertion.h" ${MOTET_TESTS})
 set(MOTET_SANITIZE "" CACHE STRING "Sanitizers: address,undefined or thread")
 
 include(GNUInstallDirs)
@@ -24,6 +25,9 @@ include(cmake/unity.cmake)
 include(cmake/inlining.cmake)
 include(cmake/dependencies.cmake)
 
+if(MOTET_ASSERTIONS)
+    add_compile_definitions(MOTET_ASSERTIONS)
+endif()
 if(MOTET_TESTS)
     enable_testing()  # before the folders that add tests
 endif()

@@ -10,6 +10,8 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/assertion.h"
+
 namespace motet {
 
 template <typename Value> class FlatMap {
@@ -27,6 +29,7 @@ template <typename Value> class FlatMap {
 
     // REQUIRES: no entry has this key.
     Iterator add(std::string key, Value value) {
+        MOTET_ASSERT(find(key) == end());
         if (2 * entries_.size() >= slots_.size()) {
             const std::vector<Slot> old =
                 std::exchange(slots_, std::vector<Slot>(std::max<size_t>(8, 2 * slots_.size())));

@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "core/base/assertion.h"
 #include "core/base/byte_buffer.h"
 #include "core/base/ref_counted.h"
 
@@ -15,7 +16,10 @@ class SharedBytes final : public RefCounted {
     Bytes view() const { return bytes_.view(); }
 
     // REQUIRES: there is no other holder.
-    ByteBuffer take_back() { return std::move(bytes_); }
+    ByteBuffer take_back() {
+        MOTET_ASSERT(references() == 1);
+        return std::move(bytes_);
+    }
 
   private:
     ~SharedBytes() override { ByteBuffer::recycle(std::move(bytes_)); }

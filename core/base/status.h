@@ -8,6 +8,8 @@
 #include <string>
 #include <utility>
 
+#include "core/base/assertion.h"
+
 namespace motet {
 
 enum class Code : int32_t {
@@ -49,8 +51,14 @@ template <typename T> class [[nodiscard]] Result {
     Result(Status status) : status_(std::move(status)) {}
 
     bool ok() const { return value_.has_value(); }
-    T &value() { return *value_; }
-    const T &value() const { return *value_; }
+    T &value() {
+        MOTET_ASSERT(ok());
+        return *value_;
+    }
+    const T &value() const {
+        MOTET_ASSERT(ok());
+        return *value_;
+    }
     Status &status() { return status_; }
     const Status &status() const { return status_; }
 

@@ -1,4 +1,5 @@
-"""Checks that each binary in the folders of unpacked packages shows the hardening options of cmake/portable.cmake.
+"""Checks that each binary in the folders of unpacked packages shows the hardening options of cmake/portable.cmake, and
+has none of the assertions of the tests.
 
 python3 tests/packages/hardening.py FOLDER ...
 """
@@ -63,4 +64,6 @@ for package in map(pathlib.Path, sys.argv[1:]):
     assert binaries, f"{package.name} has no binary"
     for file in binaries:
         failures += [f"{package.name}: {file.name} lacks: {name}" for name in missing_protections(file)]
+        if b"an assertion of Motet has failed" in file.read_bytes():
+            failures.append(f"{package.name}: {file.name} was built with MOTET_ASSERTIONS")
 sys.exit("\n".join(failures) or 0)

@@ -1,5 +1,6 @@
 #include "core/base/trace/baggage_table.h"
 
+#include "core/base/assertion.h"
 #include "core/base/hash.h"
 #include "core/base/trace/baggage.h"
 
@@ -58,6 +59,7 @@ uint8_t BaggageTable::store(const TraceContext &context, std::string baggage) {
 }
 
 Result<TraceContext> BaggageTable::add(TraceContext context, std::string_view header) {
+    MOTET_ASSERT(!context.none());
     Result<std::string> merged = merge_baggage(get(context), header);
     if (!merged.ok()) {
         return std::move(merged.status());

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "core/base/assertion.h"
+
 namespace motet {
 namespace {
 
@@ -61,6 +63,7 @@ std::unique_ptr<Span> SpanRecorder::start(std::string_view name, SpanKind kind, 
 }
 
 std::unique_ptr<Span> SpanRecorder::start_handler(std::string_view name, const TraceContext &message, Now now) {
+    MOTET_ASSERT(records(message));
     if (const uint64_t depth = depth_of(message) + 1; depth <= kMaxDepth) {
         return std::make_unique<Span>(name, SpanKind::consumer, with_depth(below(message), depth), message.span, now);
     }

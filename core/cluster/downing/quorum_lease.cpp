@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <set>
 
+#include "core/base/assertion.h"
+
 namespace motet {
 
 namespace {
@@ -39,6 +41,7 @@ std::vector<QuorumLease::Sending> QuorumLease::renew(Nanos now, const View &view
     if (is_grantor && now >= next_confirmation_) {
         next_confirmation_ = now + max_age_ / 12;
         confirm(now, view);
+        MOTET_ASSERT(confirmed_.at <= now);  // no lease reaches further than its duration
         extend(confirmed_.at + settings_.duration, confirmed_.epoch);
     }
     const uint64_t epoch = view.state.epoch();

@@ -2,6 +2,7 @@
 
 #include <vector>
 
+#include "core/base/assertion.h"
 #include "core/base/config/keys.h"
 #include "core/base/host.h"
 #include "core/base/overloaded.h"
@@ -177,6 +178,7 @@ Result<Nanos> Cluster::takeover_wait(uint64_t uid) const {
 // The next epoch begins when half of the tokens are used, so that a quorum usually knows it before it is needed.
 bool Cluster::raise_token_above(uint64_t token) {
     constexpr uint64_t kPerEpoch = SharedQuorumLease::kTokensPerEpoch;
+    MOTET_ASSERT(token <= SharedQuorumLease::kLastToken);
     const std::lock_guard lock(mutex_);
     machine_.raise_epoch((token + kPerEpoch / 2) / kPerEpoch);
     if (machine_.quorum_lease().epoch() < (token + 1) / kPerEpoch) {

@@ -1,5 +1,6 @@
 #include "core/cluster/membership/admission.h"
 
+#include "core/base/assertion.h"
 #include "core/cluster/membership/gossip.h"
 
 namespace motet {
@@ -48,6 +49,7 @@ void Admission::on_join(Now now, const Packet &packet, const Address &from, cons
 
 // The cluster may have changed since the request.
 void Admission::on_vetted(Now now, const VetJoiner &request, const Status &decision) {
+    MOTET_ASSERT(node_.own());
     const Member &joiner = std::get<Join>(request.packet.body).joiner;
     const Status checked = check(joiner, request.from);
     const Status &status = checked.ok() && !node_.state().find(joiner.uid()) ? decision : checked;

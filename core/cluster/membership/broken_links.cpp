@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/assertion.h"
 #include "core/cluster/downing/indirect.h"
 #include "core/cluster/state/ring.h"
 
@@ -19,6 +20,7 @@ Nanos BrokenLinks::patience() const {
 }
 
 void BrokenLinks::check(Now now, const View &view) {
+    MOTET_ASSERT(view.state.own());
     if (now.mono < next_round_) {
         return;
     }

@@ -1,5 +1,6 @@
 #include "core/cluster/membership/cluster_merge.h"
 
+#include "core/base/assertion.h"
 #include "core/cluster/membership/gossip.h"
 
 namespace motet {
@@ -40,6 +41,7 @@ void ClusterMerge::send_request(const Packet &packet, const Address &from) {
 // Two nodes that do not reach each other can each found a cluster, and share the seeds so that neither has enough.
 void ClusterMerge::run(Now now) {
     constexpr Nanos kPatience = 30 * kSecond;
+    MOTET_ASSERT(node_.own());
     lacks_seeds_since_ = seeds_.lack_majority() ? std::optional(lacks_seeds_since_.value_or(now.mono)) : std::nullopt;
     if (lacks_seeds_since_ && now.mono - *lacks_seeds_since_ >= kPatience &&
         leader_of(node_.view()) == node_.self().uid) {
@@ -85,6 +87,7 @@ bool ClusterMerge::may_hide_own_removal(Now now, const Member &sender, const Gos
 }
 
 bool ClusterMerge::check_gossip(Now now, const Packet &packet, const Address &from, const Gossip &gossip) {
+    MOTET_ASSERT(node_.own());
     const State &state = node_.state();
     if (!(gossip.cluster == node_.cluster())) {
         node_.ignore(now, IgnoredPackets::Reason::other_cluster, from, describe_other_cluster(gossip.cluster));

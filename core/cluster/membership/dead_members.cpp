@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "core/base/assertion.h"
 #include "core/base/host.h"
 
 namespace motet {
@@ -39,6 +40,7 @@ void DeadMembers::declare_down(Now now, Member member, const char *proof) {
 }
 
 void DeadMembers::update(Now now) {
+    MOTET_ASSERT(node_.own());
     const State &state = node_.state();
     while (const Member *previous = state.living_at(node_.self().address, node_.self().uid)) {
         declare_down(now, *previous, address_proves_the_end_of(*previous) ? "this node has its address" : nullptr);

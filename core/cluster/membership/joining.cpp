@@ -1,5 +1,6 @@
 #include "core/cluster/membership/joining.h"
 
+#include "core/base/assertion.h"
 #include "core/cluster/membership/gossip.h"
 
 namespace motet {
@@ -125,6 +126,7 @@ void Joining::on_offer(Now now, const Address &from, const Offer &offer) {
 }
 
 bool Joining::check_welcome(Now now, const Packet &packet, const Address &from, const Gossip &gossip) {
+    MOTET_ASSERT(!node_.own());
     const auto has = [&](uint64_t uid) {
         const std::optional<Member> member = member_in(gossip, uid);
         return member && !member->gone();

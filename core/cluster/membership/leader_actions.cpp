@@ -3,9 +3,12 @@
 #include <algorithm>
 #include <iterator>
 
+#include "core/base/assertion.h"
+
 namespace motet {
 
 void LeaderActions::run(Now now, const std::set<uint64_t> &silent, bool lacks_seeds) {
+    MOTET_ASSERT(node_.own());
     if (now.mono < next_run_) {
         return;
     }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/assertion.h"
+
 namespace motet {
 
 void Leaving::request(Now now, uint64_t uid) {
@@ -49,6 +51,7 @@ void Leaving::on_leave_notice(Now now, const Packet &packet, const LeaveNotice &
 }
 
 void Leaving::follow_own_status(Now now) {
+    MOTET_ASSERT(node_.own());
     if (node_.own()->status >= MemberStatus::leaving && !node_.own()->vote_ended) {
         mark_leaving(now, node_.self().uid, true);
     }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/base/assertion.h"
+
 namespace motet {
 
 Status OwnEntry::set_data(const std::string &key, std::optional<std::string> value) {
@@ -69,6 +71,7 @@ void OwnEntry::publish(Now now) {
 // Joins, leaves and handovers wait until all members have the same state. So if the state has changed without a break
 // for a while, all programs pause until it has been the same for a moment.
 void OwnEntry::run(Now now) {
+    MOTET_ASSERT(node_.own());
     const View view = node_.view();
     if (view.state.each_unaware([&](uint64_t uid) { return !node_.is_target(uid) || view.state.find(uid)->gone(); })) {
         agreed_at_ = now.mono;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "core/base/assertion.h"
 #include "core/base/hash.h"
 #include "core/cluster/membership/gossip.h"
 
@@ -71,6 +72,7 @@ bool Seeds::lack_majority() const {
 void Seeds::find_lost_nodes(Now now) {
     constexpr Nanos kInterval = 500 * kMillisecond;
     constexpr uint64_t kSeedsMoreOften = 12;
+    MOTET_ASSERT(node_.own());
     if (now.mono < next_search_) {
         return;
     }

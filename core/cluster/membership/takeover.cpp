@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/base/assertion.h"
+
 namespace motet {
 
 // Of any two nodes, the younger one has seen the row of the older one. If it also has that node in its state, it asks
@@ -91,6 +93,7 @@ Nanos Takeover::wait_for(Now now, const Member &removed, const Removal &removal)
 }
 
 Nanos Takeover::exclusive_wait(Now now) const {
+    MOTET_ASSERT(node_.own());
     // When all have seen that this node is Up, every member that becomes Up later is younger, and knows of it.
     const uint32_t age = node_.own()->up_number;
     if (age == 0 || age > node_.state().settled_up_number() || is_ending(node_.state().members()) ||

@@ -3,10 +3,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/assertion.h"
+
 namespace motet {
 
 // Returns when the next round is due. REQUIRES: the last one has succeeded.
 Nanos TableRule::plan_round() const {
+    MOTET_ASSERT(memory_.answered);
     const Memory &m = memory_;
     if (m.content.find(uid_)->beat == 0) {  // only a renewal gives a lease
         return *m.answered;
@@ -39,6 +42,7 @@ Nanos TableRule::era_wait() const {
 }
 
 TableRound TableRule::begin(Nanos now, const Findings &findings) {
+    MOTET_ASSERT(next_round_ != INT64_MAX && !memory_.is_running && !memory_.out);
     Memory &m = memory_;
     m.began = now;
     m.is_running = true;
@@ -79,6 +83,7 @@ TableRound TableRule::begin(Nanos now, const Findings &findings) {
 }
 
 void TableRule::failed() {
+    MOTET_ASSERT(memory_.is_running);
     memory_.is_running = false;
     memory_.answered.reset();
     memory_.silences.clear();
@@ -86,6 +91,7 @@ void TableRule::failed() {
 }
 
 std::vector<uint64_t> TableRule::succeeded(Nanos now, TableContent content) {
+    MOTET_ASSERT(memory_.is_running && *memory_.began <= now);
     Memory &m = memory_;
     m.is_running = false;
     if (content.era != m.content.era) {
@@ -106,6 +112,7 @@ std::vector<uint64_t> TableRule::succeeded(Nanos now, TableContent content) {
     const bool is_any_back =
         std::ranges::any_of(m.content.rows, [&](const MemberRow &row) { return is_gone(row.uid); });
     if (has_renewed && m.content.settled && !is_any_back) {
+        MOTET_ASSERT(m.valid_until <= *m.began + times_.lease);  // a lease is never shortened
         m.valid_until = *m.began + times_.lease;
         m.epoch = std::max(m.epoch, m.content.version);
     }
@@ -143,6 +150,7 @@ std::vector<uint64_t> TableRule::find_gone() {
     }
     for (const uint64_t uid : gone) {
         m.present.erase(uid);
+        MOTET_ASSERT(uid != uid_);
         m.gone.insert(uid);
         gone_order_.push_back(uid);
     }

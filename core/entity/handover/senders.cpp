@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/assertion.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -53,6 +54,7 @@ void Senders::forget_ended(const View &view) {
 }
 
 void Senders::report(Context &context, const std::string &partition) const {
+    MOTET_ASSERT(!empty());
     System &system = context.system();
     if (const std::optional<std::string> more = system.log().admit("recalls", system.clock().mono())) {
         system.log().warning(partition + " must move to another node, but still waits for the last " + "messages of " +

@@ -3,6 +3,7 @@
 #include <atomic>
 #include <memory>
 
+#include "core/base/assertion.h"
 #include "core/base/flat_map.h"
 #include "core/entity/durable/key_listing.h"
 #include "core/entity/instance/false_starts.h"
@@ -308,6 +309,7 @@ void EntityParent::forward(Context &context, Envelope *copy, Entity &entity) {
 // Returns nothing for a key that does not belong here, which only a faulty peer or store can have. The message is then
 // a dead letter.
 Ptr<Cell> EntityParent::make(Context &context, const std::string &name) {
+    MOTET_ASSERT(!ends_since_ && !elsewhere_.contains(name) && entities_.find(name) == entities_.end());
     if (hash_of_entity(name) % static_cast<size_t>(settings_.count) != partition_->number ||
         !check_actor_name(name).ok() || name_of_key(unescape_name(name)) != name) {
         context.drop(Code::INVALID, "its key is not valid, or belongs to another partition");

@@ -1,5 +1,6 @@
 #include "core/entity/partition/entity_route.h"
 
+#include "core/base/assertion.h"
 #include "core/entity/handover/remote_proxy.h"
 #include "core/local/actor/ask/call.h"
 #include "core/local/actor/ask/open_asks.h"
@@ -69,6 +70,7 @@ bool EntityRoute::is_full() const {
 
 void EntityRoute::count(int64_t bytes) {
     bytes_ += bytes;
+    MOTET_ASSERT(bytes_ >= 0);
     shared_.waiting += bytes;
 }
 

@@ -1,5 +1,6 @@
 #include "core/entity/partition/partition_proxy.h"
 
+#include "core/base/assertion.h"
 #include "core/entity/handover/peer_session.h"
 #include "core/entity/handover/senders.h"
 #include "core/entity/handover/transfer_order.h"
@@ -379,6 +380,7 @@ bool PartitionProxy::carry_out(Context &context, Machine::Effect effect) {
 // Takes new holds before it releases old ones, so that other nodes never see a gap.
 void PartitionProxy::update_holds(Context &context) {
     const Machine::Holds holds = machine_.holds(backlog(context));
+    MOTET_ASSERT(!actor_ || (holds.actor && actor_hold_));  // other nodes learn of each actor that runs
     if (holds.older_messages && !older_messages_hold_) {
         older_messages_hold_ = all_->wait(partition_, true);
     }
@@ -400,6 +402,7 @@ void PartitionProxy::update_holds(Context &context) {
 
 // The hold comes before the question, so that an answer of this node cannot miss an actor that starts at the same time.
 bool PartitionProxy::acquire(Context &context) {
+    MOTET_ASSERT(!actor_);
     System &system = context.system();
     actor_hold_ = all_->begin(partition_);
     if (!actor_hold_ || !partition_->is_free()) {

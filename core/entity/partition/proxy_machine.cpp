@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/assertion.h"
+
 namespace motet {
 
 ProxyMachine::Effects ProxyMachine::on_change(const Facts &facts) {
@@ -21,6 +23,7 @@ ProxyMachine::Effects ProxyMachine::on_change(const Facts &facts) {
     } else if (assignment.over && is_singleton_) {
         route = Route::ended;
     }
+    MOTET_ASSERT(route != Route::local || (has_actor() && !is_ending()));
     if (std::exchange(route_, route) != route || has_other_nodes) {
         effects.list.push_back(Effect::reroute);
     }
@@ -185,12 +188,14 @@ void ProxyMachine::transfer(Effect how, const Facts &facts, Effects &effects) {
 }
 
 ProxyMachine::Effects ProxyMachine::on_started(const Facts &facts) {
+    MOTET_ASSERT((state_ == State::absent || is_ending()) && transfers_.empty());
     state_ = State::running;
     return on_change(facts);
 }
 
 // A partition that has stopped by itself starts again after a pause, or with its next message.
 ProxyMachine::Effects ProxyMachine::on_stopped(const Facts &facts) {
+    MOTET_ASSERT(has_actor());
     const bool was_handed_over = is_ending();
     route_ = Route::wait;
     if (!was_handed_over && is_singleton_) {

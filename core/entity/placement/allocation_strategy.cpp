@@ -4,6 +4,8 @@
 #include <bit>
 #include <optional>
 
+#include "core/base/assertion.h"
+
 namespace motet {
 
 namespace {
@@ -29,6 +31,7 @@ class Quotas {
 
     // REQUIRES: is_open(node).
     void take(size_t node) {
+        MOTET_ASSERT(is_open(node));
         Quota &quota = quotas_[node];
         if (quota.left > 0) {
             --quota.left;

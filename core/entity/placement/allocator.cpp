@@ -1,5 +1,6 @@
 #include "core/entity/placement/allocator.h"
 
+#include "core/base/assertion.h"
 #include "core/base/hash.h"
 #include "core/entity/placement/families.h"
 #include "core/local/actor/system.h"
@@ -338,6 +339,7 @@ std::optional<Handover::Names> Allocator::ask_for(size_t number) {
     if (!released || !cluster_->raise_token_above(released->token)) {
         return std::nullopt;
     }
+    MOTET_ASSERT(cluster_->quorum_lease().last_token() > std::min(released->token, SharedQuorumLease::kLastToken - 1));
     if (durables_) {
         std::unique_lock lock(mutex_);
         agreement_.on_start();

@@ -1,5 +1,6 @@
 #include "core/entity/step/durable_actor.h"
 
+#include "core/base/assertion.h"
 #include "core/base/text.h"
 #include "core/entity/step/origin.h"
 #include "core/entity/step/schedule.h"
@@ -247,6 +248,8 @@ void DurableActor::begin(const Envelope *message) {
     held.step = std::allocate_shared<Step>(PoolAllocator<Step>());
     held.bytes = sizeof(HeldStep) + sizeof(Step) + (message ? message->payload().size() : 0);
     std::unique_lock lock(mutex_);
+    MOTET_ASSERT(open_.empty());                             // steps never overlap
+    MOTET_ASSERT(message || output_.unconfirmed().empty());  // invariant 1
     if (!message && phase_ != Phase::loading) {
         phase_ = Phase::started;
         was_read_ = was_read_ && rejection_.ok();
@@ -283,6 +286,7 @@ void DurableActor::begin(const Envelope *message) {
 void DurableActor::conclude(HeldStep &held) {
     constexpr size_t kMaxError = 1000;
     Step &step = *held.step;
+    MOTET_ASSERT(phase_ == Phase::started && !is_void(step));  // invariant 2
     if (failure_.ok()) {
         state_ = step.save.value_or(state_);
         is_checked_ = is_checked_ || step.save;
@@ -494,6 +498,7 @@ std::string DurableActor::describe_wait() const {
 void DurableActor::loaded(std::shared_ptr<const store::State> state) {
     {
         const std::lock_guard lock(mutex_);
+        MOTET_ASSERT(phase_ == Phase::loading && output_.unconfirmed().empty());  // invariant 1
         phase_ = Phase::loaded;
         state_ = std::move(state);
         was_read_ = false;
@@ -529,6 +534,7 @@ void DurableActor::lose(Code code, const std::string &why) {
 
 // The store has not seen the unconfirmed steps yet, so their changes of reminders are applied to what was read.
 void DurableActor::offer(std::list<store::Message> messages) {
+    MOTET_ASSERT(!has_stored());
     {
         const std::lock_guard lock(mutex_);
         for (const std::shared_ptr<const Step> &step : output_.unconfirmed()) {

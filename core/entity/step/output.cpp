@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/assertion.h"
 #include "core/local/actor/ask/call.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/system.h"
@@ -82,6 +83,7 @@ void Output::count(const HeldSteps &held, int sign) {
     for (const HeldStep &each : held) {
         change += sign * static_cast<int64_t>(each.bytes);
     }
+    MOTET_ASSERT(static_cast<int64_t>(bytes_) + change >= 0);
     bytes_ += static_cast<size_t>(change);
     queue_.add_unconfirmed(change);
 }
@@ -96,9 +98,10 @@ void Output::append(HeldSteps &held) {
     held_.splice(held_.end(), held);
 }
 
-void Output::confirm() {
+void Output::confirm(const Step &step) {
     const std::lock_guard lock(mutex_);
     if (const auto first = first_unconfirmed(); first != held_.end()) {
+        MOTET_ASSERT(first->step.get() == &step);
         first->step = nullptr;
     }
 }

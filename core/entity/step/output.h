@@ -53,8 +53,9 @@ class Output {
     // Takes the elements of the list. The caller then calls flush().
     void append(HeldSteps &held);
 
-    // Notes that the oldest unconfirmed step is stored. The caller then calls flush().
-    void confirm();
+    // Notes that a step is stored. The caller then calls flush(). REQUIRES: it is the oldest unconfirmed one, unless
+    // take_unconfirmed() has removed it.
+    void confirm(const Step &step);
 
     // Sends the messages that wait for no step.
     void flush() MOTET_OUTWARD;

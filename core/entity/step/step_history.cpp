@@ -2,12 +2,15 @@
 
 #include <algorithm>
 
+#include "core/base/assertion.h"
+
 namespace motet::durable {
 
 // To bound the memory, the two oldest ranges become one. The steps between them then count as dropped too. That errs on
 // the safe side: a late message is refused, and its sender is told. The start of the present instance is spared,
 // because the tasks that it has begun often live as long as the actor.
 void StepHistory::drop_since(StepNumber first) {
+    MOTET_ASSERT(first <= last_);
     while (!dropped_.empty() && dropped_.back().last + 1 >= first) {
         first = std::min(first, dropped_.back().first);
         dropped_.pop_back();

@@ -1,5 +1,7 @@
 #include "core/entity/step/writer_queue.h"
 
+#include "core/base/assertion.h"
+
 namespace motet::durable {
 
 void WriterQueue::push(Request request) {
@@ -26,6 +28,7 @@ void WriterQueue::wake(const PartitionId &id) {
 }
 
 void WriterQueue::take(std::deque<Request> &requests, std::set<PartitionId> &woken) {
+    MOTET_ASSERT(requests.empty() && woken.empty());
     const std::lock_guard lock(mutex_);
     requests.swap(requests_);
     woken.swap(woken_);

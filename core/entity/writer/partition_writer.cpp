@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/assertion.h"
 #include "core/base/text.h"
 #include "core/entity/step/origin.h"
 #include "core/entity/step/stored_message.h"
@@ -24,6 +25,7 @@ void report_parked(Cell &actor, const Step &step) {
 
 void PartitionWriter::open(const Ptr<Cell> &cell) {
     DurableActor &actor = *DurableActor::of(cell.get());
+    MOTET_ASSERT(!actors_.contains(actor.id.key) || actors_.at(actor.id.key)->stopped());  // one actor for each key
     actors_[actor.id.key] = cell;
     if (deliveries) {
         deliveries->opened(actor);
@@ -43,6 +45,10 @@ void PartitionWriter::close(const Cell &cell) {
     actors_.erase(found);
 }
 
+bool PartitionWriter::has_running_actor() const {
+    return std::ranges::any_of(actors_, [](const auto &entry) { return !entry.second->stopped(); });
+}
+
 bool PartitionWriter::is_over() const {
     return actors_.empty() && (!parent || parent->stopped()) &&
            std::ranges::all_of(posting, [](const Ptr<Cell> &cell) { return cell->stopped(); }) && posts_.empty() &&
@@ -50,6 +56,7 @@ bool PartitionWriter::is_over() const {
 }
 
 void PartitionWriter::claimed(System &system, store::Claim stored) {
+    MOTET_ASSERT(!claim && !deliveries);
     deliveries.emplace(system, *partition, actors_, parent, wall_time(system), std::exchange(unrecorded_, {}));
     claim = std::move(stored);
 }
@@ -98,6 +105,7 @@ void PartitionWriter::wake() {
 // The actors take turns. The size of a backlog is known only some commits later, so one batch adds no more than a small
 // part of the limit to it. An unstored post ends the turn, because it must reach its actor before the next is stored.
 bool PartitionWriter::add_changes(System &system, store::Batch &batch, int64_t bytes, uint64_t seed) {
+    MOTET_ASSERT(claim);
     const int64_t share =
         std::min(bytes / std::max<int64_t>(std::ssize(posting), 1), partition->layout->settings.max_backlog / 16);
     deliveries->add_changes(batch);

@@ -26,6 +26,8 @@ class PartitionWriter {
     void open(const Ptr<Cell> &actor);
     void close(const Cell &actor);
 
+    bool has_running_actor() const;
+
     // Returns whether no actor of it runs, or will.
     bool is_over() const;
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/assertion.h"
 #include "core/base/hash.h"
 #include "core/base/text.h"
 #include "core/entity/delivery/waiting_messages.h"
@@ -108,6 +109,7 @@ void Writer::take(Request &request) {
 // A partition that comes back to this node needs a new claim. All its earlier actors have ended by then.
 PartitionWriter &Writer::host(const std::shared_ptr<ClaimGroup> &partition) {
     if (const auto old = hosted_.find(partition->id); old != hosted_.end() && old->second.partition != partition) {
+        MOTET_ASSERT(!old->second.has_running_actor());
         old->second.replies.fail_all(kHasLeft);
         hosted_.erase(old);
     }
@@ -173,6 +175,7 @@ Status Writer::make_requests() {
 
 // Each of these passes over all partitions, which would add much to the time of a single save.
 Status Writer::serve_partitions() {
+    MOTET_ASSERT(!batch_);
     if (now_ < partitions_at_) {
         return {};
     }
@@ -233,6 +236,7 @@ Status Writer::open() {
 // It directly follows the commit, so that no batch or read comes between the choice of an unstored post and its
 // delivery. Like a load, it presents the claims: an outdated copy would let a handler run for the second time.
 Status Writer::recall() {
+    MOTET_ASSERT(!batch_);
     Status status;
     while (now_ >= partitions_at_ && status.ok()) {
         store::Recall request{{}, {}, wall_time(system_)};
@@ -539,6 +543,7 @@ void Writer::build_batch() {
     for (batch_size_ = 0; batch_size_ < std::min(steps_.size(), kMaxSteps) && bytes < kMaxBytes; ++batch_size_) {
         const Request &next = steps_[batch_size_];
         const DurableActor &actor = *DurableActor::of(next.cell.get());
+        MOTET_ASSERT(!next.step->handled || next.step->handled->actor == actor.id);  // invariant 3 of DurableActor
         builder.add(actor.id, actor.partition->id.second, *next.step);
         if (partitions.insert(actor.partition.get()).second) {
             touched.insert(find(*next.cell));
@@ -546,9 +551,11 @@ void Writer::build_batch() {
         bytes += next.step->bytes;
     }
     batch_ = std::move(builder.batch());
+    MOTET_ASSERT(!touched.contains(nullptr));  // no step is written without a claim
     touched.erase(nullptr);
     for (const PartitionWriter *hosted : touched) {
-        batch_->claims.push_back(*hosted->claim);  // without one, its steps would be void
+        MOTET_ASSERT(hosted->claim);  // without one, its steps would be void
+        batch_->claims.push_back(*hosted->claim);
     }
     std::ranges::sort(batch_->claims, {},
                       [](const store::Claim &claim) { return std::tie(claim.path, claim.partition); });
@@ -598,6 +605,7 @@ void Writer::confirm(bool has_repeats) {
     for (const store::Claim &claim : batch_->claims) {
         if (const auto found = hosted_.find({claim.path, claim.partition});
             found != hosted_.end() && found->second.claim) {
+            MOTET_ASSERT(found->second.claim->owner == claim.owner && found->second.claim->version == claim.version);
             ++found->second.claim->version;
             found->second.confirm_changes(has_repeats, now.mono);
             partitions_at_ = found->second.has_unsettled() ? 0 : partitions_at_;
@@ -607,8 +615,9 @@ void Writer::confirm(bool has_repeats) {
         Cell &cell = *steps_.front().cell;
         const Step &step = *steps_.front().step;
         Output &output = DurableActor::of(&cell)->output();
+        MOTET_ASSERT(!DurableActor::of(&cell)->is_void(step));
         report_.failed_messages += step.error ? 1 : 0;
-        output.confirm();
+        output.confirm(step);
         output.flush();
         if (PartitionWriter *hosted = step.handled || !step.reminders.empty() ? find(cell) : nullptr) {
             hosted->confirmed(cell, step, now);

@@ -2,9 +2,12 @@
 
 #include <algorithm>
 
+#include "core/base/assertion.h"
+
 namespace motet {
 
 uint64_t Comparison::next_peer(const Peers &peers) const {
+    MOTET_ASSERT(!peers.empty());
     const auto next = peers.upper_bound(peer_);
     return next == peers.end() ? *peers.begin() : *next;
 }

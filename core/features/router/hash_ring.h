@@ -11,6 +11,8 @@
 #include <string>
 #include <vector>
 
+#include "core/base/assertion.h"
+
 namespace motet {
 
 class HashRing {
@@ -19,7 +21,10 @@ class HashRing {
     HashRing(const std::vector<std::string> &names, int places_for_each);
 
     // Returns the index of the name for a hash. REQUIRES: there is a name.
-    size_t owner(uint64_t hash) const { return virtual_nodes_[place_of(hash)].name; }
+    size_t owner(uint64_t hash) const {
+        MOTET_ASSERT(!virtual_nodes_.empty());
+        return virtual_nodes_[place_of(hash)].name;
+    }
 
     // Returns the first name from there on that is accepted, or the owner if none is.
     size_t owner(uint64_t hash, const auto &accepts) const {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/assertion.h"
 #include "core/base/random.h"
 #include "core/cluster/state/available_nodes.h"
 #include "core/features/router/protocol.h"
@@ -175,6 +176,7 @@ Code Router::choose_and_send(Envelope *envelope, std::optional<uint64_t> key, bo
         if (counts_asks_ && Call::of(envelope->sender())) {
             routed.asked_at = router.system().clock().mono();
         }
+        MOTET_ASSERT(!routees->empty());
         const Choice choice = to_all ? Choice{Choice::Who::all} : logic_->choose(routed, *routees);
         if ((choice.who == Choice::Who::all || choice.who == Choice::Who::first_answer) &&
             is_stream(envelope->sender())) {

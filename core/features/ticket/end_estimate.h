@@ -10,6 +10,7 @@
 
 #include <algorithm>
 
+#include "core/base/assertion.h"
 #include "core/base/clock.h"
 
 namespace motet {
@@ -37,7 +38,10 @@ class EndEstimate {
     bool is_settled() const { return is_settled_; }
 
     // The true duration differs from duration() by at most uncertainty(). REQUIRES: an answer was added.
-    Nanos duration() const { return earliest_ + (latest_ - earliest_) / 2; }
+    Nanos duration() const {
+        MOTET_ASSERT(answers_ > 0);
+        return earliest_ + (latest_ - earliest_) / 2;
+    }
     Nanos uncertainty() const { return latest_ - duration(); }
 
   private:

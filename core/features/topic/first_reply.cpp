@@ -1,5 +1,6 @@
 #include "core/features/topic/first_reply.h"
 
+#include "core/base/assertion.h"
 #include "core/local/actor/cell.h"
 #include "core/local/message/signals.h"
 
@@ -11,6 +12,7 @@ FirstReply::FirstReply(Ref asker, size_t copies) : asker_(std::move(asker)), ope
 }
 
 void FirstReply::ask(const Envelope &question, const std::vector<ActorRef *> &receivers, const Ptr<const Hop> &hop) {
+    MOTET_ASSERT(question.sender() && question.sender()->is_ask());
     const auto first = Ptr<FirstReply>::adopt(new FirstReply(hold(question.sender()), receivers.size()));
     for (ActorRef *receiver : receivers) {
         Code code = Code::NO_MEMORY;

@@ -1,5 +1,6 @@
 #include "core/features/topic/topic_path.h"
 
+#include "core/base/assertion.h"
 #include "core/base/text.h"
 
 namespace motet {
@@ -13,6 +14,7 @@ bool TopicPath::has_prefix(const ActorPath &path) {
 }
 
 Result<TopicPath> TopicPath::from(const ActorPath &path) {
+    MOTET_ASSERT(has_prefix(path));
     TopicPath topic{.name = path.local_text()};
     const auto rejected = [&](const std::string &rule) {
         return Status(Code::BAD_NAME, "path " + excerpt(path.local_text()) + ": " + rule);

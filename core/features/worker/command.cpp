@@ -6,9 +6,12 @@
 #include <filesystem>
 #include <utility>
 
+#include "core/base/assertion.h"
+
 namespace motet {
 
 Status Command::resolve() {
+    MOTET_ASSERT(!words.empty());
     namespace fs = std::filesystem;
     for (char **entry = environ; entry != nullptr && *entry != nullptr; ++entry) {
         const std::string_view variable(*entry);

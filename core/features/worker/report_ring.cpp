@@ -8,6 +8,7 @@
 #include <atomic>
 #include <cerrno>
 
+#include "core/base/assertion.h"
 #include "core/features/worker/child_process.h"
 
 namespace motet {
@@ -52,6 +53,7 @@ Status ReportRing::map(const Descriptor &file) {
 }
 
 bool ReportRing::write(JobReport report) {
+    MOTET_ASSERT(shared_);
     if (position_ - shared_->read.load(std::memory_order_acquire) >= kCapacity) {
         return false;
     }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <thread>
 
+#include "core/base/assertion.h"
 #include "core/base/log_queue.h"
 #include "core/base/random.h"
 #include "core/base/standard_error.h"
@@ -219,6 +220,7 @@ bool System::await(std::unique_lock<std::mutex> &lock, std::condition_variable &
 // A thread cannot wait for a condition variable and for the work of its loops at once, so it alternates between them.
 bool System::await_close(std::unique_lock<std::mutex> &lock, std::condition_variable &changed, Nanos timeout,
                          const std::function<bool()> &condition) const {
+    MOTET_ASSERT(timeout >= 0);
     lock.unlock();
     const std::vector<EventLoop *> loops = dispatchers_.loops_of_caller();
     lock.lock();

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <bit>
 
+#include "core/base/assertion.h"
+
 namespace motet {
 
 namespace {
@@ -44,6 +46,7 @@ TimingWheel::TimingWheel(Nanos now) : present_(now) {
 }
 
 void TimingWheel::add(TimerNode &node) {
+    MOTET_ASSERT(!node.next);
     place(node);
     ++size_;
 }
@@ -58,6 +61,7 @@ void TimingWheel::place(TimerNode &node) {
 }
 
 void TimingWheel::remove(TimerNode &node) {
+    MOTET_ASSERT(node.next);
     TimerNode *const head = node.next;
     unlink(node);
     node.next = node.previous = nullptr;

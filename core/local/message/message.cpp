@@ -5,6 +5,7 @@
 #include <new>
 #include <utility>
 
+#include "core/base/assertion.h"
 #include "core/base/block_pool.h"
 #include "core/base/ref_bank.h"
 #include "core/base/segment.h"
@@ -35,6 +36,7 @@ bool Envelope::contains_message() const {
 }
 
 Message *Message::adopt(TypeId type, uint8_t *segment, size_t size) {
+    MOTET_ASSERT(size >= kLargePayload);
     return new (segment - sizeof(Message)) Message(type, Bytes(static_cast<const uint8_t *>(nullptr), size), false);
 }
 
@@ -159,6 +161,7 @@ void Envelope::pass(const Ptr<const Hop> &by) {
 }
 
 void Envelope::pass_own(Ptr<const Hop> own) {
+    MOTET_ASSERT(own->before() == last_hop());
     own->retain();
     if (const Hop *before = std::exchange(hops_, own.get())) {
         before->release();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstring>
 
+#include "core/base/assertion.h"
 #include "core/base/text.h"
 #include "core/base/trace/baggage.h"
 #include "core/local/message/wire_bytes.h"
@@ -451,6 +452,7 @@ size_t count_asks(Bytes records) {
 }
 
 Problem EnvelopeReader::read(const Record &record) {
+    MOTET_ASSERT(reads(record));
     if (record.kind == static_cast<uint8_t>(RecordKind::envelope)) {
         return read_envelope(record.body, last_.emplace());
     }

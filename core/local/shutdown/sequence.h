@@ -16,6 +16,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/base/assertion.h"
 #include "core/base/log.h"
 #include "core/local/shutdown/phases.h"
 #include "core/local/shutdown/reason.h"
@@ -48,7 +49,9 @@ class ShutdownSequence {
     using Effect = std::variant<BeginTask, WriteLine, Finish>;
 
     // REQUIRES: at least one phase.
-    explicit ShutdownSequence(std::vector<Phase> phases) : phases_(std::move(phases)) {}
+    explicit ShutdownSequence(std::vector<Phase> phases) : phases_(std::move(phases)) {
+        MOTET_ASSERT(!phases_.empty());
+    }
 
     // Errors: INVALID (no name), NOT_FOUND (no such phase), INVALID_STATE (the phase has begun).
     Result<TaskNumber> add(std::string_view phase, std::string name);

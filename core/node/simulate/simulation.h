@@ -6,6 +6,7 @@
 #include <memory>
 #include <vector>
 
+#include "core/base/assertion.h"
 #include "core/node/node.h"
 #include "core/node/simulate/dispatcher.h"
 #include "core/node/simulate/network.h"
@@ -36,7 +37,10 @@ class Simulation {
 
     // Sets how far the wall clock and the monotonic clock of a node are ahead, from its next start on. REQUIRES: offset
     // is not negative.
-    void set_clock_offset(uint8_t number, Nanos offset) { clock_offsets_[number] = offset; }
+    void set_clock_offset(uint8_t number, Nanos offset) {
+        MOTET_ASSERT(offset >= 0);
+        clock_offsets_[number] = offset;
+    }
 
     // Returns the lowest number that no running node has; above 255: none is free.
     int free_number() const;

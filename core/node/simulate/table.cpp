@@ -3,6 +3,8 @@
 #include <optional>
 #include <utility>
 
+#include "core/base/assertion.h"
+
 namespace motet {
 
 class SimulatedTable::Link final : public TableLink, public std::enable_shared_from_this<Link> {
@@ -113,6 +115,7 @@ const TableContent &SimulatedTable::apply(const std::string &cluster, const Tabl
 }
 
 void SimulatedTable::fail_over(Nanos lost) {
+    MOTET_ASSERT(lost <= kLongestLoss);
     ++failovers_;
     for (; !history_.empty() && history_.back().at > scheduler_.now().mono - lost; history_.pop_back()) {
         clusters_[history_.back().cluster] = std::move(history_.back().before);

@@ -8,6 +8,7 @@
 #include <list>
 #include <utility>
 
+#include "core/base/assertion.h"
 #include "core/base/shared_bytes.h"
 #include "core/remote/lane/shared_buffer.h"
 
@@ -26,6 +27,7 @@ class SentFrames {
 
     // REQUIRES: no frame must be sent again.
     void add(Frame frame) {
+        MOTET_ASSERT(!again());
         size_.resize(size_.size() + frame.bytes->view().size());
         frames_.push_back(std::move(frame));
     }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/base/assertion.h"
+
 namespace motet {
 
 using EffectKind = Association::Effect::Kind;
@@ -251,6 +253,7 @@ Association::Effects Association::link_outdated(Now now) {
 }
 
 Association::Effects Association::link_silent(Now now) {
+    MOTET_ASSERT(state() == State::active);
     return is_confirmed() || is_renewing() ? renew(now, Contact::outage) : Effects();
 }
 
@@ -324,6 +327,7 @@ Association::Effects Association::tick(Now now, bool is_lossless) {
 }
 
 void Association::forget() {
+    MOTET_ASSERT(state() == State::idle);
     uid_ = 0;
     session_generation_ = 0;
     has_shut_down_ = false;

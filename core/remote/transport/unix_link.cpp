@@ -6,6 +6,7 @@
 #include <sys/epoll.h>
 #include <sys/socket.h>
 
+#include "core/base/assertion.h"
 #include "core/remote/transport/unix_socket.h"
 
 namespace motet {
@@ -45,6 +46,7 @@ void UnixLink::read_admission() {
 }
 
 Transport::Sent UnixLink::send(const Ptr<SharedBytes> &frame) {
+    MOTET_ASSERT(state_ == State::moved);
     if (frame_ && !write()) {
         return Transport::Sent::full;
     }

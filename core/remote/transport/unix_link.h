@@ -13,6 +13,7 @@
 
 #include <optional>
 
+#include "core/base/assertion.h"
 #include "core/remote/transport/process_watch.h"
 #include "core/remote/transport/transport.h"
 #include "core/remote/transport/unix_wire.h"
@@ -32,7 +33,10 @@ class UnixLink {
     void on_offer(const Address &peer, const UnixNotice &offer);
 
     // The notice "moved" was sent. REQUIRES: admitted.
-    void on_moved() { state_ = State::moved; }
+    void on_moved() {
+        MOTET_ASSERT(state_ == State::admitted);
+        state_ = State::moved;
+    }
 
     // Keeps at most one frame, of which the socket has not taken all. REQUIRES: moved.
     Transport::Sent send(const Ptr<SharedBytes> &frame);

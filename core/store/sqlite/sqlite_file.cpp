@@ -14,6 +14,7 @@
 #include <thread>
 #include <utility>
 
+#include "core/base/assertion.h"
 #include "core/base/descriptor.h"
 #include "core/base/text.h"
 #include "core/store/rules.h"
@@ -308,6 +309,7 @@ Status SqliteFile::finish() {
 }
 
 void SqliteFile::copy_from(const SqliteFile &source) {
+    MOTET_ASSERT(connection_ && source.connection_);
     if (sqlite3_backup *copy = sqlite3_backup_init(connection_, "main", source.connection_, "main")) {
         sqlite3_backup_step(copy, -1);
         note(sqlite3_backup_finish(copy));

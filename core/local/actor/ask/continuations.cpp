@@ -3,6 +3,7 @@
 #include <cstring>
 #include <set>
 
+#include "core/base/assertion.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/context.h"
@@ -70,6 +71,7 @@ Code Continuations::add(const Ptr<Future> &future, const Context &context, std::
 }
 
 Envelope *Continuations::take_exclusive_tick() {
+    MOTET_ASSERT(has_exclusive());
     return exclusive_->future->done() ? std::exchange(std::exchange(exclusive_, nullptr)->tick, nullptr) : nullptr;
 }
 

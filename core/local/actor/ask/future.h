@@ -7,6 +7,7 @@
 #include <functional>
 #include <mutex>
 
+#include "core/base/assertion.h"
 #include "core/base/lock_check.h"
 #include "core/local/actor/ask/ask.h"
 
@@ -32,8 +33,14 @@ class Future final : public RefCounted, public Pooled {
     bool depends_on(const ActorRef &actor) const;
 
     // Return the result, and the answer or nullptr. REQUIRES: done().
-    const Status &status() const { return status_; }
-    const Envelope *reply() const { return reply_; }
+    const Status &status() const {
+        MOTET_ASSERT(done());
+        return status_;
+    }
+    const Envelope *reply() const {
+        MOTET_ASSERT(done());
+        return reply_;
+    }
 
     // Waits until the ask has ended, and returns its status. Further error: INVALID_STATE, for example in a handler on
     // a dispatcher whose threads other actors need. A thread of the program reads the answer of another node itself.

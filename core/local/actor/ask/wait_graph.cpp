@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "core/base/assertion.h"
 #include "core/base/text.h"
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/cell.h"
@@ -126,6 +127,7 @@ std::string WaitGraph::locate(Ask &ask, int depth) const {
 
 // REQUIRES: receiver_at(place).
 std::string WaitGraph::describe(const CallPlace::Seen &place, int depth) const {
+    MOTET_ASSERT(receiver_at(place));
     const Cell &actor = *receiver_at(place);
     std::string work = stage_text(actor, place.stage);
     if (const std::string load = system_.monitor().describe(actor); !load.empty()) {

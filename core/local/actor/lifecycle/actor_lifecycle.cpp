@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "core/base/assertion.h"
+
 namespace motet {
 
 LifecycleEffects ActorLifecycle::replace_signal(Signal signal) {
@@ -47,6 +49,7 @@ LifecycleEffects ActorLifecycle::creation_failed() {
 }
 
 LifecycleEffects ActorLifecycle::fail(FailedAt at) {
+    MOTET_ASSERT(state_ != State::fresh);
     if (state_ == State::running) {
         state_ = State::failed;
         failed_at_ = at;

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "core/base/assertion.h"
+
 namespace motet {
 
 static constexpr int kMaxDoublings = 62;
@@ -44,6 +46,7 @@ Supervisor::Decision Supervisor::decide(Code code, FailedAt at) const {
 }
 
 bool Supervisor::count_restart(RestartHistory &history, Nanos now) const {
+    MOTET_ASSERT(limits_restarts());
     if (history.restarts == 0 || (settings_.within > 0 && now - history.window_start > settings_.within)) {
         history = {0, now};
     }
