@@ -82,8 +82,11 @@ Ptr<const Props> SharedMailbox::for_routees(const Props &props) {
     return taking;
 }
 
+// An instance joins in its first turn, which can come after the pool has removed its routee. A message would then wait
+// behind the poison pill of that routee.
 void SharedMailbox::join(const std::shared_ptr<RouteeSlot> &slot) {
     std::lock_guard lock(lock_);
+    slot->left = std::ranges::count(removed_, slot->cell, &Ptr<Cell>::get) > 0;
     slots_.push_back(slot);
 }
 
@@ -94,10 +97,14 @@ void SharedMailbox::leave(const std::shared_ptr<RouteeSlot> &slot) {
     std::erase(free_, slot);
 }
 
-void SharedMailbox::leave(const Cell &routee) {
+void SharedMailbox::leave(Cell &routee) {
     std::vector<std::shared_ptr<RouteeSlot>> left;
+    std::vector<Ptr<Cell>> before;  // freed after the lock is released
     {
         std::lock_guard lock(lock_);
+        removed_.emplace_back(&routee);
+        before = std::exchange(removed_, {});
+        std::ranges::remove_copy_if(before, std::back_inserter(removed_), &Cell::stopped);
         for (const std::shared_ptr<RouteeSlot> &slot : slots_) {
             if (slot->cell == &routee) {
                 slot->left = true;

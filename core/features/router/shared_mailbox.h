@@ -35,8 +35,9 @@ class SharedMailbox : public std::enable_shared_from_this<SharedMailbox> {
     // Returns the number of messages that wait for a routee.
     int64_t waiting() const { return queue_.waiting(); }
 
-    // A routee gets no further messages. Those that it has already are in its own mailbox.
-    void leave(const Cell &routee);
+    // A routee gets no further messages, also if it has yet to start, or restarts later. Those that it has already are
+    // in its own mailbox.
+    void leave(Cell &routee);
 
     // Waiting and later messages become dead letters.
     void close(Cell &router);
@@ -67,6 +68,7 @@ class SharedMailbox : public std::enable_shared_from_this<SharedMailbox> {
     LockedMailbox queue_;  // changed under lock_, so that a message and an idle routee find each other
     std::vector<std::shared_ptr<RouteeSlot>> slots_ MOTET_GUARDED_BY(lock_);  // all
     std::vector<std::shared_ptr<RouteeSlot>> free_ MOTET_GUARDED_BY(lock_);   // idle ones
+    std::vector<Ptr<Cell>> removed_ MOTET_GUARDED_BY(lock_);  // routees that have left, until they have stopped
 };
 
 }  // namespace motet

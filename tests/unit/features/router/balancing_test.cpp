@@ -202,8 +202,33 @@ TEST_F(BalancingTest, EveryMessageIsHandledOnceWhileRouteesComeAndGo) {
     for (std::thread &sender : senders) {
         sender.join();
     }
-    EXPECT_TRUE(soon([&] { return *handled + dead(Code::STOPPED) == kMessages; }))
-        << *handled << " handled, " << dead(Code::STOPPED) << " dead letters";
+    EXPECT_TRUE(soon([&] { return *handled + dead(Code::STOPPED) == kMessages; })) << *handled << " handled";
+    EXPECT_EQ(dead(Code::STOPPED), 0u);
+}
+
+TEST_F(BalancingTest, RouteeThatIsRemovedBeforeItsStartTakesNoMessage) {
+    const auto start = std::make_shared<Latch>();
+    const Ptr<Props> routee = working();
+    routee->make_behavior = [start, make = routee->make_behavior,
+                             made = std::make_shared<std::atomic<int>>(0)](Context &context) {
+        if (++*made > 1) {
+            start->pass();
+        }
+        return make(context);
+    };
+    Ptr<Cell> pool = balancing(1, routee);
+    tell(pool, "wait");
+    received(1);
+    tell(pool, "x");
+    send(pool, types::adjust_pool_size, body("change", 1));
+    ASSERT_TRUE(soon_of_size(pool, 2));
+    send(pool, types::adjust_pool_size, body("change", -1));
+    ASSERT_EQ(ask_routees(pool).size(), 1u);
+    start->open();
+    ASSERT_TRUE(soon([&] { return children(pool).size() == 1; }));
+    EXPECT_EQ(dead(Code::STOPPED), 0u);
+    latch_->open();
+    EXPECT_EQ(journal.wait_for(2).size(), 2u);
 }
 
 TEST_F(BalancingTest, APoolUnderPressureGrowsAndShrinksAgain) {
