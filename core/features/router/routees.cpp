@@ -1,7 +1,6 @@
 #include "core/features/router/routees.h"
 
-#include <algorithm>
-
+#include "core/local/actor/busyness.h"
 #include "core/local/actor/path.h"
 #include "core/local/actor/selection.h"
 #include "core/local/actor/system.h"
@@ -34,22 +33,8 @@ bool Routee::has_failed() const {
 }
 
 Busyness Routee::busyness(std::optional<Nanos> asked_at) const {
-    using Rank = Busyness::Rank;
-    Busyness seen = asks && asked_at ? asks->busyness(*asked_at) : Busyness();
-    if (!actor) {
-        seen.rank = by_path ? Rank::unknown : ref->is_cut_off() ? Rank::unavailable : seen.rank;
-        return seen;
-    }
-    const MailboxLoad load(*actor);
-    const Offload *offload = offload_of(*actor);
-    const bool is_dormant = offload && offload->state() == Offload::State::dormant;
-    const int64_t shared = actor->routing() ? actor->routing()->waiting() : 0;
-    seen.work =
-        std::max(seen.work, static_cast<double>(load.queued() + shared + (load.is_idle() && !is_dormant ? 0 : 1)));
-    if (offload) {  // its pool judges its health, and does not blame it for one bad key
-        seen.rank = Rank::working;
-    }
-    seen.rank = actor->stopped() ? Rank::stopped : load.wants_work() ? seen.rank : Rank::unavailable;
+    Busyness seen = busyness_of(actor ? *actor : *ref, asks.get(), asked_at);
+    seen.rank = by_path && !actor ? Busyness::Rank::unknown : seen.rank;
     return seen;
 }
 

@@ -39,8 +39,7 @@ struct Routee {
     // Returns whether its worker process is lost or sick, and with it what the routee has known about its keys.
     bool has_failed() const;
 
-    // Combines what this node sees of the actor with the open asks. asked_at: now, for an ask. Other messages do not
-    // depend on asks.
+    // See busyness_of().
     Busyness busyness(std::optional<Nanos> asked_at) const;
 
     // Returns the present receiver.

@@ -2,8 +2,8 @@
 
 #include "core/features/topic/first_reply.h"
 #include "core/features/topic/topic_path.h"
+#include "core/local/actor/busyness.h"
 #include "core/local/actor/cell.h"
-#include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -12,15 +12,6 @@ namespace motet {
 static bool has_stopped(const Ref &subscriber) {
     const Cell *actor = Cell::from(subscriber.get());
     return actor && actor->stopped();
-}
-
-static Busyness busyness_of(ActorRef &subscriber, const AskLoad &load, Nanos now) {
-    Busyness busyness = load.busyness(now);
-    const Cell *actor = Cell::from(&subscriber);
-    if (actor && !MailboxLoad(*actor).wants_work()) {
-        busyness.rank = Busyness::Rank::unavailable;
-    }
-    return busyness;
 }
 
 // All actors of a service are in one group.
@@ -140,7 +131,7 @@ void TopicSubscribers::Group::choose(std::optional<Nanos> asked_at, Receivers &r
         } else if (!has_stopped(subscribers[place])) {
             ++candidates;
             const Busyness its =
-                asked_at ? busyness_of(*subscribers[place], reachable.load(place), *asked_at) : Busyness();
+                asked_at ? busyness_of(*subscribers[place], &reachable.load(place), asked_at) : Busyness();
             if (!best || its.is_below(least)) {
                 best = place;
                 least = its;
