@@ -289,9 +289,6 @@ func (c *Context) Watch(target *Ref) error {
 		return err
 	}
 	defer target.release()
-	if taken := c.cell.deliveries; taken != nil && len(taken.unwatched) > 0 {
-		delete(taken.unwatched, target.String())
-	}
 	code := raw.Ref_watch(c.cell.self.handle, handle)
 	if Code(code) == CodeInvalid {
 		return &Error{Code: CodeInvalid, Message: target.String() + " is an entity, which never ends and cannot be watched"}
@@ -306,12 +303,6 @@ func (c *Context) Unwatch(target *Ref) error {
 		return err
 	}
 	defer target.release()
-	if taken := c.cell.deliveries; taken != nil { // The engine drops a Terminated that it has not delivered yet.
-		if taken.unwatched == nil {
-			taken.unwatched = map[string]bool{}
-		}
-		taken.unwatched[target.String()] = true
-	}
 	return codeError(raw.Ref_unwatch(c.cell.self.handle, handle), func() string { return "unwatching " + target.String() })
 }
 

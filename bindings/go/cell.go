@@ -179,10 +179,6 @@ func (c *cell) decodeAndReceive(m *meter, ctx *Context, d *delivery) (Code, stri
 	} else if message, reason, ok = c.admit(ctx); !ok {
 		c.unhandled(ctx, reason)
 		return CodeOk, ""
-	} else if signal, ok := message.(Terminated); ok {
-		if unwatched := c.deliveries.unwatched; len(unwatched) > 0 && unwatched[signal.Ref.String()] {
-			return CodeOk, ""
-		}
 	}
 	if m.count(c, ctx.call != nil) {
 		m.startTiming(c)

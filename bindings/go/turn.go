@@ -17,8 +17,6 @@ type deliveries struct {
 	envelope envelope
 	// members are the messages that the handler has taken with Batch.
 	members []BatchMember[any]
-	// unwatched are the paths of the actors whose Terminated is dropped, if it is among the records.
-	unwatched map[string]bool
 }
 
 // next returns the delivery that is being handled, or comes next.

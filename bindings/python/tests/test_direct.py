@@ -604,7 +604,7 @@ def test_each_handler_has_its_own_context_and_variables():
     run_local(main)
 
 
-def test_an_actor_keeps_no_message_and_no_unwatched_ref():
+def test_an_actor_keeps_no_message_and_no_instance():
     @motet.message("direct.Tracked")
     @dataclasses.dataclass
     class Tracked:
@@ -613,16 +613,15 @@ def test_an_actor_keeps_no_message_and_no_unwatched_ref():
     async def main(system):
         handled = []
 
-        class Unwatcher(motet.Actor):
+        class Noter(motet.Actor):
             def receive(self, context, message):
-                context.unwatch(context.parent)
                 handled.append(weakref.ref(self))
 
-        target, message = system.spawn(Unwatcher), Tracked()
+        target, message = system.spawn(Noter), Tracked()
         await arrives(target, handled, message)
         await arrives(target, handled, message)
         message = weakref.ref(message)
-        assert message() is None and not target._handle.extras.unwatched
+        assert message() is None
         await target.graceful_stop(PATIENCE)
         gc.collect()
         assert handled[0]() is None

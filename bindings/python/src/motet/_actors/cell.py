@@ -41,14 +41,12 @@ _WITHOUT_HOOKS = Actor()
 class _Extras:
     """The parts of a cell that most actors never need."""
 
-    __slots__ = ("timers", "earlier_handlers", "unwatched", "producers")
+    __slots__ = ("timers", "earlier_handlers", "producers")
 
     def __init__(self, cell: Cell) -> None:
         self.timers = Timers(cell)
         #: What `receive` was before each `become`.
         self.earlier_handlers: list[Any] = []
-        #: The actors whose Terminated can be among the deliveries of this turn, although their watch has ended.
-        self.unwatched: set[ActorRef] = set()
         #: The tasks that send the items of its streams.
         self.producers: set[asyncio.Task[None]] = set()
 
@@ -129,7 +127,6 @@ class Cell(_native.CellBase):
         """
         if self.needs_resume:
             extras = self.extras
-            extras.unwatched.clear()
             self.needs_resume = extras.timers.receive_timeout > 0
             if self.needs_resume and self.handled_direct:
                 extras.timers.set_receive_timeout(extras.timers.receive_timeout)
@@ -183,8 +180,6 @@ class Cell(_native.CellBase):
             message = node.codec.decode(number, data, context._sender)
         except (ValueError, Error) as error:
             return _Unreadable(str(error) or describe(error))
-        if self.needs_resume and isinstance(message, Terminated) and message.ref in self.extras.unwatched:
-            return None
         context._message = message
         return self.dispatch(context)
 

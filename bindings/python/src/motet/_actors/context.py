@@ -181,8 +181,6 @@ class Context(_native.ContextBase, Generic[P_co]):
         """Watches an actor on any node: when it stops or its node is lost, this actor receives a motet.Terminated,
         once.
         """
-        if self._cell.needs_resume:
-            self._cell.extras.unwatched.discard(ref)
         code = _native.ref_watch(self._cell, ref._handle)
         if code == Code.INVALID:
             raise make_error(code, f"{ref} is an entity, which never ends and cannot be watched")
@@ -191,8 +189,6 @@ class Context(_native.ContextBase, Generic[P_co]):
 
     def unwatch(self, ref: ActorRef) -> None:
         """Ends a watch. The actor receives no motet.Terminated afterwards, even if one was already in its mailbox."""
-        self._cell.extras.unwatched.add(ref)
-        self._cell.needs_resume = True
         refusal(_native.ref_unwatch(self._cell, ref._handle))
 
     def subscribe(self, events: str | type) -> None:

@@ -287,16 +287,15 @@ final class Cell implements Runnable {
     }
 
     private void leave(Slice slice, Next next) {
-        boolean hasDeliveries = deliveries != null && next != Next.COMPLETE;
         if (slice.direct != null && next != Next.IDLE_AFTER_FIRST) {
             slice.direct.publish();
         }
         if (slice.isPlain()) {
-            context.leave(hasDeliveries);
+            context.leave();
             return;
         }
         synchronized (this) {
-            context.leave(hasDeliveries);
+            context.leave();
             if (slice.cancelled) {
                 Thread.interrupted();
             }

@@ -7,11 +7,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Flow;
 import java.util.stream.Stream;
 
@@ -22,7 +20,6 @@ public final class Context {
     // What few actors need is created at its first use, because a system can have millions of them.
     private final Cell cell;
     private Timers timers;
-    private Set<ActorRef> unwatched; // Their Terminated can be among the deliveries that the actor already has.
     private Deque<Actor> behaviors; // The first handles messages in place of the instance.
     private ActorRef self;
     private int row; // In a meter.
@@ -213,17 +210,12 @@ public final class Context {
     /** Watches an actor on any node: when it stops or its node is lost, this actor receives a {@link Terminated}. */
     public void watch(ActorRef target) {
         current();
-        if (unwatched != null) {
-            unwatched.remove(target);
-        }
         self.watch(target);
     }
 
     /** Ends a watch. The actor receives no {@link Terminated} afterwards, even if one was already in its mailbox. */
     public void unwatch(ActorRef target) {
         current();
-        unwatched = unwatched == null ? new HashSet<>() : unwatched;
-        unwatched.add(target);
         self.unwatch(target);
     }
 
@@ -461,13 +453,9 @@ public final class Context {
         slice = begun;
     }
 
-    /** hasDeliveries: the actor keeps some that it has not seen yet. */
-    void leave(boolean hasDeliveries) {
+    void leave() {
         if (timers != null && slice.hadDirectMessage) {
             timers.restartReceiveTimeout();
-        }
-        if (!hasDeliveries) {
-            unwatched = null;
         }
         slice = null;
     }
@@ -508,10 +496,6 @@ public final class Context {
     Object takeTick(Delivery due) {
         slice.isTick = true;
         return timers().take(due.payload());
-    }
-
-    boolean hasUnwatched(ActorRef target) {
-        return unwatched != null && unwatched.contains(target);
     }
 
     /** Returns null if the actor has not started. */

@@ -170,7 +170,7 @@ final class Handler {
 
     private static void receive(Context context, Slice slice, Delivery delivery) throws Exception {
         Object message = admit(context, delivery);
-        if (message == null || message instanceof Terminated terminated && context.hasUnwatched(terminated.ref())) {
+        if (message == null) {
             return;
         }
         slice.decoded = message;
