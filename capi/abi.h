@@ -386,7 +386,7 @@ motet_error_t *motet_dispatcher_graceful_stop(motet_dispatcher_t *dispatcher, co
 int64_t motet_batch_count(const motet_batch_t *batch);
 int64_t motet_batch_arena_size(const motet_batch_t *batch);
 uint64_t motet_direct_actor(motet_dispatcher_t *dispatcher, const motet_ref_t *actor);
-int64_t motet_direct_key_field(const motet_ref_t *target, char *buffer, size_t capacity);
+int32_t motet_direct_is_proxy(const motet_ref_t *target);
 uint64_t motet_direct_receiver(motet_dispatcher_t *dispatcher, const motet_ref_t *target, const uint8_t *data, size_t size);
 motet_ref_t *motet_direct_entity(const motet_ref_t *sibling, const uint8_t *data, size_t size);
 int32_t motet_direct_holds_lease(const motet_ref_t *actor);

@@ -276,7 +276,7 @@ class TYPE: ...
 %ignore motet_dispatcher_await;
 %ignore motet_ref_interrupted;
 %ignore motet_direct_actor;
-%ignore motet_direct_key_field;
+%ignore motet_direct_is_proxy;
 %ignore motet_direct_receiver;
 %ignore motet_direct_entity;
 %ignore motet_direct_holds_lease;

@@ -28,7 +28,7 @@ type access uint8
 
 const (
 	byRef access = iota + 1 // through its own reference
-	byKey                   // through that of its singleton or partitions
+	byKey                   // through that of its singleton or entity
 )
 
 // The bytes that count towards the limit of the process: see motet_direct_reserve.
@@ -173,12 +173,8 @@ func (r *Ref) findCell() {
 	}
 	defer r.release()
 	found := r.system.cellAt(handle)
-	if found == noCell {
-		if size := raw.Direct_key_field(handle, nil); size >= 0 {
-			name := make([]byte, size+1)
-			name = name[:raw.Direct_key_field(handle, name)]
-			r.keyed.Store(&keyed{field: name})
-		}
+	if found == noCell && raw.Direct_is_proxy(handle) != 0 {
+		r.keyed.Store(&keyed{})
 	}
 	r.link.Store(found)
 }
@@ -199,10 +195,6 @@ func (r *Ref) receiver(message any) (*cell, access) {
 	var key []byte
 	if keyed.entity != nil && r.check() == nil {
 		r, key = keyed.entity.sibling, keyed.entity.key
-	} else if len(keyed.field) > 0 {
-		if key = known.form.Key(message, keyed.field); key == nil {
-			return nil, byKey
-		}
 	}
 	handle, err := r.use()
 	if err != nil {

@@ -57,10 +57,9 @@ func TestMessagesByKeyAreDirect(t *testing.T) {
 		return nil
 	})
 	singleton := spawnRouter(t, system, Singleton(actor, SingletonOptions{}), "singleton")
-	partitions := spawnRouter(t, system, Partitions(actor, 5, PartitionOptions{Key: "K_EY"}), "partitions")
 	entities := hostEntities(t, system, "entities", actor, EntityOptions{Partitions: 5})
 	for _, key := range []string{"a", "b", "größer & /"} {
-		for _, target := range []*Ref{singleton, partitions, entities(key)} {
+		for _, target := range []*Ref{singleton, entities(key)} {
 			if _, err := Ask[parcel](ctx, target, parcel{Key: key, Data: make([]byte, 2000)}); err != nil {
 				t.Fatal(err)
 			}

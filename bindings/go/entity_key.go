@@ -8,10 +8,8 @@ import (
 	"motet.dev/motet/internal/raw"
 )
 
-// keyed belongs to a Ref whose receiver the engine chooses for each message: partitions, a singleton or an entity.
+// keyed belongs to a Ref whose receiver the engine chooses for each message: a singleton or an entity.
 type keyed struct {
-	// field names the field with the key of partitions, and is empty for the others.
-	field []byte
 	// entity is set if the Ref has no handle.
 	entity *entityKey
 }

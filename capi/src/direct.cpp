@@ -64,15 +64,10 @@ uint64_t motet_direct_actor(motet_dispatcher_t *dispatcher, const motet_ref_t *a
     return guard_or(uint64_t{0}, [&] { return direct_number(direct_cell(actor), Access::by_ref, dispatcher); });
 }
 
-int64_t motet_direct_key_field(const motet_ref_t *target, char *buffer, size_t capacity) {
-    return guard_number([&]() -> int64_t {
+int32_t motet_direct_is_proxy(const motet_ref_t *target) {
+    return guard_or(0, [&] {
         const motet::Cell *cell = motet::Cell::from(as_ref(target));
-        const char *field = cell != nullptr                                     ? motet::key_field_of(*cell)
-                            : motet::EntityRef::from(as_ref(target)) != nullptr ? ""
-                                                                                : nullptr;
-        return target == nullptr  ? MOTET_E_INVALID
-               : field == nullptr ? MOTET_E_NOT_FOUND
-                                  : copy_text(field, buffer, capacity);
+        return (cell != nullptr ? cell->is_proxy() : motet::EntityRef::from(as_ref(target)) != nullptr) ? 1 : 0;
     });
 }
 
@@ -84,14 +79,14 @@ uint64_t motet_direct_receiver(motet_dispatcher_t *dispatcher, const motet_ref_t
         }
         std::string_view key(reinterpret_cast<const char *>(data), size);
         std::string escaped;
-        motet::Ref part;
+        motet::Ref proxy;
         const motet::EntityRef *entity = motet::EntityRef::from(to_ref(target));
         if (entity != nullptr) {
             escaped = motet::name_of_key(key);
             key = size > 0 ? std::string_view(escaped) : entity->escaped_key();
-            part = entity->group().next_receiver(key);
+            proxy = entity->group().next_receiver(key);
         }
-        motet::Cell *first = motet::Cell::from(entity != nullptr ? part.get() : to_ref(target));
+        motet::Cell *first = motet::Cell::from(entity != nullptr ? proxy.get() : to_ref(target));
         return first == nullptr ? 0
                                 : direct_number(motet::find_receiver(*first, key).get(), Access::by_proxy, dispatcher);
     });

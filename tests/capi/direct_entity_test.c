@@ -158,8 +158,7 @@ static made_t start_entity(polled_t *polled, const motet_ref_t *orders) {
 static void an_entity_is_found_only_by_its_key(void) {
     polled_t polled = begin_cluster();
     motet_ref_t *orders = host_entities(&polled, "0s");
-    char field[8];
-    CHECK_CODE(0, motet_direct_key_field(orders, field, sizeof field));
+    CHECK(motet_direct_is_proxy(orders));
     CHECK_CODE(0, receiver(&polled, orders, "a"));
 
     const made_t entity = start_entity(&polled, orders);
@@ -180,12 +179,13 @@ static void an_entity_is_found_only_by_its_key(void) {
 
     motet_ref_t *parent = NULL;
     CHECK_OK(motet_ref_parent(entity.self, &parent));
-    CHECK_CODE(8, motet_ref_name(parent, field, sizeof field)); /* instance */
+    char name[16];
+    CHECK_CODE(8, motet_ref_name(parent, name, sizeof name)); /* instance */
     motet_ref_free(parent);
     CHECK((state_of(entity.self) & MOTET_DIRECT_FENCED) != 0);
     CHECK_CODE(0, motet_direct_actor(polled.dispatcher, entity.self));
     CHECK_CODE(0, receiver(&polled, entity.self, "a"));
-    CHECK_CODE(MOTET_E_NOT_FOUND, motet_direct_key_field(entity.self, field, sizeof field));
+    CHECK(!motet_direct_is_proxy(entity.self));
 
     motet_dispatcher_t *other = NULL;
     CHECK_OK(motet_dispatcher_new(polled.system, &other));
@@ -293,8 +293,7 @@ static void a_singleton_that_must_hurry_passes_on_both_queues_in_order(void) {
     polled_t second = start_member(2);
     motet_ref_t *here = spawn_singleton(&first);
     motet_ref_t *there = spawn_singleton(&second);
-    char field[8];
-    CHECK_CODE(0, motet_direct_key_field(here, field, sizeof field));
+    CHECK(motet_direct_is_proxy(here));
     const made_t singleton = expect_start(&first);
     borrow(&first, singleton);
     CHECK(receiver(&first, here, "") == singleton.number);

@@ -308,8 +308,6 @@ func (s *scenario) startNode() *motet.Ref {
 	case "remote", "entities":
 	case "singleton":
 		props = motet.Singleton(props, motet.SingletonOptions{})
-	case "partitions":
-		props = motet.Partitions(props, 1, motet.PartitionOptions{Key: "key"})
 	default:
 		settings = map[string]string{"remote.enabled": "off"}
 		s.isWarm.Store(true)

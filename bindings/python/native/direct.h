@@ -234,7 +234,6 @@ struct SchedulerBase : Instance<SchedulerBase> {
     PyObject *dispatcher;
     PyObject *cells;
     PyObject *shapes;
-    PyObject *keys;
     PyObject *variables;
     PyObject *context_class;
     PyObject *scope_class;
@@ -262,8 +261,8 @@ struct SchedulerBase : Instance<SchedulerBase> {
     ~SchedulerBase();
 
     void each_object(auto visit) {
-        for (PyObject **field : {&node, &asks, &dispatcher, &cells, &shapes, &keys, &variables, &context_class,
-                                 &scope_class, &accepted, &find_trace, &ready}) {
+        for (PyObject **field : {&node, &asks, &dispatcher, &cells, &shapes, &variables, &context_class, &scope_class,
+                                 &accepted, &find_trace, &ready}) {
             visit(*field);
         }
     }
@@ -293,8 +292,6 @@ struct SchedulerBase : Instance<SchedulerBase> {
   private:
     CellBase *cell_with(uint64_t number);
     Object shapes_of(PyObject *message);
-    Object key_of(PyObject *message, const char *field);
-    CellBase *receiver_behind(const motet_ref_t *proxy, const char *field, PyObject *message);
 };
 
 // The classes and names that exist once in the process.
@@ -306,7 +303,7 @@ struct Constants {
     PyObject *handle_message;                                     // a function of a context, which calls its handler
     PyObject *running_loop;                                       // asyncio.get_running_loop
     // Names of attributes.
-    PyObject *receive, *share_trace, *resume, *complete, *refuse, *fields_of, *key_attribute, *schedule, *scheduler;
+    PyObject *receive, *share_trace, *resume, *complete, *refuse, *fields_of, *schedule, *scheduler;
     PyObject *tell_encoded, *ask_encoded, *create_future, *done, *set_result, *settle, *fail_closed, *number_of,
         *start_ticks, *correlation;
     PyObject *tag;  // the key that names the type of a map

@@ -59,44 +59,6 @@ CellBase *SchedulerBase::cell_with(uint64_t number) {
     return cell && cell->ref ? cell : nullptr;  // another thread may be about to attach it
 }
 
-// Returns the key of a message as text or bytes, and None if it has none. Returns nothing after an exception.
-Object SchedulerBase::key_of(PyObject *message, const char *field) {
-    auto *type = reinterpret_cast<PyObject *>(Py_TYPE(message));
-    PyObject *known = PyDict_GetItem(keys, type);
-    Object name;
-    for (Py_ssize_t i = 0, size = known ? PyList_Size(known) : 0; i < size && !name; i += 2) {
-        if (std::strcmp(PyBytes_AsString(PyList_GetItem(known, i)), field) == 0) {
-            name = Object::share(PyList_GetItem(known, i + 1));
-        }
-    }
-    if (const Object text(name ? nullptr : PyBytes_FromString(field)); text) {
-        name = call_method(object(), constants.key_attribute, type, text.get());
-    }
-    Object key = !name || name.get() == Py_None ? std::move(name) : Object(PyObject_GetAttr(message, name.get()));
-    if (!key || PyUnicode_CheckExact(key.get()) || PyBytes_CheckExact(key.get())) {
-        return key;
-    }
-    return PyLong_CheckExact(key.get()) ? Object(PyObject_Str(key.get())) : none();
-}
-
-// Returns the singleton, partition or entity that a message would reach now, or nullptr.
-CellBase *SchedulerBase::receiver_behind(const motet_ref_t *proxy, const char *field, PyObject *message) {
-    const char *data = nullptr;
-    Py_ssize_t size = 0;
-    const Object key = *field ? key_of(message, field) : Object();
-    if (key && PyUnicode_CheckExact(key.get())) {
-        data = PyUnicode_AsUTF8AndSize(key.get(), &size);
-    } else if (key && PyBytes_CheckExact(key.get())) {
-        data = PyBytes_AsString(key.get());
-        size = PyBytes_Size(key.get());
-    }
-    if (*field && !data) {
-        return nullptr;
-    }
-    return cell_with(motet_direct_receiver(dispatcher_of(dispatcher), proxy, reinterpret_cast<const uint8_t *>(data),
-                                           static_cast<size_t>(size)));
-}
-
 Route SchedulerBase::route(PyObject *target, PyObject *message, PyObject *trace) {
     Route found;
     if (closed || (records_spans && is_sampled(trace))) {
@@ -110,12 +72,12 @@ Route SchedulerBase::route(PyObject *target, PyObject *message, PyObject *trace)
         }
         return found;
     }
-    char field[64];
     const motet_ref_t *proxy = ref_of(target);
-    const int64_t length = motet_direct_key_field(proxy, field, sizeof field);
-    const Object fields = length >= 0 && length < int64_t{sizeof field} ? shapes_of(message) : none();
+    const Object fields = motet_direct_is_proxy(proxy) ? shapes_of(message) : none();
     // The copy comes last, because most entities of a cluster are on other nodes.
-    if (CellBase *cell = fields && fields.get() != Py_None ? receiver_behind(proxy, field, message) : nullptr) {
+    const bool may_be_direct = fields && fields.get() != Py_None;
+    if (CellBase *cell =
+            may_be_direct ? cell_with(motet_direct_receiver(dispatcher_of(dispatcher), proxy, nullptr, 0)) : nullptr) {
         Object held = Object::share(cell->object());
         found.copy = copy_message(message, fields.get(), Mutable::items, *this);
         found.receiver = found.copy.message ? std::move(held) : Object();

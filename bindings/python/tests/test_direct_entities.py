@@ -1,4 +1,4 @@
-"""Direct messages to entities, partitions and singletons: the rules of docs/internals/direct-messages.md."""
+"""Direct messages to entities and singletons: the rules of docs/internals/direct-messages.md."""
 
 import asyncio
 import contextlib
@@ -28,7 +28,6 @@ class Work:
 
 KINDS = {
     "singleton": motet.singleton,
-    "partitions": lambda actor: motet.partitions(actor, 10, key="theKey"),
     "entities": lambda actor: {"actor": actor, "partitions": 10},  # the arguments of host()
 }
 each_kind = pytest.mark.parametrize("kind", KINDS)
@@ -114,11 +113,11 @@ def test_a_message_without_a_key_is_a_dead_letter():
 
     async def story():
         log = Log()
-        system, workers = await start(KINDS["partitions"](log.work))
+        system, workers = await start(motet.partitions(log.work, 10, key="theKey"))
         by_envelope = system.spawn(motet.partitions(log.work, 1), "by-envelope")
         await by_envelope.ask(motet.router.ConsistentHashableEnvelope("a", Work()))
         for key in ("a", "1", "True", "None"):
-            assert await log.is_direct(workers, Work(key))
+            await workers.ask(Work(key), PATIENCE)
         log.seen.clear()
         for target, message in [
             (workers, Keyless()),
@@ -140,7 +139,7 @@ def test_a_renamed_field_is_the_key():
         def record(context, message):
             places.append((context.parent.name, message))
 
-        system, workers = await start(KINDS["partitions"](record))
+        system, workers = await start(motet.partitions(record, 10, key="theKey"))
         fields = [("other", str), ("account", Annotated[str, motet.field(name="theKey")])]
         message = motet.message(f"direct.Keyed{uuid.uuid4().hex}")(
             dataclasses.make_dataclass("Keyed", fields, frozen=True)
@@ -149,7 +148,7 @@ def test_a_renamed_field_is_the_key():
             workers.tell(each)
             await asyncio.sleep(5)
         a, b = places[0][0], places[1][0]
-        assert a != b and [name for name, _ in places[2:]] == [b, b] and places[-1][1] is message
+        assert a != b and [name for name, _ in places[2:]] == [b, b]
         by_other = system.spawn(motet.partitions(record, 10, key="other"), "by-other")
         for target, key, partition in [(by_other, "b", b), (by_other, "a", a), (workers, "b", b)]:
             target.tell(type(message)(key, "b") if target is by_other else message)

@@ -193,8 +193,6 @@ class Run:
             props = props.supervised(on={Code[self.options["resume"]]: motet.Directive.RESUME})
         if self.kind == "singleton":
             props = motet.singleton(props)
-        elif self.kind == "partitions":
-            props = motet.partitions(props, 1, key="key")
         elif self.kind == "entities":
             idle = int(self.options.get("passivate", 0)) / 1000
             self.systems[-1].host("subject", props, partitions=1, passivate_after=idle)

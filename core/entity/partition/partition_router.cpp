@@ -2,7 +2,6 @@
 
 #include <msgpack.hpp>
 
-#include "core/base/hash.h"
 #include "core/entity/instance/entity_parent.h"
 #include "core/entity/partition/partition_proxy.h"
 #include "core/features/router/protocol.h"
@@ -31,7 +30,7 @@ void wake_actor(Cell &actor) { actor.deliver_unbounded(Envelope::certain(types::
 class PartitionRouter final : public Router {
   public:
     PartitionRouter(const std::string &key, bool has_entities, const std::string &path)
-        : Router({}, make_partitioning(key, has_entities), path, nullptr, 0), key_(key), has_entities_(has_entities) {}
+        : Router({}, make_partitioning(key, has_entities), path, nullptr, 0), has_entities_(has_entities) {}
 
     // The reference of an entity sends straight to the proxy of its partition.
     Code route(Envelope *envelope, Cell &router) override {
@@ -40,14 +39,7 @@ class PartitionRouter final : public Router {
                    : Router::route(envelope, router);
     }
 
-    const char *key_field() const override { return key_.c_str(); }
-    Ptr<Cell> receiver_of(std::string_view key) const override {
-        const Snapshot<Routees>::Reading proxies = routees();
-        return proxies->empty() ? Ptr<Cell>() : (*proxies)[stable_hash(key) % proxies->size()].actor;
-    }
-
   private:
-    const std::string key_;
     const bool has_entities_;
 };
 

@@ -28,7 +28,6 @@ static auto values_of(const Props &props) {
 
 void Behavior::pass_on(Cell &self, Envelope *message) { handle_message(self, message); }
 Ptr<Cell> Behavior::receiver_of(Cell &, std::string_view) { return {}; }
-Ptr<Cell> Routing::receiver_of(std::string_view) const { return {}; }
 
 Props::Props() = default;
 Props::~Props() = default;

@@ -81,10 +81,6 @@ class Routing {
     // Takes the envelope.
     virtual Code route(Envelope *envelope, Cell &router) = 0;
 
-    // For a router of proxies (proxy.h). Return the name of the field with the key, and the routee of a key.
-    virtual const char *key_field() const { return nullptr; }
-    virtual Ptr<Cell> receiver_of(std::string_view key) const;
-
     // Returns about how many messages it holds that no routee has taken yet.
     virtual int64_t waiting() const = 0;
 

@@ -62,10 +62,10 @@ bool pass_proxy(Cell &proxy, Envelope *message) {
 
 // The turns need not overlap: an idle proxy has passed all earlier messages on to the next one.
 Ptr<Cell> find_receiver(Cell &first, std::string_view key) {
-    Ptr<Cell> next = first.routing() ? first.routing()->receiver_of(key) : Ptr<Cell>(&first);
-    if (!next || !next->is_proxy()) {
+    if (!first.is_proxy()) {
         return {};
     }
+    Ptr<Cell> next(&first);
     while (next && next->is_proxy()) {
         const Ptr<Cell> proxy = std::move(next);
         const BorrowedTurn turn(*proxy);
@@ -75,40 +75,19 @@ Ptr<Cell> find_receiver(Cell &first, std::string_view key) {
     return next;
 }
 
-const char *key_field_of(const Cell &first) {
-    if (first.routing()) {
-        const char *field = first.routing()->key_field();
-        return field && *field ? field : nullptr;  // without a field, the key is in an envelope
-    }
-    // The proxies below a router have addresses too, but only the router knows the field.
-    const Cell *parent = first.parent();
-    return first.is_proxy() && !parent->is_proxy() && !(parent->routing() && parent->routing()->key_field()) ? ""
-                                                                                                             : nullptr;
+// An actor that is not an entity has at most one proxy, its parent.
+static Cell *proxy_of(const Cell &receiver) {
+    return !receiver.entity_group() && receiver.parent()->is_proxy() ? receiver.parent() : nullptr;
 }
 
 Hops hops_to(const Cell &receiver) {
     if (receiver.entity_group()) {
         return {{receiver.lasting_path()}, 1};
     }
-    Hops hops;
-    const Cell *above = receiver.parent();
-    for (; above->is_proxy(); above = above->parent()) {
-        hops.first.insert(hops.first.begin(), above->path());
-    }
-    if (!hops.first.empty() && above->routing() && above->routing()->key_field()) {
-        hops.first.insert(hops.first.begin(), above->path());
-    }
-    hops.all = static_cast<uint16_t>(hops.first.size());
-    return hops;
+    return proxy_of(receiver) ? Hops{{proxy_of(receiver)->path()}, 1} : Hops();
 }
 
-Cell &entrance_of(Cell &receiver) {
-    Cell *first = &receiver;
-    while (!receiver.entity_group() && first->parent()->is_proxy()) {
-        first = first->parent();
-    }
-    return first == &receiver || key_field_of(*first) ? *first : *first->parent();
-}
+Cell &entrance_of(Cell &receiver) { return proxy_of(receiver) ? *proxy_of(receiver) : receiver; }
 
 void close_proxy(Cell &proxy) {
     while (proxy.state().cold_if_any()->is_borrowed.exchange(true)) {

@@ -19,19 +19,14 @@ bool runs_on_senders(const Cell &cell);
 // Lets a proxy pass a message on, on this thread. Returns false, and leaves the message to the caller, if it must wait.
 bool pass_proxy(Cell &proxy, Envelope *message);
 
-// Returns the actor that a message with this key would reach now through routers and proxies, behind all earlier
+// Returns the actor that a message with this key would reach now through proxies, behind all earlier
 // messages of the caller. Returns nullptr if the message would wait on its way, or leave the node.
 Ptr<Cell> find_receiver(Cell &first, std::string_view key);
-
-// Returns the name of the field with the key for find_receiver(): empty if it needs none, and nullptr if it never finds
-// an actor.
-const char *key_field_of(const Cell &first);
 
 // Returns the hops that a message has when it reaches an actor in this way.
 Hops hops_to(const Cell &receiver);
 
-// Returns the router or the first proxy through which senders reach an actor; the actor itself if it is an
-// entity, or behind no proxy.
+// Returns the proxy through which senders reach an actor; the actor itself if it is an entity, or behind no proxy.
 Cell &entrance_of(Cell &receiver);
 
 // Waits until no sender has the turn of a proxy. No sender gets it afterwards.

@@ -2873,20 +2873,14 @@ long long _wrap_direct_actor_raw(motet_dispatcher_t *_swig_go_0, motet_ref_t *_s
 }
 
 
-long long _wrap_direct_key_field_raw(motet_ref_t *_swig_go_0, _goslice_ _swig_go_1) {
+intgo _wrap_direct_is_proxy_raw(motet_ref_t *_swig_go_0) {
   motet_ref_t *arg1 = (motet_ref_t *) 0 ;
-  char *arg2 = (char *) 0 ;
-  size_t arg3 ;
-  int64_t result;
-  long long _swig_go_result;
+  int32_t result;
+  intgo _swig_go_result;
   
   arg1 = *(motet_ref_t **)&_swig_go_0; 
   
-  arg2 = (char *)_swig_go_1.array;
-  arg3 = (size_t)_swig_go_1.len;
-  
-  
-  result = (int64_t)motet_direct_key_field((struct motet_ref const *)arg1,arg2,arg3);
+  result = (int32_t)motet_direct_is_proxy((struct motet_ref const *)arg1);
   _swig_go_result = result; 
   return _swig_go_result;
 }

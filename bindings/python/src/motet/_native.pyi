@@ -159,7 +159,7 @@ class CellBase(RefHandle):
     # Records the time of a handler that was timed, and whose result was awaitable.
     def record(self, since: int) -> None: ...
 
-# It calls fields_of(), key_attribute() and schedule() of its subclass.
+# It calls fields_of() and schedule() of its subclass.
 class SchedulerBase:
     node: Node
     asks: Asks
@@ -168,8 +168,6 @@ class SchedulerBase:
     cells: dict[int, Cell]
     # The results of fields_of().
     shapes: dict[type, list[Any] | None]
-    # The results of key_attribute(): a key field of partitions and its attribute, for one field after the other.
-    keys: dict[type, list[bytes | str | None]]
     # For some actors, the context variables of which each tell without a trace gets a copy.
     variables: dict[Cell, contextvars.Context]
     context_class: type[Context]

@@ -56,22 +56,17 @@ extern "C" {
 
 /* Returns the number of an actor of this dispatcher that accepts direct messages to its reference, and 0 for every
  * other reference. Routees of a pool, and actors whose mailbox has priorities, a size, a high watermark or another
- * overflow policy accept none. For singletons, partitions and entities, see motet_direct_receiver(). Since 0.1. */
+ * overflow policy accept none. For singletons and entities, see motet_direct_receiver(). Since 0.1. */
 MOTET_API uint64_t motet_direct_actor(motet_dispatcher_t *dispatcher, const motet_ref_t *actor);
 
-/* For the reference that the spawn of partitions has returned, writes the name of the field with the key and a NUL to
- * buffer. For that of a singleton or an entity, the name is empty. Truncates it if capacity is too small. It never
- * changes.
- *
- * Returns the full length; NOT_FOUND for every other reference; or INVALID. Since 0.1. */
-MOTET_API int64_t motet_direct_key_field(const motet_ref_t *target, char *buffer, size_t capacity);
+/* Returns 1 if the engine chooses the receiver of each message to this reference, as for a singleton or an entity, and
+ * 0 otherwise. It never changes. Since 0.1. */
+MOTET_API int32_t motet_direct_is_proxy(const motet_ref_t *target);
 
 /* Finds the actor that one message to such a reference would reach now. A direct message to it comes after all earlier
  * messages of the caller. The call counts as a message for the passivation of an entity.
  *
- * data, size: the bytes of the key if it is a text or binary, and its decimal digits if it is an integer. A
- * singleton ignores them. For an entity, they are empty, or the key of another entity with the same name, which is then
- * found instead.
+ * data, size: empty, or for an entity the key of another entity with the same name, which is then found instead.
  *
  * Returns the number of an actor of this dispatcher. Returns 0 if the message must take the way of the engine: the
  * actor does not exist yet, is on another node, or is about to stop, or earlier messages wait. Since 0.1. */

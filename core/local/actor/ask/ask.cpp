@@ -66,7 +66,7 @@ Result<Ptr<Ask>> Ask::send(System &system, ActorRef &target, Message &message, c
 
 Result<Ptr<Ask>> Ask::adopt(System &system, ActorRef &target, TypeId type, const AskOptions &options, Nanos elapsed,
                             AskDone done) {
-    // The errors of an ask name the reference that its caller has used. Behind a router, that is the router.
+    // The errors of an ask name the reference that its caller has used. Behind a proxy, that is the proxy.
     Cell *receiver = Cell::from(&target);
     const ActorRef &asked = receiver && receiver->polled() ? entrance_of(*receiver) : target;
     Ptr<Ask> ask = make(system, Kind::question, asked, type, options, elapsed, std::move(done));

@@ -136,13 +136,6 @@ class Record(Form):
                 found[field.name] = None
         return found
 
-    def attribute_of(self, name: str) -> str | None:
-        """Returns the attribute of the field that the engine finds under this name in a payload."""
-        found = [field for field in self.fields if field.name == name] or [
-            field for field in self.fields if fold(field.name) == fold(name)
-        ]
-        return sys.intern(found[0].attribute) if found else None
-
     def _make(self, value: dict[str, Any]) -> Any:
         renamed = [(field, value.pop(field.name)) for field in self._renamed if field.name in value]
         made = self.cls(**value, **{field.parameter: item for field, item in renamed if field.parameter})

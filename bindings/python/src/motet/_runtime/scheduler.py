@@ -15,7 +15,6 @@ from typing import TYPE_CHECKING, Any
 from motet import _native
 from motet._actors.context import Context
 from motet._base.codes import Code
-from motet._messages.messages import record_of
 from motet._refs.scope import HandlerScope, running_loop
 from motet._runtime.simulated import SimulatedLoop
 
@@ -38,7 +37,6 @@ class Scheduler(_native.SchedulerBase):
         self.dispatcher = node.dispatcher
         self.cells = {}
         self.shapes = {}
-        self.keys = {}
         self.variables = {}
         self.ready = []
         self.context_class = Context
@@ -56,11 +54,6 @@ class Scheduler(_native.SchedulerBase):
         fields = self.node.codec.field_shapes(cls)
         self.shapes[cls] = fields
         return fields
-
-    def key_attribute(self, cls: type, field: bytes) -> str | None:
-        name = record_of(cls).attribute_of(field.decode(errors="replace"))
-        self.keys.setdefault(cls, []).extend((field, name))
-        return name
 
     def schedule(self) -> None:
         loop = self.node.loop

@@ -5,7 +5,6 @@ import dev.motet.store.Post;
 import dev.motet.store.Posted;
 import java.lang.ref.Reference;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.function.LongToIntFunction;
@@ -20,12 +19,14 @@ public final class ActorRef {
     static final Duration STREAM_TIMEOUT = Duration.ofSeconds(60);
 
     private static final Object ELSEWHERE = new Object();
+    private static final Object PROXY = new Object(); // The engine finds the receiver of each message.
+    private static final byte[] NO_KEY = {};
     static final Duration POST_TIMEOUT = Duration.ofSeconds(30);
 
     private final ActorSystem system;
     private final long handle; // 0 for a direct ask, and for most entities.
     private volatile String path;
-    private volatile Object target; // A Cell, a Proxy, an EntityKey, a DirectAsk or ELSEWHERE; null: not known yet.
+    private volatile Object target; // A Cell, PROXY, an EntityKey, a DirectAsk or ELSEWHERE; null: not known yet.
 
     /** Takes the ownership of a handle, and frees it when this object is collected. */
     ActorRef(ActorSystem system, long handle) {
@@ -310,7 +311,9 @@ public final class ActorRef {
         if (known instanceof EntityKey entity) {
             return entity.receiver(message);
         }
-        return known instanceof Proxy proxy ? proxy.receiver(message) : null;
+        return known == PROXY && system.runner().types().directForm(message) != null
+                ? system.runner().receiver(this, NO_KEY)
+                : null;
     }
 
     /** See {@link Cell#hurry}. */
@@ -335,7 +338,7 @@ public final class ActorRef {
             if (found != null) {
                 found.self(handle);
             }
-            target = number != 0 ? found : Objects.requireNonNullElse(Proxy.of(system.runner(), this), ELSEWHERE);
+            target = number != 0 ? found : Motet.direct_is_proxy(handle()) != 0 ? PROXY : ELSEWHERE;
             Reference.reachabilityFence(this);
         }
         return target;

@@ -93,7 +93,7 @@ final class Cell implements Runnable {
         return context.self();
     }
 
-    /** Returns whether direct messages reach this actor only through a {@link Proxy}. */
+    /** Returns whether direct messages reach this actor only through the reference of its singleton or entity. */
     boolean isFenced() {
         return mailbox != null && mailbox.isFenced;
     }

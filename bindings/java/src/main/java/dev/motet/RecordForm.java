@@ -6,7 +6,6 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /** A record. It is sent as a map with a field for each component. */
@@ -170,13 +169,6 @@ final class RecordForm extends Form {
     @Override
     Object copy(Object value, Budget budget) {
         return type.isInstance(value) ? copyMessage(value, budget) : budget.refuse();
-    }
-
-    /** Returns the function that reads the field with this name in any style; null if none is sent under it. */
-    UnaryOperator<Object> reader(String field) {
-        Integer found = names.find(field);
-        int index = found == null ? -1 : found;
-        return index < 0 ? null : value -> shape.get(value, index);
     }
 
     /** Copies a value that is known to be of this record. */

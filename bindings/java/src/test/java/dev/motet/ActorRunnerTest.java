@@ -272,7 +272,6 @@ class ActorRunnerTest {
             }
             props = switch (kind) {
                 case "singleton" -> Props.singleton(props, Singleton.of());
-                case "partitions" -> Props.partitions(props, Partitions.of(1).key("key"));
                 default -> props;
             };
             return startSystem().spawn(props, "subject");

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Direct messages to entities, partitions and singletons. */
+/** Direct messages to entities and singletons. */
 class DirectEntityTest {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final String LARGE = "x".repeat(2000);
@@ -39,9 +38,6 @@ class DirectEntityTest {
     @MessageType("entity.Numbered")
     record Numbered(long accountId) {}
 
-    @MessageType("entity.Identified")
-    record Identified(UUID accountId) {}
-
     @MessageType("entity.Renamed")
     record Renamed(@Field(was = "accountId") String owner) {}
 
@@ -52,8 +48,7 @@ class DirectEntityTest {
     private final List<ActorSystem> systems = new ArrayList<>();
 
     private static ActorSystem node(Config config) {
-        return ActorSystem.start(
-                config.set("log.level", "off").register(Order.class, Numbered.class, Identified.class, Renamed.class));
+        return ActorSystem.start(config.set("log.level", "off").register(Order.class, Numbered.class, Renamed.class));
     }
 
     private ActorSystem start(Config config) {
@@ -101,18 +96,9 @@ class DirectEntityTest {
     @Test
     void bothWaysReachTheSameActor() throws Exception {
         ActorSystem system = start(new Config());
-        for (Props props : List.of(
-                Props.singleton(recorder(), Singleton.of()),
-                Props.partitions(recorder(), Partitions.of(16).key("AccountID")))) {
-            ActorRef target = system.spawn(props, "orders-" + UUID.randomUUID());
-            UUID id = UUID.randomUUID();
-            Map<String, Object> keys =
-                    Map.of("ä/😀", new Order("ä/😀", 0, ""), "-7", new Numbered(-7), id.toString(), new Identified(id));
-            for (Map.Entry<String, Object> each : keys.entrySet()) {
-                target.tell(new Order(each.getKey(), 0, LARGE));
-                assertEquals(((Seen) next()).by(), awaitDirect(target, each.getValue()));
-            }
-        }
+        ActorRef target = system.spawn(Props.singleton(recorder(), Singleton.of()), "orders");
+        target.tell(new Order("a", 0, LARGE));
+        assertEquals(((Seen) next()).by(), awaitDirect(target, new Numbered(-7)));
     }
 
     @Test
@@ -160,7 +146,8 @@ class DirectEntityTest {
         ActorSystem system = start(new Config());
         ActorRef keyed =
                 system.spawn(Props.partitions(recorder(), Partitions.of(4).key("account_id")), "keyed");
-        awaitDirect(keyed, new Order("a", 0, ""));
+        keyed.tell(new Order("a", 0, ""));
+        next();
         ActorRef keyless = system.spawn(Props.partitions(recorder(), Partitions.of(1)), "keyless");
         keyless.tell(new ConsistentHashableEnvelope("a", new Order("a", 0, "")));
         next();
