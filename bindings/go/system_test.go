@@ -39,7 +39,7 @@ func TestCloseStopsEverything(t *testing.T) {
 			t.Errorf("%q", got)
 		}
 	}
-	wantCode(t, actor.Tell(within(t), text{}), ErrStopped)
+	wantCode(t, actor.Tell(within(t), text{}), ErrClosed)
 	_, err = Ask[any](within(t), actor, text{})
 	wantCode(t, err, ErrClosed)
 	_, err = system.Spawn(Func(func(*Context, any) error { return nil }), "")

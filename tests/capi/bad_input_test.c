@@ -240,12 +240,12 @@ static void closed_refs(void) {
     motet_ref_t *ref = NULL;
     motet_ref_t *gone[] = {dead, pool, selection};
     for (size_t i = 0; i < COUNT(gone); i++) {
-        CHECK_CODE(MOTET_E_STOPPED, tell(gone[i], type, "x"));
-        CHECK_CODE(MOTET_E_STOPPED, motet_ref_tell(gone[i], probe->ref, type, NULL, 0, NULL, 0));
+        CHECK_CODE(MOTET_E_CLOSED, tell(gone[i], type, "x"));
+        CHECK_CODE(MOTET_E_CLOSED, motet_ref_tell(gone[i], probe->ref, type, NULL, 0, NULL, 0));
         CHECK_ERROR(MOTET_E_CLOSED, "closed", motet_ref_ask(gone[i], type, NULL, 0, 1000, NULL, 0, &future));
         CHECK(motet_ref_path(gone[i], NULL, 0) > 0);
         CHECK_CODE(MOTET_OK, motet_ref_unwatch(probe->ref, gone[i]));
-        CHECK_CODE(MOTET_E_STOPPED, tell(gone[i], MOTET_TYPE_POISON_PILL, NULL));
+        CHECK_CODE(MOTET_E_CLOSED, tell(gone[i], MOTET_TYPE_POISON_PILL, NULL));
     }
     CHECK_CODE(MOTET_OK, motet_ref_stop(dead, NULL, 0));
     CHECK_CODE(MOTET_E_INVALID, motet_ref_stop(selection, NULL, 0));

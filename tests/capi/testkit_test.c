@@ -634,7 +634,7 @@ static void everything_may_be_freed_in_any_order(void) {
     motet_system_free(again);
     CHECK_ERROR(MOTET_E_INVALID, "kit", motet_testkit_start(NULL, 1, NULL, &again));
     motet_testkit_free(world.kit);
-    CHECK_CODE(MOTET_E_STOPPED, tell_probe(probe, world.word, NULL));
+    CHECK_CODE(MOTET_E_CLOSED, tell_probe(probe, world.word, NULL));
     CHECK_CODE(1, motet_dead_letter_watch_count(letters, MOTET_E_STOPPED, world.word));
     CHECK_ERROR(MOTET_E_ASSERTION_FAILED, "after 0 ms", motet_probe_expect(probe, world.word, 1000));
     motet_system_free(world.system);

@@ -500,7 +500,7 @@ TEST(NodeSim, WhatIsLeftOfANodeOutlivesItsSimulation) {
     const Ptr<Cell> actor = alone->actor;
     alone = nullptr;
     EXPECT_TRUE(node->closed());
-    EXPECT_EQ(actor->deliver(Envelope::make(types::first_user, {}, nullptr, {})), Code::STOPPED);
+    EXPECT_EQ(actor->deliver(Envelope::make(types::first_user, {}, nullptr, {})), Code::CLOSED);
 }
 
 }  // namespace

@@ -260,7 +260,7 @@ class Load {
             thread.join();
         }
         for (motet_ref_t *ref : refs_) {
-            EXPECT_EQ(motet_ref_tell(ref, nullptr, type_, nullptr, 0, nullptr, 0), MOTET_E_STOPPED);
+            EXPECT_EQ(motet_ref_tell(ref, nullptr, type_, nullptr, 0, nullptr, 0), MOTET_E_CLOSED);
             motet_ref_free(ref);
         }
         motet_props_free(props_);

@@ -40,8 +40,8 @@ async def start(behavior=echo):
 def check_ended(system, ref, why="event loop has ended"):
     """Checks that every call on a system whose event loop has ended reports this and does not wait."""
     assert system.closed and system.uid == 0
-    assert ref.tell(Task()) in (motet.Code.STOPPED, motet.Code.CLOSED)
-    assert ref.tell(motet.Message("test.New", 1)) in (motet.Code.STOPPED, motet.Code.CLOSED)
+    assert ref.tell(Task()) == motet.Code.CLOSED
+    assert ref.tell(motet.Message("test.New", 1)) == motet.Code.CLOSED
     for call in (
         system.check_ready,
         system.cluster.state,

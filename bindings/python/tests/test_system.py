@@ -4,6 +4,7 @@ import asyncio
 import gc
 import operator
 import os
+import pickle
 import resource
 import threading
 import time
@@ -41,7 +42,7 @@ def test_without_a_loop_handlers_run_in_a_thread_of_their_own():
     assert system.closed
     with pytest.raises(motet.ClosedError):
         system.spawn(echo)
-    assert ref.tell(Work()) in (motet.Code.STOPPED, motet.Code.CLOSED)
+    assert ref.tell(Work()) == motet.Code.CLOSED
 
 
 async def _fails():
@@ -408,8 +409,6 @@ def test_errors_have_code_name_and_class():
     assert isinstance(make_error(motet.Code.FAILED, "why"), motet.FailedError)
     assert make_error(motet.Code.MAILBOX_FULL).retriable and not make_error(motet.Code.INVALID).retriable
     assert make_error(-4711).code is motet.Code.INTERNAL
-    import pickle
-
     copy = pickle.loads(pickle.dumps(make_error(motet.Code.TIMEOUT, "late")))
     assert type(copy) is motet.TimeoutError and copy.code is motet.Code.TIMEOUT and str(copy) == "late"
 
@@ -419,3 +418,14 @@ def test_native_handles_are_checked():
         _native.ref_stop(object(), None)
     with pytest.raises(TypeError, match="motet_ref_t"):
         _native.ref_stop(_native.batch_new(), None)
+
+
+def test_a_value_that_does_not_fit_its_field_raises_an_error_of_motet():
+    @motet.message("system.Counted")
+    class Counted:
+        count: int
+
+    with motet.System({"remote.enabled": False}) as system, pytest.raises(motet.InvalidError, match="count") as raised:
+        system.ref("/user/missing").tell(Counted("many"))
+    copy = pickle.loads(pickle.dumps(raised.value))
+    assert (copy.code, copy.message) == (motet.Code.TYPE_MISMATCH, raised.value.message)

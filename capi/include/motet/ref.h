@@ -57,8 +57,8 @@ MOTET_API uint64_t motet_ref_hash(MOTET_NULLABLE const motet_ref_t *ref);
  * sender to one target stay in order.
  *
  * With one of these codes, the message is a dead letter with this cause: STOPPED, MAILBOX_FULL, QUEUE_FULL, TOO_LARGE,
- * GATED, QUARANTINED, CLOSED, NO_MEMORY. After MAILBOX_FULL and QUEUE_FULL you can wait with motet_ref_wait_writable()
- * and send again.
+ * GATED, QUARANTINED, NO_MEMORY. After the close of its system the code is CLOSED, as for an ask. After MAILBOX_FULL
+ * and QUEUE_FULL you can wait with motet_ref_wait_writable() and send again.
  *
  * Invalid arguments return INVALID, and payloads of 1 GiB and more return TOO_LARGE. Then there is no dead letter.
  * Since 0.1.

@@ -108,7 +108,7 @@ Code DeadLetters::take(Envelope *envelope, Code cause, const std::string &place,
         publish(body, why);
     }
     envelope->destroy();
-    return cause;
+    return cause == Code::STOPPED && system_.asks().is_closed() ? Code::CLOSED : cause;  // as for an ask
 }
 
 void DeadLetters::keep(const DeadLetterBody &body) {

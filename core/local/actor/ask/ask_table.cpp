@@ -26,6 +26,11 @@ void AskTable::remove(const ActorRef &ask, TypeId type) {
     }
 }
 
+bool AskTable::is_closed() const {
+    const std::lock_guard lock(mutex_);
+    return closed_;
+}
+
 Ref AskTable::find(uint64_t incarnation) const {
     std::lock_guard lock(mutex_);
     auto found = asks_.find(incarnation);

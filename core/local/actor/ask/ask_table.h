@@ -22,6 +22,7 @@ class AskTable {
     Ref find(uint64_t incarnation) const;
     void node_lost(const RefCounted &node, uint64_t time, const std::string &reason) const;  // see Ask
     std::vector<Ref> close();  // returns the waiting asks, and refuses further ones
+    bool is_closed() const;
     std::vector<Ref> all() const;
 
     // Returns about so many of the open asks, chosen at random.

@@ -421,7 +421,7 @@ TEST_F(LifeTest, CloseStopsAllAndRefusesNewActors) {
     EXPECT_TRUE(system->close(60 * kSecond).ok());
     for (const Ptr<Cell> &actor : actors) {
         EXPECT_TRUE(actor->stopped());
-        EXPECT_EQ(tell(actor, "late"), Code::STOPPED);
+        EXPECT_EQ(tell(actor, "late"), Code::CLOSED);
     }
     EXPECT_EQ(system->user_guardian().get(), nullptr);
 }

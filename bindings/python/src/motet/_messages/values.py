@@ -15,6 +15,9 @@ from typing import Any
 
 from msgpack import Timestamp
 
+from motet._base.codes import Code
+from motet._base.errors import InvalidError
+
 EPOCH = datetime.datetime(1970, 1, 1, tzinfo=datetime.UTC)
 
 #: The key that names the type of a map: a member of a union, or an array.
@@ -28,13 +31,16 @@ def fold(name: str) -> str:
     return name.translate(_FOLDED)
 
 
-class TypeMismatch(ValueError):
+class TypeMismatch(InvalidError):
     """Why a value cannot travel, or cannot be read, and where it stands."""
 
     def __init__(self, why: str, place: str = "") -> None:
-        super().__init__(f"{place.removeprefix('.')}: {why}" if place else why)
+        super().__init__(Code.TYPE_MISMATCH, f"{place.removeprefix('.')}: {why}" if place else why)
         self.why = why
         self.place = place
+
+    def __reduce__(self) -> tuple[object, ...]:
+        return TypeMismatch, (self.why, self.place)
 
 
 def within(place: str, error: Exception) -> TypeMismatch:
