@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstdio>
 #include <iostream>
+#include <nlohmann/json.hpp>
 #include <thread>
 
 #include "commands.h"
@@ -65,14 +66,23 @@ ExitCode control_node(const std::string &command, const ControlOptions &options)
 
 using Clock = std::chrono::steady_clock;
 
+// Returns the state in the reply to a long command: its field "state", or the first column of its text.
+static std::string state_in(const Reply &reply, bool is_json) {
+    if (!is_json) {
+        return reply.text.substr(0, reply.text.find('\t'));
+    }
+    const nlohmann::json fields = nlohmann::json::parse(reply.text, nullptr, false);
+    return fields.contains("state") && fields["state"].is_string() ? fields["state"].get<std::string>() : "";
+}
+
 // A node only begins a long command, so that its socket stays free for probes. This repeats a query, and prints each
-// new reply, until one contains last_state.
+// new reply, until one has last_state.
 static ExitCode follow(std::string command, const std::string &query, const char *last_state,
                        Clock::time_point deadline, const ControlOptions &options) {
     for (std::string shown; Clock::now() < deadline; command = query) {
         Reply reply;
         motet_error_t *error = call_node(command, options, reply);
-        if (error != nullptr || !reply.done || reply.text.find(last_state) != std::string::npos) {
+        if (error != nullptr || !reply.done || state_in(reply, options.json) == last_state) {
             return print_reply(error, reply, options.json);
         }
         if (!options.json && reply.text != shown) {

@@ -5,16 +5,16 @@
 
 namespace motet::store {
 
-Result<std::unique_ptr<Store>> make_store(const std::string &url, Nanos timeout) {
+Result<std::unique_ptr<Store>> make_store(const std::string &url, Nanos timeout, const std::string &setting) {
     if (url.starts_with("postgresql://") || url.starts_with("postgres://")) {
-        return make_postgres_store(url, timeout);
+        return make_postgres_store(setting, url, timeout);
     }
     if (url.starts_with("sqlite:")) {
-        return make_sqlite_store(url.substr(url.find(':') + 1));
+        return make_sqlite_store(setting, url.substr(url.find(':') + 1));
     }
     // The value is not shown: in an unknown form, any part can be a password.
     return Status(Code::BAD_VALUE,
-                  "store.url: unknown kind of store; use sqlite:FILE or postgresql://USER@HOST/DATABASE");
+                  setting + ": unknown kind of store; use sqlite:FILE or postgresql://USER@HOST/DATABASE");
 }
 
 }  // namespace motet::store

@@ -404,7 +404,9 @@ class Store {
     virtual Nanos delay() { return 0; }
 };
 
-// Returns the store of a value of store.url, without opening it. timeout: of each request. Errors: BAD_VALUE.
-Result<std::unique_ptr<Store>> make_store(const std::string &url, Nanos timeout);
+// Returns the store of a URL, without opening it. timeout: of each request. Errors: BAD_VALUE, with the name of the
+// setting from which the URL comes.
+Result<std::unique_ptr<Store>> make_store(const std::string &url, Nanos timeout,
+                                          const std::string &setting = "store.url");
 
 }  // namespace motet::store

@@ -65,14 +65,11 @@ const char *find_conflict(const Cell &parent, const Props &props, const ActorNam
 }
 
 Result<Ptr<Extension>> make_durables(Config &config) {
-    auto made = store::make_store(config.text("store.url"), config.duration("store.timeout"));
+    const std::string url = config.text("store.url");
+    const char *setting = url == config.text("cluster.url") ? "cluster.url" : "store.url";  // the first is the default
+    auto made = store::make_store(url, config.duration("store.timeout"), setting);
     if (!made.ok()) {
-        constexpr std::string_view kSetting = "store.url";
-        std::string text = made.status().message();
-        if (text.starts_with(kSetting) && config.text("store.url") == config.text("cluster.url")) {
-            text.replace(0, kSetting.size(), "cluster.url");  // the user has probably set only that
-        }
-        return Status(made.status().code(), text);
+        return std::move(made.status());
     }
     return Ptr<Extension>(make_counted<Durables>(std::move(made.value())));
 }

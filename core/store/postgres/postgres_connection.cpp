@@ -135,10 +135,10 @@ std::vector<std::map<std::string, std::string>> pg_options_by_host(PGconn *conne
 
 }  // namespace
 
-Result<std::string> postgres_name_of(const std::string &url) {
+Result<std::string> postgres_name_of(const std::string &setting, const std::string &url) {
     const Libpq &pq = libpq();
     if (!pq.error.empty()) {
-        return Status(Code::BAD_VALUE, "store.url: PostgreSQL needs the package libpq5 or libpq: " + pq.error);
+        return Status(Code::BAD_VALUE, setting + ": PostgreSQL needs the package libpq5 or libpq: " + pq.error);
     }
     const std::unique_ptr<PQconninfoOption, decltype(pq.conninfoFree)> options(pq.conninfoParse(url.c_str(), nullptr),
                                                                                pq.conninfoFree);
@@ -156,8 +156,9 @@ Result<std::string> postgres_name_of(const std::string &url) {
     if (!is_valid || user.find(':') != url.npos || port.find_first_not_of("0123456789,") != url.npos) {
         return Status(
             Code::BAD_VALUE,
-            "store.url: the URL of PostgreSQL is malformed or has an unknown parameter; after the scheme, use "
-            "USER:PASSWORD@HOST:PORT/DATABASE?NAME=VALUE, and percent-encode spaces and @ / ? & = % in each part");
+            setting +
+                ": the URL of PostgreSQL is malformed or has an unknown parameter; after the scheme, use "
+                "USER:PASSWORD@HOST:PORT/DATABASE?NAME=VALUE, and percent-encode spaces and @ / ? & = % in each part");
     }
     return printable("postgresql://" + user + (user.empty() ? "" : "@") + parts["host"] + (port.empty() ? "" : ":") +
                      port + "/" + parts["dbname"]);

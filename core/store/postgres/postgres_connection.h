@@ -22,7 +22,7 @@ namespace motet::store {
 
 // Returns a URL without its secrets. Errors: BAD_VALUE if libpq is missing, or if it could take a part of a password
 // for something that its errors show.
-Result<std::string> postgres_name_of(const std::string &url);
+Result<std::string> postgres_name_of(const std::string &setting, const std::string &url);
 
 // Each error closes the connection. It never cancels a statement: the server would stop waiting for its standby.
 class PostgresConnection {

@@ -287,10 +287,9 @@ class PostgresMembers final : public MemberTable {
 
 Result<std::unique_ptr<MemberTable>> make_postgres_members(const std::string &url, const std::string &cluster,
                                                            Nanos timeout, const std::string &key) {
-    Result<std::string> name = postgres_name_of(url);
+    Result<std::string> name = postgres_name_of("cluster.url", url);
     if (!name.ok()) {
-        const std::string &message = name.status().message();  // it begins with the setting of the store
-        return Status(name.status().code(), "cluster.url" + message.substr(message.find(':')));
+        return std::move(name.status());
     }
     return std::unique_ptr<MemberTable>(std::make_unique<PostgresMembers>(name.value(), url, cluster, timeout, key));
 }

@@ -443,8 +443,8 @@ class PostgresStore final : public Store {
 
 }  // namespace
 
-Result<std::unique_ptr<Store>> make_postgres_store(const std::string &url, Nanos timeout) {
-    Result<std::string> name = postgres_name_of(url);
+Result<std::unique_ptr<Store>> make_postgres_store(const std::string &setting, const std::string &url, Nanos timeout) {
+    Result<std::string> name = postgres_name_of(setting, url);
     if (!name.ok()) {
         return std::move(name.status());
     }

@@ -12,6 +12,6 @@
 namespace motet::store {
 
 // Errors: BAD_VALUE.
-Result<std::unique_ptr<Store>> make_postgres_store(const std::string &url, Nanos timeout);
+Result<std::unique_ptr<Store>> make_postgres_store(const std::string &setting, const std::string &url, Nanos timeout);
 
 }  // namespace motet::store

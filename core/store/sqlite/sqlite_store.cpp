@@ -355,8 +355,8 @@ class SqliteStore final : public Store {
 
 }  // namespace
 
-Result<std::unique_ptr<Store>> make_sqlite_store(const std::string &file) {
-    Result<std::string> path = sqlite_path("store.url", file);
+Result<std::unique_ptr<Store>> make_sqlite_store(const std::string &setting, const std::string &file) {
+    Result<std::string> path = sqlite_path(setting, file);
     if (!path.ok()) {
         return std::move(path.status());
     }

@@ -14,7 +14,7 @@ namespace motet::store {
 class SqliteFile;
 
 // A relative name starts at the present working directory. Errors: BAD_VALUE.
-Result<std::unique_ptr<Store>> make_sqlite_store(const std::string &file);
+Result<std::unique_ptr<Store>> make_sqlite_store(const std::string &setting, const std::string &file);
 
 // Returns the store in a database that the caller also uses, between the requests.
 std::unique_ptr<Store> make_sqlite_store(std::shared_ptr<SqliteFile> file);
