@@ -83,7 +83,7 @@ class Metrics(unittest.IsolatedAsyncioTestCase):
         rules = alert_rules()
         series = re.findall(r'motet_problems\{kind="(.+?)"', (await self.start()).metrics())
         self.assertCountEqual(series, [kind for kind, _, _ in rules])
-        table = re.findall(r'\{"(.+?)", "(\w+)"', (ROOT / "core/node/manage/problem_kinds.h").read_text())
+        table = re.findall(r'"(.+?)", (\w+)', (ROOT / "core/base/problem_kinds.def").read_text())
         self.assertEqual(table, [(kind, severity) for kind, _, severity in rules])
         described = re.findall(r"\| `(\S+)` \| `(Motet\w+)` \|", (ROOT / "docs/console.md").read_text())
         self.assertEqual(described, [(kind, name) for kind, name, _ in rules])

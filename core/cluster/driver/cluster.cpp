@@ -280,7 +280,8 @@ static void note_crash(System &system, const Address &member, std::vector<Nanos>
         const std::string text = "members have crashed or were declared down " + std::to_string(count) +
                                  " times within 10 minutes, last " + member.text();
         const Nanos until_overdue = std::max(30 * kSecond, 2 * (now - crashes[count - 2]));
-        system.monitor().note_problem("cluster", "", {"crashes", text, {}, now - crashes.front()}, until_overdue);
+        system.monitor().note_problem("cluster", "", {ProblemKind::crashes, text, {}, now - crashes.front()},
+                                      until_overdue);
     }
 }
 

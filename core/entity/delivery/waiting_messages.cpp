@@ -44,7 +44,7 @@ void WaitingMessages::write_to(StoreReport &report) const {
                                " has waited for " + std::to_string(path.age / kSecond) + " s" +
                                (path.error.empty() ? "" : ", and has failed: " + path.error);
             report.waiting.problems.push_back(
-                {path.error.empty() ? "backlog" : "post", std::move(text), oldest, path.age});
+                {path.error.empty() ? ProblemKind::backlog : ProblemKind::post, std::move(text), oldest, path.age});
         }
     }
     std::vector<Problem> &problems = report.waiting.problems;

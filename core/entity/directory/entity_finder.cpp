@@ -239,7 +239,8 @@ void EntityFinder::warn_if_late(const EntityRoute &route, Search &search, Nanos 
     }
     if (route.has_waiting()) {
         const std::string group = host_path(route.name());
-        system_.monitor().note_problem("entities", group, {"partition", text, {group, group, {}}, age}, 3 * kSecond);
+        system_.monitor().note_problem("entities", group, {ProblemKind::partition, text, {group, group, {}}, age},
+                                       3 * kSecond);
     }
 }
 

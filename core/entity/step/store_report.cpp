@@ -36,26 +36,29 @@ void StoreReport::add_problems(Nanos now, std::vector<Problem> &problems) const 
     constexpr Nanos kIsShown = 30 * kSecond;
     constexpr Nanos kLateReminder = 60 * kSecond;
     if (const std::string text = trouble(now); !text.empty()) {
-        problems.push_back({text == rival ? "split" : "store", "durable actors wait, because " + text, {}, wait(now)});
+        problems.push_back({text == rival ? ProblemKind::split : ProblemKind::store,
+                            "durable actors wait, because " + text,
+                            {},
+                            wait(now)});
     } else if (const Nanos time = latency.usual(); time >= kSlowRound) {
-        problems.push_back({"slow-store", "the store " + name + " is slow: its requests take " +
-                                              std::to_string(time / kMillisecond) +
-                                              " ms, and each reply of a durable actor waits for them"});
+        problems.push_back({ProblemKind::slow_store, "the store " + name + " is slow: its requests take " +
+                                                         std::to_string(time / kMillisecond) +
+                                                         " ms, and each reply of a durable actor waits for them"});
     }
     if (!lost_claim.empty() && now - lost_claim_at < kIsShown) {
-        problems.push_back({"claims", lost_claim, {}, now - lost_claim_at});
+        problems.push_back({ProblemKind::claims, lost_claim, {}, now - lost_claim_at});
     }
     if (lag >= kLateReminder) {
-        problems.push_back({"backlog", "reminders are up to " + std::to_string(lag / kSecond) + " s late"});
+        problems.push_back({ProblemKind::backlog, "reminders are up to " + std::to_string(lag / kSecond) + " s late"});
     }
     if (!unhosted.empty()) {
-        problems.push_back({"unhosted", unhosted});
+        problems.push_back({ProblemKind::unhosted, unhosted});
     }
     problems.insert(problems.end(), waiting.problems.begin(), waiting.problems.end());
     if (parked > 0) {
-        problems.push_back({"parked", "the store " + name + " has " + std::to_string(parked) +
-                                          (parked == 1 ? " parked message" : " parked messages") +
-                                          "; `motet state parked` shows the errors"});
+        problems.push_back({ProblemKind::parked, "the store " + name + " has " + std::to_string(parked) +
+                                                     (parked == 1 ? " parked message" : " parked messages") +
+                                                     "; `motet state parked` shows the errors"});
     }
 }
 

@@ -186,8 +186,8 @@ void ClusterClient::lose_contact() {
 void ClusterClient::ask(const Address &member) {
     ClientQuestion question{search_, change_};
     for (const Problem &each : system_.monitor().report().problems) {
-        question.problems.push_back(
-            {each.kind, each.text, each.actor.group, each.type, static_cast<uint32_t>(each.age / kSecond)});
+        question.problems.push_back({std::string(traits_of(each.kind).name), each.text, each.actor.group, each.type,
+                                     static_cast<uint32_t>(each.age / kSecond)});
     }
     send(member, std::move(question));
 }

@@ -4,6 +4,7 @@
 #include <msgpack.hpp>
 #include <set>
 
+#include "core/base/problem_kind.h"
 #include "core/cluster/state/state.h"
 #include "core/local/message/body.h"
 #include "core/local/message/decode.h"
@@ -36,9 +37,9 @@ struct UnchangedAnswer {
 };
 
 void limit_problems(std::vector<ClientProblem> &problems) {
-    constexpr std::string_view kKinds[] = {"asks", "waits", "lost", "partition", "mismatch"};
     constexpr size_t kMaxOfClient = 3;
-    std::erase_if(problems, [&](const ClientProblem &each) { return std::ranges::count(kKinds, each.kind) == 0; });
+    std::erase_if(problems,
+                  [](const ClientProblem &each) { return !traits_of(problem_kind_named(each.kind)).is_from_clients; });
     problems.resize(std::min(problems.size(), kMaxOfClient));
     for (ClientProblem &each : problems) {
         each.text = each.text.substr(0, 1000);

@@ -78,7 +78,8 @@ class Receptionist final : public Behavior {
             const std::string text = printable("the client " + client.text() + " reports: " + each.text);
             self_.system().monitor().note_problem(
                 "clients", each.kind + group + each.type,
-                {each.kind, text, {group, group, {}}, each.age * kSecond, printable(each.type)}, kListedFor);
+                {problem_kind_named(each.kind), text, {group, group, {}}, each.age * kSecond, printable(each.type)},
+                kListedFor);
         }
     }
 

@@ -169,7 +169,7 @@ static void report_sickness(const SicknessCheck::Finding &finding, const Cell &p
     const ActorId id = ActorMonitor::id_of(proxy);
     const std::string text = "worker process " + std::to_string(finding.pid) + " of " + id.text() +
                              ", with the index " + std::to_string(index) + ", was taken out: " + finding.sickness;
-    proxy.system().monitor().note_problem("workers", id.path, {"sick", text, id, finding.age},
+    proxy.system().monitor().note_problem("workers", id.path, {ProblemKind::sick, text, id, finding.age},
                                           finding.is_due ? 30 * kSecond : 3 * kSecond);
 }
 
@@ -177,7 +177,7 @@ static void report_crash_loop(const WorkerProcess &last, const std::string &fail
     const ActorId id = ActorMonitor::id_of(proxy);
     const std::string text = "the worker processes of " + id.group + " keep failing: " + failure.substr(0, 300) +
                              (last.last_words().empty() ? "" : "; it last wrote: " + last.last_words().substr(0, 300));
-    proxy.system().monitor().note_problem("workers", id.group, {"sick", printable(text), id}, 30 * kSecond);
+    proxy.system().monitor().note_problem("workers", id.group, {ProblemKind::sick, printable(text), id}, 30 * kSecond);
 }
 
 void Worker::update() {

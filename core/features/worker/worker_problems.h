@@ -8,9 +8,6 @@
 
 namespace motet {
 
-// Of one process, and of all processes of a group.
-constexpr size_t kMaxWorkerProblems = 3;
-
 // Leaves out the other kinds of problems. The packet always fits into the channel.
 Channel::Packet pack_problems(const std::vector<Problem> &problems);
 

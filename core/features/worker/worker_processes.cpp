@@ -38,9 +38,9 @@ void WorkerProcesses::add_problems(std::vector<Problem> &problems) const {
         }
     }
     std::ranges::sort(all, std::greater(), &Problem::age);
-    std::map<std::pair<std::string, std::string>, size_t> named;
+    std::map<std::pair<ProblemKind, std::string>, size_t> named;
     for (Problem &problem : all) {
-        if (++named[{problem.kind, problem.actor.group}] <= kMaxWorkerProblems) {
+        if (++named[{problem.kind, problem.actor.group}] <= kMaxProblemsOfGroup) {
             problems.push_back(std::move(problem));
         }
     }

@@ -107,7 +107,8 @@ console::NodeReport Console::report_own_node(const ClusterSnapshot &state) {
     }
     report.actors.problems = find_problems(system_, *health_, state, report.actors, usage);
     // The snapshot has one problem for each unreachable member, and not one for each node that misses it.
-    std::erase_if(report.actors.problems, [](const Problem &problem) { return problem.kind == "unreachable"; });
+    std::erase_if(report.actors.problems,
+                  [](const Problem &problem) { return problem.kind == ProblemKind::unreachable; });
     return report;
 }
 

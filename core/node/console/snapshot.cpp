@@ -7,7 +7,6 @@
 #include <sstream>
 
 #include "core/base/hash.h"
-#include "core/node/manage/problem_kinds.h"
 
 namespace motet::console {
 
@@ -73,16 +72,16 @@ std::string fit(const Json &part, size_t largest) {
     }
 }
 
-const ProblemKind &kind_of_problem(const Json &problem) {
-    return problem_kind(problem["kind"].get_ref<const std::string &>());
+ProblemKind kind_of_problem(const Json &problem) {
+    return problem_kind_named(problem["kind"].get_ref<const std::string &>());
 }
 
 // Orders problems, causes first, and keeps so many. Each kind keeps its first one, so that a flood hides no other kind.
 void keep_most_serious(std::vector<Json> &problems, size_t most) {
     std::stable_sort(problems.begin(), problems.end(),
-                     [](const Json &a, const Json &b) { return &kind_of_problem(a) < &kind_of_problem(b); });
+                     [](const Json &a, const Json &b) { return kind_of_problem(a) < kind_of_problem(b); });
     for (size_t i = problems.size(); problems.size() > most && --i > 0;) {
-        if (&kind_of_problem(problems[i]) == &kind_of_problem(problems[i - 1])) {
+        if (kind_of_problem(problems[i]) == kind_of_problem(problems[i - 1])) {
             problems.erase(problems.begin() + static_cast<ptrdiff_t>(i));
         }
     }
@@ -90,14 +89,14 @@ void keep_most_serious(std::vector<Json> &problems, size_t most) {
 
 // Returns what equal problems have in common. Counts and times differ between nodes, but digits in a name matter.
 std::string subject_of(const Json &problem) {
-    switch (kind_of_problem(problem).equal) {
-    case ProblemKind::by_kind:
+    switch (traits_of(kind_of_problem(problem)).equal) {
+    case ProblemTraits::by_kind:
         return {};
-    case ProblemKind::by_group:
+    case ProblemTraits::by_group:
         return problem["group"];
-    case ProblemKind::by_type:
+    case ProblemTraits::by_type:
         return problem["type"];
-    case ProblemKind::by_text:
+    case ProblemTraits::by_text:
         break;
     }
     std::string subject;
@@ -114,7 +113,7 @@ void merge_problem(Json problem, const std::string &node, std::vector<Json> &pro
     const auto equal = std::ranges::find_if(problems, [&](const Json &other) { return other["subject"] == subject; });
     if (equal == problems.end()) {
         problem.update({{"subject", subject},
-                        {"severity", kind_of_problem(problem).severity},
+                        {"severity", traits_of(kind_of_problem(problem)).severity},
                         {"node", node},
                         {"nodes", Json::array({node})}});
         problems.push_back(std::move(problem));
@@ -132,7 +131,7 @@ Json about(const ActorId &id, Json fields) {
 }
 
 Json to_json(const Problem &problem) {
-    return about(problem.actor, {{"kind", problem.kind},
+    return about(problem.actor, {{"kind", traits_of(problem.kind).name},
                                  {"text", problem.text},
                                  {"age", problem.age / kSecond},
                                  {"type", problem.type},
@@ -188,13 +187,14 @@ std::vector<Json> problems_of(const MemberPart &member, const Json &part) {
         return {};  // as in each rolling update
     }
     if (!member.is_reachable) {
-        return {to_json({"unreachable",
+        return {to_json({ProblemKind::unreachable,
                          "the member is unreachable: it has crashed, is paused, or is cut off",
                          {},
                          member.silence})};
     }
     if (member.silence > 0) {
-        return {to_json({"silent", "the member is reachable, but does not answer the console", {}, member.silence})};
+        return {to_json(
+            {ProblemKind::silent, "the member is reachable, but does not answer the console", {}, member.silence})};
     }
     return part.value("problems", std::vector<Json>());
 }

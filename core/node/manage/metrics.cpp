@@ -19,7 +19,6 @@
 #include "core/features/ticket/tickets.h"
 #include "core/features/topic/topics.h"
 #include "core/local/actor/monitor/monitor.h"
-#include "core/node/manage/problem_kinds.h"
 #include "core/node/manage/problems.h"
 
 namespace motet {
@@ -213,8 +212,8 @@ void measure_node(MetricList &list, const MetricSources &sources, const std::vec
         .add(in_seconds(sources.started));
     list.gauge("motet.ready", "Whether the node can receive work: 1 or 0.").add(sources.health.ready().ok());
     Metric &kinds = list.gauge("motet.problems", "Problems that the node has found, by kind.");
-    for (const ProblemKind &kind : kProblemKinds) {
-        kinds.add(std::ranges::count(problems, kind.name, &Problem::kind), {{"kind", std::string(kind.name)}});
+    for (const ProblemTraits &each : kProblemKinds) {
+        kinds.add(std::ranges::count(problems, each.kind, &Problem::kind), {{"kind", std::string(each.name)}});
     }
     list.counter("motet.trace.spans.dropped", "Finished spans that could not be exported.")
         .add(system.recorder().dropped());

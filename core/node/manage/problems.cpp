@@ -21,7 +21,7 @@ void find_stalled_dispatchers(System &system, const MonitorReport &report, std::
         };
         if (longest > 0 && age >= longest && name != "blocking" && name != "pinned" &&
             std::none_of(report.handlers.begin(), report.handlers.end(), blocks_it)) {
-            problems.push_back({"stuck",
+            problems.push_back({ProblemKind::stuck,
                                 "dispatcher \"" + name + "\" has work and has finished none for " +
                                     std::to_string(age / kSecond) + " s, though no handler blocks it",
                                 {},
@@ -33,39 +33,41 @@ void find_stalled_dispatchers(System &system, const MonitorReport &report, std::
 // The transport refuses connections a little before the last descriptor is gone.
 void check_resources(const ProcessUsage &usage, std::vector<Problem> &problems) {
     if (usage.file_limit > 0 && usage.files * 100 / 85 >= usage.file_limit) {
-        problems.push_back(
-            {"files", "the process uses " + std::to_string(usage.files) + " of its " +
-                          std::to_string(usage.file_limit) +
-                          " file descriptors, and each connection needs one; close files, or raise ulimit -n"});
+        problems.push_back({ProblemKind::files,
+                            "the process uses " + std::to_string(usage.files) + " of its " +
+                                std::to_string(usage.file_limit) +
+                                " file descriptors, and each connection needs one; close files, or raise ulimit -n"});
     }
     if (const size_t limit = memory_limit(); usage.memory >= limit / 10 * 9) {
-        problems.push_back({"memory", "the process uses " + std::to_string(usage.memory >> 20) + " of its " +
-                                          std::to_string(limit >> 20) + " MiB of memory"});
+        problems.push_back({ProblemKind::memory, "the process uses " + std::to_string(usage.memory >> 20) + " of its " +
+                                                     std::to_string(limit >> 20) + " MiB of memory"});
     }
 }
 
 void check_members(const ClusterSnapshot &cluster, std::vector<Problem> &problems) {
     constexpr Nanos kSlowLink = 200 * kMillisecond;
     if (!cluster.other_cluster.empty()) {
-        problems.push_back({"split", "a second cluster runs beside this one; a packet came " + cluster.other_cluster});
+        problems.push_back(
+            {ProblemKind::split, "a second cluster runs beside this one; a packet came " + cluster.other_cluster});
     }
     if (!cluster.table_failure.empty()) {
-        problems.push_back({"store", cluster.table_failure});
+        problems.push_back({ProblemKind::store, cluster.table_failure});
     }
     std::vector<std::string> slow;
     Nanos longest = 0;
     for (const Member &member : cluster.members) {
         const auto link = cluster.links.find(member.uid());
         if (cluster.unreachable.contains(member.uid())) {
-            problems.push_back({"unreachable", member.node.address.text() + " is unreachable"});
+            problems.push_back({ProblemKind::unreachable, member.node.address.text() + " is unreachable"});
         } else if (link != cluster.links.end() && link->second.round_trip >= kSlowLink) {
             slow.push_back(member.node.address.text());
             longest = std::max(longest, link->second.round_trip);
         }
     }
     if (!slow.empty()) {
-        problems.push_back({"link", "the link to " + joined(slow, " and ") + " is slow: a round trip takes " +
-                                        std::to_string(longest / kMillisecond) + " ms"});
+        problems.push_back({ProblemKind::link, "the link to " + joined(slow, " and ") +
+                                                   " is slow: a round trip takes " +
+                                                   std::to_string(longest / kMillisecond) + " ms"});
     }
 }
 
@@ -81,9 +83,10 @@ void check_clock(const ClusterSnapshot &cluster, std::vector<Problem> &problems)
         }
         if (2 * differences.size() > cluster.links.size()) {
             const Nanos seconds = (std::ranges::min(differences) / kMillisecond + 500) / 1000;
-            problems.push_back({"clock", "the clock of the node is " + std::to_string(seconds) +
-                                             (sign > 0 ? " s behind" : " s ahead of") +
-                                             " the other members, so its reminders come at the wrong time; check NTP"});
+            problems.push_back(
+                {ProblemKind::clock, "the clock of the node is " + std::to_string(seconds) +
+                                         (sign > 0 ? " s behind" : " s ahead of") +
+                                         " the other members, so its reminders come at the wrong time; check NTP"});
         }
     }
 }
@@ -94,27 +97,30 @@ void check_types(System &system, std::vector<Problem> &problems) {
     for (const contract::Report &report : Contracts::of(system).reports()) {
         if (report.verdict == contract::Verdict::incompatible && types.size() < kMaxTypes &&
             types.insert(report.type).second) {
-            problems.push_back({"mismatch", "a type does not match: " + report.description, {}, 0, report.type});
+            problems.push_back(
+                {ProblemKind::mismatch, "a type does not match: " + report.description, {}, 0, report.type});
         }
     }
 }
 
 bool is_effect_of(const Problem &problem, const Problem &cause) {
-    const std::string &kind = problem.kind;
-    if (cause.kind == "store") {
-        return kind == "unready" || kind == "partition" || kind == "waits";
+    const ProblemKind kind = problem.kind;
+    if (cause.kind == ProblemKind::store) {
+        return kind == ProblemKind::unready || kind == ProblemKind::partition || kind == ProblemKind::waits;
     }
-    if (cause.kind == "throttled") {  // a handler that is stopped halfway looks busy
-        return kind == "hot" || kind == "backlog" || kind == "pool" || kind == "paused";
+    if (cause.kind == ProblemKind::throttled) {  // a handler that is stopped halfway looks busy
+        return kind == ProblemKind::hot || kind == ProblemKind::backlog || kind == ProblemKind::pool ||
+               kind == ProblemKind::paused;
     }
-    if (cause.kind == "split") {
-        return kind == "unready" || kind == "partition";
+    if (cause.kind == ProblemKind::split) {
+        return kind == ProblemKind::unready || kind == ProblemKind::partition;
     }
-    if (cause.kind == "asks" && kind == "lost") {
+    if (cause.kind == ProblemKind::asks && kind == ProblemKind::lost) {
         return problem.type == cause.type && problem.text.ends_with(code_name(Code::TIMEOUT));
     }
-    return kind == "waits" && problem.actor.group == cause.actor.group &&
-           (cause.kind == "asks" || cause.kind == "stuck" || cause.kind == "cycle" || cause.kind == "partition");
+    return kind == ProblemKind::waits && problem.actor.group == cause.actor.group &&
+           (cause.kind == ProblemKind::asks || cause.kind == ProblemKind::stuck || cause.kind == ProblemKind::cycle ||
+            cause.kind == ProblemKind::partition);
 }
 
 }  // namespace
@@ -122,9 +128,10 @@ bool is_effect_of(const Problem &problem, const Problem &cause) {
 // Without its database, a node has one line for that, and one for the asks to all its targets.
 void remove_effects(std::vector<Problem> &problems) {
     const std::vector<Problem> all = std::exchange(problems, {});
-    const bool lacks_store = std::ranges::count(all, "store", &Problem::kind) > 0;
+    const bool lacks_store = std::ranges::count(all, ProblemKind::store, &Problem::kind) > 0;
     for (const Problem &problem : all) {
-        const bool is_repeated = lacks_store && (problem.kind == "store" || problem.kind == "asks") &&
+        const bool is_repeated = lacks_store &&
+                                 (problem.kind == ProblemKind::store || problem.kind == ProblemKind::asks) &&
                                  std::ranges::count(problems, problem.kind, &Problem::kind) > 0;
         if (!is_repeated &&
             std::ranges::none_of(all, [&](const Problem &cause) { return is_effect_of(problem, cause); })) {
@@ -144,14 +151,14 @@ std::vector<Problem> find_problems(System &system, const Health &health, const C
     check_clock(cluster, problems);
     for (const PartitionsReport &each : partition_reports(system)) {
         if (!each.problem.empty()) {
-            problems.push_back({"partition", each.problem, {each.group, each.group, {}}, each.longest_wait});
+            problems.push_back({ProblemKind::partition, each.problem, {each.group, each.group, {}}, each.longest_wait});
         }
     }
     if (const Status ready = health.ready(); !ready.ok() && !health.starts_or_ends()) {
-        problems.push_back(
-            {"unready", "it gets no work: " + (cluster.joining.empty()
-                                                   ? ready.message()
-                                                   : "the node has not joined its cluster: " + cluster.joining)});
+        problems.push_back({ProblemKind::unready,
+                            "it gets no work: " + (cluster.joining.empty()
+                                                       ? ready.message()
+                                                       : "the node has not joined its cluster: " + cluster.joining)});
     }
     remove_effects(problems);
     return problems;

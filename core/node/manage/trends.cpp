@@ -33,9 +33,10 @@ void Trends::check_quota(const Reading &reading, std::vector<Problem> &problems)
     throttled_.add(last_.quota.cores > 0 ? (reading.quota.throttled - last_.quota.throttled) / elapsed_ms * 1000 : 0);
     if (const Nanos percent = std::min(throttled_.usual(), kSecond) * 100 / kSecond;
         percent >= 25 && reading.quota.cores > 0) {
-        problems.push_back({"throttled", "its CPU quota of " + std::to_string(std::lround(reading.quota.cores * 100)) +
-                                             " % of a core throttles the process in " + std::to_string(percent) +
-                                             " % of all periods; raise the CPU limit of its container"});
+        problems.push_back(
+            {ProblemKind::throttled, "its CPU quota of " + std::to_string(std::lround(reading.quota.cores * 100)) +
+                                         " % of a core throttles the process in " + std::to_string(percent) +
+                                         " % of all periods; raise the CPU limit of its container"});
     }
 }
 
@@ -50,7 +51,8 @@ void Trends::check_refusals(const Reading &reading) {
             note(what, {.last = reading.at,
                         .longest_pause = 15 * kSecond,
                         .needed = 20 * kSecond,
-                        .problem = {"refused", std::string("the node keeps refusing ") + what + "; its log says why"}});
+                        .problem = {ProblemKind::refused,
+                                    std::string("the node keeps refusing ") + what + "; its log says why"}});
         }
     }
 }
@@ -66,7 +68,7 @@ void Trends::check_growth(const Reading &reading, std::vector<Problem> &problems
             growth = {reading.at, group.actors, group.started, grows ? growth.periods + 1 : 0};
         }
         if (growth.periods >= 3) {
-            problems.push_back({"leak",
+            problems.push_back({ProblemKind::leak,
                                 group.name + " has grown to " + std::to_string(group.actors) +
                                     " actors, and most new ones never stop; for entities, set entities.passivate-after",
                                 {group.name, group.name, {}},
@@ -83,15 +85,15 @@ void Trends::update(Reading reading, std::vector<Problem> &problems) {
         if (const size_t mebibytes = bytes >> 20; mebibytes > 0) {
             note(peer.text(), {.last = reading.at,
                                .needed = 60 * kSecond,
-                               .problem = {"link", "the link to " + peer.text() + " is slow: " +
-                                                       std::to_string(mebibytes) + " MiB wait to be sent"}});
+                               .problem = {ProblemKind::link, "the link to " + peer.text() + " is slow: " +
+                                                                  std::to_string(mebibytes) + " MiB wait to be sent"}});
         }
     }
     for (const auto &[group, pool] : reading.pools) {
         if (pool.idle == 0 && pool.waiting > 0) {
             note(group, {.last = reading.at,
                          .needed = 300 * kSecond,
-                         .problem = {"pool",
+                         .problem = {ProblemKind::pool,
                                      "the pool " + group + " has no idle routee, and " + std::to_string(pool.waiting) +
                                          " messages wait",
                                      {group, group, {}}}});

@@ -205,7 +205,7 @@ void RemotingSink::connections_refused(const std::string &reason) {
 // A bad file does no harm until the next start, so its problem stays until the files are read again.
 static void note_key_problem(System &system, const std::string &text) {
     constexpr Nanos kYear = 365 * 86400 * kSecond;
-    system.monitor().note_problem("keys", "", {"keys", text}, text.empty() ? 0 : kYear);
+    system.monitor().note_problem("keys", "", {ProblemKind::keys, text}, text.empty() ? 0 : kYear);
 }
 
 void RemotingSink::identities_read(const Status &status) {

@@ -158,7 +158,7 @@ void AskWatch::judge(const Key &key, const Target &target, Nanos now, std::vecto
     const Evidence failed(target, &Counts::failed), declined(target, &Counts::declined);
     const Evidence waiting(target, &Counts::waiting);
     const uint64_t ended = std::max(Evidence(target, &Counts::ended).sum, Evidence(target, &Counts::handled).sum);
-    const auto add = [&](const char *kind, uint64_t count, uint64_t all, const std::string &what) {
+    const auto add = [&](ProblemKind kind, uint64_t count, uint64_t all, const std::string &what) {
         const char *type = system_.types().name(key.second);
         problems.push_back({kind,
                             std::to_string(count) + " of " + std::to_string(std::max(all, count)) + " asks to " +
@@ -172,7 +172,8 @@ void AskWatch::judge(const Key &key, const Target &target, Nanos now, std::vecto
                        (failed.sum > 1 && failed.sum == ended) || (failed.sum >= kMany && failed.ticks >= kSteadyTicks);
     const bool declines = declined.ticks >= kSteadyTicks && 10 * declined.sum >= 9 * ended;
     if ((fails && failed.lasts(now)) || (declines && declined.lasts(now))) {
-        return add(target.code == Code::TYPE_MISMATCH ? "mismatch" : "asks", failed.sum + declined.sum, ended,
+        return add(target.code == Code::TYPE_MISMATCH ? ProblemKind::mismatch : ProblemKind::asks,
+                   failed.sum + declined.sum, ended,
                    std::string("fail with ") + code_name(target.code) + ": " + printable(target.error));
     }
     // Asks that wait once, as while their actor moves, are not a problem.
@@ -181,7 +182,7 @@ void AskWatch::judge(const Key &key, const Target &target, Nanos now, std::vecto
     const bool is_steady = waiting.ticks >= 3 && waiting.span >= kSteadyTicks * kSecond && waiting.lasts(now);
     if ((is_steady && slow >= kFew && slow * kNoticeable >= ended + open) ||
         (open > 0 && target.longest_wait >= std::max(stuck_after_, kAskWindow))) {
-        add("waits", slow, ended + open,
+        add(ProblemKind::waits, slow, ended + open,
             "wait for " + std::to_string(slow_after_ / kSecond) + " s or more, " + target.place);
     }
 }

@@ -189,7 +189,7 @@ void WaitGraph::tick(std::vector<Problem> &problems) {
     size_t shown = 0;
     for (const auto &[actor, cycle] : cycles_) {
         if (cycle.is_first && shown++ < kMaxCycleProblems) {
-            problems.push_back({"cycle", cycle.text, cycle.actor, now - cycle.found});
+            problems.push_back({ProblemKind::cycle, cycle.text, cycle.actor, now - cycle.found});
         }
     }
 }

@@ -23,13 +23,13 @@ std::string describe_handler(const HandlerReport &handler) {
 
 // A handler that blocks is a cause, and one that awaits is mostly a victim. So those come first.
 static void find_stuck(MonitorReport &report, Nanos slow_after) {
-    constexpr int kMaxOfGroup = 3;
-    std::map<std::string, int> named;
+    std::map<std::string, size_t> named;
     for (const bool waits : {false, true}) {
         for (const HandlerReport &handler : report.handlers) {
-            if (handler.waits == waits && handler.age >= slow_after && ++named[handler.id.group] <= kMaxOfGroup) {
-                report.problems.push_back({"stuck", handler.id.text() + " " + describe_handler(handler), handler.id,
-                                           handler.age, handler.type, handler.trace, handler.stack});
+            if (handler.waits == waits && handler.age >= slow_after &&
+                ++named[handler.id.group] <= kMaxProblemsOfGroup) {
+                report.problems.push_back({ProblemKind::stuck, handler.id.text() + " " + describe_handler(handler),
+                                           handler.id, handler.age, handler.type, handler.trace, handler.stack});
             }
         }
     }
@@ -48,13 +48,13 @@ static void find_overload(MonitorReport &report, const ActorReport &actor, const
     // An actor that cannot keep up handles a smaller share than it gets.
     const bool has_most_waiting = is_behind && 2 * actor.waiting > group.waiting;
     if (group.actors >= kLeastActors && actor.busy >= kHotBusy && (share >= kHotShare || has_most_waiting)) {
-        report.problems.push_back({"hot",
+        report.problems.push_back({ProblemKind::hot,
                                    actor.id.text() + " handles " + percent_text(share) + " of the messages of " +
                                        std::to_string(group.actors) + " actors, is busy " + percent_text(actor.busy) +
                                        " of the time" + waiting_text(actor.waiting),
                                    actor.id, actor.backlog_age});
     } else if (is_behind) {
-        report.problems.push_back({"backlog",
+        report.problems.push_back({ProblemKind::backlog,
                                    actor.id.text() + " handles " +
                                        std::to_string(static_cast<int64_t>(actor.message_rate)) + " messages a second" +
                                        waiting_text(actor.waiting),

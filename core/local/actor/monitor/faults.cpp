@@ -69,7 +69,6 @@ void Faults::add_lost(Code cause, std::string_view target, const std::string &ty
 
 void Faults::add_note(const char *source, const std::string &subject, Note note) {
     constexpr size_t kMaxGroups = 10;
-    constexpr size_t kMaxOfGroup = 3;
     const std::lock_guard lock(mutex_);
     std::map<std::string, Note> &notes = notes_[source];
     std::erase_if(notes, [&](const auto &each) { return each.second.until <= note.at || each.first == subject; });
@@ -77,7 +76,8 @@ void Faults::add_note(const char *source, const std::string &subject, Note note)
     for (const auto &[other_subject, other] : notes) {
         ++of_group[other.problem.actor.group];
     }
-    if (++of_group[note.problem.actor.group] <= kMaxOfGroup && of_group.size() <= kMaxGroups && note.until > note.at) {
+    if (++of_group[note.problem.actor.group] <= kMaxProblemsOfGroup && of_group.size() <= kMaxGroups &&
+        note.until > note.at) {
         notes.emplace(subject, std::move(note));
     }
 }
@@ -93,7 +93,7 @@ void Faults::report(Nanos now, MonitorReport &into) const {
     }
     for (const auto &[group, failures] : failures_) {
         if (const Burst &burst = failures.burst; burst.is_problem(now)) {
-            into.problems.push_back({"failures",
+            into.problems.push_back({ProblemKind::failures,
                                      "the handlers of " + group + " have failed " + std::to_string(burst.count) +
                                          " times, last in " + failures.actor.text() + ": " + failures.text,
                                      failures.actor, now - burst.first});
@@ -107,9 +107,9 @@ void Faults::report(Nanos now, MonitorReport &into) const {
         const bool is_full = report.cause == Code::MAILBOX_FULL;
         const std::string messages = std::to_string(lost.burst.count) + " messages " + report.type;
         into.problems.push_back(
-            {is_full                               ? "full"
-             : report.cause == Code::TYPE_MISMATCH ? "mismatch"
-                                                   : "lost",
+            {is_full                               ? ProblemKind::full
+             : report.cause == Code::TYPE_MISMATCH ? ProblemKind::mismatch
+                                                   : ProblemKind::lost,
              is_full ? "the mailbox of " + report.target + " is full, and has refused " + messages
                      : messages + " to " + report.target + " were not delivered: " + code_name(report.cause),
              {report.target, {}, {}},

@@ -41,7 +41,7 @@ template <typename Item> void keep_first(std::vector<Item> &items, size_t most) 
 void add_ages_of_stuck(MonitorReport &report) {
     for (const Problem &problem : report.problems) {
         const auto group = std::ranges::find(report.groups, problem.actor.group, &GroupReport::name);
-        if (problem.kind == "stuck" && group != report.groups.end()) {
+        if (problem.kind == ProblemKind::stuck && group != report.groups.end()) {
             group->oldest_handler = std::max(group->oldest_handler, problem.age);
         }
     }
@@ -318,7 +318,7 @@ void ActorMonitor::tick() {
     diagnose(report, slow_after_);
     faults_.report(now, report);
     if (last_pause_ > 0 && now - last_pause_at_ < kPauseIsShown) {
-        report.problems.push_back({"paused",
+        report.problems.push_back({ProblemKind::paused,
                                    "the process has not run for " + std::to_string(last_pause_ / kSecond) + " s",
                                    {},
                                    now - last_pause_at_});

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/base/clock.h"
+#include "core/base/problem_kind.h"
 #include "core/base/status.h"
 
 namespace motet {
@@ -77,9 +78,12 @@ struct LostReport {
     int64_t last_ms = 0;
 };
 
+// The most problems that one source lists for a group of actors, so that one group cannot hide the others.
+constexpr size_t kMaxProblemsOfGroup = 3;
+
 // Something that an operator should look at.
 struct Problem {
-    std::string kind;  // one word, such as "stuck"; core/node/manage/problem_kinds.h lists them
+    ProblemKind kind = ProblemKind::unready;
     std::string text;  // one sentence, without the node
     ActorId actor = {};
     Nanos age = 0;

@@ -196,13 +196,13 @@ TEST(WorkerProblems, ManyLargeOnesFitIntoTheChannel) {
     Channel parent;
     Channel worker;
     ASSERT_TRUE(Channel::open(parent, worker).ok());
-    ASSERT_TRUE(
-        worker.send(pack_problems(std::vector<Problem>(10, {"stuck", large, {}, kSecond, large, large, large}))));
-    EXPECT_EQ(unpack_problems(parent.receive().value(), {}).size(), kMaxWorkerProblems);
+    ASSERT_TRUE(worker.send(
+        pack_problems(std::vector<Problem>(10, {ProblemKind::stuck, large, {}, kSecond, large, large, large}))));
+    EXPECT_EQ(unpack_problems(parent.receive().value(), {}).size(), kMaxProblemsOfGroup);
 }
 
 TEST(WorkerProblems, OtherKindsAndIncompleteOnesAreLeftOut) {
-    EXPECT_EQ(pack_problems({{"paused", "text"}}), pack_problems({}));
+    EXPECT_EQ(pack_problems({{ProblemKind::paused, "text"}}), pack_problems({}));
     EXPECT_TRUE(unpack_problems({"problems", "unreachable", "text", "1", "", "", "", "stuck", "text"}, {}).empty());
 }
 

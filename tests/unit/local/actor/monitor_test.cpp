@@ -12,7 +12,7 @@ namespace {
 std::vector<std::string> kinds_of(const MonitorReport &report) {
     std::vector<std::string> kinds;
     for (const Problem &problem : report.problems) {
-        kinds.push_back(problem.kind);
+        kinds.emplace_back(traits_of(problem.kind).name);
     }
     return kinds;
 }
@@ -62,7 +62,7 @@ TEST(Faults, ManyNotesOfOneGroupDoNotHideAnother) {
         for (int worker = 0; worker < 50; ++worker) {
             const std::string group = "/user/pool" + std::to_string(pool);
             const ActorId id{group + "/" + std::to_string(worker), group, {}};
-            faults.add_note("workers", id.path, {{"sick", "it fails", id}, kSecond, 30 * kSecond});
+            faults.add_note("workers", id.path, {{ProblemKind::sick, "it fails", id}, kSecond, 30 * kSecond});
         }
     }
     MonitorReport report;

@@ -361,8 +361,8 @@ TEST_F(Incident, DescriptorsAndMemoryAreNamedBeforeTheyAreGone) {
         return find_problems(system(1), nodes[1]->health(), {}, {}, usage);
     };
     EXPECT_TRUE(found({.memory = memory_limit() / 2, .files = 800, .file_limit = 1024}).empty());
-    EXPECT_EQ(found({.files = 900, .file_limit = 1024}).at(0).kind, "files");
-    EXPECT_EQ(found({.memory = memory_limit() - 1}).at(0).kind, "memory");
+    EXPECT_EQ(found({.files = 900, .file_limit = 1024}).at(0).kind, ProblemKind::files);
+    EXPECT_EQ(found({.memory = memory_limit() - 1}).at(0).kind, ProblemKind::memory);
 }
 
 TEST(Trends, AQuotaThatThrottlesIsBlamedInsteadOfAKey) {
@@ -387,11 +387,11 @@ TEST(Trends, AQuotaThatThrottlesIsBlamedInsteadOfAKey) {
             for (int second = 1; second < 10; ++second) {
                 write(folder + std::string("cpu.stat"),
                       "nr_periods 900\nnr_throttled " + std::to_string(second * each_second));
-                problems = {{"hot", "a key"}};
+                problems = {{ProblemKind::hot, "a key"}};
                 trends.update({second * kSecond, cpu_quota(root)}, problems);
             }
             remove_effects(problems);
-            EXPECT_EQ(problems.at(0).kind, each_second == 1 ? "hot" : "throttled") << line;
+            EXPECT_EQ(problems.at(0).kind, each_second == 1 ? ProblemKind::hot : ProblemKind::throttled) << line;
         }
         std::filesystem::remove_all(root);
     }
@@ -410,7 +410,7 @@ TEST(Trends, OnlyWhatLastsIsAProblem) {
                        .groups = {{"/user/leaking", count, second}, {"/user/passivating", count, 9 * second}}},
                       problems);
         for (const Problem &problem : problems) {
-            first_seen.try_emplace(problem.kind + problem.actor.group, second);
+            first_seen.try_emplace(std::string(traits_of(problem.kind).name) + problem.actor.group, second);
         }
     }
     EXPECT_EQ(first_seen,

@@ -19,7 +19,7 @@ std::string part_with(std::vector<Problem> problems, std::vector<PartitionsRepor
 
 TEST(ConsoleSnapshot, APartIsBoundedAndKeepsItsFirstProblem) {
     const std::string part =
-        part_with(std::vector<Problem>(100, {.kind = "stuck", .stack = std::string(9000, '\xff')}));
+        part_with(std::vector<Problem>(100, {.kind = ProblemKind::stuck, .stack = std::string(9000, '\xff')}));
     EXPECT_LE(part.size(), kLargestPart);
     EXPECT_EQ(nlohmann::json::parse(part)["problems"][0]["kind"], "stuck");
 }
@@ -44,9 +44,9 @@ TEST(ConsoleSnapshot, OnlyKnownFieldsOfOtherNodesAreKept) {
 
 TEST(ConsoleSnapshot, TheMostSeriousProblemOfTheClusterComesFirst) {
     const nlohmann::json problems =
-        snapshot_of({{.address = "a", .part = part_with({{"hot", "x"}})},
-                     {.address = "b", .part = part_with({{"stuck", "y"}})},
-                     {.address = "c", .silence = kSecond, .part = part_with({{"stuck", "long ago"}})},
+        snapshot_of({{.address = "a", .part = part_with({{ProblemKind::hot, "x"}})},
+                     {.address = "b", .part = part_with({{ProblemKind::stuck, "y"}})},
+                     {.address = "c", .silence = kSecond, .part = part_with({{ProblemKind::stuck, "long ago"}})},
                      {.address = "d", .is_reachable = false}})["problems"];
     std::vector<std::string> found;
     for (const nlohmann::json &problem : problems) {
@@ -58,12 +58,12 @@ TEST(ConsoleSnapshot, TheMostSeriousProblemOfTheClusterComesFirst) {
 TEST(ConsoleSnapshot, AFloodOfOneKindHidesNoOtherAndEqualProblemsAreOneLine) {
     std::vector<Problem> many;
     for (int i = 0; i < 30; ++i) {
-        many.push_back({"stuck", "key" + std::to_string(i) + " for 11 s"});
+        many.push_back({ProblemKind::stuck, "key" + std::to_string(i) + " for 11 s"});
     }
-    many.push_back({"asks", "they fail"});
+    many.push_back({ProblemKind::asks, "they fail"});
     const nlohmann::json problems =
         snapshot_of({{.address = "a", .part = part_with(many)},
-                     {.address = "b", .part = part_with({{"stuck", "key1 for 12 s"}})},
+                     {.address = "b", .part = part_with({{ProblemKind::stuck, "key1 for 12 s"}})},
                      {.address = "c", .status = "exiting", .is_reachable = false}})["problems"];
     ASSERT_EQ(problems.size(), 20u);
     EXPECT_EQ(problems[0]["nodes"].dump() + problems[1]["nodes"].dump(), R"(["a"]["a","b"])");

@@ -30,7 +30,7 @@ Ptr<Cell> spawn_waiting(System &system, const std::string &name, const std::stri
 std::vector<std::string> cycles_in(System &system) {
     std::vector<std::string> texts;
     for (const Problem &problem : system.monitor().report().problems) {
-        if (problem.kind == "cycle") {
+        if (problem.kind == ProblemKind::cycle) {
             texts.push_back(problem.actor.path + ": " + problem.text);
         }
     }
