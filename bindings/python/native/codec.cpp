@@ -5,6 +5,7 @@
 // error, the caller converts the whole message again with the forms alone, because they can name the place.
 #include <bit>
 #include <cstdint>
+#include <msgpack/pack.hpp>
 #include <new>
 #include <string>
 #include <string_view>
@@ -69,9 +70,9 @@ std::string_view bytes_of(PyObject *bytes) {
 // of lists and maps around a value.
 class Writer {
   public:
-    explicit Writer(PyObject *extension) : extension_(extension) { bytes_.reserve(256); }
+    explicit Writer(PyObject *extension) : extension_(extension) { output_.bytes.reserve(256); }
 
-    const std::string &bytes() const { return bytes_; }
+    const std::string &bytes() const { return output_.bytes; }
 
     bool write(PyObject *value, PyObject *layout, int depth) {
         PyObject *parts = PyTuple_GetItem(layout, kParts);
@@ -86,11 +87,17 @@ class Writer {
     }
 
   private:
+    struct Output {
+        std::string bytes;
+        void write(const char *data, size_t size) { bytes.append(data, size); }
+    };
+    using Packer = msgpack::packer<Output>;
+
     static bool is_sequence(PyObject *value) { return PyList_CheckExact(value) || PyTuple_CheckExact(value); }
 
     bool write_fields(PyObject *value, PyObject *parts, int depth) {
         const Py_ssize_t end = PyList_Size(parts);
-        bool is_written = open(kFixMap, kMap16, end - 1, depth);
+        bool is_written = open_map(end - 1, depth);
         for (Py_ssize_t i = 1; is_written && i < end; ++i) {
             PyObject *field = PyList_GetItem(parts, i);
             const Object item(PyObject_GetAttr(value, PyTuple_GetItem(field, kAttribute)));
@@ -104,7 +111,7 @@ class Writer {
     bool write_items(PyObject *items, PyObject *layout, int depth) {
         const Py_ssize_t size = PyObject_Size(items);
         const auto item_at = PyList_CheckExact(items) ? PyList_GetItem : PyTuple_GetItem;
-        bool is_written = open(kFixArray, kArray16, size, depth);
+        bool is_written = open_list(size, depth);
         for (Py_ssize_t i = 0; is_written && i < size; ++i) {
             const Object item = Object::share(item_at(items, i));
             is_written = item && (layout ? write(item.get(), layout, depth + 1) : write_plain(item.get(), depth + 1));
@@ -114,7 +121,7 @@ class Writer {
 
     bool write_entries(PyObject *map, int depth) {
         Py_ssize_t left = PyDict_Size(map);
-        bool is_written = open(kFixMap, kMap16, left, depth);
+        bool is_written = open_map(left, depth);
         PyObject *key, *item;
         for (Py_ssize_t position = 0; is_written && PyDict_Next(map, &position, &key, &item); --left) {
             const Object held[] = {Object::share(key), Object::share(item)};
@@ -131,13 +138,14 @@ class Writer {
             return write_integer(value);
         }
         if (PyFloat_CheckExact(value)) {
-            return put(kFloat64, std::bit_cast<uint64_t>(PyFloat_AsDouble(value)), 8);
+            return write_float(PyFloat_AsDouble(value));
         }
         if (value == Py_None || PyBool_Check(value)) {
-            return put(value == Py_None ? kNil : value == Py_True ? kTrue : kFalse);
+            value == Py_None ? packer_.pack_nil() : value == Py_True ? packer_.pack_true() : packer_.pack_false();
+            return true;
         }
         if (PyBytes_CheckExact(value)) {
-            return put_size(kBinary8, bytes_of(value).size()) && append(bytes_of(value));
+            return write_bytes(bytes_of(value), &Packer::pack_bin);
         }
         if (is_sequence(value)) {
             return write_items(value, nullptr, depth);
@@ -145,75 +153,58 @@ class Writer {
         return PyDict_CheckExact(value) ? write_entries(value, depth) : write_extension(value);
     }
 
-    bool write_text(PyObject *value) {
-        const std::string_view text = utf8_of(value);
-        return text.data() && (text.size() < 32 ? put(kFixText + text.size()) : put_size(kText8, text.size())) &&
-               append(text);
+    bool write_text(PyObject *value) { return write_bytes(utf8_of(value), &Packer::pack_str); }
+
+    bool write_bytes(std::string_view bytes, Packer &(Packer::*pack_head)(uint32_t)) {
+        if (!bytes.data() || bytes.size() > UINT32_MAX) {
+            return false;
+        }
+        (packer_.*pack_head)(static_cast<uint32_t>(bytes.size()));
+        output_.bytes += bytes;
+        return true;
     }
 
     bool write_integer(PyObject *value) {
         int overflow = 0;
         const int64_t number = PyLong_AsLongLongAndOverflow(value, &overflow);
-        if (overflow != 0) {
-            const uint64_t large = PyLong_AsUnsignedLongLong(value);
-            return !PyErr_Occurred() && put(kUnsigned8 + 3, large, 8);
-        }
-        const auto bits = static_cast<uint64_t>(number);
-        if (number >= -32 && number < 128) {
-            return put(bits);
-        }
-        const unsigned width = width_of(number < 0 ? ~bits << 1 : bits);  // the sign needs a bit too
-        return put((number < 0 ? kSigned8 : kUnsigned8) + width, bits, 1u << width);
+        overflow == 0 ? packer_.pack_int64(number) : packer_.pack_uint64(PyLong_AsUnsignedLongLong(value));
+        return overflow == 0 || !PyErr_Occurred();
+    }
+
+    // pack_double() would write 1.0 as an integer; see findings/msgpack_cxx_writes_whole_doubles_as_integers.sh.
+    bool write_float(double value) {
+        const size_t head = output_.bytes.size();
+        packer_.pack_fix_uint64(std::bit_cast<uint64_t>(value));
+        output_.bytes[head] = static_cast<char>(kFloat64);
+        return true;
     }
 
     bool write_extension(PyObject *value) {
         const Object pair = call(extension_, value);
         int code = 0;
         PyObject *data = nullptr;
-        if (!pair || pair.get() == Py_None || !PyArg_ParseTuple(pair.get(), "iS", &code, &data)) {
+        if (!pair || pair.get() == Py_None || !PyArg_ParseTuple(pair.get(), "iS", &code, &data) ||
+            bytes_of(data).size() > UINT32_MAX) {
             return false;
         }
-        const size_t size = bytes_of(data).size();
-        const bool is_fixed = size <= 16 && std::has_single_bit(size);
-        return (is_fixed ? put(kFixExtension1 + std::countr_zero(size)) : put_size(kExtension8, size)) &&
-               put(static_cast<uint8_t>(code)) && append(bytes_of(data));
-    }
-
-    // Returns 0 to 3, for a number that needs 1, 2, 4 or 8 bytes.
-    static unsigned width_of(uint64_t number) {
-        return (number > UINT8_MAX) + (number > UINT16_MAX) + (number > UINT32_MAX);
-    }
-
-    // Begins a list or a map.
-    bool open(Head fixed, Head wide, Py_ssize_t count, int depth) {
-        const auto size = static_cast<uint64_t>(count);
-        return depth < kMostDepth && size <= UINT32_MAX &&
-               (size < 16            ? put(fixed + size)
-                : size <= UINT16_MAX ? put(wide, size, 2)
-                                     : put(wide + 1, size, 4));
-    }
-
-    bool put_size(Head narrowest, uint64_t size) {
-        const unsigned width = width_of(size);
-        return size <= UINT32_MAX && put(narrowest + width, size, 1u << width);
-    }
-
-    // Writes one byte, and then the last bytes of a number, the highest first.
-    bool put(uint64_t head, uint64_t number = 0, unsigned count = 0) {
-        char bytes[9] = {static_cast<char>(head)};
-        for (unsigned i = count; i > 0; --i, number >>= 8) {
-            bytes[i] = static_cast<char>(number);
-        }
-        return append({bytes, count + 1});
-    }
-
-    bool append(std::string_view more) {
-        bytes_.append(more);
+        packer_.pack_ext(bytes_of(data).size(), static_cast<int8_t>(code));
+        output_.bytes += bytes_of(data);
         return true;
     }
 
+    bool open_list(Py_ssize_t count, int depth) {
+        packer_.pack_array(static_cast<uint32_t>(count));
+        return depth < kMostDepth && count <= UINT32_MAX;
+    }
+
+    bool open_map(Py_ssize_t count, int depth) {
+        packer_.pack_map(static_cast<uint32_t>(count));
+        return depth < kMostDepth && count <= UINT32_MAX;
+    }
+
     PyObject *extension_;
-    std::string bytes_;
+    Output output_;
+    Packer packer_{output_};
 };
 
 // Whether two names are equal without case, '_' and '-'.
