@@ -142,24 +142,9 @@ func (s *System) open(message any) (number int, value any, err error) {
 		return raw.TYPE_FAILURE, failure{Code: message.Code, Message: message.Message}, nil
 	case Identify:
 		return raw.TYPE_IDENTIFY, message.Correlation, nil
-	case Broadcast:
-		value, err = s.wrap(message.Message, map[string]any{})
-		return raw.TYPE_BROADCAST, value, err
-	case Post:
-		value, err = s.wrap(message.Message, map[string]any{"id": message.Id, "wants_reply": message.WantsReply})
-		return raw.TYPE_POST, value, err
-	case PutEntry:
-		fields := map[string]any{"key": message.Key, "ephemeral": message.Ephemeral}
-		if message.Value != nil {
-			fields, err = s.wrap(message.Value, fields)
-		}
-		return raw.TYPE_PUT_ENTRY, fields, err
-	case ChildEnvelope:
-		value, err = s.wrap(message.Message, map[string]any{"key": message.Key, "path": message.Path})
-		return raw.TYPE_CHILD_ENVELOPE, value, err
-	case ConsistentHashableEnvelope:
-		value, err = s.wrap(message.Message, map[string]any{"key": message.Key})
-		return raw.TYPE_CONSISTENT_HASHABLE_ENVELOPE, value, err
+	}
+	if number, fields, err := s.openWrapper(message); number != 0 {
+		return number, fields, err
 	}
 	pointer := reflect.ValueOf(message)
 	if pointer.Kind() == reflect.Pointer && pointer.IsNil() {

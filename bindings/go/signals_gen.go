@@ -30,6 +30,30 @@ type Member struct {
 	MotetVersion string `msgpack:"motet_version"`
 }
 
+// openWrapper does the work of open for the messages that contain another one. It returns the number 0 for all others.
+func (s *System) openWrapper(message any) (number int, fields map[string]any, err error) {
+	switch message := message.(type) {
+	case Broadcast:
+		number, fields = raw.TYPE_BROADCAST, map[string]any{}
+		fields, err = s.wrap(message.Message, fields)
+	case ConsistentHashableEnvelope:
+		number, fields = raw.TYPE_CONSISTENT_HASHABLE_ENVELOPE, map[string]any{"key": message.Key}
+		fields, err = s.wrap(message.Message, fields)
+	case PutEntry:
+		number, fields = raw.TYPE_PUT_ENTRY, map[string]any{"key": message.Key, "ephemeral": message.Ephemeral}
+		if message.Value != nil {
+			fields, err = s.wrap(message.Value, fields)
+		}
+	case ChildEnvelope:
+		number, fields = raw.TYPE_CHILD_ENVELOPE, map[string]any{"key": message.Key, "path": message.Path}
+		fields, err = s.wrap(message.Message, fields)
+	case Post:
+		number, fields = raw.TYPE_POST, map[string]any{"id": message.Id, "wants_reply": message.WantsReply}
+		fields, err = s.wrap(message.Message, fields)
+	}
+	return number, fields, err
+}
+
 // HasRole returns whether the member has a role.
 func (m Member) HasRole(role string) bool {
 	for _, own := range m.Roles {

@@ -85,6 +85,16 @@ def mapping(rows):
     return go_columns([(f"{key}:", f"{value},") for key, value in rows])
 
 
+def wrapper(message, number):
+    """The case of openWrapper() for one message."""
+    inner = next(field for field in message.fields if field.type in types.INNER)
+    others = ", ".join(f'"{field.name}": message.{camel(field.name)}' for field in message.fields if field is not inner)
+    wrapping = f"\t\tfields, err = s.wrap(message.{camel(inner.name)}, fields)\n"
+    if inner.type == "optional_message":
+        wrapping = f"\t\tif message.{camel(inner.name)} != nil {{\n\t{wrapping}\t\t}}\n"
+    return f"\tcase {message.name}:\n\t\tnumber, fields = {number}, map[string]any{{{others}}}\n{wrapping}"
+
+
 def source(messages, structs):
     # A Failure is an *Error, and hooks are methods of an actor.
     messages = [
@@ -104,6 +114,11 @@ def source(messages, structs):
     markers = aligned(
         [(f"func ({message.name}) clusterEvent()", "{}") for message in messages if message.module == "cluster"]
     )
+    wrappers = "".join(
+        wrapper(message, number[message.name])
+        for message in messages
+        if message.is_sent and any(field.type in types.INNER for field in message.fields)
+    )
     return f"""// Code {mark("the tables of the modules in core").split(";")[0]}. DO NOT EDIT.
 
 package motet
@@ -116,6 +131,13 @@ import (
 )
 
 {struct("Member", "Member is a node of the cluster.", structs["Member"].fields)}
+// openWrapper does the work of open for the messages that contain another one. It returns the number 0 for all others.
+func (s *System) openWrapper(message any) (number int, fields map[string]any, err error) {{
+	switch message := message.(type) {{
+{wrappers}	}}
+	return number, fields, err
+}}
+
 // HasRole returns whether the member has a role.
 func (m Member) HasRole(role string) bool {{
 	for _, own := range m.Roles {{

@@ -200,6 +200,21 @@ def class_of(message):
     return f"{package(message.namespace)}.{message.name}" if message.namespace else message.name
 
 
+def spelled(message):
+    """The case of SignalTable.fieldsOf() for one message."""
+    lines = []
+    for field in message.fields:
+        value = f"each.{component(field.name)}()"
+        if field.type == "optional_message":
+            lines.append(f"if ({value} != null) fields.putAll(wrap.apply({value}));")
+        elif field.type == "message":
+            lines.append(f"fields.putAll(wrap.apply({value}));")
+        else:
+            lines.append(f'fields.put("{field.name}", {value});')
+    body = "".join(f"            {line}\n" for line in lines)
+    return f"if (message instanceof {class_of(message)} each) {{\n{body}        }} else "
+
+
 def table(messages):
     def entries(rows):
         return ",\n".join(f"            Map.entry({key}, {value})" for key, value in rows)
@@ -211,10 +226,17 @@ def table(messages):
         if message.group not in ("command", "request")
     )
     sent = entries((f"{class_of(message)}.class", number[message.name]) for message in messages if message.is_sent)
+    cases = "".join(
+        spelled(message)
+        for message in messages
+        if message.is_sent and any(field.type in types.INNER or "_" in field.name for field in message.fields)
+    )
     return f"""package dev.motet;
 
 import dev.motet.internal.ffi.Motet;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Function;
 
 // {MARK}.
 
@@ -229,6 +251,20 @@ final class SignalTable {{
 {sent});
 
     private SignalTable() {{}}
+
+    /**
+     * Returns the payload of a message whose keys are not the components of its record, and null for all others.
+     * Unlike a program, the engine reads a key only in its own spelling.
+     *
+     * @param wrap returns the keys that stand for a message inside this one
+     */
+    static Map<String, Object> fieldsOf(Object message, Function<Object, Map<String, Object>> wrap) {{
+        Map<String, Object> fields = new HashMap<>();
+        {cases}{{
+            return null;
+        }}
+        return fields;
+    }}
 }}
 """
 

@@ -4,11 +4,6 @@ import dev.motet.Declarations.Declaration;
 import dev.motet.internal.ffi.Motet;
 import dev.motet.map.Entries;
 import dev.motet.map.Entry;
-import dev.motet.map.PutEntry;
-import dev.motet.partition.ChildEnvelope;
-import dev.motet.router.Broadcast;
-import dev.motet.router.ConsistentHashableEnvelope;
-import dev.motet.store.ListKeys;
 import dev.motet.store.Post;
 import dev.motet.store.PostFailed;
 import java.util.HashMap;
@@ -164,34 +159,11 @@ final class Types {
         if (message instanceof Identify identify) {
             return Encoder.encode(identify.correlation());
         }
-        if (message instanceof Broadcast broadcast) {
-            return Encoder.encode(wrapped(broadcast.message()));
-        }
-        if (message instanceof ConsistentHashableEnvelope envelope) {
-            Map<String, Object> fields = wrapped(envelope.message());
-            fields.put("key", envelope.key());
-            return Encoder.encode(fields);
-        }
-        if (message instanceof ChildEnvelope envelope) {
-            Map<String, Object> fields = wrapped(envelope.message());
-            fields.put("key", envelope.key());
-            fields.put("path", envelope.path());
-            return Encoder.encode(fields);
-        }
         if (message instanceof Post post) {
-            Map<String, Object> fields = wrapped(post.message());
-            fields.put("id", Objects.requireNonNull(post.id(), "the id of a post; use an empty one for none"));
-            fields.put("wants_reply", post.wantsReply());
-            return Encoder.encode(fields);
+            Objects.requireNonNull(post.id(), "the id of a post; use an empty one for none");
         }
-        if (message instanceof ListKeys list) { // unlike a program, the engine reads a key only in its own spelling
-            return Encoder.encode(
-                    Map.of("prefix", list.prefix(), "page_token", list.pageToken(), "limit", list.limit()));
-        }
-        if (message instanceof PutEntry put) {
-            Map<String, Object> fields = put.value() == null ? new HashMap<>() : wrapped(put.value());
-            fields.put("key", put.key());
-            fields.put("ephemeral", put.ephemeral());
+        Map<String, Object> fields = SignalTable.fieldsOf(message, this::wrapped);
+        if (fields != null) {
             return Encoder.encode(fields);
         }
         return message.getClass().getRecordComponents().length == 0 ? NOTHING : Encoder.encode(message);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.motet.internal.ffi.Motet;
+import dev.motet.router.ReplaceWorkers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,5 +73,12 @@ class SignalsTest {
         }
         assertTrue(count >= 60, "only " + count + " vectors");
         assertEquals(null, SignalTypes.read(Motet.TYPE_FIRST_USER - 1, new byte[0], null, path -> null));
+    }
+
+    @Test
+    void aKeyOfSeveralWordsIsSentInTheSpellingOfTheEngine() {
+        assertEquals(
+                Map.of("command", List.of(), "environment", Map.of(), "one_at_a_time", true),
+                SignalTable.fieldsOf(new ReplaceWorkers(List.of(), Map.of(), true), null));
     }
 }
