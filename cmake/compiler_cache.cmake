@@ -1,6 +1,5 @@
-# Compiles through ccache where there is one. Clones in other folders share what it has kept, except for units of many sources,
-# which name those by their full paths. In its depend mode, ccache learns the headers from the compiler; otherwise each miss would
-# also run the preprocessor.
+# Compiles through ccache where there is one. Clones in other folders share what it has kept. In its depend mode, ccache learns
+# the headers from the compiler; otherwise each miss would also run the preprocessor.
 # A build folder keeps its first choice. If ccache were taken up when it appears later, as it does between scripts/demo and
 # scripts/test, every command would change, and Ninja would compile the whole engine again.
 if(NOT DEFINED MOTET_CCACHE)

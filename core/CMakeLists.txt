@@ -6,21 +6,17 @@ target_include_directories(motet_core PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(motet_core PUBLIC Threads::Threads PRIVATE motet_warnings motet_msgpack PkgConfig::libzmq PkgConfig::libsodium spdlog::spdlog nlohmann_json::nlohmann_json motet_toml resolv
     PkgConfig::sqlite3 cctz::cctz motet_libpq)
 
-# One unit for each of the eight folders.
-set_target_properties(motet_core PROPERTIES UNITY_BUILD ${MOTET_UNITY} UNITY_BUILD_MODE GROUP)
-foreach(source ${core_sources})
-    string(REGEX MATCH "^[a-z]+" folder ${source})
-    set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${folder})
-endforeach()
-
-# The simulations spend more than half of their time in these two units.
-foreach(folder cluster local)
-    set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/motet_core.dir/Unity/unity_${folder}_cxx.cxx
-        PROPERTIES COMPILE_FLAGS "${more_inlining}")
-endforeach()
-
 # toml++ asks whether a character that is not ASCII is a space by a function that reaches an unreachable place for most of
 # them; what it answers then leads to an error in any case.
 if(MOTET_SANITIZE MATCHES "undefined")
     set_source_files_properties(base/config/file.cpp PROPERTIES COMPILE_OPTIONS -fno-sanitize=unreachable)
+endif()
+
+motet_unity(motet_core BY_FOLDER)
+
+# The simulations spend more than half of their time in these two folders.
+get_target_property(hot_units motet_core SOURCES)
+list(FILTER hot_units INCLUDE REGEX "/units/(cluster|local)_")
+if(hot_units)
+    set_source_files_properties(${hot_units} PROPERTIES COMPILE_FLAGS "${more_inlining}")
 endif()

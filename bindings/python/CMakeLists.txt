@@ -95,7 +95,8 @@ if(MOTET_TESTS)
         add_test(NAME python/${name} COMMAND ${Python3_EXECUTABLE} -m pytest -q -p no:cacheprovider ${file})
         # The tests use no plugin of pytest, and loading those that happen to be installed takes a quarter of each start.
         set_tests_properties(python/${name} PROPERTIES TIMEOUT 600 COST 10
-            ENVIRONMENT "PYTHONPATH=${path};PYTHONDONTWRITEBYTECODE=1;PYTEST_DISABLE_PLUGIN_AUTOLOAD=1;MOTET_TEST_BUILD=${CMAKE_BINARY_DIR}")
+            ENVIRONMENT "PYTHONPATH=${path};PYTHONDONTWRITEBYTECODE=1;PYTEST_DISABLE_PLUGIN_AUTOLOAD=1")
     endforeach()
+    set_property(TEST python/install APPEND PROPERTY ENVIRONMENT MOTET_TEST_BUILD=${CMAKE_BINARY_DIR})
     set_tests_properties(python/install python/typing PROPERTIES LABELS extended)
 endif()
