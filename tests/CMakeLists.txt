@@ -68,14 +68,17 @@ endforeach()
 target_link_libraries(test_capi PRIVATE motet_capi test_allocations)
 target_link_options(test_capi PRIVATE -Wl,--wrap=_ZN5motet14allocate_blockEm -Wl,--wrap=_ZN5motet22allocate_counted_blockEm)
 
-# The stores of durable actors. All tests of PostgreSQL share one server.
+# The stores of durable actors. The gate has their contract and the table of members on PostgreSQL too; those tests share
+# one server.
 file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/unit/store/*.cpp)
 add_unit_tests(test_store ${sources})
 target_link_libraries(test_store PRIVATE PkgConfig::sqlite3 motet_libpq pq)
 add_test(NAME unit/store COMMAND test_store --gtest_filter=-*Postgres*)
-add_test(NAME unit/store/postgres
-    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/durable/postgres.py $<TARGET_FILE:test_store> --gtest_filter=*Postgres*)
-set_tests_properties(unit/store/postgres PROPERTIES LABELS postgres)
+set(on_postgres ${CMAKE_CURRENT_SOURCE_DIR}/durable/postgres.py $<TARGET_FILE:test_store>)
+add_test(NAME unit/store/postgres COMMAND ${on_postgres} --gtest_filter=*Postgres*:-PostgresFaults.*)
+add_test(NAME unit/store/postgres/faults COMMAND ${on_postgres} --gtest_filter=PostgresFaults.*)
+set_tests_properties(unit/store unit/store/postgres PROPERTIES COST 60)
+set_tests_properties(unit/store/postgres/faults PROPERTIES LABELS postgres)
 foreach(pooler pgbouncer pgpool)
     add_test(NAME unit/store/${pooler} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/durable/postgres.py --${pooler}
         $<TARGET_FILE:test_store> --gtest_filter=Store*/Postgres)

@@ -5,7 +5,7 @@ The command finds the URL in POSTGRES_URL, and psql in its PATH. POSTGRES_CONTRO
 lines with stop, start, restart, kill, pause or resume, and answers each with an empty line when that is done.
 POSTGRES_STORE_URL leads through the pooler, if there is one. Pgpool-II sends queries to a standby that replays nothing.
 
-As a module: `with Postgres() as server`. `scripts/lib/setup postgres` unpacks the programs.
+As a module: `with Postgres() as server`. `scripts/lib/setup test postgres` unpacks the programs.
 """
 
 import contextlib
@@ -32,7 +32,7 @@ def find_programs():
             return found[-1].parent
     if found := shutil.which("initdb"):
         return pathlib.Path(found).resolve().parent
-    raise RuntimeError("PostgreSQL is missing; run scripts/lib/setup postgres")
+    raise RuntimeError("PostgreSQL is missing; run scripts/lib/setup test")
 
 
 def free_port(host):
