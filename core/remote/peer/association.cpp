@@ -247,6 +247,15 @@ Association::Effects Association::link_lost(Now now, const std::string &reason) 
     return renew(now, Contact::renewing);
 }
 
+Association::Effects Association::link_mistrusted(Now now, const std::string &reason) {
+    if (!is_confirming()) {
+        return link_lost(now, reason);
+    }
+    renewable_at_ = 0;  // as in link_outdated()
+    last_failure_ = reason;
+    return {};
+}
+
 Association::Effects Association::link_outdated(Now now) {
     renewable_at_ = 0;  // a loss just before had the same harmless cause
     return renew(now, Contact::renewing);

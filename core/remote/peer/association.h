@@ -103,6 +103,9 @@ class Association {
     Effects rejected(Now now, wire::RejectCode code, const std::string &reason);
     // A connection to the peer broke, or could not be made.
     Effects link_lost(Now now, const std::string &reason);
+    // The two nodes do not agree on their keys. A peer that has answered before is not gated for that until its new
+    // handshake has timed out, because the news of a changed key can come later than its first use.
+    Effects link_mistrusted(Now now, const std::string &reason);
     // Nothing seems to arrive on the open connections. REQUIRES: active.
     Effects link_silent(Now now);
 

@@ -222,9 +222,9 @@ void Peer::on_ack(Now now, Lane lane, uint64_t sequence) {
     }
 }
 
-void Peer::on_link_lost(Now now, Lane lane, const std::string &reason) {
+void Peer::on_link_lost(Now now, Lane lane, const std::string &reason, bool is_mistrusted) {
     connection.on_link_lost(lane);
-    apply(now, association.link_lost(now, reason));
+    apply(now, is_mistrusted ? association.link_mistrusted(now, reason) : association.link_lost(now, reason));
     if (association.state() == State::handshaking) {  // messages wait for the node to start, asks do not
         absent = true;
         system->asks().node_lost(*this, times_lost, "no node answers at " + text + ": " + reason);
@@ -322,7 +322,7 @@ void Peer::set_rights(Now now, std::optional<Rights> rights) {
     grant(rights.value_or(Rights::client));
     if (!rights) {
         receiver.connections().drop_all();
-        apply(now, association.link_lost(
+        apply(now, association.link_mistrusted(
                        now, "its key " + receiver.connections().identity() +
                                 " was removed from the table of members or remote.curve.authorized-keys-file"));
     }

@@ -68,7 +68,7 @@ class Peer final : public AskHolder {
     void on_welcome(Now now, const wire::Welcome &welcome);
     std::optional<Code> on_reject(Now now, const wire::Reject &reject);  // returns the code if the peer will not accept
     void on_ack(Now now, wire::Lane lane, uint64_t sequence);
-    void on_link_lost(Now now, wire::Lane lane, const std::string &reason);
+    void on_link_lost(Now now, wire::Lane lane, const std::string &reason, bool is_mistrusted);
     void on_shutdown(Now now, const wire::ShutdownNotice &notice);
 
     // The keys were read again. rights: of the identity that the peer has proved; nothing: its key was removed.

@@ -137,9 +137,17 @@ void RemotingSink::on_reject(const wire::FrameHeader &header, Bytes body, Peer &
 }
 
 void RemotingSink::link_lost(ConnectionId connection, const std::string &reason) {
+    on_link_lost(connection, reason, false);
+}
+
+void RemotingSink::link_mistrusted(ConnectionId connection, const std::string &reason) {
+    on_link_lost(connection, reason, true);
+}
+
+void RemotingSink::on_link_lost(ConnectionId connection, const std::string &reason, bool is_mistrusted) {
     const auto [peer, lane] = node_.peers.connection(connection);
     if (peer != nullptr) {
-        peer->on_link_lost(node_.system.clock().now(), lane, reason);
+        peer->on_link_lost(node_.system.clock().now(), lane, reason, is_mistrusted);
         if (scheduler_.is_flushing()) {
             node_.transport->wake();
         }

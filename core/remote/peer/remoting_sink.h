@@ -38,6 +38,7 @@ class RemotingSink final : public TransportSink {
 
     void received(Bytes frame, InboundId inbound, ConnectionId connection) override;
     void link_lost(ConnectionId connection, const std::string &reason) override;
+    void link_mistrusted(ConnectionId connection, const std::string &reason) override;
     void link_outdated(ConnectionId connection) override;
     void link_refused(ConnectionId connection, const std::string &reason) override;
     void process_ended(const Address &peer, uint64_t uid) override;
@@ -52,6 +53,7 @@ class RemotingSink final : public TransportSink {
     Nanos work(Now now) override { return scheduler_.work(now); }
 
   private:
+    void on_link_lost(ConnectionId connection, const std::string &reason, bool is_mistrusted);
     void on_records(const wire::FrameHeader &header, Bytes records, InboundId inbound);
     void on_hello(const wire::FrameHeader &header, Bytes body, InboundId inbound);
     void on_welcome(const wire::FrameHeader &header, Bytes body, Peer &peer);

@@ -44,7 +44,11 @@ class TransportSink {
     // A connection has ended only because a key of either side has changed, or may have. The sink opens a new one.
     virtual void link_outdated(ConnectionId /*connection*/) {}
 
-    // The peer refuses this node, or has another key than expected. link_lost() follows.
+    // Replaces link_lost() if a node is there, but the two do not agree on their keys. One of them may have just
+    // changed its key, and the other will then learn of it.
+    virtual void link_mistrusted(ConnectionId connection, const std::string &reason) { link_lost(connection, reason); }
+
+    // The peer refuses this node, or has another key than expected. One of the two functions for a loss follows.
     virtual void link_refused(ConnectionId /*connection*/, const std::string & /*reason*/) {}
 
     // The kernel reports that the process of this instance of a peer has ended. A closed connection does not prove

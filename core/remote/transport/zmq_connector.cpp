@@ -120,16 +120,16 @@ void ZmqConnector::remember_key(Connection &connection) {
 // A peer that closes a link before its first reply may have another key.
 void ZmqConnector::check_expected_key(Now now, ZmqLinks::Loss &loss) {
     std::optional<CurveKey> failed;
+    bool has_next_key = false;
     for (const ConnectionId id : loss.users) {
         const auto found = connections_.find(id);
         if (found != connections_.end() && found->second.link != nullptr && !found->second.has_received) {
             failed = found->second.link->destination.key;
-            if (guess_next_key(now, found->second)) {
-                loss.cause = ZmqLinks::Loss::Cause::outdated;
-            }
+            has_next_key = guess_next_key(now, found->second) || has_next_key;
         }
     }
     if (failed) {
+        loss.cause = has_next_key ? ZmqLinks::Loss::Cause::outdated : ZmqLinks::Loss::Cause::mistrusted;
         loss.reason +=
             " before a reply; the node there may not have the key " + key_text(*failed) + " from " + curve_->source();
     }
@@ -198,8 +198,10 @@ void ZmqConnector::check_keys() {
     for (auto &[id, connection] : connections_) {
         if (connection.link != nullptr && std::ranges::count(curve_->candidates(connection.peer, connection.identity),
                                                              *connection.link->destination.key) == 0) {
-            fail(id, "its key " + key_text(*connection.link->destination.key) + " was changed or removed in " +
-                         curve_->source());
+            losses_.push_back({{id},
+                               "its key " + key_text(*connection.link->destination.key) +
+                                   " was changed or removed in " + curve_->source(),
+                               ZmqLinks::Loss::Cause::mistrusted});
             detach(id, connection);  // otherwise ZeroMQ connects again with the previous key
             changed.push_back(id);
         }
@@ -299,10 +301,15 @@ void ZmqConnector::report_losses(Now now, TransportSink &sink) {
                 try_next_host(id, found->second);
             }
             if (!reason.empty()) {
-                if (cause == ZmqLinks::Loss::Cause::refused) {
+                const bool is_refused = cause == ZmqLinks::Loss::Cause::refused;
+                if (is_refused) {
                     sink.link_refused(id, reason);
                 }
-                sink.link_lost(id, reason);
+                if (cause == ZmqLinks::Loss::Cause::mistrusted || (is_refused && curve_ != nullptr)) {
+                    sink.link_mistrusted(id, reason);
+                } else {
+                    sink.link_lost(id, reason);
+                }
             }
         }
     }

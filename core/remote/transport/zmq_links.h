@@ -44,7 +44,8 @@ class ZmqLinks {
     };
 
     struct Loss {
-        enum class Cause { broken, closed, refused, unreachable, outdated };  // closed: by the peer
+        // closed: by the peer. mistrusted: the peer may have another key than expected
+        enum class Cause { broken, closed, mistrusted, refused, unreachable, outdated };
         std::vector<ConnectionId> users;
         std::string reason;  // empty: the loss was reported before
         Cause cause;

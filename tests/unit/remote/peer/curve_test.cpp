@@ -1,4 +1,5 @@
 // Nodes that encrypt their connections and identify each other by their keys.
+#include <filesystem>
 #include <zmq.hpp>
 
 #include "tests/unit/remote/keys/key_files.h"
@@ -192,6 +193,36 @@ TEST_F(Curve, ChangedListIsReloaded) {
     }));
     EXPECT_GT(a.remoting->counters().frames_in, before.frames_in);
     EXPECT_EQ(a.journal.lines().size(), heard);
+}
+
+TEST_F(Curve, PeerThatLearnsLateOfANewKeyLosesNoMessage) {
+    const std::string one = files.make("one") + " 127.0.0.1\n";
+    const std::string old_key = files.make("two") + " localhost\n";
+    const std::string new_key = files.make("next") + " localhost\n";
+    files.write("peers", one + old_key);
+    files.write("all", one + old_key + new_key);
+    LoopbackNode a("S", 0, with("one", {{"remote.handshake-timeout", "60s"}}));
+    LoopbackNode b("S", 0,
+                   with("two", {{"remote.host", "localhost"},
+                                {"remote.curve.authorized-keys-file", files.path("all")},
+                                {"remote.handshake-timeout", "60s"}}));
+    a.spawn_noting("actor");
+    b.spawn_noting("actor");
+    const auto exchange = [&](const char *text) {
+        EXPECT_EQ(a.tell(a.ref(b, "/user/actor"), text), Code::OK);
+        EXPECT_EQ(b.tell(b.ref(a, "/user/actor"), text), Code::OK);
+    };
+    exchange("before");
+    ASSERT_TRUE(a.journal.wait_for_line("actor: before") && b.journal.wait_for_line("actor: before"));
+
+    std::filesystem::rename(files.path("next"), files.path("two"));
+    ASSERT_TRUE(b.remoting->reload_keys().ok());
+    exchange("between");
+    ASSERT_TRUE(soon([&] { return !b.refusals.lines().empty(); }));
+    files.write("peers", one + new_key);
+    ASSERT_TRUE(a.remoting->reload_keys().ok());
+    EXPECT_TRUE(a.journal.wait_for_line("actor: between") && b.journal.wait_for_line("actor: between"));
+    EXPECT_EQ(a.dead(Code::GATED) + b.dead(Code::GATED), 0u);
 }
 
 TEST_F(Curve, ValidListAppliesDespiteInvalidOwnKey) {
