@@ -112,6 +112,7 @@ nav:
   - Internals:
       - architecture.md
       - internals/ask.md
+      - limits.md
       - reliability.md
       - performance.md
       - State:
