@@ -1,16 +1,26 @@
 #include "tests/allocations.h"
 
+#include <sys/prctl.h>
+
 #include <atomic>
 #include <cstddef>
+#include <string_view>
 
 namespace allocations {
 namespace {
 
 std::atomic<bool> counting{false};
+std::atomic<Threads> counted{Threads::all};
 std::atomic<int64_t> made{0};
 
+bool does_periodic_work() {
+    char name[16] = {};
+    prctl(PR_GET_NAME, name);
+    return name == std::string_view("motet-timers") || name == std::string_view("motet-internal");
+}
+
 void note() {
-    if (counting.load(std::memory_order_relaxed)) {
+    if (counting.load(std::memory_order_relaxed) && (counted == Threads::all || !does_periodic_work())) {
         made.fetch_add(1, std::memory_order_relaxed);
     }
 }
@@ -29,7 +39,8 @@ const int hooked = __sanitizer_install_malloc_and_free_hooks(
     [](const volatile void *, std::size_t) { allocations::note(); }, [](const volatile void *) {});
 }  // namespace
 
-void allocations::start() {
+void allocations::start(Threads threads) {
+    counted.store(threads);
     made.store(0);
     counting.store(hooked != 0);
 }
@@ -66,7 +77,8 @@ REPLACES void *aligned_alloc(std::size_t alignment, std::size_t size) {
 }
 }
 
-void allocations::start() {
+void allocations::start(Threads threads) {
+    counted.store(threads);
     made.store(0);
     counting.store(true);
 }

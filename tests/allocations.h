@@ -6,8 +6,12 @@
 
 namespace allocations {
 
-// Starts to count, on all threads.
-void start();
+// The timers and the internal actors of a node do periodic work. How much of it falls into a measurement depends only
+// on how busy the machine is.
+enum class Threads { all, without_periodic_work };
+
+// Starts to count.
+void start(Threads threads);
 
 // Ends that; how many there were.
 int64_t stop();

@@ -51,7 +51,7 @@ TEST(CppAllocation, AMessageWithFieldsTakesNothingBeyondItsBlock) {
     std::int64_t least = INT64_MAX;
     for (int attempt = 0; attempt < 5; ++attempt) {
         *over = false;
-        allocations::start();
+        allocations::start(allocations::Threads::without_periodic_work);
         left.tell(Ball{balls - 1, 1, "nobody"}, right);
         over->wait(false);
         least = std::min(least, allocations::stop());

@@ -121,7 +121,7 @@ class Allocation : public ::testing::Test {
         for (int attempt = 0; attempt < 5; ++attempt) {
             blocks = 0;
             block_bytes = 0;
-            allocations::start();
+            allocations::start(allocations::Threads::without_periodic_work);
             for (int64_t i = 0; i < plays; ++i) {
                 play(messages, payload);
             }

@@ -62,7 +62,7 @@ class AskCost : public ::testing::Test {
             const int64_t bytes_of_round = bytes_of_all_connections() - read;
             ask_all(0);
             const uint64_t frames = remoting->counters().frames_out;
-            allocations::start();
+            allocations::start(allocations::Threads::all);
             ask_all(work);
             cost = {bytes_of_round, remoting->counters().frames_out - frames, allocations::stop()};
             in_a_row = is_cheap(cost) ? in_a_row + 1 : 0;
