@@ -435,6 +435,7 @@ void motet_log_add(motet_log_t *log, int32_t level, const char *system, const ch
 int64_t motet_log_line_tag(const motet_log_line_t *line);
 int32_t motet_log_level_override(const motet_system_t *system, const char *category);
 int32_t motet_log_admit_stack_trace(const motet_system_t *system, const char *error);
+int64_t motet_public_path(const char *path, char *buffer, size_t capacity);
 int32_t motet_system_is_worker(const motet_system_t *system);
 const char *motet_type_codec(const char *type_name);
 int64_t motet_payload_arrays(const uint8_t *data, size_t size, uint64_t *extents, size_t capacity);

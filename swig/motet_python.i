@@ -247,6 +247,7 @@ class TYPE: ...
 %ignore motet_system_metrics;
 %ignore motet_ref_path;
 %ignore motet_ref_name;
+%ignore motet_public_path;
 %ignore motet_ref_children;
 %ignore motet_ref_retain;
 %ignore motet_trace_format;
@@ -448,7 +449,7 @@ bool read_batch(const motet_batch_t *batch, PyObject *checkouts, PyObject *answe
 %typemap(pytyping) PyObject *handle "motet_span_t"
 %typemap(pytyping) PyObject *set_error_factory, PyObject *span_finish "None"
 %typemap(pytyping) PyObject *system_address, PyObject *system_metrics, PyObject *ref_path, PyObject *ref_name,
-    PyObject *trace_format "str"
+    PyObject *public_path, PyObject *trace_format "str"
 %typemap(pytyping) PyObject *ref_children "list[motet_ref_t]"
 %typemap(pytyping) PyObject *trace_parse, PyObject *span_trace "bytes | None"
 
@@ -504,6 +505,10 @@ PyObject *system_metrics(motet_system_t *system) {
 
 PyObject *ref_path(const motet_ref_t *ref) {
     return text_from([=](char *buffer, size_t capacity) { return motet_ref_path(ref, buffer, capacity); });
+}
+
+PyObject *public_path(const char *path) {
+    return text_from([=](char *buffer, size_t capacity) { return motet_public_path(path, buffer, capacity); });
 }
 
 PyObject *ref_name(const motet_ref_t *ref) {

@@ -223,7 +223,7 @@ func (c *Context) Forward(target *Ref) error {
 	}
 	defer target.release()
 	code := c.step.tell(handle, c.senderHandle(), int(c.record.number), c.data(), c.trace.bytes())
-	return codeError(code, func() string { return "forwarding to " + target.String() })
+	return codeError(code, func() string { return "forwarding to " + target.publicPath() })
 }
 
 // Spawn creates a child of this actor, which supervises it. name is unique among its siblings; "" stands for a
@@ -293,7 +293,7 @@ func (c *Context) Watch(target *Ref) error {
 	if Code(code) == CodeInvalid {
 		return &Error{Code: CodeInvalid, Message: target.String() + " is an entity, which never ends and cannot be watched"}
 	}
-	return codeError(code, func() string { return "watching " + target.String() })
+	return codeError(code, func() string { return "watching " + target.publicPath() })
 }
 
 // Unwatch ends a watch. The actor receives no Terminated afterwards, even if one was already in its mailbox.
@@ -303,7 +303,7 @@ func (c *Context) Unwatch(target *Ref) error {
 		return err
 	}
 	defer target.release()
-	return codeError(raw.Ref_unwatch(c.cell.self.handle, handle), func() string { return "unwatching " + target.String() })
+	return codeError(raw.Ref_unwatch(c.cell.self.handle, handle), func() string { return "unwatching " + target.publicPath() })
 }
 
 // Stop stops this actor after the current message.

@@ -148,9 +148,9 @@ func replyAs[Reply any](target *Ref, value any) (Reply, error) {
 		if reply, ok := loose.Value.(Reply); ok {
 			return reply, nil
 		}
-		return none, &Error{Code: CodeTypeMismatch, Message: fmt.Sprintf("%s replied %q, wanted was %T", target, loose.Type, none)}
+		return none, &Error{Code: CodeTypeMismatch, Message: fmt.Sprintf("%s replied %q, wanted was %T", target.publicPath(), loose.Type, none)}
 	}
-	return none, &Error{Code: CodeTypeMismatch, Message: fmt.Sprintf("%s replied %T, wanted was %T", target, value, none)}
+	return none, &Error{Code: CodeTypeMismatch, Message: fmt.Sprintf("%s replied %T, wanted was %T", target.publicPath(), value, none)}
 }
 
 func (r *Ref) request(ctx context.Context, message any) (any, error) {
@@ -175,7 +175,7 @@ func (r *Ref) request(ctx context.Context, message any) (any, error) {
 	return r.question(ctx, message, l, func(q question, correlation uint64) error {
 		waiting.isFor(correlation)
 		code := raw.Dispatcher_ask(r.system.dispatcher, q.target, correlation, q.number, q.data, q.timeout, q.within, q.trace)
-		return codeError(code, func() string { return fmt.Sprintf("asking %s with %T", r, message) })
+		return codeError(code, func() string { return fmt.Sprintf("asking %s with %T", r.publicPath(), message) })
 	})
 }
 
@@ -194,7 +194,7 @@ func (r *Ref) GracefulStop(ctx context.Context, message any) error {
 		})
 	}
 	if errors.Is(err, ErrTimeout) {
-		return &Error{Code: CodeTimeout, Message: fmt.Sprintf("%s had not stopped in time after %T", r, message)}
+		return &Error{Code: CodeTimeout, Message: fmt.Sprintf("%s had not stopped in time after %T", r.publicPath(), message)}
 	}
 	return err
 }
@@ -358,9 +358,9 @@ func causeOf(ctx context.Context) Code {
 // gaveUp returns the error of an ask whose caller has given up.
 func (r *Ref) gaveUp(cause Code, message any) error {
 	if cause == CodeTimeout {
-		return &Error{Code: cause, Message: fmt.Sprintf("%s did not reply to %T in time", r, message)}
+		return &Error{Code: cause, Message: fmt.Sprintf("%s did not reply to %T in time", r.publicPath(), message)}
 	}
-	return &Error{Code: cause, Message: fmt.Sprintf("asking %s with %T: %v", r, message, context.Canceled)}
+	return &Error{Code: cause, Message: fmt.Sprintf("asking %s with %T: %v", r.publicPath(), message, context.Canceled)}
 }
 
 // milliseconds converts a duration for the C interface. It rounds up, and returns at least 1.

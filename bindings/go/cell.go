@@ -189,7 +189,7 @@ func (c *cell) decodeAndReceive(m *meter, ctx *Context, d *delivery) (Code, stri
 		ctx.step.producer.run()
 	}
 	if err == ErrUnhandled && int(d.number) == raw.TYPE_TERMINATED {
-		return CodeUnhandled, fmt.Sprintf("%s does not handle the end of %s, which it watches", &c.self, message.(Terminated).Ref)
+		return CodeUnhandled, fmt.Sprintf("%s does not handle the end of %s, which it watches", c.self.publicPath(), message.(Terminated).Ref.publicPath())
 	}
 	for _, member := range c.deliveries.handledBy(ctx) {
 		if err == ErrUnhandled {

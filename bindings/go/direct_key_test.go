@@ -281,3 +281,23 @@ func TestAnEntityKnowsItsLastingReference(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestErrorsNameTheChildOfAnEntityWithoutTheProxies(t *testing.T) {
+	carts := make(chan *Ref, 1)
+	room := Func(func(ctx *Context, message any) error {
+		if _, ok := message.(parcel); !ok {
+			return nil
+		}
+		cart, err := ctx.Spawn(Func(func(ctx *Context, message any) error { return ctx.Reply(message) }), "cart")
+		carts <- cart
+		return err
+	})
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	if err := hostEntities(t, alone(t, nil), "rooms", room, EntityOptions{})("a").Tell(ctx, parcel{}); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := Ask[bool](ctx, <-carts, parcel{}); err == nil || !strings.Contains(err.Error(), " rooms/a/cart#") {
+		t.Fatal(err)
+	}
+}

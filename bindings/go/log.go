@@ -97,7 +97,7 @@ func (r *logReader) close() {
 }
 
 // logPanic logs a panic as an error, with the stack of the calling goroutine. Equal panics of actors are limited.
-func (s *System) logPanic(category string, where, reason any) {
+func (s *System) logPanic(category, where string, reason any) {
 	if category == "actor" && raw.Log_admit_stack_trace(s.handle, escapeNul(fmt.Sprint("panic: ", reason))) == 0 {
 		return
 	}

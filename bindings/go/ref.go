@@ -128,6 +128,11 @@ func (r *Ref) String() string {
 	return path
 }
 
+// publicPath returns the path for errors and the log.
+func (r *Ref) publicPath() string {
+	return readText(func(buffer []byte) int64 { return raw.Public_path(r.String(), buffer) })
+}
+
 // Name returns the name of the actor, which is the last part of its path. The name of an entity
 // (docs/partitions.md) is its key. It is "" if the Ref is nil or closed.
 func (r *Ref) Name() string {
@@ -199,7 +204,7 @@ func (r *Ref) TellAs(ctx context.Context, sender *Ref, message any) error {
 
 // finishTell returns the result of a direct message, or gives the message to the engine if it was not direct. step may be nil.
 func (r *Ref) finishTell(ctx context.Context, step *durableStep, code Code, sender *Ref, message any) error {
-	doing := func() string { return fmt.Sprintf("telling %T to %s", message, r) }
+	doing := func() string { return fmt.Sprintf("telling %T to %s", message, r.publicPath()) }
 	if code != notDirect {
 		return codeError(int(code), doing)
 	}
@@ -260,7 +265,7 @@ func (r *Ref) WaitWritable(ctx context.Context, message any) error {
 	if Code(code) == CodeTimeout && ctx.Err() != nil {
 		return ctx.Err()
 	}
-	return codeError(code, func() string { return fmt.Sprintf("waiting until %s accepts a %T", r, message) })
+	return codeError(code, func() string { return fmt.Sprintf("waiting until %s accepts a %T", r.publicPath(), message) })
 }
 
 // NotifyWritable sends a Writable to an actor of this node as soon as WaitWritable would return.
@@ -279,7 +284,7 @@ func (r *Ref) NotifyWritable(message any, actor *Ref) error {
 		return err
 	}
 	defer actor.release()
-	return codeError(raw.Ref_notify_writable(handle, size, notified), func() string { return fmt.Sprintf("notify when %s is writable", r) })
+	return codeError(raw.Ref_notify_writable(handle, size, notified), func() string { return fmt.Sprintf("notify when %s is writable", r.publicPath()) })
 }
 
 // Stop stops an actor of this node after its current message: first its children, then the actor itself.
@@ -295,9 +300,9 @@ func (r *Ref) StopContext(ctx context.Context) error {
 	code := raw.Ref_stop(handle, r.system.traceOf(ctx).bytes())
 	if Code(code) == CodeInvalid {
 		return &Error{Code: CodeInvalid, Message: fmt.Sprintf(
-			"%s is not an actor of this program: use GracefulStop for one of another node, and let an entity stop itself", r)}
+			"%s is not an actor of this program: use GracefulStop for one of another node, and let an entity stop itself", r.publicPath())}
 	}
-	return codeError(code, func() string { return fmt.Sprintf("stopping %s", r) })
+	return codeError(code, func() string { return fmt.Sprintf("stopping %s", r.publicPath()) })
 }
 
 // readText returns a text of any length that a function of the C interface writes to a buffer.

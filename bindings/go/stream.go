@@ -129,7 +129,7 @@ func (r *Ref) openStream(ctx context.Context, message any, options StreamOptions
 	}
 	if err = r.send(ctx, message, l, func(q question) error {
 		code := raw.Dispatcher_stream(s.dispatcher, q.target, opened.correlation, q.number, q.data, q.timeout, window, silence, q.within, q.trace)
-		return codeError(code, func() string { return fmt.Sprintf("asking %s with %T for a stream", r, message) })
+		return codeError(code, func() string { return fmt.Sprintf("asking %s with %T for a stream", r.publicPath(), message) })
 	}); err != nil {
 		s.asks.follower(opened.correlation, true)
 		return nil, err
@@ -189,7 +189,7 @@ func (r *reader) next() (any, error) {
 		case got.kind == int32(raw.DELIVERY_REPLY):
 			return nil, nil
 		case left == CodeTimeout:
-			return nil, &Error{Code: left, Message: fmt.Sprintf("the stream of %s for %T has not ended in time", r.target, r.message)}
+			return nil, &Error{Code: left, Message: fmt.Sprintf("the stream of %s for %T has not ended in time", r.target.publicPath(), r.message)}
 		case left != CodeOk:
 			return nil, r.target.gaveUp(left, r.message)
 		}
@@ -336,7 +336,7 @@ func (p *producer) end(failure *Error) {
 	}
 	defer p.sender.release()
 	if p.origin.Err() != nil { // The producer may have returned nil without all items.
-		failure = &Error{Code: CodeStopped, Message: p.origin.Self().String() + " has stopped or restarted before the end of its stream"}
+		failure = &Error{Code: CodeStopped, Message: p.origin.Self().publicPath() + " has stopped or restarted before the end of its stream"}
 	}
 	if failure == nil {
 		raw.Call_finish(handle)

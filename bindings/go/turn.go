@@ -261,7 +261,7 @@ func (c *cell) interruption(reason any) (Code, string) {
 	if reason == nil {
 		return CodeFailed, "its handler has ended the goroutine: runtime.Goexit, or FailNow of a test"
 	}
-	c.self.system.logPanic("actor", &c.self, reason)
+	c.self.system.logPanic("actor", c.self.publicPath(), reason)
 	if err, ok := reason.(error); ok {
 		return failureOf(err)
 	}

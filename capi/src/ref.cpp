@@ -1,3 +1,4 @@
+#include <motet/binding/support.h>
 #include <motet/ref.h>
 
 #include <future>
@@ -47,6 +48,12 @@ int64_t motet_ref_path(const motet_ref_t *ref, char *buffer, size_t capacity) {
         }
         as_ref(ref)->add_holder();  // the receiver of a message with this path can reply to it
         return copy_text(as_ref(ref)->resolvable_path(), buffer, capacity);
+    });
+}
+
+int64_t motet_public_path(const char *path, char *buffer, size_t capacity) {
+    return guard_number([&]() -> int64_t {
+        return path == nullptr ? MOTET_E_INVALID : copy_text(motet::without_proxies(path), buffer, capacity);
     });
 }
 

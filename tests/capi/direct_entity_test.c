@@ -1,6 +1,7 @@
 /* Direct messages to entities and singletons, and direct asks. The test is the language, and its nodes are simulated.
  */
 #define _POSIX_C_SOURCE 200809L
+#include <motet/binding/support.h>
 #include <motet/testkit.h>
 
 #include "polled.h"
@@ -181,6 +182,10 @@ static void an_entity_is_found_only_by_its_key(void) {
     CHECK_OK(motet_ref_parent(entity.self, &parent));
     char name[16];
     CHECK_CODE(8, motet_ref_name(parent, name, sizeof name)); /* instance */
+    char path[128], shown[128];
+    CHECK(motet_ref_path(parent, path, sizeof path) > 0 && motet_public_path(path, shown, sizeof shown) > 0);
+    CHECK(strstr(path, "$proxy") != NULL && strstr(shown, "$proxy") == NULL);
+    CHECK_CODE(MOTET_E_INVALID, motet_public_path(NULL, shown, sizeof shown));
     motet_ref_free(parent);
     CHECK((state_of(entity.self) & MOTET_DIRECT_FENCED) != 0);
     CHECK_CODE(0, motet_direct_actor(polled.dispatcher, entity.self));

@@ -1,12 +1,13 @@
 """The references of entities, on hosts, on members that only send, and on clients. All in simulated time."""
 
 import asyncio
+import re
 
 import pytest
 
 import motet
 from motet import Code
-from motet.testkit import Probe, TestKit
+from motet.testkit import Probe, TestKit, await_until
 
 QUIET = {"log.level": "off"}
 FIRST = "motet.tcp://motet@10.0.0.1:2551"
@@ -365,3 +366,26 @@ def test_a_name_without_a_host_does_not_block_the_others():
         assert (await sender.entity("rooms", "a").ask(Note(1), 60)).number == 1
 
     simulate(story)
+
+
+def test_errors_name_the_child_of_an_entity_without_the_proxies(caplog):
+    def fail(context, note):
+        raise ValueError("no stock")
+
+    def room(context, note):
+        if not isinstance(note, Note):
+            return motet.UNHANDLED
+        cart = context.spawn(fail, "cart")
+        context.watch(cart)
+        cart.tell(note)
+        cart.tell(motet.PoisonPill())
+
+    async def story(kit):
+        system = motet.System()
+        system.host("rooms", room)
+        system.entity("rooms", "a").tell(Note())
+        await await_until(lambda: "is not handled" in caplog.text, 60)
+
+    simulate(story)
+    assert re.search(r"rooms/a/cart#\d+ failed: ValueError", caplog.text)
+    assert "Terminated of rooms/a/cart#" in caplog.text and "$proxy" not in caplog.text

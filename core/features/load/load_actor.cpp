@@ -307,7 +307,7 @@ void LoadActor::warn_if_unknown(const std::string &metric, Watch &watch, const M
         watch.patience = 0;
     } else if (watch.patience > 0 && !table_.members().empty() && --watch.patience == 0) {
         if (const std::optional<std::string> more = system_.log().admit("metrics", system_.clock().mono())) {
-            system_.log().warning(watch.watcher->path() + " uses the load metric \"" + metric +
+            system_.log().warning(watch.watcher->public_path() + " uses the load metric \"" + metric +
                                   "\", but no member has set it; the engine measures only cpu, memory and waiting" +
                                   *more);
         }

@@ -265,8 +265,8 @@ void ReplicatedMap::exchange(Context &context, const Envelope &envelope) {
                                                                 : data_.receive(from, envelope.payload(), answer);
     if (!taken.ok()) {
         if (const std::optional<std::string> more = system_.log().admit("refused entries", system_.clock().mono())) {
-            system_.log().warning(self_.path() + " has rejected a message from " + envelope.sender()->path() + ": " +
-                                  taken.message() + *more);
+            system_.log().warning(self_.path() + " has rejected a message from " + envelope.sender()->public_path() +
+                                  ": " + taken.message() + *more);
         }
         context.drop(taken.code());
     }

@@ -267,7 +267,7 @@ Code Router::refuse_without_key(Envelope *envelope, Cell &router) const {
 
 // Returns why there are no routees.
 std::string Router::lack(const Cell &router) const {
-    const std::string path = router.path();
+    const std::string path = router.public_path();
     if (settings_.cluster && AvailableNodes::of(router.system()).all().empty()) {
         return path + ": this node is not up in its cluster yet, and knows no routees: wait until it is up";
     }

@@ -184,7 +184,7 @@ Status Probe::expect_all_of(std::span<const TypeId> types, Nanos within) {
 }
 
 Status Probe::expect_terminated(const ActorRef &actor, Nanos within) {
-    return take(1, within, "the end of " + actor.full_path(), [&](size_t, const Envelope &envelope) {
+    return take(1, within, "the end of " + actor.public_full_path(), [&](size_t, const Envelope &envelope) {
         return envelope.type() == types::terminated && envelope.sender() && actor.means(*envelope.sender());
     });
 }

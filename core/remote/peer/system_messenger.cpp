@@ -106,7 +106,7 @@ void SystemMessenger::send(Now now, RemoteRef &receiver, const SystemMessage &me
         send_notices(now);
         break;
     default:
-        node_.system.log().debug("a system message for " + receiver.path() +
+        node_.system.log().debug("a system message for " + receiver.public_path() +
                                  " was dropped: its kind does not leave the node");
     }
 }
@@ -146,8 +146,8 @@ void SystemMessenger::carry_out(Now now, const RemoteDeathWatch::Send &send) {
 
 void SystemMessenger::carry_out(Now, const RemoteDeathWatch::Refuse &refuse) {
     node_.log.warn("refused watchers",
-                   "refused to have " + refuse.watchee->path() + " watched by " + refuse.watcher->path() + ": " +
-                       std::to_string(node_.peers.settings().max_watchers) + " actors of its node do already");
+                   "refused to have " + refuse.watchee->public_path() + " watched by " + refuse.watcher->public_path() +
+                       ": " + std::to_string(node_.peers.settings().max_watchers) + " actors of its node do already");
 }
 
 void SystemMessenger::send_notices(Now now) {

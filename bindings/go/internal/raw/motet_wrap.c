@@ -3383,6 +3383,30 @@ intgo _wrap_log_admit_stack_trace_raw(motet_system_t *_swig_go_0, _gostring_ _sw
 }
 
 
+long long _wrap_public_path_raw(_gostring_ _swig_go_0, _goslice_ _swig_go_1) {
+  char *arg1 = (char *) 0 ;
+  char *arg2 = (char *) 0 ;
+  size_t arg3 ;
+  int64_t result;
+  long long _swig_go_result;
+  
+  
+  arg1 = (char *)malloc(_swig_go_0.n + 1);
+  memcpy(arg1, _swig_go_0.p, _swig_go_0.n);
+  arg1[_swig_go_0.n] = '\0';
+  
+  
+  arg2 = (char *)_swig_go_1.array;
+  arg3 = (size_t)_swig_go_1.len;
+  
+  
+  result = (int64_t)motet_public_path((char const *)arg1,arg2,arg3);
+  _swig_go_result = result; 
+  free(arg1); 
+  return _swig_go_result;
+}
+
+
 intgo _wrap_system_is_worker_raw(motet_system_t *_swig_go_0) {
   motet_system_t *arg1 = (motet_system_t *) 0 ;
   int32_t result;

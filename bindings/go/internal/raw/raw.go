@@ -231,58 +231,61 @@ typedef long long swig_type_201;
 typedef long long swig_type_202;
 typedef _gostring_ swig_type_203;
 typedef _gostring_ swig_type_204;
-typedef _gostring_ swig_type_205;
+typedef long long swig_type_205;
 typedef _gostring_ swig_type_206;
-typedef long long swig_type_207;
+typedef _goslice_ swig_type_207;
 typedef _gostring_ swig_type_208;
-typedef _goslice_ swig_type_209;
+typedef _gostring_ swig_type_209;
 typedef long long swig_type_210;
 typedef _gostring_ swig_type_211;
-typedef long long swig_type_212;
-typedef _gostring_ swig_type_213;
-typedef long long swig_type_214;
-typedef _gostring_ swig_type_215;
+typedef _goslice_ swig_type_212;
+typedef long long swig_type_213;
+typedef _gostring_ swig_type_214;
+typedef long long swig_type_215;
 typedef _gostring_ swig_type_216;
-typedef _gostring_ swig_type_217;
+typedef long long swig_type_217;
 typedef _gostring_ swig_type_218;
-typedef long long swig_type_219;
+typedef _gostring_ swig_type_219;
 typedef _gostring_ swig_type_220;
-typedef _goslice_ swig_type_221;
-typedef _gostring_ swig_type_222;
-typedef long long swig_type_223;
-typedef long long swig_type_224;
-typedef long long swig_type_225;
-typedef _gostring_ swig_type_226;
-typedef _gostring_ swig_type_227;
-typedef _goslice_ swig_type_228;
+typedef _gostring_ swig_type_221;
+typedef long long swig_type_222;
+typedef _gostring_ swig_type_223;
+typedef _goslice_ swig_type_224;
+typedef _gostring_ swig_type_225;
+typedef long long swig_type_226;
+typedef long long swig_type_227;
+typedef long long swig_type_228;
 typedef _gostring_ swig_type_229;
 typedef _gostring_ swig_type_230;
-typedef _gostring_ swig_type_231;
+typedef _goslice_ swig_type_231;
 typedef _gostring_ swig_type_232;
 typedef _gostring_ swig_type_233;
 typedef _gostring_ swig_type_234;
-typedef _goslice_ swig_type_235;
+typedef _gostring_ swig_type_235;
 typedef _gostring_ swig_type_236;
-typedef _goslice_ swig_type_237;
-typedef long long swig_type_238;
-typedef _goslice_ swig_type_239;
+typedef _gostring_ swig_type_237;
+typedef _goslice_ swig_type_238;
+typedef _gostring_ swig_type_239;
 typedef _goslice_ swig_type_240;
 typedef long long swig_type_241;
-typedef _gostring_ swig_type_242;
+typedef _goslice_ swig_type_242;
 typedef _goslice_ swig_type_243;
-typedef _gostring_ swig_type_244;
+typedef long long swig_type_244;
 typedef _gostring_ swig_type_245;
-typedef long long swig_type_246;
-typedef long long swig_type_247;
-typedef long long swig_type_248;
+typedef _goslice_ swig_type_246;
+typedef _gostring_ swig_type_247;
+typedef _gostring_ swig_type_248;
 typedef long long swig_type_249;
 typedef long long swig_type_250;
 typedef long long swig_type_251;
-typedef _goslice_ swig_type_252;
-typedef _gostring_ swig_type_253;
-typedef _gostring_ swig_type_254;
-typedef _gostring_ swig_type_255;
-typedef _goslice_ swig_type_256;
+typedef long long swig_type_252;
+typedef long long swig_type_253;
+typedef long long swig_type_254;
+typedef _goslice_ swig_type_255;
+typedef _gostring_ swig_type_256;
+typedef _gostring_ swig_type_257;
+typedef _gostring_ swig_type_258;
+typedef _goslice_ swig_type_259;
 extern void _wrap_Swig_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_Swig_malloc_raw(swig_intgo arg1);
 extern swig_intgo _wrap_error_code_raw(uintptr_t arg1);
@@ -461,68 +464,69 @@ extern void _wrap_log_add_raw(uintptr_t arg1, swig_intgo arg2, swig_type_198 arg
 extern swig_type_202 _wrap_log_line_tag_raw(uintptr_t arg1);
 extern swig_intgo _wrap_log_level_override_raw(uintptr_t arg1, swig_type_203 arg2);
 extern swig_intgo _wrap_log_admit_stack_trace_raw(uintptr_t arg1, swig_type_204 arg2);
+extern swig_type_205 _wrap_public_path_raw(swig_type_206 arg1, swig_type_207 arg2);
 extern swig_intgo _wrap_system_is_worker_raw(uintptr_t arg1);
-extern swig_type_205 _wrap_type_codec_raw(swig_type_206 arg1);
-extern swig_type_207 _wrap_console_snapshot_raw(uintptr_t arg1, swig_type_208 arg2, swig_type_209 arg3);
-extern swig_intgo _wrap_shutdown_cancel_raw(uintptr_t arg1, swig_type_210 arg2);
-extern uintptr_t _wrap_shutdown_run_raw(uintptr_t arg1, swig_intgo arg2, swig_type_211 arg3, swig_type_212 arg4);
-extern uintptr_t _wrap_shutdown_begin_raw(uintptr_t arg1, swig_intgo arg2, swig_type_213 arg3, swig_type_214 arg4);
+extern swig_type_208 _wrap_type_codec_raw(swig_type_209 arg1);
+extern swig_type_210 _wrap_console_snapshot_raw(uintptr_t arg1, swig_type_211 arg2, swig_type_212 arg3);
+extern swig_intgo _wrap_shutdown_cancel_raw(uintptr_t arg1, swig_type_213 arg2);
+extern uintptr_t _wrap_shutdown_run_raw(uintptr_t arg1, swig_intgo arg2, swig_type_214 arg3, swig_type_215 arg4);
+extern uintptr_t _wrap_shutdown_begin_raw(uintptr_t arg1, swig_intgo arg2, swig_type_216 arg3, swig_type_217 arg4);
 extern swig_intgo _wrap_shutdown_reason_raw(uintptr_t arg1);
-extern uintptr_t _wrap_cluster_join_raw(uintptr_t arg1, swig_type_215 arg2);
-extern uintptr_t _wrap_cluster_join_seeds_raw(uintptr_t arg1, swig_type_216 arg2);
-extern uintptr_t _wrap_cluster_leave_raw(uintptr_t arg1, swig_type_217 arg2);
-extern uintptr_t _wrap_cluster_down_raw(uintptr_t arg1, swig_type_218 arg2);
+extern uintptr_t _wrap_cluster_join_raw(uintptr_t arg1, swig_type_218 arg2);
+extern uintptr_t _wrap_cluster_join_seeds_raw(uintptr_t arg1, swig_type_219 arg2);
+extern uintptr_t _wrap_cluster_leave_raw(uintptr_t arg1, swig_type_220 arg2);
+extern uintptr_t _wrap_cluster_down_raw(uintptr_t arg1, swig_type_221 arg2);
 extern uintptr_t _wrap_cluster_prepare_for_full_shutdown_raw(uintptr_t arg1);
 extern uintptr_t _wrap_cluster_subscribe_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3);
-extern uintptr_t _wrap_cluster_wait_up_raw(uintptr_t arg1, swig_type_219 arg2);
-extern uintptr_t _wrap_cluster_set_data_raw(uintptr_t arg1, swig_type_220 arg2, swig_type_221 arg3);
-extern uintptr_t _wrap_cluster_remove_data_raw(uintptr_t arg1, swig_type_222 arg2);
+extern uintptr_t _wrap_cluster_wait_up_raw(uintptr_t arg1, swig_type_222 arg2);
+extern uintptr_t _wrap_cluster_set_data_raw(uintptr_t arg1, swig_type_223 arg2, swig_type_224 arg3);
+extern uintptr_t _wrap_cluster_remove_data_raw(uintptr_t arg1, swig_type_225 arg2);
 extern uintptr_t _wrap_cluster_report_raw(uintptr_t arg1, swig_voidp arg2);
 extern uintptr_t _wrap_cluster_snapshot_raw(uintptr_t arg1, swig_voidp arg2);
 extern uintptr_t _wrap_quorum_lease_open_raw(uintptr_t arg1, swig_voidp arg2);
-extern swig_type_223 _wrap_quorum_lease_epoch_raw(uintptr_t arg1);
-extern swig_type_224 _wrap_quorum_lease_takeover_wait_raw(uintptr_t arg1, swig_type_225 arg2);
+extern swig_type_226 _wrap_quorum_lease_epoch_raw(uintptr_t arg1);
+extern swig_type_227 _wrap_quorum_lease_takeover_wait_raw(uintptr_t arg1, swig_type_228 arg2);
 extern void _wrap_quorum_lease_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_system_peers_raw(uintptr_t arg1, swig_voidp arg2);
-extern uintptr_t _wrap_keys_create_raw(swig_type_226 arg1);
+extern uintptr_t _wrap_keys_create_raw(swig_type_229 arg1);
 extern uintptr_t _wrap_system_reload_keys_raw(uintptr_t arg1);
-extern uintptr_t _wrap_span_start_raw(uintptr_t arg1, swig_type_227 arg2, swig_type_228 arg3, swig_voidp arg4);
+extern uintptr_t _wrap_span_start_raw(uintptr_t arg1, swig_type_230 arg2, swig_type_231 arg3, swig_voidp arg4);
 extern swig_voidp _wrap_span_trace_raw(uintptr_t arg1);
-extern void _wrap_span_set_raw(uintptr_t arg1, swig_type_229 arg2, swig_type_230 arg3);
-extern void _wrap_span_end_raw(uintptr_t arg1, swig_intgo arg2, swig_type_231 arg3);
-extern uintptr_t _wrap_span_set_baggage_raw(uintptr_t arg1, swig_type_232 arg2, swig_type_233 arg3);
-extern uintptr_t _wrap_span_add_baggage_raw(uintptr_t arg1, swig_type_234 arg2);
-extern uintptr_t _wrap_trace_baggage_raw(uintptr_t arg1, swig_type_235 arg2, swig_type_236 arg3, swig_voidp arg4);
-extern uintptr_t _wrap_trace_baggage_header_raw(uintptr_t arg1, swig_type_237 arg2, swig_voidp arg3);
+extern void _wrap_span_set_raw(uintptr_t arg1, swig_type_232 arg2, swig_type_233 arg3);
+extern void _wrap_span_end_raw(uintptr_t arg1, swig_intgo arg2, swig_type_234 arg3);
+extern uintptr_t _wrap_span_set_baggage_raw(uintptr_t arg1, swig_type_235 arg2, swig_type_236 arg3);
+extern uintptr_t _wrap_span_add_baggage_raw(uintptr_t arg1, swig_type_237 arg2);
+extern uintptr_t _wrap_trace_baggage_raw(uintptr_t arg1, swig_type_238 arg2, swig_type_239 arg3, swig_voidp arg4);
+extern uintptr_t _wrap_trace_baggage_header_raw(uintptr_t arg1, swig_type_240 arg2, swig_voidp arg3);
 extern uintptr_t _wrap_span_hand_off_raw(uintptr_t arg1, swig_voidp arg2);
-extern swig_type_238 _wrap_trace_format_raw(swig_type_239 arg1, swig_type_240 arg2);
-extern swig_type_241 _wrap_trace_parse_raw(swig_type_242 arg1, swig_type_243 arg2);
-extern uintptr_t _wrap_trace_import_raw(uintptr_t arg1, swig_type_244 arg2, swig_type_245 arg3, swig_voidp arg4);
-extern uintptr_t _wrap_testkit_new_raw(swig_type_246 arg1);
+extern swig_type_241 _wrap_trace_format_raw(swig_type_242 arg1, swig_type_243 arg2);
+extern swig_type_244 _wrap_trace_parse_raw(swig_type_245 arg1, swig_type_246 arg2);
+extern uintptr_t _wrap_trace_import_raw(uintptr_t arg1, swig_type_247 arg2, swig_type_248 arg3, swig_voidp arg4);
+extern uintptr_t _wrap_testkit_new_raw(swig_type_249 arg1);
 extern void _wrap_testkit_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_testkit_start_raw(uintptr_t arg1, swig_intgo arg2, uintptr_t arg3, swig_voidp arg4);
 extern swig_intgo _wrap_testkit_step_raw(uintptr_t arg1);
-extern swig_type_247 _wrap_testkit_skip_raw(uintptr_t arg1, swig_type_248 arg2);
-extern swig_type_249 _wrap_testkit_now_raw(uintptr_t arg1);
+extern swig_type_250 _wrap_testkit_skip_raw(uintptr_t arg1, swig_type_251 arg2);
+extern swig_type_252 _wrap_testkit_now_raw(uintptr_t arg1);
 extern swig_intgo _wrap_testkit_crash_raw(uintptr_t arg1, swig_intgo arg2);
 extern swig_intgo _wrap_testkit_store_faults_raw(uintptr_t arg1, double arg2);
 extern swig_intgo _wrap_testkit_store_away_raw(uintptr_t arg1, swig_intgo arg2);
 extern swig_intgo _wrap_testkit_table_block_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
-extern swig_intgo _wrap_testkit_table_failover_raw(uintptr_t arg1, swig_type_250 arg2);
+extern swig_intgo _wrap_testkit_table_failover_raw(uintptr_t arg1, swig_type_253 arg2);
 extern swig_intgo _wrap_testkit_block_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
 extern swig_intgo _wrap_testkit_heal_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
 extern swig_intgo _wrap_testkit_drop_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3, double arg4);
-extern swig_intgo _wrap_testkit_delay_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3, swig_type_251 arg4);
-extern swig_intgo _wrap_testkit_partition_raw(uintptr_t arg1, swig_type_252 arg2);
+extern swig_intgo _wrap_testkit_delay_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3, swig_type_254 arg4);
+extern swig_intgo _wrap_testkit_partition_raw(uintptr_t arg1, swig_type_255 arg2);
 extern void _wrap_testkit_heal_all_raw(uintptr_t arg1);
 extern uintptr_t _wrap_process_kit_new_raw(swig_intgo arg1, swig_voidp arg2);
 extern void _wrap_process_kit_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_process_kit_start_raw(uintptr_t arg1, swig_intgo arg2, swig_type_253 arg3);
+extern uintptr_t _wrap_process_kit_start_raw(uintptr_t arg1, swig_intgo arg2, swig_type_256 arg3);
 extern swig_intgo _wrap_process_kit_kill_raw(uintptr_t arg1, swig_intgo arg2);
-extern swig_type_254 _wrap_process_kit_address_raw(uintptr_t arg1, swig_intgo arg2);
-extern swig_type_255 _wrap_process_kit_status_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
+extern swig_type_257 _wrap_process_kit_address_raw(uintptr_t arg1, swig_intgo arg2);
+extern swig_type_258 _wrap_process_kit_status_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
 extern swig_intgo _wrap_process_kit_block_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
-extern swig_intgo _wrap_process_kit_partition_raw(uintptr_t arg1, swig_type_256 arg2);
+extern swig_intgo _wrap_process_kit_partition_raw(uintptr_t arg1, swig_type_259 arg2);
 extern void _wrap_process_kit_heal_all_raw(uintptr_t arg1);
 #undef intgo
 */
@@ -2479,6 +2483,20 @@ func Log_admit_stack_trace(arg1 uintptr, arg2 string) (_swig_ret int) {
 	return swig_r
 }
 
+func Public_path(arg1 string, arg2 []byte) (_swig_ret int64) {
+	var swig_r int64
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	swig_r = (int64)(C._wrap_public_path_raw(*(*C.swig_type_206)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_207)(unsafe.Pointer(&_swig_i_1))))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg1
+	}
+	if Swig_escape_always_false {
+		Swig_escape_val = arg2
+	}
+	return swig_r
+}
+
 func System_is_worker(arg1 uintptr) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
@@ -2489,7 +2507,7 @@ func System_is_worker(arg1 uintptr) (_swig_ret int) {
 func Type_codec(arg1 string) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
-	swig_r_p := C._wrap_type_codec_raw(*(*C.swig_type_206)(unsafe.Pointer(&_swig_i_0)))
+	swig_r_p := C._wrap_type_codec_raw(*(*C.swig_type_209)(unsafe.Pointer(&_swig_i_0)))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
@@ -2504,7 +2522,7 @@ func Console_snapshot(arg1 uintptr, arg2 string, arg3 []byte) (_swig_ret int64) 
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (int64)(C._wrap_console_snapshot_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_208)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_209)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (int64)(C._wrap_console_snapshot_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_211)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_212)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2525,7 +2543,7 @@ func Shutdown_cancel(arg1 uintptr, arg2 uint64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_shutdown_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_210(_swig_i_1)))
+	swig_r = (int)(C._wrap_shutdown_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_213(_swig_i_1)))
 	return swig_r
 }
 
@@ -2535,7 +2553,7 @@ func Shutdown_run(arg1 uintptr, arg2 int, arg3 string, arg4 int64) (_swig_ret ui
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_shutdown_run_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_211)(unsafe.Pointer(&_swig_i_2)), C.swig_type_212(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_shutdown_run_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_214)(unsafe.Pointer(&_swig_i_2)), C.swig_type_215(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2548,7 +2566,7 @@ func Shutdown_begin(arg1 uintptr, arg2 int, arg3 string, arg4 int64) (_swig_ret 
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_shutdown_begin_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_213)(unsafe.Pointer(&_swig_i_2)), C.swig_type_214(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_shutdown_begin_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_216)(unsafe.Pointer(&_swig_i_2)), C.swig_type_217(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2566,7 +2584,7 @@ func Cluster_join(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_join_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_215)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_join_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_218)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2577,7 +2595,7 @@ func Cluster_join_seeds(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_join_seeds_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_216)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_join_seeds_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_219)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2588,7 +2606,7 @@ func Cluster_leave(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_leave_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_217)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_leave_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_220)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2599,7 +2617,7 @@ func Cluster_down(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_down_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_218)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_down_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_221)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2628,7 +2646,7 @@ func Cluster_wait_up(arg1 uintptr, arg2 int64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_wait_up_raw(C.uintptr_t(_swig_i_0), C.swig_type_219(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_cluster_wait_up_raw(C.uintptr_t(_swig_i_0), C.swig_type_222(_swig_i_1)))
 	return swig_r
 }
 
@@ -2637,7 +2655,7 @@ func Cluster_set_data(arg1 uintptr, arg2 string, arg3 []byte) (_swig_ret uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_cluster_set_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_220)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_221)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_cluster_set_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_223)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_224)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2651,7 +2669,7 @@ func Cluster_remove_data(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_remove_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_222)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_remove_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_225)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2693,7 +2711,7 @@ func Quorum_lease_takeover_wait(arg1 uintptr, arg2 uint64) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_quorum_lease_takeover_wait_raw(C.uintptr_t(_swig_i_0), C.swig_type_225(_swig_i_1)))
+	swig_r = (int64)(C._wrap_quorum_lease_takeover_wait_raw(C.uintptr_t(_swig_i_0), C.swig_type_228(_swig_i_1)))
 	return swig_r
 }
 
@@ -2713,7 +2731,7 @@ func System_peers(arg1 uintptr, arg2 *uintptr) (_swig_ret uintptr) {
 func Keys_create(arg1 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
-	swig_r = (uintptr)(C._wrap_keys_create_raw(*(*C.swig_type_226)(unsafe.Pointer(&_swig_i_0))))
+	swig_r = (uintptr)(C._wrap_keys_create_raw(*(*C.swig_type_229)(unsafe.Pointer(&_swig_i_0))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -2735,7 +2753,7 @@ func Span_start(arg1 uintptr, arg2 string, arg3 []byte, arg4 *uintptr) (_swig_re
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_span_start_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_227)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_228)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_span_start_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_230)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_231)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2756,7 +2774,7 @@ func Span_set(arg1 uintptr, arg2 string, arg3 string) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_span_set_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_229)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_230)(unsafe.Pointer(&_swig_i_2)))
+	C._wrap_span_set_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_232)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_233)(unsafe.Pointer(&_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2769,7 +2787,7 @@ func Span_end(arg1 uintptr, arg2 int, arg3 string) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_span_end_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_231)(unsafe.Pointer(&_swig_i_2)))
+	C._wrap_span_end_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_234)(unsafe.Pointer(&_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2780,7 +2798,7 @@ func Span_set_baggage(arg1 uintptr, arg2 string, arg3 string) (_swig_ret uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_span_set_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_232)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_233)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_span_set_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_235)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_236)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2794,7 +2812,7 @@ func Span_add_baggage(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_span_add_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_234)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_span_add_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_237)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2807,7 +2825,7 @@ func Trace_baggage(arg1 uintptr, arg2 []byte, arg3 string, arg4 *uintptr) (_swig
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_trace_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_235)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_236)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_trace_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_238)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_239)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2822,7 +2840,7 @@ func Trace_baggage_header(arg1 uintptr, arg2 []byte, arg3 *uintptr) (_swig_ret u
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_trace_baggage_header_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_237)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_trace_baggage_header_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_240)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2841,7 +2859,7 @@ func Trace_format(arg1 []byte, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_trace_format_raw(*(*C.swig_type_239)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_240)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_trace_format_raw(*(*C.swig_type_242)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_243)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -2855,7 +2873,7 @@ func Trace_parse(arg1 string, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_trace_parse_raw(*(*C.swig_type_242)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_243)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_trace_parse_raw(*(*C.swig_type_245)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_246)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -2871,7 +2889,7 @@ func Trace_import(arg1 uintptr, arg2 string, arg3 string, arg4 *uintptr) (_swig_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_trace_import_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_244)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_245)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_trace_import_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_247)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_248)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2884,7 +2902,7 @@ func Trace_import(arg1 uintptr, arg2 string, arg3 string, arg4 *uintptr) (_swig_
 func Testkit_new(arg1 uint64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
-	swig_r = (uintptr)(C._wrap_testkit_new_raw(C.swig_type_246(_swig_i_0)))
+	swig_r = (uintptr)(C._wrap_testkit_new_raw(C.swig_type_249(_swig_i_0)))
 	return swig_r
 }
 
@@ -2914,7 +2932,7 @@ func Testkit_skip(arg1 uintptr, arg2 int64) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_testkit_skip_raw(C.uintptr_t(_swig_i_0), C.swig_type_248(_swig_i_1)))
+	swig_r = (int64)(C._wrap_testkit_skip_raw(C.uintptr_t(_swig_i_0), C.swig_type_251(_swig_i_1)))
 	return swig_r
 }
 
@@ -2962,7 +2980,7 @@ func Testkit_table_failover(arg1 uintptr, arg2 int64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_testkit_table_failover_raw(C.uintptr_t(_swig_i_0), C.swig_type_250(_swig_i_1)))
+	swig_r = (int)(C._wrap_testkit_table_failover_raw(C.uintptr_t(_swig_i_0), C.swig_type_253(_swig_i_1)))
 	return swig_r
 }
 
@@ -3000,7 +3018,7 @@ func Testkit_delay(arg1 uintptr, arg2 int, arg3 int, arg4 int64) (_swig_ret int)
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_testkit_delay_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.swig_intgo(_swig_i_2), C.swig_type_251(_swig_i_3)))
+	swig_r = (int)(C._wrap_testkit_delay_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.swig_intgo(_swig_i_2), C.swig_type_254(_swig_i_3)))
 	return swig_r
 }
 
@@ -3008,7 +3026,7 @@ func Testkit_partition(arg1 uintptr, arg2 []int32) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_testkit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_252)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int)(C._wrap_testkit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_255)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3038,7 +3056,7 @@ func Process_kit_start(arg1 uintptr, arg2 int, arg3 string) (_swig_ret uintptr) 
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_process_kit_start_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_253)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_process_kit_start_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_256)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -3089,7 +3107,7 @@ func Process_kit_partition(arg1 uintptr, arg2 []int32) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_process_kit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_256)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int)(C._wrap_process_kit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_259)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}

@@ -34,6 +34,11 @@ MOTET_API int32_t motet_log_level_override(const motet_system_t *system, const c
  * number. Returns 1 if the system is closed, or an argument is NULL. Since 0.1. */
 MOTET_API int32_t motet_log_admit_stack_trace(const motet_system_t *system, const char *error);
 
+/* Writes the path of a reference as an error or a log line should show it, and a NUL, to buffer. It differs only below
+ * an entity, where it leaves out the actors of the engine: "rooms/a/cart#17". Truncates it if capacity is too small.
+ * Returns the full length, or INVALID. Since 0.1. */
+MOTET_API int64_t motet_public_path(const char *path, char *buffer, size_t capacity);
+
 /* Returns 1 if the system belongs to a worker process, and 0 otherwise. Such a process ignores SIGTERM, SIGINT and
  * SIGHUP, because its parent ends it. So a binding must not install handlers for them. Since 0.1. */
 MOTET_API int32_t motet_system_is_worker(const motet_system_t *system);

@@ -89,8 +89,8 @@ Result<Ptr<Ask>> Ask::stop(System &system, ActorRef &target, TypeId type, Bytes 
         return Status(Code::INVALID, "path " + target.path() + " may mean several actors: name one to be stopped");
     }
     if (path.ok() && path.value().is_entity()) {
-        return Status(Code::INVALID, target.path() + " is an entity, which never ends; send it a message of the "
-                                                     "program, for which its instance stops itself");
+        return Status(Code::INVALID, target.public_path() + " is an entity, which never ends; send it a message of the "
+                                                            "program, for which its instance stops itself");
     }
     Ptr<Ask> ask = make(system, Kind::stop, target, type, timeout, 0, std::move(done));
     return post(std::move(ask), timeout, Envelope::make(type, payload, nullptr, trace));
@@ -98,7 +98,7 @@ Result<Ptr<Ask>> Ask::stop(System &system, ActorRef &target, TypeId type, Bytes 
 
 Result<Ptr<Ask>> Ask::wait_for(const ActorRef &call, Until until, AskDone done) {
     if (!Call::of(&call)) {
-        return Status(Code::INVALID_STATE, call.path() + " is not the sender of an ask");
+        return Status(Code::INVALID_STATE, call.public_path() + " is not the sender of an ask");
     }
     const AskOptions options(kMaxDelay, &call);
     Ptr<Ask> ask = make(call.system(), Kind::wait, call, 0, options, 0, std::move(done));

@@ -163,7 +163,7 @@ async def produce(context: Context, items: Any) -> None:
             ):  # this actor only relays the failure of another one
                 text = error.message
             elif _native.log_admit_stack_trace(node.any_handle, text := describe(error)):
-                node.actor_log.error("a stream of %s failed: %s", context.self, text, exc_info=error)
+                node.actor_log.error("a stream of %s failed: %s", context.self._public_path, text, exc_info=error)
             if context._step is not None:
                 context._step.drop(text)
             elif _native.call_status(context._call) == Code.OK:

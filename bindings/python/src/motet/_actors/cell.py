@@ -267,7 +267,7 @@ class Cell(_native.CellBase):
         if direct:
             self.refuse(Code.UNHANDLED, context._message, context._sender, context._trace)
         elif result is UNHANDLED and isinstance(context._message, Terminated):
-            return Error(Code.UNHANDLED, f"Terminated of {context.sender} is not handled")
+            return Error(Code.UNHANDLED, f"Terminated of {context._message.ref._public_path} is not handled")
         else:  # the engine ignores signals without a reason
             _native.dispatcher_unhandled(
                 self.node.dispatcher, self.number, index, None if result is UNHANDLED else sayable(result)
@@ -306,7 +306,7 @@ class Cell(_native.CellBase):
             code = Code.FAILED
         text = describe(error)
         if _native.log_admit_stack_trace(node.any_handle, text):
-            node.actor_log.error("%s failed: %s", ActorRef(node, self), text, exc_info=error)
+            node.actor_log.error("%s failed: %s", ActorRef(node, self)._public_path, text, exc_info=error)
         if direct:
             self._end_turn()
             _native.direct_fail(

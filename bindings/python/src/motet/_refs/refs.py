@@ -59,6 +59,11 @@ class ActorRef(_native.RefBase, Generic[P_co]):
         """
         return _native.ref_name(self._handle)
 
+    @property
+    def _public_path(self) -> str:
+        """The path for errors and the log."""
+        return _native.public_path(self.path)
+
     @classmethod
     def __get_pydantic_core_schema__(cls, source: Any, handler: Any) -> dict[str, Any]:
         """Lets a model of pydantic have references as fields."""
@@ -202,7 +207,7 @@ class ActorRef(_native.RefBase, Generic[P_co]):
         if code == Code.INVALID:
             raise make_error(
                 code,
-                f"{self.path} is not an actor of this program: use graceful_stop() for one of another node, "
+                f"{self._public_path} is not an actor of this program: use graceful_stop() for one of another node, "
                 "and let an entity stop itself",
             )
         refusal(code)

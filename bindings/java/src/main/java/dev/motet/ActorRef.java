@@ -257,6 +257,11 @@ public final class ActorRef {
         return known;
     }
 
+    /** Returns the path for errors and the log. */
+    String publicPath() {
+        return Buffers.text(buffer -> Motet.public_path(path(), buffer));
+    }
+
     /**
      * Returns the name of the actor, which is the last part of its path. The name of an entity (docs/partitions.md) is
      * its key.

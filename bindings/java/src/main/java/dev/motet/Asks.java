@@ -125,7 +125,8 @@ final class Asks {
             String why = code == Code.INVALID.number()
                     ? "the timeout must be 1 ms or more, it is " + timeout
                     : Motet.code_text(code);
-            String what = "ask of " + target + " with " + system.types().name(outgoing.type()) + ": ";
+            String what =
+                    "ask of " + target.publicPath() + " with " + system.types().name(outgoing.type()) + ": ";
             future.completeExceptionally(MotetException.of(Code.of(code), what + why));
         }
         return future;
@@ -173,7 +174,8 @@ final class Asks {
                         number,
                         MotetException.of(
                                 Code.of(code),
-                                "stream of " + target + " with " + types().name(outgoing.type()) + ": " + why));
+                                "stream of " + target.publicPath() + " with " + types().name(outgoing.type()) + ": "
+                                        + why));
             }
             reader.start();
         };
@@ -304,7 +306,8 @@ final class Asks {
                 return 0;
             });
             if (code < 0) {
-                throw MotetException.of(Code.of(code), "stopping " + target + ": " + Motet.code_text(code));
+                throw MotetException.of(
+                        Code.of(code), "stopping " + target.publicPath() + ": " + Motet.code_text(code));
             }
         } catch (MotetException refused) {
             future.completeExceptionally(refused);

@@ -582,7 +582,8 @@ public final class Context {
                 "a context can be used only inside the handler that was given it, on its thread; to reply later, as in"
                         + " the callback of a future, keep context.sender() in the handler and call its tell(), or"
                         + " wait for the future with join()");
-        system().actorLog().write(System.Logger.Level.ERROR, () -> self + ": " + error.getMessage(), error);
+        system().actorLog()
+                .write(System.Logger.Level.ERROR, () -> self.publicPath() + ": " + error.getMessage(), error);
         return error;
     }
 }

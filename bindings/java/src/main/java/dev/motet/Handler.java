@@ -15,7 +15,7 @@ final class Handler {
         private static final long serialVersionUID = 1;
 
         UnhandledTermination(ActorRef ref) {
-            super(ref + " terminated, which its watcher does not handle");
+            super(ref.publicPath() + " terminated, which its watcher does not handle");
         }
     }
 
@@ -105,7 +105,7 @@ final class Handler {
             }
             context.system()
                     .actorLog()
-                    .write(System.Logger.Level.ERROR, () -> context.self() + " failed: " + text, thrown);
+                    .write(System.Logger.Level.ERROR, () -> context.self().publicPath() + " failed: " + text, thrown);
         } catch (Throwable worse) {
             // The supervisor must still decide.
         }

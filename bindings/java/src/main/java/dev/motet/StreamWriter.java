@@ -221,7 +221,7 @@ final class StreamWriter implements Flow.Subscriber<Object> {
                     .actorLog()
                     .write(
                             System.Logger.Level.ERROR,
-                            () -> "a stream of " + self + " failed: " + failure.error(),
+                            () -> "a stream of " + self.publicPath() + " failed: " + failure.error(),
                             thrown);
         }
         endWithFailure(failure);

@@ -286,4 +286,13 @@ class DirectEntityTest {
         system.close();
         assertEquals("stopped", next());
     }
+
+    @Test
+    void errorsNameTheChildOfAnEntityWithoutTheProxies() throws InterruptedException {
+        ActorSystem system = start(new Config());
+        system.host("orders", Props.of(() -> (context, message) -> seen.add(context.spawn(recorder(), "cart"))));
+        system.entity("orders", "a").tell(new Numbered(1));
+        String shown = ((ActorRef) next()).publicPath();
+        assertTrue(shown.startsWith("orders/a/cart#"), shown);
+    }
 }
