@@ -354,6 +354,17 @@ class Crashes(Models):
         self.assertEqual(failure.exception.code, Code.FAILED)
         self.assertEqual([reply.number for reply in await asyncio.gather(*others)], list(range(50)))
 
+    async def test_jobs_that_wait_for_a_lost_process_go_to_another_one(self):
+        pool, (_, survivor) = await self.pool(routing.RoundRobin())
+        lost = (await routees(pool))[0]
+        pid = (await ask(lost)).pid
+        fatal, waiting = await self.hold(lost), await send(pool, numbers=range(10))
+        (self.folder / "slow").touch()  # the successor does not finish its start
+        os.kill(pid, signal.SIGKILL)
+        self.assertEqual(await codes([fatal]), [Code.FAILED])
+        replies = await asyncio.gather(*waiting)
+        self.assertEqual([(reply.number, reply.pid) for reply in replies], [(n, survivor.pid) for n in range(10)])
+
     async def test_long_job_after_short_ones_is_alone_in_its_process(self):
         worker = self.start().spawn(self.props())
         await asyncio.gather(*await send(worker, numbers=range(2000)))

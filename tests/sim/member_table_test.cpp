@@ -1,8 +1,10 @@
 // Whole nodes with cluster.url: a singleton under faults of nodes, of the network and of the table.
 #include <gtest/gtest.h>
 
+#include "core/cluster/state/available_nodes.h"
 #include "core/local/actor/context.h"
 #include "core/local/message/type_table.h"
+#include "core/node/manage/drain_command.h"
 #include "core/node/modules.h"
 #include "tests/sim/fencing_tokens.h"
 #include "tests/sim/seeds.h"
@@ -117,6 +119,47 @@ TEST(MemberTable, TheLastSurvivorGoesOn) {
     cluster.simulation.crash(2);
     EXPECT_TRUE(cluster.ticks_on(3, 5 * kSecond));
     EXPECT_EQ(cluster.up(), 1u);
+}
+
+TEST(MemberTable, AClientFindsTheMembersOnceTheTableAnswers) {
+    TableCluster cluster(1);
+    Config config;
+    for (const auto &[key, value] : TroubledCluster::Settings{{"system.name", "Sim"},
+                                                              {"log.level", "off"},
+                                                              {"cluster.url", "sqlite:members.db"},
+                                                              {"cluster.client.enabled", "on"}}) {
+        ASSERT_TRUE(config.set(key, value).ok()) << key;
+    }
+    cluster.simulation.table.set_blocked(9, true);
+    const Ptr<Node> client = cluster.simulation.start(9, config).value();
+    const auto known = [&] { return AvailableNodes::of(client->system()).with({}).size(); };
+    EXPECT_FALSE(cluster.within(10 * kSecond, [&] { return known() > 0; }));
+    cluster.simulation.table.set_blocked(9, false);
+    EXPECT_TRUE(cluster.within(30 * kSecond, [&] { return known() == 3; }));
+    EXPECT_EQ(cluster.up(), 3u);
+}
+
+TEST(MemberTable, ADrainEndsOnlyIfAnotherMemberTakesOver) {
+    TableCluster cluster(1, 2);
+    const auto drain = [&](uint8_t number) {
+        return set_drained(*cluster.nodes[number]->cluster(), cluster.nodes[number]->system().log(), true);
+    };
+    const auto status = [&](uint8_t number) {
+        const Result<std::string> text =
+            drain_status(*cluster.nodes[number]->cluster(), cluster.nodes[number]->system(), false);
+        return text.ok() ? text.value() : text.status().message();
+    };
+    EXPECT_TRUE(status(1).starts_with("this node is not drained")) << status(1);
+    ASSERT_TRUE(drain(1).ok());
+    EXPECT_TRUE(cluster.ticks_on(2, 10 * kSecond));
+    EXPECT_EQ(status(1), "drained\t0\n");
+
+    cluster.simulation.crash(1);
+    ASSERT_TRUE(cluster.within(10 * kSecond, [&] { return cluster.up() == 1; }));
+    ASSERT_TRUE(drain(2).ok());
+    cluster.run_for(5 * kSecond);
+    EXPECT_TRUE(status(2).starts_with("this node still runs /user/clock, because no other")) << status(2);
+    EXPECT_TRUE(cluster.ticks_on(2, kSecond));
 }
 
 TEST(MemberTable, ANewNodeGoesOnAfterAllHaveCrashed) {

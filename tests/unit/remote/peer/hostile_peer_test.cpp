@@ -1,5 +1,6 @@
 // Whole nodes, and peers that are faulty, forged or broken.
 #include <filesystem>
+#include <list>
 
 #include <netinet/in.h>
 #include <sys/socket.h>
@@ -83,8 +84,8 @@ TEST(Remoting, RefusesRecordsBeforeTheHandshake) {
 // A peer that sends any frames that a test wants.
 class ForgedNode {
   public:
-    explicit ForgedNode(const LoopbackNode &to, uint64_t uid = 4711)
-        : to_(to), uid_(uid), in_(context_, zmq::socket_type::router) {
+    explicit ForgedNode(const LoopbackNode &to, uint64_t uid = 4711, wire::Lane lane = wire::Lane::ordinary)
+        : to_(to), uid_(uid), lane_(lane), in_(context_, zmq::socket_type::router) {
         in_.set(zmq::sockopt::linger, 0);
         in_.set(zmq::sockopt::rcvtimeo, 60'000);
         in_.bind("tcp://127.0.0.1:*");
@@ -104,7 +105,7 @@ class ForgedNode {
         return before;
     }
 
-    ByteBuffer hello() const { return wire::write_hello(hello_, wire::Lane::ordinary); }
+    ByteBuffer hello() const { return wire::write_hello(hello_, lane_); }
 
     void send(const ByteBuffer &frame) { out_.send(zmq::buffer(frame.data(), frame.size()), zmq::send_flags::none); }
 
@@ -133,6 +134,20 @@ class ForgedNode {
         envelope.type = wire::Name::of(type);
         wire::write_envelope(frame, envelope);
         finish(frame, sequence, false);
+        return frame;
+    }
+
+    // Returns a frame with all of a large message but its last byte.
+    ByteBuffer unfinished_message(uint32_t size) const {
+        const std::string payload(size - 1, 'x');
+        ByteBuffer frame;
+        wire::begin_frame(frame);
+        wire::Large large{1, size, 0, {}};
+        large.envelope.target = wire::Name::of("/user/actor");
+        large.envelope.type = wire::Name::of("test.Word");
+        large.envelope.payload = bytes(payload);
+        wire::write_large(frame, large);
+        finish(frame, 1, true);
         return frame;
     }
 
@@ -183,7 +198,7 @@ class ForgedNode {
   private:
     void finish(ByteBuffer &frame, uint64_t sequence, bool reset) const {
         wire::FrameHeader header;
-        header.lane = wire::Lane::ordinary;
+        header.lane = lane_;
         header.from = uid_;
         header.to = to_.system->uid();
         header.sequence = sequence;
@@ -194,11 +209,32 @@ class ForgedNode {
 
     const LoopbackNode &to_;
     const uint64_t uid_;
+    const wire::Lane lane_;
     wire::Hello hello_;
     zmq::context_t context_;
     zmq::socket_t in_;
     zmq::socket_t out_;
 };
+
+// The memory of all peers holds four full queues.
+TEST(Remoting, UnfinishedMessagesOfManyPeersLeaveSpaceForAnother) {
+    constexpr uint32_t kSize = 120 << 10;
+    LoopbackNode b("S", 0, {{"remote.max-message-size", "128KiB"}, {"remote.large-queue-size", "128KiB"}});
+    b.spawn_noting("actor");
+    b.spawn_echo("echo");
+    std::list<ForgedNode> forged;
+    for (uint64_t uid = 1; uid <= 5; ++uid) {
+        ForgedNode &each = forged.emplace_back(b, uid, wire::Lane::large);
+        each.send(each.unfinished_message(kSize));
+    }
+    EXPECT_TRUE(soon([&] { return b.dead(Code::QUEUE_FULL) == 1; }));
+
+    LoopbackNode a("S", 0, {{"remote.unix-socket", "off"}});
+    const std::string payload(kSize, 'y');
+    std::string answer;
+    EXPECT_TRUE(a.ask(a.ref(b, "/user/echo"), payload, &answer).ok());
+    EXPECT_TRUE(answer.ends_with(payload));
+}
 
 TEST(Remoting, DropsReplaysAndRequestsLostDefinitions) {
     LoopbackNode b;

@@ -1,7 +1,10 @@
 #include "core/remote/transport/own_addresses.h"
 
+#include <algorithm>
 #include <gtest/gtest.h>
 #include <map>
+
+#include "core/remote/transport/name_lookup.h"
 
 namespace motet {
 namespace {
@@ -18,6 +21,16 @@ Result<ListenPlan> plan(const std::map<std::string, std::string> &settings) {
 TEST(ListenPlan, ALocalDatabaseOpensNoOtherInterface) {
     EXPECT_EQ(host_facing({}).value(), "");
     EXPECT_EQ(host_facing({"localhost", "127.0.0.2", "::1"}).value(), "");
+}
+
+TEST(ListenPlan, TheSourceOfARouteIsAnAddressOfThisMachine) {
+    EXPECT_EQ(source_host_for("127.0.0.2"), "127.0.0.1");
+    EXPECT_EQ(source_host_for("localhost"), std::nullopt) << "names are looked up before";
+    const std::vector<std::string> own = interface_hosts();
+    EXPECT_EQ(std::ranges::count(own, "127.0.0.1"), 1);
+    for (const std::string &host : own) {
+        EXPECT_EQ(std::ranges::count(own, source_host_for(host).value_or("no route")), 1) << host;
+    }
 }
 
 TEST(ListenPlan, SeparatesBoundAndPublicAddress) {
