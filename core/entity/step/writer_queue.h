@@ -34,7 +34,7 @@ class WriterQueue {
     // notify is called when the queue is no longer empty.
     explicit WriterQueue(std::function<void()> notify) : notify_(std::move(notify)) {}
 
-    // Waits for memory. It has no effect after close().
+    // It has no effect after close().
     void push(Request request);
 
     // Makes the writer read the stored messages of a partition.

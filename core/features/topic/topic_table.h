@@ -78,7 +78,7 @@ class TopicTable final : public RefCounted {
     // queued.
     bool open(uint64_t nodes_version);
 
-    // Applies all changes at once. Waits for memory.
+    // Applies all changes at once.
     void change_subscribers(System &system, const std::vector<Directory::Change> &changes);
 
     // Notes that the node is up, and that the members have its first subscriptions.

@@ -123,7 +123,7 @@ class ActorState {
     bool is_entity() const { return is_entity_; }
     Usage &usage() { return usage_; }
 
-    // Creates the cold state if needed, and waits for memory.
+    // Creates the cold state if needed.
     ColdState &cold();
     ColdState *cold_if_any() const { return cold_.get(); }
     void set_cold(std::unique_ptr<ColdState> cold) { cold_ = std::move(cold); }

@@ -124,7 +124,7 @@ class Envelope : public QueueNode {
     }
 
     // The number of the message at an actor with direct messages; 0: none. Only an envelope that does not contain its
-    // message has room for it. numbered() returns such an envelope in place of this one, and waits for memory.
+    // message has room for it. numbered() returns such an envelope in place of this one.
     uint32_t arrival() const;
     [[nodiscard]] Envelope *numbered(uint32_t arrival);
     void clear_arrival();

@@ -145,7 +145,6 @@ void RemoteRef::notify_writable(size_t bytes, WritableWaiters::Callback callback
          token});
 }
 
-// Waits for memory, because a system message must be sent.
 void RemoteRef::deliver_system(SystemMessage *message) {
     const std::shared_ptr<SystemMessage> shared(message);
     peer_->node.io_tasks.post(
