@@ -46,6 +46,7 @@ struct Libpq {
     MOTET_LIBPQ(getResult);
     MOTET_LIBPQ(getlength);
     MOTET_LIBPQ(getvalue);
+    MOTET_LIBPQ(hostaddr);
     MOTET_LIBPQ(isBusy);
     MOTET_LIBPQ(nfields);
     MOTET_LIBPQ(ntuples);
@@ -91,6 +92,8 @@ void pg_visit_rows(const PGresult *result, const PostgresConnection::OnRow &on_r
     }
 }
 
+constexpr Nanos kPgSilence = kSecond;  // after which a connection looks for another server
+constexpr Nanos kPgSearchTime = 2 * kSecond;
 constexpr std::string_view kPgReadOnly = "the server does not accept writes";
 
 // A pooler that balances load, such as Pgpool-II, sends a query to a standby, which can lag. It sends one with a
@@ -186,6 +189,9 @@ void PostgresConnection::on_notice(void *connection, const PGresult *notice) {
 
 Status PostgresConnection::open() {
     Status status = is_interrupted_ ? store_is_interrupted() : connect();
+    if (!status.ok() && has_successor_ && !is_interrupted_) {
+        status = connect();
+    }
     if (!status.ok()) {
         close();
     }
@@ -237,19 +243,31 @@ void PostgresConnection::start_connecting(const Options &options) {
 Status PostgresConnection::connect() {
     const Nanos end = SystemClock().mono() + timeout_;
     start_connecting({});
-    const std::vector<Options> hosts = pg_options_by_host(connection_);
+    std::vector<Options> hosts = pg_options_by_host(connection_);
+    const std::string address = std::exchange(address_, {});
+    if (!address.empty()) {
+        hosts[host_ % hosts.size()]["hostaddr"] = address;
+    }
+    has_successor_ = false;
+    server_.clear();
+    look_at_ = SystemClock().mono() + kPgSilence;
     Status status;
     std::string reasons;
     for (size_t tried = 0; tried < hosts.size() && !is_interrupted_; ++tried) {
         const size_t host = (host_ + tried) % hosts.size();
         const Nanos now = SystemClock().mono();
         deadline_ = now + (end - now) / static_cast<Nanos>(hosts.size() - tried);
-        if (hosts.size() > 1) {
+        if (hosts.size() > 1 || !address.empty()) {
             start_connecting(hosts[host]);
         }
         status = finish_connecting();
         if (status.ok()) {
-            status = end_request(libpq().sendQuery(connection_, pg_on_primary("SELECT 1").c_str()) == 1, nullptr);
+            const std::string query = pg_on_primary("SELECT extract(epoch FROM pg_postmaster_start_time())");
+            status = end_request(libpq().sendQuery(connection_, query.c_str()) == 1,
+                                 [this](const PgRow &row) { server_ = row.view(0); });
+        }
+        if (has_successor_) {
+            return status;
         }
         if (status.ok() || hosts.size() == 1) {
             host_ = host;
@@ -278,19 +296,51 @@ Status PostgresConnection::finish_connecting() {
 }
 
 Status PostgresConnection::await_socket(short events) {
-    while (!is_interrupted_) {
+    const PostgresConnection &owner = first_ ? *first_ : *this;
+    while (!owner.is_interrupted_) {
         // Waits at most a second, because wake_ is missing if the process had no descriptor left.
-        const Nanos left = std::clamp<Nanos>(deadline_ - SystemClock().mono(), 0, kSecond);
-        pollfd files[] = {{libpq().socket(connection_), events, 0}, {wake_.get(), POLLIN, 0}};
-        if (poll(files, 2, static_cast<int>((left + kMillisecond - 1) / kMillisecond)) > 0 && files[0].revents != 0) {
+        const Nanos now = SystemClock().mono();
+        const Nanos left = std::clamp<Nanos>(std::min(deadline_, first_ ? deadline_ : look_at_) - now, 0, kSecond);
+        pollfd files[] = {{libpq().socket(connection_), events, 0},
+                          {owner.wake_.get(), POLLIN, 0},
+                          {first_ ? libpq().socket(first_->connection_) : -1, first_events_, 0}};
+        if (poll(files, 3, static_cast<int>((left + kMillisecond - 1) / kMillisecond)) > 0 && files[0].revents != 0) {
+            look_at_ = SystemClock().mono() + kPgSilence;
             return {};
         }
-        if (left == 0) {
+        if (files[2].revents != 0) {
+            return {Code::IO, "the first server has answered"};
+        }
+        if (now >= deadline_) {
             return {Code::TIMEOUT, "the server has not answered within " + std::to_string(timeout_ / kMillisecond) +
                                        " ms (store.timeout)"};
         }
+        if (!first_ && now >= look_at_) {
+            if (Status replaced = look_for_successor(events); !replaced.ok()) {
+                return replaced;
+            }
+        }
     }
     return store_is_interrupted();
+}
+
+// Fails if there is one, and lets the next open() begin with it. A server that is only slow gets a further connection
+// for this, so the pause is longer after it has answered one.
+Status PostgresConnection::look_for_successor(short events) {
+    PostgresConnection other(url_, std::clamp<Nanos>(deadline_ - SystemClock().mono(), kMillisecond, kPgSearchTime));
+    other.first_ = this;
+    other.first_events_ = events;
+    other.host_ = host_ + 1;
+    const bool has_answered = other.connect().ok();
+    const Nanos now = SystemClock().mono();
+    look_at_ = now + (has_answered ? 2 * kPgSilence : kPgSilence / 2);
+    if (!has_answered || other.server_ == server_) {
+        return {};
+    }
+    host_ = other.host_;
+    address_ = libpq().hostaddr(other.connection_);
+    has_successor_ = true;
+    return {Code::IO, "the server does not answer, and another one accepts writes"};
 }
 
 Status PostgresConnection::await_result() {
@@ -337,6 +387,7 @@ Status PostgresConnection::receive(const OnRow &on_row) {
 
 Status PostgresConnection::begin_request() {
     deadline_ = SystemClock().mono() + timeout_;
+    look_at_ = SystemClock().mono() + kPgSilence;
     return is_interrupted_ ? store_is_interrupted() : connection_ == nullptr ? store_is_not_open() : Status();
 }
 

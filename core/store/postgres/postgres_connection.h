@@ -24,6 +24,10 @@ namespace motet::store {
 // for something that its errors show.
 Result<std::string> postgres_name_of(const std::string &setting, const std::string &url);
 
+// A primary that hangs or has vanished gives no error until the timeout, although a standby may have taken over long
+// before. A short timeout would not do, because a request can be slow for good reasons. So while the server is silent,
+// the connection looks for another one that accepts writes, and gives up its request only if it finds one.
+//
 // Each error closes the connection. It never cancels a statement: the server would stop waiting for its standby.
 class PostgresConnection {
   public:
@@ -60,6 +64,7 @@ class PostgresConnection {
     Status receive(const OnRow &on_row);
     Status await_result();
     Status await_socket(short events);
+    Status look_for_successor(short events);
     Status last_error() const;
     static void on_notice(void *connection, const pg_result *notice);
 
@@ -68,8 +73,16 @@ class PostgresConnection {
     const Descriptor wake_;
     std::atomic<bool> is_interrupted_ = false;
     pg_conn *connection_ = nullptr;
-    size_t host_ = 0;  // its place in the list of the URL
+    size_t host_ = 0;      // its place in the list of the URL
+    std::string address_;  // of that host, for the next attempt only; empty: look it up
+    std::string server_;   // the start of the connected one, which tells it from others
     Nanos deadline_ = 0;
+    Nanos look_at_ = 0;           // for another server
+    bool has_successor_ = false;  // that has been found
+
+    // Of a connection that only looks for another server. It gives up when the first one can go on.
+    const PostgresConnection *first_ = nullptr;
+    short first_events_ = 0;
     bool lacks_standby_ = false;
 };
 

@@ -15,8 +15,9 @@ namespace {
 //
 // - A round that only renews locks only its own row. Any other one first locks the row of its cluster, so two rounds
 //   cannot deadlock, and of two joins the later one sees the earlier one.
-// - The era changes with each start of the server and with each promotion. pg_control_checkpoint() would show a
-//   promotion too late.
+// - The era is the start of the server, so it also changes when a standby takes over: that has started at another
+//   microsecond, and a server cannot become a standby again without a restart. The functions of the WAL would show a
+//   promotion too, but Amazon Aurora refuses them.
 // - A renewal waits for the synchronous standby, so it does not succeed on a primary that was replaced.
 // - The lock timeout keeps the sessions of rounds that were given up from piling up.
 // - client_keys() runs with the rights of its owner, so the login of a client needs no right on any table. Members only
@@ -52,8 +53,7 @@ CREATE PROCEDURE motet.member_round(own_cluster text, timeout_ms text, kind text
     min_version bigint, own_key text, OUT c_era text, OUT c_settled bool, OUT c_founded bigint, OUT c_version bigint,
     OUT c_rows motet.member_row[]) LANGUAGE plpgsql AS $$
 DECLARE
-    server_era text := extract(epoch FROM pg_postmaster_start_time()) || '/'
-        || left(pg_walfile_name(pg_current_wal_lsn()), 8);
+    server_era text := extract(epoch FROM pg_postmaster_start_time());
     now_ms bigint := extract(epoch FROM clock_timestamp()) * 1000;
     c motet.clusters;
     changes bool;
