@@ -211,9 +211,18 @@ func (c Cluster) OnUp(call func()) error {
 	}
 	uid := c.system.UID()
 	return c.once(func(event any) bool {
+		uid = c.presentUID(uid)
 		up, ok := event.(MemberUp)
 		return ok && up.UID == uid
 	}, call)
+}
+
+// presentUID returns the uid of this node, which changes when it joins again. A closed system keeps its last one.
+func (c Cluster) presentUID(last uint64) uint64 {
+	if uid := c.system.UID(); uid != 0 {
+		return uid
+	}
+	return last
 }
 
 // OnRemoved calls a function once when this node was removed from its cluster, or its system has ended. The
@@ -225,6 +234,7 @@ func (c Cluster) OnRemoved(call func()) error {
 	uid := c.system.UID()
 	member, end := context.WithCancel(context.Background())
 	err := c.once(func(event any) bool {
+		uid = c.presentUID(uid)
 		removed, ok := event.(MemberRemoved)
 		return ok && removed.UID == uid
 	}, end)

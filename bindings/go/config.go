@@ -12,7 +12,8 @@ import (
 type Config struct {
 	// File is the path of a TOML file; "" for none.
 	File string
-	// Environment reads the variables MOTET_*: MOTET_CLUSTER__SEED_NODES sets cluster.seed-nodes.
+	// Environment makes an unknown variable MOTET_* an error instead of a warning. Known ones are read in any case:
+	// MOTET_CLUSTER__SEED_NODES sets cluster.seed-nodes.
 	Environment bool
 	// Settings are values by key, such as "cluster.roles": "backend".
 	Settings map[string]string

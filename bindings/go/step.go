@@ -114,7 +114,7 @@ func (s *durableStep) dropIfInterrupted(ctx *Context) {
 	switch {
 	case s == nil || s.life == nil:
 	case s.life != ctx.cell.life.Load():
-		s.drop("this node has lost its quorum lease while the message was handled")
+		s.drop("its node has lost the quorum lease, or the handler has outlasted the grace period of a move")
 	case s.watched.Load() && s.life.Err() != nil:
 		s.drop("the system has canceled the context of the handler, because it closes")
 	case ctx.called.Load() != nil && s.producer == nil: // A stream ends when its reader leaves, and keeps what it has saved.

@@ -12,6 +12,7 @@
 #include "core/features/contract/catalog.h"
 
 struct motet_config {
+    motet_config() { config.adopt_environment(); }
     motet::Config config;
     std::string lent;
     std::shared_ptr<motet::LogQueue> log;  // for systems that are started with it

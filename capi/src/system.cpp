@@ -133,7 +133,8 @@ motet_error_t *motet_system_start(const motet_config_t *config, motet_system_t *
     return guard({cleared(out)}, [&]() -> Status {
         motet::Seams seams;
         seams.log = config == nullptr ? nullptr : config->log;
-        Result<Ptr<Node>> node = Node::start(config == nullptr ? motet::Config() : config->config, std::move(seams));
+        Result<Ptr<Node>> node =
+            Node::start(config == nullptr ? motet_config().config : config->config, std::move(seams));
         if (!node.ok()) {
             return std::move(node.status());
         }
@@ -188,7 +189,8 @@ int64_t motet_system_address(const motet_system_t *system, char *buffer, size_t 
 uint64_t motet_system_uid(const motet_system_t *system) {
     return guard_or(uint64_t{0}, [&] {
         Result<Ptr<Node>> node = find_node(system);
-        return node.ok() ? node.value()->system().uid() : 0;
+        const Ptr<motet::Cluster> cluster = node.ok() ? node.value()->cluster() : nullptr;
+        return cluster ? cluster->term.uid() : node.ok() ? node.value()->system().uid() : 0;
     });
 }
 

@@ -113,9 +113,9 @@ motet_error_t *motet_testkit_start(motet_testkit_t *kit, int32_t node, const mot
         if (!is_node(number)) {
             return {Code::INVALID, "node " + std::to_string(number) + ": the nodes of a kit have the numbers 1 to 255"};
         }
-        Result<Ptr<Node>> started =
-            kit->simulation.start(static_cast<uint8_t>(number), config == nullptr ? motet::Config() : config->config,
-                                  config == nullptr ? nullptr : config->log);
+        Result<Ptr<Node>> started = kit->simulation.start(
+            static_cast<uint8_t>(number), config == nullptr ? motet::Config() : config->config.without_environment(),
+            config == nullptr ? nullptr : config->log);
         if (!started.ok()) {
             return std::move(started.status());
         }

@@ -46,6 +46,7 @@ ClusterHooks make_cluster_hooks(const Ptr<Remoting> &remoting, const Ptr<Coordin
         }
     };
     hooks.dead = [remoting](const UniqueAddress &node) { remoting->process_ended(node); };
+    hooks.readmit = [remoting](const UniqueAddress &node) { remoting->expect({node}, [] {}); };
     hooks.last_received = [remoting](const UniqueAddress &node, std::function<void(Nanos)> answer) {
         remoting->last_received(node, std::move(answer));
     };
@@ -91,6 +92,9 @@ Result<std::shared_ptr<TableLink>> link_member_table(Config &config, const KeyBo
 
 Result<Ptr<Node>> Node::start(const Config &config, Seams seams, std::unique_ptr<Transport> transport,
                               std::shared_ptr<TableLink> table) {
+    if (Status adopted = config.check_environment(); !adopted.ok()) {
+        return adopted;
+    }
     Result<std::vector<Phase>> phases = phases_from(config);
     if (!phases.ok()) {
         return std::move(phases.status());
@@ -118,6 +122,9 @@ Result<Ptr<Node>> Node::start(const Config &config, Seams seams, std::unique_ptr
     }
     node->system_ = std::move(system.value());
     node->started_ = node->system_->clock().now().wall;
+    for (const std::string &unknown : config.unknown_variables()) {
+        node->system_->log().warning(unknown);
+    }
     Node *self = node.get();
     node->begin_waiting();  // a shutdown can begin from here on, but must not end the parts that are still starting
     node->shutdown_ = make_counted<CoordinatedShutdown>(
@@ -156,10 +163,14 @@ Status Node::link_table(Config &config, const std::vector<Ptr<Extension>> &exten
     for (const Ptr<Extension> &extension : extensions) {
         if (auto *workers = dynamic_cast<WorkerProcesses *>(extension.get())) {
             key_board_ = workers->key_board = key_board_ ? key_board_ : workers->key_board;
+            shortcut_ = workers->shortcut();
         }
     }
-    if (!table_ && uses_member_table(config)) {
-        Result<std::shared_ptr<TableLink>> link = link_member_table(config, key_board_.get());
+    if (!table_ && (uses_member_table(config) || (is_real && has_cluster_of_store(config)))) {
+        Config of_store = with_cluster_of_store(config);
+        (void)of_store.set("remote.curve.enabled", "off");  // the node already listens when it joins that cluster
+        Result<std::shared_ptr<TableLink>> link =
+            link_member_table(uses_member_table(config) ? config : of_store, key_board_.get());
         if (!link.ok()) {
             return std::move(link.status());
         }
@@ -171,7 +182,8 @@ Status Node::link_table(Config &config, const std::vector<Ptr<Extension>> &exten
 void Node::follow_table(TableKeys::Members members) {
     if (table_ && (key_board_ || members)) {
         table_keys_ = make_counted<TableKeys>(*system_, table_, key_board_, std::move(members));
-        table_keys_->start();
+        table_keys_->start(
+            cluster_ ? std::function<uint64_t()>([cluster = cluster_.get()] { return cluster->term.uid(); }) : nullptr);
     }
 }
 
@@ -181,8 +193,8 @@ Status Node::begin(std::unique_ptr<Transport> transport) {
         return opened;
     }
     if (config.boolean("remote.enabled")) {
-        Result<Ptr<Remoting>> remoting =
-            Remoting::open(*system_, transport ? std::move(transport) : Remoting::zmq_transport(*system_, key_board_));
+        Result<Ptr<Remoting>> remoting = Remoting::open(
+            *system_, transport ? std::move(transport) : Remoting::zmq_transport(*system_, key_board_, shortcut_));
         if (!remoting.ok()) {
             return std::move(remoting.status());
         }
@@ -253,10 +265,11 @@ Status Node::export_spans(std::unique_ptr<OtlpSink> sink) {
 }
 
 Status Node::begin_as_client() {
-    Result<SetContacts> contacts = open_cluster_client(
-        *system_, [remoting = remoting_](std::vector<UniqueAddress> nodes, std::function<void()> then) {
-            remoting->expect(std::move(nodes), std::move(then));
-        });
+    const auto expect = [remoting = remoting_](std::vector<UniqueAddress> nodes, std::function<void()> then) {
+        remoting->expect(std::move(nodes), std::move(then));
+    };
+    const auto removed = [remoting = remoting_](const UniqueAddress &node) { remoting->give_up_if_silent(node); };
+    Result<SetContacts> contacts = open_cluster_client(*system_, {expect, removed});
     if (contacts.ok()) {
         follow_table(std::move(contacts.value()));
     }
@@ -279,7 +292,8 @@ Status Node::begin_membership() {
     remoting_->on_process_ended([cluster = cluster_.get()](const UniqueAddress &peer) {
         (void)cluster->confirm_dead(peer);  // it may not be a member
     });
-    Result<Ptr<PartitionHost>> host = PartitionHost::create(system_, cluster_);
+    Result<Ptr<PartitionHost>> host =
+        PartitionHost::create(system_, cluster_, [shutdown = shutdown_.get()] { shutdown->prolong(); });
     if (!host.ok()) {
         return std::move(host.status());
     }
@@ -291,6 +305,9 @@ Status Node::begin_membership() {
     add_cluster_tasks();
     contracts.attach(cluster_);
     cluster_->start();
+    if (system_->config().text("cluster.url") == kMemoryUrl) {
+        cluster_->found_if_alone();
+    }
     follow_table(nullptr);
     return {};
 }
@@ -302,7 +319,11 @@ Result<std::vector<PeerReport>> Node::peers() const {
     Result<std::vector<PeerReport>> reports = remoting_->peers();
     if (reports.ok() && cluster_) {
         for (PeerReport &peer : reports.value()) {
-            peer.phi = std::max(peer.phi, cluster_->phi({peer.address, peer.uid}));
+            const auto suspicion = [&peer](const Membership &machine, Now now) {
+                const Member *member = machine.state().living_at(peer.address);
+                return member && instance_of(member->uid()) == peer.uid ? machine.phi(member->uid(), now) : 0;
+            };
+            peer.phi = std::max(peer.phi, cluster_->inspect(suspicion));
         }
     }
     return reports;
@@ -518,6 +539,10 @@ void Node::add_cluster_tasks() {
              [cluster](const Done &done) { cluster->when(Milestone::exiting, done); });
     add_task(phases::cluster_exiting, "hand over the partitions", [cluster, all = partitions_.get()](const Done &done) {
         cluster->when(Milestone::exiting, [all = Ptr<PartitionHost>(all), done] { all->leave(false, done); });
+    });
+    // As for the calls, a node that was declared down does not wait.
+    add_task(phases::calls_done, "let the handlers of the partitions end", [this](const Done &done) {
+        shutdown_->reason() == ShutdownReason::cluster_downing ? done() : partitions_->await_actors(done);
     });
     add_task(phases::cluster_exiting_done, "pass on what the partitions have left",
              [all = partitions_.get()](const Done &done) { all->leave(true, done); });

@@ -15,7 +15,7 @@ Result<std::unique_ptr<MemberTable>> make_member_table(const std::string &url, c
     }
     // The value is not shown: in an unknown form, any part can be a password.
     return Status(Code::BAD_VALUE,
-                  "cluster.url: unknown kind of database; use sqlite:FILE or postgresql://USER@HOST/DATABASE");
+                  "cluster.url: unknown kind of database; use sqlite:FILE, postgresql://USER@HOST/DATABASE or memory");
 }
 
 }  // namespace motet::store

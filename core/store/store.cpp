@@ -14,7 +14,7 @@ Result<std::unique_ptr<Store>> make_store(const std::string &url, Nanos timeout,
     }
     // The value is not shown: in an unknown form, any part can be a password.
     return Status(Code::BAD_VALUE,
-                  setting + ": unknown kind of store; use sqlite:FILE or postgresql://USER@HOST/DATABASE");
+                  setting + ": unknown kind of store; use sqlite:FILE, postgresql://USER@HOST/DATABASE or memory");
 }
 
 }  // namespace motet::store

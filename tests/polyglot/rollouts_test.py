@@ -18,7 +18,7 @@ from workers_test import BUILD, HERE, PATIENCE, exists, until
 
 # isort: split
 # The imports above have put these modules on the path.
-from model import Done
+from model import Done, Job
 
 import motet
 from motet import Code, routing
@@ -134,6 +134,73 @@ class Replacing(Planned):
         self.assertEqual([await ask(far)], first)
 
 
+class Trying(Planned):
+    async def fail_a_rollout(self, **order):
+        pool, first = await self.pool(routing.Balancing(), settings=OLD)
+        for index in range(2):
+            (self.folder / f"broken.new {index}").touch()
+        replaced, failures = self.replace(pool, environment=NEW, **order), 0
+        while not replaced.done():
+            failures += isinstance((await asyncio.gather(ask(pool), return_exceptions=True))[0], motet.Error)
+            await asyncio.sleep(0.01)
+        with self.assertRaisesRegex(motet.Error, "were not replaced, because the new one with the index . has failed"):
+            await replaced
+        self.assertLess(failures, 40)
+        self.assertEqual(await devices(pool), ["old 0", "old 1"])
+        return pool
+
+    async def test_a_model_that_fails_its_jobs_gives_way_to_the_old_processes(self):
+        await self.fail_a_rollout()
+        self.assertEqual(self.loads(), 4)  # these have kept running
+
+    async def test_a_model_that_never_answers_gives_way_too(self):
+        pool, (first,) = await self.pool(routing.RoundRobin(), 1, OLD)
+        (self.folder / "mute.new 0").touch()
+        replaced = self.replace(pool, environment=NEW)
+        while not replaced.done():
+            await asyncio.gather(pool.ask(Job("", 0), 0.5), return_exceptions=True)
+        with self.assertRaisesRegex(motet.Error, "has failed too many jobs"):
+            await replaced
+        self.assertEqual((await ask(pool)).pid, first.pid)
+
+    async def test_one_at_a_time_it_gets_no_further_than_the_first_worker(self):
+        await self.fail_a_rollout(one_at_a_time=True)
+
+
+class BehindAMappedPort(Models):
+    async def test_the_parent_and_other_nodes_get_replies_and_streams(self):
+        """Only the mapped port of the parent leads into its container, and nothing from the inside leads there."""
+        connections = []
+
+        async def copy(reader, writer):
+            with contextlib.suppress(OSError), contextlib.closing(writer):
+                while data := await reader.read(65536):
+                    writer.write(data)
+
+        async def forward(reader, writer):
+            connections.append(writer)
+            with contextlib.suppress(OSError, asyncio.CancelledError):
+                answers, requests = await asyncio.open_connection("127.0.0.3", port)
+                await asyncio.gather(copy(reader, requests), copy(answers, writer))
+
+        mapping = await asyncio.start_server(forward, "127.0.0.2", 0)
+        self.addCleanup(mapping.close)
+        port = mapping.sockets[0].getsockname()[1]
+        outside = {"remote.host": "127.0.0.2", "remote.port": port, "remote.unix-socket": "off"}
+        parent = self.start({**outside, "remote.bind-host": "127.0.0.3"})
+        worker = await ask(parent.spawn(self.props(), "model"))
+        self.assertEqual(connections, [])
+
+        caller = self.start({"remote.unix-socket": "off"})
+        model = caller.ref(f"{parent.address}/user/model")
+        self.assertEqual((await ask(model)).pid, worker.pid)
+        stream, _ = await open_stream(model, "long", window=2)
+        self.assertEqual(await count(stream), 299)
+        with self.assertRaisesRegex(motet.Error, "no such layer"):
+            await ask(model, "fail")
+        self.assertEqual([peer.address for peer in caller.peers() if peer.state == "active"], [parent.address])
+
+
 class Recovering(Planned):
     async def test_one_at_a_time_a_failure_takes_the_replaced_workers_back(self):
         pool, _ = await self.pool(routing.RoundRobin(), settings=OLD)
@@ -168,6 +235,9 @@ class Recovering(Planned):
         stream, _ = await open_stream(pool)
         replaced = self.replace(pool, environment=NEW)
         while (reply := await ask(pool)).pid == first.pid:
+            await asyncio.sleep(0.02)
+        for _ in range(60):  # it passes its trial with the first 20
+            await ask(pool)
             await asyncio.sleep(0.02)
         os.kill(reply.pid, signal.SIGKILL)
         await self.logged("signal 9")

@@ -75,7 +75,7 @@ class Bench {
         });
     }
     bool all_miss(size_t count) const {
-        return all([&](const Membership &machine) { return machine.unreachable().size() == count; });
+        return all([&](const Membership &machine) { return machine.view().unreachable.size() == count; });
     }
     bool all_have(size_t count) const {
         return all([&](const Membership &machine) { return machine.state().members().size() == count; });

@@ -337,7 +337,7 @@ bool ClusterSimulation::agreed() const {
         ++count;
         const Member *own = machine.state().own();
         if (!own || own->status != MemberStatus::up || data_of_program(*own) != lives_[slot]->data ||
-            lives_[slot]->data_changes_left > 0 || !machine.unreachable().empty() ||
+            lives_[slot]->data_changes_left > 0 || !machine.view().unreachable.empty() ||
             !(machine.state().fingerprint() == first->state().fingerprint())) {
             return false;
         }
@@ -370,7 +370,7 @@ std::string ClusterSimulation::view_of(uint32_t slot, bool brief) const {
     size_t plain = 0;
     for (const MemberRef &member : machine.state().members()) {
         const uint64_t uid = member->uid();
-        const bool missing = machine.unreachable().count(uid) != 0;
+        const bool missing = machine.view().unreachable.count(uid) != 0;
         const bool unaware = !machine.state().has_seen(uid);
         if (brief && member->status == MemberStatus::up && !missing && !unaware && member->suspicions.empty()) {
             ++plain;

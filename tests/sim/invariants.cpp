@@ -78,7 +78,7 @@ void Invariants::after(const Life &life, const std::vector<Effect> &effects) {
     check_one_cluster(life);
     check_packets(life, effects);
     const bool changed = !(state.fingerprint() == fingerprint_before_) || !(state.fingerprint() == observer.checked);
-    const bool judged = changed || machine.unreachable() != observer.checked_unreachable;
+    const bool judged = changed || machine.view().unreachable != observer.checked_unreachable;
     std::vector<MemberRef> changes;
     if (changed) {
         note_fingerprints(machine, effects);
@@ -116,7 +116,7 @@ void Invariants::after(const Life &life, const std::vector<Effect> &effects) {
     observer.checked = state.fingerprint();
     observer.checked_changes = state.changes().count();
     observer.checked_seen = state.seen_bits().count();
-    observer.checked_unreachable = machine.unreachable();
+    observer.checked_unreachable = machine.view().unreachable;
 }
 
 // A cluster starts when its first member becomes Up, because only such a member can get a quorum lease.
@@ -304,7 +304,7 @@ void Invariants::check_unreachable_is_corroborated(const Life &life) {
         return self && std::any_of(self->suspicions.begin(), self->suspicions.end(),
                                    [uid](const SuspicionRecord &a) { return a.subject == uid; });
     };
-    for (const uint64_t subject : machine.unreachable()) {
+    for (const uint64_t subject : machine.view().unreachable) {
         const Members &members = machine.state().members();
         const Member *observer = members.find(subject);
         const bool misses_refutations =
@@ -349,7 +349,7 @@ void Invariants::check_events_rebuild_the_state(const Life &life, const std::vec
         return !event || is_told(event->event.member.uid());
     });
     const bool unreachable_told = std::includes(life.told_unreachable.begin(), life.told_unreachable.end(),
-                                                machine.unreachable().begin(), machine.unreachable().end());
+                                                machine.view().unreachable.begin(), machine.view().unreachable.end());
     std::optional<Address> leader;
     if (const std::optional<uint64_t> uid = leader_of(machine.view())) {
         leader = machine.state().find(*uid)->node.address;
@@ -366,7 +366,7 @@ void Invariants::check_returns_are_told(const Life &life, Observer &observer) {
     constexpr Nanos kTogether = 300 * kSecond;
     const Membership &machine = *life.machine;
     const Nanos now = life.clock.local(simulation_.scheduler.now().mono);
-    for (const uint64_t uid : machine.unreachable()) {
+    for (const uint64_t uid : machine.view().unreachable) {
         observer.returns[uid].away = true;
     }
     for (const uint64_t uid : life.told_unreachable) {
@@ -376,7 +376,7 @@ void Invariants::check_returns_are_told(const Life &life, Observer &observer) {
     }
     observer.told_unreachable = life.told_unreachable;
     for (auto &[uid, returns] : observer.returns) {
-        if (machine.unreachable().count(uid) != 0) {
+        if (machine.view().unreachable.count(uid) != 0) {
             continue;
         }
         if (std::exchange(returns.away, false)) {

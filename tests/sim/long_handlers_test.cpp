@@ -228,6 +228,45 @@ TEST_P(LongHandlers, AreNeverTwoForOneKey) {
     }
 }
 
+// With a table of members, a node that was removed goes on in the same process, where its old handlers may still run.
+TEST_P(LongHandlers, AreNeverTwoForOneKeyWhileNodesJoinAgain) {
+    for (const uint64_t seed : sim_seeds()) {
+        SCOPED_TRACE("seed " + std::to_string(seed));
+        Workshop shop(seed, 10 * kSecond, kKinds[GetParam()], {{"cluster.url", "sqlite:members.db"}});
+        shop.order(400 * kMillisecond);
+        for (int i = 0; i < 4; ++i) {
+            const uint8_t one = shop.any();
+            shop.simulation.table.set_blocked(one, true);
+            for (uint8_t other = 1; other <= Workshop::kNodes; ++other) {
+                shop.simulation.network.cut(one, other);
+                shop.simulation.network.cut(other, one);
+            }
+            shop.run_for(shop.some(12 * kSecond));
+            shop.simulation.table.set_blocked(one, false);
+            shop.simulation.network.mend_all();
+            shop.run_for(shop.some(15 * kSecond));
+        }
+        EXPECT_FALSE(shop.restart_the_closed());
+        EXPECT_GT(shop.done.size(), 0u);
+    }
+}
+
+TEST_P(LongHandlers, RunToTheirEndWhileTheDatabaseStalls) {
+    Workshop shop(1, 10 * kSecond, kKinds[GetParam()], {{"cluster.url", "sqlite:members.db"}});
+    for (int stalls = 0; stalls < 4; ++stalls) {
+        for (int i = 0; i < 16; ++i) {
+            shop.tell(shop.any(), static_cast<uint8_t>(i % Workshop::kKeys));
+        }
+        shop.simulation.table.set_away(true);
+        shop.run_for(3 * kSecond + shop.some(5 * kSecond));
+        shop.simulation.table.set_away(false);
+        shop.run_for(2 * kSecond);
+    }
+    shop.run_for(100 * kSecond);
+    EXPECT_EQ(shop.done.size(), shop.told);
+    EXPECT_TRUE(shop.cut_off.empty());
+}
+
 // A close has less time than the waiting messages need. The next instance handles the rest.
 TEST_P(LongHandlers, LoseNothingWhenNodesClose) {
     for (const uint64_t seed : sim_seeds()) {

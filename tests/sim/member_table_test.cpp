@@ -35,9 +35,17 @@ class TableCluster final : public TroubledCluster {
         owner = 0;
         return within(time, [&] { return owner == number; });
     }
-    // Returns the number of running nodes, if each has a lease and knows just these as members. Otherwise 0.
+    bool is_member(uint8_t number) const {
+        return nodes.at(number)->cluster()->inspect(
+            [](const Membership &machine, Now) { return machine.state().own() && !machine.ended(); });
+    }
+
+    // Returns how often a node has begun to join again.
+    uint64_t rejoins(uint8_t number) const { return nodes.at(number)->cluster()->term.uid() / kNextMember; }
+
+    // Returns the number of members, if each has a lease and knows just these. Otherwise 0.
     size_t up() const {
-        const auto runs = [](const auto &entry) { return !entry.second->closed(); };
+        const auto runs = [this](const auto &entry) { return !entry.second->closed() && is_member(entry.first); };
         const auto running = static_cast<size_t>(std::ranges::count_if(nodes, runs));
         const auto is_up = [&](const Cluster &cluster) {
             return cluster.fencing_token() != 0 && cluster.inspect([&](const Membership &machine, Now) {
@@ -178,11 +186,23 @@ TEST(MemberTable, ANodeThatLeavesIsNotWaitedFor) {
     EXPECT_TRUE(cluster.ticks_on(2, kSecond));
 }
 
-TEST(MemberTable, ANodeWithoutTheDatabaseLosesItsWorkAndEnds) {
+TEST(MemberTable, ANodeWithoutTheDatabaseLosesItsWorkAndJoinsAgain) {
     TableCluster cluster(4);
     cluster.simulation.table.set_blocked(1, true);
     EXPECT_TRUE(cluster.ticks_on(2, 5 * kSecond));
-    EXPECT_TRUE(cluster.within(30 * kSecond, [&] { return cluster.nodes[1]->closed(); }));
+    cluster.run_for(60 * kSecond);
+    EXPECT_EQ(cluster.up(), 2u);
+    EXPECT_NE(cluster.nodes[1]->cluster()->hindrance().find("database"), std::string::npos);
+
+    cluster.simulation.table.set_blocked(1, false);
+    EXPECT_TRUE(cluster.within(6 * kSecond, [&] { return cluster.up() == 3; }));
+    EXPECT_EQ(cluster.rejoins(1), 1u);
+    EXPECT_TRUE(cluster.ticks_on(2, kSecond));  // it is the youngest member now
+
+    cluster.simulation.crash(2);
+    cluster.simulation.crash(3);
+    EXPECT_TRUE(cluster.ticks_on(1, 6 * kSecond));
+    EXPECT_EQ(cluster.instances, 3);  // its first one has not come back to life
 }
 
 TEST(MemberTable, ACutOffNodeThatRestartsFoundsNothing) {
@@ -191,10 +211,11 @@ TEST(MemberTable, ACutOffNodeThatRestartsFoundsNothing) {
     cluster.cut(1, 3);
     EXPECT_TRUE(cluster.ticks_on(2, 12 * kSecond));
     for (int restarts = 0; restarts < 2; ++restarts) {
-        EXPECT_TRUE(cluster.within(30 * kSecond, [&] { return cluster.nodes[1]->closed(); }));
         cluster.restart(1);
+        EXPECT_TRUE(cluster.within(30 * kSecond, [&] { return cluster.nodes[1]->closed(); }));  // it was never admitted
     }
     cluster.simulation.network.mend_all();
+    cluster.restart(1);
     EXPECT_TRUE(cluster.within(10 * kSecond, [&] { return cluster.up() == 3; }));
     EXPECT_EQ(cluster.instances, 2);
 }
@@ -210,13 +231,18 @@ TEST(MemberTable, TheLargerSideOfASplitGoesOn) {
     EXPECT_TRUE(cluster.within(30 * kSecond, [&] { return cluster.up() == 5; }));
 }
 
-TEST(MemberTable, OneBrokenLinkEndsItsYoungerNode) {
+TEST(MemberTable, OneBrokenLinkKeepsItsYoungerNodeOutUntilItIsMended) {
     TableCluster cluster(6, 4);
     cluster.simulation.network.cut(2, 3);
     cluster.simulation.crash(1);
     EXPECT_TRUE(cluster.ticks_on(2, 12 * kSecond));
     EXPECT_TRUE(cluster.within(30 * kSecond, [&] { return cluster.up() == 2; }));
-    EXPECT_TRUE(cluster.nodes[3]->closed());
+    EXPECT_FALSE(cluster.within(120 * kSecond, [&] { return cluster.is_member(3) || cluster.nodes[3]->closed(); }));
+    EXPECT_LT(cluster.rejoins(3), 13u);  // without growing pauses, there would be about twenty
+    EXPECT_EQ(cluster.instances, 2);
+
+    cluster.simulation.network.mend_all();
+    EXPECT_TRUE(cluster.within(30 * kSecond, [&] { return cluster.up() == 3; }));
 }
 
 TEST(MemberTable, NewNodesThatReachNoMemberCannotOutnumberIt) {
@@ -265,26 +291,68 @@ TEST(MemberTable, ARowThatAFailoverBringsBackIsRemovedAgain) {
     EXPECT_TRUE(cluster.within(30 * kSecond, [&] { return cluster.up() == 2; }));
 }
 
-TEST(MemberTable, AMemberThatIsDeclaredDownLosesItsWork) {
+TEST(MemberTable, AMemberThatIsDeclaredDownLosesItsWorkAndEnds) {
     TableCluster cluster(11);
     EXPECT_TRUE(cluster.nodes[3]->cluster()->down(Simulation::address(1, "Sim")).ok());
     EXPECT_TRUE(cluster.ticks_on(2, 5 * kSecond));
+    EXPECT_TRUE(cluster.within(5 * kSecond, [&] { return cluster.nodes[1]->closed(); }));
 }
 
-TEST(MemberTable, ANodeWithAShorterLeaseIsRefusedAndRemovesNoMember) {
+TEST(MemberTable, AMemberThatMissesItsDowningEndsWhenItTriesToReturn) {
+    TableCluster cluster(15);
+    cluster.simulation.table.set_blocked(1, true);
+    cluster.cut(1, 2);
+    cluster.cut(1, 3);
+    EXPECT_TRUE(cluster.nodes[3]->cluster()->down(Simulation::address(1, "Sim")).ok());
+    cluster.run_for(20 * kSecond);
+    cluster.simulation.table.set_blocked(1, false);
+    ASSERT_TRUE(cluster.within(5 * kSecond, [&] { return cluster.rejoins(1) == 1; }));
+    cluster.simulation.network.mend_all();
+    EXPECT_TRUE(cluster.within(30 * kSecond, [&] { return cluster.nodes[1]->closed(); }));
+    EXPECT_EQ(cluster.nodes[1]->shutdown().reason(), ShutdownReason::cluster_downing);
+}
+
+TEST(MemberTable, ANodeClosesInOrderWhileItWaitsToJoinAgain) {
+    TableCluster cluster(16);
+    cluster.simulation.table.set_blocked(1, true);
+    ASSERT_TRUE(cluster.within(30 * kSecond, [&] { return cluster.rejoins(1) == 1; }));
+    EXPECT_TRUE(cluster.nodes[1]->close(10 * kSecond).ok());
+}
+
+TEST(MemberTable, TheLeaseChangesInARollingRestart) {
+    TableCluster cluster(12);
+    for (const Nanos lease : {15 * kSecond, 3 * kSecond}) {
+        cluster.set("cluster.quorum-lease.duration", std::to_string(lease / kSecond) + "s");
+        for (uint8_t number = 1; number <= 3; ++number) {
+            EXPECT_TRUE(cluster.nodes[number]->close(30 * kSecond).ok());
+            cluster.restart(number);
+            ASSERT_TRUE(cluster.within(10 * kSecond, [&] { return cluster.up() == 3; }));
+        }
+        cluster.run_for(61 * kSecond);
+        const int instances = cluster.instances;
+        cluster.simulation.table.set_blocked(1, true);
+        cluster.run_for(8 * kSecond);
+        EXPECT_TRUE(cluster.ticks_on(lease > 8 * kSecond ? 1 : 2, kSecond));
+        EXPECT_EQ(cluster.instances, instances + (lease > 8 * kSecond ? 0 : 1));
+        cluster.simulation.table.set_blocked(1, false);
+        ASSERT_TRUE(cluster.within(30 * kSecond, [&] { return cluster.up() == 3; }));
+    }
+}
+
+TEST(MemberTable, ANodeWithAnotherMarginIsRefusedAndRemovesNoMember) {
     TableCluster cluster(12, 2, {{"cluster.quorum-lease.duration", "60s"}});
-    Config config;
-    EXPECT_TRUE(config.set("system.name", "Sim").ok() && config.set("log.level", "off").ok() &&
-                config.set("cluster.url", "sqlite:members.db").ok());
+    cluster.set("cluster.quorum-lease.duration", "3s");
+    cluster.set("cluster.quorum-lease.margin", "100ms");
     cluster.cut(1, 3);
     cluster.cut(2, 3);
-    const Ptr<Node> other = cluster.simulation.start(3, config).value();
-    cluster.run_for(5 * kSecond);
+    cluster.restart(3);
+    cluster.run_for(4 * kSecond);
     cluster.simulation.network.mend_all();
-    const Status refusal = other->cluster()->wait_up(20 * kSecond);
-    EXPECT_NE(refusal.message().find("cluster.quorum-lease.duration"), std::string::npos) << refusal.message();
+    const Status refusal = cluster.nodes[3]->cluster()->wait_up(20 * kSecond);
+    EXPECT_NE(refusal.message().find("cluster.quorum-lease.margin"), std::string::npos) << refusal.message();
     EXPECT_TRUE(cluster.within(30 * kSecond, [&] { return cluster.simulation.table.content("Sim").rows.size() == 2; }));
-    EXPECT_EQ(cluster.up(), 2u);
+    EXPECT_TRUE(cluster.within(kSecond, [&] { return cluster.up() == 2; }));
+    EXPECT_EQ(cluster.instances, 1);
 }
 
 TEST(MemberTable, SeedNodesAndJoinAreRefused) {
@@ -348,7 +416,7 @@ TEST(MemberTable, OneOwnerUnderRandomFaults) {
             cluster.run_for(15 * kSecond);
         } while (cluster.restart_the_closed());
         cluster.owner = 0;
-        EXPECT_TRUE(cluster.within(5 * kSecond, [&] { return cluster.up() == 4 && cluster.owner != 0; }));
+        EXPECT_TRUE(cluster.within(30 * kSecond, [&] { return cluster.up() == 4 && cluster.owner != 0; }));
     }
 }
 

@@ -244,7 +244,7 @@ Envelope *payment_to(TypeId type, const std::string &key) {
 Ptr<const Props> partition_of_bank(System &system, Ptr<const Props> teller, Nanos passivate_after = 0) {
     return entity_parent_props({.count = 1, .passivate_after = passivate_after},
                                system.extensions().entities()->group("bank"),
-                               make_counted<LocalPartition>(Ptr<Allocator>()), std::move(teller), 1000);
+                               make_counted<LocalPartition>(Ptr<Allocator>()), std::move(teller), 1000, 30 * kSecond);
 }
 
 TEST(Partitions, AreSpreadEvenlyAndReachedFromAll) {

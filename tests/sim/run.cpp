@@ -225,7 +225,7 @@ class Run {
     static bool agree(const std::vector<const Membership *> &cluster) {
         return std::all_of(cluster.begin(), cluster.end(), [&](const Membership *one) {
             const State &state = one->state();
-            return state.members().size() == cluster.size() && one->unreachable().empty() && has_arrived(state) &&
+            return state.members().size() == cluster.size() && one->view().unreachable.empty() && has_arrived(state) &&
                    state.fingerprint() == cluster.front()->state().fingerprint();
         });
     }

@@ -17,9 +17,12 @@ namespace motet {
 namespace {
 
 constexpr QuorumLeaseSettings kSearchLease{2 * kSecond, kSecond};
+constexpr QuorumLeaseSettings kLongerLease{4 * kSecond, kSecond};
 
 struct SearchNode {
     TableRule rule;
+    TableTimes times;
+    Nanos rate = 100;                         // of its clock, in percent
     std::optional<TableRound> sent = {};      // a slow round that has not reached the table
     std::optional<TableContent> answer = {};  // one that has
     std::vector<uint64_t> older = {};         // the rows before its own when it joined
@@ -34,6 +37,9 @@ struct SearchWorld {
     std::optional<TableContent> standby;
     bool has_failed_over = false;
     int slow_rounds = 0;
+    int restarts = 0;
+    int rejoins = 0;
+    Nanos longest_wait = kSearchLease.wait();
     size_t started = 2;                                    // the later nodes wait for a restart
     std::vector<TableRound> late;                          // they have failed, and can still take effect
     std::vector<std::shared_ptr<const SearchNode>> nodes;  // the uid is the index plus 1
@@ -43,7 +49,7 @@ struct SearchWorld {
     std::string steps;
 
     std::string era() const { return has_failed_over ? "2" : "1"; }
-    static Nanos rate(size_t node) { return node % 2 == 0 ? 96 : 100; }
+    Nanos rate(size_t node) const { return nodes[node]->rate; }
     Nanos clock(size_t node) const { return tick * kSecond / 100 * rate(node); }
 };
 
@@ -53,7 +59,7 @@ class SearchKey {
   public:
     explicit SearchKey(const SearchWorld &world) : world_(world) {
         add(world.has_failed_over, world.slow_rounds, world.actor, world.standby.has_value(), world.late.size(),
-            world.started);
+            world.started, world.rejoins);
         add(std::max<Nanos>(world.busy_until - world.tick * kSecond, 0));
         add_content(world.table);
         if (world.standby) {
@@ -101,12 +107,13 @@ class SearchKey {
         if (m.out) {
             return;
         }
-        add(m.is_running ? std::min(now - *m.began, kSearchLease.wait()) : -1);
-        add(m.answered ? std::min(now - *m.answered, kSearchLease.duration / 2) : -1);
-        add(m.content.settled || m.since == 0 ? -1 : std::min(now - m.era_seen, kSearchLease.wait()));
+        add(m.lease, node.times.lease, node.rate);
+        add(m.is_running ? std::min(now - *m.began, world_.longest_wait) : -1);
+        add(m.answered ? std::min(now - *m.answered, m.lease / 2) : -1);
+        add(m.content.settled || m.since == 0 ? -1 : std::min(now - m.era_seen, world_.longest_wait));
         add_content(m.content);
         for (const auto &[uid, silence] : m.silences) {
-            add(std::min(silence.duration, kSearchLease.wait()));
+            add(std::min(silence.duration, m.content.find(uid)->wait));
         }
         for (uint64_t uid = 1; uid <= world_.nodes.size(); ++uid) {
             add(m.present.contains(uid), m.gone.contains(uid));
@@ -133,9 +140,15 @@ class Searcher {
         wait -= lacks(RulePart::wait_for_the_margin) ? kSearchLease.margin : 0;
         SearchWorld first;
         first.slow_rounds = search_.slow_rounds;
-        for (uint64_t uid = 1; uid <= 2 + static_cast<uint64_t>(search_.restarts); ++uid) {
-            const TableRule rule(uid, "", {kSearchLease.duration, kSearchLease.margin, wait});
-            first.nodes.push_back(std::make_shared<SearchNode>(SearchNode{rule}));
+        first.restarts = search_.restarts;
+        first.rejoins = search_.rejoins;
+        first.longest_wait = search_.longer_lease != 0 ? kLongerLease.wait() : first.longest_wait;
+        for (int uid = 1; uid <= 2 + search_.restarts + search_.rejoins; ++uid) {
+            const TableTimes times = uid == search_.longer_lease
+                                         ? TableTimes{kLongerLease.duration, kLongerLease.margin, kLongerLease.wait()}
+                                         : TableTimes{kSearchLease.duration, kSearchLease.margin, wait};
+            first.nodes.push_back(std::make_shared<SearchNode>(
+                SearchNode{TableRule(static_cast<uint64_t>(uid), "", times), times, uid % 2 == 1 ? 96 : 100}));
         }
         for (open_.push_back(first); !open_.empty() && outcome_.violation.empty(); open_.pop_front()) {
             expand(open_.front());
@@ -179,8 +192,12 @@ class Searcher {
             });
         };
         const SearchNode &before = *from.nodes[at];
-        if (from.started < from.nodes.size() && before.rule.memory().began && !before.rule.memory().is_running) {
+        if (from.rejoins > 0 && before.rule.memory().since != 0) {
+            node_step("rejoin", [&](SearchWorld &world, SearchNode &node) { rejoin(world, at, node); });
+        }
+        if (from.restarts > 0 && before.rule.memory().began && !before.rule.memory().is_running) {
             node_step("restart", [](SearchWorld &world, SearchNode &node) {
+                --world.restarts;
                 node.has_ended = true;
                 ++world.started;
             });
@@ -219,6 +236,21 @@ class Searcher {
         }
     }
 
+    // A node can learn of its removal from gossip, so that can happen at any moment. The last action of the old member
+    // goes on. If it has none, it sends a leave, which can take effect at any later time.
+    static void rejoin(SearchWorld &world, size_t at, SearchNode &node) {
+        if (node.sent) {
+            world.late.push_back(*node.sent);
+        } else if (world.actor != at + 1) {
+            world.late.push_back(node.rule.leave());
+        }
+        node.has_ended = true;
+        --world.rejoins;
+        const size_t next = world.started++;
+        world.nodes[next] =
+            std::make_shared<SearchNode>(SearchNode{TableRule(next + 1, "", node.times), node.times, node.rate});
+    }
+
     void apply(SearchWorld &world, TableRound round) const {
         for (TableRound::Removal &removal : round.remove) {
             const MemberRow *row = world.table.find(removal.uid);
@@ -234,6 +266,9 @@ class Searcher {
     void answer(const SearchWorld &world, size_t at, SearchNode &node, TableContent content) const {
         if (lacks(RulePart::stop_for_a_row_that_is_back)) {
             std::erase_if(content.rows, [&](const MemberRow &row) { return node.rule.is_gone(row.uid); });
+        }
+        for (MemberRow &row : content.rows) {
+            row.wait = lacks(RulePart::shortest_lease) && !row.evicted ? std::max(row.wait, node.times.wait) : row.wait;
         }
         for (size_t row = 0; node.rule.memory().since == 0 && content.rows[row].uid != at + 1; ++row) {
             node.older.push_back(content.rows[row].uid);
@@ -274,7 +309,7 @@ class Searcher {
         }
         world.actor = at + 1;
         world.epoch = node.rule.epoch();
-        world.busy_until = until / SearchWorld::rate(at) * 100 + kSearchLease.margin;
+        world.busy_until = until / world.rate(at) * 100 + kSearchLease.margin;
     }
 
     const TableSearch &search_;

@@ -21,12 +21,16 @@ enum class RulePart {
     wait_in_a_new_era,
     stop_for_a_row_that_is_back,
     version_from_the_time_of_day,
+    shortest_lease,
 };
 
 struct TableSearch {
     int restarts = 0;         // each ends one of the two nodes, and starts a new one
     int slow_rounds = 0;      // each can take effect and be answered at any later time, or fail and still take effect
     bool fails_over = false;  // once, to a copy of the table from any earlier moment
+    // Each is like a restart, but a round can be under way, and the new node has the clock and lease of the old one.
+    int rejoins = 0;
+    int longer_lease = 0;  // the node, 1 or 2, whose lease is twice as long, as in a rolling restart; 0: none
     RulePart without = RulePart::none;
 
     struct Outcome {

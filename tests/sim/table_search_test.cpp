@@ -16,6 +16,8 @@ TEST(TableSearch, HoldsWithASlowRound) { expect_safe({.slow_rounds = 1}); }
 TEST(TableSearch, HoldsWithAFailover) { expect_safe({.fails_over = true}); }
 TEST(TableSearch, HoldsWithARestart) { expect_safe({.restarts = 1}); }
 
+TEST(TableSearch, HoldsWhenANodeJoinsAgain) { expect_safe({.rejoins = 1}); }
+
 TEST(TableSearch, FailsWithoutAPart) {
     const TableSearch searches[] = {
         {.slow_rounds = 1, .without = RulePart::lease_from_the_beginning},
@@ -26,6 +28,7 @@ TEST(TableSearch, FailsWithoutAPart) {
         {.fails_over = true, .without = RulePart::wait_in_a_new_era},
         {.fails_over = true, .without = RulePart::stop_for_a_row_that_is_back},
         {.fails_over = true, .without = RulePart::version_from_the_time_of_day},
+        {.fails_over = true, .longer_lease = 2, .without = RulePart::shortest_lease},
     };
     for (const TableSearch &search : searches) {
         EXPECT_NE(search.run().violation, "") << "part " << static_cast<int>(search.without);

@@ -21,6 +21,9 @@ class TroubledCluster {
     Nanos some(Nanos most) { return static_cast<Nanos>(random.below(static_cast<uint64_t>(most))); }
     uint8_t any() { return static_cast<uint8_t>(1 + random.below(count_)); }
 
+    // Changes a setting for the nodes that start from now on.
+    void set(const std::string &key, const std::string &value) { settings_[key] = value; }
+
     // Ends the process of a node if there is one, and starts the next.
     void restart(uint8_t number);
 

@@ -210,8 +210,9 @@ def test_hanging_actor_holds_up_its_own_key_only(caplog):
             workers.tell(Work(key, 0, 1000))
         await asyncio.sleep(1)
         await start(per_key(work))
-        await asyncio.sleep(30)
-        silent = [key for key in keys if not await answers(workers, key)]
+        await asyncio.sleep(10)
+        heard = await asyncio.gather(*(answers(workers, key) for key in keys))
+        silent = [key for key, has_answered in zip(keys, heard, strict=True) if not has_answered]
         await asyncio.sleep(1200)
         return silent, [key for key in keys if not await answers(workers, key)]
 

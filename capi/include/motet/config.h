@@ -54,7 +54,11 @@ MOTET_API int64_t motet_config_duration(const motet_config_t *config, const char
  * message names the line), UNKNOWN_KEY, BAD_VALUE. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_config_load_file(motet_config_t *config, const char *path);
 
-/* Reads all environment variables whose names begin with MOTET_. The name of a variable is its key in upper case, with
+/* Every system reads the environment variables whose names begin with MOTET_ when it starts, but lets the values of
+ * motet_config_set() win, and only warns about an unknown name. This function reads them now, so that they replace the
+ * values that are set so far, and an unknown name is an error.
+ *
+ * The name of a variable is its key in upper case, with
  * "__" for each dot and "_" for each dash: MOTET_CLUSTER__SEED_NODES sets "cluster.seed-nodes". Errors: UNKNOWN_KEY,
  * BAD_VALUE. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_config_load_environment(motet_config_t *config);

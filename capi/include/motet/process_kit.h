@@ -1,9 +1,9 @@
 /* Process kit: runs the nodes of a cluster as real processes, for a test. See docs/testkit.md. This header is not part
  * of motet/motet.h.
  *
- * The programs can be of any language. They must read their settings from the environment, as
- * motet_config_load_environment() does. The kit gives each one an address, the seed nodes and a control socket there,
- * and its number in MOTET_TEST_NODE. Node 1 starts the cluster as soon as more than half of the nodes run.
+ * The programs can be of any language. In variables MOTET_*, the kit gives each one an address, the seed nodes and a
+ * control socket, and its number in MOTET_TEST_NODE. Node 1 starts the cluster as soon as more than half of the nodes
+ * run.
  *
  * The connections between the nodes pass through the process of the test. So it can block them without special rights.
  * Systems of the test itself are never blocked.

@@ -93,7 +93,8 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_wait(motet_syst
  * Truncates it if capacity is too small. Returns the full length, or a negative code. Since 0.1. */
 MOTET_API int64_t motet_system_address(const motet_system_t *system, char *buffer, size_t capacity);
 
-/* Returns the uid of this instance of the node; 0 if the system is closed. Since 0.1. */
+/* Returns the uid of this instance of the node, which is also its uid as a member. It changes when the node joins its
+ * cluster again (docs/cluster.md). 0: the system is closed. Since 0.1. */
 MOTET_API uint64_t motet_system_uid(const motet_system_t *system);
 
 /* Returns the number of a message type. If the name is new, it gets a number now. The number is positive, and the same

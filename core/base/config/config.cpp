@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 #include <unistd.h>
+#include <utility>
 
 #include "core/base/config/key.h"
 #include "core/base/config/value.h"
@@ -67,7 +68,21 @@ Status Config::set(std::string_view key, std::string_view value) {
         return refuse_value(found.value().key, value, describe_accepted(setting));
     }
     values_[found.value().key] = trim(value);
+    adopted_.erase(found.value().key);
     return {};
+}
+
+Status Config::set_from_file(std::string_view key, std::string_view value) {
+    const Result<Found> found = find(key);
+    const auto adopted = found.ok() ? adopted_.find(found.value().key) : adopted_.end();
+    if (adopted == adopted_.end()) {
+        return set(key, value);
+    }
+    Status status = Config().set(key, value);
+    if (status.ok()) {
+        adopted->second.of_file = trim(value);
+    }
+    return status;
 }
 
 Result<std::string> Config::get(std::string_view key) const {
@@ -191,29 +206,67 @@ std::string variable_of(std::string_view key) {
 
 }  // namespace
 
-Status Config::load_environment() {
-    Config changed = *this;
+// Calls use(key, status) for each variable of Motet, after it has been given to set().
+static void read_environment(Config &config, const auto &use) {
     for (char **entry = environ; entry != nullptr && *entry != nullptr; ++entry) {
-        std::string_view text(*entry);
+        const std::string_view text(*entry);
         if (!text.starts_with(kPrefix) || text.starts_with(kTestPrefix)) {
             continue;
         }
-        size_t equals = std::min(text.find('='), text.size());
-        std::string variable(text.substr(0, equals));
-        std::string key = key_of(text.substr(kPrefix.size(), equals - kPrefix.size()));
-        Status status = changed.set(key, text.substr(std::min(equals + 1, text.size())));
+        const size_t equals = std::min(text.find('='), text.size());
+        const std::string key = key_of(text.substr(kPrefix.size(), equals - kPrefix.size()));
+        const Status status = config.set(key, text.substr(std::min(equals + 1, text.size())));
+        std::string error = status.message();
         if (status.code() == Code::UNKNOWN_KEY) {
             const std::optional<std::string_view> nearest = nearest_key(key);
-            return {Code::UNKNOWN_KEY,
-                    "environment variable " + variable + ": unknown key \"" + key + "\"; " +
-                        (nearest ? "did you mean " + variable_of(*nearest) + "?" : kWhereKeysAreListed)};
+            error = "unknown key \"" + key + "\"; " +
+                    (nearest ? "did you mean " + variable_of(*nearest) + "?" : kWhereKeysAreListed);
         }
-        if (!status.ok()) {
-            return {status.code(), "environment variable " + variable + ": " + status.message()};
+        use(key, status.ok() ? Status()
+                             : Status(status.code(),
+                                      "environment variable " + std::string(text.substr(0, equals)) + ": " + error));
+    }
+}
+
+Status Config::load_environment() {
+    Config changed = *this;
+    Status first;
+    read_environment(changed, [&first](const std::string &, Status status) {
+        if (first.ok()) {
+            first = std::move(status);
+        }
+    });
+    if (first.ok()) {
+        *this = std::move(changed);
+    }
+    return first;
+}
+
+void Config::adopt_environment() {
+    read_environment(*this, [this](const std::string &key, const Status &status) {
+        if (status.code() == Code::UNKNOWN_KEY) {
+            unknown_variables_.push_back(printable(status.message()));
+        } else {
+            adopted_[find(key).value().key].error = status.ok() ? "" : status.message();
+        }
+    });
+}
+
+Config Config::without_environment() const {
+    Config own = *this;
+    own.unknown_variables_.clear();
+    for (const auto &[key, adopted] : std::exchange(own.adopted_, {})) {
+        own.values_.erase(key);
+        if (adopted.of_file) {
+            own.values_[key] = *adopted.of_file;
         }
     }
-    *this = std::move(changed);
-    return {};
+    return own;
+}
+
+Status Config::check_environment() const {
+    const auto bad = std::ranges::find_if(adopted_, [](const auto &each) { return !each.second.error.empty(); });
+    return bad == adopted_.end() ? Status() : Status(Code::BAD_VALUE, bad->second.error);
 }
 
 }  // namespace motet

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -21,8 +22,12 @@ class Config {
     // Returns the value as text, or the one that applies if it is not set. Errors: UNKNOWN_KEY.
     Result<std::string> get(std::string_view key) const;
 
-    // Reads a TOML file. Its values replace the present ones. Tables form keys with dots, and arrays form lists.
-    // Errors: IO, TOO_LARGE, MALFORMED, UNKNOWN_KEY or BAD_VALUE, with the line. An error changes nothing.
+    // Returns whether a key without a name of the user has a value of its own.
+    bool is_set(std::string_view key) const { return values_.contains(key); }
+
+    // Reads a TOML file. Its values replace the present ones, except those of adopt_environment(). Tables form keys
+    // with dots, and arrays form lists. Errors: IO, TOO_LARGE, MALFORMED, UNKNOWN_KEY or BAD_VALUE, with the line. An
+    // error changes nothing.
     Status load_file(const std::string &path);
 
     // Does the same for the text of such a file. where: a prefix for the line in errors.
@@ -31,6 +36,19 @@ class Config {
     // Reads the environment: MOTET_CLUSTER__SEED_NODES sets cluster.seed-nodes. Errors: UNKNOWN_KEY or BAD_VALUE, with
     // the variable. An error changes nothing.
     Status load_environment();
+
+    // Reads the environment although the program has not asked for that. So the program's own values win, and a
+    // variable that is not accepted is only noted. without_environment() takes all of it back.
+    void adopt_environment();
+    Config without_environment() const;
+
+    // Return the error of the first adopted variable with a bad value that is still in force, and a sentence about
+    // each one that names no setting.
+    Status check_environment() const;
+    const std::vector<std::string> &unknown_variables() const { return unknown_variables_; }
+
+    // Does the same as set(), for a line of a file.
+    Status set_from_file(std::string_view key, std::string_view value);
 
     // Return values by their kind. name replaces <name> in the key.
     bool boolean(KeyOf<Kind::boolean> key, std::string_view name = {}) const;
@@ -58,6 +76,12 @@ class Config {
     std::string value(const Setting &setting, std::string_view name) const;
 
     std::map<std::string, std::string, std::less<>> values_;  // only what was set
+    struct Adopted {
+        std::optional<std::string> of_file = {};  // the value that the variable hides
+        std::string error = {};
+    };
+    std::map<std::string, Adopted, std::less<>> adopted_;  // by key
+    std::vector<std::string> unknown_variables_;
     std::vector<std::string> schemas_;
 };
 

@@ -71,7 +71,7 @@ class Reader {
         } else {
             return refuse(node, "a value is a text, a number, a boolean or a list of these");
         }
-        Status status = config_.set(join_key(parts_), value);
+        Status status = config_.set_from_file(join_key(parts_), value);
         return status.ok() ? Status() : Status(status.code(), place(node) + status.message());
     }
 

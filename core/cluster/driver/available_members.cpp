@@ -21,4 +21,12 @@ bool AvailableMembers::update(const ClusterEvent &event) {
                : nodes_.erase(member.node) > 0;
 }
 
+AvailableNodes::Nodes AvailableMembers::nodes() const {
+    AvailableNodes::Nodes instances;
+    for (const auto &[member, roles] : nodes_) {
+        instances.emplace_hint(instances.end(), instance_of(member), roles);
+    }
+    return instances;
+}
+
 }  // namespace motet

@@ -14,7 +14,8 @@ class AvailableMembers {
     // Returns whether the nodes have changed.
     bool update(const ClusterEvent &event);
 
-    const AvailableNodes::Nodes &nodes() const { return nodes_; }
+    // Returns their instances.
+    AvailableNodes::Nodes nodes() const;
 
   private:
     std::set<uint64_t> unreachable_;

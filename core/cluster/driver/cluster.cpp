@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "core/base/assertion.h"
+#include "core/base/config/cluster_use.h"
 #include "core/base/config/keys.h"
 #include "core/base/host.h"
 #include "core/base/overloaded.h"
@@ -73,7 +74,13 @@ class Cluster::Daemon final : public Behavior {
         if (!from) {
             return Code::UNHANDLED;
         }
-        cluster_->feed([&](Membership &machine, Now now) { machine.on_packet(now, *from, envelope.payload()); });
+        cluster_->feed([&](Membership &, Now now) MOTET_REQUIRES(cluster_->mutex_) {
+            if (cluster_->default_.yields_to(*cluster_->machine_, envelope.payload())) {
+                cluster_->take_effects(now);
+                (void)cluster_->machine_->join(now, {cluster_->instance_.address});
+            }
+            cluster_->machine_->on_packet(now, *from, envelope.payload());
+        });
         return Code::OK;
     }
 
@@ -81,11 +88,12 @@ class Cluster::Daemon final : public Behavior {
     Ptr<Cluster> cluster_;
 };
 
-Cluster::Cluster(Ptr<System> system, ClusterSettings settings, ClusterHooks hooks)
-    : system_(std::move(system)), hooks_(std::move(hooks)), self_{system_->address(), system_->uid()},
-      lookup_(make_counted<Lookup>(system_)), packets_(system_),
-      machine_(self_, std::move(settings), Random::keyed(system_->uid(), 1)), readiness_(machine_),
-      timer_(system_, types::cluster_tick) {}
+Cluster::Cluster(Ptr<System> system, ClusterSettings settings, std::optional<ClusterSettings> of_store,
+                 ClusterHooks hooks)
+    : term(system->uid(), settings.has_table), system_(std::move(system)),
+      hooks_(std::move(hooks)), instance_{system_->address(), system_->uid()}, lookup_(make_counted<Lookup>(system_)),
+      packets_(system_), machine_(std::in_place, instance_, settings, Random::keyed(instance_.uid, 1)),
+      default_(std::move(settings), std::move(of_store)), readiness_(*machine_), timer_(system_, types::cluster_tick) {}
 
 Result<Ptr<Cluster>> Cluster::create(Ptr<System> system, ClusterHooks hooks) {
     Result<ClusterSettings> settings = ClusterSettings::from(system->config());
@@ -103,7 +111,15 @@ Result<Ptr<Cluster>> Cluster::create(Ptr<System> system, ClusterHooks hooks) {
     static_assert(std::string_view(kMotetVersionKey).size() + std::string_view(kEngineVersion).size() <=
                   kMaxMotetVersionSize);
     settings.value().initial_data[kMotetVersionKey] = kEngineVersion;
-    auto cluster = Ptr<Cluster>::adopt(new Cluster(system, std::move(settings.value()), std::move(hooks)));
+    std::optional<ClusterSettings> of_store;
+    if (hooks.table && !settings.value().has_table) {
+        Result<ClusterSettings> shared = ClusterSettings::from(with_cluster_of_store(system->config()));
+        if (shared.ok() && shared.value().check(system->address()).ok()) {  // else other settings rule it out
+            of_store = std::move(shared.value());
+        }
+    }
+    auto cluster =
+        Ptr<Cluster>::adopt(new Cluster(system, std::move(settings.value()), std::move(of_store), std::move(hooks)));
     if (const Config &config = system->config(); config.text("cluster.discovery.method") == "dns") {
         const auto port = static_cast<uint16_t>(config.integer("cluster.discovery.port"));
         (void)cluster->set_discovery(
@@ -130,29 +146,23 @@ template <typename Input> void Cluster::feed(Input input) {
     if (stopped_) {
         return;
     }
-    machine_.set_acts(acts_.load(std::memory_order_relaxed) > 0);
+    machine_->set_acts(term.has_acts());
     const Now now = system_->clock().now();
-    input(machine_, now);
-    quorum_lease_.publish(
-        machine_.quorum_lease());  // before any packet: a leave notice may report that this node stopped acting
-    bool moved = false;
-    bool has_event = false;
-    for (Effect &effect : machine_.take_effects()) {
-        readiness_.on_effect(effect);
-        changed_.notify_all();
-        if (const auto *emitted = std::get_if<EmitEvent>(&effect)) {
-            if (std::optional<WriteLog> line = event_log_.line_for(emitted->event, machine_.state(), now.mono)) {
-                work_.emplace_back(Effect(std::move(*line)));
-            }
-            moved = available_.update(emitted->event) || moved;
-            peers_.on_event(emitted->event);
-            has_event = true;
-        }
-        work_.emplace_back(std::move(effect));
+    input(*machine_, now);
+    take_effects(now);
+    if (term.follow(machine_->state())) {
+        work_.emplace_back(Effect(NotifyModules{}));
+    }
+    if (term.is_recovering()) {
+        quorum_lease_.close();
+    } else {  // before any packet leaves: a leave notice may report that this node has stopped acting
+        quorum_lease_.publish(machine_->quorum_lease());
     }
     // Routers know it before subscribers, and before other nodes know that this one has seen the change.
-    if (peers_.update() || moved) {
-        AvailableNodes::of(*system_).set(available_.nodes(), peers_.peers());
+    const bool has_event = std::exchange(has_event_, false);
+    if (const bool has_moved = std::exchange(has_moved_, false); peers_.update() || has_moved) {
+        AvailableNodes::of(*system_).set(peers_.is_away() ? AvailableNodes::Nodes() : available_.nodes(),
+                                         peers_.peers());
         if (!has_event) {  // flap damping can hold it back
             work_.emplace_back(Effect(NotifyModules{}));
         }
@@ -160,19 +170,52 @@ template <typename Input> void Cluster::feed(Input input) {
     if (readiness_.update(now.mono, fencing_token() != 0 && system_->extensions().are_ready())) {
         work_.emplace_back(Rise{});
     }
-    timer_.set(daemon_, machine_.next_deadline());
+    timer_.set(daemon_, machine_->next_deadline());
     carry_out_all(lock);
+}
+
+void Cluster::take_effects(Now now) {
+    for (Effect &effect : machine_->take_effects()) {
+        readiness_.on_effect(effect);
+        changed_.notify_all();
+        if (const auto *emitted = std::get_if<EmitEvent>(&effect)) {
+            if (std::optional<WriteLog> line = event_log_.line_for(emitted->event, machine_->state(), now.mono)) {
+                work_.emplace_back(Effect(std::move(*line)));
+            }
+            has_moved_ = available_.update(emitted->event) || has_moved_;
+            peers_.on_event(emitted->event);
+            has_event_ = true;
+        }
+        work_.emplace_back(std::move(effect));
+    }
+    if (std::optional<Successor> next = machine_->succession().take()) {
+        term.pass_to(*next, machine_->state());
+        const Random random = Random::keyed(next->self.uid, 1);
+        machine_.emplace(std::move(*next), random);
+        readiness_.begin_again();
+        peers_.begin_again();
+        machine_->start(now);
+        take_effects(now);
+    }
+}
+
+bool Cluster::may_be_replaced() {
+    const std::lock_guard lock(mutex_);
+    return term.is_recovering() || machine_->succession().may_be_replaced(system_->clock().now());
 }
 
 std::string Cluster::hindrance() const {
     const std::lock_guard lock(mutex_);
-    return machine_.hindrance(system_->clock().now());
+    if (term.is_recovering()) {
+        return "the node may not act: it was removed from its cluster, and handlers that had begun before still run";
+    }
+    return machine_->hindrance(system_->clock().now());
 }
 
 Result<Nanos> Cluster::takeover_wait(uint64_t uid) const {
     const std::lock_guard lock(mutex_);
     return stopped_ ? Status(Code::CLOSED, "the system is closed")
-                    : machine_.takeover_wait(system_->clock().now(), uid);
+                    : machine_->takeover_wait(system_->clock().now(), uid);
 }
 
 // The next epoch begins when half of the tokens are used, so that a quorum usually knows it before it is needed.
@@ -180,8 +223,8 @@ bool Cluster::raise_token_above(uint64_t token) {
     constexpr uint64_t kPerEpoch = SharedQuorumLease::kTokensPerEpoch;
     MOTET_ASSERT(token <= SharedQuorumLease::kLastToken);
     const std::lock_guard lock(mutex_);
-    machine_.raise_epoch((token + kPerEpoch / 2) / kPerEpoch);
-    if (machine_.quorum_lease().epoch() < (token + 1) / kPerEpoch) {
+    machine_->raise_epoch((token + kPerEpoch / 2) / kPerEpoch);
+    if (machine_->quorum_lease().epoch() < (token + 1) / kPerEpoch) {
         return false;
     }
     quorum_lease_.raise(token + 1);
@@ -190,7 +233,18 @@ bool Cluster::raise_token_above(uint64_t token) {
 
 StateVersion Cluster::version() const {
     const std::lock_guard lock(mutex_);
-    return machine_.state().version();
+    return machine_->state().version();
+}
+
+static void deliver_initial_events(System &system, const auto &initial) {
+    for (const auto &[type, body] : initial.messages) {
+        Envelope *envelope = Envelope::make(type, body, nullptr, {});
+        if (!envelope) {
+            return;  // the later events make no sense without the earlier ones
+        }
+        initial.subscriber->deliver(envelope);
+    }
+    system.events().admit(initial.events, *initial.subscriber);
 }
 
 void Cluster::carry_out_all(std::unique_lock<std::mutex> &lock) {
@@ -204,7 +258,7 @@ void Cluster::carry_out_all(std::unique_lock<std::mutex> &lock) {
         lock.unlock();
         std::visit(Overloaded{
                        [this](Effect &effect) { carry_out(effect); },
-                       [this](const InitialEvents &initial) { deliver(initial); },
+                       [this](const InitialEvents &initial) { deliver_initial_events(*system_, initial); },
                        [this](const Rise &) { milestones_.pass(Milestone::up); },
                    },
                    next);
@@ -222,10 +276,10 @@ void Cluster::carry_out(Effect &effect) {
                    [this](const LookUp &) { look_up(); },
                    [this](const AskForSigns &silent) {
                        if (hooks_.last_received) {
-                           hooks_.last_received(
-                               silent.member, [self = Ptr<Cluster>(this), uid = silent.member.uid](Nanos at) {
-                                   self->feed([&](Membership &machine, Now) { machine.on_traffic(uid, at); });
-                               });
+                           hooks_.last_received(instance_of(silent.member), [self = Ptr<Cluster>(this),
+                                                                             uid = silent.member.uid](Nanos at) {
+                               self->feed([&](Membership &machine, Now) { machine.on_traffic(uid, at); });
+                           });
                        }
                    },
                    [this](RunRound &run) { run_round(std::move(run.round)); },
@@ -246,7 +300,12 @@ void Cluster::carry_out(Effect &effect) {
                    [this](const NotifyModules &) { system_->events().publish(types::check, {}); },
                    [this](const ReportDeath &death) {
                        if (hooks_.dead) {
-                           hooks_.dead(death.member);
+                           hooks_.dead(instance_of(death.member));
+                       }
+                   },
+                   [this](const Readmit &returning) {
+                       if (hooks_.readmit) {
+                           hooks_.readmit(instance_of(returning.member));
                        }
                    },
                },
@@ -285,26 +344,43 @@ static void note_crash(System &system, const Address &member, std::vector<Nanos>
     }
 }
 
+// The news of the removal of a member can come after that of the next member of the same instance.
+static void tell_remoting(const ClusterHooks &hooks, const ClusterEvent &event, std::map<UniqueAddress, int> &counts) {
+    const UniqueAddress instance = instance_of(event.member.node);
+    int &members = counts[instance];
+    if (event.kind == ClusterEvent::Kind::member_removed) {
+        --members;
+        if (hooks.member) {
+            hooks.member(instance, false);
+        }
+        if (hooks.node_lost) {
+            hooks.node_lost(instance, event.previous == MemberStatus::exiting);
+        }
+    } else {
+        ++members;
+    }
+    if (members <= 0) {
+        counts.erase(instance);
+    } else if (hooks.member) {
+        hooks.member(instance, true);
+    }
+}
+
 void Cluster::emit(const ClusterEvent &event) {
-    const bool other = event.of_member() && !(event.member.node == self_);
-    const bool ends =
-        event.kind == ClusterEvent::Kind::member_downed || event.kind == ClusterEvent::Kind::member_removed;
-    if (other && ends && event.previous && takes_work(*event.previous)) {
+    const bool other = event.of_member() && !(instance_of(event.member.node) == instance_);
+    const bool is_removed = event.kind == ClusterEvent::Kind::member_removed;
+    if (other && (is_removed || event.kind == ClusterEvent::Kind::member_downed) && event.previous &&
+        takes_work(*event.previous)) {
         note_crash(*system_, event.member.node.address, crashes_);
     }
-    if (other && event.kind == ClusterEvent::Kind::member_removed) {
+    if (other && is_removed) {
         packets_.forget(event.member.node.address);
-        if (hooks_.member) {
-            hooks_.member(event.member.node, false);
-        }
-        if (hooks_.node_lost) {
-            hooks_.node_lost(event.member.node, event.previous == MemberStatus::exiting);
-        }
-    } else if (other && !event.previous && hooks_.member) {
-        hooks_.member(event.member.node, true);
+    }
+    if (other && (is_removed || !event.previous)) {
+        tell_remoting(hooks_, event, members_);
     }
     system_->events().publish(type_of(event.kind), encode_event(event));
-    if (event.kind == ClusterEvent::Kind::member_left && event.member.node == self_) {
+    if (event.kind == ClusterEvent::Kind::member_left && event.member.node == self()) {
         milestones_.pass(Milestone::leaving);
     }
 }
@@ -313,7 +389,7 @@ void Cluster::look_up() {
     lookup_->ask([self = Ptr<Cluster>(this)](std::vector<Address> found) {
         for (Address &address : found) {
             if (self->system_->is_own(address)) {
-                address = self->self_.address;
+                address = self->instance_.address;
             }
         }
         self->feed([&](Membership &machine, Now now) { machine.discovered(now, std::move(found)); });
@@ -321,8 +397,13 @@ void Cluster::look_up() {
 }
 
 void Cluster::run_round(TableRound round) {
-    hooks_.table->run(std::move(round), [self = Ptr<Cluster>(this)](Result<TableContent> result) {
-        self->feed([&](Membership &machine, Now now) { machine.on_round(now, std::move(result)); });
+    const uint64_t member = round.uid;
+    hooks_.table->run(std::move(round), [self = Ptr<Cluster>(this), member](Result<TableContent> result) {
+        self->feed([&](Membership &machine, Now now) {
+            if (machine.self().uid == member) {
+                machine.on_round(now, std::move(result));
+            }
+        });
     });
 }
 
@@ -330,7 +411,9 @@ void Cluster::vet(const VetJoiner &request) {
     const auto answer = [self = Ptr<Cluster>(this), request](Status decision) {
         self->feed([&](Membership &machine, Now now) { machine.on_vetted(now, request, decision); });
     };
-    hooks_.vet ? hooks_.vet(std::get<Join>(request.packet.body).joiner, answer) : answer({});
+    Member joiner = std::get<Join>(request.packet.body).joiner;
+    joiner.node = instance_of(joiner.node);
+    hooks_.vet ? hooks_.vet(joiner, answer) : answer({});
 }
 
 void Cluster::send_initial_events(const Ref &subscriber, TypeRange events, bool as_events) {
@@ -338,22 +421,11 @@ void Cluster::send_initial_events(const Ref &subscriber, TypeRange events, bool 
     if (stopped_) {
         return;
     }
-    const ClusterSnapshot snapshot = machine_.snapshot(system_->clock().now());
+    const ClusterSnapshot snapshot = machine_->snapshot(system_->clock().now());
     work_.emplace_back(InitialEvents{subscriber, events,
                                      as_events ? encode_events(events_leading_to(snapshot))
                                                : EncodedEvents{{types::cluster_state, encode_state(snapshot)}}});
     carry_out_all(lock);
-}
-
-void Cluster::deliver(const InitialEvents &initial) {
-    for (const auto &[type, body] : initial.messages) {
-        Envelope *envelope = Envelope::make(type, body, nullptr, {});
-        if (!envelope) {
-            return;  // the later events make no sense without the earlier ones
-        }
-        initial.subscriber->deliver(envelope);
-    }
-    system_->events().admit(initial.events, *initial.subscriber);
 }
 
 void Cluster::subscribe_with_events(const ActorRef &subscriber) {
@@ -375,16 +447,14 @@ Status Cluster::join(const std::vector<Address> &seeds) {
     if (Status resolves = check_any_resolves(seeds); !resolves.ok()) {
         return resolves;
     }
-    return command([&](Membership &machine, Now now) MOTET_REQUIRES(mutex_) {
-        if (joiner_ == Joiner::host && !machine.ended()) {
-            return seeds == std::vector{self_.address}
-                       ? Status()
-                       : Status(Code::INVALID_STATE, "this node has started a cluster of its own to host entities; "
-                                                     "join before you host them, or set cluster.url");
+    return command([&](Membership &, Now now) MOTET_REQUIRES(mutex_) {
+        if (std::optional<Status> result = default_.before_join(*machine_, seeds)) {
+            return std::move(*result);
         }
-        Status status = machine.join(now, seeds);
+        take_effects(now);
+        Status status = machine_->join(now, seeds);
         if (status.ok()) {
-            joiner_ = Joiner::program;
+            default_.on_joined();
             readiness_.on_join();
         }
         return status;
@@ -396,11 +466,16 @@ void Cluster::found_if_alone() {
     if (!config.list("cluster.seed-nodes").empty() || config.text("cluster.discovery.method") != "none") {
         return;
     }
-    feed([&](Membership &machine, Now now) MOTET_REQUIRES(mutex_) {
-        if (joiner_ == Joiner::none && machine.join(now, {self_.address}).ok()) {  // it fails with a table of members
-            joiner_ = Joiner::host;
-        }
-    });
+    feed([this](Membership &machine, Now now) MOTET_REQUIRES(mutex_) { default_.found(machine, now); });
+}
+
+void Cluster::join_by_store(bool only_if_known) {
+    if (const std::lock_guard lock(mutex_); !default_.may_join_store(*machine_)) {
+        return;
+    }
+    if (!only_if_known || hooks_.table->exists()) {
+        feed([this](Membership &machine, Now) MOTET_REQUIRES(mutex_) { default_.join_store(machine); });
+    }
 }
 
 Status Cluster::leave(const Address &address) {
@@ -444,13 +519,7 @@ Status Cluster::wait_up(Nanos timeout) {
 ClusterSnapshot Cluster::snapshot() const {
     const Now now = system_->clock().now();
     std::lock_guard lock(mutex_);
-    return machine_.snapshot(now);
-}
-
-double Cluster::phi(const UniqueAddress &node) const {
-    const Now now = system_->clock().now();
-    std::lock_guard lock(mutex_);
-    return machine_.phi(node.uid, now);
+    return machine_->snapshot(now);
 }
 
 void Cluster::confirm_exit() {

@@ -17,12 +17,14 @@
 #include "core/base/lock_check.h"
 #include "core/cluster/downing/shared_quorum_lease.h"
 #include "core/cluster/driver/available_members.h"
+#include "core/cluster/driver/default_cluster.h"
 #include "core/cluster/driver/discovery.h"
 #include "core/cluster/driver/event_log.h"
 #include "core/cluster/driver/milestones.h"
 #include "core/cluster/driver/packet_sender.h"
 #include "core/cluster/driver/peer_tracker.h"
 #include "core/cluster/driver/readiness.h"
+#include "core/cluster/driver/term.h"
 #include "core/cluster/driver/tick_timer.h"
 #include "core/cluster/membership/membership.h"
 #include "core/cluster/state/event_body.h"
@@ -32,7 +34,8 @@
 
 namespace motet {
 
-// The callbacks through which the cluster notifies other modules. Called on any thread, never under the cluster's lock.
+// The callbacks through which the cluster notifies other modules, which know nodes by their instances. Called on any
+// thread, never under the cluster's lock.
 struct ClusterHooks {
     std::function<void(const UniqueAddress &, bool member)> member;  // a node became or ceased to be a member
     // A member was removed, and its actors are gone. left: it had asked to leave.
@@ -40,10 +43,12 @@ struct ClusterHooks {
     std::function<void(const UniqueAddress &)> dead;  // the process of a member has certainly ended
     // Asks when the transport last received anything from a member. The answer comes on any thread, or never.
     std::function<void(const UniqueAddress &, std::function<void(Nanos)> answer)> last_received;
-    std::function<void()> exiting;                   // this node is Exiting: confirm_exit() must follow
-    std::function<void(bool downed)> ended;          // this node is no longer a member
-    std::function<void(bool incompatible)> gave_up;  // joining failed: for its configuration, or after the timeout
-    std::shared_ptr<TableLink> table;                // REQUIRES: it is set if the node has a table of members
+    std::function<void()> exiting;                       // this node is Exiting: confirm_exit() must follow
+    std::function<void(bool downed)> ended;              // this node is no longer a member
+    std::function<void(bool incompatible)> gave_up;      // joining failed: for its configuration, or after the timeout
+    std::function<void(const UniqueAddress &)> readmit;  // a node that may be quarantined wants to join again
+    // That of cluster.url. If that is not set, the one beside the store, for Cluster::join_by_store(); or nullptr.
+    std::shared_ptr<TableLink> table;
     // Checks the message types of a node that asks to join. The answer comes on any thread, or never.
     std::function<void(const Member &, std::function<void(Status)> answer)> vet;
 };
@@ -62,14 +67,24 @@ class Cluster final : public RefCounted {
     Status join(const Address &address) { return join(std::vector<Address>{address}); }
     // Starts a cluster of this node, unless its settings or its program have told it to join one.
     void found_if_alone();
+
+    // Joins the programs that use the same store, under the same condition. It replaces a cluster that found_if_alone()
+    // has started. only_if_known: it does nothing unless another program has done so before.
+    void join_by_store(bool only_if_known);
     Status leave(const Address &address);
     Status down(const Address &address);
     Status confirm_dead(const UniqueAddress &instance);  // see DeadMembers::confirm()
     Status prepare_for_shutdown();
     Status wait_up(Nanos timeout);
     ClusterSnapshot snapshot() const;
-    double phi(const UniqueAddress &node) const;  // how strongly this node suspects it; 0 if it does not monitor it
-    const UniqueAddress &self() const { return self_; }
+
+    // Returns this node as the member that it is now. Its uid changes when it joins again.
+    UniqueAddress self() const { return {instance_.address, term.uid()}; }
+
+    Term term;
+
+    // Returns whether the running handlers should be canceled, given that this node has no quorum lease.
+    bool may_be_replaced();
 
     // Returns the fencing token if this node holds its quorum lease now, else 0. Can be called from any thread,
     // and takes no lock.
@@ -79,9 +94,6 @@ class Cluster final : public RefCounted {
     // know the epoch of that token: try again later. REQUIRES: token is at most SharedQuorumLease::kLastToken.
     bool raise_token_above(uint64_t token);
     std::string hindrance() const;  // see Membership
-    // Adds to the number of running activities that no two nodes may do at once. A negative number ends that many. Can
-    // be called from any thread.
-    void add_acts(int64_t count) { acts_.fetch_add(count, std::memory_order_relaxed); }
     // See Membership.
     Result<Nanos> takeover_wait(uint64_t uid) const;
 
@@ -94,7 +106,7 @@ class Cluster final : public RefCounted {
     // Returns the result of query(machine, now). query runs under the lock, and must only compute.
     template <typename Query> auto inspect(const Query &query) const {
         const std::lock_guard lock(mutex_);
-        return query(machine_, system_->clock().now());
+        return query(*machine_, system_->clock().now());
     }
     StateVersion version() const;
 
@@ -127,47 +139,47 @@ class Cluster final : public RefCounted {
 
     class Daemon;
 
-    Cluster(Ptr<System> system, ClusterSettings settings, ClusterHooks hooks);
+    Cluster(Ptr<System> system, ClusterSettings settings, std::optional<ClusterSettings> of_store, ClusterHooks hooks);
 
     // Runs input on the machine, then carries out what follows.
     template <typename Input> void feed(Input input);
+    void take_effects(Now now) MOTET_REQUIRES(mutex_);
     template <typename Command> Status command(Command run);  // like feed(), and returns the command's result
     void carry_out_all(std::unique_lock<std::mutex> &lock) MOTET_UNANALYZED;
     void carry_out(Effect &effect);
     void emit(const ClusterEvent &event);
+
     void end(bool downed);
     void look_up();
     void run_round(TableRound round);
     void vet(const VetJoiner &request);
     void send_initial_events(const Ref &subscriber, TypeRange events, bool as_events);
-    void deliver(const InitialEvents &initial);
 
     const Ptr<System> system_;
     const ClusterHooks hooks_;
-    const UniqueAddress self_;
+    const UniqueAddress instance_;
     const Ptr<Lookup> lookup_;
     Ptr<Cell> daemon_;
     SharedQuorumLease quorum_lease_;
-    std::atomic<int64_t> acts_{0};
     Milestones milestones_;
-    PacketSender packets_;        // used by the thread that carries out the effects
-    std::vector<Nanos> crashes_;  // the recent ones of other members; only for emit()
+    PacketSender packets_;                  // used by the thread that carries out the effects
+    std::vector<Nanos> crashes_;            // the recent ones of other members; only for emit()
+    std::map<UniqueAddress, int> members_;  // how many each other instance has; only for emit()
 
     mutable std::mutex mutex_;
     std::condition_variable changed_;
-    Membership machine_ MOTET_GUARDED_BY(mutex_);
+    std::optional<Membership> machine_ MOTET_GUARDED_BY(mutex_);  // always has one; its successor takes the same place
+
+    bool has_moved_ MOTET_GUARDED_BY(mutex_) = false;  // the available nodes, in this input
+    bool has_event_ MOTET_GUARDED_BY(mutex_) = false;
     std::deque<Work> work_ MOTET_GUARDED_BY(mutex_);  // still to be carried out
     bool working_ MOTET_GUARDED_BY(mutex_) = false;   // a thread is carrying out work_
     bool stopped_ MOTET_GUARDED_BY(mutex_) = false;
-    enum class Joiner : uint8_t {
-        none,
-        program,
-        host
-    } joiner_ MOTET_GUARDED_BY(mutex_) = Joiner::none;  // of the first join
+    DefaultCluster default_ MOTET_GUARDED_BY(mutex_);
     Readiness readiness_ MOTET_GUARDED_BY(mutex_);
     EventLog event_log_ MOTET_GUARDED_BY(mutex_);
     AvailableMembers available_ MOTET_GUARDED_BY(mutex_);
-    PeerTracker peers_ MOTET_GUARDED_BY(mutex_){machine_};
+    PeerTracker peers_ MOTET_GUARDED_BY(mutex_){*machine_};
     TickTimer timer_ MOTET_GUARDED_BY(mutex_);
 };
 

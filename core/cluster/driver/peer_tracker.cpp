@@ -26,13 +26,19 @@ void PeerTracker::on_event(const ClusterEvent &event) {
     }
 }
 
+void PeerTracker::begin_again() {
+    standing_ = is_admitted_ ? Standing::joining : standing_;
+    is_away_ = is_admitted_;
+    has_changed_ = true;
+}
+
 bool PeerTracker::update() {
-    if (!has_ended_ && standing_ == Standing::alone && !machine_.refused()) {
+    if (!has_ended_ && standing_ == Standing::alone && (machine_.settings().has_table || !machine_.refused())) {
         standing_ = Standing::joining;
         has_changed_ = true;
     }
-    if (!has_ended_ && unreachable_ != machine_.unreachable()) {
-        unreachable_ = machine_.unreachable();
+    if (!has_ended_ && unreachable_ != machine_.view().unreachable) {
+        unreachable_ = machine_.view().unreachable;
         has_changed_ = true;
     }
     return std::exchange(has_changed_, false);
@@ -41,10 +47,10 @@ bool PeerTracker::update() {
 MemberPeers PeerTracker::peers() const {
     MemberPeers peers{standing_};
     for (const auto &[node, status] : members_) {
-        MemberPeers::Uids &uids = !takes_work(status)               ? peers.joining
-                                  : unreachable_.contains(node.uid) ? peers.unreachable
-                                                                    : peers.reachable;
-        uids[node.address] = node.uid;
+        MemberPeers::Uids &uids = !takes_work(status)                            ? peers.joining
+                                  : unreachable_.contains(node.uid) || is_away() ? peers.unreachable
+                                                                                 : peers.reachable;
+        uids[node.address] = instance_of(node.uid);
     }
     return peers;
 }

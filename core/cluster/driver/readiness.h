@@ -18,6 +18,12 @@ class Readiness {
     // The node begins another attempt to join.
     void on_join() { refusal_ = {}; }
 
+    // The node continues as another member.
+    void begin_again() {
+        up_at_.reset();
+        ready_ = false;
+    }
+
     // Returns true once: when this node has just become ready. holds_lease: it has its quorum lease, and its extensions
     // are ready.
     bool update(Nanos now, bool holds_lease);

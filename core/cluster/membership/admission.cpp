@@ -10,6 +10,16 @@ static std::string protocol_mismatch(uint32_t theirs) {
            std::to_string(kClusterProtocol);
 }
 
+// Returns whether an earlier member of an instance has ended for good.
+static bool was_downed_by_hand(const State &state, uint64_t joiner) {
+    for (uint64_t uid = instance_of(joiner); uid != joiner; uid += kNextMember) {
+        if (const Member *earlier = state.known(uid); earlier && earlier->vote_ended) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool Admission::check_hello(Now now, const Packet &packet, const Address &from, const Hello &hello) {
     const std::string &system = node_.self().address.system;
     if (hello.system != system) {
@@ -75,6 +85,9 @@ Status Admission::check(const Member &joiner, const Address &from) const {
     const Member *known = state.find(joiner.uid());
     if (state.was_removed(joiner.uid()) || (known && known->gone())) {
         return Status(Code::QUARANTINED, "this instance of it was declared down or has left; it must be restarted");
+    }
+    if (!known && node_.table() && was_downed_by_hand(state, joiner.uid())) {
+        return Status(Code::STOPPED, "an operator has declared this process down; it must be restarted");
     }
     if (!known && is_ending(state.members())) {
         return Status(Code::JOIN_REFUSED, "the whole cluster prepares for its shutdown");

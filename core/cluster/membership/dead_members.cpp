@@ -12,7 +12,8 @@ Status DeadMembers::confirm(Now now, const UniqueAddress &instance) {
     if (living.status().code() == Code::INVALID_STATE || (!living.ok() && instance.uid == 0)) {
         return std::move(living.status());
     }
-    const Member *member = node_.state().find(instance.uid != 0 ? instance.uid : living.value());
+    const bool is_living = living.ok() && (instance.uid == 0 || instance_of(living.value()) == instance.uid);
+    const Member *member = node_.state().find(is_living ? living.value() : instance.uid);
     if (!member || !(member->node.address == instance.address)) {
         return Status(Code::NOT_FOUND,
                       instance.address.text() + " with uid " + std::to_string(instance.uid) + " is not a member");
@@ -66,14 +67,15 @@ void DeadMembers::update(Now now) {
 }
 
 // Only this node knows that it holds the address now: another member may have admitted an old request to join. The
-// address proves nothing in three cases:
+// address proves nothing in four cases:
 //
 // - A host name may have moved to this machine while the member still runs on another one.
 // - This node listens elsewhere, for example behind NAT. Then it has bound nothing at the address.
 // - A member that leaves may have closed its port while a handler still runs.
+// - The member is an earlier one of this very process.
 bool DeadMembers::address_proves_the_end_of(const Member &member) const {
     const Address &own = node_.self().address;
-    return member.status < MemberStatus::leaving &&
+    return member.status < MemberStatus::leaving && instance_of(member.uid()) != instance_of(node_.self().uid) &&
            (own.protocol == kIpcProtocol || (is_numeric_host(own.host) && node_.settings().listens_at_address));
 }
 

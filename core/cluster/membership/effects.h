@@ -49,12 +49,17 @@ struct NotifyModules {};
 struct ReportDeath {
     UniqueAddress member;
 };
+// An instance that has been another member before wants to join, or this one does. Remoting may have quarantined it.
+struct Readmit {
+    UniqueAddress member;
+};
+
 // A node with message types asks to join. Have them checked. The answer goes to Membership::on_vetted().
 struct VetJoiner {
     Packet packet;  // with a Join
     Address from;
 };
 using Effect = std::variant<SendPacket, EmitEvent, WriteLog, LookUp, AskForSigns, BeginExit, GiveUpJoining,
-                            EndMembership, NotifyModules, ReportDeath, VetJoiner, RunRound>;
+                            EndMembership, NotifyModules, ReportDeath, VetJoiner, RunRound, Readmit>;
 
 }  // namespace motet

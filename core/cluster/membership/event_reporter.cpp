@@ -4,6 +4,10 @@ namespace motet {
 
 bool EventReporter::report(Now now) {
     bool is_up = false;
+    const auto has_row = [table = node_.table()](uint64_t uid) { return table && table->content().find(uid); };
+    for (ClusterEvent &event : events_.forget_ended(node_.state(), has_row)) {
+        node_.want(EmitEvent{std::move(event)});
+    }
     const std::set<uint64_t> unreachable = damp(now);
     for (ClusterEvent &event : events_.update(node_.view(), unreachable)) {
         is_up = is_up || (event.kind == ClusterEvent::Kind::member_up && event.member.node == node_.self());
@@ -13,6 +17,13 @@ bool EventReporter::report(Now now) {
         node_.want(NotifyModules{});
     }
     return is_up;
+}
+
+EventSource EventReporter::hand_over() {
+    for (ClusterEvent &event : events_.begin_again(node_.self().uid)) {
+        node_.want(EmitEvent{std::move(event)});
+    }
+    return events_;
 }
 
 // Returns the members to report as unreachable.

@@ -9,12 +9,17 @@ namespace motet {
 
 class EventReporter {
   public:
-    explicit EventReporter(LocalNode &node) : node_(node), damping_(node.settings().flap_damping) {}
+    // events: those that were reported for the earlier members of this instance.
+    explicit EventReporter(LocalNode &node, EventSource events = {})
+        : node_(node), damping_(node.settings().flap_damping), events_(std::move(events)) {}
+
+    // Reports the removal of this member, and returns the events for the next one.
+    EventSource hand_over();
 
     // Emits the events since the last call. Returns whether this node has become Up.
     bool report(Now now);
     // Whether report() must be called again without a new state.
-    bool holds_back() const { return damping_.holding(); }
+    bool holds_back() const { return damping_.holding() || events_.has_earlier_members(); }
 
     // Reports which members keep the cluster from converging. Call it often.
     void report_convergence(Now now);

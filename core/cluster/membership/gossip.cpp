@@ -115,7 +115,7 @@ std::vector<PackedMember> take_in(State &state, const Gossip &gossip, Nanos now,
         if (known && known->packed == packed) {
             continue;
         }
-        const Result<MemberRef> read = state.versions().read(packed);
+        const Result<MemberRef> read = state.versions()->read(packed);
         if (!read.ok()) {
             outcome.malformed = read.status().message();
             continue;

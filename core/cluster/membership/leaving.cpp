@@ -65,6 +65,16 @@ void Leaving::confirm_exit(Now now) {
     end(false);
 }
 
+void Leaving::step_down() {
+    node_.end();
+    if (!acts_) {  // else its quorum lease expires, and the others wait for that
+        takeover_.close_quorum_lease();
+        if (const TableRule *table = node_.table()) {
+            node_.want(RunRound{table->leave()});
+        }
+    }
+}
+
 // The last packets carry this node's state to enough members that it is not lost. One goes to a member that this node
 // cannot reach, because that member may still receive it.
 void Leaving::end(bool downed) {
@@ -73,13 +83,7 @@ void Leaving::end(bool downed) {
         gossip_.send_to_unreachable();
         send_leave_notice();
     }
-    node_.end();
-    if (!acts_) {  // else its quorum lease expires, and the others wait for that
-        takeover_.close_quorum_lease();
-        if (const TableRule *table = node_.table()) {
-            node_.want(RunRound{table->leave()});
-        }
-    }
+    step_down();
     node_.set_unreachable({});
     ClusterEvent shutting_down{ClusterEvent::Kind::shutting_down};
     shutting_down.downed = downed;

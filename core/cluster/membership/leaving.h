@@ -25,6 +25,12 @@ class Leaving {
     // Ends the membership of this node, and notifies the others.
     void end(bool downed);
 
+    // Ends the membership without a notice, because the instance goes on as another member.
+    void step_down();
+
+    // Whether this node has been asked to leave.
+    bool is_requested() const { return requested_.contains(node_.self().uid); }
+
     // Sets whether this node now does work that no two nodes may do at once. If it still does at the end, others wait
     // until its quorum lease has expired.
     void set_acts(bool acts) { acts_ = acts; }

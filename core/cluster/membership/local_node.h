@@ -15,14 +15,22 @@
 
 namespace motet {
 
+// How a member begins whose instance has been another one before.
+struct Rejoin {
+    Nanos begins = 0;         // its first round
+    Nanos pause = 0;          // before that
+    bool was_member = false;  // one of the earlier ones was admitted
+};
+
 class LocalNode {
   public:
     LocalNode(UniqueAddress self, ClusterSettings settings, Random random,
-              std::shared_ptr<MemberVersions> versions = std::make_shared<MemberVersions>())
-        : self_(std::move(self)), settings_(std::move(settings)), random_(random),
+              std::shared_ptr<MemberVersions> versions = std::make_shared<MemberVersions>(), Rejoin rejoin = {})
+        : self_(std::move(self)), settings_(std::move(settings)), rejoin_(rejoin), random_(random),
           state_(self_.uid, std::move(versions)) {
         if (const QuorumLeaseSettings &lease = settings_.quorum_lease; settings_.has_table) {
-            table_.emplace(self_.uid, self_.address.text(), TableTimes{lease.duration, lease.margin, lease.wait()});
+            table_.emplace(self_.uid, self_.address.text(), TableTimes{lease.duration, lease.margin, lease.wait()},
+                           rejoin.begins);
         }
     }
     LocalNode(const LocalNode &) = delete;
@@ -30,6 +38,7 @@ class LocalNode {
 
     const UniqueAddress &self() const { return self_; }
     const ClusterSettings &settings() const { return settings_; }
+    const Rejoin &rejoin() const { return rejoin_; }
     Random &random() { return random_; }
 
     // This node's use of the table of members; nullptr: the cluster has none.
@@ -79,6 +88,7 @@ class LocalNode {
   private:
     const UniqueAddress self_;
     const ClusterSettings settings_;
+    const Rejoin rejoin_;
     Random random_;
     State state_;
     std::optional<TableRule> table_;

@@ -11,12 +11,16 @@ using Reason = IgnoredPackets::Reason;
 
 Membership::Membership(UniqueAddress self, ClusterSettings settings, Random random,
                        std::shared_ptr<MemberVersions> versions)
-    : node_(std::move(self), std::move(settings), random, std::move(versions)), gossip_(node_),
-      suspicions_(node_, gossip_), reachability_(node_, suspicions_), events_(node_), own_entry_(node_),
-      takeover_(node_), downing_(node_, gossip_), dead_(node_, gossip_, takeover_), leader_(node_, takeover_),
-      leaving_(node_, gossip_, takeover_), seeds_(node_, takeover_), admission_(node_, takeover_),
-      merge_(node_, takeover_, seeds_, downing_), joining_(node_, own_entry_, takeover_, seeds_, admission_, merge_),
-      table_(node_, own_entry_, takeover_) {}
+    : Membership(Successor{std::move(self), std::move(settings), std::move(versions)}, random) {}
+
+Membership::Membership(Successor next, Random random)
+    : node_(std::move(next.self), std::move(next.settings), random, std::move(next.versions), next.rejoin),
+      gossip_(node_), suspicions_(node_, gossip_), reachability_(node_, suspicions_),
+      events_(node_, std::move(next.events)), own_entry_(node_), takeover_(node_), downing_(node_, gossip_),
+      dead_(node_, gossip_, takeover_), leader_(node_, takeover_), leaving_(node_, gossip_, takeover_),
+      seeds_(node_, takeover_), admission_(node_, takeover_), merge_(node_, takeover_, seeds_, downing_),
+      joining_(node_, own_entry_, takeover_, seeds_, admission_, merge_), table_(node_, own_entry_, takeover_),
+      succession_(node_, events_, own_entry_, leaving_, table_) {}
 
 void Membership::start(Now now) {
     started_ = true;
@@ -65,7 +69,9 @@ void Membership::on_packet(Now now, const Address &from, std::span<const uint8_t
         return;
     }
     const bool is_intercepted = node_.table() && table_.intercepts(now, packet.value(), from);
-    if (!is_intercepted && check_sender(now, packet.value(), from)) {
+    if (is_intercepted && table_.is_banned()) {
+        leaving_.end(true);
+    } else if (!is_intercepted && check_sender(now, packet.value(), from)) {
         pass_on(now, packet.value(), from);
     }
     settle(now);
@@ -158,7 +164,7 @@ void Membership::on_round(Now now, Result<TableContent> result) {
     }
     notice_stop(now);
     if (!table_.on_round(now, std::move(result))) {
-        leaving_.end(true);
+        succession_.on_removed(now);
     }
     settle(now);
 }
@@ -223,8 +229,7 @@ void Membership::settle(Now now) {
     }
     const Member *own = node_.own();
     if (own ? own->gone() || own->dead : state().was_removed(self().uid)) {
-        leaving_.end(true);
-        return;
+        return succession_.on_removed(now);
     }
     if (!own) {
         return;
@@ -252,7 +257,7 @@ void Membership::on_refused(Now now, const Address &by, Code code, const std::st
         return;
     }
     if (node_.table() && !ended() && !table_.on_refused(now, by, code, reason)) {
-        leaving_.end(true);
+        succession_.on_removed(now);
     }
     downing_.on_refused(by, code);
     joining_.on_refused(now, by, code, reason);
@@ -336,6 +341,9 @@ ClusterSnapshot Membership::snapshot(Now now) const {
 }
 
 std::string Membership::hindrance(Now now) const {
+    if (node_.table() && !ended() && !node_.own()) {
+        return "the node is not a member yet: " + table_.situation();
+    }
     if (takeover_.is_cut_off(now) && node_.table()) {
         return "the node may not act: " + table_.situation();
     }

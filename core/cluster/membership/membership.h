@@ -11,6 +11,7 @@
 #include "core/cluster/membership/leader_actions.h"
 #include "core/cluster/membership/leaving.h"
 #include "core/cluster/membership/reachability_window.h"
+#include "core/cluster/membership/succession.h"
 #include "core/cluster/membership/suspicions.h"
 #include "core/cluster/membership/table_actions.h"
 
@@ -21,6 +22,10 @@ class Membership {
     // settings have been checked. versions: of members, see State.
     Membership(UniqueAddress self, ClusterSettings settings, Random random,
                std::shared_ptr<MemberVersions> versions = std::make_shared<MemberVersions>());
+
+    Membership(Successor next, Random random);
+
+    Succession &succession() { return succession_; }
 
     // Begins to join the table of members or the seeds, if there are any.
     void start(Now now);
@@ -90,7 +95,7 @@ class Membership {
 
     // For higher modules and checkers.
     const State &state() const { return node_.state(); }
-    const std::set<uint64_t> &unreachable() const { return node_.unreachable(); }
+
     const Id128 &cluster() const { return node_.cluster(); }
     const UniqueAddress &self() const { return node_.self(); }
     bool ended() const { return node_.ended(); }
@@ -122,6 +127,7 @@ class Membership {
     ClusterMerge merge_;
     Joining joining_;
     TableActions table_;
+    Succession succession_;
 
     bool started_ = false;
     Id128 settled_;  // the fingerprint of the last state whose consequences settle() has worked out

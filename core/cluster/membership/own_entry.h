@@ -29,6 +29,8 @@ class OwnEntry {
     // Follows the convergence, and publishes what has waited. Call it often. REQUIRES: this node is a member.
     void run(Now now);
 
+    const MemberData &data() const { return data_; }
+
     // Returns this node as it joins.
     Member newcomer() const;
 

@@ -11,9 +11,12 @@
 
 namespace motet {
 
+constexpr char kSameUrl[] = ". Either all programs of one SQLite file set cluster.url, which gives them keys, or none";
+
 namespace {
 
 constexpr uint32_t kLinkPing = 0;  // the failure detector numbers its heartbeats from 1
+constexpr uint32_t kRemovalWarning = UINT32_MAX;
 
 Id128 cluster_of_table(const TableContent &table, const std::string &system) {
     return {table.founded << 16, stable_hash(system)};
@@ -86,7 +89,7 @@ bool TableActions::on_round(Now now, Result<TableContent> result) {
     if (!result.ok()) {
         rule().failed();
         splits_.restart();
-        failure_ = "the table of members (cluster.url) does not answer: " + result.status().message();
+        failure_ = "the database with the table of members (cluster.url) does not answer: " + result.status().message();
         if (const std::optional<std::string> more = failures_logged_.admit(now.mono)) {
             has_logged_failure_ = true;
             node_.log(LogLevel::warning, failure_ + "; singletons and partitions wait until it does" + *more);
@@ -102,14 +105,16 @@ bool TableActions::on_round(Now now, Result<TableContent> result) {
     if (rule().is_out()) {
         node_.log(LogLevel::warning,
                   table.find(node_.self().uid)
-                      ? "this node ends, because it was evicted from the table of members: it was declared down, or "
-                        "it and other nodes do not reach each other. " +
-                            advise_on_addresses(table, node_.self().address)
-                      : "this node ends, because the table of members no longer has its row: it has not renewed it in "
-                        "time (cluster.quorum-lease.duration), or the database has lost it");
+                      ? "this node was evicted from the table of members: it was declared down, or it and other nodes "
+                        "do not reach each other. " +
+                            advise_on_addresses(table, node_.self().address) + kSameUrl
+                      : "the table of members no longer has the row of this node: it has not renewed it in time "
+                        "(cluster.quorum-lease.duration), or the database has lost it");
         return false;
     }
     links_.follow(now.mono, table.rows);
+    readmit();
+    warn_the_silent();
     evict_ = splits_.resolve(now, table);
     if (!node_.own()) {
         join(now);
@@ -125,6 +130,56 @@ bool TableActions::on_round(Now now, Result<TableContent> result) {
         send(oldest, compose_gossip(node_.state(), node_.cluster()));
     }
     return true;
+}
+
+// A node that was evicted before any member had admitted it has a wrong address or key, which no attempt will mend.
+bool TableActions::may_return() const {
+    return node_.own() || node_.rejoin().was_member || node_.state().was_removed(node_.self().uid) ||
+           !rule().content().find(node_.self().uid);
+}
+
+// A node that misses the database lets its handlers run on, because usually all others miss it too. If they do not, it
+// must cancel them before its row is removed.
+void TableActions::warn_the_silent() {
+    for (const MemberRow &row : rule().content().rows) {
+        const bool is_late = 3 * rule().memory().silences.at(row.uid).duration >= 2 * row.wait;
+        if (is_late && !row.evicted && row.uid != node_.self().uid) {
+            send(row, Heartbeat{kRemovalWarning, node_.self().uid});
+        }
+    }
+}
+
+bool TableActions::may_be_removed(Now now) const {
+    return now.mono < warned_until_ || std::ranges::any_of(node_.state().members(), [&](const MemberRef &member) {
+               return member->status < MemberStatus::leaving && links_.is_silent(now.mono, member->uid());
+           });
+}
+
+// The removal of a member has quarantined its instance. That must end before the instance can ask to join again.
+void TableActions::readmit() {
+    for (const MemberRow &row : rule().content().rows) {
+        if (std::max(row.uid, node_.self().uid) < kNextMember || row.evicted || node_.state().known(row.uid)) {
+            continue;
+        }
+        if (const Result<Address> at = Address::parse(row.address); at.ok() && !(at.value() == node_.self().address)) {
+            node_.want(Readmit{{at.value(), row.uid}});
+        }
+    }
+}
+
+// A node that was evicted for a broken link would only be evicted again, and each time it would take keys from the
+// others and lose them. So it waits until all older nodes have answered it, and until its own earlier row is gone.
+const MemberRow *TableActions::find_missing_elder() const {
+    const uint64_t self = node_.self().uid;
+    for (const MemberRow &row : rule().content().rows) {
+        if (row.uid == self || !node_.rejoin().was_member) {
+            break;
+        }
+        if (instance_of(row.uid) == instance_of(self) || (!row.evicted && !links_.has_answered(row.uid))) {
+            return &row;
+        }
+    }
+    return nullptr;
 }
 
 // The removal of an exiting member says that it has left in order, and that its connections may stay until it closes
@@ -157,7 +212,7 @@ void TableActions::join(Now now) {
     if (has_given_up_) {
         return;
     }
-    if (settings.give_up > 0 && now.mono - *started_ >= settings.give_up) {
+    if (settings.give_up > 0 && !node_.rejoin().was_member && now.mono - *started_ >= settings.give_up) {
         give_up(node_.self().address, Code::TIMEOUT,
                 "no cluster has admitted this node within " + std::to_string(settings.give_up / kMillisecond) +
                     " ms: " + situation());
@@ -165,7 +220,7 @@ void TableActions::join(Now now) {
         node_.set_cluster(cluster_of_table(table, node_.self().address.system));
         node_.state().apply(own_entry_.newcomer(), now.mono);
         node_.log(LogLevel::info, "this node is the oldest one in the table of members");
-    } else if (own && now.mono >= next_attempt_) {
+    } else if (own && now.mono >= next_attempt_ && !find_missing_elder()) {
         next_attempt_ = now.mono + settings.retry_interval;
         const auto older = static_cast<uint64_t>(own - table.rows.data());
         send(table.rows[attempts_++ % 2 == 0 ? 0 : node_.random().below(older)],
@@ -186,9 +241,11 @@ void TableActions::give_up(const Address &address, Code code, const std::string 
 bool TableActions::on_refused(Now now, const Address &by, Code code, const std::string &reason) {
     const bool is_removed =
         code == Code::QUARANTINED && takeover_.is_cut_off(now) && node_.state().living_at(by, node_.self().uid);
+    if (code == Code::QUARANTINED && !node_.own() && node_.rejoin().was_member) {
+        return true;  // it has not seen the new row yet
+    }
     if (const std::optional<std::string> more = is_removed ? "" : refusals_logged_.admit(now.mono)) {
-        node_.log(LogLevel::warning,
-                  (is_removed ? "this node ends, because " : "") + by.text() + " refuses this node: " + reason + *more);
+        node_.log(LogLevel::warning, by.text() + " refuses this node: " + reason + *more);
     }
     return !is_removed;
 }
@@ -199,12 +256,14 @@ std::string TableActions::situation() const {
         return failure_;
     }
     if (table.rows.empty() || rule().memory().is_running) {
-        return "it waits for an answer of the table of members (cluster.url)";
+        return "it waits for an answer of the database with the table of members (cluster.url)";
     }
     if (node_.own() && !table.settled) {
         return "the database of cluster.url has started or failed over, and earlier leases must expire first";
     }
-    return "it waits for an older node in the table of members, such as " + table.rows.front().address;
+    const MemberRow *missing = find_missing_elder();
+    return "it waits for an older node in the table of members, such as " +
+           (missing ? missing : table.rows.data())->address;
 }
 
 bool TableActions::has_row(uint64_t uid, const Address &at) const {
@@ -234,12 +293,19 @@ bool TableActions::intercepts(Now now, const Packet &packet, const Address &from
         node_.send(from, packet.from, HeartbeatReply{kLinkPing, packet.from, node_.self().uid});
         return true;
     }
+    if (const auto *ping = std::get_if<Heartbeat>(&packet.body); ping && ping->sequence == kRemovalWarning) {
+        warned_until_ = now.mono + rule().memory().lease / 2;
+        return true;
+    }
     if (const auto *reply = std::get_if<HeartbeatReply>(&packet.body)) {
         return reply->sequence == kLinkPing;
     }
     if (const auto *refusal = std::get_if<Refusal>(&packet.body)) {
-        if (!node_.own() && !has_given_up_ && has_row(packet.from, from)) {
-            give_up(from, refusal->code, from.text() + " refused this node: " + refusal->reason);
+        // QUARANTINED: this node was admitted and removed meanwhile, which its next round will show.
+        if (!node_.own() && !has_given_up_ && has_row(packet.from, from) && refusal->code != Code::QUARANTINED) {
+            const std::string text = from.text() + " refused this node: " + refusal->reason;
+            is_banned_ = refusal->code == Code::STOPPED;
+            is_banned_ ? node_.log(LogLevel::warning, text) : give_up(from, refusal->code, text);
         }
         return true;
     }

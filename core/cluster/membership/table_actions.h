@@ -22,6 +22,16 @@ class TableActions {
     void begin_round(Now now);
     // Returns whether this node is still in the table.
     bool on_round(Now now, Result<TableContent> result);
+
+    // Returns whether this instance may join again after it has lost its row.
+    bool may_return() const;
+
+    // Returns whether a member has said that an operator has downed an earlier member of this instance.
+    bool is_banned() const { return is_banned_; }
+
+    // Returns whether a member has fallen silent, or has warned this node. If this node has no lease, that one may be
+    // about to take its work.
+    bool may_be_removed(Now now) const;
     // This node was paused.
     void restart() { links_.restart(); }
 
@@ -41,6 +51,9 @@ class TableActions {
     bool has_row(uint64_t uid, const Address &at) const;
     void send(const MemberRow &to, const Body &body);
     void join(Now now);
+    const MemberRow *find_missing_elder() const;
+    void readmit();
+    void warn_the_silent();
     void give_up(const Address &address, Code code, const std::string &text);
     void remove_members(Now now);
     bool awaits_the_table() const;
@@ -55,6 +68,8 @@ class TableActions {
     Nanos next_attempt_ = 0;  // to join
     uint64_t attempts_ = 0;
     bool has_given_up_ = false;
+    Nanos warned_until_ = 0;
+    bool is_banned_ = false;
     std::string failure_;  // of the last round
     bool has_logged_failure_ = false;
     LogRestraint failures_logged_{1, 30 * kSecond};

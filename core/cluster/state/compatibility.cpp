@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/config/cluster_use.h"
 #include "core/base/config/value.h"
 #include "core/base/status.h"
 
@@ -156,6 +157,9 @@ Result<Requirements> Requirements::from(const Config &config) {
     Requirements requirements;
     requirements.enforced = config.boolean("cluster.compatibility.enforce");
     std::vector<std::string> keys(std::begin(kOwnKeys), std::end(kOwnKeys));
+    if (uses_member_table(config)) {  // each row has the lease of its node
+        std::erase(keys, "cluster.quorum-lease.duration");
+    }
     for (const std::string &key : config.list("cluster.compatibility.keys")) {
         if (is_secret(key)) {
             return Status(Code::BAD_VALUE,

@@ -113,16 +113,44 @@ void EventSource::report_leaders(const View &view, const std::vector<MemberRef> 
 
 void EventSource::report_removed(const std::vector<MemberRef> &changed, std::vector<ClusterEvent> &events) {
     for (const MemberRef &now : changed) {
-        const MemberVersion *before = reported_.find(now->uid());
-        if (!now->removed() || !before) {
-            continue;
+        if (now->removed()) {
+            report_removal(now->uid(), events);
         }
+    }
+}
+
+void EventSource::report_removal(uint64_t uid, std::vector<ClusterEvent> &events) {
+    if (const MemberVersion *before = reported_.find(uid)) {
         Member member = *before;
         member.status = MemberStatus::removed;
+        member.motet_version = motet_version_in(member.data);
         events.push_back({EventKind::member_removed, std::move(member), before->status});
-        unreachable_.erase(now->uid());
-        reported_.erase(now->uid());
+        unreachable_.erase(uid);
+        reported_.erase(uid);
     }
+}
+
+std::vector<ClusterEvent> EventSource::begin_again(uint64_t self) {
+    std::vector<ClusterEvent> events;
+    report_removal(self, events);
+    reported_changes_ = 0;
+    for (const MemberRef &member : reported_) {
+        earlier_.insert(member->uid());
+    }
+    return events;
+}
+
+std::vector<ClusterEvent> EventSource::forget_ended(const State &state,
+                                                    const std::function<bool(uint64_t)> &may_still_come) {
+    std::vector<ClusterEvent> events;
+    std::erase_if(earlier_, [&](uint64_t uid) {
+        const bool has_ended = !state.find(uid) && !may_still_come(uid);
+        if (has_ended) {
+            report_removal(uid, events);
+        }
+        return has_ended || state.find(uid);
+    });
+    return events;
 }
 
 void EventSource::report_statuses(const std::vector<MemberRef> &changed, std::vector<ClusterEvent> &events) {

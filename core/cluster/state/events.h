@@ -2,6 +2,7 @@
 // present state.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -98,6 +99,14 @@ class EventSource {
     // reachability, leader. unreachable: the members to report as unreachable.
     std::vector<ClusterEvent> update(const View &view, const std::set<uint64_t> &unreachable);
 
+    // Reports the removal of this node, which continues as a new member with a new state. Users keep their view of the
+    // others, so that they get no events about members for which nothing has changed.
+    std::vector<ClusterEvent> begin_again(uint64_t self);
+
+    // Reports the removal of those earlier members that the new state will never have, since they have ended meanwhile.
+    std::vector<ClusterEvent> forget_ended(const State &state, const std::function<bool(uint64_t)> &may_still_come);
+    bool has_earlier_members() const { return !earlier_.empty(); }
+
     // What was reported so far: members without their reserved data, unreachable ones, leaders.
     ClusterSnapshot snapshot() const;
 
@@ -111,7 +120,10 @@ class EventSource {
     void report_leaders(const View &view, const std::vector<MemberRef> &changed, std::vector<ClusterEvent> &events);
     void report_reachability(const std::set<uint64_t> &unreachable, std::vector<ClusterEvent> &events);
 
+    void report_removal(uint64_t uid, std::vector<ClusterEvent> &events);
+
     Members reported_;
+    std::set<uint64_t> earlier_;     // reported for an earlier member of this instance, and not in the state yet
     uint64_t reported_changes_ = 0;  // the state's changes up to this one are reported
     bool reserved_data_changed_ = false;
     std::set<uint64_t> unreachable_;

@@ -101,6 +101,7 @@ void State::add_tombstone(const Member &removed, Nanos now, bool is_recent) {
     remains.node = removed.node;
     remains.inactive = inactive_.erase(removed.uid()) > 0 || removed.inactive;
     remains.status = MemberStatus::removed;
+    remains.vote_ended = removed.vote_ended;  // it has left, or an operator has downed it, so it must not return
     tombstones_.add(versions_->write(remains), {now, epoch_}, changes_, is_recent);
     if (is_recent) {
         begin_state();

@@ -37,7 +37,7 @@ class State {
 
     const Members &members() const { return members_; }  // without the removed
     const std::vector<const MemberVersion *> &by_address() const { return by_address_; }
-    MemberVersions &versions() { return *versions_; }
+    const std::shared_ptr<MemberVersions> &versions() const { return versions_; }
     const MemberVersion *find(uint64_t uid) const { return members_.find(uid); }
     bool was_removed(uint64_t uid) const { return tombstones_.find(uid) != nullptr; }
     bool any_full() const { return full_count_ > 0; }

@@ -64,4 +64,14 @@ std::vector<uint64_t> LinkCheck::unreachable(Nanos now) const {
     return uids;
 }
 
+bool LinkCheck::has_answered(uint64_t uid) const {
+    const auto link = links_.find(uid);
+    return link != links_.end() && link->second.has_answered;
+}
+
+bool LinkCheck::is_silent(Nanos now, uint64_t uid) const {
+    const auto link = links_.find(uid);
+    return link != links_.end() && now - link->second.first_ping.value_or(now) >= interval_;
+}
+
 }  // namespace motet

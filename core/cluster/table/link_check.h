@@ -27,6 +27,10 @@ class LinkCheck {
     std::vector<uint64_t> due(Nanos now);
     std::vector<uint64_t> unreachable(Nanos now) const;
 
+    // Return whether a node has ever been heard, and whether it leaves a ping unanswered for longer than usual.
+    bool has_answered(uint64_t uid) const;
+    bool is_silent(Nanos now, uint64_t uid) const;
+
   private:
     struct Link {
         Nanos heard = 0;

@@ -108,6 +108,9 @@ class MemberTable {
     // Returns the hosts of the database, if it is reached over a network. Call it before the first round.
     virtual std::vector<std::string> hosts() { return {}; }
 
+    // Returns false if no node has created the table yet, and a round would make a file for it. Any thread can call it.
+    virtual bool exists() const { return true; }
+
     // Runs a round, and returns the content after it has been committed. Connects and creates the tables if necessary,
     // also after an error. Returns within about one lease. After an error, the round may or may not take effect.
     virtual Result<TableContent> run(const TableRound &round) = 0;

@@ -32,6 +32,7 @@ std::vector<PostedKey> KeyHistory::after_read(Nanos now, const std::vector<KeyRo
         known_[*key] = known_[second.value_or(*key)] = {kind, std::nullopt};
         if (!row.is_client) {
             members.insert({*key, second.value_or(*key)});
+            std::erase(removed_, *key);  // its node has joined again
             std::istringstream workers(row.workers);
             for (std::string address; workers >> address;) {
                 post(KeyKind::worker, address);
@@ -84,7 +85,8 @@ void KeyRotation::after_write(Nanos now, const CurveKeyPair &wanted, std::vector
     }
 }
 
-void TableKeys::start() {
+void TableKeys::start(std::function<uint64_t()> uid) {
+    uid_ = std::move(uid);
     round_ = {system_.uid(), members_ ? system_.address().text() : "", ""};
     if (board_) {
         board_->on_refresh([self = Ptr<TableKeys>(this)] { self->read(); });
@@ -117,6 +119,7 @@ void TableKeys::read() {
         }
     }
     KeyRound round = round_;
+    round.uid = uid_ ? uid_() : round.uid;
     round.keys = rotation_.published();
     for (const std::string &worker : board_ ? board_->workers() : std::vector<std::string>()) {
         round.workers += (round.workers.empty() ? "" : " ") + worker;

@@ -76,7 +76,8 @@ class TableKeys final : public RefCounted {
         : system_(system), link_(std::move(link)), board_(std::move(board)), members_(std::move(members)),
           rotation_(board_ ? board_->own() : CurveKeyPair()) {}
 
-    void start();
+    // uid: returns that of the row of a member.
+    void start(std::function<uint64_t()> uid);
     // REQUIRES: the link is closed.
     void close();
 
@@ -93,6 +94,7 @@ class TableKeys final : public RefCounted {
     KeyRound round_;  // without the workers; constant after start()
 
     // Only the one running read and its answer use these.
+    std::function<uint64_t()> uid_;
     Members members_;
     KeyHistory history_;
     KeyRotation rotation_;

@@ -19,14 +19,7 @@ class TableThread final : public TableLink {
     explicit TableThread(std::unique_ptr<MemberTable> table) : table_(std::move(table)) {}
     ~TableThread() override { close(0); }
 
-    Status start() {
-        Result<std::thread> thread = start_thread("motet-members", [this] { work(); });
-        if (thread.ok()) {
-            const std::lock_guard lock(mutex_);
-            thread_ = std::move(thread.value());
-        }
-        return std::move(thread.status());
-    }
+    bool exists() const override { return table_->exists(); }
 
     void run(TableRound round, Answer answer) override { add(&MemberTable::run, std::move(round), std::move(answer)); }
 
@@ -55,18 +48,27 @@ class TableThread final : public TableLink {
     template <typename Value, typename Round>
     void add(Result<Value> (MemberTable::*call)(const Round &), Round round,
              std::function<void(Result<Value>)> answer) {
-        Request request = [this, call, round = std::move(round), answer = std::move(answer)] {
+        Request request = [this, call, round = std::move(round), answer] {
             Result<Value> result = (*table_.*call)(round);
             if (!result.ok()) {
                 result = Status(result.status().code(), table_->name() + ": " + result.status().message());
             }
             answer(std::move(result));
         };
-        const std::lock_guard lock(mutex_);
-        if (!is_closed_) {
-            requests_.push_back(std::move(request));
-            changed_.notify_all();
+        std::unique_lock lock(mutex_);
+        if (is_closed_) {
+            return;
         }
+        if (!thread_.joinable()) {
+            Result<std::thread> thread = start_thread("motet-members", [this] { work(); });
+            if (!thread.ok()) {  // the node tries again, as after any failed round
+                lock.unlock();
+                return answer(std::move(thread.status()));
+            }
+            thread_ = std::move(thread.value());
+        }
+        requests_.push_back(std::move(request));
+        changed_.notify_all();
     }
 
     void work() {
@@ -100,12 +102,8 @@ class TableThread final : public TableLink {
 
 }  // namespace
 
-Result<std::shared_ptr<TableLink>> link_by_thread(std::unique_ptr<MemberTable> table) {
-    auto link = std::make_shared<TableThread>(std::move(table));
-    if (Status started = link->start(); !started.ok()) {
-        return started;
-    }
-    return std::shared_ptr<TableLink>(std::move(link));
+std::shared_ptr<TableLink> link_by_thread(std::unique_ptr<MemberTable> table) {
+    return std::make_shared<TableThread>(std::move(table));
 }
 
 }  // namespace motet

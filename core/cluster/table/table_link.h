@@ -20,11 +20,15 @@ class TableLink {
     virtual void run(TableRound round, Answer answer) = 0;
     virtual void read_keys(KeyRound round, KeyAnswer answer) = 0;
 
+    // See MemberTable::exists().
+    virtual bool exists() const = 0;
+
     // Gives the rounds that are left at most this time, and drops all later ones. Must not be called in an answer.
     virtual void close(Nanos within) = 0;
 };
 
-// Gives a table a thread of its own, so that a renewal waits for no other work. Errors: NO_THREAD.
-Result<std::shared_ptr<TableLink>> link_by_thread(std::unique_ptr<MemberTable> table);
+// Gives a table a thread of its own, so that a renewal waits for no other work. The thread starts with the first
+// request.
+std::shared_ptr<TableLink> link_by_thread(std::unique_ptr<MemberTable> table);
 
 }  // namespace motet

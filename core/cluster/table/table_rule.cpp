@@ -31,7 +31,7 @@ Nanos TableRule::plan_round() const {
 
 // Returns how much of the time since the last answer counts as silence of the others. If this node or the database has
 // stood still, the others may not have been able to renew either. Counting less is always safe.
-Nanos TableRule::counted(Nanos now) const { return std::min(now - *memory_.answered, times_.lease / 2); }
+Nanos TableRule::counted(Nanos now) const { return std::min(now - *memory_.answered, memory_.lease / 2); }
 
 Nanos TableRule::era_wait() const {
     Nanos longest = times_.wait;
@@ -39,6 +39,24 @@ Nanos TableRule::era_wait() const {
         longest = std::max(longest, row.wait);
     }
     return longest;
+}
+
+// In a new era, a node waits for the longest lease that it finds in the table. A failover can lose the row that would
+// have shown it a longer one than its own. So a node uses a long lease only when no node has had a shorter one for a
+// while. Its row has its own wait from the beginning, which is what keeps it from being removed.
+void TableRule::choose_lease(Nanos now) {
+    constexpr Nanos kLongestLoss = 60 * kSecond;  // of commits, in a failover
+    constexpr Nanos kShortest = 100 * kMillisecond;
+    Nanos shortest = times_.lease;
+    for (const MemberRow &row : memory_.content.rows) {
+        if (!row.evicted && row.wait < times_.wait) {
+            shortest = std::min(shortest, std::max((row.wait - times_.margin) / 21 * 20, kShortest));
+        }
+    }
+    if (shortest <= memory_.lease || now >= memory_.lease_until) {
+        memory_.lease = shortest;
+        memory_.lease_until = now + kLongestLoss;
+    }
 }
 
 TableRound TableRule::begin(Nanos now, const Findings &findings) {
@@ -108,13 +126,14 @@ std::vector<uint64_t> TableRule::succeeded(Nanos now, TableContent content) {
         return {};
     }
     const bool has_renewed = std::exchange(m.since, own->since) != 0;
+    choose_lease(now);
     std::vector<uint64_t> gone = find_gone();
     const bool is_any_back =
         std::ranges::any_of(m.content.rows, [&](const MemberRow &row) { return is_gone(row.uid); });
-    if (has_renewed && m.content.settled && !is_any_back) {
-        MOTET_ASSERT(m.valid_until <= *m.began + times_.lease);  // a lease is never shortened
-        m.valid_until = *m.began + times_.lease;
+    if (has_renewed && m.content.settled) {
+        // Even without a new lease, because the present one lets this node take over from those that are gone now.
         m.epoch = std::max(m.epoch, m.content.version);
+        m.valid_until = is_any_back ? m.valid_until : std::max(m.valid_until, *m.began + m.lease);
     }
     next_round_ = plan_round();
     return gone;

@@ -6,7 +6,7 @@
 //
 // Each node measures on its own clock. Two additions cover a failover that loses commits: no node acts in a new era
 // until the leases of the earlier one have expired, and a node does not act while a row that it saw removed is back.
-// See docs/internals/membership.md.
+// While the nodes differ in their leases, all use the shortest. See docs/internals/membership.md.
 //
 // Knows: rows and times. Must never know: gossip, the work, the database.
 #pragma once
@@ -46,6 +46,8 @@ class TableRule {
         std::optional<Nanos> answered;  // the last round, if it succeeded
         bool is_running = false;
         Nanos era_seen = 0;
+        Nanos lease = 0;        // in use: its own, or a shorter one of another node
+        Nanos lease_until = 0;  // when it may become longer
         std::map<uint64_t, Silence> silences;
         std::set<uint64_t> present;  // they had a row before the last round began, and are not known to be gone
         std::set<uint64_t> gone;
@@ -60,8 +62,10 @@ class TableRule {
         uint64_t min_version = 0;
     };
 
-    TableRule(uint64_t uid, std::string address, const TableTimes &times)
-        : uid_(uid), address_(std::move(address)), times_(times) {}
+    TableRule(uint64_t uid, std::string address, const TableTimes &times, Nanos first_round = 0)
+        : uid_(uid), address_(std::move(address)), times_(times), next_round_(first_round) {
+        memory_.lease = times.lease;
+    }
 
     // Returns when the next round is due; an earlier one does no harm. INT64_MAX while one runs, and when this node is
     // out.
@@ -81,17 +85,18 @@ class TableRule {
     uint64_t epoch() const { return memory_.epoch; }
     // Whether a node will never act again, and its last action is over.
     bool is_gone(uint64_t uid) const { return memory_.gone.contains(uid); }
-    // Whether the row of this node was evicted or removed. Then it must end.
+    // Whether the row of this node was evicted or removed. Then it is no longer a member.
     bool is_out() const { return memory_.out; }
 
     const TableContent &content() const { return memory_.content; }
     const Memory &memory() const { return memory_; }
 
   private:
-    Nanos interval() const { return times_.lease / 6; }
+    Nanos interval() const { return memory_.lease / 6; }
     Nanos plan_round() const;
     Nanos counted(Nanos now) const;
     Nanos era_wait() const;
+    void choose_lease(Nanos now);
     void count_silences(Nanos now, const TableContent &content);
     std::vector<uint64_t> find_gone();
 
@@ -99,7 +104,7 @@ class TableRule {
     std::string address_;
     TableTimes times_;
     Memory memory_;
-    Nanos next_round_ = 0;             // follows from the memory; it is asked for after each packet
+    Nanos next_round_;                 // follows from the memory; it is asked for after each packet
     std::deque<uint64_t> gone_order_;  // the oldest first
 };
 

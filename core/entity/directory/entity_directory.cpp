@@ -5,6 +5,8 @@
 #include "core/base/config/cluster_use.h"
 #include "core/base/text.h"
 #include "core/entity/directory/entity_finder.h"
+#include "core/entity/durable/properties.h"
+#include "core/entity/handover/remote_proxy.h"
 #include "core/entity/partition/partition_host.h"
 #include "core/features/router/router.h"
 #include "core/local/actor/path.h"
@@ -65,6 +67,9 @@ Result<Ptr<Cell>> EntityDirectory::host(const PartitionSettings &settings, Cell 
                                         const std::string &name) {
     PartitionHost &host = *shared_.system->extensions().find<PartitionHost>();
     const Ptr<EntityRoute> route = route_of(name);
+    if (const Ptr<Cluster> cluster = durable::find_durability(props) ? host.cluster() : nullptr) {
+        cluster->join_by_store(false);  // first, so that no partition claims its keys for a cluster of this node alone
+    }
     Result<Ptr<Cell>> router = host.spawn(settings, user, props, ActorName::of(name), route);
     if (!router.ok()) {
         return router;
@@ -153,6 +158,14 @@ void EntityDirectory::note_names(const Address &member, std::set<std::string> na
 std::string EntityDirectory::describe_missing_host(const std::string &name) const {
     const bool is_client = is_cluster_client(shared_.system->config());
     const MemberPeers peers = nodes_->peers();
+    PartitionHost *const host = shared_.system->extensions().find<PartitionHost>();
+    if (const Ptr<Cluster> cluster = host ? host->cluster() : nullptr; cluster && !cluster->hindrance().empty()) {
+        return cluster->hindrance();
+    }
+    if (peers.standing != Standing::up && is_client && shared_.system->config().is_set("cluster.url")) {
+        return "no member answers this client: the database of cluster.url does not answer, no member is up and "
+               "reachable, or none opens entities to clients (entities.open-to-clients)";
+    }
     if (peers.standing != Standing::up) {
         return is_client ? "no member answers this client: none is up and reachable, or none opens entities to clients "
                            "(entities.open-to-clients)"
@@ -183,8 +196,8 @@ std::string EntityDirectory::describe_missing_host(const std::string &name) cons
                      : "no member hosts \"" + name + "\"; the entities of this cluster are: " + list;
 }
 
-std::string EntityDirectory::explain_wait(const std::string &path) {
-    if (!is_lasting_path(path)) {
+std::string EntityDirectory::explain_wait(const std::string &path, bool in_detail) {
+    if (!is_lasting_path(path) || !in_detail) {
         return {};
     }
     const std::string name = path.substr(0, path.find('/'));
@@ -195,6 +208,23 @@ std::string EntityDirectory::explain_wait(const std::string &path) {
     const size_t count = route->way().proxies.size();
     PartitionHost *host = count > 0 ? shared_.system->extensions().find<PartitionHost>() : nullptr;
     return host ? host->explain_partition(host_path(name), hash_of_entity(path.substr(name.size() + 1)) % count) : "";
+}
+
+// The path tells whether a proxy or a route of this node has sent the message. Its hops do not, because an entity can
+// forward its own message anywhere.
+Ref EntityDirectory::find_next_host(const Envelope &unsent, std::string_view path) {
+    System &system = *shared_.system;
+    const std::string entity(addressed_entity(unsent));
+    const std::string name = entity.substr(0, entity.find('/'));
+    const std::string instance = std::string("/") + kInstanceName;
+    const std::string proxy(path.ends_with(instance) ? path.substr(0, path.size() - instance.size()) : "");
+    if (!entity.empty() &&
+        (path == "/entities/" + entity || proxy.starts_with(host_path(name) + "/" + std::string(kProxyPrefix)))) {
+        return make_counted<EntityRef>(system, route_of(name), entity.substr(name.size() + 1));
+    }
+    const Result<Ref> found = proxy.empty() ? Result<Ref>(Ref()) : system.resolve(proxy);
+    const Cell *own = found.ok() ? Cell::from(found.value().get()) : nullptr;
+    return own && own->is_proxy() && is_among_hops(*own, unsent) ? found.value() : Ref();
 }
 
 // A program may send and close at once. The actor limits the wait.

@@ -45,7 +45,8 @@ class EntityDirectory final : public EntityProvider {
 
     // Extension
     Status start(System &system) override;
-    std::string explain_wait(const std::string &path) override;
+    std::string explain_wait(const std::string &path, bool in_detail) override;
+    Ref find_next_host(const Envelope &unsent, std::string_view path) override;
     void drain(std::shared_ptr<void> hold) override;
     void close(Nanos) override;
 

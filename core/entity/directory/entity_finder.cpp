@@ -176,6 +176,9 @@ void EntityFinder::follow() {
     }
     if (!missing.empty() && now >= next_question_) {
         next_question_ = now + kOften;
+        if (const Ptr<Cluster> cluster = partitions_ ? partitions_->cluster() : nullptr) {
+            cluster->join_by_store(true);
+        }
         ask_members(missing);
     }
     follow_drain(missing, now);
@@ -297,7 +300,8 @@ std::vector<Address> EntityFinder::members_to_ask(const std::vector<std::string>
                     return Participation::in(host_path(name), 0).layout_at(*member).value_or(Participation::kEnded) !=
                            Participation::kEnded;
                 };
-                if (member->uid() != system_.uid() && !member->gone() && member->data.contains(kPathsKey)) {
+                if (instance_of(member->uid()) != system_.uid() && !member->gone() &&
+                    member->data.contains(kPathsKey)) {
                     (std::ranges::any_of(missing, takes_part) ? hosts : others).push_back(member->node.address);
                 }
             }

@@ -1,8 +1,10 @@
 #include "core/entity/durable/properties.h"
 
+#include "core/base/config/cluster_use.h"
 #include "core/entity/durable/durables.h"
 #include "core/entity/durable/work_queue.h"
 #include "core/features/topic/topic_path.h"
+#include "core/store/memory/memory_store.h"
 
 namespace motet::durable {
 
@@ -67,6 +69,10 @@ const char *find_conflict(const Cell &parent, const Props &props, const ActorNam
 Result<Ptr<Extension>> make_durables(Config &config) {
     const std::string url = config.text("store.url");
     const char *setting = url == config.text("cluster.url") ? "cluster.url" : "store.url";  // the first is the default
+    if (url == kMemoryUrl) {
+        return Ptr<Extension>(
+            make_counted<Durables>(store::connect(std::make_shared<store::MemoryDatabase>(random_number()))));
+    }
     auto made = store::make_store(url, config.duration("store.timeout"), setting);
     if (!made.ok()) {
         return std::move(made.status());

@@ -195,6 +195,18 @@ std::optional<Handover::Released> Handover::ask_all(const std::string &partition
     return is_released ? std::optional(std::move(released)) : std::nullopt;
 }
 
+std::optional<uint64_t> Handover::keeper_of(const std::string &partitions, size_t number) {
+    const std::lock_guard lock(mutex_);
+    if (const auto round = rounds_.find(partitions); round != rounds_.end()) {
+        for (const auto &[node, kept] : round->second.kept) {
+            if (kept.whole.contains(number)) {
+                return node;
+            }
+        }
+    }
+    return std::nullopt;
+}
+
 void Handover::on_question(Context &context, Bytes question) {
     std::optional<HandoverMessage> message = decode_handover(question);
     if (!message) {
@@ -203,7 +215,7 @@ void Handover::on_question(Context &context, Bytes question) {
     if (const std::optional<Kept> keeps = keeps_(message->partitions, message->state)) {
         const std::string kept = text_of(keeps->whole);
         const std::string actors = text_of(keeps->actors);
-        message->node = context.system().uid();
+        message->node = keeps->member;
         message->kept = kept;
         message->actors = actors;
         message->token = keeps->token;

@@ -25,7 +25,8 @@ class Handover final : public RefCounted {
     struct Kept {
         std::set<size_t> whole;
         std::map<size_t, Names> actors;
-        uint64_t token = 0;  // the highest fencing token that the node has had
+        uint64_t token = 0;   // the highest fencing token that the node has had
+        uint64_t member = 0;  // its uid
     };
 
     // The answers of all other nodes about a partition that none of them runs completely.
@@ -53,6 +54,9 @@ class Handover final : public RefCounted {
     // returns nothing, and asks the remaining nodes. Can be called from any thread.
     std::optional<Released> ask_all(const std::string &partitions, size_t number, const StateVersion &state,
                                     const std::vector<UniqueAddress> &others);
+
+    // Returns a node whose last answer has named the whole partition.
+    std::optional<uint64_t> keeper_of(const std::string &partitions, size_t number);
 
     // Releases the system.
     void close();

@@ -13,6 +13,9 @@ struct HandoverMark {
     uint64_t number = 0;
     uint64_t state = 0;  // the Assignment::state that the asked node must have; 0: any
 
+    // As the state of an answer: the owner does not run the partition yet, and the node of the mark still has it.
+    static constexpr uint64_t kAskThere = UINT64_MAX;
+
     static HandoverMark read(Bytes payload) {
         HandoverMark mark;
         if (payload.size() == sizeof mark) {

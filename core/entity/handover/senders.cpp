@@ -18,10 +18,10 @@ bool Senders::add(Context &context, const Cluster &cluster, const RemoteRef &pro
     return is_member;
 }
 
-void Senders::ask(Context &context, TypeId type) const {
+void Senders::ask(Context &context, TypeId type, uint64_t self) const {
     for (const auto &[node, sender] : by_node_) {
         if (const Result<Ref> proxy = context.system().resolve(sender.proxy); proxy.ok()) {
-            (void)context.tell(*proxy.value(), type, HandoverMark{context.system().uid(), sender.secret}.bytes());
+            (void)context.tell(*proxy.value(), type, HandoverMark{self, sender.secret}.bytes());
         }
     }
 }

@@ -16,8 +16,8 @@ class Senders {
     // Returns false if the node of the proxy is not a member yet, or no longer.
     bool add(Context &context, const Cluster &cluster, const RemoteRef &proxy);
 
-    // type: partition_recall, or flush to find the senders that have stopped.
-    void ask(Context &context, TypeId type) const;
+    // type: partition_recall, or flush to find the senders that have stopped. self: the uid of this member.
+    void ask(Context &context, TypeId type, uint64_t self) const;
 
     // Answers the recall of another proxy. REQUIRES: this node sends no further messages to its actor.
     static void answer(Context &context, const HandoverMark &recall, const RemoteRef &proxy);

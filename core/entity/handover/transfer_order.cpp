@@ -35,4 +35,22 @@ void restore_transfer_order(std::vector<Envelope *> &messages, const std::string
     messages.swap(result);
 }
 
+constexpr char kOldestHop[] = "previous-host";
+
+static bool is_marked_as_oldest(const Envelope *message) {
+    const Hops hops = message->hops();
+    return std::ranges::find(hops.first, kOldestHop) != hops.first.end();
+}
+
+// A message keeps only its first hops, and may have waited through several moves. So this one replaces all but the key.
+void mark_as_oldest(Envelope &message) {
+    const Hops hops{{message.hops().first.front(), kOldestHop}, 2};
+    message.clear_hops();
+    message.set_hops(hops);
+}
+
+void put_oldest_first(std::vector<Envelope *> &messages) {
+    std::stable_partition(messages.begin(), messages.end(), is_marked_as_oldest);
+}
+
 }  // namespace motet

@@ -6,7 +6,9 @@
 #include "core/base/assertion.h"
 #include "core/base/flat_map.h"
 #include "core/entity/durable/key_listing.h"
+#include "core/entity/handover/transfer_order.h"
 #include "core/entity/instance/false_starts.h"
+#include "core/entity/instance/stragglers.h"
 #include "core/entity/instance/waiting_keys.h"
 #include "core/entity/step/durable_actor.h"
 #include "core/features/router/protocol.h"
@@ -33,9 +35,10 @@ Envelope *traced(const Context &context, Envelope *copy) {
 
 class EntityParent final : public Behavior {
   public:
-    EntityParent(PartitionSettings settings, std::string name, Ptr<LocalPartition> local, Ptr<const Props> entity)
+    EntityParent(PartitionSettings settings, std::string name, Ptr<LocalPartition> local, Ptr<const Props> entity,
+                 Nanos grace_period)
         : settings_(std::move(settings)), name_(std::move(name)), partition_(std::move(local)),
-          entity_(std::move(entity)) {}
+          entity_(std::move(entity)), stragglers_(grace_period) {}
 
     Code receive(Context &context, const Envelope &envelope) override;
     bool takes_poison() const override { return true; }
@@ -49,9 +52,9 @@ class EntityParent final : public Behavior {
     static constexpr int64_t kPortion = 3;
     static constexpr Nanos kPortionPause = 2 * kMillisecond;
     static constexpr Nanos kOften = 250 * kMillisecond;
-    static constexpr Nanos kTogether = kSecond;      // for actors that must end, before the others move without them
-    static constexpr Nanos kPatience = 5 * kSecond;  // before the log names them
-    static constexpr size_t kMaxLeft = 100;          // if more actors remain, the whole partition waits for them
+    static constexpr Nanos kTogether = kSecond;  // for actors that must end, before the others move without them
+    static constexpr Nanos kAfterStraggler = 2 * kSecond;
+    static constexpr size_t kMaxLeft = 100;  // if more actors remain, the whole partition waits for them
 
     struct Entity {
         Ptr<Cell> actor;
@@ -71,6 +74,7 @@ class EntityParent final : public Behavior {
     void begin(Context &context);
     void tick(Context &context);
     static void schedule_tick(Context &context);
+    void take_released();
     void start(Context &context, const std::string &key);
     void route(Context &context, const Envelope &envelope);
     void route_by_key(Context &context, const Envelope &envelope, const std::string &name);
@@ -84,8 +88,10 @@ class EntityParent final : public Behavior {
     void sweep(Context &context);
     static void end(Entity &entity, StopAfter what);
     void end_all(Context &context);
-    void leave_behind(Context &context);
-    bool may_lose_claim(Context &context, Nanos now);
+    void follow_stragglers(Context &context);
+    std::vector<Envelope *> take_for_next_host(Context &context, const LocalPartition::Names &staying);
+    void release_others(Context &context);
+    void stop_if_empty(Context &context);
     void ended(Context &context, const ActorRef &gone);
 
     const PartitionSettings settings_;
@@ -97,9 +103,10 @@ class EntityParent final : public Behavior {
     FalseStarts false_starts_;
     WaitingKeys waiting_;              // empty while the partition ends: all messages are then in the stash
     LocalPartition::Names elsewhere_;  // must end on other nodes first
-    std::shared_ptr<std::atomic<Nanos>> calls_end_;  // when the calls of durable ones were over; see may_lose_claim()
-    std::optional<Nanos> ends_since_;                // when the last of them began to end
-    bool named_ = false;                             // the log names those that do not end
+    std::optional<LocalPartition::Names> next_elsewhere_;  // until the messages of the others have arrived here
+    std::optional<LocalPartition::Names> offered_;         // see release_others()
+    std::optional<Nanos> ends_since_;                      // when the last of them began to end
+    Stragglers stragglers_;
 };
 
 Code EntityParent::receive(Context &context, const Envelope &envelope) {
@@ -111,8 +118,15 @@ Code EntityParent::receive(Context &context, const Envelope &envelope) {
     case types::pre_restart:
     case types::post_stop:
         waiting_.give_up(context.self());
+        if (offered_) {
+            std::vector<Envelope *> messages = take_for_next_host(context, {});
+            context.self().stash().push_front(messages);
+        }
         return Code::OK;
     case types::check:
+        if (!envelope.payload().empty() && next_elsewhere_) {
+            take_released();
+        }
         tick(context);
         return Code::OK;
     case types::terminated:
@@ -156,21 +170,37 @@ void EntityParent::schedule_tick(Context &context) {
 void EntityParent::tick(Context &context) {
     sweep(context);
     false_starts_.resume(context.system().clock().mono());
-    if (ends_since_ && !partition_->ends()) {  // the partition belongs to this node again
+    if (ends_since_ && !partition_->ends()) {  // the partition belongs to this node again, or lingers
         ends_since_.reset();
+        offered_.reset();
+        next_elsewhere_.reset();
         elsewhere_ = partition_->elsewhere();
+        std::vector<Envelope *> messages = context.self().stash().pop_all();
+        put_oldest_first(messages);
+        context.self().stash().push_front(messages);
         (void)context.unstash_all();
-    } else if (ends_since_) {
-        leave_behind(context);
-    } else if (!elsewhere_.empty() && partition_->is_free()) {
-        elsewhere_ = partition_->elsewhere();
+    } else if (!ends_since_ && !elsewhere_.empty() && !next_elsewhere_ && partition_->is_free() &&
+               partition_->elsewhere() != elsewhere_) {
+        constexpr uint8_t kMark[] = {0xc0};  // it comes behind the messages that were handed over
+        next_elsewhere_ = partition_->elsewhere();
+        context.self().deliver_unbounded(Envelope::certain(types::check, kMark, nullptr, {}));
     }
+    follow_stragglers(context);
     for (const std::string &name : waiting_.names()) {
         resume(context, name);
     }
-    if (ends_since_ || !elsewhere_.empty() || false_starts_.has_pauses()) {
+    if (ends_since_ || !stragglers_.empty() || !elsewhere_.empty() || false_starts_.has_pauses()) {
         schedule_tick(context);
     }
+}
+
+void EntityParent::take_released() {
+    for (const std::string &name : elsewhere_) {
+        if (!next_elsewhere_->contains(name)) {
+            waiting_.take_handed_over(name);
+        }
+    }
+    elsewhere_ = *std::exchange(next_elsewhere_, std::nullopt);
 }
 
 // The store has messages for this key. It asks again if no entity starts.
@@ -355,60 +385,70 @@ void EntityParent::end(Entity &entity, StopAfter what) {
     }
 }
 
+// Without a successor, no other node would handle the waiting messages.
 void EntityParent::end_all(Context &context) {
     ends_since_ = context.system().clock().mono();
-    named_ = false;
-    calls_end_ = nullptr;
     partition_->begin_to_end();
     waiting_.give_up(context.self());
+    const StopAfter what = partition_->has_successor.load() ? StopAfter::open_calls : StopAfter::all_calls;
     for (auto &[name, entity] : entities_) {
-        end(entity, StopAfter::calls);
+        end(entity, what);
     }
-    if (entities_.empty()) {
+    schedule_tick(context);
+    stop_if_empty(context);
+}
+
+void EntityParent::stop_if_empty(Context &context) {
+    if (entities_.empty() && partition_->finish()) {
         context.self().deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
-    } else {
-        schedule_tick(context);
     }
 }
 
-// The partition does not wait for actors that take long to end, for example because they finish a stream. They keep
-// only their own keys, so that the asks to all other keys are answered in time.
-void EntityParent::leave_behind(Context &context) {
+// The other keys do not wait for entities that take long to end, for example because they finish a stream.
+void EntityParent::follow_stragglers(Context &context) {
     const Nanos now = context.system().clock().mono();
-    if (now - *ends_since_ < kTogether || !may_lose_claim(context, now)) {
+    const bool are_late = ends_since_ && now - *ends_since_ >= kTogether;
+    for (auto each = entities_.begin(); are_late && each != entities_.end(); ++each) {
+        stragglers_.add(each->first, each->second.actor, *ends_since_);
+    }
+    stragglers_.advance(now);
+    if (const bool is_held_up = stragglers_.are_working(now);
+        partition_->is_held_up.exchange(is_held_up) != is_held_up) {
+        context.self().parent()->deliver_unbounded(Envelope::certain(types::check, {}, nullptr, {}));
+    }
+    if (are_late && stragglers_.size() <= kMaxLeft && !stragglers_.need_claim(now)) {
+        release_others(context);
+    }
+}
+
+// Takes the messages of all other keys out of the stash.
+std::vector<Envelope *> EntityParent::take_for_next_host(Context &context, const LocalPartition::Names &staying) {
+    const auto key_of = [this](const Envelope &message) { return std::string(addressed_key(message, name_)); };
+    EnvelopeList others =
+        context.self().stash().pop_if([&](const Envelope &message) { return !staying.contains(key_of(message)); });
+    std::vector<Envelope *> messages;
+    while (Envelope *message = others.pop_front()) {
+        if (offered_ && offered_->contains(key_of(*message))) {
+            mark_as_oldest(*message);
+        }
+        messages.push_back(message);
+    }
+    return messages;
+}
+
+// A key may start on the next node only when its waiting messages have arrived there.
+void EntityParent::release_others(Context &context) {
+    const LocalPartition::Names names = stragglers_.names();
+    std::vector<Envelope *> messages = take_for_next_host(context, names);
+    if (messages.empty() && names == offered_) {
         return;
     }
-    const bool is_quiet = now - *ends_since_ < kPatience || std::exchange(named_, true);
-    LocalPartition::Names names;
-    for (const auto &[name, entity] : entities_) {
-        names.insert(name);
-        if (is_quiet) {
-            continue;
-        }
-        if (const std::optional<std::string> more = context.system().log().admit("actors that do not end", now)) {
-            context.system().log().warning(name_ + '/' + name + " must stop, because its partition moves to another " +
-                                           "node, but still runs after " + std::to_string(kPatience / kSecond) +
-                                           " s: messages for its key wait" + *more);
-        }
+    if (partition_->offer(names, messages)) {
+        offered_ = names;
+        context.self().parent()->deliver_unbounded(Envelope::certain(types::check, {}, nullptr, {}));
+    } else {
+        context.self().stash().push_front(messages);
     }
-    if (names.size() <= kMaxLeft) {
-        partition_->leave(std::move(names));
-    }
-}
-
-// The next owner claims the whole partition in the store, after which an entity that is left here cannot commit. So
-// durable entities keep their partition until their calls are over, and then get some time for their last steps.
-bool EntityParent::may_lose_claim(Context &context, Nanos now) {
-    if (entities_.empty() || !durable::DurableActor::of(entities_.begin()->second.actor.get())) {
-        return true;
-    }
-    if (System &system = context.system(); !calls_end_) {
-        calls_end_ = std::make_shared<std::atomic<Nanos>>(INT64_MAX);
-        system.extensions().get<GracePeriod>().await_actor(
-            context.self(), *ends_since_ + system.config().duration("actor.grace-period") - now,
-            [end = calls_end_, &system] { end->store(system.clock().mono()); });
-    }
-    return now - (kPatience - kTogether) >= calls_end_->load();
 }
 
 void EntityParent::ended(Context &context, const ActorRef &gone) {
@@ -425,6 +465,10 @@ void EntityParent::ended(Context &context, const ActorRef &gone) {
         const int64_t returned = cold ? cold->ending.returned : 0;
         false_starts_.ended(name, !entity.ending && returned > 0 && returned >= given, context.system().clock().mono());
         waiting_.begin_portions(name, given - returned);
+        // Its next handler may take as long, and would hold up the move again just when that can go on.
+        if (stragglers_.remove(name) && stored && !ends_since_) {
+            false_starts_.pause(name, context.system().clock().mono() + kAfterStraggler);
+        }
         if (false_starts_.has_pauses()) {
             schedule_tick(context);
         }
@@ -434,24 +478,25 @@ void EntityParent::ended(Context &context, const ActorRef &gone) {
     }
     if (!ends_since_) {
         resume(context, name);
-    } else if (entities_.empty()) {
-        context.self().deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
+    } else {
+        stop_if_empty(context);
     }
 }
 
 }  // namespace
 
 Ptr<const Props> entity_parent_props(const PartitionSettings &settings, Ptr<EntityGroup> group,
-                                     Ptr<LocalPartition> local, Ptr<const Props> entity, int64_t most_waiting) {
+                                     Ptr<LocalPartition> local, Ptr<const Props> entity, int64_t most_waiting,
+                                     Nanos grace_period) {
     Ptr<Props> props = entity->for_maker();
     props->input_gate = entity->input_gate;
     // A strategy can take long to create an entity, or wait.
     props->is_proxy = !entity->strategies[SpawnStage::composition] && !entity->strategies[SpawnStage::execution];
     props->entities = group;
     props->stash_capacity = most_waiting;
-    props->make_behavior = [settings, name = group->name(), local = std::move(local),
+    props->make_behavior = [settings, grace_period, name = group->name(), local = std::move(local),
                             entity = std::move(entity)](Context &) -> Result<std::unique_ptr<Behavior>> {
-        return std::unique_ptr<Behavior>(std::make_unique<EntityParent>(settings, name, local, entity));
+        return std::unique_ptr<Behavior>(std::make_unique<EntityParent>(settings, name, local, entity, grace_period));
     };
     return props;
 }

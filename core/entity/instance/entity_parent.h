@@ -15,6 +15,7 @@ inline constexpr const char *kNeedsEntity = "it names no entity: get the referen
 // Returns props of the actor that creates the entities and forwards messages to them. entity: the props of each entity.
 // most_waiting: the largest number of messages that wait for the end of entities.
 Ptr<const Props> entity_parent_props(const PartitionSettings &settings, Ptr<EntityGroup> group,
-                                     Ptr<LocalPartition> local, Ptr<const Props> entity, int64_t most_waiting);
+                                     Ptr<LocalPartition> local, Ptr<const Props> entity, int64_t most_waiting,
+                                     Nanos grace_period);
 
 }  // namespace motet

@@ -30,10 +30,15 @@ class FalseStarts {
         }
     }
 
+    // Makes the next instance of a key wait for another reason.
+    void pause(const std::string &name, Nanos until) { paused_[name] = until; }
+
     // During a pause, the messages of a key wait or are refused.
     bool has_pauses() const { return !paused_.empty(); }
     bool is_paused(const std::string &name) const { return paused_.contains(name); }
-    bool refuses(const std::string &name) const { return is_paused(name) && counts_.at(name) >= kMost; }
+    bool refuses(const std::string &name) const {
+        return is_paused(name) && counts_.contains(name) && counts_.at(name) >= kMost;
+    }
 
     // Ends the pauses whose time is over.
     void resume(Nanos now) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/entity/handover/transfer_order.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/entity_ref.h"
 
@@ -36,6 +37,14 @@ void WaitingKeys::take_returned(Cell &parent) {
     }
 }
 
+void WaitingKeys::take_handed_over(const std::string &name) {
+    if (const auto found = queues_.find(name); found != queues_.end()) {
+        std::vector<Envelope *> messages = found->second.messages.pop_all();
+        put_oldest_first(messages);
+        found->second.messages.push_front(messages);
+    }
+}
+
 void WaitingKeys::begin_portions(const std::string &name, int64_t handled) {
     constexpr int64_t kSmallest = 8;
     if (const auto found = queues_.find(name); found != queues_.end()) {
@@ -64,10 +73,7 @@ void WaitingKeys::release(const std::string &name) {
 void WaitingKeys::give_up(Cell &parent) {
     take_returned(parent);
     for (auto &[name, queue] : queues_) {
-        std::vector<Envelope *> messages;
-        while (Envelope *message = queue.messages.pop()) {
-            messages.push_back(message);
-        }
+        std::vector<Envelope *> messages = queue.messages.pop_all();
         parent.stash().push_front(messages);
     }
     queues_.clear();

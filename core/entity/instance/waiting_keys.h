@@ -30,6 +30,9 @@ class WaitingKeys {
     // Takes the messages that entities have returned to the stash. They are older than all others of their keys.
     void take_returned(Cell &parent);
 
+    // The instance of a key on another node has ended, and its messages have arrived. They are older than all others.
+    void take_handed_over(const std::string &name);
+
     // handled: the number of messages that the last instance has handled.
     void begin_portions(const std::string &name, int64_t handled);
 

@@ -163,8 +163,8 @@ bool EntityRoute::flush() {
         }
         Envelope *next = pop();
         lock.unlock();
-        if (const Call *call = Call::of(next->sender()); call && is_given_up(call->status())) {
-            (void)refuse(next, call->status(), "not sent: its ask has ended");
+        if (is_ended_ask(*next)) {
+            (void)refuse(next, Call::of(next->sender())->status(), "not sent: its ask has ended");
         } else {
             (void)send(*way, next, hash);
         }
@@ -176,16 +176,12 @@ bool EntityRoute::flush() {
 // unless the queue is half full.
 void EntityRoute::drop_ended_asks() {
     const bool is_crowded = shared_.waiting.load() >= shared_.system->mailboxes().size() / 2;
-    const auto has_ended = [](const Envelope &message) {
-        return message.question && !message.sender()->awaits_answer() && Call::of(message.sender()) &&
-               is_given_up(Call::of(message.sender())->status());
-    };
     EnvelopeList ended;
     {
         const std::lock_guard lock(mutex_);
         EnvelopeList kept;
-        while (!waiting_.empty() && (is_crowded || has_ended(*waiting_.front()))) {
-            if (has_ended(*waiting_.front())) {
+        while (!waiting_.empty() && (is_crowded || is_ended_ask(*waiting_.front()))) {
+            if (is_ended_ask(*waiting_.front())) {
                 ended.push_back(pop());
             } else {
                 kept.push_back(waiting_.pop_front());

@@ -22,14 +22,24 @@ class QuorumLeaseGate final : public InputGate {
     explicit QuorumLeaseGate(Ptr<Cluster> cluster) : cluster_(std::move(cluster)) {}
     bool allows_handlers() const override { return cluster_->fencing_token() != 0; }
 
+    std::string describe_wait(bool in_detail) const override {
+        if (allows_handlers()) {
+            return {};
+        }
+        const std::string hindrance = in_detail ? cluster_->hindrance() : "";
+        return (cluster_->term.has_table() ? "waits for a lease from the database" : "waits for the quorum lease") +
+               (hindrance.empty() ? "" : ", since " + hindrance);
+    }
+
   private:
     const Ptr<Cluster> cluster_;
 };
 
 }  // namespace
 
-Result<Ptr<PartitionHost>> PartitionHost::create(Ptr<System> system, Ptr<Cluster> cluster) {
-    auto host = Ptr<PartitionHost>::adopt(new PartitionHost(system, std::move(cluster)));
+Result<Ptr<PartitionHost>> PartitionHost::create(Ptr<System> system, Ptr<Cluster> cluster,
+                                                 std::function<void()> on_lingering) {
+    auto host = Ptr<PartitionHost>::adopt(new PartitionHost(system, std::move(cluster), std::move(on_lingering)));
     Result<Ptr<Handover>> handover =
         Handover::create(std::move(system), [host](std::string_view partitions, std::string_view state) {
             return host->still_has(partitions, state);
@@ -105,13 +115,14 @@ void PartitionHost::remember(Spawned spawned) {
 std::unique_ptr<PartitionHost::Hold> PartitionHost::begin(Ptr<LocalPartition> local) {
     auto one = std::make_unique<Hold>(Ptr<PartitionHost>(this), std::move(local), true);
     const std::lock_guard lock(mutex_);
-    if (leaving_ || !cluster_) {
+    if (leaving_ || !cluster_ || cluster_->term.is_recovering()) {
         return nullptr;
     }
+    one->term = cluster_->term.number();
     running_.insert(one.get());
-    cluster_->add_acts(1);
+    cluster_->term.add_acts(1);
     if (running_.size() == 1) {
-        had_lease_ = true;
+        has_canceled_ = false;
         watch_right();
     }
     return one;
@@ -129,11 +140,14 @@ void PartitionHost::let_go(const Hold &one) {
     {
         const std::lock_guard lock(mutex_);
         if (running_.erase(&one) > 0 && cluster_) {
-            cluster_->add_acts(-1);
+            cluster_->term.add_acts(-1);
         }
         waiting_.erase(&one);
         if (running_.empty() && waiting_.empty()) {
             none_left.swap(none_left_);
+        }
+        if (running_.empty() && none_runs_) {
+            none_left.push_back(std::exchange(none_runs_, nullptr));
         }
     }
     for (const std::function<void()> &call : none_left) {
@@ -159,25 +173,32 @@ void PartitionHost::leave(bool now, std::function<void()> none_left) {
     }
 }
 
+void PartitionHost::await_actors(std::function<void()> done) {
+    if (const std::lock_guard lock(mutex_); leaving_ && !running_.empty()) {
+        none_runs_ = std::move(done);
+        return;
+    }
+    done();
+}
+
 // Checks again when the quorum lease ends, because it usually was renewed. After its end, checks more
 // often, because a handler can have started at the last moment.
 void PartitionHost::watch_right() {
     constexpr Nanos kOften = 250 * kMillisecond;
     const auto tick = [](RefCounted &object, int64_t, uint64_t) {
         auto &all = static_cast<PartitionHost &>(object);
-        Ptr<System> system;
-        bool had_lease = false;
-        {
-            const std::lock_guard lock(all.mutex_);
-            if (!all.cluster_ || all.running_.empty()) {
-                return;
-            }
-            system = all.cluster_->fencing_token() == 0 ? all.system_ : Ptr<System>();
-            had_lease = std::exchange(all.had_lease_, !system);
-            all.watch_right();
+        const Ptr<Cluster> cluster = all.cluster();
+        const bool cancels = cluster && cluster->fencing_token() == 0 && cluster->may_be_replaced();
+        std::unique_lock lock(all.mutex_);
+        if (!all.cluster_ || all.running_.empty()) {
+            return;
         }
-        if (system) {
-            system->dispatchers().polled().cancel_disallowed(had_lease);
+        const Ptr<System> system = all.system_;
+        const bool has_canceled = std::exchange(all.has_canceled_, cancels);
+        all.watch_right();
+        lock.unlock();
+        if (cancels) {
+            system->dispatchers().polled().cancel_disallowed(!has_canceled);
         }
     };
     const Nanos next = std::max(cluster_->quorum_lease().until(), system_->clock().mono() + kOften);
@@ -193,12 +214,15 @@ std::optional<Handover::Kept> PartitionHost::still_has(std::string_view path, st
         cluster = cluster_;
     }
     const StateVersion present = cluster ? cluster->version() : StateVersion();
+    const uint64_t member = cluster ? cluster->term.uid() : 0;
     std::vector<std::pair<Ptr<LocalPartition>, bool>> partitions;  // and whether it runs there
     {
         const std::lock_guard lock(mutex_);
         for (const auto *some : {&running_, &waiting_}) {
             for (const Hold *one : *some) {
-                if (one->others_wait() && one->partition().allocator->path() == path) {
+                // The others have already waited for the actors of an earlier term, as for those of any removed member.
+                const bool is_void = some == &running_ && one->term != (cluster ? cluster->term.number() : 0);
+                if (one->others_wait() && !is_void && one->partition().allocator->path() == path) {
                     partitions.emplace_back(&one->partition(), some == &running_);
                 }
             }
@@ -222,6 +246,7 @@ std::optional<Handover::Kept> PartitionHost::still_has(std::string_view path, st
     if (!cluster || present.fingerprint.text() != state || cluster->version() != present) {
         return std::nullopt;
     }
+    kept.member = member;
     kept.token = cluster->quorum_lease().last_token();  // last, so that no actor that has ended had a higher one
     return kept;
 }
@@ -303,7 +328,9 @@ void PartitionHost::close(Nanos) {
 
 static std::string describe_cause(const LocalPartition &partition) {
     const Assignment assignment = partition.assignment();
-    return !assignment.owner       ? partition.allocator->describe_missing_owner()
+    const std::string hindrance = partition.allocator->hindrance();
+    return !hindrance.empty()      ? hindrance
+           : !assignment.owner     ? partition.allocator->describe_missing_owner()
            : !assignment.reachable ? "its owner " + assignment.owner->address.text() + " is unreachable"
                                    : "it belongs to " + assignment.owner->address.text() +
                                          ", where it starts when all members have confirmed that it has ended";
@@ -372,7 +399,7 @@ std::string PartitionHost::explain_partition(const std::string &path, size_t num
     return partition && partition->waiting > 0 ? "its partition does not run: " + describe_cause(*partition) : "";
 }
 
-std::string PartitionHost::explain_wait(const std::string &path) {
+std::string PartitionHost::explain_wait(const std::string &path, bool in_detail) {
     Ptr<Allocator> allocator;
     {
         const std::lock_guard lock(mutex_);
@@ -382,7 +409,11 @@ std::string PartitionHost::explain_wait(const std::string &path) {
             }
         }
     }
-    return allocator ? allocator->describe_missing_store() : "";
+    const Ptr<Cluster> own = allocator ? cluster() : nullptr;
+    if (own && own->term.has_table() && own->fencing_token() == 0) {
+        return "its node " + QuorumLeaseGate(own).describe_wait(in_detail);
+    }
+    return allocator && in_detail ? allocator->describe_missing_store() : "";
 }
 
 std::vector<PartitionsReport> partition_reports(System &system) {

@@ -1,7 +1,7 @@
 // PartitionHost keeps the partitions of this node: it creates their proxies, and records which ones run here or have
 // messages waiting here, so that a handover or a leave can wait for them. A singleton is a single partition.
-//
-// If the node has lost its quorum lease, this class cancels the handlers that still run for them.
+// If the node has lost its quorum lease, and other nodes may be taking over, this class cancels the handlers that still
+// run for them. While it only misses the database, they run to their end.
 #pragma once
 
 #include <atomic>
@@ -23,8 +23,9 @@ namespace motet {
 
 class PartitionHost final : public Extension {
   public:
-    // Errors: those of System::spawn().
-    static Result<Ptr<PartitionHost>> create(Ptr<System> system, Ptr<Cluster> cluster);
+    // on_lingering: see note_lingering(). Errors: those of System::spawn().
+    static Result<Ptr<PartitionHost>> create(Ptr<System> system, Ptr<Cluster> cluster,
+                                             std::function<void()> on_lingering);
 
     // Creates the proxies of this node for some partitions, or for a singleton if their count is 0. route: of entities.
     // Errors: those of Families::check() and Spawner::create().
@@ -44,6 +45,8 @@ class PartitionHost final : public Extension {
         Hold &operator=(const Hold &) = delete;
 
         LocalPartition &partition() const { return *partition_; }
+        uint64_t term = 0;  // of a running one; see Term
+
         // Returns whether no other node may start it while this object exists.
         bool others_wait() const { return others_wait_; }
 
@@ -53,7 +56,7 @@ class PartitionHost final : public Extension {
         const bool others_wait_;
     };
 
-    // One starts here. Returns nullptr if this node leaves.
+    // One starts here. Returns nullptr if this node leaves or recovers.
     std::unique_ptr<Hold> begin(Ptr<LocalPartition> local);
 
     // This node must not leave yet, usually because messages wait. others_wait: these are older than those that wait on
@@ -63,6 +66,12 @@ class PartitionHost final : public Extension {
     // This node leaves, so none starts from now on. now: the running ones end after their present message. Calls
     // none_left once, when no Hold is left.
     void leave(bool now, std::function<void()> none_left);
+
+    // Calls done once, when the last one here has stopped. If leave() has not been called, it does so at once.
+    void await_actors(std::function<void()> done);
+
+    // A partition that should move still serves its keys here, so a leave must give it more time. Call it often.
+    void note_lingering() const { on_lingering_(); }
 
     // What keeps this node from being empty after an operator has drained it.
     struct Remainder {
@@ -86,14 +95,14 @@ class PartitionHost final : public Extension {
     // Returns why messages wait on this node for one partition; empty: none do.
     std::string explain_partition(const std::string &path, size_t number);
 
-    std::string explain_wait(const std::string &path) override;
+    std::string explain_wait(const std::string &path, bool in_detail) override;
 
     // Releases the system, which owns this object, and the cluster.
     void close(Nanos) override;
 
   private:
-    PartitionHost(Ptr<System> system, Ptr<Cluster> cluster)
-        : system_(std::move(system)), cluster_(std::move(cluster)) {}
+    PartitionHost(Ptr<System> system, Ptr<Cluster> cluster, std::function<void()> on_lingering)
+        : on_lingering_(std::move(on_lingering)), system_(std::move(system)), cluster_(std::move(cluster)) {}
 
     struct Spawned {
         Ptr<Cell> actor;
@@ -106,6 +115,7 @@ class PartitionHost final : public Extension {
     void watch_right() MOTET_REQUIRES(mutex_);
     std::optional<Handover::Kept> still_has(std::string_view path, std::string_view state);
 
+    const std::function<void()> on_lingering_;
     std::atomic<bool> hurries_{false};
     Families families_;
     std::mutex mutex_;
@@ -117,8 +127,9 @@ class PartitionHost final : public Extension {
     std::set<const Hold *> waiting_ MOTET_GUARDED_BY(mutex_);
     bool leaving_ MOTET_GUARDED_BY(mutex_) = false;
     std::vector<std::function<void()>> none_left_ MOTET_GUARDED_BY(mutex_);
-    bool had_lease_ MOTET_GUARDED_BY(mutex_) = true;  // at the last check of watch_right()
-    Timer right_timer_ MOTET_GUARDED_BY(mutex_);      // while some run
+    std::function<void()> none_runs_ MOTET_GUARDED_BY(mutex_);
+    bool has_canceled_ MOTET_GUARDED_BY(mutex_) = false;  // at the last check of watch_right()
+    Timer right_timer_ MOTET_GUARDED_BY(mutex_);          // while some run
 };
 
 }  // namespace motet

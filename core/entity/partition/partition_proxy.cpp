@@ -6,8 +6,10 @@
 #include "core/entity/handover/transfer_order.h"
 #include "core/entity/partition/proxy_machine.h"
 #include "core/local/actor/actor_timers.h"
+#include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/lifecycle/handover.h"
+#include "core/local/actor/next_message.h"
 #include "core/local/actor/stash.h"
 #include "core/local/actor/system.h"
 #include "core/remote/peer/remote_ref.h"
@@ -28,7 +30,7 @@ class PartitionProxy final : public Behavior {
     bool takes_poison() const override { return true; }
     bool passes_messages() const override {
         return machine_.route() == Machine::Route::local ||
-               (machine_.route() == Machine::Route::owner && remote_ && !session_.has_ended());
+               (machine_.route() == Machine::Route::owner && remote_ && !has_lost_host());
     }
     void pass_on(Cell &self, Envelope *message) override {
         if (!starter_->settings.entities) {
@@ -43,10 +45,13 @@ class PartitionProxy final : public Behavior {
   private:
     using Machine = ProxyMachine;
 
+    bool has_lost_host() const { return session_.has_ended() || is_adrift(); }
+    bool is_adrift() const;
     void subscribe(Context &context);
     void on_question(Context &context, const Envelope &question);
     void on_answer(Context &context, const Envelope &answer);
     void on_recall(Context &context, const Envelope &recall);
+    void ask_keeper(Context &context, const UniqueAddress &keeper);
     void give_back(Context &context);
     void on_flushed(Context &context, const Envelope &flushed);
     void route(Context &context, const Envelope &envelope);
@@ -59,6 +64,11 @@ class PartitionProxy final : public Behavior {
     bool carry_out(Context &context, Machine::Effect effect);
     void update_holds(Context &context);
     bool acquire(Context &context);
+    bool resume(bool has_asked);
+    void release(Context &context);
+    void stop();
+    void report_slow(Context &context);
+    void abort();
     void transfer(Context &context, bool with_stash);
     void hand_over(Context &context, Envelope *message, ActorRef &proxy);
     static void check_in(Context &context, Nanos delay);
@@ -70,9 +80,11 @@ class PartitionProxy final : public Behavior {
     Machine machine_;
 
     Ptr<Cell> actor_;
+    uint64_t term_ = 0;             // in which it has started
+    bool has_had_senders_ = false;  // on other nodes, since then
     Senders senders_;
     Ref remote_;                   // the receiver of a route to another node, from its first message on
-    PeerSession session_;          // with the owner of entities, from its confirmation on
+    PeerSession session_;          // with the host, from its confirmation on
     ReturnedMessages inherited_;   // the start of the backlog; the stash has the rest
     int64_t inherited_bytes_ = 0;  // that have come from other nodes since it was last empty
     uint64_t handed_over_ = 0;     // messages
@@ -103,7 +115,8 @@ Code PartitionProxy::receive(Context &context, const Envelope &envelope) {
         return Code::OK;
     case types::terminated:
         actor_ = nullptr;
-        (void)partition_->take_back();
+        (void)partition_->take_offer(inherited_.list);
+        partition_->reset();
         apply(context, machine_.on_stopped(facts(context)));
         return Code::OK;
     case types::partition_question:
@@ -140,6 +153,14 @@ Code PartitionProxy::receive(Context &context, const Envelope &envelope) {
     return Code::OK;
 }
 
+// With a table of members, a node is removed only after its lease has ended. It may learn of that much later, as after
+// a breakpoint, and what it sent meanwhile would be lost. If only the database is away, the receivers would wait
+// anyway.
+bool PartitionProxy::is_adrift() const {
+    const Nanos until = cluster_->quorum_lease().until();
+    return until > 0 && cluster_->term.has_table() && cluster_->fencing_token() == 0;
+}
+
 // The parent of partitions follows the cluster for them, and wakes those that a change concerns.
 void PartitionProxy::subscribe(Context &context) {
     if (partition_->allocator->of_singleton()) {
@@ -152,28 +173,63 @@ void PartitionProxy::subscribe(Context &context) {
 }
 
 void PartitionProxy::follow(Context &context) {
+    if (actor_ && partition_->take_offer(inherited_.list)) {
+        update_holds(context);
+        partition_->publish();
+    }
+    if (backlog(context) != Machine::Backlog::empty) {
+        drop_ended_asks_in_stash(context.self());
+        partition_->waiting = context.self().stash().size() + std::ssize(inherited_.list);
+    }
     const Machine::Facts now = facts(context);
-    followed_ = now.assignment.digest(cluster_->self());
+    followed_ = now.assignment.digest(machine_.self());
     apply(context, machine_.on_change(now));
 }
 
-// Only yes needs an answer.
+// No is not answered. But an owner that still waits for the partition names the node that has it, in case that lingers.
 void PartitionProxy::on_question(Context &context, const Envelope &question) {
     const auto *asker = dynamic_cast<const RemoteRef *>(question.sender());
     const HandoverMark mark = HandoverMark::read(question.payload());
-    if (asker && machine_.confirms(mark, partition_->assignment()) && senders_.add(context, *cluster_, *asker)) {
+    if (!asker || (actor_ && term_ != cluster_->term.number())) {
+        return;
+    }
+    if (machine_.confirms(mark, partition_->assignment()) && senders_.add(context, *cluster_, *asker)) {
+        has_had_senders_ = true;
         (void)context.reply(types::partition_answer, question.payload());
+    } else if (!actor_ && starter_->layout && machine_.owner() == machine_.self()) {
+        if (const std::optional<UniqueAddress> keeper = partition_->allocator->keeper_of(partition_->number)) {
+            (void)context.reply(types::partition_answer,
+                                HandoverMark{keeper->uid, mark.number, HandoverMark::kAskThere}.bytes());
+        }
     }
 }
 
 void PartitionProxy::on_answer(Context &context, const Envelope &answer) {
+    const HandoverMark mark = HandoverMark::read(answer.payload());
+    if (mark.state == HandoverMark::kAskThere) {
+        const auto find = [&mark](const Membership &machine, Now) {
+            const Member *member = machine.state().find(mark.node);
+            return member ? std::optional(member->node) : std::nullopt;
+        };
+        if (const auto keeper = mark.number == machine_.question().number ? cluster_->inspect(find) : std::nullopt) {
+            ask_keeper(context, *keeper);
+        }
+        return;
+    }
     const bool was_confirmed = machine_.route() == Machine::Route::owner;
-    Machine::Effects effects = machine_.on_answer(HandoverMark::read(answer.payload()), facts(context));
-    const auto *owner = dynamic_cast<const RemoteRef *>(answer.sender());
-    if (owner && starter_->settings.entities && !was_confirmed && machine_.route() == Machine::Route::owner) {
-        session_ = PeerSession(*owner);
+    Machine::Effects effects = machine_.on_answer(mark, facts(context));
+    const auto *host = dynamic_cast<const RemoteRef *>(answer.sender());
+    if (host && !was_confirmed && machine_.route() == Machine::Route::owner) {
+        session_ = PeerSession(*host);
     }
     apply(context, std::move(effects));
+}
+
+void PartitionProxy::ask_keeper(Context &context, const UniqueAddress &keeper) {
+    if (machine_.route() == Machine::Route::wait && backlog(context) != Machine::Backlog::empty &&
+        !(keeper == machine_.self())) {
+        tell_proxy(context, keeper.address, types::partition_question, machine_.question_for(keeper));
+    }
 }
 
 // The proxy of an automatic sender is replaced. Its waiting messages go to whatever comes next.
@@ -192,7 +248,7 @@ void PartitionProxy::give_back(Context &context) {
 void PartitionProxy::on_recall(Context &context, const Envelope &recall) {
     if (const auto *asker = dynamic_cast<const RemoteRef *>(recall.sender())) {
         const HandoverMark mark = HandoverMark::read(recall.payload());
-        follow(context);
+        apply(context, machine_.on_recall(mark.node, facts(context)));
         if (!machine_.sends_to(mark.node)) {
             Senders::answer(context, mark, *asker);
         }
@@ -202,7 +258,7 @@ void PartitionProxy::on_recall(Context &context, const Envelope &recall) {
 // The secret number tells what was flushed: the messages of a sender to this node, or a transfer from this node.
 void PartitionProxy::on_flushed(Context &context, const Envelope &flushed) {
     const HandoverMark mark = HandoverMark::read(flushed.payload());
-    if (mark.node != context.system().uid()) {
+    if (mark.node != machine_.self().uid) {
         return;
     }
     if (senders_.on_flushed(mark, flushed.sender())) {
@@ -214,7 +270,7 @@ void PartitionProxy::on_flushed(Context &context, const Envelope &flushed) {
 }
 
 void PartitionProxy::route(Context &context, const Envelope &envelope) {
-    if (machine_.route() == Machine::Route::owner && session_.has_ended()) {
+    if (machine_.route() == Machine::Route::owner && has_lost_host()) {
         session_ = {};
         apply(context, machine_.on_owner_lost(facts(context)));
     }
@@ -229,7 +285,7 @@ void PartitionProxy::route(Context &context, const Envelope &envelope) {
     case Machine::Route::owner:
         if (!remote_) {
             Result<Ref> found = machine_.route() == Machine::Route::owner
-                                    ? find_proxy(context, machine_.owner().address, kInstanceName)
+                                    ? find_proxy(context, machine_.host().address, kInstanceName)
                                     : find_proxy(context, machine_.successor().address);
             if (!found.ok()) {
                 return context.drop(found.status().code(), found.status().message());
@@ -255,11 +311,13 @@ void PartitionProxy::route(Context &context, const Envelope &envelope) {
 
 void PartitionProxy::add_to_backlog(Context &context, const Envelope &envelope) {
     const Machine::Backlog before = backlog(context);
+    drop_ended_asks_in_stash(context.self());
     const auto capacity = static_cast<size_t>(context.self().props().stash_capacity);
     inherited_bytes_ = inherited_.list.empty() ? 0 : inherited_bytes_;
     const bool has_room = inherited_.list.size() < capacity && inherited_bytes_ < context.system().mailboxes().size();
     if (Envelope *copy = context.has_forwarded() && has_room ? envelope.copy() : nullptr) {
         inherited_bytes_ += std::ssize(envelope.payload());
+        hold_ask(*copy);
         inherited_.list.push_back(copy);
     } else {
         context.stash_or_drop();
@@ -291,6 +349,10 @@ void PartitionProxy::forget_ended(const View &view) {
 
 ProxyMachine::Facts PartitionProxy::facts(Context &context) {
     partition_->rests_at = followed_ = 0;
+    if (cluster_->term.uid() != machine_.self().uid) {
+        machine_.become(cluster_->self());
+        senders_ = {};
+    }
     if (!senders_.empty() || !machine_.transfers().empty()) {
         cluster_->inspect([this](const Membership &machine, Now) { forget_ended(machine.view()); });
     }
@@ -300,7 +362,12 @@ ProxyMachine::Facts PartitionProxy::facts(Context &context) {
             .hurries = all_->hurries(),
             .has_stragglers = partition_->left().has_value(),
             .has_senders = !senders_.empty(),
-            .secret = context.system().secret_number()};
+            .secret = context.system().secret_number(),
+            .is_held_up = partition_->is_held_up.load(),
+            .is_void =
+                actor_hold_ && term_ != cluster_->term.number(),  // after the assignment, which may be of the next term
+            .is_adrift = is_adrift(),
+            .grace_period = starter_->grace_period};
 }
 
 void PartitionProxy::apply(Context &context, Machine::Effects effects) {
@@ -315,6 +382,9 @@ void PartitionProxy::apply(Context &context, Machine::Effects effects) {
         }
         effects = machine_.on_started(facts(context));
     }
+    if (machine_.state() == Machine::State::lingering) {
+        all_->note_lingering();
+    }
     update_holds(context);
     check_in(context, effects.check_in);
 }
@@ -325,25 +395,28 @@ bool PartitionProxy::carry_out(Context &context, Machine::Effect effect) {
     case Machine::Effect::acquire:
         return acquire(context);
     case Machine::Effect::reacquire:
-        return partition_->is_free() && partition_->take_back();
+        return partition_->is_free() && resume(true);
+    case Machine::Effect::resume:
+        return resume(false);
     case Machine::Effect::recall:
-        senders_.ask(context, types::partition_recall);
+        senders_.ask(context, types::partition_recall, machine_.self().uid);
         break;
     case Machine::Effect::find_senders:
-        senders_.ask(context, types::flush);
+        senders_.ask(context, types::flush, machine_.self().uid);
         break;
     case Machine::Effect::stop:
+        stop();
+        break;
+    case Machine::Effect::interrupt:
+        if (!starter_->settings.entities) {  // their parent does that for each of them
+            interrupt(*actor_);
+        }
+        break;
     case Machine::Effect::abort:
-        motet::hand_over(*actor_, effect == Machine::Effect::abort ? StopAfter::handler : StopAfter::calls);
+        abort();
         break;
     case Machine::Effect::report_slow:
-        if (machine_.state() == Machine::State::draining) {
-            senders_.report(context, partition_->describe());
-        } else if (!partition_->ends()) {  // otherwise the parent of the entities names the slow ones
-            context.system().log().warning(
-                partition_->describe() + " must stop, because it moves to another node, but still runs after " +
-                std::to_string(Machine::kPatience / kSecond) + " s: the next one waits for that");
-        }
+        report_slow(context);
         break;
     case Machine::Effect::report_unowned:
         check_in(context, partition_->allocator->warn_if_unowned(context.system()));
@@ -351,6 +424,9 @@ bool PartitionProxy::carry_out(Context &context, Machine::Effect effect) {
     case Machine::Effect::reroute:
         remote_ = nullptr;
         session_ = machine_.route() == Machine::Route::owner ? session_ : PeerSession();
+        if (actor_ && machine_.route() == Machine::Route::owner && term_ != cluster_->term.number()) {
+            actor_->inbox().set_returns_only_asks();  // later messages of this node now overtake the others
+        }
         break;
     case Machine::Effect::transfer:
     case Machine::Effect::pass_on:
@@ -358,17 +434,14 @@ bool PartitionProxy::carry_out(Context &context, Machine::Effect effect) {
         break;
     case Machine::Effect::ask_arrival:  // the proxy replies after all earlier messages
         for (const auto &[node, secret] : machine_.transfers()) {
-            tell_proxy(context, node.address, types::flush, {context.system().uid(), secret});
+            tell_proxy(context, node.address, types::flush, {machine_.self().uid, secret});
         }
         break;
     case Machine::Effect::ask_owner:
         tell_proxy(context, machine_.owner().address, types::partition_question, machine_.question());
         break;
     case Machine::Effect::release:
-        restore_transfer_order(inherited_.list, context.self().tree().local_path());
-        context.self().stash().push_front(inherited_.list);
-        (void)context.unstash_all();
-        partition_->waiting = 0;
+        release(context);
         break;
     case Machine::Effect::finish:
         context.self().deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
@@ -404,8 +477,14 @@ void PartitionProxy::update_holds(Context &context) {
 bool PartitionProxy::acquire(Context &context) {
     MOTET_ASSERT(!actor_);
     System &system = context.system();
+    term_ = cluster_->term.number();
+    has_had_senders_ = !inherited_.list.empty();
     actor_hold_ = all_->begin(partition_);
     if (!actor_hold_ || !partition_->is_free()) {
+        const bool may_linger = starter_->layout && backlog(context) != Machine::Backlog::empty;
+        if (const auto keeper = may_linger ? partition_->allocator->keeper_of(partition_->number) : std::nullopt) {
+            ask_keeper(context, *keeper);
+        }
         return false;
     }
     Result<Ptr<Cell>> made = starter_->start(context.self(), partition_, ActorName::of(kInstanceName));
@@ -419,6 +498,53 @@ bool PartitionProxy::acquire(Context &context) {
     actor_ = std::move(made.value());
     context.self().watch(*actor_);
     return true;
+}
+
+bool PartitionProxy::resume(bool has_asked) {
+    const bool has_resumed = partition_->take_back(has_asked);
+    if (has_resumed) {
+        actor_->deliver_unbounded(Envelope::certain(types::check, {}, nullptr, {}));
+    }
+    return has_resumed;
+}
+
+void PartitionProxy::release(Context &context) {
+    std::vector<Envelope *> &messages = inherited_.list;
+    restore_transfer_order(messages, context.self().tree().local_path());
+    if (!messages.empty() && starter_->settings.entities) {
+        std::ranges::copy(context.self().stash().pop_all(), std::back_inserter(messages));
+        put_oldest_first(messages);
+    }
+    context.self().stash().push_front(messages);
+    (void)context.unstash_all();
+    partition_->waiting = 0;
+}
+
+// Without a successor, no other node would handle the waiting messages.
+void PartitionProxy::stop() {
+    partition_->has_successor.store(machine_.successor().uid != 0);
+    motet::hand_over(*actor_, partition_->has_successor.load() ? StopAfter::open_calls : StopAfter::all_calls);
+}
+
+void PartitionProxy::report_slow(Context &context) {
+    if (machine_.state() == Machine::State::draining) {
+        senders_.report(context, partition_->describe());
+    } else if (!partition_->ends()) {  // otherwise the parent of the entities names the slow ones
+        context.system().log().warning(
+            partition_->describe() + " must stop, because it moves to another node, but still runs after " +
+            std::to_string(Machine::kPatience / kSecond) + " s: the next one waits for that");
+    }
+}
+
+// After the end of a term, other nodes have taken this one for dead, and have sent their next messages elsewhere.
+void PartitionProxy::abort() {
+    if (term_ != cluster_->term.number() && has_had_senders_) {
+        actor_->inbox().set_returns_only_asks();
+    }
+    motet::hand_over(*actor_, StopAfter::handler);
+    if (term_ != cluster_->term.number()) {
+        return_messages_soon(*actor_);
+    }
 }
 
 // What does not fit into the queue to the successor stays here as inherited, for the next change or check.

@@ -16,7 +16,7 @@ ProxyMachine::Effects ProxyMachine::on_change(const Facts &facts) {
     const bool has_other_nodes = follow_nodes(facts);
     awaits_owner_ = must_await_owner(facts);
     advance_actor(facts, effects);
-    const bool is_local = assignment.is_owned_by(self_) || (has_actor() && !facts.has_stragglers);
+    const bool is_local = assignment.is_owned_by(self_) || (has_actor() && !facts.has_stragglers && !facts.is_void);
     Route route = is_local ? route_to_local(facts, effects) : route_to_others(facts, effects);
     if (!assignment.fits) {
         route = Route::incompatible;
@@ -54,8 +54,8 @@ bool ProxyMachine::follow_nodes(const Facts &facts) {
     // The owner may still run the actor in an older state, and stop it for a state between that one and this one. Later
     // any state will do, because two nodes rarely have the same one while member data change all the time.
     question_state_ = facts.now - owner_since_ < kSpread ? facts.assignment.state : 0;
-    if (has_other_owner || !facts.assignment.reachable) {
-        is_confirmed_ = false;  // another instance can be at the address of an unreachable owner later
+    if (has_other_owner || !facts.assignment.reachable || facts.is_adrift) {
+        host_.reset();  // another instance can be at the address of an unreachable owner later
     }
     if (facts.hurries) {
         std::erase_if(transfers_, [this](const auto &entry) { return !(entry.first == successor_); });
@@ -71,31 +71,53 @@ void ProxyMachine::advance_actor(const Facts &facts, Effects &effects) {
     if (!has_actor()) {
         return;
     }
+    if (facts.is_void) {
+        if (std::exchange(state_, State::aborting) != State::aborting) {
+            effects.list.push_back(Effect::abort);
+        }
+        return;
+    }
     if (assignment.is_owned_by(self_)) {
         state_ = is_ending() ? state_ : State::running;  // a stop cannot be taken back
         return;
     }
     if (state_ == State::running) {
         state_ = State::outgoing;
+        // A handler that begins at this moment gets its grace period too, and the move still ends within two of these.
+        linger_until_ = facts.now + facts.grace_period - std::min(facts.grace_period / 4, 2 * kSecond);
     }
-    if (state_ == State::outgoing && !assignment.keeps) {
+    const bool may_linger = facts.is_held_up && assignment.successor && facts.now < linger_until_ && !facts.hurries;
+    if (state_ == State::stopping && may_linger) {
+        effects.list.push_back(Effect::resume);
+    } else if (state_ == State::lingering && facts.hurries) {
+        effects.list.push_back(Effect::recall);  // there is no time to wait for the answers
+    }
+    if ((state_ == State::outgoing && !assignment.keeps) || (state_ == State::lingering && !may_linger)) {
         state_ = State::draining;
         deadline_ = facts.now + kPatience;
         stop_at_ = facts.now + kInFlight;
         recall_at_ = find_at_ = facts.now;
     }
+    advance_stop(facts, effects);
+}
+
+void ProxyMachine::advance_stop(const Facts &facts, Effects &effects) {
     if (state_ == State::draining && facts.has_senders && !facts.hurries) {
         ask_senders(facts.now, effects);
     } else if (state_ == State::draining && (facts.now >= stop_at_ || facts.hurries)) {
         state_ = State::stopping;
         deadline_ = facts.now + kPatience;
+        interrupt_at_ = facts.now + facts.grace_period;
         effects.list.push_back(Effect::stop);
     }
     if (state_ == State::stopping && facts.hurries) {
         state_ = State::aborting;
         effects.list.push_back(Effect::abort);
+    } else if (state_ == State::stopping && facts.now >= interrupt_at_) {
+        interrupt_at_ = INT64_MAX;
+        effects.list.push_back(Effect::interrupt);
     }
-    if (state_ != State::outgoing && facts.now >= deadline_) {
+    if (state_ != State::outgoing && state_ != State::lingering && facts.now >= deadline_) {
         deadline_ = INT64_MAX;
         effects.list.push_back(Effect::report_slow);
     }
@@ -120,13 +142,16 @@ ProxyMachine::Route ProxyMachine::route_to_local(const Facts &facts, Effects &ef
     case State::running:
         return Route::local;
     case State::outgoing:
+    case State::lingering:
     case State::draining:
         effects.check_in = state_ == State::draining && facts.now < stop_at_ ? stop_at_ - facts.now : kAskAgain;
         return Route::local;
     case State::stopping:
     case State::aborting:
-        if (facts.has_stragglers && transfers_.empty()) {
+        if (facts.has_stragglers && transfers_.empty() && !facts.is_void) {
             effects.list.push_back(Effect::reacquire);
+        } else if (state_ == State::stopping && facts.is_held_up && facts.assignment.is_owned_by(self_)) {
+            effects.list.push_back(Effect::resume);
         }
         effects.check_in = kStoppingTick;
         break;
@@ -135,7 +160,7 @@ ProxyMachine::Route ProxyMachine::route_to_local(const Facts &facts, Effects &ef
             effects.list.push_back(Effect::acquire);
         }
         effects.check_in = std::max(facts.assignment.wait, kAskAgain);
-        break;
+        return host_ ? Route::owner : Route::wait;  // the previous owner may linger
     case State::finished:
         break;
     }
@@ -145,17 +170,22 @@ ProxyMachine::Route ProxyMachine::route_to_local(const Facts &facts, Effects &ef
 // The own messages of this node wait until the actor runs, because older ones of them may still be with other nodes.
 ProxyMachine::Route ProxyMachine::route_to_others(const Facts &facts, Effects &effects) {
     const Assignment &assignment = facts.assignment;
-    if (is_confirmed_) {
+    // What the actor has left must be handed over, so that the owner knows that it is older than other messages.
+    const bool hands_over =
+        facts.backlog == Backlog::inherited && !facts.is_void && (has_actor() || !transfers_.empty());
+    if (host_ && !hands_over) {
         return Route::owner;
     }
-    if (assignment.leaves && !awaits_owner_) {
+    if (assignment.leaves && !awaits_owner_ && (!has_actor() || facts.hurries)) {
         transfer(Effect::transfer, facts, effects);
         return assignment.successor ? Route::successor : Route::stranded;
     }
     if (facts.backlog == Backlog::empty && !awaits_owner_) {
         return Route::wait;
     }
-    if (assignment.owner && assignment.reachable) {
+    if (facts.is_adrift) {
+        effects.check_in = kAskAgain;
+    } else if (assignment.owner && assignment.reachable) {
         if (facts.backlog == Backlog::inherited) {
             transfer(Effect::pass_on, facts, effects);
         }
@@ -174,8 +204,7 @@ bool ProxyMachine::must_await_owner(const Facts &facts) {
     if (facts.assignment.leaves && !stay_until_) {
         stay_until_ = facts.now + kLongestStay;
     }
-    return facts.assignment.awaits_start && !is_confirmed_ && !facts.hurries &&
-           facts.now < stay_until_.value_or(INT64_MAX);
+    return facts.assignment.awaits_start && !host_ && !facts.hurries && facts.now < stay_until_.value_or(INT64_MAX);
 }
 
 // The successor handles these messages before its own. If it is no longer the owner when they arrive, it passes them
@@ -189,7 +218,8 @@ void ProxyMachine::transfer(Effect how, const Facts &facts, Effects &effects) {
 
 ProxyMachine::Effects ProxyMachine::on_started(const Facts &facts) {
     MOTET_ASSERT((state_ == State::absent || is_ending()) && transfers_.empty());
-    state_ = State::running;
+    state_ = is_ending() && !facts.assignment.is_owned_by(self_) ? State::lingering : State::running;
+    host_.reset();
     return on_change(facts);
 }
 
@@ -205,23 +235,42 @@ ProxyMachine::Effects ProxyMachine::on_stopped(const Facts &facts) {
     state_ = State::absent;
     Effects effects{{Effect::reroute}, was_handed_over ? 1 : kAskAgain};
     follow_nodes(facts);
-    if (was_handed_over) {
+    if (was_handed_over && !facts.is_void) {
         transfer(Effect::transfer, facts, effects);
     }
+    stay_until_.reset();  // the next owner can start only now
     awaits_owner_ = must_await_owner(facts);
     return effects;
 }
 
 ProxyMachine::Effects ProxyMachine::on_answer(const HandoverMark &mark, const Facts &facts) {
-    if (is_confirmed_ || mark.node != owner_.uid || mark.number != question_) {
+    if (host_ || mark.node == 0 || mark.number != question_ || (mark.node != owner_.uid && mark.node != keeper_.uid)) {
         return {};
     }
-    is_confirmed_ = true;
+    host_ = mark.node == owner_.uid ? owner_ : keeper_;
     return on_change(facts);
 }
 
+HandoverMark ProxyMachine::question_for(const UniqueAddress &keeper) {
+    keeper_ = keeper;
+    return {keeper.uid, question_};
+}
+
+// The owner can be asked while it still sees an earlier state. A node that lingers knows that it is not the owner, so
+// its recall is the only sign that it is about to stop.
+ProxyMachine::Effects ProxyMachine::on_recall(uint64_t node, const Facts &facts) {
+    return sends_to(node) && owner_.uid != node ? on_owner_lost(facts) : on_change(facts);
+}
+
+void ProxyMachine::become(UniqueAddress self) {
+    self_ = std::move(self);
+    owner_ = keeper_ = {};
+    host_.reset();
+    transfers_.clear();
+}
+
 ProxyMachine::Effects ProxyMachine::on_owner_lost(const Facts &facts) {
-    is_confirmed_ = false;
+    host_.reset();
     question_ = facts.secret;  // an earlier answer can be from before the loss
     return on_change(facts);
 }
@@ -231,8 +280,9 @@ void ProxyMachine::on_arrival(uint64_t secret) {
 }
 
 bool ProxyMachine::confirms(const HandoverMark &question, const Assignment &assignment) const {
-    return state_ == State::running && assignment.is_owned_by(self_) && question.node == self_.uid &&
-           (question.state == 0 || question.state == assignment.state);
+    const bool is_owner = state_ == State::running && assignment.is_owned_by(self_) &&
+                          (question.state == 0 || question.state == assignment.state);
+    return question.node == self_.uid && (is_owner || state_ == State::lingering);
 }
 
 ProxyMachine::Holds ProxyMachine::holds(Backlog backlog) const {

@@ -28,20 +28,21 @@ class ProxyMachine {
 
     // The actor on this node.
     enum class State {
-        absent,    // it does not run
-        running,   // it runs, and this node is the owner
-        outgoing,  // another node is the owner, but some members still send messages here
-        draining,  // all reachable members know that, and their last messages are on their way
-        stopping,  // it stops after the messages that it has
-        aborting,  // it stops after its present message, because the node has no more time
-        finished,  // a singleton has stopped by itself, and never starts again
+        absent,     // it does not run
+        running,    // it runs, and this node is the owner
+        outgoing,   // another node is the owner, but some members still send messages here
+        draining,   // all reachable members know that, and their last messages are on their way
+        stopping,   // it stops after its running handlers and open calls
+        lingering,  // a busy entity holds up the move, so it serves the other keys again until that one has ended
+        aborting,   // it stops after its present message, because the node has no more time
+        finished,   // a singleton has stopped by itself, and never starts again
     };
 
     // Where messages go.
     enum class Route {
         wait,          // into the backlog
         local,         // to the actor on this node
-        owner,         // to the actor on owner()
+        owner,         // to the actor on host()
         successor,     // to the proxy on successor(), because this node leaves and cannot wait
         stranded,      // into the backlog, but this node leaves without them: it reaches no other candidate
         incompatible,  // to the dead letters: this node has another layout than the cluster
@@ -49,13 +50,15 @@ class ProxyMachine {
     };
 
     enum class Effect {
-        acquire,         // ask all members, and start the actor if none holds it; then call on_started()
-        reacquire,       // ask all members, and continue with the remaining entities; then call on_started()
-        recall,          // ask the senders for their last messages
-        find_senders,    // ask their nodes whether they still exist
-        stop,            // the actor stops after the messages that it has; then call on_stopped()
-        abort,           // the actor stops after its present message
-        report_slow,     // log that the actor does not stop
+        acquire,       // ask all members, and start the actor if none holds it; then call on_started()
+        reacquire,     // ask all members, and continue with the remaining entities; then call on_started()
+        recall,        // ask the senders for their last messages
+        find_senders,  // ask their nodes whether they still exist
+        resume,       // continue with the whole partition, which no other node can have started; then call on_started()
+        stop,         // the actor stops after its running handlers and open calls; then call on_stopped()
+        interrupt,    // it has used up its grace period
+        abort,        // the actor stops after its present message
+        report_slow,  // log that the actor does not stop
         report_unowned,  // log if no member can run it for long
         reroute,         // route() or its node has changed
         transfer,        // forward the backlog to the proxy on successor()
@@ -81,6 +84,10 @@ class ProxyMachine {
         bool has_stragglers = false;  // only a few entities that do not stop are left here; the others may move
         bool has_senders = false;     // messages of other nodes can still be on their way to the actor
         uint64_t secret = 0;          // a new number that other nodes cannot guess
+        bool is_held_up = false;      // see State::lingering
+        bool is_void = false;         // the actor is from an earlier term, so another node may have run it since
+        bool is_adrift = false;       // this node may have been removed, in which case no member accepts its messages
+        Nanos grace_period = 30 * kSecond;
     };
 
     struct Effects {
@@ -101,14 +108,23 @@ class ProxyMachine {
 
     // A fact may have changed.
     Effects on_change(const Facts &facts);
-    // The effect acquire or reacquire has succeeded, and the actor runs. A refusal needs no call.
+    // The effect acquire, reacquire or resume has succeeded, and the actor runs. A refusal needs no call.
     Effects on_started(const Facts &facts);
     // The actor has stopped, for any reason.
     Effects on_stopped(const Facts &facts);
     // An answer to question() has come. Other marks change nothing.
     Effects on_answer(const HandoverMark &mark, const Facts &facts);
 
-    // The connection to the owner was given up. Messages wait until it has confirmed again that it runs the actor.
+    // Returns the question for a previous owner that may still serve the partition. Its answer goes to on_answer().
+    HandoverMark question_for(const UniqueAddress &keeper);
+
+    // The node with this uid wants the last messages of this one.
+    Effects on_recall(uint64_t node, const Facts &facts);
+
+    // This node has become another member, of which no other node knows anything.
+    void become(UniqueAddress self);
+
+    // The connection to the host was given up. Messages wait until it has confirmed again that it runs the actor.
     Effects on_owner_lost(const Facts &facts);
     // The messages of one of transfers() have arrived, or never will because that node has ended.
     void on_arrival(uint64_t secret);
@@ -121,9 +137,11 @@ class ProxyMachine {
     bool confirms(const HandoverMark &question, const Assignment &assignment) const;
 
     // Returns whether this node may send further messages to the actor on the node with this uid.
-    bool sends_to(uint64_t node) const { return is_confirmed_ && owner_.uid == node; }
+    bool sends_to(uint64_t node) const { return host_ && host_->uid == node; }
 
+    const UniqueAddress &self() const { return self_; }
     const UniqueAddress &owner() const { return owner_; }
+    const UniqueAddress &host() const { return *host_; }  // REQUIRES: route() is owner
     const UniqueAddress &successor() const { return successor_; }
     HandoverMark question() const { return {owner_.uid, question_, question_state_}; }
     // Returns the nodes that have not confirmed forwarded messages yet, each with a secret. Some can be earlier
@@ -136,13 +154,14 @@ class ProxyMachine {
 
     bool follow_nodes(const Facts &facts);
     void advance_actor(const Facts &facts, Effects &effects);
+    void advance_stop(const Facts &facts, Effects &effects);
     void ask_senders(Nanos now, Effects &effects);
     Route route_to_local(const Facts &facts, Effects &effects) const;
     Route route_to_others(const Facts &facts, Effects &effects);
     bool must_await_owner(const Facts &facts);
     void transfer(Effect how, const Facts &facts, Effects &effects);
 
-    const UniqueAddress self_;
+    UniqueAddress self_;
     const bool is_singleton_;
 
     State state_ = State::absent;
@@ -150,13 +169,16 @@ class ProxyMachine {
     Nanos stop_at_ = 0;    // draining: at the earliest
     Nanos recall_at_ = 0;  // and when to ask the senders again
     Nanos find_at_ = 0;
+    Nanos linger_until_ = 0;
+    Nanos interrupt_at_ = 0;  // stopping
     Route route_ = Route::wait;
 
     UniqueAddress owner_;
     uint64_t question_ = 0;        // the secret of the question to the owner
     uint64_t question_state_ = 0;  // see HandoverMark::state
     Nanos owner_since_ = 0;
-    bool is_confirmed_ = false;  // the owner has answered that the actor runs there
+    UniqueAddress keeper_;               // see question_for()
+    std::optional<UniqueAddress> host_;  // the one of these two that has answered that the actor runs there
     UniqueAddress successor_;
     std::map<UniqueAddress, uint64_t> transfers_;
     bool awaits_owner_ = false;        // this node leaves when the actor runs on the owner

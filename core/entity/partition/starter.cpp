@@ -23,7 +23,7 @@ Result<Ptr<Cell>> Starter::start(Cell &parent, const Ptr<LocalPartition> &local,
         props = durable::props_for(system, *actor, partition);
     }
     if (settings.entities) {
-        props = entity_parent_props(settings, route, local, props, most_waiting);
+        props = entity_parent_props(settings, route, local, props, most_waiting, grace_period);
     }
     Result<Ptr<Cell>> made = system.spawner().spawn_from(SpawnStage::composition, parent, props, std::move(name));
     if (made.ok() && partition && settings.entities) {
@@ -50,12 +50,14 @@ std::shared_ptr<const Starter> make_starter(const System &system, const Partitio
         };
         layout->check_post = [allocator](const durable::WriterQueue &own) { return allocator->check_post(own); };
         layout->may_claim = [allocator, cluster](int32_t number) {
-            return cluster->fencing_token() != 0 &&
-                   allocator->assignment_of(static_cast<size_t>(number)).is_owned_by(cluster->self());
+            const Assignment now = allocator->assignment_of(static_cast<size_t>(number));
+            // The last host has no successor, so it must still handle the messages that wait for their states.
+            return cluster->fencing_token() != 0 && (!now.owner || now.is_owned_by(cluster->self()));
         };
     }
-    return std::make_shared<const Starter>(
-        Starter{settings, std::move(actor), std::move(layout), std::move(route), most_waiting_in(settings, system)});
+    return std::make_shared<const Starter>(Starter{settings, std::move(actor), std::move(layout), std::move(route),
+                                                   most_waiting_in(settings, system),
+                                                   system.config().duration("actor.grace-period")});
 }
 
 }  // namespace motet

@@ -14,6 +14,7 @@ struct Starter {
     std::shared_ptr<const durable::Layout> layout;  // nullptr unless that is durable
     Ptr<EntityRoute> route;                         // nullptr unless they are entities
     int64_t most_waiting = 0;                       // messages for one partition, while no node runs it
+    Nanos grace_period = 0;                         // the setting
 
     // Errors: those of Spawner::spawn_from().
     Result<Ptr<Cell>> start(Cell &parent, const Ptr<LocalPartition> &local, ActorName name) const;

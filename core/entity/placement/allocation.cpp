@@ -230,7 +230,7 @@ Assignment Allocation::assignment(const Membership &machine, Now now, size_t par
     const View view = machine.view();
     const Member *own = view.state.own();
     if (!own || machine.ended()) {
-        return {};
+        return {.keeps = !machine.ended()};  // see Term::follow()
     }
     const bool may_change = next_candidates_ || version_ != view.state.version();
     const Nanos blocked = may_change ? wait_for_lost_members(machine, now) : 0;
@@ -242,7 +242,7 @@ Assignment Allocation::assignment(const Membership &machine, Now now, size_t par
     result.postponed = next_candidates_ ? blocked : 0;
     result.fits = !overruled_by_;
     result.leaves = own->status >= MemberStatus::exiting;
-    result.keeps = !result.leaves && (is_own || !is_seen_by_all_reachable(view));
+    result.keeps = !result.leaves && (is_own || own->arriving() || !is_seen_by_all_reachable(view));
     if (node) {
         const Member *member = view.state.find(node->uid);  // while a change is postponed, it can be removed
         result.owner = *node;

@@ -41,9 +41,11 @@ Allocator::Allocator(std::string path, Ptr<Cluster> cluster, Ptr<Handover> hando
       allocation_(participation_, of.role, static_cast<size_t>(of.count), *of.strategy, hashes_of_paths(of.family)),
       agreement_(static_cast<bool>(durables_)), release_{of.version} {}
 
-// Returns whether they have changed. A node that only sends or is refused has no layout, so it is never a candidate.
+// Returns whether they have changed. A node that only sends, is refused or recovers has no layout, so it is never a
+// candidate.
 bool Allocator::update_records() {
-    const bool stands_aside = sends_only_ || agreement_.refused_by() || allocation_.yields();
+    const bool stands_aside =
+        sends_only_ || agreement_.refused_by() || allocation_.yields() || cluster_->term.is_recovering();
     const Records now{stands_aside ? std::nullopt : layout_, agreement_.record(), release_};
     return layout_ && exchange_records(now) != now;
 }
@@ -309,6 +311,9 @@ Nanos Allocator::warn_if_unowned(System &system) {
 }
 
 std::string Allocator::describe_missing_owner() {
+    if (std::string hindrance = cluster_->hindrance(); !hindrance.empty()) {
+        return hindrance;
+    }
     if (!cluster_->inspect([](const Membership &machine, Now) { return machine.state().own() && !machine.ended(); })) {
         return "this node is not a member of a cluster";
     }
@@ -351,6 +356,13 @@ std::optional<Handover::Names> Allocator::ask_for(size_t number) {
     return std::move(released->elsewhere);
 }
 
+std::optional<UniqueAddress> Allocator::keeper_of(size_t number) {
+    const std::optional<uint64_t> uid = handover_->keeper_of(path_, number);
+    const std::lock_guard lock(mutex_);
+    const auto found = std::ranges::find(allocation_.others(), uid, &UniqueAddress::uid);
+    return found == allocation_.others().end() ? std::nullopt : std::optional(*found);
+}
+
 std::string LocalPartition::describe() const {
     return (allocator->of_singleton() ? "the singleton " : "partition " + std::to_string(number) + " of ") +
            allocator->path();
@@ -372,25 +384,58 @@ LocalPartition::Names LocalPartition::elsewhere() const {
 
 void LocalPartition::begin_to_end() {
     const std::lock_guard lock(mutex_);
-    ends_ = true;
+    phase_ = Phase::ending;
 }
 
-void LocalPartition::leave(Names names) {
+bool LocalPartition::offer(Names names, std::vector<Envelope *> &messages) {
     const std::lock_guard lock(mutex_);
-    if (ends_) {
-        left_ = std::move(names);
+    if (phase_ != Phase::ending) {
+        return false;
     }
+    offered_ = std::move(names);
+    offered_messages_.list.insert(offered_messages_.list.end(), messages.begin(), messages.end());
+    return true;
+}
+
+bool LocalPartition::take_offer(std::vector<Envelope *> &messages) {
+    const std::lock_guard lock(mutex_);
+    std::ranges::copy(std::exchange(offered_messages_.list, {}), std::back_inserter(messages));
+    taken_ = std::exchange(offered_, std::nullopt);
+    return taken_.has_value();
+}
+
+void LocalPartition::publish() {
+    const std::lock_guard lock(mutex_);
+    left_ = std::exchange(taken_, std::nullopt);
 }
 
 bool LocalPartition::ends() const {
     const std::lock_guard lock(mutex_);
-    return ends_;
+    return phase_ != Phase::serving;
 }
 
-bool LocalPartition::take_back() {
+bool LocalPartition::finish() {
     const std::lock_guard lock(mutex_);
-    ends_ = false;
-    return std::exchange(left_, std::nullopt).has_value();
+    phase_ = phase_ == Phase::serving ? phase_ : Phase::finished;
+    return phase_ == Phase::finished;
+}
+
+bool LocalPartition::take_back(bool has_asked) {
+    const std::lock_guard lock(mutex_);
+    if (phase_ != Phase::ending || offered_ || (left_ && !has_asked)) {
+        return false;
+    }
+    phase_ = Phase::serving;
+    left_.reset();
+    return true;
+}
+
+void LocalPartition::reset() {
+    const std::lock_guard lock(mutex_);
+    phase_ = Phase::serving;
+    left_.reset();
+    is_held_up.store(false);
+    has_successor.store(false);
 }
 
 std::optional<LocalPartition::Names> LocalPartition::left() const {

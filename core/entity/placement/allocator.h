@@ -14,6 +14,7 @@
 #include "core/entity/handover/handover.h"
 #include "core/entity/placement/allocation.h"
 #include "core/entity/placement/partition_settings.h"
+#include "core/local/message/system_message.h"
 
 namespace motet {
 
@@ -55,11 +56,16 @@ class Allocator final : public RefCounted {
     // other nodes. All others may start, and this node has a higher fencing token than their previous owners had.
     std::optional<Handover::Names> ask_for(size_t number);
 
+    // Returns the member that has last answered ask_for() that it still has the whole partition.
+    std::optional<UniqueAddress> keeper_of(size_t number);
+
     // See durable::Layout. It takes no lock while the answer stays yes.
     Status check_post(const durable::WriterQueue &own);
 
     // Returns why the last assignment_of() has found that this node does not fit.
     std::string mismatch();
+
+    std::string hindrance() const { return cluster_->hindrance(); }
 
     // Returns why no member can run them.
     std::string describe_missing_owner();
@@ -147,6 +153,12 @@ class LocalPartition final : public RefCounted {
     // changes. Otherwise 0, and always while the actor reads an assignment.
     std::atomic<uint64_t> rests_at{0};
 
+    // It should move, but cannot leave a busy entity behind; see Stragglers.
+    std::atomic<bool> is_held_up{false};
+
+    // It stops for a move, so another node will handle its waiting messages.
+    std::atomic<bool> has_successor{false};
+
     Assignment assignment() const { return allocator->assignment_of(number); }
 
     // Returns "the singleton /user/till", or "partition 17 of /user/accounts".
@@ -156,23 +168,38 @@ class LocalPartition final : public RefCounted {
     bool is_free();
     Names elsewhere() const;
 
-    // begin_to_end(): it runs here, and must end. leave(): only these actors of it still run here.
+    // begin_to_end(): it runs here, and must end. offer(): only these actors of it still run here, and these messages
+    // are for the others. It takes them unless it returns false, which it does after take_back().
     void begin_to_end();
-    void leave(Names names);
+    bool offer(Names names, std::vector<Envelope *> &messages);
+
+    // Appends the offered messages to the list, and returns whether there was an offer. Other nodes learn of the names
+    // only after publish(), so that the proxy can first keep the partition for these messages.
+    bool take_offer(std::vector<Envelope *> &messages);
+    void publish();
 
     // ends(): whether it must end. left(): the actors of it that still run here; nothing: all.
     bool ends() const;
     std::optional<Names> left() const;
 
-    // It belongs to this node again, which continues with the remaining actors, or it has ended. Returns false if all
-    // of it was still running.
-    bool take_back();
+    // Its last entity has ended. Returns whether its actor may stop, which it may not after take_back().
+    bool finish();
+
+    // This node goes on with it after all. Returns false if that is too late, or if other nodes may have started its
+    // keys, and is_free() was not asked since.
+    bool take_back(bool has_asked);
+
+    // Its actor has stopped.
+    void reset();
 
   private:
     mutable std::mutex mutex_;
     Names elsewhere_ MOTET_GUARDED_BY(mutex_);
-    bool ends_ MOTET_GUARDED_BY(mutex_) = false;
+    enum class Phase : uint8_t { serving, ending, finished } phase_ MOTET_GUARDED_BY(mutex_) = Phase::serving;
     std::optional<Names> left_ MOTET_GUARDED_BY(mutex_);
+    std::optional<Names> offered_ MOTET_GUARDED_BY(mutex_);
+    std::optional<Names> taken_ MOTET_GUARDED_BY(mutex_);
+    ReturnedMessages offered_messages_ MOTET_GUARDED_BY(mutex_);
 };
 
 }  // namespace motet

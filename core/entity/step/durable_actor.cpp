@@ -123,7 +123,7 @@ bool DurableActor::is_ready() {
         if (!ticks_.empty() || !open_.empty() || phase_ != Phase::started || is_cut_off_) {
             return !ticks_.empty();
         }
-        if (posts_.is_expected() && stored_.empty() && !turns_.is_mailbox_next) {
+        if (posts_.is_expected() && stored_.empty() && !turns_.is_mailbox_next && !cell_.inbox().skips_messages()) {
             return false;
         }
     }
@@ -138,6 +138,7 @@ bool DurableActor::is_ready() {
 
 // Without its state, the actor may have no claim, and never get one. Its posts then go where its messages go.
 bool DurableActor::may_end() {
+    is_stopping.store(true);
     std::unique_lock lock(mutex_);
     const bool has_claim = phase_ != Phase::loading;
     lock.unlock();
@@ -146,7 +147,7 @@ bool DurableActor::may_end() {
 
 bool DurableActor::has_message() const {
     const std::lock_guard lock(mutex_);
-    return !ticks_.empty() || (!stored_.empty() && !next_);
+    return !ticks_.empty() || (!stored_.empty() && !next_ && !cell_.inbox().skips_messages());
 }
 
 // Continuations come first, because their step is still open. Stored messages and the mailbox then take turns, so that
@@ -185,7 +186,8 @@ Inbox::Popped DurableActor::take(Cell &) {
     if (inbox.set_aside_all()) {
         return kAgain;
     }
-    const bool has_turn = (turns_.is_mailbox_next || turns_.has_stream) && has_mail(cell_);
+    // Before a move, the stored messages stay for the next host.
+    const bool has_turn = inbox.skips_messages() || ((turns_.is_mailbox_next || turns_.has_stream) && has_mail(cell_));
     turns_.is_mailbox_next = false;
     if (const Inbox::Popped own = take_own(has_turn); own.envelope) {
         return own;
@@ -483,12 +485,18 @@ bool DurableActor::opens_soon() const {
     return !is_failing || phase_ != Phase::loading;
 }
 
-std::string DurableActor::describe_wait() const {
+std::string DurableActor::describe_wait(bool in_detail) const {
+    if (!allows_handlers()) {
+        return outer_gate_->describe_wait(in_detail);
+    }
     const StoreReport report = queue_.report();
     const bool is_held_up = queue_.is_full() || (!posts_.is_empty() && !report.error.empty());
     const std::lock_guard lock(mutex_);
     if (phase_ != Phase::loading && output_.is_empty() && !is_held_up) {
         return {};
+    }
+    if (!in_detail) {
+        return "waits for the database";
     }
     return "waits for the store " + report.name +
            (phase_ == Phase::loading ? " to load its state" : " to confirm steps, which can still be stored") +

@@ -24,11 +24,12 @@ class DurableActor final : public InputGate, public OutputGate {
 
     const std::shared_ptr<ClaimGroup> partition;
     const store::ActorId id;
+    std::atomic<bool> is_stopping{false};  // it has handled its last message
 
     // InputGate
     bool allows_handlers() const override { return !outer_gate_ || outer_gate_->allows_handlers(); }
     bool opens_soon() const override;
-    std::string describe_wait() const override;
+    std::string describe_wait(bool in_detail) const override;
     bool intercept(Envelope *message) override;
     Passage passage() override { return is_ready() ? InputGate::passage() : Passage::nothing; }
     Inbox::Popped take(Cell &cell) override;
@@ -108,6 +109,7 @@ class DurableActor final : public InputGate, public OutputGate {
     Output output_;
     IncomingPosts posts_;
     std::atomic<uint32_t> load_{0};  // changed under the lock
+
     std::atomic<int64_t> taken_{0};
 
     struct OfTurns {  // only these use it

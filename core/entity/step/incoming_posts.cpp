@@ -1,12 +1,28 @@
 #include "core/entity/step/incoming_posts.h"
 
 #include "core/local/actor/ask/ask.h"
+#include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/system.h"
 
 namespace motet::durable {
 
+// While the store is away, the posts whose callers have given up must not fill the memory, and crowd out new ones.
+void IncomingPosts::drop_ended() {
+    for (;;) {
+        std::unique_lock lock(mutex_);
+        if (state_ != State::open || waiting_.empty() || !is_ended_ask(*waiting_.front())) {
+            return;
+        }
+        Envelope *const post = waiting_.pop_front();
+        queue_.add_incoming(-size_of(*post));
+        lock.unlock();
+        skip_ask(actor_, post, Call::of(post->sender())->status());
+    }
+}
+
 bool IncomingPosts::add(Envelope *post) {
     constexpr int64_t kMaxOfNode = int64_t{256} << 20;
+    drop_ended();
     std::unique_lock lock(mutex_);
     if (state_ != State::open) {
         return false;

@@ -50,6 +50,7 @@ class IncomingPosts {
 
   private:
     static int64_t size_of(const Envelope &post) { return std::ssize(post.payload()) + int64_t{sizeof post}; }
+    void drop_ended() MOTET_OUTWARD;
     void end_taken(int64_t size);
 
     Cell &actor_;

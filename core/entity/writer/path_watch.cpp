@@ -70,7 +70,8 @@ std::string PathWatch::describe_rival() const {
     for (const auto &[path, refusal] : refusals_) {
         if (refusal.is_confirmed && system_.clock().mono() - refusal.checked_at < 5 * kSecond) {
             return "another cluster runs " + printable(path) + " from the store " + store_.name() + ", on " +
-                   printable(refusal.node) + "; stop one of the two clusters, or give each a store of its own";
+                   printable(refusal.node) +
+                   "; give both the same cluster.url, so that they form one cluster, or give each a store of its own";
         }
     }
     return {};

@@ -90,12 +90,12 @@ class TableContacts {
 
 class ClusterClient final : public Behavior {
   public:
-    ClusterClient(Cell &self, std::vector<Address> contacts, std::shared_ptr<TableContacts> table, ExpectNodes expect,
+    ClusterClient(Cell &self, std::vector<Address> contacts, std::shared_ptr<TableContacts> table, ClientHooks hooks,
                   std::shared_ptr<StatePublisher> publisher)
         : self_(self), system_(self.system()),
           interval_(system_.config().duration("cluster.client.heartbeat-interval")),
           pause_(system_.config().duration("cluster.client.acceptable-pause")), initial_(std::move(contacts)),
-          table_(std::move(table)), expect_(std::move(expect)), publisher_(std::move(publisher)) {}
+          table_(std::move(table)), hooks_(std::move(hooks)), publisher_(std::move(publisher)) {}
 
     Code receive(Context &context, const Envelope &envelope) override {
         switch (envelope.type()) {
@@ -129,14 +129,15 @@ class ClusterClient final : public Behavior {
     const Nanos pause_;
     const std::vector<Address> initial_;
     const std::shared_ptr<TableContacts> table_;
-    const ExpectNodes expect_;
+    const ClientHooks hooks_;
     const std::shared_ptr<StatePublisher> publisher_;
-    AvailableNodes::Nodes nodes_;     // from the last answer
-    std::optional<Address> contact_;  // the member that answers; none: several are asked
-    uint64_t search_ = 0;             // identifies valid answers
-    uint64_t asked_ = 0;              // counts the members of the table that were asked
-    uint64_t change_ = 0;             // the last received one
-    Nanos answered_at_ = 0;           // time of the last answer, or of the start of the search
+    AvailableNodes::Nodes nodes_;      // from the last answer
+    std::set<UniqueAddress> members_;  // the same, with those that are not available
+    std::optional<Address> contact_;   // the member that answers; none: several are asked
+    uint64_t search_ = 0;              // identifies valid answers
+    uint64_t asked_ = 0;               // counts the members of the table that were asked
+    uint64_t change_ = 0;              // the last received one
+    Nanos answered_at_ = 0;            // time of the last answer, or of the start of the search
     Nanos next_greeting_ = 0;
     bool warned_ = false;  // a warning that the search takes long was logged
 };
@@ -229,11 +230,17 @@ bool ClusterClient::handle_answer(const Envelope &envelope) {
     if (answer->state.empty()) {
         return true;
     }
-    std::optional<AvailableNodes::Nodes> nodes = decode_available(answer->state);
+    std::set<UniqueAddress> members;
+    std::optional<AvailableNodes::Nodes> nodes = decode_available(answer->state, &members);
     if (!nodes) {
         return false;
     }
     change_ = answer->change;
+    for (const UniqueAddress &known : std::exchange(members_, std::move(members))) {
+        if (!members_.contains(known)) {
+            hooks_.removed(known);
+        }
+    }
     std::vector<UniqueAddress> fresh;
     for (const auto &[node, roles] : *nodes) {
         if (!nodes_.contains(node)) {
@@ -245,10 +252,10 @@ bool ClusterClient::handle_answer(const Envelope &envelope) {
         greet_members();
         next_greeting_ = 0;  // again at the next tick, because the address of a restarted member may still be gated
     }
-    expect_(std::move(fresh),
-            [publisher = publisher_, nodes = nodes_, state = ByteVector(answer->state.begin(), answer->state.end())] {
-                publisher->publish(nodes, state);
-            });
+    hooks_.expect(std::move(fresh), [publisher = publisher_, nodes = nodes_,
+                                     state = ByteVector(answer->state.begin(), answer->state.end())] {
+        publisher->publish(nodes, state);
+    });
     if (std::none_of(nodes_.begin(), nodes_.end(), [&](const auto &node) { return node.first.address == member; })) {
         lose_contact();  // it will leave
     }
@@ -260,7 +267,7 @@ bool ClusterClient::handle_answer(const Envelope &envelope) {
 static Status check(const Config &config) {
     const bool has_contacts = !config.list("cluster.client.initial-contacts").empty();
     const std::string setting = has_contacts ? "cluster.client.initial-contacts" : "cluster.client.enabled";
-    if (!has_contacts && config.text("cluster.url").empty()) {
+    if (!has_contacts && (config.text("cluster.url").empty() || config.text("cluster.url") == kMemoryUrl)) {
         return Status(Code::BAD_VALUE,
                       setting + ": a client needs cluster.url or cluster.client.initial-contacts to find the members");
     }
@@ -276,7 +283,7 @@ static Status check(const Config &config) {
     return {};
 }
 
-Result<SetContacts> open_cluster_client(System &system, ExpectNodes expect) {
+Result<SetContacts> open_cluster_client(System &system, ClientHooks hooks) {
     if (Status wrong = check(system.config()); !wrong.ok()) {
         return wrong;
     }
@@ -289,8 +296,8 @@ Result<SetContacts> open_cluster_client(System &system, ExpectNodes expect) {
         publisher->send_initial_state(*subscriber, events);
     });
     const auto table = std::make_shared<TableContacts>();
-    const auto props = Props::internal([contacts = parsed.value(), table, expect, publisher](Context &context) {
-        return std::make_unique<ClusterClient>(context.self(), contacts, table, expect, publisher);
+    const auto props = Props::internal([contacts = parsed.value(), table, hooks, publisher](Context &context) {
+        return std::make_unique<ClusterClient>(context.self(), contacts, table, hooks, publisher);
     });
     Result<Ptr<Cell>> made =
         system.spawner().create(*system.user_guardian(), Ptr<const Props>(props), ActorName::of(kClientName));

@@ -10,14 +10,18 @@
 
 namespace motet {
 
-// Prepares the exchange of messages with these instances of nodes. Then calls the function, on any thread, in order.
-using ExpectNodes = std::function<void(std::vector<UniqueAddress>, std::function<void()> then)>;
+// How a client tells remoting about the instances of members.
+struct ClientHooks {
+    // Prepares the exchange of messages with these. Then calls the function, on any thread, in order.
+    std::function<void(std::vector<UniqueAddress>, std::function<void()> then)> expect;
+    std::function<void(const UniqueAddress &)> removed;  // it is no longer a member
+};
 
 // Gives a client the addresses of the members in the table of cluster.url, on any thread.
 using SetContacts = std::function<void(std::vector<Address>)>;
 
 // Begins to look for the cluster. Errors: BAD_VALUE, if the node is also configured as a member or has no remoting;
 // those of System::spawn().
-Result<SetContacts> open_cluster_client(System &system, ExpectNodes expect);
+Result<SetContacts> open_cluster_client(System &system, ClientHooks hooks);
 
 }  // namespace motet

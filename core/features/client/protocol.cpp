@@ -72,7 +72,7 @@ ByteVector encode_answer(const ClientAnswer &answer) {
     return answer.state.empty() ? encode_body<UnchangedAnswer>(answer.search, answer.change) : encode_fields(answer);
 }
 
-std::optional<AvailableNodes::Nodes> decode_available(Bytes state) {
+std::optional<AvailableNodes::Nodes> decode_available(Bytes state, std::set<UniqueAddress> *members) {
     auto read = decode<StateMembers>(
         state,
         {.depth = 8, .array = kMaxMembers, .map = kMaxMembers * kMaxRoles, .text = 1024, .binary = 0, .extension = 0});
@@ -87,8 +87,11 @@ std::optional<AvailableNodes::Nodes> decode_available(Bytes state) {
         if (!status || !address.ok()) {
             return std::nullopt;
         }
+        if (members && *status != MemberStatus::down) {
+            members->insert({address.value(), instance_of(member.uid)});
+        }
         if (takes_work(*status) && !unreachable.contains(member.address)) {
-            nodes.emplace(UniqueAddress{std::move(address.value()), member.uid}, std::move(member.roles));
+            nodes.emplace(UniqueAddress{std::move(address.value()), instance_of(member.uid)}, std::move(member.roles));
         }
     }
     return nodes;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -50,6 +51,7 @@ std::optional<ClientQuestion> decode_question(Bytes body);
 ByteVector encode_answer(const ClientAnswer &answer);
 
 // Returns the members of a state that are reachable and accept work. Returns nothing for other bytes.
-std::optional<AvailableNodes::Nodes> decode_available(Bytes state);
+// members: gets all that are not down, whether they are available or not.
+std::optional<AvailableNodes::Nodes> decode_available(Bytes state, std::set<UniqueAddress> *members = nullptr);
 
 }  // namespace motet

@@ -22,7 +22,7 @@ std::vector<contract::MemberTypes> member_types(const Membership &machine, Now) 
     for (const MemberRef &member : machine.state().members()) {
         const auto summary = member->data.find(kTypesKey);
         if (summary != member->data.end() && member->status < MemberStatus::exiting && member->node != machine.self()) {
-            members.push_back({member->node, summary->second, !machine.unreachable().contains(member->uid())});
+            members.push_back({instance_of(member->node), summary->second, machine.view().reachable(member->uid())});
         }
     }
     return members;

@@ -234,7 +234,8 @@ void Router::take_back(Cell &routee, Cell &router) {
             return;
         }
     }
-    EnvelopeList waiting = routee.locked_mailbox()->pop_passed_by(*hop_);
+    EnvelopeList waiting = routee.locked_mailbox()->pop_if(
+        [this](const Envelope &message) { return message.last_hop() && &message.last_hop()->who() == &hop_->who(); });
     while (Envelope *envelope = waiting.pop_front()) {
         (void)choose_and_send(envelope, KeyedHop::key_of(*envelope), false, router);
     }

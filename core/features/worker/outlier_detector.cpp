@@ -51,7 +51,7 @@ void OutlierDetector::count_trusted(const Member &member, int by) {
 OutlierDetector::Standing OutlierDetector::update(Id id, const Sample &sample, Nanos now) {
     Member &member = members_[id];
     count_trusted(member, -1);
-    member.runs = member.starts = false;  // so that the counts stay right if memory runs out below
+    member.runs = member.starts = false;
     note_given(member, sample.given, now);
     for (const JobOutcome &job : sample.outcomes) {
         if (const CallOutcome outcome = discount_key(id, member, job); member.trial) {

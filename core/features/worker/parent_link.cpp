@@ -159,13 +159,13 @@ Result<Ptr<ParentLink>> ParentLink::acquire(Config &config) {
     Channel channel{Descriptor(ChildProcess::kInherited)};
     Descriptor shared;
     const Channel::Packet settings = channel.receive(&shared).value_or(Channel::Packet());
-    if (settings.size() < 4 || settings[0] != "settings") {  // an earlier program of the same command has read them
+    if (settings.size() < 5 || settings[0] != "settings") {  // an earlier program of the same command has read them
         return Ptr<ParentLink>();
     }
     Result<Address> parent = Address::parse(settings[1]);
     ReportRing ring;
     Status applied = parent.ok() ? ring.map(shared) : std::move(parent.status());
-    for (size_t key = 4; applied.ok() && key + 1 < settings.size(); key += 2) {
+    for (size_t key = 5; applied.ok() && key + 1 < settings.size(); key += 2) {
         const bool has_own = settings[key] == "actor.mailbox-size" &&
                              config.size("actor.mailbox-size") != Config().size("actor.mailbox-size");
         applied = has_own ? Status() : config.set(settings[key], settings[key + 1]);
@@ -182,6 +182,9 @@ Result<Ptr<ParentLink>> ParentLink::acquire(Config &config) {
     }
     link->reports_ = make_counted<JobReports>(std::move(channel), std::move(ring));
     link->parent_ = std::move(parent.value());
+    if (const Result<Address> inner = Address::parse(settings[4]); inner.ok()) {
+        link->shortcut_ = Shortcut{link->parent_, inner.value()};
+    }
     link->stop_timeout_ = parse_integer(settings[2]).value_or(0);
     link->heartbeat_interval_ = parse_integer(settings[3]).value_or(kSecond);
     if (Status received = link->receive_keys(); !received.ok()) {

@@ -12,6 +12,7 @@
 #include "core/features/worker/job_reports.h"
 #include "core/local/message/address.h"
 #include "core/remote/keys/key_board.h"
+#include "core/remote/transport/zmq_settings.h"
 
 namespace motet {
 
@@ -26,6 +27,8 @@ class ParentLink final : public RefCounted {
 
     // Returns the keys of the parent; nullptr: it has none, or all are in files.
     const Ptr<KeyBoard> &key_board() const { return board_; }
+
+    const std::optional<Shortcut> &shortcut() const { return shortcut_; }
 
     // Errors: NO_THREAD, and those of Spawner::spawn().
     Status start(System &system);
@@ -43,6 +46,7 @@ class ParentLink final : public RefCounted {
     Ptr<JobReports> reports_;
     Ptr<KeyBoard> board_;
     Address parent_;
+    std::optional<Shortcut> shortcut_;
     Nanos stop_timeout_ = 0;
     Nanos heartbeat_interval_ = 0;
 };

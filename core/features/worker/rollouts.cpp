@@ -7,6 +7,7 @@
 #include <tuple>
 #include <vector>
 
+#include "core/features/worker/trial.h"
 #include "core/features/worker/worker.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/ask/ask.h"
@@ -22,7 +23,7 @@ struct RolloutStep {
     Ptr<Cell> proxy;
     Worker *worker;                                  // of the proxy, which keeps it in memory
     std::shared_ptr<const WorkerSettings> before{};  // the rollout
-    Worker::Stage stage = Worker::Stage::waiting;
+    Worker::Progress progress = {Worker::Stage::waiting};
 };
 
 namespace {
@@ -87,7 +88,7 @@ class Rollouts::Rollout final : public Behavior {
             return context.self().timers().start(1, {.interval = kOften}, types::check, {}, {}).code();
         }
         if (envelope.type() == types::check) {
-            follow_batch();
+            follow_batch(context.system().clock().mono());
             if (batch_.empty() && !begin_batch()) {
                 context.self().timers().cancel_all();
                 context.self().deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
@@ -112,28 +113,52 @@ class Rollouts::Rollout final : public Behavior {
     }
 
     // No successor takes over before all are ready. So if one cannot start, no caller has met the new model.
-    void follow_batch() {
-        const bool are_ready = std::ranges::all_of(batch_, [](const auto &step) { return step.stage >= Stage::ready; });
+    void follow_batch(Nanos now) {
+        using Permission = Worker::Permission;
+        const bool are_ready =
+            std::ranges::all_of(batch_, [](const auto &step) { return step.progress.stage >= Stage::ready; });
+        const Permission permission = !are_ready                     ? Permission::start
+                                      : is_going_back_ || judge(now) ? Permission::keep
+                                                                     : Permission::take_over;
         for (RolloutStep &step : batch_) {
-            if (step.proxy->stopped()) {
-                step.stage = Stage::needless;
-                continue;
-            }
-            const Worker::Progress progress = step.worker->follow_replacement(are_ready);
-            step.stage = progress.stage;
-            if (step.stage == Stage::failed) {
-                fail(step, progress.failure);
-            } else if (step.stage == Stage::done && !is_going_back_) {
+            step.progress =
+                step.proxy->stopped() ? Worker::Progress{Stage::needless} : step.worker->follow_replacement(permission);
+            if (step.progress.stage == Stage::failed) {
+                fail(step, (are_ready ? "has failed: " : "cannot start: ") + step.progress.failure);
+            } else if (step.progress.stage == Stage::done && !is_going_back_) {
                 replaced_.push_back(step);
                 ++progress_.replaced;
             }
         }
-        std::erase_if(batch_, [](const RolloutStep &step) { return step.stage >= Stage::done; });
+        std::erase_if(batch_, [](const RolloutStep &step) { return step.progress.stage >= Stage::done; });
+    }
+
+    // Returns whether the new processes have passed their trial. They are judged together, because one of them may get
+    // only the bad requests.
+    bool judge(Nanos now) {
+        JobTally before;
+        JobTally after;
+        bool is_busy = false;
+        for (const RolloutStep &step : batch_) {
+            if (step.progress.stage != Stage::trying) {
+                return step.progress.stage > Stage::trying && trial_.has_passed();
+            }
+            before = before + step.progress.before;
+            after = after + step.progress.after;
+            is_busy = is_busy || step.progress.is_busy;
+        }
+        if (!batch_.empty() && trial_.fails(now, before, after, is_busy)) {
+            fail(batch_.front(), "has failed too many jobs: " + std::to_string(after.failed) + " of " +
+                                     std::to_string(after.all()) + " have failed with the new model, and " +
+                                     std::to_string(before.failed) + " of " + std::to_string(before.all()) +
+                                     " with the old one");
+        }
+        return trial_.has_passed();
     }
 
     void fail(const RolloutStep &step, const std::string &failure) {
         if (is_going_back_) {
-            progress_.failure += "; some new ones stay, because an old one cannot start either: " + failure;
+            progress_.failure += "; some new ones stay, because an old one " + failure;
             replaced_.clear();
         }
         if (rolls_back()) {
@@ -145,7 +170,7 @@ class Rollouts::Rollout final : public Behavior {
         }
         progress_.failure = "the worker processes of " + target_->tree().local_path() +
                             " were not replaced, because the new one with the index " +
-                            std::to_string(step.worker->settings().index) + " cannot start: " + failure;
+                            std::to_string(step.worker->settings().index) + " " + failure;
         for (const RolloutStep &other : batch_) {
             other.worker->cancel_replacement();
         }
@@ -157,6 +182,7 @@ class Rollouts::Rollout final : public Behavior {
         if (rolls_back()) {
             return begin_to_go_back();
         }
+        trial_ = {};
         std::vector<RolloutStep> left = workers_at(*target_);
         std::erase_if(left, [this](const RolloutStep &step) { return visited_.contains(step.proxy->incarnation()); });
         progress_.workers = progress_.replaced + std::ssize(left);
@@ -170,7 +196,8 @@ class Rollouts::Rollout final : public Behavior {
             const auto settings = std::make_shared<WorkerSettings>(*step.before);
             const Status valid = request_.changes.apply(*settings);
             if (!valid.ok() || !step.worker->replace(settings, request_.one_at_a_time)) {
-                fail(step, valid.ok() ? "another replacement of this worker is under way" : valid.message());
+                fail(step, "cannot start: " +
+                               (valid.ok() ? "another replacement of this worker is under way" : valid.message()));
                 break;
             }
             batch_.push_back(std::move(step));
@@ -184,7 +211,7 @@ class Rollouts::Rollout final : public Behavior {
         while (!request_.changes.empty() && !replaced_.empty() && batch_.empty()) {
             RolloutStep step = std::move(replaced_.back());
             replaced_.pop_back();
-            step.stage = Stage::waiting;
+            step.progress = {Stage::waiting};
             if (step.worker->replace(step.before, request_.one_at_a_time)) {
                 batch_.push_back(std::move(step));
             }
@@ -221,6 +248,7 @@ class Rollouts::Rollout final : public Behavior {
     std::set<uint64_t> visited_;         // the incarnations of proxies
     std::vector<RolloutStep> batch_;     // are being replaced
     std::vector<RolloutStep> replaced_;  // have the new settings
+    ModelTrial trial_;                   // of the batch
     bool has_visited_all_ = false;
     bool is_going_back_ = false;
 };

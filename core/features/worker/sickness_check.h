@@ -7,6 +7,7 @@
 // Knows: what a process reports. Must never know: how it is replaced.
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <map>
 #include <memory>
@@ -18,6 +19,19 @@
 #include "core/features/worker/worker_process.h"
 
 namespace motet {
+
+// The outcomes of the jobs of some workers. Unlike for their health, a job has also failed if it was refused, or if its
+// caller has given up, because a new model can cause that too.
+struct JobTally {
+    int64_t succeeded = 0;
+    int64_t failed = 0;
+
+    int64_t all() const { return succeeded + failed; }
+    double failure_rate() const {
+        return static_cast<double>(failed) / static_cast<double>(std::max<int64_t>(all(), 1));
+    }
+    JobTally operator+(const JobTally &other) const { return {succeeded + other.succeeded, failed + other.failed}; }
+};
 
 // What the workers of one pool share.
 struct PoolHealth {
@@ -43,6 +57,9 @@ class SicknessCheck {
 
     // Returns whether a suspect must not even take the messages that wait for it, because no peer could take them over.
     bool is_paused() const { return is_paused_; }
+
+    // Returns the outcomes of a process, which has none unless it gets the jobs.
+    JobTally tally(const WorkerProcess *process) const { return process == process_.get() ? tally_ : JobTally(); }
 
     // Returns why a process with this state is sick; empty: it is not.
     std::string sickness(const WorkerProcess *process, const WorkerProcess::State &state) const;
@@ -72,6 +89,7 @@ class SicknessCheck {
     std::atomic<Preference> preference_{Preference::normal};
     Ptr<WorkerProcess> process_;
     std::string evidence_;  // against it
+    JobTally tally_;
     Nanos sick_since_ = 0;  // 0: it is not sick
     Nanos crash_counts_until_ = 0;
     bool is_due_ = false;

@@ -4,6 +4,7 @@
 
 #include "core/base/random.h"
 #include "core/base/text.h"
+#include "core/features/worker/relay.h"
 #include "core/features/worker/rollouts.h"
 #include "core/features/worker/worker_processes.h"
 #include "core/local/actor/system.h"
@@ -55,22 +56,29 @@ bool Worker::replace(std::shared_ptr<const WorkerSettings> settings, bool exits_
     return true;
 }
 
-Worker::Progress Worker::follow_replacement(bool may_take_over) {
+Worker::Progress Worker::follow_replacement(Permission permission) {
     {
         const std::lock_guard lock(mutex_);
-        if (may_take_over && replacement_.is(Stage::ready) && !std::exchange(replacement_.may_take_over, true)) {
+        replacement_.may_keep = permission == Permission::keep;
+        if (permission != Permission::start && replacement_.is(Stage::ready) &&
+            !std::exchange(replacement_.may_take_over, true)) {
             replacement_.since = clock_.mono();
         }
     }
     update();
     const std::lock_guard lock(mutex_);
+    if (replacement_.is(Stage::trying)) {
+        const GivenJobs::Pending pending = current_->jobs().pending();
+        replacement_.progress.after = health_.tally(current_.get()) + JobTally{.failed = pending.given_up};
+        replacement_.progress.is_busy = pending.wanted > 0;
+    }
     return replacement_.progress;
 }
 
 void Worker::cancel_replacement() {
     {
         const std::lock_guard lock(mutex_);
-        if (replacement_.is_on_trial()) {
+        if (replacement_.starts_in_place()) {
             retired_.take(current_);
         }
         fail_replacement("it was canceled");
@@ -79,6 +87,7 @@ void Worker::cancel_replacement() {
 }
 
 void Worker::attach(Cell &proxy) {
+
     {
         const std::lock_guard lock(mutex_);
         proxy_ = Ptr<Cell>(&proxy);
@@ -116,6 +125,7 @@ bool Worker::give(Context &context) {
     Ptr<WorkerProcess> process;
     Ref intake;
     int64_t batch_size = 1;
+    bool is_relayed = false;
     {
         const std::lock_guard lock(mutex_);
         process = phase_ == Phase::active && accepts() ? current_ : nullptr;
@@ -123,6 +133,7 @@ bool Worker::give(Context &context) {
             WorkerProcess::State state = process->state();
             intake = std::move(state.intake);
             batch_size = state.batch_size;
+            is_relayed = state.is_relayed;
         }
         phase_ = phase_ == Phase::dormant ? Phase::active : phase_;
         holds_message_ = true;  // so that the process does not end meanwhile
@@ -132,7 +143,7 @@ bool Worker::give(Context &context) {
         intake = nullptr;
     }
     const bool is_taken = intake && !wait_if_full(*intake, message.payload().size()) && process->jobs().add(message);
-    if (is_taken && context.forward(*intake) != Code::OK) {
+    if (is_taken && pass_job(context, *intake, is_relayed) != Code::OK) {
         process->jobs().withdraw();  // it is a dead letter
     }
     if (is_taken && batch_size > 1) {
@@ -250,8 +261,12 @@ Worker::Effects Worker::decide() {
 
 void Worker::remove_ended(Effects &effects, Nanos now) {
     retired_.remove_ended([&](const std::string &failure) { effects.log.emplace_back(LogLevel::warning, failure); });
-    Ptr<WorkerProcess> &tried = replacement_.is_on_trial() ? current_ : successor_;
-    if ((replacement_.is_on_trial() || replacement_.has_successor()) && tried && tried->state().ended) {
+    if (replacement_.is(Stage::trying) && current_->state().ended) {
+        const std::string failure = current_->state().failure;
+        fail_replacement(failure.empty() ? "its actor has stopped" : failure);
+    }
+    Ptr<WorkerProcess> &tried = replacement_.starts_in_place() ? current_ : successor_;
+    if ((replacement_.starts_in_place() || replacement_.has_successor()) && tried && tried->state().ended) {
         const std::string failure = tried->state().failure;
         tried = nullptr;
         fail_replacement(failure.empty() ? "its actor has stopped" : failure);
@@ -311,6 +326,7 @@ void Worker::begin_replacement(Effects &effects, Nanos now) {
         return;
     }
     drop_successor();  // one for recycling has the old settings
+    replacement_.progress.before = health_.tally(current_.get());
     if (!takes_jobs(current_)) {
         retired_.take(current_, now + settings_->grace_period);
         replacement_.exits_first = true;
@@ -335,17 +351,20 @@ void Worker::continue_replacement(Effects &effects, Nanos now) {
     } else if (stage == Stage::draining && has_drained(now)) {
         retired_.take(current_, now + kLongestRetirement);
         stage = Stage::starting;
-    } else if (replacement_.is_on_trial() && takes_jobs(current_)) {
-        launch_ = replacement_.settings;
-        stage = Stage::done;
+    } else if (replacement_.starts_in_place() && takes_jobs(current_)) {
+        stage = Stage::trying;
     } else if (stage == Stage::starting && takes_jobs(successor_)) {
         stage = Stage::ready;
     } else if (stage == Stage::ready && replacement_.may_take_over &&
                (is_between_jobs() || now - replacement_.since >= settings_->grace_period)) {  // a handler can hang
-        retired_.take(current_, now + kLongestRetirement);
-        current_ = std::exchange(successor_, nullptr);
+        replacement_.progress.before = health_.tally(current_.get());
+        replacement_.previous = std::exchange(current_, std::exchange(successor_, nullptr));
+        stage = Stage::trying;
+    } else if (stage == Stage::trying && (replacement_.may_keep || phase_ == Phase::poisoned)) {
+        retired_.take(replacement_.previous, now + kLongestRetirement);
         launch_ = replacement_.settings;
         stage = Stage::retiring;
+
     } else if (stage == Stage::retiring && retired_.empty()) {
         stage = Stage::done;
     }
@@ -367,15 +386,22 @@ bool Worker::has_drained(Nanos now) {
 }
 
 void Worker::fail_replacement(std::string failure) {
-    if (replacement_.is_undecided()) {
+    if (replacement_.is(Stage::trying)) {
+        retired_.take(current_, clock_.mono() + settings_->grace_period);
+        current_ = std::exchange(replacement_.previous, nullptr);
+    } else if (replacement_.is_undecided()) {
         drop_successor();
-        replacement_.progress = {Stage::failed, std::move(failure)};
+    } else {
+        return;
     }
+    replacement_.progress = {Stage::failed, std::move(failure), replacement_.progress.before};
 }
 
 // Retires the process at once, because it is sick. A new one starts when it has exited.
 void Worker::eject(Effects &effects, const std::string &reason, Nanos now) {
-    if (phase_ == Phase::active && takes_jobs(current_)) {
+    if (replacement_.is(Stage::trying)) {
+        fail_replacement(reason);
+    } else if (phase_ == Phase::active && takes_jobs(current_)) {
         effects.log.emplace_back(LogLevel::warning, "the worker process gets no more work, and is replaced: " + reason);
         drop_successor();
         retired_.take(current_, now + settings_->grace_period);
@@ -447,7 +473,8 @@ void Worker::publish(Effects &effects, Nanos now) {
     const bool accepting =
         phase_ == Phase::dormant || (phase_ == Phase::active && runs && has_space && !is_queue_full_.load());
     if (current_ && jobs + streams > 0 &&
-        !(accepting && settings_->is_plain)) {  // a pool compares the work of its routees
+        (!(accepting && settings_->is_plain) ||
+         replacement_.is(Stage::trying))) {  // a pool compares the work of its routees
         current_->watch_jobs();
     }
     const State next = runs                ? (replacement_.is(Stage::draining) ? State::starting : State::running)
@@ -485,7 +512,9 @@ int64_t Worker::capacity(const WorkerProcess::State &current, Nanos now) {
 // Returns the streams of all processes whose handlers have returned. An actor that is about to stop cuts its streams,
 // so they do not count then.
 int64_t Worker::open_streams() {
-    const int64_t count = (current_ ? current_->jobs().streams().producing : 0) + retired_.open_streams();
+    const int64_t count = (current_ ? current_->jobs().streams().producing : 0) +
+                          (replacement_.previous ? replacement_.previous->jobs().streams().producing : 0) +
+                          retired_.open_streams();
     return catching_up_at_ > 0 ? 0 : count;
 }
 
@@ -498,6 +527,9 @@ Ptr<WorkerProcess> Worker::create(Effects &effects, Nanos now) {
 
 // spares_retired: the answers of an earlier process must not be cut because its successor has crashed.
 void Worker::stop_all(bool spares_retired) {
+    if (replacement_.is(Stage::trying)) {
+        fail_replacement("its actor has stopped or restarted");
+    }
     drop_successor();
     retired_.take(current_);
     retired_.stop_finished(spares_retired ? clock_.mono() : INT64_MAX);

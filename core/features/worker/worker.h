@@ -39,6 +39,7 @@ class Worker final : public Offload, public std::enable_shared_from_this<Worker>
         draining,  // routers avoid the old process, which still takes the messages that wait for the proxy
         starting,
         ready,     // the successor runs beside the old process
+        trying,    // the new process gets the jobs, and the old one is kept in case these fail
         retiring,  // the old process finishes its work
         done,
         failed,    // the worker continues with its earlier settings
@@ -47,7 +48,13 @@ class Worker final : public Offload, public std::enable_shared_from_this<Worker>
     struct Progress {
         Stage stage = Stage::none;
         std::string failure = {};
+        JobTally before = {};  // of the old process, from the stage trying on
+        JobTally after = {};   // of the new one
+        bool is_busy = false;  // that one
     };
+
+    // How far a replacement may go.
+    enum class Permission { start, take_over, keep };
 
     // pool: see SicknessCheck.
     Worker(WorkerSettings settings, std::shared_ptr<PoolHealth> pool)
@@ -83,10 +90,10 @@ class Worker final : public Offload, public std::enable_shared_from_this<Worker>
     // Begins to replace the process by one with these settings. Returns false if another replacement is under way.
     bool replace(std::shared_ptr<const WorkerSettings> settings, bool exits_first);
 
-    // Must be called often until the replacement has ended. may_take_over: a successor that is ready gets the jobs.
-    Progress follow_replacement(bool may_take_over);
+    // Must be called often until the replacement has ended.
+    Progress follow_replacement(Permission permission);
 
-    // Has no effect once the successor has taken over.
+    // Has no effect once the new process has passed its trial.
     void cancel_replacement();
 
     // ---- In a turn of the proxy
@@ -120,14 +127,17 @@ class Worker final : public Offload, public std::enable_shared_from_this<Worker>
         std::shared_ptr<const WorkerSettings> settings = {};
         bool exits_first = false;
         bool may_take_over = false;
-        Nanos since = 0;               // the begin of the stage draining, or of may_take_over
-        int64_t last_job = INT64_MAX;  // that the old process takes while it drains
+        bool may_keep = false;
+        Nanos since = 0;                   // the begin of the stage draining, or of may_take_over
+        int64_t last_job = INT64_MAX;      // that the old process takes while it drains
+        Ptr<WorkerProcess> previous = {};  // in the stage trying, unless it had to exit first
 
         bool is(Stage stage) const { return progress.stage == stage; }
         bool is_undecided() const { return progress.stage >= Stage::waiting && progress.stage <= Stage::ready; }
-        bool is_under_way() const { return is_undecided() || is(Stage::retiring); }
+        bool is_under_way() const { return is_undecided() || is(Stage::trying) || is(Stage::retiring); }
         bool has_successor() const { return !exits_first && (is(Stage::starting) || is(Stage::ready)); }
-        bool is_on_trial() const { return exits_first && is(Stage::starting); }  // the current process is the new one
+        // The current process is the new one.
+        bool starts_in_place() const { return exits_first && is(Stage::starting); }
     };
 
     // What must be done after the lock is released.
@@ -151,6 +161,7 @@ class Worker final : public Offload, public std::enable_shared_from_this<Worker>
     void continue_replacement(Effects &effects, Nanos now) MOTET_REQUIRES(mutex_);
     bool has_drained(Nanos now) MOTET_REQUIRES(mutex_);
     void fail_replacement(std::string failure) MOTET_REQUIRES(mutex_);
+
     void eject(Effects &effects, const std::string &reason, Nanos now) MOTET_REQUIRES(mutex_);
     bool is_between_jobs() MOTET_REQUIRES(mutex_);
     void drop_successor() MOTET_REQUIRES(mutex_);
@@ -181,9 +192,11 @@ class Worker final : public Offload, public std::enable_shared_from_this<Worker>
     Replacement replacement_ MOTET_GUARDED_BY(mutex_);
     Ptr<WorkerProcess> current_ MOTET_GUARDED_BY(mutex_);    // gets the jobs
     Ptr<WorkerProcess> successor_ MOTET_GUARDED_BY(mutex_);  // starts meanwhile
+
     RetiredProcesses retired_ MOTET_GUARDED_BY(mutex_);
-    Pace pace_ MOTET_GUARDED_BY(mutex_);                   // of current_
-    std::string failure_ MOTET_GUARDED_BY(mutex_);         // the last one, until a process runs again
+    Pace pace_ MOTET_GUARDED_BY(mutex_);            // of current_
+    std::string failure_ MOTET_GUARDED_BY(mutex_);  // the last one, until a process runs again
+
     bool holds_message_ MOTET_GUARDED_BY(mutex_) = false;  // give() has refused one
     bool awaits_calls_ MOTET_GUARDED_BY(mutex_) = false;   // while it is poisoned
     Nanos busy_at_ MOTET_GUARDED_BY(mutex_) = 0;           // the last time with work

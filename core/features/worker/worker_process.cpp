@@ -139,8 +139,10 @@ Status WorkerProcess::start() {
         return started;
     }
     Channel::Packet settings = configuration_for_worker(system.config());
-    settings.insert(settings.begin(), {"settings", system.address().text(), std::to_string(settings_->stop_timeout),
-                                       std::to_string(settings_->heartbeat_interval())});
+    settings.insert(settings.begin(),
+                    {"settings", system.address().text(), std::to_string(settings_->stop_timeout),
+                     std::to_string(settings_->heartbeat_interval()),
+                     is_behind_nat(system.config()) ? inner_address(system.config(), system.address()).text() : ""});
     if (!channel_.send(settings, reports.value().get())) {
         return {Code::TOO_LARGE, "the settings remote.* are too large for a worker process"};
     }
@@ -230,6 +232,7 @@ void WorkerProcess::on_report(const Channel::Packet &packet) {
         follow_descendants();  // a model starts its engine while it loads
         publish([&](State &state) {
             state.withheld = std::move(intake.value());
+            state.is_relayed = is_behind_nat(proxy_->system().config());
             state.batch_size = parse_integer(packet[2]).value_or(1);
             state.most_jobs = parse_integer(packet[3]).value_or(0);
             state.most_bytes = parse_integer(packet[4]).value_or(0);

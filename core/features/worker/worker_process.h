@@ -35,12 +35,13 @@ class WorkerProcess final : public RefCounted {
         int64_t most_jobs = 0;   // that its mailbox accepts; 0: any number
         int64_t most_bytes = 0;  // of those
         int pid = 0;
-        Ref withheld;         // the intake, until the program takes back a report that it has made during its start
-        std::string report;   // the problem that its program reports; empty: none
-        std::string failing;  // why its actor does not start; empty after it has
-        std::string wear;     // why it should be recycled; empty: it can stay
-        bool ended = false;   // the process has exited, or could not start
-        std::string failure;  // then: what went wrong; empty after stop(), or if the actor has stopped normally
+        bool is_relayed = false;  // see pass_job()
+        Ref withheld;             // the intake, until the program takes back a report that it has made during its start
+        std::string report;       // the problem that its program reports; empty: none
+        std::string failing;      // why its actor does not start; empty after it has
+        std::string wear;         // why it should be recycled; empty: it can stay
+        bool ended = false;       // the process has exited, or could not start
+        std::string failure;      // then: what went wrong; empty after stop(), or if the actor has stopped normally
     };
 
     // chance: see WorkerHealth.

@@ -25,6 +25,9 @@ class WorkerProcesses final : public Extension {
     // before the node starts.
     Ptr<KeyBoard> key_board;
 
+    // Returns the way to the parent, if this is a worker process and needs one.
+    std::optional<Shortcut> shortcut() const { return parent_ ? parent_->shortcut() : std::nullopt; }
+
     // Extension
     Status start(System &system) override;
     void list_calls(std::vector<OpenCall> &calls) override;

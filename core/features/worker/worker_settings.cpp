@@ -5,6 +5,7 @@
 #include <map>
 
 #include "core/base/config/keys.h"
+#include "core/base/host.h"
 
 namespace motet {
 
@@ -37,6 +38,21 @@ Status WorkerChanges::apply(WorkerSettings &settings) const {
     return settings.command.resolve();
 }
 
+bool is_behind_nat(const Config &config) {
+    return config.boolean("remote.tcp") &&
+           (!config.text("remote.bind-host").empty() || config.integer("remote.bind-port") >= 0);
+}
+
+Address inner_address(const Config &config, Address own) {
+    if (const std::string host = config.text("remote.bind-host"); !host.empty()) {
+        own.host = !is_wildcard_host(host) ? host : is_ipv6(host) ? "::1" : "127.0.0.1";
+    }
+    if (const int64_t port = config.integer("remote.bind-port"); port > 0) {
+        own.port = static_cast<uint16_t>(port);
+    }
+    return Address::tcp(own.system, own.host, own.port);
+}
+
 std::vector<std::string> configuration_for_worker(const Config &parent) {
     std::map<std::string, std::string> values = {{"system.name", parent.text("system.name")},
                                                  {"remote.port", "0"},
@@ -49,6 +65,9 @@ std::vector<std::string> configuration_for_worker(const Config &parent) {
                                                  {"control.operators-file", ""},
                                                  {"http.enabled", "off"},
                                                  {"shutdown.on-sigterm", "off"}};
+    if (is_behind_nat(parent)) {  // no port is mapped to the worker, so only its parent can reach it
+        values.insert({{"remote.host", "127.0.0.1"}, {"remote.bind-host", ""}});
+    }
     for (const Setting &setting : kSettings) {
         if (setting.key.starts_with("remote.")) {
             values.emplace(setting.key, parent.get(setting.key).value());

@@ -9,6 +9,7 @@
 #include "core/base/clock.h"
 #include "core/base/config/config.h"
 #include "core/features/worker/command.h"
+#include "core/local/message/address.h"
 
 namespace motet {
 
@@ -50,5 +51,9 @@ struct WorkerChanges {
 // Returns keys and values, in turn, that replace those of the worker's own configuration. The worker has the name,
 // host, cookie, keys and limits of its parent. It is not a member of a cluster, and opens only a socket for remoting.
 std::vector<std::string> configuration_for_worker(const Config &parent);
+
+// Return whether a node listens elsewhere than at its address, and where processes of its own machine reach it.
+bool is_behind_nat(const Config &config);
+Address inner_address(const Config &config, Address own);
 
 }  // namespace motet

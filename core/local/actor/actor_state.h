@@ -81,6 +81,8 @@ struct ColdState : Pooled {
 
     HandoverState ending;
 
+    bool is_interrupted = false;  // the node has canceled the handler that is about to fail
+
     // Of the present instance.
     std::unique_ptr<HandlerObserver> handler_observer;
     std::unique_ptr<ActorTimers> timers;
@@ -99,9 +101,12 @@ struct ColdState : Pooled {
     FailureHistory failures;
     std::string end_reason;  // describes the failure that stopped the actor; constant once the mailbox is closed
 
-    // Wakes an actor whose input gate holds its messages back.
-    Timer retry;
-    std::atomic<bool> retry_is_set{false};
+    // While its input gate holds its messages back.
+    struct {
+        Timer timer;  // wakes it
+        std::atomic<bool> is_timer_set{false};
+        Nanos next_sweep = 0;  // see drop_ended_asks()
+    } held_back;
 };
 
 class ActorState {

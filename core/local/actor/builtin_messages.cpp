@@ -97,7 +97,7 @@ bool wait_for_direct_messages(Cell &cell, Envelope *message) {
     Checkout *checkout = cell.polled() && cell.polled()->has_direct() ? cell.polled()->checkout() : nullptr;
     const bool is_for_engine = controls_actor(type) || type == types::timer_tick || type == types::identify ||
                                type == types::flush || type == types::catch_up_mark || type == types::terminated;
-    if (!checkout || !is_for_engine || message->arrival() == 0) {
+    if (!checkout || !is_for_engine || message->arrival() == 0 || cell.inbox().skips_messages()) {
         return false;
     }
     cell.inbox().put_back(message);

@@ -28,10 +28,19 @@ std::string Extensions::hindrance() const {
     return {};
 }
 
-std::string Extensions::explain_wait(const std::string &path) const {
+std::string Extensions::explain_wait(const std::string &path, bool in_detail) const {
     for (const Ptr<Extension> &extension : all()) {
-        if (std::string text = extension->explain_wait(path); !text.empty()) {
+        if (std::string text = extension->explain_wait(path, in_detail); !text.empty()) {
             return text;
+        }
+    }
+    return {};
+}
+
+Ref Extensions::find_next_host(const Envelope &unsent, std::string_view path) const {
+    for (const Ptr<Extension> &extension : all()) {
+        if (Ref next = extension->find_next_host(unsent, path)) {
+            return next;
         }
     }
     return {};

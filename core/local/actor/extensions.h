@@ -7,12 +7,14 @@
 #include <memory>
 #include <mutex>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "core/base/clock.h"
 #include "core/base/lock_check.h"
 #include "core/base/ref_counted.h"
 #include "core/base/status.h"
+#include "core/local/message/actor_ref.h"
 
 namespace motet {
 
@@ -33,8 +35,12 @@ class Extension : public RefCounted {
     virtual std::string hindrance() const { return {}; }
 
     // Returns why messages wait at the proxy with a local path, or for the entity with a lasting path; empty: it does
-    // not know. Any thread can call it.
-    virtual std::string explain_wait(const std::string & /*path*/) { return {}; }
+    // not know. in_detail: as for InputGate::describe_wait(). Any thread can call it.
+    virtual std::string explain_wait(const std::string & /*path*/, bool /*in_detail*/) { return {}; }
+
+    // Returns the ref that gives an ask to the next host of its receiver, because it could not be sent to the actor
+    // with this path on the last one; nullptr: that actor has no next host. Any thread can call it.
+    virtual Ptr<ActorRef> find_next_host(const Envelope & /*unsent*/, std::string_view /*path*/) { return {}; }
 
     // Adds the open calls that only this extension knows of; see GracePeriod. Any thread can call it.
     virtual void list_calls(std::vector<OpenCall> & /*calls*/) {}
@@ -76,7 +82,10 @@ class Extensions {
     std::string hindrance() const;
 
     // Returns the first result of Extension::explain_wait() that is not empty.
-    std::string explain_wait(const std::string &path) const;
+    std::string explain_wait(const std::string &path, bool in_detail = true) const;
+
+    // Returns the first result of Extension::find_next_host() that is not nullptr.
+    Ptr<ActorRef> find_next_host(const Envelope &unsent, std::string_view path) const;
 
     void list_calls(std::vector<OpenCall> &calls) const;
 

@@ -31,14 +31,15 @@ class InputGate {
 
     // ---- From any thread
 
-    // Returns false while the actor must not handle messages. Running handlers of other languages are then canceled.
+    // Returns false while the actor must not begin to handle messages.
     virtual bool allows_handlers() const = 0;
 
     // Returns whether messages that wait for the gate will be admitted soon, so that an orderly close waits for them.
     virtual bool opens_soon() const { return false; }
 
     // Continues "the actor ..." with what it waits for, for the text of a timeout. Empty: there is nothing to add.
-    virtual std::string describe_wait() const { return {}; }
+    // in_detail: the reader is a member. Otherwise the text names no address and no error.
+    virtual std::string describe_wait(bool /*in_detail*/) const { return {}; }
 
     // Is offered each message of a built-in type on its way to the mailbox. Returns true if it has taken the message.
     virtual bool intercept(Envelope * /*message*/) { return false; }

@@ -66,14 +66,55 @@ Inbox::Popped InputGate::take(Cell &cell) { return pop_message(cell); }
 void wake_later(Cell &cell) {
     constexpr Nanos kLater = 250 * kMillisecond;
     ColdState &cold = cell.state().cold();
-    if (!cold.retry_is_set.exchange(true)) {
+    if (!cold.held_back.is_timer_set.exchange(true)) {
         const auto retry = [](RefCounted &object, int64_t, uint64_t) {
             auto &due = static_cast<Cell &>(object);
-            due.state().cold_if_any()->retry_is_set.store(false);
+            due.state().cold_if_any()->held_back.is_timer_set.store(false);
             due.wake();
         };
-        cell.system().timers().schedule(cold.retry, kLater, {retry, Ptr<RefCounted>(&cell)});
+        cell.system().timers().schedule(cold.held_back.timer, kLater, {retry, Ptr<RefCounted>(&cell)});
     }
+}
+
+EnvelopeList take_waiting_messages(Cell &cell, const std::function<bool(const Envelope &)> &is_wanted) {
+    EnvelopeList found;
+    EnvelopeList taken;
+    cell.inbox().set_aside().move_if(is_wanted, found);
+    while (Envelope *each = found.pop_front()) {
+        cell.inbox().count_taken(*each);
+        taken.push_back(each);
+    }
+    if (LockedMailbox *locked = cell.locked_mailbox()) {
+        locked->pop_if(is_wanted).move_if([](const Envelope &) { return true; }, taken);
+    }
+    return taken;
+}
+
+// The pause after a search grows with its cost.
+static void sweep_asks(Cell &cell, const auto &take_if) {
+    constexpr Nanos kPause = 250 * kMillisecond;
+    constexpr Nanos kPausePerMessage = 5 * kMicrosecond;
+    const Nanos now = cell.system().clock().mono();
+    Nanos &next_sweep = cell.state().cold().held_back.next_sweep;
+    if (now < next_sweep) {
+        return;
+    }
+    next_sweep = now + kPause;
+    EnvelopeList ended = take_if([&next_sweep](const Envelope &message) {
+        next_sweep += kPausePerMessage;
+        return is_ended_ask(message);
+    });
+    while (Envelope *ask = ended.pop_front()) {
+        skip_ask(cell, ask, Call::of(ask->sender())->status());
+    }
+}
+
+void drop_ended_asks(Cell &cell) {
+    sweep_asks(cell, [&cell](const auto &has_ended) { return take_waiting_messages(cell, has_ended); });
+}
+
+void drop_ended_asks_in_stash(Cell &cell) {
+    sweep_asks(cell, [&cell](const auto &has_ended) { return cell.stash().pop_if(has_ended); });
 }
 
 HandlerObserver *handler_observer_of(const Cell &cell) {
@@ -150,6 +191,10 @@ Envelope *take_next_message(Cell &cell) {
         Continuations *const awaited = exclusive_continuations(cell);
         if ((!takes_messages || awaited) && inbox.set_aside_all()) {
             continue;
+        }
+        if (passage != Passage::messages &&
+            (!inbox.set_aside().empty() || (cell.locked_mailbox() && cell.locked_mailbox()->waiting() > 0))) {
+            drop_ended_asks(cell);
         }
         if (passage == Passage::nothing) {
             return nullptr;

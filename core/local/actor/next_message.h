@@ -5,6 +5,8 @@
 #include "core/local/message/message.h"
 #include "core/local/message/type_table.h"
 
+#include <functional>
+
 namespace motet {
 
 class Cell;
@@ -29,5 +31,14 @@ bool has_ready_message(Cell &cell);
 
 // Wakes an actor after some time, because its input gate does not tell it when messages may pass again.
 void wake_later(Cell &cell);
+
+// Takes the messages that meet a condition, the oldest first: those that are set aside, and those of a locked mailbox.
+EnvelopeList take_waiting_messages(Cell &cell, const std::function<bool(const Envelope &)> &is_wanted);
+
+// An ask whose caller has given up is normally skipped when its turn comes. While an actor takes no messages, that
+// would let them pile up for as long as an outage lasts. So these make dead letters of such asks, in the mailbox or in
+// the stash. They can be called often, because they search only now and then.
+void drop_ended_asks(Cell &cell);
+void drop_ended_asks_in_stash(Cell &cell);
 
 }  // namespace motet

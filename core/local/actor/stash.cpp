@@ -71,6 +71,27 @@ Envelope *Stash::pop() {
     return oldest;
 }
 
+std::vector<Envelope *> Stash::pop_all() {
+    std::vector<Envelope *> all;
+    while (Envelope *message = pop()) {
+        all.push_back(message);
+    }
+    return all;
+}
+
+EnvelopeList Stash::pop_if(const std::function<bool(const Envelope &)> &is_wanted) {
+    EnvelopeList found;
+    EnvelopeList taken;
+    messages_.move_if(is_wanted, found);
+    while (Envelope *each = found.pop_front()) {
+        --size_;
+        owner_.inbox().unweigh(*each);
+        each->weighed = false;
+        taken.push_back(each);
+    }
+    return taken;
+}
+
 int64_t Stash::unstash_all() {
     if (Checkout *checkout = open_checkout(owner_)) {
         checkout->keep_unstashed(messages_);

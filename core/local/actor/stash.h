@@ -2,6 +2,7 @@
 // Knows: its limits, the inbox of its actor. Must never know: why a message waits.
 #pragma once
 
+#include <functional>
 #include <vector>
 
 #include "core/base/status.h"
@@ -29,6 +30,12 @@ class Stash {
 
     // Takes the oldest message; nullptr if there is none.
     Envelope *pop();
+
+    // Takes all messages, the oldest first.
+    std::vector<Envelope *> pop_all();
+
+    // Takes all messages that meet a condition.
+    EnvelopeList pop_if(const std::function<bool(const Envelope &)> &is_wanted);
 
     // Moves all messages before those that wait for the actor, the oldest first. Returns their number.
     int64_t unstash_all();

@@ -56,7 +56,7 @@ DeadLetters::Settings dead_letter_settings(const Config &config) {
 
 System::System(const Config &config, Seams seams)
     : config_(config), seams_(std::move(seams)), clock_(seams_.clock ? seams_.clock : &system_clock_),
-      uid_(seams_.uid != 0 ? seams_.uid : random_number()),
+      uid_(instance_of(seams_.uid != 0 ? seams_.uid : random_number())),
       log_(config.text("system.name"), log_levels(config), seams_.log),
       local_address_(Address::local(config.text("system.name"))), timers_(*clock_, timer_shards(seams_)),
       dead_letters_(*this, dead_letter_settings(config)),

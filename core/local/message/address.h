@@ -65,6 +65,13 @@ struct UniqueAddress {
     }
 };
 
+// An instance can be a member several times, because it joins again after it was removed for its silence.
+// Each member needs a uid of its own, so the upper bits of that count the earlier members of its instance. Most modules
+// know only the instance.
+constexpr uint64_t kNextMember = uint64_t{1} << 48;
+constexpr uint64_t instance_of(uint64_t member) { return member % kNextMember; }
+inline UniqueAddress instance_of(const UniqueAddress &member) { return {member.address, instance_of(member.uid)}; }
+
 }  // namespace motet
 
 template <> struct std::hash<motet::Address> {

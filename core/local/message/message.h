@@ -223,6 +223,15 @@ class EnvelopeList {
         return nullptr;
     }
 
+    // Removes the envelopes that meet a condition, and appends them to another list.
+    void move_if(const auto &is_wanted, EnvelopeList &to) {
+        EnvelopeList staying;
+        while (Envelope *each = pop_front()) {
+            (is_wanted(*each) ? to : staying).push_back(each);
+        }
+        std::swap(last_, staying.last_);
+    }
+
     EnvelopeList() = default;
     EnvelopeList(EnvelopeList &&other) noexcept : last_(std::exchange(other.last_, nullptr)) {}
     EnvelopeList &operator=(EnvelopeList &&other) noexcept {

@@ -29,6 +29,7 @@ enum class SystemKind : uint8_t {
     unwatch,           // to an actor: do not notify subject
     terminated,        // to a watcher: subject has terminated
     returned,          // to a parent: the messages that subject has not handled, for the next actor
+    hand_over,         // to an actor: leave the waiting messages to the next actor, and stop after your calls
 };
 
 // What an actor did when it failed.

@@ -49,6 +49,12 @@ bool CoordinatedShutdown::complete(TaskNumber task, const Status &outcome) {
     return true;
 }
 
+void CoordinatedShutdown::prolong() {
+    std::unique_lock lock(mutex_);
+    sequence_.prolong(now());
+    go_on(lock);
+}
+
 void CoordinatedShutdown::set_timer() {
     const Nanos deadline = sequence_.next_deadline();
     if (deadline == timer_deadline_) {

@@ -37,6 +37,9 @@ class CoordinatedShutdown final : public RefCounted {
     // Reports the end of a running task. Returns false if there is no such task, or if its end was reported before.
     bool complete(TaskNumber task, const Status &outcome);
 
+    // See ShutdownSequence::prolong().
+    void prolong();
+
   private:
     enum class Stage { waiting, begun };
     struct Task {

@@ -137,6 +137,7 @@ Result<std::vector<Phase>> phases_from(const Config &config) {
         const Standard *own = standard(name);
         phase.least = own ? own->least : 0;
         phase.takes_rest = phase.timeout == 0 && name == phases::actor_system_terminate;
+        phase.can_grow = phase.timeout == 0 && name == phases::cluster_exiting;
         phase.timeout = phase.timeout > 0            ? phase.timeout
                         : own && own->timeout > 0    ? own->timeout
                         : name == phases::calls_done ? config.duration("actor.grace-period")

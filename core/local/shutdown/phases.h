@@ -31,6 +31,7 @@ struct Phase {
     bool enabled = true;      // its tasks run
     Nanos least = 0;          // its shortest time, even if the close has no time left
     bool takes_rest = false;  // without a timeout of its own, it can use all the time of the close
+    bool can_grow = false;    // without a timeout of its own, see ShutdownSequence::prolong()
 
     friend bool operator==(const Phase &left, const Phase &right) = default;
 };

@@ -72,6 +72,12 @@ void ShutdownSequence::completed(Nanos now, TaskNumber task, const Status &outco
     }
 }
 
+void ShutdownSequence::prolong(Nanos now) {
+    if (state_ == State::running && phase().can_grow) {
+        phase_end_ = std::max(phase_end_, std::min(now + phase().timeout, latest_end(phase_begin_)));
+    }
+}
+
 void ShutdownSequence::on_timer(Nanos now) {
     if (state_ != State::running || now < phase_end_) {
         return;
@@ -137,6 +143,7 @@ Nanos ShutdownSequence::latest_end(Nanos now) const {
 }
 
 void ShutdownSequence::begin_tasks(Nanos now) {
+    phase_begin_ = now;
     const bool takes_the_rest = phase().takes_rest && deadline_ != INT64_MAX;
     phase_end_ = takes_the_rest ? latest_end(now) : std::min(now + phase().timeout, latest_end(now));
     phase_end_ = std::max(phase_end_, now + phase().least);

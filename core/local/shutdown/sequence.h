@@ -67,6 +67,9 @@ class ShutdownSequence {
     // Reports the end of a running task. Later reports about it have no effect.
     void completed(Nanos now, TaskNumber task, const Status &outcome);
 
+    // The node still does useful work in the present phase. If that phase can grow, its timeout begins again.
+    void prolong(Nanos now);
+
     void on_timer(Nanos now);
     std::vector<Effect> take_effects() { return std::exchange(effects_, {}); }
 
@@ -104,6 +107,7 @@ class ShutdownSequence {
     size_t current_ = 0;
     Nanos deadline_ = INT64_MAX;  // of the phases
     Nanos end_ = INT64_MAX;       // of the whole shutdown
+    Nanos phase_begin_ = 0;
     Nanos phase_end_ = INT64_MAX;
     Code outcome_ = Code::OK;
     std::string outcome_text_;

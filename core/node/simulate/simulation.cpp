@@ -59,7 +59,7 @@ class Simulation::NodeInstance final : public Driver, public std::enable_shared_
     bool inside() const override { return !killed_ && world_->scheduler.stepping(); }
     void later(std::function<void()> what) override { world_->scheduler.after(0, std::move(what)); }
 
-    Status begin(uint8_t number, uint64_t uid, const Config &config, std::shared_ptr<LogQueue> log) {
+    Status begin(uint8_t number, uint64_t uid, const Config &config, bool has_table, std::shared_ptr<LogQueue> log) {
         Seams seams;
         seams.clock = &clock_;
         seams.driver = shared_from_this();
@@ -73,7 +73,7 @@ class Simulation::NodeInstance final : public Driver, public std::enable_shared_
             transport_ = transport.get();
         }
         std::shared_ptr<TableLink> link;
-        if (uses_member_table(config)) {
+        if (has_table) {
             link = world_->table.connect(number, config.text("system.name"),
                                          config.duration("cluster.quorum-lease.duration"));
         }
@@ -156,6 +156,7 @@ Result<Ptr<Node>> Simulation::start(uint8_t number, Config config, std::shared_p
     if (is_running(number)) {
         return Status(Code::ADDRESS_IN_USE, "node " + std::to_string(number) + " of the simulation is already running");
     }
+    const bool has_table = uses_member_table(config) || has_cluster_of_store(config);  // before it gets a fixed port
     for (const auto &[key, value] : {std::pair<std::string, std::string>("remote.host", host_of(number)),
                                      std::pair<std::string, std::string>("remote.port", std::to_string(kPort))}) {
         if (Status set = config.set(key, value); !set.ok()) {
@@ -163,7 +164,7 @@ Result<Ptr<Node>> Simulation::start(uint8_t number, Config config, std::shared_p
         }
     }
     auto instance = std::make_shared<NodeInstance>(world_, clock_offsets_[number]);
-    if (Status begun = instance->begin(number, random_.next(), config, std::move(log)); !begun.ok()) {
+    if (Status begun = instance->begin(number, random_.next(), config, has_table, std::move(log)); !begun.ok()) {
         return begun;
     }
     durable::Durables::of(instance->node()->system()).use(store::connect(database));

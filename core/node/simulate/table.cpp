@@ -56,6 +56,8 @@ class SimulatedTable::Link final : public TableLink, public std::enable_shared_f
         });
     }
 
+    bool exists() const override { return table_.content(cluster_).founded != 0; }
+
     void close(Nanos) override {
         key_answer_ = {};
         is_closed_ = true;

@@ -161,15 +161,19 @@ void Peer::reset(const std::string &reason) {
     node.calls.node_lost(*this);
     const uint64_t time = times_lost.fetch_add(1);
     if (!association.is_over()) {
-        system->asks().node_lost(*this, time, text + " was lost: " + reason);
-        return;
+        return fail_calls(time, text + " was lost: " + reason, false);
     }
-    const auto end = [](RefCounted &object, int64_t, uint64_t until) {
-        auto &closed = static_cast<Peer &>(object);
-        closed.system->asks().node_lost(closed, until, closed.text + " has closed");
+    const auto end = [](RefCounted &object, int64_t has_crashed, uint64_t until) {
+        auto &ended = static_cast<Peer &>(object);
+        ended.fail_calls(until, ended.text + " has closed", has_crashed == 0);
     };
     system->timers().cancel(last_replies_);
-    system->timers().schedule(last_replies_, kLastReplies, {end, Ptr<RefCounted>(this), 0, time});
+    system->timers().schedule(last_replies_, kLastReplies, {end, Ptr<RefCounted>(this), has_crashed_ ? 1 : 0, time});
+}
+
+void Peer::fail_calls(uint64_t time, const std::string &reason, bool has_closed) {
+    system->asks().node_lost(*this, time, reason, has_closed);
+    node.forwarded.node_lost(*this, time, reason, has_closed);
 }
 
 // This node has forgotten the numbers of frames and system messages, but the peer has not. A greater generation in the
@@ -227,7 +231,7 @@ void Peer::on_link_lost(Now now, Lane lane, const std::string &reason, bool is_m
     apply(now, is_mistrusted ? association.link_mistrusted(now, reason) : association.link_lost(now, reason));
     if (association.state() == State::handshaking) {  // messages wait for the node to start, asks do not
         absent = true;
-        system->asks().node_lost(*this, times_lost, "no node answers at " + text + ": " + reason);
+        fail_calls(times_lost, "no node answers at " + text + ": " + reason, false);
     }
 }
 
@@ -408,7 +412,14 @@ void Peer::close(bool has_waited) {
     receiver.restart();  // it holds refs to this peer
 }
 
+void Peer::on_process_ended(Now now) {
+    has_crashed_ = true;
+    apply(now, association.on_shutdown_notice(now, "its process has ended"));
+    messenger.lose_actors(now);
+}
+
 void Peer::on_shutdown(Now now, const wire::ShutdownNotice &notice) {
+    has_crashed_ = false;
     (void)connection.on_ack(Lane::ordinary, notice.ordinary);
     (void)connection.on_ack(Lane::large, notice.large);
     apply(now, association.on_shutdown_notice(now, std::string(notice.reason)));

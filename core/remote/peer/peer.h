@@ -70,6 +70,10 @@ class Peer final : public AskHolder {
     void on_ack(Now now, wire::Lane lane, uint64_t sequence);
     void on_link_lost(Now now, wire::Lane lane, const std::string &reason, bool is_mistrusted);
     void on_shutdown(Now now, const wire::ShutdownNotice &notice);
+    void on_process_ended(Now now);  // without that notice
+
+    // Returns whether its instance has ended without saying which messages it has read.
+    bool has_crashed() const { return association.is_over() && has_crashed_; }
 
     // The keys were read again. rights: of the identity that the peer has proved; nothing: its key was removed.
     void set_rights(Now now, std::optional<Rights> rights);
@@ -114,12 +118,14 @@ class Peer final : public AskHolder {
   private:
     void carry_out(Now now, const Association::Effects &effects, const Cause &hello);
     void reset(const std::string &reason);
+    void fail_calls(uint64_t time, const std::string &reason, bool has_closed);
     void begin_session();
     void grant(Rights rights);
     void forget_received(Now now);
     void count_lost(wire::Lane lane, uint64_t sent);
 
     bool is_client_ = false;
+    bool has_crashed_ = false;
     uint64_t resets_ = 0;  // of the peer's last HELLO; see wire::Hello
     Timer last_replies_;   // until it fires, replies of a peer that has shut down may still arrive
 };

@@ -386,7 +386,10 @@ void PeerConnection::drop(Code cause) {
     if (association_.is_over() || cause == Code::CLOSED) {
         for (const Lane which : kLanes) {
             for (const SentFrames::Frame &frame : lane(which).sent()) {
-                queue_.drop_sent(which, frame, cause);
+                // A process that has crashed may have handled them, so their cause must not allow a retry.
+                const bool is_unread = !peer_.has_crashed();
+                queue_.drop_sent(which, frame, is_unread || cause == Code::CLOSED ? cause : Code::UNREACHABLE,
+                                 is_unread);
             }
             lane(which).forget_sent();
         }

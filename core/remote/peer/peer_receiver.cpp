@@ -245,7 +245,13 @@ Ref PeerReceiver::ask(uint64_t incarnation, const wire::CallTerms &terms) {
 }
 
 Ref PeerReceiver::forwarded_ask(const ActorPath &path, const wire::CallTerms &terms) {
-    if (node_.handshake.is_own(*path.address) || !path.address->has_host()) {
+    if (node_.handshake.is_own(*path.address)) {
+        if (const Ref own = node_.system.asks().find(path.ask())) {
+            Ask::from(own.get())->came_back();
+        }
+        return {};
+    }
+    if (!path.address->has_host()) {
         return {};
     }
     const Result<Ptr<Peer>> origin = node_.peers.at(*path.address);

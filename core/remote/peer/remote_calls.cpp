@@ -165,10 +165,16 @@ Ref RemoteCalls::open(Peer &caller, const Peer &from, uint64_t ask, const wire::
     return call;
 }
 
-ClientId RemoteCalls::pass_on(Call &call) {
-    if (auto *remote = call.take_wants_end() ? dynamic_cast<RemoteCall *>(&call) : nullptr) {
+void RemoteCalls::watch(Call &call) {
+    if (auto *remote = dynamic_cast<RemoteCall *>(&call)) {
         remote->note_watched();
         remote->peer().update_call({wire::CallAction::watch, remote->incarnation()});
+    }
+}
+
+ClientId RemoteCalls::pass_on(Call &call) {
+    if (call.take_wants_end()) {
+        watch(call);
     }
     RemoteCall *stream = RemoteCall::of_client(call);
     if (!stream) {
@@ -298,7 +304,8 @@ void RemoteCalls::on_update(Peer &peer, const wire::CallUpdate &update) {
         };
         if (!change(peer, update.ask, update.ask, give_up)) {
             early_[peer.is_client()].add({key_of_peer(peer), update.ask}, now);
-        } else if (state == Code::TIMEOUT && !peer.node.watcher.is_member(peer.address)) {
+        } else if (state == Code::TIMEOUT && !peer.node.watcher.is_member(peer.address) &&
+                   place.stage != CallPlace::Stage::sent) {
             peer.system->monitor().asks().note_timeout_of_outsider(peer.text, place.actor.get());
         }
     }

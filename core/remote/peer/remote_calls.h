@@ -36,6 +36,9 @@ class RemoteCalls {
     // this node will not see its end. Returns that client; 0 for other calls.
     static ClientId pass_on(Call &call);
 
+    // Any thread. Asks the caller to report the end of a call, if that is on another node.
+    static void watch(Call &call) MOTET_OUTWARD;
+
     // Any thread. Adds the open calls, except those that have gone on to another node: this one will not see their end.
     void list(std::vector<OpenCall> &open);
 

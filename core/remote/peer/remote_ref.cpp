@@ -61,6 +61,9 @@ bool RemoteRef::goes_in_pieces(size_t size) {
 }
 
 Code RemoteRef::give_up(Envelope *envelope, Code cause) {
+    if (peer_->queue.send_to_next_host(envelope, path_, cause)) {
+        return Code::OK;
+    }
     const uint64_t limit = cause == Code::TOO_LARGE ? peer_->queue.large().settings().max_message : 0;
     std::string why = peer_->queue.explain(cause);
     if (cause == Code::UNREACHABLE) {
@@ -84,6 +87,8 @@ bool RemoteRef::may_answer(const ActorRef *sender, bool counted) const {
     Ask *ask = Ask::from(sender);
     if (ask) {
         ask->sent_to(*peer_, peer_->times_lost, peer_->node.transport->shared_io());
+    } else if (sender->call() && dynamic_cast<const RemoteRef *>(sender) && path_ != kWorkerIntake) {
+        peer_->node.forwarded.add(*sender, *peer_);  // the parent of a worker process reports its end itself
     }
     return !ask || !peer_->absent;
 }

@@ -14,7 +14,8 @@ Remoting::Remoting(System &system, std::unique_ptr<Transport> transport)
 
 Remoting::~Remoting() { node_.transport->stop(); }
 
-std::unique_ptr<Transport> Remoting::zmq_transport(const System &system, Ptr<KeyBoard> board) {
+std::unique_ptr<Transport> Remoting::zmq_transport(const System &system, Ptr<KeyBoard> board,
+                                                   std::optional<Shortcut> shortcut) {
     ZmqTransportSettings settings;
     settings.max_frame = static_cast<size_t>(system.config().size("remote.max-frame-size")) + wire::kHeaderSize;
     settings.hello_timeout = system.config().duration("remote.handshake-timeout");
@@ -26,6 +27,7 @@ std::unique_ptr<Transport> Remoting::zmq_transport(const System &system, Ptr<Key
     settings.curve.authority_file = system.config().text("remote.curve.authority-file");
     settings.curve.system = system.config().text("system.name");
     settings.board = std::move(board);
+    settings.shortcut = std::move(shortcut);
     return std::make_unique<ZmqTransport>(settings, system.clock());
 }
 
@@ -56,6 +58,7 @@ void Remoting::stop(Nanos most) {
     node_.deployment.close();
     node_.hosted.close();
     node_.holds.clear();
+    node_.forwarded.close();
     for (const Ptr<Peer> &peer : *peers) {
         peer->close(most > 0);
     }
@@ -109,6 +112,15 @@ void Remoting::node_lost(const Address &node, uint64_t uid, const std::string &r
     node_.io_tasks.post([this, node, uid, reason](Now now) {
         if (const Result<Ptr<Peer>> found = node_.peers.at(node); found.ok()) {
             found.value()->lose(now, uid, reason);
+        }
+    });
+}
+
+void Remoting::give_up_if_silent(const UniqueAddress &node) {
+    constexpr Nanos kSilence = 2 * kSecond;
+    node_.io_tasks.post([this, uid = node.uid](Now now) {
+        if (Peer *peer = node_.peers.with_uid(uid); peer && now.mono - peer->activity.last_received() >= kSilence) {
+            peer->apply(now, peer->association.evict(now, "it was removed from its cluster"));
         }
     });
 }

@@ -22,6 +22,7 @@
 #include "core/remote/peer/remoting_node.h"
 #include "core/remote/peer/remoting_sink.h"
 #include "core/remote/transport/transport.h"
+#include "core/remote/transport/zmq_settings.h"
 
 namespace motet {
 
@@ -41,7 +42,8 @@ class Remoting final : public RemoteProvider {
     static Result<Ptr<Remoting>> open(System &system, std::unique_ptr<Transport> transport);
 
     // Returns the transport of a real node, with the settings of the system. board: nullptr if all keys are in files.
-    static std::unique_ptr<Transport> zmq_transport(const System &system, Ptr<KeyBoard> board = nullptr);
+    static std::unique_ptr<Transport> zmq_transport(const System &system, Ptr<KeyBoard> board = nullptr,
+                                                    std::optional<Shortcut> shortcut = {});
 
     ~Remoting() override;
 
@@ -73,6 +75,10 @@ class Remoting final : public RemoteProvider {
     // That instance of a node is permanently gone. It is quarantined, and all watchers of its actors are notified. uid
     // 0: the current one.
     void node_lost(const Address &node, uint64_t uid, const std::string &reason);
+
+    // Fails the asks that this instance has, unless it still answers, as one does that has left in order. Unlike
+    // node_lost(), it does not quarantine the instance.
+    void give_up_if_silent(const UniqueAddress &node);
 
     // The process of that instance has certainly ended. All watchers of its actors are notified.
     void process_ended(const UniqueAddress &node);

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "core/local/actor/system.h"
+#include "core/remote/peer/forwarded_calls.h"
 #include "core/remote/peer/handshake.h"
 #include "core/remote/peer/hold_requests.h"
 #include "core/remote/peer/hosted_actors.h"
@@ -62,6 +63,7 @@ struct RemotingNode {
     const Trust trust;
     RemotingLog log;
     RemoteCalls calls;
+    ForwardedCalls forwarded;
     PostQuota post_quota;  // thread of the transport
     IoTaskQueue io_tasks;
     PeerTable peers;

@@ -157,13 +157,12 @@ void RemotingSink::on_link_lost(ConnectionId connection, const std::string &reas
     }
 }
 
-// The end of the process has the effects of a shutdown notice that acknowledges nothing.
 void RemotingSink::process_ended(const Address &peer, uint64_t uid) {
     if (Peer *const known = node_.peers.with_uid(uid); known != nullptr && known->address == peer) {
         if (known->association.is_over()) {
             return;
         }
-        known->on_shutdown(node_.system.clock().now(), {0, 0, "its process has ended"});
+        known->on_process_ended(node_.system.clock().now());
         node_.transport->wake();  // a close may wait for this peer
     }
     if (has_ended_.load()) {

@@ -1,5 +1,6 @@
 #include "core/remote/peer/send_queue.h"
 
+#include "core/local/actor/ask/ask.h"
 #include "core/remote/peer/peer.h"
 #include "core/remote/peer/remote_ref.h"
 
@@ -132,17 +133,48 @@ void SendQueue::drop(wire::Lane which, const OutboundLane::Frame *taken, Code ca
 
 void SendQueue::drop_large(Code cause) {
     large_.drop([&](Envelope *envelope, const ActorRef &target) {
-        if (is_for_worker(static_cast<const RemoteRef &>(target).name())) {
-            return envelope->destroy();
+        const std::string &path = static_cast<const RemoteRef &>(target).name();
+        if (is_for_worker(path)) {
+            envelope->destroy();
+        } else if (!send_to_next_host(envelope, path, cause)) {
+            peer_.system->dead_letters().take(envelope, cause, target, 0, explain(cause));
         }
-        peer_.system->dead_letters().take(envelope, cause, target, 0, explain(cause));
     });
 }
 
-void SendQueue::drop_sent(wire::Lane which, const SentFrames::Frame &frame, Code cause) {
+// The message is delivered later, because the caller can hold locks, and its proxy may not know of the loss yet.
+bool SendQueue::send_to_next_host(Envelope *unsent, std::string_view path, Code cause) {
+    const ActorRef *const sender = unsent->sender();
+    const bool is_way_lost = cause == Code::GATED || cause == Code::QUARANTINED || cause == Code::UNREACHABLE;
+    const Ref next = is_way_lost && sender && sender->awaits_answer()
+                         ? peer_.system->extensions().find_next_host(*unsent, path.substr(0, path.find('#')))
+                         : Ref();
+    if (!next) {
+        return false;
+    }
+    Ask *const own = Ask::from(sender);
+    const Ref call = own ? hold(own) : peer_.node.forwarded.take_back(*sender, peer_);
+    Envelope *const again =
+        call ? Envelope::make(unsent->type(), unsent->payload(), call.get(), unsent->trace()) : nullptr;
+    if (!again) {
+        return false;
+    }
+    if (own) {
+        own->came_back();
+    }
+    again->set_hops(unsent->hops());
+    again->question = !own;  // then it is the holder that was counted for the peer
+    unsent->destroy();
+    const auto held = std::make_shared<ReturnedMessages>();
+    held->list.push_back(again);
+    peer_.node.io_tasks.post([next, held](Now) { (void)next->deliver(std::exchange(held->list, {}).front()); });
+    return true;
+}
+
+void SendQueue::drop_sent(wire::Lane which, const SentFrames::Frame &frame, Code cause, bool is_unread) {
     uint64_t in_pieces = frame.messages;
     lane(which).read(frame.bytes->view(), [&](const OutboundLane::Dropped &message) {
-        drop_message(message, cause);
+        drop_message(message, cause, is_unread);
         --in_pieces;
     });
     if (in_pieces > 0) {
@@ -150,7 +182,7 @@ void SendQueue::drop_sent(wire::Lane which, const SentFrames::Frame &frame, Code
     }
 }
 
-void SendQueue::drop_message(const OutboundLane::Dropped &message, Code cause) {
+void SendQueue::drop_message(const OutboundLane::Dropped &message, Code cause, bool is_unread) {
     if (is_for_worker(message.target)) {
         return;
     }
@@ -162,7 +194,9 @@ void SendQueue::drop_message(const OutboundLane::Dropped &message, Code cause) {
                        TraceContext::from_bytes(message.trace.data(), message.trace.size()));
     if (envelope != nullptr) {
         envelope->read_hops(message.hops);
-        system.dead_letters().take(envelope, cause, peer_.text + message.target, 0, explain(cause));
+        if (!is_unread || !send_to_next_host(envelope, message.target, cause)) {
+            system.dead_letters().take(envelope, cause, peer_.text + message.target, 0, explain(cause));
+        }
     } else {
         system.dead_letters().count(cause, 1);
     }

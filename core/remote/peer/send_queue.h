@@ -77,12 +77,16 @@ class SendQueue {
     void drop(wire::Lane lane, const OutboundLane::Frame *taken, Code cause);
     void drop_large(Code cause);
 
-    // Makes dead letters of a frame that was sent, but will not be acknowledged.
-    void drop_sent(wire::Lane lane, const SentFrames::Frame &frame, Code cause);
+    // Makes dead letters of a frame that was sent, but will not be acknowledged. is_unread: the peer has said so.
+    void drop_sent(wire::Lane lane, const SentFrames::Frame &frame, Code cause, bool is_unread);
+
+    // Any thread. Takes an ask that the peer has certainly not read, if its receiver can move to another node, as an
+    // entity does. It then waits for that, instead of failing. path: of the receiver, on the peer.
+    bool send_to_next_host(Envelope *unsent, std::string_view path, Code cause);
 
   private:
     Code admit(const OutboundMessage &message);
-    void drop_message(const OutboundLane::Dropped &message, Code cause);
+    void drop_message(const OutboundLane::Dropped &message, Code cause, bool is_unread = true);
 
     Peer &peer_;
     std::array<OutboundLane, wire::kLanes> lanes_;

@@ -8,6 +8,7 @@
 
 #include "core/base/hash.h"
 #include "core/base/text.h"
+#include "core/local/message/address.h"
 #include "core/store/sqlite/lockable_file.h"
 #include "core/store/sqlite/sqlite_file.h"
 
@@ -38,6 +39,11 @@ class SqliteMembers final : public MemberTable {
         : file_(std::move(path), timeout), cluster_(std::move(cluster)), keys_{std::move(key)} {}
 
     std::string name() const override { return "sqlite:" + file_.path(); }
+
+    bool exists() const override {
+        std::error_code ignored;
+        return std::filesystem::exists(file_.path(), ignored);
+    }
 
     Result<TableContent> run(const TableRound &round) override {
         if (Status status = std::exchange(is_open_, false) ? Status() : open(round.uid, Opener::node); !status.ok()) {
@@ -92,7 +98,7 @@ class SqliteMembers final : public MemberTable {
     // A node locks this byte before it has a row, and the kernel frees it when the process ends. So a row whose byte is
     // free belongs to a dead node. If two uids share a byte, the others only have to wait for a lease.
     static LockableFile::Range sign_of_life(uint64_t uid) {
-        return {SqliteFile::kFreeBytes.start + static_cast<int64_t>(uid % SqliteFile::kFreeBytes.length)};
+        return {SqliteFile::kFreeBytes.start + static_cast<int64_t>(instance_of(uid) % SqliteFile::kFreeBytes.length)};
     }
 
     Status open(uint64_t uid, Opener opener) {

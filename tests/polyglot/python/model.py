@@ -17,6 +17,7 @@ import motet
 class Job:
     #: "hold" waits for the file "release". "crash" kills the process after that. "keep" replies at the next "answer".
     #: Streams: "stream" has an item before the file "release", and one after it. "block" then blocks the event loop.
+    #: "long" has 300 items.
     #: "report" reports a problem of the process, and takes that back after the file "release".
     action: str = ""
     number: int = 0
@@ -62,9 +63,11 @@ class Model(motet.Actor):
         done = Done(self.instance, os.getpid(), job.number, os.environ.get("DEVICE", ""))
         if job.action == "report":
             self.report(context.system, "release", True)
+        if (self.folder / f"mute.{done.device}").exists():
+            return None
         if (self.folder / f"broken.{done.device}").exists() and job.action != "stream":
             raise RuntimeError("the device is lost")
-        if job.action in ("stream", "block"):
+        if job.action in ("stream", "block", "long"):
             return self.produce(job, done)
         if job.action == "forward":
             context.forward(context.system.ref((self.folder / "next").read_text()), Job("stream"))
@@ -91,6 +94,10 @@ class Model(motet.Actor):
         if (self.folder / f"broken.{done.device}").exists():
             raise RuntimeError("the device is lost")
         yield done
+        if job.action == "long":
+            for _ in range(299):
+                yield done
+            return
         if job.action == "block":
             (self.folder / "blocks").touch()
             time.sleep(3600)

@@ -4,7 +4,10 @@
 #include <iostream>
 
 int main() {
-    const motet::TableSearch searches[] = {{.slow_rounds = 1, .fails_over = true}, {.restarts = 1, .fails_over = true}};
+    const motet::TableSearch searches[] = {
+        {.slow_rounds = 1, .fails_over = true},  {.restarts = 1, .fails_over = true},
+        {.slow_rounds = 1, .rejoins = 1},        {.fails_over = true, .rejoins = 1},
+        {.fails_over = true, .longer_lease = 1}, {.fails_over = true, .longer_lease = 2}};
     for (const motet::TableSearch &search : searches) {
         const motet::TableSearch::Outcome outcome = search.run();
         std::cout << outcome.states << " states, " << outcome.takeovers << " takeovers " << outcome.violation << "\n";

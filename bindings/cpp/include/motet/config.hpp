@@ -1,7 +1,7 @@
 // Config: the settings of a system.
 //
 //     motet::Config config;
-//     config.load_file("motet.toml").load_environment().set("log.level", "debug");
+//     config.load_file("motet.toml").set("log.level", "debug");
 //     motet::System system(config);
 #pragma once
 
@@ -58,7 +58,8 @@ class Config {
     }
     Config load_file(const std::string &path) && { return std::move(load_file(path)); }
 
-    // Reads the environment variables MOTET_*. MOTET_CLUSTER__SEED_NODES sets "cluster.seed-nodes".
+    // Every system reads the variables MOTET_*, but lets set() win, and only warns about an unknown one. This reads
+    // them now, so that they replace what is set so far, and an unknown one is an error.
     Config &load_environment() & {
         detail::check(motet_config_load_environment(config_.get()));
         return *this;

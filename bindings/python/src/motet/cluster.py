@@ -248,6 +248,7 @@ class _Listener(Actor):
         _native.cluster_subscribe(node, context.self._handle, _native.INITIAL_STATE_AS_EVENTS)
 
     def receive(self, context: Context, message: Any) -> None:
+        self._uid = context.system.uid or self._uid  # a node that joins again is a new member
         if isinstance(message, self._wanted) and message.member.uid == self._uid:
             context.self.stop()
             try:

@@ -299,7 +299,17 @@ Ptr<SharedIo> Ask::input() {
     return Ptr<SharedIo>(sent_.empty() ? nullptr : sent_.back().input);
 }
 
-void Ask::node_lost(const RefCounted &node, uint64_t time, const std::string &reason) {
+void Ask::came_back() {
+    const std::lock_guard lock(mutex_);
+    for (Sent &sent : sent_) {
+        if (sent.role == Sent::Role::holder) {
+            sent.role = Sent::Role::former;
+            (void)remove_holder();  // the message counts again when it is delivered
+        }
+    }
+}
+
+void Ask::node_lost(const RefCounted &node, uint64_t time, const std::string &reason, bool has_closed) {
     size_t holders = 0;
     size_t lost = 0;
     bool is_over = false;
@@ -311,6 +321,11 @@ void Ask::node_lost(const RefCounted &node, uint64_t time, const std::string &re
             is_over = is_over || (is_lost && sent.role == Sent::Role::producer);
             return is_lost;
         });
+        const auto next = std::ranges::find(sent_.rbegin(), sent_.rend(), Sent::Role::forward, &Sent::role);
+        if (has_closed && holders > 0 && next != sent_.rend()) {
+            next->role = Sent::Role::holder;
+            --holders;
+        }
     }
     if (repeater_ && lost > 0 && repeater_->overcomes(Status(Code::UNREACHABLE, reason))) {
         return;
@@ -338,18 +353,6 @@ void Ask::drop() { (void)take_done(kReplied); }
 
 static Status closed() { return Status(Code::CLOSED, "the system was closed before an answer came"); }
 
-// An overloaded actor can refuse an ask before its deadline. If that is inherited, the outer call times out first, as
-// it would have at the deadline. So its handler does not fail by this error.
-void Ask::end_outer() {
-    std::unique_lock lock(mutex_);
-    const Ref outer = within_;
-    lock.unlock();
-    if (outer) {
-        outer->call()->forget(incarnation_);
-        outer->call()->end(Code::TIMEOUT).notify();
-    }
-}
-
 Code Ask::deliver(Envelope *envelope) noexcept {
     if (is_stream() && envelope->type() != types::failure) {
         return end_stream(envelope);
@@ -364,8 +367,16 @@ Code Ask::deliver(Envelope *envelope) noexcept {
     note_error(failure.code());
     // If a later actor has skipped the message, it was too late for those that have passed it on.
     const bool is_late = has_failed && was_too_late(failure);
+    // An overloaded actor can refuse an ask before its deadline. If that is inherited, the outer call times out first,
+    // as it would have at the deadline. So its handler does not fail by this error.
     if (is_late && inherits_deadline_) {
-        end_outer();
+        std::unique_lock lock(mutex_);
+        const Ref outer = within_;
+        lock.unlock();
+        if (outer) {
+            outer->call()->forget(incarnation_);
+            outer->call()->end(Code::TIMEOUT).notify();
+        }
     }
     AskDone done = kind_ == Kind::question ? take_done(is_late ? Code::TIMEOUT : kReplied) : nullptr;
     if (!done) {

@@ -118,8 +118,13 @@ class Ask final : public ActorRef, public Call, public Pooled {
     // Returns the input on which the answer is expected; nullptr: none.
     Ptr<SharedIo> input();
 
-    // Notes that a node is lost, with the same arguments. It cannot answer what was sent to it until then.
-    void node_lost(const RefCounted &node, uint64_t time, const std::string &reason);
+    // The message is on this node again, because it could not be sent, or was handed over. So the loss of the nodes
+    // that had it no longer matters.
+    void came_back();
+
+    // Notes that a node is lost, with the same arguments. It cannot answer what was sent to it until then. has_closed:
+    // it has ended in order, so a node to which it has passed the message takes its place.
+    void node_lost(const RefCounted &node, uint64_t time, const std::string &reason, bool has_closed);
 
     // Ends the ask with CANCELED, also for its receivers. A later answer is a dead letter.
     void cancel() MOTET_OUTWARD;
@@ -154,6 +159,7 @@ class Ask final : public ActorRef, public Call, public Pooled {
             holder,    // counted as one
             forward,   // not counted: another node has forwarded it
             producer,  // of the items of the stream, which fails without it
+            former,    // see came_back()
         };
         Ptr<AskHolder> node;
         uint64_t time;
@@ -180,7 +186,6 @@ class Ask final : public ActorRef, public Call, public Pooled {
     Status open(const AskOptions &options);
     void follow(Until until);
     void close(Code state, Status status, Envelope *envelope) noexcept MOTET_OUTWARD;
-    void end_outer() MOTET_OUTWARD;
     bool ended();
     AskDone take_done(Code state) MOTET_OUTWARD;
 

@@ -85,9 +85,9 @@ AskTable::Ended AskTable::ended() const {
     return ended_;
 }
 
-void AskTable::node_lost(const RefCounted &node, uint64_t time, const std::string &reason) const {
+void AskTable::node_lost(const RefCounted &node, uint64_t time, const std::string &reason, bool has_closed) const {
     for (const Ref &ask : all()) {
-        static_cast<Ask &>(*ask).node_lost(node, time, reason);
+        static_cast<Ask &>(*ask).node_lost(node, time, reason, has_closed);
     }
 }
 

@@ -20,8 +20,9 @@ class AskTable {
     Status add(const ActorRef &ask);
     void remove(const ActorRef &ask, TypeId type);
     Ref find(uint64_t incarnation) const;
-    void node_lost(const RefCounted &node, uint64_t time, const std::string &reason) const;  // see Ask
-    std::vector<Ref> close();  // returns the waiting asks, and refuses further ones
+    void node_lost(const RefCounted &node, uint64_t time, const std::string &reason,
+                   bool has_closed = false) const;  // see Ask
+    std::vector<Ref> close();                       // returns the waiting asks, and refuses further ones
     bool is_closed() const;
     std::vector<Ref> all() const;
 

@@ -56,6 +56,11 @@ void skip_ask(Cell &cell, Envelope *message, Code cause) {
                                                              : "not begun: its caller has canceled it, or was lost");
 }
 
+bool is_ended_ask(const Envelope &message) {
+    const Call *call = Call::of(message.sender());
+    return call && is_given_up(call->status());
+}
+
 bool was_too_late(const Status &failure) {
     return failure.code() == Code::TIMEOUT && std::string_view(failure.message()).ends_with(kTooLate);
 }

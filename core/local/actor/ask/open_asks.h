@@ -21,6 +21,9 @@ inline void hold_ask(Envelope &message) {
 // Notes where the message of an ask is, for the text of a timeout. Has no effect for other senders.
 void note_place(const Cell &cell, const ActorRef *sender, CallPlace::Stage stage = CallPlace::Stage::queued);
 
+// Returns whether this is an ask whose caller has given up.
+bool is_ended_ask(const Envelope &message);
+
 // Returns whether an ask still waits for an answer to this message.
 inline bool is_open_ask(const Envelope &message) { return message.question && message.sender()->awaits_answer(); }
 

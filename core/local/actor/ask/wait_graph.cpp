@@ -106,7 +106,15 @@ std::string WaitGraph::explain(Ask &ask, const std::string &target) const {
 
 std::string WaitGraph::report(const CallPlace::Seen &place, bool in_detail) const {
     const Cell *actor = receiver_at(place);
-    return !actor ? "" : in_detail ? line_of(describe(place, 0), wire::AskPlace::kMaxText) : name_with_node(*actor);
+    if (!actor || in_detail) {
+        return actor ? line_of(describe(place, 0), wire::AskPlace::kMaxText) : "";
+    }
+    if (actor->is_proxy() && place.stage == CallPlace::Stage::stashed) {
+        const std::string cause = system_.extensions().explain_wait(actor->tree().local_path(), false);
+        return line_of(name_with_node(*actor) + (cause.empty() ? "" : ": " + cause), wire::AskPlace::kMaxText);
+    }
+    const std::string wait = actor->input_gate() ? actor->input_gate()->describe_wait(false) : "";
+    return line_of(name_with_node(*actor) + (wait.empty() ? "" : ", which " + wait), wire::AskPlace::kMaxText);
 }
 
 std::string WaitGraph::locate(Ask &ask, int depth) const {
@@ -133,7 +141,7 @@ std::string WaitGraph::describe(const CallPlace::Seen &place, int depth) const {
     if (const std::string load = system_.monitor().describe(actor); !load.empty()) {
         work += (work.empty() ? "" : ", and ") + printable(load);
     }
-    if (const std::string wait = actor.input_gate() ? actor.input_gate()->describe_wait() : ""; !wait.empty()) {
+    if (const std::string wait = actor.input_gate() ? actor.input_gate()->describe_wait(true) : ""; !wait.empty()) {
         work += (work.empty() ? "" : ", and ") + printable(wait);
     } else if (actor.is_proxy() && place.stage == CallPlace::Stage::stashed) {
         const std::string cause = system_.extensions().explain_wait(actor.tree().local_path());

@@ -1,26 +1,59 @@
 #include "core/local/actor/lifecycle/handover.h"
 
+#include "core/local/actor/ask/ask.h"
 #include "core/local/actor/entity_ref.h"
 #include "core/local/actor/lifecycle/catch_up.h"
 #include "core/local/actor/lifecycle/grace_period.h"
 #include "core/local/actor/lifecycle/terminate.h"
+#include "core/local/actor/next_message.h"
+#include "core/local/actor/polled/polled_actor.h"
+#include "core/local/actor/polled/polled_dispatcher.h"
 #include "core/local/actor/stash.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
 
-// A durable actor takes its pill only after its stream, so the grace period must also run outside of the actor. That of
-// a parent covers all its entities.
 void hand_over(Cell &cell, StopAfter what) {
     cell.inbox().set_returns_messages(true);
-    if (System &system = cell.system(); what == StopAfter::calls && !cell.entity_group()) {
-        system.extensions().get<GracePeriod>().await_actor(cell, system.config().duration("actor.grace-period"), [] {});
-    }
     if (what == StopAfter::handler) {
         cell.deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
+    } else if (what == StopAfter::open_calls && !entities_below(cell)) {
+        cell.inbox().set_skips_messages();
+        cell.deliver_system(SystemMessage::certain({SystemKind::hand_over, {}}));
     } else {
-        const TypeId pill = what == StopAfter::calls ? types::stop_after_calls : types::poison_pill;
+        const TypeId pill = what == StopAfter::messages ? types::poison_pill : types::stop_after_calls;
         cell.deliver_unbounded(Envelope::certain(pill, {}, nullptr, {}));
+    }
+}
+
+static void deliver_later(Cell &cell, Nanos delay, SystemKind kind) {
+    struct Later : RefCounted {
+        Ptr<Cell> actor;
+        SystemKind kind{};
+        Timer timer;
+    };
+    const auto deliver = [](RefCounted &object, int64_t, uint64_t) {
+        auto &due = static_cast<Later &>(object);
+        due.actor->deliver_system(SystemMessage::certain({due.kind, {}}));
+    };
+    const auto later = make_counted<Later>();
+    later->actor = Ptr<Cell>(&cell);
+    later->kind = kind;
+    cell.system().timers().schedule(later->timer, delay, {deliver, later});
+}
+
+void return_messages_soon(Cell &cell) {
+    if (entities_below(cell)) {
+        deliver_later(cell, kSecond, SystemKind::hand_over);
+    }
+}
+
+void interrupt(Cell &cell) {
+    cell.inbox().set_returns_messages(true);
+    deliver_later(cell, kTimeToCleanUp, SystemKind::stop);
+    cell.system().extensions().get<GracePeriod>().await_actor(cell, 0, [] {});  // it cancels the streams
+    if (PolledActor *polled = cell.polled()) {
+        polled->dispatcher().cancel(cell);
     }
 }
 
@@ -62,6 +95,27 @@ static bool has_come_from_parent(const Cell &cell, const Envelope &message) {
     return (below && !addressed_key(message, below->name()).empty()) || is_among_hops(*cell.parent(), message);
 }
 
+// Other messages, such as those of its children and timers, have no meaning for the next actor, so this one handles
+// them.
+void skip_to_stop(Cell &cell) {
+    Inbox &inbox = cell.inbox();
+    (void)inbox.set_aside_all();
+    if (entities_below(cell)) {  // see return_messages_soon()
+        (void)cell.stash().unstash_all();
+        inbox.set_aside() = take_waiting_messages(cell, [](const Envelope &) { return true; });
+        return_messages(cell);
+        inbox.set_returns_only_asks();
+        return cell.parent()->deliver_unbounded(Envelope::certain(types::check, {}, nullptr, {}));
+    }
+    EnvelopeList skipped = take_waiting_messages(cell, [&cell](const Envelope &message) {
+        return !is_signal(message.type()) && !is_poison(message.type()) && has_come_from_parent(cell, message);
+    });
+    while (Envelope *message = skipped.pop_front()) {
+        cell.stash().keep(message);
+    }
+    cell.deliver_unbounded(Envelope::certain(types::stop_after_calls, {}, nullptr, {}));
+}
+
 void return_messages(Cell &cell) {
     if (!cell.inbox().returns_messages() || cell.inbox().set_aside().empty()) {
         return;
@@ -70,9 +124,11 @@ void return_messages(Cell &cell) {
     while (Envelope *left = cell.inbox().set_aside().pop_front()) {
         if (is_poison(left->type())) {
             left->destroy();  // the actor has ended without it
-        } else if (is_signal(left->type()) || !has_come_from_parent(cell, *left)) {
+        } else if (is_signal(left->type()) || !has_come_from_parent(cell, *left) ||
+                   (cell.inbox().returns_only_asks() && !Ask::from(left->sender()))) {
             discard_late_message(cell, left);
         } else {
+            left->clear_arrival();  // the next instance has numbers of its own
             messages->list.push_back(left);
         }
     }

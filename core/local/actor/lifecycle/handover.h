@@ -3,19 +3,35 @@
 // those that the actor has stashed. The parent decides which actor gets them next.
 #pragma once
 
+#include "core/base/clock.h"
+
 namespace motet {
 
 class Cell;
 struct SystemMessage;
 
 enum class StopAfter {
-    handler,   // the one that runs
-    messages,  // those that it already has
-    calls,     // also the asks and streams that it has begun; see GracePeriod
+    handler,     // the one that runs
+    open_calls,  // that handler, and the asks and streams that it has begun; see GracePeriod
+    messages,    // all that it already has
+    all_calls,   // these messages, and then its asks and streams
 };
 
 // Begins a handover, from any thread.
 void hand_over(Cell &cell, StopAfter what);
+
+// For a parent of entities that is stopping, from any thread. If an entity still holds it up after a second, it returns
+// the messages that it has by then. Of those that come back later it returns only asks, because they were overtaken.
+void return_messages_soon(Cell &cell);
+
+// Carries out SystemKind::hand_over, in a turn of the actor.
+void skip_to_stop(Cell &cell);
+
+// Ends the work of an actor that has used up its grace period, from any thread. Its streams and its handler are
+// canceled, so that they can clean up. If it still runs after kTimeToCleanUp, it is stopped without waiting for
+// anything else.
+constexpr Nanos kTimeToCleanUp = 2 * kSecond;
+void interrupt(Cell &cell);
 
 // Called when an actor begins to stop. An entity is handed over also if its parent has not asked for that, because its
 // key always has a next instance. The exception is one that has failed to start, whose callers must get the reason.

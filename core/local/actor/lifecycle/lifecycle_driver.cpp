@@ -252,7 +252,14 @@ void LifecycleDriver::send_to(const std::vector<Ptr<Cell>> &children, SystemKind
     }
 }
 
+// A handler that its node has canceled is not a fault of its actor, and a restart would erase what the actor knows.
 void LifecycleDriver::notify_supervisor(const Failure &failure) {
+    if (std::exchange(state_.cold().is_interrupted, false)) {
+        log_failure(cell_.system(), LogLevel::warning, failure.text,
+                    [&] { return cell_.public_full_path() + " goes on after an interrupted handler"; });
+        return cell_.deliver_system(
+            SystemMessage::certain({.kind = SystemKind::resume, .subject = {}, .trace = cause()}));
+    }
     if (cell_.props().on_failure) {
         cell_.props().on_failure(lifecycle_.failed_at(), failure.text);
     }

@@ -65,6 +65,8 @@ void process_system_message(Cell &cell, SystemMessage &message) {
     case SystemKind::watch:
     case SystemKind::unwatch:
         return cell.watches().update_watchers(message);
+    case SystemKind::hand_over:
+        return skip_to_stop(cell);
     case SystemKind::returned:
         return take_returned_messages(cell, message);
     case SystemKind::terminated:

@@ -66,6 +66,14 @@ class Inbox {
     void set_returns_messages(bool returns) { set(kReturnsMessages, returns); }
     bool returns_messages() const { return (flags_.load() & kReturnsMessages) != 0; }
 
+    // Whether the actor leaves its waiting messages to the next one, instead of handling them before it stops.
+    void set_skips_messages() { set(kSkipsMessages, true); }
+    bool skips_messages() const { return (flags_.load() & kSkipsMessages) != 0; }
+
+    // Whether it returns only the asks of this node, because later messages of other senders may have been handled.
+    void set_returns_only_asks() { set(kReturnsOnlyAsks, true); }
+    bool returns_only_asks() const { return (flags_.load() & kReturnsOnlyAsks) != 0; }
+
     // Whether a handler awaits a future, so that the actor is busy although it has no turn; see continuations.h.
     void set_awaits(bool awaits) { set(kAwaits, awaits); }
     bool awaits() const { return (flags_.load() & kAwaits) != 0; }
@@ -123,6 +131,8 @@ class Inbox {
     static constexpr uint16_t kSizeMask = (1 << 13) - 1;
     static constexpr uint8_t kReturnsMessages = 1;
     static constexpr uint8_t kAwaits = 2;
+    static constexpr uint8_t kSkipsMessages = 4;
+    static constexpr uint8_t kReturnsOnlyAsks = 8;
 
     void set(uint8_t flag, bool on) { on ? flags_.fetch_or(flag) : flags_.fetch_and(static_cast<uint8_t>(~flag)); }
 

@@ -137,19 +137,15 @@ Envelope *LockedMailbox::pop_for_batch(TypeId type, int64_t batch_size) {
     return nullptr;
 }
 
-EnvelopeList LockedMailbox::pop_passed_by(const Hop &hop) {
+EnvelopeList LockedMailbox::pop_if(const std::function<bool(const Envelope &)> &is_wanted) {
+    EnvelopeList found;
     EnvelopeList taken;
     const std::lock_guard lock(lock_);
     for (auto &[priority, level] : levels_) {
-        EnvelopeList staying;
-        while (Envelope *each = level.pop_front()) {
-            if (each->last_hop() && &each->last_hop()->who() == &hop.who()) {
-                taken.push_back(count_taken(each));
-            } else {
-                staying.push_back(each);
-            }
-        }
-        level = std::move(staying);
+        level.move_if(is_wanted, found);
+    }
+    while (Envelope *each = found.pop_front()) {
+        taken.push_back(count_taken(each));
     }
     return taken;
 }

@@ -3,6 +3,7 @@
 // never know: the thread that runs the actor.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <vector>
 
@@ -63,8 +64,8 @@ class LockedMailbox : public Pooled {
     // sender stay in order, and nothing overtakes a tell.
     Envelope *pop_for_batch(TypeId type, int64_t batch_size);
 
-    // Takes all messages whose last hop has the name of this one, as the same object.
-    EnvelopeList pop_passed_by(const Hop &hop);
+    // Takes all messages that meet a condition, which is tested under the lock.
+    EnvelopeList pop_if(const std::function<bool(const Envelope &)> &is_wanted);
 
     // Refuses further messages, and appends the remaining ones to the list.
     void close(EnvelopeList &left);

@@ -208,7 +208,7 @@ void ActorMonitor::add_handlers(const Meters::Sample &sample, Findings &findings
             continue;
         }
         const bool waits = running.waits != 0;
-        if (const InputGate *gate = running.actor->input_gate(); waits && gate && !gate->describe_wait().empty()) {
+        if (const InputGate *gate = running.actor->input_gate(); waits && gate && !gate->describe_wait(false).empty()) {
             continue;  // its gate holds the ask back, and the owner of the gate reports that
         }
         const std::string dispatcher =

@@ -239,9 +239,19 @@ Result<bool> PolledDispatcher::complete(uint64_t actor, int64_t handled, Code co
         }
     }
     if (turn.cancelled && turn.cell->output_gate()) {
-        turn.cell->output_gate()->abort(Code::NOT_STORED, "its node lost the quorum lease while the handler ran");
+        turn.cell->output_gate()->abort(Code::NOT_STORED, turn.cell->allows_handlers()
+                                                              ? "the handler has outlasted actor.grace-period"
+                                                              : "its node lost the quorum lease while the handler ran");
+    }
+    // A durable actor restarts from its stored state, so that no field keeps a change of the dropped step.
+    const bool is_interrupted = turn.cancelled && code != Code::OK && !turn.cell->output_gate();
+    if (is_interrupted) {
+        turn.cell->state().cold().is_interrupted = true;
     }
     complete_checkout(*turn.cell, count, code, text);
+    if (is_interrupted) {
+        turn.cell->state().cold().is_interrupted = false;
+    }
     if (may_delegate_turn(*turn.cell)) {
         return delegate(*turn.cell);
     }
@@ -283,12 +293,28 @@ void PolledDispatcher::cancel_disallowed(bool is_first) {
     }
 }
 
+void PolledDispatcher::cancel(const Cell &cell) {
+    const uint64_t number = cell.polled()->number();
+    {
+        const std::lock_guard lock(mutex_);
+        if (const auto turn = turns_.find(number); turn != turns_.end()) {
+            const Envelope *first = cell.polled()->checkout()->at(0);
+            if (first && (is_lifecycle_signal(first->type()) || is_stream(first->sender()))) {
+                return;
+            }
+            turn->second.cancelled = true;
+        }
+    }
+    replies_.add({DeliveryKind::cancel, number});
+}
+
 // Returns false if another handler of the actor runs by now.
 bool PolledDispatcher::is_cancelled(uint64_t actor) {
-    const std::lock_guard lock(mutex_);
-    const auto turn = turns_.find(actor);
-    const Cell *cell = delegated(actor);
-    return turn != turns_.end() ? turn->second.cancelled : cell && !cell->allows_handlers();
+    if (const auto turn = turns_.find(actor); turn != turns_.end()) {
+        return turn->second.cancelled;
+    }
+    const Cell *cell = running(actor);
+    return cell && (!cell->allows_handlers() || cell->inbox().returns_messages());
 }
 
 Code PolledDispatcher::fail_batch(uint64_t actor, int32_t first) {
@@ -363,7 +389,11 @@ int64_t PolledDispatcher::unstash_all(uint64_t actor) {
 
 void PolledDispatcher::add_replies(Batch &batch) {
     for (PolledReply &reply : replies_.take_all()) {
-        if (reply.kind != DeliveryKind::cancel || is_cancelled(reply.number)) {
+        const auto still_applies = [&] {
+            const std::lock_guard lock(mutex_);
+            return is_cancelled(reply.number);
+        };
+        if (reply.kind != DeliveryKind::cancel || still_applies()) {
             batch.add(reply);
         }
     }
@@ -437,6 +467,7 @@ Code PolledDispatcher::fail_direct(uint64_t actor, int64_t handled, Envelope *me
         cell = Ptr<Cell>(running(actor));
         if (cell) {
             std::swap(cell->state().cold().failed_message, message);
+            cell->state().cold().is_interrupted = is_cancelled(actor);
         }
     }
     if (message) {

@@ -84,6 +84,9 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
     // which of the delegated actors run. So it cancels all of them, but only the first time.
     void cancel_disallowed(bool is_first);
 
+    // Cancels the handler of one actor, unless it produces a stream, which is canceled through its call.
+    void cancel(const Cell &cell);
+
     // Ends the open turn of an actor without its handler, whose later calls then fail. Returns false if there is none.
     bool abandon_turn(const Cell &cell);
 
@@ -110,7 +113,7 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
     bool end_delegation(uint64_t actor);
     void add_turn(Batch &batch, Cell &cell, size_t most);
     void add_replies(Batch &batch);
-    bool is_cancelled(uint64_t actor);
+    bool is_cancelled(uint64_t actor) MOTET_REQUIRES(mutex_);
 
     static constexpr uint64_t kMadeHere = uint64_t{1} << 63;
 

@@ -39,12 +39,17 @@ static void watch_again(Cell &cell, const Envelope &terminated) {
                                std::make_unique<SystemMessage>(SystemMessage{SystemKind::unwatch, hold(&cell)}));
 }
 
-static bool may_run_direct_messages(const Cell &cell) {
+// Before a move, they wait for the next instance.
+static bool may_run_direct_messages(Cell &cell) {
     const ActorLifecycle &lifecycle = cell.state().lifecycle();
-    return cell.polled()->has_direct() && lifecycle.is_running() && lifecycle.signal() == ActorLifecycle::Signal::none;
+    return cell.polled()->has_direct() && lifecycle.is_running() &&
+           lifecycle.signal() == ActorLifecycle::Signal::none && !cell.inbox().skips_messages();
 }
 
 static void add_to_checkout(Cell &cell, Envelope *message) {
+    if (cell.inbox().skips_messages()) {
+        message->clear_arrival();  // so that no direct message comes before it
+    }
     cell.polled()->checkout()->add(message);
     if (HandlerObserver *observer = handler_observer_of(cell)) {
         observer->begins(*message);

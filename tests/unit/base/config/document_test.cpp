@@ -16,20 +16,23 @@ const char *const kIntroduction = R"(# Configuration
 
 Generated from core/base/config/settings.def by scripts/generate; do not edit.
 
-This page lists all settings of a system. A setting is a key and a value as text. The program reads them from these sources, and
+This page lists all settings of a system. A setting is a key and a value as text. A node takes them from these sources, and
 later ones override earlier ones:
 
 | source | settings |
 |---|---|
 | `motet_config_new()` | the defaults below |
 | `motet_config_load_file()` | a TOML file. Tables form keys with dots, and arrays form lists: `[cluster]` with `seed-nodes = ["motet.tcp://shop@10.0.0.1:7355"]` sets `cluster.seed-nodes` |
-| `motet_config_load_environment()` | variables `MOTET_*`. Write a dot as two underscores and a dash as one: `MOTET_CLUSTER__SEED_NODES` sets `cluster.seed-nodes`. Names that you choose become lower case |
-| `motet_config_set()` | one key |
+| the environment | variables `MOTET_*`, which every node reads when it starts, except in the test kit. Write a dot as two underscores and a dash as one: `MOTET_CLUSTER__SEED_NODES` sets `cluster.seed-nodes`. Names that you choose become lower case |
+| `motet_config_set()` | one key, in the code of the program |
 
 - Durations and sizes have a unit: `500ms`, `1.5s`, `64KiB`, `10MB`. Lists are separated by commas.
 - `<name>` in a key stands for a name that you choose. Put it in double quotes if it has other characters than letters, digits, `-`
   and `_`.
-- An unknown key and an invalid value are errors. So is a variable `MOTET_*` that is not a setting, except `MOTET_TEST_*`.
+- An unknown key and an invalid value are errors. A variable `MOTET_*` that is not a setting only causes a warning, because other
+  software can set such names. `MOTET_TEST_*` is ignored.
+- `motet_config_load_environment()` reads the variables at once. They then replace what the code has set so far, and an unknown one is an
+  error. Use it for defaults of your own that an operator may override.
 
 | key | default | accepted | meaning |
 |---|---|---|---|

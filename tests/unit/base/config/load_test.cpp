@@ -144,6 +144,30 @@ TEST_F(LoadEnvironment, ReadsKeys) {
     EXPECT_EQ(config_.integer("cluster.role.<name>.min-members", "backend"), 2);
 }
 
+TEST_F(LoadEnvironment, AdoptedVariablesWinOverAFileButNotOverTheProgram) {
+    set("MOTET_REMOTE__PORT", "7");
+    set("MOTET_SYSTEM__NAME", "variable");
+    config_.adopt_environment();
+    ASSERT_TRUE(config_.set("system.name", "program").ok());
+    ASSERT_TRUE(config_.load("remote.port = 8", "file").ok());
+    EXPECT_EQ(config_.integer("remote.port"), 7);
+    EXPECT_EQ(config_.text("system.name"), "program");
+    EXPECT_EQ(config_.without_environment().integer("remote.port"), 8);
+    EXPECT_EQ(config_.without_environment().text("system.name"), "program");
+}
+
+TEST_F(LoadEnvironment, AdoptedVariableWithABadValueIsAnErrorUnlessTheProgramReplacesIt) {
+    set("MOTET_LOG_LEVEL", "info");
+    set("MOTET_REMOTE__PORT", "x");
+    config_.adopt_environment();
+    ASSERT_EQ(config_.unknown_variables().size(), 1u);
+    EXPECT_TRUE(config_.unknown_variables()[0].ends_with("did you mean MOTET_LOG__LEVEL?"));
+    EXPECT_TRUE(config_.check_environment().message().starts_with("environment variable MOTET_REMOTE__PORT"));
+    EXPECT_TRUE(config_.without_environment().check_environment().ok());
+    ASSERT_TRUE(config_.set("remote.port", "0").ok());
+    EXPECT_TRUE(config_.check_environment().ok());
+}
+
 TEST_F(LoadEnvironment, ErrorsNameTheVariableAndChangeNothing) {
     set("MOTET_REMOTE__PORT", "7");
     set("MOTET_LOG_LEVEL", "info");

@@ -199,7 +199,7 @@ TEST(Membership, LeavesGracefullyAlsoAsTheLeader) {
     // The member stays reachable until it has finished its tasks.
     EXPECT_FALSE(one.ended());
     EXPECT_EQ(status_at(two, 1), MemberStatus::exiting);
-    EXPECT_TRUE(two.unreachable().empty());
+    EXPECT_TRUE(two.view().unreachable.empty());
     EXPECT_EQ(wire.count<BeginExit>(one), 1u);
     EXPECT_GT(one.quorum_lease().valid_until(), wire.now.mono) << "it may have work to end";
     one.confirm_exit(wire.now);

@@ -66,6 +66,41 @@ class ProxyMachineTest : public testing::Test {
     Machine::Facts facts_;
 };
 
+TEST_F(ProxyMachineTest, PartitionThatIsHeldUpServesAgainUntilItsBusyEntityHasEnded) {
+    begin_to_stop();
+    facts_.is_held_up = true;
+    ASSERT_EQ(after(kSecond), Effects{Effect::resume});
+    (void)machine_->on_started(facts());
+    EXPECT_EQ(machine_->route(), Route::local);
+    EXPECT_TRUE(machine_->confirms({node(1).uid, 7}, facts_.assignment));
+
+    facts_.is_held_up = false;
+    EXPECT_EQ(after(kSecond), Effects{});
+    EXPECT_FALSE(machine_->confirms({node(1).uid, 7}, facts_.assignment));
+    EXPECT_EQ(after(Machine::kInFlight), Effects{Effect::stop});
+}
+
+TEST_F(ProxyMachineTest, PartitionThatIsAlwaysHeldUpIsInterruptedWithinTwoGracePeriods) {
+    begin_to_stop();
+    facts_.is_held_up = true;
+    ASSERT_EQ(after(kSecond), Effects{Effect::resume});
+    (void)machine_->on_started(facts());
+    Effects all;
+    while (facts_.now < 2 * facts_.grace_period) {
+        std::ranges::copy(after(100 * kMillisecond), std::back_inserter(all));
+    }
+    EXPECT_EQ(all, (Effects{Effect::stop, Effect::report_slow, Effect::interrupt}));
+}
+
+TEST_F(ProxyMachineTest, ActorOfAnEarlierTermIsAbortedEvenIfItsNodeIsTheOwnerAgain) {
+    start();
+    facts_.is_void = true;
+    EXPECT_EQ(after(), Effects{Effect::abort});
+    facts_.has_stragglers = true;
+    EXPECT_EQ(after(kSecond), Effects{});
+    EXPECT_EQ(machine_->route(), Route::wait);
+}
+
 TEST_F(ProxyMachineTest, OwnerTriesToAcquireAfterItsWaitUntilItSucceeds) {
     assign(1);
     facts_.assignment.wait = 3 * kSecond;

@@ -41,7 +41,7 @@ TEST(ShutdownPhases, StandardPhasesHaveOrderAndTimeouts) {
                                          {"before-cluster-shutdown", 5 * kSecond},
                                          {"partitions-shutdown", 10 * kSecond},
                                          {"cluster-leave", 5 * kSecond, true, true, 1 * kSecond},
-                                         {"cluster-exiting", 10 * kSecond, true, true, 3 * kSecond},
+                                         {"cluster-exiting", 10 * kSecond, true, true, 3 * kSecond, false, true},
                                          {"calls-done", 30 * kSecond},
                                          {"cluster-exiting-done", 5 * kSecond, true, true, 1 * kSecond},
                                          {"cluster-shutdown", 5 * kSecond, true, true, 1 * kSecond},

@@ -249,7 +249,7 @@ TEST_F(Incident, ASecondClusterIsNamedByTheStoreAndByItsPackets) {
 TEST_F(Incident, AMemberReportsTheTimeoutsOfANodeOutsideItsCluster) {
     start(1);
     run(20);
-    settings.erase("cluster.url");
+    settings["cluster.url"] = "memory";
     start(2);
     run(5, [&] { ask(2, system(1).address().text() + "/user/mute"); });
     nodes.erase(2);

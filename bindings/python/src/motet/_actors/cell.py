@@ -135,7 +135,7 @@ class Cell(_native.CellBase):
     def cancel(self) -> None:
         """Cancels the waiting handler, because another node may have taken over the work of this actor."""
         if waiting := self.scheduler.waiting.get(self):
-            reason = "this node has lost its quorum lease while the message was handled"
+            reason = "its node has lost the quorum lease, or the handler has outlasted the grace period of a move"
             if (step := waiting[2]._step) is not None:
                 step.drop(reason)
             # A task that is cancelled before it has started would never complete the actor.

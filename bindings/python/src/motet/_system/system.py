@@ -90,6 +90,8 @@ class System(Hosting):
         The settings come from these sources; later ones override earlier ones: the defaults, the TOML file, the
         environment variables MOTET_*, and `settings`. docs/configuration.md lists all keys.
 
+        environment: makes an unknown variable MOTET_* an error instead of a warning.
+
         log: writes the log lines. None: the logger "motet". If it has no handlers, the lines go to standard error.
 
         trace_bridge: shares the current span and baggage with a tracing library: `motet.opentelemetry.Bridge()`.

@@ -132,8 +132,10 @@ public final class Cluster {
 
     /** Calls a function once when this node receives a certain event about itself. */
     private void whenTold(Class<? extends ClusterEvent> wanted, Runnable call) {
-        long uid = system.uid();
+        long first = system.uid();
         Props listener = Props.of(() -> new Actor() {
+            private long uid = first;
+
             @Override
             public void preStart(Context context) {
                 subscribe(context.self(), InitialState.AS_EVENTS);
@@ -144,6 +146,8 @@ public final class Cluster {
                 Member member = message instanceof MemberUp up
                         ? up.member()
                         : message instanceof MemberRemoved removed ? removed.member() : null;
+                long present = system.uid(); // a node that joins again is a new member
+                uid = present != 0 ? present : uid;
                 if (wanted.isInstance(message) && member.uid() == uid) {
                     context.stop();
                     call.run();

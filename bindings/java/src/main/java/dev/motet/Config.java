@@ -46,7 +46,10 @@ public final class Config implements AutoCloseable {
         return kept();
     }
 
-    /** Reads the environment variables {@code MOTET_*}. MOTET_CLUSTER__SEED_NODES sets "cluster.seed-nodes". */
+    /**
+     * Every system reads the variables {@code MOTET_*}, but lets {@code set} win, and only warns about an unknown one.
+     * This reads them now, so that they replace what is set so far, and an unknown one is an error.
+     */
     public Config loadEnvironment() {
         Motet.config_load_environment(handle());
         return kept();

@@ -1,0 +1,61 @@
+#include "core/cluster/driver/default_cluster.h"
+
+namespace motet {
+
+static bool stays_alone(const Membership &machine) {
+    const Member *own = machine.state().own();
+    return !machine.ended() && machine.state().members().size() <= 1 && (!own || own->status < MemberStatus::leaving);
+}
+
+void DefaultCluster::found(Membership &machine, Now now) {
+    if (choice_ == Choice::none && machine.join(now, {machine.self().address}).ok()) {  // it fails with a table
+        choice_ = Choice::own;
+    }
+    is_host_ = is_host_ || choice_ == Choice::own || choice_ == Choice::store;
+}
+
+bool DefaultCluster::may_join_store(const Membership &machine) const {
+    return of_store_ && (choice_ == Choice::none || choice_ == Choice::own) && stays_alone(machine);
+}
+
+void DefaultCluster::join_store(Membership &machine) {
+    if (may_join_store(machine)) {
+        choice_ = Choice::store;
+        machine.succession().change_settings(*of_store_);
+    }
+}
+
+std::optional<Status> DefaultCluster::before_join(Membership &machine, const std::vector<Address> &seeds) {
+    const Address &self = machine.self().address;
+    if (machine.ended()) {
+        return std::nullopt;
+    }
+    if (is_host_ && seeds != std::vector{self}) {
+        return Status(Code::INVALID_STATE, "this node has started a cluster of its own to host entities; "
+                                           "join before you host them, or set cluster.url");
+    }
+    if (is_host_ && choice_ != Choice::store) {
+        on_joined();
+        return Status();
+    }
+    if (choice_ == Choice::store && check_seeds(seeds, self).ok()) {
+        machine.succession().change_settings(own_);
+    }
+    return std::nullopt;
+}
+
+bool DefaultCluster::yields_to(Membership &machine, Bytes bytes) {
+    if (choice_ != Choice::store || !is_host_ || !stays_alone(machine)) {
+        return false;
+    }
+    const Result<Packet> packet = decode(bytes);
+    const Hello *hello = packet.ok() ? std::get_if<Hello>(&packet.value().body) : nullptr;
+    if (!hello || hello->system != machine.self().address.system) {
+        return false;
+    }
+    machine.succession().change_settings(own_);
+    on_joined();
+    return true;
+}
+
+}  // namespace motet
