@@ -109,7 +109,7 @@ async def connection(system, socket):
 
 
 async def main(port):
-    async with motet.System(environment=True) as system:
+    async with motet.System() as system:
         system.host("rooms", motet.durable(chat_room), passivate_after=60)
         handler = functools.partial(connection, system)
         async with serve(handler, "127.0.0.1", port, max_size=2048) as server:

@@ -24,7 +24,7 @@ public class Words {
     }
 
     public static void main(String[] arguments) {
-        Config config = new Config().loadEnvironment().register(Add.class, Get.class, Total.class, Count.class);
+        Config config = new Config().register(Add.class, Get.class, Total.class, Count.class);
         try (var system = ActorSystem.start(config)) {
             system.host("words", Props.durable(Props.of(() -> Words::word), Durable.of()));
             system.waitClosed();

@@ -56,6 +56,6 @@ class Paragraph(motet.Actor):
 
 
 if __name__ == "__main__":
-    with motet.System(environment=True) as system:
+    with motet.System() as system:
         system.host("paragraphs", motet.durable(Paragraph), passivate_after=60)
         asyncio.run(system.run_until_terminated())

@@ -42,7 +42,6 @@ static void send_paragraph(motet_system_t *system, long number, const char *text
 int main(void) {
     motet_config_t *config = motet_config_new();
     motet_system_t *system = NULL;
-    check(motet_config_load_environment(config));
     check(motet_system_start(config, &system));
     motet_config_free(config);
 

@@ -32,7 +32,7 @@ void get(motet::Context &context, const Get &) {
 }
 
 int main() {
-    motet::System system(motet::Config().load_environment());
+    motet::System system;
     system.host("words", motet::durable(motet::actor(add, get)));
     system.wait_closed();
 }

@@ -35,7 +35,7 @@ func main() {
 	motet.Register[Get]("demo.Get")
 	motet.Register[Total]("demo.Total")
 	motet.Register[Count]("demo.Count")
-	system, err := motet.Start(context.Background(), motet.Config{Environment: true})
+	system, err := motet.Start(context.Background(), motet.Config{})
 	check(err)
 	_, err = system.Host("words", motet.Durable(motet.Func(word), motet.DurableOptions{}), motet.EntityOptions{})
 	check(err)

@@ -102,7 +102,7 @@ func main() {
 	motet.Register[History]("chat.History")
 	motet.Register[Generate]("chat.Generate")
 	motet.Register[Token]("chat.Token")
-	system, err := motet.Start(context.Background(), motet.Config{Environment: true})
+	system, err := motet.Start(context.Background(), motet.Config{})
 	check(err)
 
 	worker := motet.WorkerProcess(motet.Props{Type: "chat.Model"}, []string{"python3", "model.py"}, motet.WorkerProcessOptions{

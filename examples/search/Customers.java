@@ -110,7 +110,6 @@ public class Customers implements Actor {
 
     public static void main(String[] arguments) {
         ActorSystem system = ActorSystem.start(new Config()
-                .loadEnvironment()
                 .register(Account.class, Upload.class, GetBill.class, Query.class, Read.class)
                 .register(Find.class, Changed.class, Embed.class));
         if (List.of(arguments).contains("--types")) {

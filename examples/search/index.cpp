@@ -88,7 +88,7 @@ class Index {
 };
 
 int main() try {
-    motet::System system(motet::Config().load_environment().set("shutdown.on-sigterm", "on"));
+    motet::System system(motet::Config().set("shutdown.on-sigterm", "on"));
     system.host("indexes", motet::actor<Index>(system.service("models").ref()), {.passivate_after = 1h});
     system.wait_closed();
 } catch (const std::exception &error) {

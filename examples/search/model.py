@@ -43,7 +43,7 @@ class Model(motet.Actor):
 
 
 async def run_worker(files):
-    async with motet.System(environment=True) as system:
+    async with motet.System() as system:
         system.register_actor("search.Model", motet.Props(Model, *files))
         await system.run_until_terminated()
 
@@ -53,7 +53,7 @@ async def run_pool():
         hf_hub_download("Xenova/all-MiniLM-L6-v2", name)
         for name in ("tokenizer.json", "onnx/model.onnx")
     ]
-    async with motet.System(environment=True) as system:
+    async with motet.System() as system:
         worker = motet.worker_process(
             motet.Props.of_type("search.Model"), [sys.executable, __file__, *files]
         )

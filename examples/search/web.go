@@ -63,7 +63,7 @@ func check(err error) {
 }
 
 func main() {
-	system, err := motet.Start(context.Background(), motet.Config{Environment: true})
+	system, err := motet.Start(context.Background(), motet.Config{})
 	check(err)
 
 	http.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { _, _ = w.Write(page) })

@@ -7,7 +7,7 @@ public class Teller {
     static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     public static void main(String[] arguments) throws InterruptedException {
-        Config config = new Config().loadEnvironment().register(Account.TYPES);
+        Config config = new Config().register(Account.TYPES);
         try (var system = ActorSystem.start(config.set("log.level", "warning"))) {
             ActorRef ada = system.entity("accounts", "ada");
             while (true) {

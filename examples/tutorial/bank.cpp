@@ -1,7 +1,7 @@
 #include "account.hpp"
 
 int main() {
-    motet::System system(motet::Config().load_environment());
+    motet::System system;
     system.host("accounts", motet::durable(account()));
     system.wait_closed();
 }

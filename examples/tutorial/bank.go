@@ -8,7 +8,7 @@ import (
 )
 
 func main() {
-	system := must(motet.Start(context.Background(), motet.Config{Environment: true}))
+	system := must(motet.Start(context.Background(), motet.Config{}))
 	accounts := motet.Durable(motet.Func(account), motet.DurableOptions{})
 	must(system.Host("accounts", accounts, motet.EntityOptions{}))
 	if err := system.WaitClosed(); err != nil {

@@ -6,7 +6,7 @@ import motet
 
 
 async def main():
-    async with motet.System(environment=True) as system:
+    async with motet.System() as system:
         system.host("accounts", motet.durable(account))
         await system.run_until_terminated()
 

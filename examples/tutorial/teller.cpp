@@ -7,7 +7,7 @@
 using namespace std::chrono_literals;
 
 int main() {
-    motet::System system(motet::Config().load_environment().set("log.level", "warning"));
+    motet::System system(motet::Config().set("log.level", "warning"));
     motet::Ref ada = system.entity("accounts", "ada");
     std::random_device random;
     while (true) {

@@ -10,7 +10,7 @@ import (
 )
 
 func main() {
-	config := motet.Config{Environment: true, Settings: map[string]string{"log.level": "warning"}}
+	config := motet.Config{Settings: map[string]string{"log.level": "warning"}}
 	system := must(motet.Start(context.Background(), config))
 	ada := must(system.Entity("accounts", "ada"))
 	for {

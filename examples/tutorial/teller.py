@@ -8,7 +8,7 @@ import motet
 
 
 async def main():
-    async with motet.System({"log.level": "warning"}, environment=True) as system:
+    async with motet.System({"log.level": "warning"}) as system:
         ada = system.entity("accounts", "ada")
         while True:
             receipt = await ada.post_for_reply(Deposit(10), id=str(uuid.uuid4()), timeout=600)

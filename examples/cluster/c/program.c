@@ -19,7 +19,6 @@ void program_check(motet_error_t *error) {
 
 motet_config_t *program_config(int argc, char **argv) {
     motet_config_t *config = motet_config_new();
-    program_check(motet_config_load_environment(config));
     for (int i = 1; i < argc; i++) {
         char *equals = strchr(argv[i], '=');
         if (strncmp(argv[i], "--", 2) != 0 || equals == NULL) {

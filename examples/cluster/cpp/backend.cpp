@@ -81,8 +81,7 @@ class Backend {
 }  // namespace
 
 int main(int argc, char **argv) try {
-    motet::System system(
-        motet::Config().set("shutdown.on-sigterm", "on").load_environment().load_arguments(argc, argv));
+    motet::System system(motet::Config().set("shutdown.on-sigterm", "on").load_arguments(argc, argv));
     system.spawn(motet::actor<Backend>(), "backend");
     system.cluster().wait_up(30s);
     std::cout << "ready " << system.address() << std::endl;

@@ -90,7 +90,7 @@ func run() error {
 	// When this context ends, the system leaves the cluster and closes.
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
 	defer stop()
-	system, err := motet.Start(ctx, motet.Config{Environment: true, Settings: settings})
+	system, err := motet.Start(ctx, motet.Config{Settings: settings})
 	if err != nil {
 		return err
 	}

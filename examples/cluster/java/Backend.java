@@ -51,8 +51,8 @@ public final class Backend implements Actor {
     }
 
     public static void main(String[] arguments) {
-        ActorSystem system = ActorSystem.start(
-                new Config().loadEnvironment().loadArguments(arguments).register(Job.class));
+        ActorSystem system =
+                ActorSystem.start(new Config().loadArguments(arguments).register(Job.class));
         system.spawn(Props.of(Backend::new), "backend");
         system.cluster().waitUp(Duration.ofSeconds(60));
         System.out.println("ready " + system.address());

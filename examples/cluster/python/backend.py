@@ -62,7 +62,7 @@ class Backend(motet.Actor):
 
 
 async def main(arguments: list[str]) -> None:
-    async with motet.System(motet.settings_of(arguments), environment=True) as system:
+    async with motet.System(motet.settings_of(arguments)) as system:
         system.spawn(Backend, "backend")
         system.cluster.on_up(lambda: print(f"ready {system.address}", flush=True))
         await system.run_until_terminated()

@@ -111,7 +111,7 @@ async def running(commands, folder, own_settings):
     # This is the only setting that the programs need to find each other, and to store their state.
     url = os.environ["MOTET_CLUSTER__URL"] = f"sqlite:{folder}/words.db"
     print(f"  cluster.url = {url}")
-    async with motet.System(own_settings, environment=True) as system:
+    async with motet.System(own_settings) as system:
         cluster = Cluster(commands, folder, system)
         try:
             for language in commands:
