@@ -32,6 +32,7 @@ class Cluster:
         self.journal = folder / "journal"
         self.journal.touch()
         self.processes = {}
+        self.read = dict.fromkeys(NODES, 0)  # the length of each log at the last rejoin of its node
 
     def start(self, node):
         settings = {"PYTHONPATH": str(self.build / "python"), "MOTET_CLUSTER__URL": self.url}
@@ -86,6 +87,20 @@ class Cluster:
         self.until("all are members", is_whole)
         self.served("")
 
+    def joined_again(self, node):
+        """Waits until a node that was removed has partitions again, without a restart."""
+
+        def has_partitions():
+            _, was_removed, since = (
+                (self.folder / f"{node}.log").read_text()[self.read[node] :].partition("joins again")
+            )
+            return was_removed and "this node gets" in since
+
+        self.network.heal()
+        self.until("the node has joined again", has_partitions)
+        self.read[node] = len((self.folder / f"{node}.log").read_text())
+        assert node in self.running()
+
     def check_tokens(self):
         last = {}
         for key, _, process, token in self.visits():
@@ -107,9 +122,11 @@ def lose_the_owner(cluster):
         owner = cluster.owner()
         cause(owner)
         cluster.served(fault, NODES - {owner})
-        network.heal()
         cluster.processes[owner].send_signal(signal.SIGCONT)
-        cluster.until("the old owner has ended", lambda owner=owner: owner not in cluster.running())
+        if fault in ("kill", "leave"):
+            cluster.until("the old owner has ended", lambda owner=owner: owner not in cluster.running())
+        else:
+            cluster.joined_again(owner)
         cluster.restore()
 
 
@@ -128,7 +145,7 @@ def break_a_link(cluster):
     left = {node for node in NODES if any(f"@{cluster.network.hosts[node]}:" in row for row in cluster.rows())}
     cluster.served("", left)
     print(f"broken link: {time.monotonic() - began:.1f} s", flush=True)
-    cluster.until("that node has ended", lambda: cluster.running() == left)
+    cluster.joined_again(*NODES - left)
     cluster.restore()
 
 
@@ -162,7 +179,7 @@ def fail_over(cluster, pooler, standby):
     standby.promote()
     cluster.processes[owner].send_signal(signal.SIGCONT)
     cluster.served("promotion of a standby that has lost commits", NODES - {owner})
-    cluster.until("the old owner has ended", lambda: owner not in cluster.running())
+    cluster.joined_again(owner)
     cluster.restore()
 
 
