@@ -64,7 +64,7 @@ class Backend(motet.Actor):
 async def main(arguments: list[str]) -> None:
     async with motet.System(motet.settings_of(arguments)) as system:
         system.spawn(Backend, "backend")
-        system.cluster.on_up(lambda: print(f"ready {system.address}", flush=True))
+        system.cluster.on_up(lambda: print(f"ready {system.address}\n", end="", flush=True))  # in one piece
         await system.run_until_terminated()
 
 
