@@ -162,7 +162,8 @@ class Searcher {
 
     void expand(const SearchWorld &from) {
         step(from, "tick", [](SearchWorld &world) { ++world.tick; });
-        if (search_.fails_over && !from.has_failed_over && !from.standby) {
+        const bool may_copy = search_.longer_lease == 0 || !from.table.rows.empty();  // a cluster runs before it rolls
+        if (search_.fails_over && !from.has_failed_over && !from.standby && may_copy) {
             step(from, "copy", [](SearchWorld &world) { world.standby = world.table; });
         } else if (from.standby) {
             step(from, "failover", [](SearchWorld &world) {

@@ -10,7 +10,8 @@ int main() {
         {.fails_over = true, .longer_lease = 1}, {.fails_over = true, .longer_lease = 2}};
     for (const motet::TableSearch &search : searches) {
         const motet::TableSearch::Outcome outcome = search.run();
-        std::cout << outcome.states << " states, " << outcome.takeovers << " takeovers " << outcome.violation << "\n";
+        std::cout << outcome.states << " states, " << outcome.takeovers << " takeovers " << outcome.violation
+                  << std::endl;
         if (!outcome.violation.empty()) {
             return 1;
         }
