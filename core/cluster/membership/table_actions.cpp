@@ -42,6 +42,7 @@ TableActions::TableActions(LocalNode &node, const OwnEntry &own_entry, Takeover 
       splits_(node) {}
 
 void TableActions::run(Now now) {
+    warn_the_silent(now);
     for (const uint64_t uid : links_.due(now.mono)) {
         send(*rule().content().find(uid), Heartbeat{kLinkPing, node_.self().uid});
     }
@@ -114,7 +115,6 @@ bool TableActions::on_round(Now now, Result<TableContent> result) {
     }
     links_.follow(now.mono, table.rows);
     readmit();
-    warn_the_silent();
     evict_ = splits_.resolve(now, table);
     if (!node_.own()) {
         join(now);
@@ -139,11 +139,11 @@ bool TableActions::may_return() const {
 }
 
 // A node that misses the database lets its handlers run on, because usually all others miss it too. If they do not, it
-// must cancel them before its row is removed.
-void TableActions::warn_the_silent() {
+// must cancel them before its row is removed. An earlier warning would also reach a node whose round has only hung at
+// the end of an outage, for up to one lease.
+void TableActions::warn_the_silent(Now now) {
     for (const MemberRow &row : rule().content().rows) {
-        const bool is_late = 3 * rule().memory().silences.at(row.uid).duration >= 2 * row.wait;
-        if (is_late && !row.evicted && row.uid != node_.self().uid) {
+        if (!row.evicted && row.uid != node_.self().uid && rule().is_nearly_removed(now.mono, row)) {
             send(row, Heartbeat{kRemovalWarning, node_.self().uid});
         }
     }

@@ -53,7 +53,7 @@ class TableActions {
     void join(Now now);
     const MemberRow *find_missing_elder() const;
     void readmit();
-    void warn_the_silent();
+    void warn_the_silent(Now now);
     void give_up(const Address &address, Code code, const std::string &text);
     void remove_members(Now now);
     bool awaits_the_table() const;

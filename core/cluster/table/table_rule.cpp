@@ -33,6 +33,10 @@ Nanos TableRule::plan_round() const {
 // stood still, the others may not have been able to renew either. Counting less is always safe.
 Nanos TableRule::counted(Nanos now) const { return std::min(now - *memory_.answered, memory_.lease / 2); }
 
+bool TableRule::is_nearly_removed(Nanos now, const MemberRow &row) const {
+    return memory_.answered && memory_.silences.at(row.uid).duration + counted(now) >= row.wait - times_.margin;
+}
+
 Nanos TableRule::era_wait() const {
     Nanos longest = times_.wait;
     for (const MemberRow &row : memory_.content.rows) {

@@ -85,6 +85,9 @@ class TableRule {
     uint64_t epoch() const { return memory_.epoch; }
     // Whether a node will never act again, and its last action is over.
     bool is_gone(uint64_t uid) const { return memory_.gone.contains(uid); }
+    // Returns whether only the margin is left of the wait of a row. REQUIRES: it is in content().
+    bool is_nearly_removed(Nanos now, const MemberRow &row) const;
+
     // Whether the row of this node was evicted or removed. Then it is no longer a member.
     bool is_out() const { return memory_.out; }
 

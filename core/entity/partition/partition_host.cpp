@@ -184,7 +184,7 @@ void PartitionHost::await_actors(std::function<void()> done) {
 // Checks again when the quorum lease ends, because it usually was renewed. After its end, checks more
 // often, because a handler can have started at the last moment.
 void PartitionHost::watch_right() {
-    constexpr Nanos kOften = 250 * kMillisecond;
+    constexpr Nanos kOften = 100 * kMillisecond;
     const auto tick = [](RefCounted &object, int64_t, uint64_t) {
         auto &all = static_cast<PartitionHost &>(object);
         const Ptr<Cluster> cluster = all.cluster();
