@@ -64,7 +64,8 @@ class Backend(motet.Actor):
 async def main(arguments: list[str]) -> None:
     async with motet.System(motet.settings_of(arguments)) as system:
         system.spawn(Backend, "backend")
-        system.cluster.on_up(lambda: print(f"ready {system.address}\n", end="", flush=True))  # in one piece
+        ready = f"ready {system.address}\n"  # in one piece, so that no line of the log splits it
+        system.cluster.on_up(lambda: print(ready, end="", flush=True))
         await system.run_until_terminated()
 
 
