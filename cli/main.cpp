@@ -150,7 +150,8 @@ void add_state(CLI::App &program, StateOptions &state, ControlOptions &options) 
     add_option(move, "TARGET", "", state.target, "the new path, or one below /archive")->required();
     move->add_flag("--skip-existing", state.skips_existing, "leave the keys that have a state under both paths");
     CLI::App *backup = add("backup", "copy a store of SQLite");
-    for (CLI::App *command : {move, backup}) {
+    CLI::App *fork = add("fork", "make a copy a store of its own, and pause its posts and reminders; with --store");
+    for (CLI::App *command : {move, backup, fork}) {
         command->preparse_callback([&options](size_t) { options.timeout = 3600; });
         command->get_option("--timeout")->description("how long to wait for the answer; default: 3600");
     }

@@ -23,7 +23,7 @@ std::string key_of_digits(const std::string &digits) {
 
 // The store takes a node for running until 12 s after its last heartbeat. An operator who has just stopped the nodes
 // should not have to know that, so a refusal counts only when it has lasted longer.
-ExitCode move_when_unhosted(const std::string &command, const ControlOptions &options) {
+ExitCode run_when_unused(const std::string &command, const ControlOptions &options) {
     const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(std::min(options.timeout, 13));
     for (bool is_first = true;; is_first = false) {
         Reply reply;
@@ -32,7 +32,7 @@ ExitCode move_when_unhosted(const std::string &command, const ControlOptions &op
             return print_reply(error, reply, options.json);
         }
         if (is_first && !options.json) {
-            std::cerr << "motet: waiting to see whether a node still hosts this path\n";
+            std::cerr << "motet: waiting to see whether a node still runs there\n";
         }
         std::this_thread::sleep_for(std::chrono::milliseconds(500));
     }
@@ -51,8 +51,8 @@ ExitCode control_state(const std::string &verb, const StateOptions &state, Contr
         command_argument("key", state.hex ? key_of_digits(state.key) : state.key) + command_argument("id", state.id) +
         command_argument("file", file) + command_argument("system", state.system) + (state.values ? " values=on" : "") +
         command_argument("to", state.target) + (state.skips_existing ? " skip-existing=on" : "");
-    if (verb == "move") {
-        return move_when_unhosted(command, options);
+    if (verb == "move" || verb == "fork") {
+        return run_when_unused(command, options);
     }
     const bool has_pages =
         verb == "list" || verb == "export" || verb == "messages" || verb == "parked" || verb == "paths";

@@ -158,7 +158,7 @@ func TestOrderByKeyHoldsWhileEntitiesPassivate(t *testing.T) {
 			return nil
 		}}
 	}}
-	entities := hostEntities(t, system, "steps", props, EntityOptions{Partitions: 2, PassivateAfter: 2 * time.Millisecond})
+	entities := hostEntities(t, system, "steps", props, EntityOptions{Partitions: 2, PassivateAfter: Ptr(2 * time.Millisecond)})
 	var group sync.WaitGroup
 	for i := 0; i < senders; i++ {
 		group.Add(1)
@@ -256,7 +256,7 @@ func TestEndingEntityPassesItsDirectMessagesOn(t *testing.T) {
 			}
 		})
 	}}
-	options := EntityOptions{Partitions: 1, PassivateAfter: 10 * time.Millisecond}
+	options := EntityOptions{Partitions: 1, PassivateAfter: Ptr(10 * time.Millisecond)}
 	target := hostEntities(t, system, "ending", Props{New: func() Actor { return entity }}, options)("7")
 	targets <- target
 	tell(t, ctx, target, text{"7"})

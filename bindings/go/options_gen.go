@@ -72,8 +72,8 @@ func (v AllocationStrategy) String() string {
 // EntityOptions are the options of Host. A field with the zero value leaves its property unchanged.
 type EntityOptions struct {
 	// PassivateAfter: an entity stops when it has handled no message for this time, apart from its timers and
-	// reminders. 0s: never. Default: 0s.
-	PassivateAfter time.Duration
+	// reminders. 0s: never. Without it, durable entities stop after 15 minutes, and others never.
+	PassivateAfter *time.Duration
 	// OpenToClients: whether the clients of the cluster may send to the entities, with any key. Default: off.
 	OpenToClients bool
 	// Partitions: the keys are divided into this number of partitions, which move between members as a whole. It must

@@ -31,6 +31,8 @@ bool has_generated_part(const Cell &parent, const ActorName &name) {
     return name.is_generated();
 }
 
+constexpr Nanos kNotSet = -1;
+
 class DistributionStrategy final : public SpawnStrategy {
   public:
     static DistributionStrategy &of(Props &props) {
@@ -44,7 +46,7 @@ class DistributionStrategy final : public SpawnStrategy {
     std::string singleton_role;
     PartitionSettings partitions;
     bool hosts = false;
-    PartitionSettings entities{.count = 256, .entities = true};
+    PartitionSettings entities{.count = 256, .entities = true, .passivate_after = kNotSet};
 
   private:
     PartitionSettings chosen() const {
@@ -101,6 +103,9 @@ Result<Ptr<Cell>> DistributionStrategy::spawn(Cell &parent, const Props &props, 
         return Status(wrong.code(), actor + wrong.message());
     }
     PartitionSettings settings = chosen();
+    if (settings.passivate_after == kNotSet) {  // only a durable entity loses nothing by it
+        settings.passivate_after = durable::find_durability(props) ? 15 * 60 * kSecond : 0;
+    }
     settings.sends_only = !has_behavior(props);
     settings.can_run = !settings.sends_only && has_role(parent.system());
     if (const durable::Durability *durability = durable::find_durability(props)) {

@@ -3,23 +3,20 @@
 #include "core/base/text.h"
 #include "core/base/version.h"
 #include "core/store/postgres/postgres_connection.h"
+#include "core/store/rules.h"
 #include "core/store/sqlite/sqlite_file.h"
 
 namespace motet::store {
 
 namespace {
 
-// The advisory lock is the one that each write to the store shares. ALTER TABLE waits behind a dump, and all statements
+// The first lock is the one that each write to the store shares. ALTER TABLE waits behind a dump, and all statements
 // of the running nodes would queue behind it, including the renewals of their leases. So a migration gives up quickly,
 // and its node tries again. It is one message, so the server never holds these locks while it waits for the node.
 constexpr const char *kPgBeforeMigrations = R"(
 BEGIN ISOLATION LEVEL READ COMMITTED;
 SET LOCAL synchronous_commit = on;
 SET LOCAL lock_timeout = '10s';
-DO $migration$
-BEGIN
-PERFORM pg_advisory_xact_lock(x'4d6f746574'::bigint);
-SET LOCAL lock_timeout = '200ms';
 )";
 
 struct StoredFormat {
@@ -115,6 +112,34 @@ std::string postgres_migrations(const Formats &formats) {
     return sql + "END;\n";
 }
 
+// Only a node that has used the tables can know that they were dropped. It leaves an empty schema as a mark for the
+// nodes that start later, which would take the database for a new one. The mark does not hinder pg_restore. A user who
+// may not create it could not create the schema of the tables either.
+Status create_if_missing(PostgresConnection &connection, const std::string &table, const std::string &script,
+                         bool has_existed) {
+    bool exists = false, is_marked = false;
+    Status status =
+        connection.run("SELECT EXISTS (SELECT FROM pg_tables WHERE schemaname = 'motet' AND tablename = $1),"
+                       "EXISTS (SELECT FROM pg_namespace WHERE nspname = 'motet_erased')",
+                       {table}, [&](const PgRow &row) {
+                           exists = row.number(0) != 0;
+                           is_marked = row.number(1) != 0;
+                       });
+    if (status.ok() && (exists ? is_marked : has_existed && !is_marked)) {
+        status = connection.run_script(std::string("DO $$ BEGIN ") + (exists ? "DROP" : "CREATE") +
+                                       " SCHEMA motet_erased; EXCEPTION WHEN OTHERS THEN END $$");
+    }
+    if (!status.ok() || exists) {
+        return status;
+    }
+    if (has_existed || is_marked) {
+        return {Code::IO,
+                store_is_erased().message() +
+                    ". To begin with an empty store instead, stop all nodes and run DROP SCHEMA motet_erased"};
+    }
+    return script.empty() ? store_is_empty() : connection.run_script(script);
+}
+
 Status migrate(SqliteFile &file, const Formats &formats, Opener opener) {
     const auto read = [&](StoredFormat &stored) {
         stored = sqlite_format(file, formats);
@@ -146,7 +171,9 @@ Status migrate(PostgresConnection &connection, const Formats &formats, Opener op
         });
     };
     return migrate_with(formats, opener, read, [&] {
-        return connection.run_script(kPgBeforeMigrations + postgres_migrations(formats) + "END $migration$;\nCOMMIT;");
+        return connection.run_script(kPgBeforeMigrations + ("LOCK " + formats.lock) +
+                                     " IN EXCLUSIVE MODE; SET LOCAL lock_timeout = '200ms';\nDO $migration$ BEGIN\n" +
+                                     postgres_migrations(formats) + "END $migration$;\nCOMMIT;");
     });
 }
 

@@ -23,6 +23,7 @@ struct Migration {
 struct Formats {
     std::string subject;                // for errors, such as "the store"
     std::string table;                  // has a row for each migration that was applied; the first one creates it
+    std::string lock = {};              // in PostgreSQL, the table that a migration locks first
     int64_t first = 1;                  // each migration adds 1
     int64_t for_visitors = first;       // the oldest format on which the statements of a visitor work
     std::vector<Migration> migrations;  // a released one never changes
@@ -38,6 +39,12 @@ enum class Opener { node, visitor };
 // INCOMPATIBLE if the tables are too new, or if the release that has last migrated them could no longer use them.
 Status migrate(SqliteFile &file, const Formats &formats, Opener opener);
 Status migrate(PostgresConnection &connection, const Formats &formats, Opener opener);
+
+// Runs a script that creates the tables, unless they exist. table: one of them, without its schema. script: empty if
+// the caller may not create them. has_existed: the caller has used them. Errors: those of the database; NOT_FOUND; IO
+// if they were erased while this or another node used them.
+Status create_if_missing(PostgresConnection &connection, const std::string &table, const std::string &script,
+                         bool has_existed);
 
 // These are for the transaction that creates the tables. The second one returns a block of PL/pgSQL.
 void apply_migrations(SqliteFile &file, const Formats &formats);

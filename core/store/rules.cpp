@@ -15,6 +15,12 @@ int64_t purge_limit(const Batch &batch) {
     return added == 0 ? 0 : 2 * added + 100;
 }
 
+std::string end_of_prefix(std::string prefix) {
+    prefix.erase(prefix.find_last_not_of('\xff') + 1);
+    prefix.back() = static_cast<char>(static_cast<uint8_t>(prefix.back()) + 1);
+    return prefix;
+}
+
 std::string store_id_of(uint64_t random) {
     char digits[17];
     std::snprintf(digits, sizeof digits, "%016" PRIx64, random);

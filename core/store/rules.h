@@ -15,11 +15,24 @@
 
 namespace motet::store {
 
-constexpr int64_t kFirstStoreFormat = 2;  // in which a store is created; migrations.h has the later ones
+constexpr int64_t kFirstStoreFormat = 4;  // in which a store is created; migrations.h has the later ones
 
 constexpr int32_t kMaxOfBacklog = 256;  // a read returns at most this many posts of one backlog, and as many reminders
 constexpr int64_t kRowSize = 256;       // what a message costs beside its data, roughly
 constexpr int64_t kSurveyCostOfBacklog = 10;  // in rows of a plain count
+
+constexpr Millis kUploadLife = 60'000;  // after which a store may delete an upload that no commit has used
+constexpr const char *kPausedByFork = "it was paused by `motet state fork`";
+
+// PostgreSQL keeps only this many bytes of a key or id as they are.
+constexpr size_t kPlainKeySize = 512;
+
+inline uint32_t hash_of_id(std::string_view once) {
+    return static_cast<uint32_t>(stable_hash(once.substr(0, kPlainKeySize)));
+}
+
+// Returns the first text after all that begin with a prefix. REQUIRES: not all of its bytes are 0xff.
+std::string end_of_prefix(std::string prefix);
 
 // The size of a message for all limits. A row keeps the size with which it was inserted.
 inline int64_t row_size(const Message &message) { return kRowSize + std::ssize(message.data); }

@@ -28,10 +28,21 @@ constexpr Millis kParked = INT64_MAX;
 struct Claim {
     std::string path;  // of the spawn, such as "/user/accounts"
     int32_t partition = 0;
-    int32_t count = 1;    // of the partitions of the path
-    int64_t owner = 0;    // see make_owner(). 0: an operator has revoked the claim, or there is none
-    int64_t version = 0;  // each commit adds 1
-    std::string node;     // the instance that has claimed it
+    int32_t count = 1;  // of the partitions of the path
+    int64_t owner = 0;  // see make_owner(). 0: an operator has revoked the claim, or there is none
+    std::string node;   // the instance that has claimed it
+};
+
+// The last commit that a writer knows to be stored. A request that presents it counts only if the store has the same
+// number. So a repeated commit is refused, and no answer comes from a copy of the store that lacks a commit.
+struct LastCommit {
+    int64_t writer = 0;  // random. 0: the request does not depend on earlier commits
+    int64_t number = 0;  // each commit adds 1
+};
+
+struct Checked {
+    std::vector<Claim> claims;
+    int64_t number = -1;  // of the writer's last commit. -1: the store does not know the writer
 };
 
 // The upper half of an owner names its cluster, and the rest is random. cluster: below 2^31; 0 for a plain actor.
@@ -86,6 +97,7 @@ struct MessageId {
 struct Save {
     ActorId actor;
     std::shared_ptr<const State> state;  // nullptr deletes it
+    int64_t upload = 0;                  // unless 0, the store already has its data; see Store::upload()
 };
 
 // Replaces these fields of a message.
@@ -143,10 +155,23 @@ struct Receipt {
 };
 
 struct Recall {
-    std::vector<Claim> claims;                             // as in Load
-    std::vector<std::pair<std::string, std::string>> ids;  // the path, and the value of Post::once
+    static constexpr int32_t kMaxListed = 1024;
+    struct Id {
+        std::string path;
+        std::string once;
+        int32_t prefix = 0;  // unless 0, the store also lists the ids that begin with as many bytes of this one
+    };
+    std::vector<Claim> claims;  // as in Load
+    std::vector<Id> ids;
     Millis now = 0;
-    int64_t most_bytes = 4 << 20;  // no further receipt is added when the data of all has reached this size
+    int64_t most_bytes = 4 << 20;  // no further id is answered when the data of all has reached this size
+    LastCommit last = {};
+};
+
+struct Recalled {
+    std::optional<Receipt> receipt = {};  // without its path and id; none if the id is unknown, or has expired
+    // hash_of_id() of the ids with the prefix, perhaps also of expired ones; none if there are more than kMaxListed.
+    std::optional<std::vector<uint32_t>> listed = {};
 };
 
 struct Reminder {
@@ -163,7 +188,7 @@ struct Reminder {
 
 // One transaction, in the order of these fields. A row that is missing is not an error.
 struct Batch {
-    std::vector<Claim> claims;  // sorted by path and partition, with their present versions
+    std::vector<Claim> claims;  // sorted by path and partition
     std::vector<Save> saves;    // each actor at most once
     std::vector<MessageId> handled;
     std::vector<Attempt> attempts;
@@ -174,12 +199,14 @@ struct Batch {
     std::vector<Gather> gathers;
     Millis now = 0;     // the store may forget what has expired before
     int64_t nonce = 0;  // random, and new for each request
+    LastCommit last = {};
 };
 
 struct Load {
-    std::vector<Claim> claims;  // of the partitions of these actors, with their present versions
+    std::vector<Claim> claims;  // of the partitions of these actors
     std::vector<ActorId> actors;
     int64_t most_bytes = 1;  // no further state is added when the data of all has reached this size
+    LastCommit last = {};
 };
 
 struct Read {
@@ -195,6 +222,7 @@ struct Read {
     std::vector<Partition> partitions;
     Millis now = 0;
     int64_t most_bytes = 0;  // it stops when the size of all messages has reached this. Those of backlogs count apart
+    LastCommit last = {};
 };
 
 // The result for one partition of a Read.
@@ -204,7 +232,7 @@ struct Due {
         int64_t id = 0;
         int64_t size = 0;
     };
-    bool is_claimed = false;  // the claim still has this owner and version. Otherwise all else is empty
+    bool is_claimed = false;  // the owner and the last commit are those of the request. Otherwise all else is empty
 
     // The first due reminders by due and id, then the first posts by id; first those outside of backlogs, and then
     // those of each backlog that is due. Of a backlog, none follows a message that has failed or has starts.
@@ -314,6 +342,12 @@ struct Moved {
     int64_t messages = 0;
 };
 
+// Nothing has changed if there is a host.
+struct Fork {
+    std::string host;    // a node that still uses the store
+    int64_t paused = 0;  // messages
+};
+
 // Each call is one request, and blocks. One thread makes all calls, except interrupt(). After an error, the next call
 // is open(). An error leaves open whether a write has happened, or still will. Its text says why, and has no password.
 class Store {
@@ -328,32 +362,43 @@ class Store {
     // and neither creates nor migrates.
     virtual Result<std::string> open(const std::string &system) = 0;
 
-    // Writes owner and node of each claim, which are sorted, and sets its version to the stored one. Messages and
-    // backlogs that are due kAtClaim become kOverdue. Another count ends all earlier claims and backlogs of the path,
-    // and moves its messages.
-    virtual Status claim(std::span<Claim> claims) = 0;
+    // Writes owner and node of each claim, which are sorted. Messages and backlogs that are due kAtClaim become
+    // kOverdue. Another count ends all earlier claims and backlogs of the path, and moves its messages.
+    // new_writer: unless 0, the store gets this writer, with the number 0. No other request may bring the same one.
+    virtual Status claim(std::span<const Claim> claims, int64_t new_writer) = 0;
 
     // Returns these claims as they are stored, after each commit that had locked them has ended and is durable.
-    virtual Result<std::vector<Claim>> check(std::span<const Claim> claims) = 0;
+    virtual Result<Checked> check(std::span<const Claim> claims, int64_t writer) = 0;
 
-    // Returns the states of the first actors, at least one; nullptr for an actor that has none. Returns nothing if a
-    // claim has another owner or version. It reads claims and states in one snapshot, so the states are current.
+    // Returns the states of the first actors, at least one; nullptr for an actor that has none. Returns nothing if an
+    // owner or the last commit differs. It reads these and the states in one snapshot, so the states are current.
     virtual Result<std::vector<std::shared_ptr<const State>>> load(const Load &load) = 0;
+
+    // Lets a node that has nothing to do leave out its reads. Returns 0 if any message may be due, or the last commit
+    // differs. Otherwise it returns a number that changes with each claim, and with each change by an operator.
+    virtual Result<int64_t> revision_if_idle(LastCommit, Millis) { return int64_t{0}; }
 
     // Returns the due messages of each partition. It fills them in their order.
     virtual Result<std::vector<Due>> read(const Read &read) = 0;
 
-    // Returns true when the batch is durable. Returns false, and changes nothing, if a claim has another owner or
-    // version. has_repeats: is set if a post was left out because of its `once`.
+    // Returns true when the batch is durable. Returns false, and changes nothing, if an owner or the last commit
+    // differs. has_repeats: is set if a post was left out because of its `once`.
     virtual Result<bool> commit(const Batch &batch, bool &has_repeats) = 0;
     Result<bool> commit(const Batch &batch) {
         bool ignored = false;
         return commit(batch, ignored);
     }
 
-    // Returns the receipts of the first ids, at least one, without their paths and ids. An id has none if it is
-    // unknown, or has expired. Like load(), it returns nothing if a claim has another owner or version.
-    virtual Result<std::vector<std::optional<Receipt>>> recall(const Recall &recall) = 0;
+    // Answers the first ids, at least one. Like load(), it returns nothing if an owner or the last commit differs.
+    virtual Result<std::vector<Recalled>> recall(const Recall &recall) = 0;
+
+    // Returns a further connection for upload(), which is not open yet; nullptr if the store writes one thing at a
+    // time. Any thread can call it.
+    virtual std::unique_ptr<Store> connect_again() const { return nullptr; }
+
+    // Sends the data of large states ahead, under the random numbers in Save::upload. That changes no state. A commit
+    // fails with an error if an upload is gone, as it is after kUploadLife or a failover.
+    virtual Status upload(std::span<const Save>) { return Status(Code::INVALID); }
 
     // Returns states by path and key.
     virtual Result<std::vector<StoredState>> list_states(const StateQuery &query) = 0;
@@ -369,7 +414,7 @@ class Store {
     virtual Result<std::vector<StoredMessage>> list_messages(const MessageQuery &query) = 0;
 
     // Makes the selected messages due if they are parked. Each keeps its id, and loses its attempts and its error. A
-    // reminder becomes kOverdue. Returns their number.
+    // reminder becomes kOverdue, unless fork() has parked it. Returns their number.
     virtual Result<int64_t> retry(const Selection &selection) = 0;
 
     // Deletes the selected messages, and returns their number. One that is not parked can be in the memory of its
@@ -385,6 +430,9 @@ class Store {
     // Notes that a node runs, and forgets the nodes whose heartbeats have expired. It need not be durable.
     virtual Status heartbeat(const Heartbeat &heartbeat) = 0;
 
+    // Returns whether the heartbeat of a node lasts.
+    virtual Result<bool> has_node(const std::string &node, Millis now) = 0;
+
     // Returns the paths that have states or messages and were ever claimed, in their order. The number of their states
     // and messages does not add to its cost.
     virtual Result<std::vector<StoredPath>> list_paths(const PathQuery &query) = 0;
@@ -396,6 +444,10 @@ class Store {
     // paths in the same transaction. It never replaces a state. Of two reminders with one name, that of Move::to
     // remains.
     virtual Result<Moved> move_path(const Move &move) = 0;
+
+    // Gives a copy of a store another id, unless a node uses it. It forgets the claims and members of the original, and
+    // parks all messages, which retry() makes due at their former times.
+    virtual Result<Fork> fork(Millis now) = 0;
 
     // Makes the running call and all later ones fail soon. Any thread can call it.
     virtual void interrupt() {}

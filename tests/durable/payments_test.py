@@ -21,7 +21,6 @@ import itertools
 import os
 import pathlib
 import random
-import re
 import signal
 import subprocess
 import sys
@@ -35,7 +34,7 @@ sys.path[1:1] = str(BUILD / "python"), str(PROGRAMS / "python")
 
 import msgpack  # noqa: E402
 from accounts import Account, Chore, Credit, Pay, Read  # noqa: E402
-from postgres import PgBouncer, Pgpool, Postgres, state_and_parent, url_of  # noqa: E402
+from postgres import PgBouncer, Pgpool, Postgres, change_routine, remove_fence, state_and_parent, url_of  # noqa: E402
 
 import motet  # noqa: E402
 from motet.testkit import ProcessKit  # noqa: E402
@@ -474,20 +473,15 @@ class Checker:
             f"Requests were repeated after {dict(payments.errors)}",
         )
 
-    def change_commit(self, pattern, replacement):
-        changed, count = re.subn(
-            pattern, replacement, self.database.sql("SELECT pg_get_functiondef('motet.commit'::regproc)")
-        )
-        assert count == 1, f"the procedure motet.commit has {count} matches of {pattern}"
-        self.database.sql(changed)
-
     async def ignore_claims(self):
-        """A commit arrives once more, after a later one. Only the check of its claim keeps it from counting."""
+        """A commit arrives once more, after a later one. Only the fence keeps it from counting."""
         database = self.database
-        count = int(database.sql("SELECT pronargs FROM pg_proc WHERE oid = 'motet.commit'::regproc"))
+        count = int(database.sql("SELECT pronargs - 1 FROM pg_proc WHERE oid = 'motet.commit'::regproc"))
         arguments = ", ".join(f"quote_nullable(${number + 1})" for number in range(count))
         database.sql("CREATE TABLE public.commits (id serial, arguments text)")
-        self.change_commit(
+        change_routine(
+            database,
+            "motet.commit",
             r"(?=COMMIT;\s*END \$)",
             f"INSERT INTO public.commits (arguments) SELECT concat_ws(', ', {arguments}) "
             "WHERE cardinality(saves) > 0 AND cardinality(posts) > 0; ",
@@ -498,14 +492,15 @@ class Checker:
         first = database.sql("SELECT arguments FROM public.commits ORDER BY id LIMIT 1")
 
         database.sql(
-            f"DO $$ DECLARE repeats bool; BEGIN CALL motet.commit({first}, repeats); "
+            "DO $$ DECLARE p bigint; r bool; e text; l bigint; x xid8; "
+            f"BEGIN CALL motet.commit({first}, p, r, e, l, x); "
             "RAISE 'the late commit was stored'; EXCEPTION WHEN SQLSTATE 'MT001' THEN END $$"
         )
         broken = self.payments.violations(await self.stored_states())
         assert not broken, broken
 
-        self.change_commit(r"RAISE [^;]* 'MT001';", "NULL;")
-        database.sql(f"CALL motet.commit({first}, NULL)")
+        remove_fence(database)
+        database.sql(f"CALL motet.commit({first}, NULL, NULL, NULL, NULL, NULL)")
         broken = self.payments.violations(await self.stored_states())
         first, second = (pay.number for pay in self.payments.sent[-2:])
         assert broken == {"sum": [12], "balance": [0, 1], "lost": [(0, -second)], "doubled": [(1, first)]}, broken

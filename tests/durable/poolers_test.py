@@ -89,7 +89,7 @@ class PoolersTest(unittest.IsolatedAsyncioTestCase):
         self.standby.catch_up(self.primary)
         self.standby.lag()
         await self.deposit()
-        versions = "SELECT max(version) FROM motet.claims"
+        versions = "SELECT max(number) FROM motet.commits"
         self.assertLess(int(self.primary.sql(versions, through=pooler)), int(self.primary.sql(versions)))
         self.assertEqual(self.metric("motet_store_errors_total") + self.metric("motet_store_claims_lost_total"), 0)
         self.fail_primary()

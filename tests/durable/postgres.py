@@ -13,6 +13,7 @@ import os
 import pathlib
 import pwd
 import random
+import re
 import secrets
 import shutil
 import signal
@@ -226,6 +227,19 @@ def url_of(*hosts):
     return hosts[0].url.replace(
         f"@{hosts[0].host}:{hosts[0].port}", "@" + ",".join(f"{h.host}:{h.port}" for h in hosts)
     )
+
+
+def change_routine(server, name, pattern, replacement):
+    """Edits a function or procedure of the store. The pattern must match once, so a change of the SQL is noticed."""
+    changed, count = re.subn(pattern, replacement, server.sql(f"SELECT pg_get_functiondef('{name}'::regproc)"))
+    assert count == 1, f"{name} has {count} matches of {pattern}"
+    server.sql(changed)
+
+
+def remove_fence(server):
+    """Makes the store accept repeated commits, and those of a node that has lost its claim."""
+    for refusal in "a claim", "the last commit":
+        change_routine(server, "motet.commit", f"RAISE '{refusal} [^;]*;", "NULL;")
 
 
 class Pooler:

@@ -3,6 +3,7 @@
 
 #include "core/entity/step/origin.h"
 #include "core/entity/step/stored_message.h"
+#include "core/features/contract/content_hash.h"
 #include "core/local/message/decode.h"
 #include "core/node/simulate/simulation.h"
 #include "tests/fuzz/fuzz.h"
@@ -28,7 +29,12 @@ MOTET_FUZZER(post, data, size) {
     using fuzz::require;
     static System &system = start_receiver_of_posts();
     const Bytes body(data, size);
-    (void)hash_of_content(body);
+    (void)contract::hash_of_content(nullptr, body);
+    static const Result<contract::Schema> schema = contract::Schema::parse(
+        R"({"name": "fuzz.Order", "type": {"record": "Order"}, "records": {"Order": [)"
+        R"({"name": "a", "type": {"set": {"optional": "int"}}}, {"name": "b", "type": {"map": ["text", {"record": "Order"}]}}]}})");
+    require(schema.ok(), "the schema is valid");
+    (void)contract::hash_of_content(&schema.value(), body);
     (void)is_stored_failure(body);
 
     const Layout layout{.path = "/user/accounts", .count = 64, .is_keyed = true};

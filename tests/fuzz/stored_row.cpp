@@ -12,7 +12,7 @@ namespace {
 
 void use_as_post(const store::Message &post) {
     make_envelope(post)->destroy();
-    (void)digest_of(post);
+    (void)digest_of(post, nullptr);
     fuzz::require(store::row_of(post).partition >= 0, "a row has a partition");
     fuzz::require(!message_id_of(post).empty(), "a post has an id");
     fuzz::require(store::parse_public_id(store::public_id(post)) == std::pair(post.id, post.nonce),

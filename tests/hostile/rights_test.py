@@ -26,6 +26,7 @@ TYPES = {
         ListKeys KeyPage WorkersReplaced
         Unsubscribe Subscribed Unsubscribed WatchListing Listing topic.Update WatchLoads SetLoad Loads load.Gossip
         FinishSpan SpanFinished PartitionShare ChildEnvelope console.Question console.Answer durable.Wake
+        durable.Witness
         entities.Answer""",
     SELF: """PreStart PostStop PreRestart PostRestart Terminated DeadLetter MailboxHighWatermark TimerTick
         ReceiveTimeout RemoteChild Writable CatchUpMark ChildrenCaughtUp Continuation Check ContractMismatch
@@ -47,6 +48,7 @@ PROTOCOLS = {
 client.Question client.Answer
     map.Exchange map.Quorum cluster.Packet topic.Update load.Gossip ticket.Question ticket.Answer
     contract.Summary contract.Request contract.Page console.Question console.Answer durable.Wake
+        durable.Witness
     entities.Question entities.Answer""".split()
 }
 # The rules also apply to the message inside these. tests/unit/remote/peer/client_rules_test.cpp has that table.

@@ -56,7 +56,9 @@ class Cluster:
         return next(node for key, node, _, _ in reversed(self.visits()) if key == "singleton")
 
     def rows(self):
-        return self.database.sql("SELECT address FROM motet.members WHERE beat > 4 AND NOT evicted").split()
+        return self.database.sql(
+            "SELECT address FROM motet.members NATURAL JOIN motet.beats WHERE beat > 4 AND NOT evicted"
+        ).split()
 
     def until(self, what, condition):
         deadline = time.monotonic() + PATIENCE

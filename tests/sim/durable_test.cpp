@@ -116,8 +116,15 @@ TEST(Durable, LostClaimReportsWhatIsKnown) {
     notes.run_for(kSecond);
     notes.store().revoke("/user/notes", 0);
     notes.store().set_away(false);
-    EXPECT_EQ(Notes::reply(unanswered), "OUTCOME_UNKNOWN");
+    EXPECT_EQ(Notes::reply(unanswered), "NOT_STORED");
+    const auto backup = notes.store().snapshot();
     EXPECT_EQ(notes.add("a", "4"), "14");
+    notes.store().set_away(true);
+    const Ptr<Future> in_doubt = notes.ask({"a", "5"});
+    notes.run_for(kSecond);
+    notes.store().restore(backup);
+    notes.store().set_away(false);
+    EXPECT_EQ(Notes::reply(in_doubt), "OUTCOME_UNKNOWN");
 }
 
 TEST(Durable, RestoredStoreIsLoadedAgain) {

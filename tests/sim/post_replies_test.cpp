@@ -156,16 +156,15 @@ TEST(PostReplies, DurableSenderGetsRepliesAndFailuresAsPosts) {
     EXPECT_EQ(notes.rows().size(), 1u);
 }
 
-TEST(PostReplies, DigestIsTheSameForEachLanguageAndRelease) {
-    const auto digest = [](const char *data) { return durable::digest_of({.type = "T", .data = data}); };
-    EXPECT_EQ(digest("\x82\xa1x\x01\xa1y\x02"), digest("\x82\xa1y\xcc\x02\xa1x\x01"));
-    EXPECT_NE(digest("\x82\xa1x\x01\xa1y\x02"), digest("\x82\xa1x\x02\xa1y\x01"));
-    EXPECT_EQ(digest("\x81\xa3x_y\x01"), digest("\x81\xa2XY\x01"));
-    EXPECT_EQ(digest("\x81\xa1x\x01"), digest("\x83\xa1x\x01\xa1y\xc0\xa1z\x90"));  // new, optional fields
-    EXPECT_EQ(digest("\x92\x01\x02"), digest("\x92\x02\x01"));                      // a set
-    EXPECT_NE(digest("\x92\x01\x02"), digest("\x92\x01\x03"));
-    EXPECT_NE(digest("\x91\xc0"), digest("\x90"));
-    EXPECT_NE(digest("\x81\xa1x\xa1y"), digest("\x81\xa1x\xa1Y"));
+TEST(PostReplies, DigestFitsWhetherOrNotTheHostHasDeclaredTheType) {
+    const contract::Schema set = std::move(contract::Schema::parse(R"({"name": "T", "type": {"set": "int"}})").value());
+    const auto digest = [](const char *data, const contract::Schema *reader) {
+        return durable::digest_of({.type = "T", .data = data}, reader);
+    };
+    EXPECT_TRUE(durable::is_same_digest(digest("\x92\x01\x02", &set), digest("\x92\x01\xcc\x02", nullptr)));
+    EXPECT_TRUE(durable::is_same_digest(digest("\x92\x01\x02", &set), digest("\x92\x02\x01", &set)));
+    EXPECT_FALSE(durable::is_same_digest(digest("\x92\x01\x02", &set), digest("\x92\x01\x03", &set)));
+    EXPECT_FALSE(durable::is_same_digest(digest("\x92\x01\x02", nullptr), digest("\x92\x02\x01", nullptr)));
 }
 
 // The store fails often between the commit of a post and its read. A reminder and a new host come between them too.

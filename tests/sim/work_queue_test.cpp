@@ -87,7 +87,7 @@ TEST(WorkQueue, BrokenWorkerParksNoGoodJobBesideBadOnes) {
         {{"durable.attempts", "3"}});
     queue.submit("bad", 30);
     queue.submit("good", 15);
-    queue.notes.run_for(200 * kSecond);
+    queue.notes.run_for(300 * kSecond);
     EXPECT_EQ(queue.done["good"], 15);
     EXPECT_EQ(queue.notes.report().parked, 30);
 }

@@ -322,7 +322,7 @@ func (s *scenario) startNode() *motet.Ref {
 	if s.kind != "entities" {
 		return spawnWith(s.t, system, "subject", props)
 	}
-	options := motet.EntityOptions{Partitions: 1, PassivateAfter: millis(s.options["passivate"])}
+	options := motet.EntityOptions{Partitions: 1, PassivateAfter: motet.Ptr(millis(s.options["passivate"]))}
 	if _, err := system.Host("subject", props, options); err != nil {
 		s.t.Fatal(err)
 	}

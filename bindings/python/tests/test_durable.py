@@ -509,6 +509,90 @@ def test_a_post_has_one_reply_for_its_id():
     simulate(story)
 
 
+def slow_counter(seconds):
+    async def receive(context, message):
+        if isinstance(message, Add):
+            await asyncio.sleep(seconds)
+            context.save(Total((context.state or Total(0)).amount + 1))
+        else:
+            context.reply(context.state or Total(0))
+
+    return motet.durable(receive)
+
+
+@pytest.mark.parametrize("seconds", [0, 0.005, 0.3])
+def test_an_ask_sees_all_confirmed_posts_while_further_ones_arrive(seconds):
+    async def story(_, system, __):
+        system.host("counter", slow_counter(seconds))
+
+        async def caller(key):
+            ref = system.entity("counter", key)
+            for number in range(1, 6):
+                for _ in range(number):
+                    await ref.post(Add(1), timeout=PATIENCE)
+                asked = asyncio.ensure_future(ref.ask(Get(), PATIENCE))
+                await ref.post(Add(1), timeout=PATIENCE)
+                assert (await asked).amount >= number * (number + 3) // 2 - 1
+                await ref.ask(Get(), PATIENCE)
+
+        await asyncio.gather(*map(caller, range(20)))
+
+    simulate(story, settings=MEMBER)
+
+
+def test_an_ask_sees_the_post_that_a_passivated_instance_has_left(tmp_path):
+    """The instance must end between the read of the post and its turn, which needs real threads."""
+
+    async def caller(ref):
+        for number in range(1, 51):
+            await ref.post(Add(1), timeout=PATIENCE)
+            assert await ref.ask(Get(), PATIENCE) == Total(number)
+
+    async def story():
+        async with motet.System({"log.level": "off", "store.url": f"sqlite:{tmp_path}/motet.db"}) as system:
+            system.host("counter", slow_counter(0), partitions=2, passivate_after=0.002)
+            await asyncio.gather(*(caller(system.entity("counter", key)) for key in range(40)))
+
+    asyncio.run(story())
+
+
+def test_an_ask_does_not_wait_for_a_backlog():
+    async def story(kit, system, _):
+        ref = system.spawn(slow_counter(0.5), "counter")
+        await asyncio.gather(*(ref.post(Add(1), timeout=PATIENCE) for _ in range(100)))
+        asked = kit.now
+        assert (await ref.ask(Get(), PATIENCE)).amount < 10 and kit.now - asked < 4
+        kit.crash(1)
+
+    simulate(story)
+
+
+@pytest.mark.parametrize(("options", "left"), [({}, 0), ({"passivate_after": 0}, 200)])
+def test_durable_entities_leave_the_memory_when_idle_or_too_many(options, left):
+    running = set()
+
+    class Resident(Counter):
+        def pre_start(self, context):
+            running.add(self)
+
+        def post_stop(self, context):
+            running.discard(self)
+
+    async def story(_, system, __):
+        system.host("counter", motet.durable(Resident), partitions=4, **options)
+        await system.entity("counter", "hot").ask(Add(1), PATIENCE)
+        [hot] = running
+        for key in range(1, 200):
+            for each in key, "hot":
+                await system.entity("counter", each).ask(Add(1), PATIENCE)
+        assert hot in running and (len(running) == 200 if left else 40 < len(running) < 70)
+        await asyncio.sleep(1800)
+        assert len(running) == left
+        assert await system.entity("counter", 1).ask(Get(), PATIENCE) == Total(1)
+
+    simulate(story, settings={**MEMBER, "store.cache-size": "100KiB"})
+
+
 def test_a_durable_sender_gets_replies_and_failures():
     async def story(_, system, probe):
         def saga(context, message):

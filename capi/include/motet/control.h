@@ -89,11 +89,13 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_control_call_remote(co
  *   state paths
  *   state move path=PATH to=PATH [skip-existing=on]
  *   state backup file=FILE
+ *   state fork
  *   state create system=NAME
  *
  * In a value, % and two hexadecimal digits stand for a byte, such as a space. list, export, messages, parked and
  * paths return one page. Append its first line to the command to get the next page, until the reply is empty. move
- * fails with ADDRESS_IN_USE while a node hosts the path, and for up to 12 s after the end of that node.
+ * fails with ADDRESS_IN_USE while a node hosts the path, and for up to 12 s after the end of that node. So does
+ * fork while any node uses the store.
  *
  * The reply has the errors of the command and of the store. Free it with motet_control_reply_free().
  *

@@ -19,8 +19,8 @@ Membership::Membership(Successor next, Random random)
       events_(node_, std::move(next.events)), own_entry_(node_), takeover_(node_), downing_(node_, gossip_),
       dead_(node_, gossip_, takeover_), leader_(node_, takeover_), leaving_(node_, gossip_, takeover_),
       seeds_(node_, takeover_), admission_(node_, takeover_), merge_(node_, takeover_, seeds_, downing_),
-      joining_(node_, own_entry_, takeover_, seeds_, admission_, merge_), table_(node_, own_entry_, takeover_),
-      succession_(node_, events_, own_entry_, leaving_, table_) {}
+      joining_(node_, own_entry_, takeover_, seeds_, admission_, merge_),
+      table_(node_, own_entry_, takeover_, admission_), succession_(node_, events_, own_entry_, leaving_, table_) {}
 
 void Membership::start(Now now) {
     started_ = true;

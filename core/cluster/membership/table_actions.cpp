@@ -8,6 +8,7 @@
 #include "core/cluster/downing/shared_quorum_lease.h"
 #include "core/cluster/membership/cluster_merge.h"
 #include "core/cluster/membership/gossip.h"
+#include "core/remote/keys/curve_key.h"
 
 namespace motet {
 
@@ -35,8 +36,8 @@ std::string advise_on_addresses(const TableContent &table, const Address &own) {
 
 }  // namespace
 
-TableActions::TableActions(LocalNode &node, const OwnEntry &own_entry, Takeover &takeover)
-    : node_(node), own_entry_(own_entry), takeover_(takeover),
+TableActions::TableActions(LocalNode &node, const OwnEntry &own_entry, Takeover &takeover, Admission &admission)
+    : node_(node), own_entry_(own_entry), takeover_(takeover), admission_(admission),
       links_(node.self().uid, node.settings().monitor.interval,
              std::max(node.settings().monitor.phi.acceptable_pause, 2 * node.settings().monitor.interval)),
       splits_(node) {}
@@ -83,7 +84,53 @@ void TableActions::begin_round(Now now) {
         add(*member);
     }
     node_.state().tombstones().each([&](const MemberRef &member, const Removal &) { add(*member); });
-    node_.want(RunRound{rule().begin(now.mono, findings)});
+    TableRound round = rule().begin(now.mono, findings);
+    spare_the_running(now, round);
+    node_.want(RunRound{std::move(round)});
+}
+
+void TableActions::spare_the_running(Now now, TableRound &round) {
+    const bool is_new = !node_.own() && !node_.rejoin().was_member;
+    const MemberRow *running = is_new ? copy_.restrain(now.mono, rule().content(), round) : nullptr;
+    const bool was_known = !std::exchange(on_copy_, {}).empty();
+    if (running) {
+        on_copy_ = "cluster.url seems to lead to a copy of the database: the member " + running->address +
+                   " runs, but does not renew its row there. This node does not act while that lasts. Give it the "
+                   "database of the members, or make the copy a store of its own with `motet state fork`";
+    }
+    if (running && !was_known) {
+        node_.log(LogLevel::error, on_copy_);
+    }
+}
+
+// A node whose row is in a copy of the table must not join. The last round can be older than a row, so only a later
+// one decides. The reply tells such a node that this member runs.
+void TableActions::await_row(Now now, const Packet &packet, const Address &from) {
+    constexpr size_t kMaxApplicants = 256;
+    node_.send(from, packet.from, HeartbeatReply{kLinkPing, packet.from, node_.self().uid});
+    if (applicants_.size() < kMaxApplicants) {
+        applicants_.try_emplace(packet.from, Applicant{packet, from, now.mono});
+    }
+    if (rule().next_round() != INT64_MAX && failure_.empty()) {
+        begin_round(now);
+    }
+}
+
+void TableActions::admit_those_with_rows(Now now) {
+    for (auto &[uid, applicant] : std::exchange(applicants_, {})) {
+        if (has_row(uid, applicant.from)) {
+            admission_.on_join(now, applicant.packet, applicant.from, std::get<Join>(applicant.packet.body));
+        } else if (applicant.since > *rule().memory().began) {
+            applicants_.emplace(uid, std::move(applicant));
+        } else {
+            admission_.warn(now, applicant.from.text() +
+                                     " may not join, because it has no row in the table of members; "
+                                     "its cluster.url may lead to a copy of the database");
+        }
+    }
+    if (!applicants_.empty()) {
+        begin_round(now);
+    }
 }
 
 bool TableActions::on_round(Now now, Result<TableContent> result) {
@@ -117,6 +164,7 @@ bool TableActions::on_round(Now now, Result<TableContent> result) {
     readmit();
     evict_ = splits_.resolve(now, table);
     if (!node_.own()) {
+        copy_.follow(now.mono, table, node_.self().uid);
         join(now);
         return true;
     }
@@ -129,6 +177,7 @@ bool TableActions::on_round(Now now, Result<TableContent> result) {
     if (const MemberRow &oldest = table.rows.front(); !node_.state().known(oldest.uid)) {
         send(oldest, compose_gossip(node_.state(), node_.cluster()));
     }
+    admit_those_with_rows(now);
     return true;
 }
 
@@ -239,6 +288,12 @@ void TableActions::give_up(const Address &address, Code code, const std::string 
 // A node that reaches the members but not the table learns of its removal only in this way. If it still has a lease,
 // the cause is another one, and the table resolves it like any broken link.
 bool TableActions::on_refused(Now now, const Address &by, Code code, const std::string &reason) {
+    const std::vector<MemberRow> &rows = rule().content().rows;
+    if (const auto newest =
+            std::find_if(rows.rbegin(), rows.rend(), [&](auto &row) { return row.address == by.text(); });
+        newest != rows.rend() && reason.find(kKeyIsNotAccepted) != std::string::npos) {
+        copy_.heard(now.mono, newest->uid);  // an older row with that address is of an earlier process
+    }
     const bool is_removed =
         code == Code::QUARANTINED && takeover_.is_cut_off(now) && node_.state().living_at(by, node_.self().uid);
     if (code == Code::QUARANTINED && !node_.own() && node_.rejoin().was_member) {
@@ -252,8 +307,8 @@ bool TableActions::on_refused(Now now, const Address &by, Code code, const std::
 
 std::string TableActions::situation() const {
     const TableContent &table = rule().content();
-    if (!failure_.empty()) {
-        return failure_;
+    if (!failure_.empty() || !on_copy_.empty()) {
+        return failure_.empty() ? on_copy_ : failure_;
     }
     if (table.rows.empty() || rule().memory().is_running) {
         return "it waits for an answer of the database with the table of members (cluster.url)";
@@ -289,6 +344,11 @@ bool TableActions::intercepts(Now now, const Packet &packet, const Address &from
         return true;
     }
     links_.heard(now.mono, packet.from);
+    copy_.heard(now.mono, packet.from);
+    if (std::holds_alternative<Join>(packet.body) && node_.own() && !has_row(packet.from, from)) {
+        await_row(now, packet, from);
+        return true;
+    }
     if (const auto *ping = std::get_if<Heartbeat>(&packet.body); ping && ping->sequence == kLinkPing) {
         node_.send(from, packet.from, HeartbeatReply{kLinkPing, packet.from, node_.self().uid});
         return true;

@@ -5,7 +5,9 @@
 #pragma once
 
 #include "core/base/log_restraint.h"
+#include "core/cluster/membership/admission.h"
 #include "core/cluster/membership/own_entry.h"
+#include "core/cluster/membership/table_copy.h"
 #include "core/cluster/membership/table_splits.h"
 #include "core/cluster/membership/takeover.h"
 #include "core/cluster/table/link_check.h"
@@ -15,7 +17,7 @@ namespace motet {
 // Each call except that of the constructor REQUIRES: the node has a table.
 class TableActions {
   public:
-    TableActions(LocalNode &node, const OwnEntry &own_entry, Takeover &takeover);
+    TableActions(LocalNode &node, const OwnEntry &own_entry, Takeover &takeover, Admission &admission);
 
     // Does what is due, apart from rounds. Call it often.
     void run(Now now);
@@ -52,6 +54,9 @@ class TableActions {
     void send(const MemberRow &to, const Body &body);
     void join(Now now);
     const MemberRow *find_missing_elder() const;
+    void await_row(Now now, const Packet &packet, const Address &from);
+    void admit_those_with_rows(Now now);
+    void spare_the_running(Now now, TableRound &round);
     void readmit();
     void warn_the_silent(Now now);
     void give_up(const Address &address, Code code, const std::string &text);
@@ -61,8 +66,20 @@ class TableActions {
     LocalNode &node_;
     const OwnEntry &own_entry_;
     Takeover &takeover_;
+    Admission &admission_;
     LinkCheck links_;
     TableSplits splits_;
+    TableCopy copy_;
+    std::string on_copy_;  // a sentence, while this node seems to run on a copy of the database
+
+    // The nodes that have asked to join, and whose rows this node has not seen.
+    struct Applicant {
+        Packet packet;
+        Address from;
+        Nanos since = 0;
+    };
+    std::map<uint64_t, Applicant> applicants_;
+
     std::set<uint64_t> evict_;  // in the next round
     std::optional<Nanos> started_;
     Nanos next_attempt_ = 0;  // to join

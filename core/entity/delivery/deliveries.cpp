@@ -28,10 +28,16 @@ constexpr int64_t kMaxSmall = int64_t{16} << 10;
 constexpr int64_t kBytesOfBusyKey = 1024;
 
 constexpr Nanos kFailedStartPause = kSecond / 2;
+constexpr Nanos kPatience = 10 * kSecond;  // of a mailbox, while the reads do not reach its confirmed posts
 constexpr Nanos kReadGrain = 10 * kMillisecond;
 
 // Rounds a time up, so that many messages share a read.
 Nanos coarse(Nanos time) { return (time / kReadGrain + 1) * kReadGrain; }
+
+bool is_from_outside(const store::Message &message) {
+    return message.due == store::kPost && !is_unstored(message) &&
+           (message.origin.empty() || Origin::of(message).kind == Origin::Kind::caller);
+}
 
 // Returns since when a message could have been handled.
 store::Millis due_since(const store::Message &message) {
@@ -46,7 +52,7 @@ Deliveries::Deliveries(System &system, const ClaimGroup &partition, const Actors
       catches_up_until_(partition.workers ? 0 : system.clock().mono() + kSecond), reads_{0},
       attempts_(std::move(first_changes)) {
     for (auto each = actors.begin(); catches_up_until_ != 0 && each != actors.end(); ++each) {
-        expected_.emplace(each->first, catches_up_until_);
+        expected_.emplace(each->first, Expected{catches_up_until_});
         set_expected(each->first, true);
     }
 }
@@ -79,7 +85,7 @@ Deliveries::Busy *Deliveries::find_busy(const std::string &key) {
 
 void Deliveries::opened(DurableActor &actor) {
     if (catches_up_until_ != 0) {
-        expected_.emplace(actor.id.key, catches_up_until_);
+        expected_.emplace(actor.id.key, Expected{catches_up_until_});
     }
     actor.posts().set_expected(expected_.contains(actor.id.key));
     if (Busy *busy = find_busy(actor.id.key); busy && busy->stage == Busy::Stage::starting) {
@@ -92,7 +98,9 @@ void Deliveries::closed(const DurableActor &actor) {
         return;
     }
     if (const std::optional<store::Message> first = actor.first_stored()) {
-        give_back(*first, actor.taken() > 0 && !partition_.workers ? 0 : kFailedStartPause);
+        constexpr StepNumber kOfHooks = 2;  // its start and its stop
+        const bool has_worked = actor.taken() > 0 || find_actor(actor.id.key)->last_step() > kOfHooks;
+        give_back(*first, has_worked && !partition_.workers ? 0 : kFailedStartPause);
     } else {
         release(actor.id.key);
     }
@@ -214,13 +222,7 @@ void Deliveries::deliver(store::Due due, PathLoad &load, Nanos now) {
     last_.has_more = !admit(due.messages, load, now) || due.has_more;
     const bool hides_posts = (last_.has_more && has_met_post) || !backlogs_.empty();
     has_unread_posts_ = hides_posts || due.has_backlogs;
-    catches_up_until_ = hides_posts ? catches_up_until_ : 0;
-    for (auto next = expected_.begin(); next != expected_.end();) {
-        const std::string &key = (next++)->first;
-        if (const Busy *busy = find_busy(key); busy ? busy->stage <= Busy::Stage::suspect : !hides_posts) {
-            set_expected(key, false);
-        }
-    }
+    end_waits(hides_posts || due.strays > 0, now);
     if (last_.has_more && !last_.lacks_workers && load.bytes < kMaxBytesOfPath && !system_.guardians().closing()) {
         read_at(recent_.size() > before || !due.skipped.empty() ? 0 : coarse(now));
     }
@@ -263,13 +265,14 @@ bool Deliveries::admit(std::vector<store::Message> &messages, PathLoad &load, Na
                 continue;
             }
         } else if (entry->second.bytes >= kMaxAheadOfKey || load.bytes >= kMaxAheadOfPath) {
+            entry->second.has_expected = false;
             continue;
         }
         Busy &busy = entry->second;
         busy.bytes += store::row_size(message);
         load.bytes += store::row_size(message);
         busy.rows += message.backlog_due == 0 ? 1 : 0;
-        busy.has_expected = message.due == store::kPost || !last_.has_more;
+        busy.has_expected = message.backlog_due == 0 && !last_.has_more;
         busy.waiting.push_back(std::move(message));
     }
     last_.has_started_actors = last_.has_started_actors && added.empty();
@@ -351,6 +354,10 @@ void Deliveries::offer(const std::string &key, Busy &busy) {
     DurableActor *actor = find_actor(key);
     busy.stage = actor ? Busy::Stage::offered : Busy::Stage::starting;
     if (actor) {
+        if (const auto expected = expected_.find(key); expected != expected_.end()) {
+            expected->second.posts -= std::ranges::count_if(busy.waiting, is_from_outside);
+            busy.has_expected = busy.has_expected || expected->second.posts <= 0;
+        }
         actor->offer(std::exchange(busy.waiting, {}));
         if (busy.has_expected) {
             set_expected(key, false);
@@ -409,9 +416,9 @@ void Deliveries::set_backlog(const std::string &key, Nanos pause) {
     read_at(pause == 0 ? 0 : coarse(now.mono + pause));
 }
 
-// An actor has left the messages of a key. If it has taken none, they wait for a moment, because the next actor may
-// fail to start too. The first one gets back the fields with which it was read, so that a recorded start does not count
-// against it.
+// An actor has left the messages of a key. If it has handled none at all, they wait for a moment, because the next
+// actor may fail to start too. The first one gets back the fields with which it was read, so that a recorded start does
+// not count against it. The mailbox of the next actor waits for them.
 void Deliveries::give_back(const store::Message &first, Nanos pause) {
     const std::string key = first.actor.key;
     if (is_unstored(first)) {
@@ -420,6 +427,10 @@ void Deliveries::give_back(const store::Message &first, Nanos pause) {
         return release(key);
     }
     attempts_.push_back({store::row_of(first), store::Attempt::Then::waits, first.attempts, first.error, first.starts});
+    if (const Nanos now = system_.clock().mono(); !partition_.workers) {
+        expected_[key] = {.until = now + kPatience, .hidden_until = pause > 0 ? coarse(now + pause) : 0};
+        set_expected(key, true);
+    }
     set_backlog(key, pause);
     forget(key);
 }
@@ -446,7 +457,7 @@ void Deliveries::forget(const std::string &key) {
 // ---- Posts from outside
 
 void Deliveries::expect(const std::string &key, Nanos now) {
-    constexpr Nanos kPatience = 10 * kSecond;
+
     has_unread_posts_ = true;
     if (partition_.workers) {
         return;
@@ -455,7 +466,7 @@ void Deliveries::expect(const std::string &key, Nanos now) {
         busy->has_expected = false;
         busy->needs_read = true;
     }
-    expected_.emplace(key, now + kPatience);
+    ++expected_.emplace(key, Expected{now + kPatience, 0}).first->second.posts;
     set_expected(key, true);
     read_at(0);
 }
@@ -474,10 +485,14 @@ void Deliveries::set_expected(const std::string &key, bool is_expected) {
     }
 }
 
-void Deliveries::expire(Nanos now) {
-    catches_up_until_ = now < catches_up_until_ ? catches_up_until_ : 0;
+// Follows a read, so no wait ends while the store is away. A busy key gets its posts with a later read.
+void Deliveries::end_waits(bool hides_posts, Nanos now) {
+    catches_up_until_ = hides_posts && now < catches_up_until_ ? catches_up_until_ : 0;
     for (auto next = expected_.begin(); next != expected_.end();) {
-        if (const auto &[key, until] = *next++; now >= until) {
+        const auto &[key, expected] = *next++;
+        if (const Busy *busy = find_busy(key);
+            busy ? busy->stage <= Busy::Stage::suspect
+                 : (!hides_posts && now >= expected.hidden_until) || now >= expected.until) {
             set_expected(key, false);
         }
     }

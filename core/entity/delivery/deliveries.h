@@ -59,9 +59,6 @@ class Deliveries {
     // until the post has been read, so that the next ask of that caller cannot overtake it.
     void expect(const std::string &key, Nanos now);
 
-    // Ends the waits that have taken too long, because the reads are far behind or fail.
-    void expire(Nanos now);
-
     // Returns whether the store is known to have no earlier post from outside for this key.
     bool is_idle(const std::string &key) const;
 
@@ -108,7 +105,7 @@ class Deliveries {
         int64_t skipped = 0;                         // the size of its further posts that reads have met
         std::unique_ptr<store::Attempt> unrecorded;  // its message as it was read, if its start has been recorded
         std::unique_ptr<store::Receipt> unstored;    // of its only message, if that has no row
-        bool has_expected = false;                   // its messages include the posts that the actor waits for
+        bool has_expected = false;                   // the read has found all posts of the key
         bool needs_read = true;                      // when it is free, because the store can have more for it
     };
     using BusyKeys = std::map<std::string, Busy>;
@@ -123,6 +120,7 @@ class Deliveries {
     void record_start(Busy &busy, bool is_alone);
     void offer(const std::string &key, Busy &busy);
     void set_expected(const std::string &key, bool is_expected);
+    void end_waits(bool hides_posts, Nanos now);
     void hold_crowding(const store::Due &due);
     void review(Nanos now);
     void hold(const std::string &key, Busy &busy);
@@ -145,7 +143,12 @@ class Deliveries {
     int64_t bytes_ = 0;
     int64_t seen_ = 0;  // see store::Read
 
-    std::map<std::string, Nanos> expected_;  // the keys whose mailboxes wait, and until when at most
+    struct Expected {
+        Nanos until = 0;
+        int64_t posts = INT32_MAX;  // from outside, which are not offered yet. The default stands for any number
+        Nanos hidden_until = 0;     // reads do not return its posts before, because its actor has left them
+    };
+    std::map<std::string, Expected> expected_;  // the keys whose mailboxes wait
     Nanos catches_up_until_;  // the previous owner can have confirmed posts, so each actor waits for the first reads
     bool has_unread_posts_ = true;  // or may have, for a key that is not busy
 

@@ -4,7 +4,9 @@
 
 #include <algorithm>
 
+#include "core/base/text.h"
 #include "core/base/thread.h"
+#include "core/entity/step/stored_message.h"
 #include "core/entity/writer/writer.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/entity_ref.h"
@@ -27,30 +29,43 @@ struct WakeFields {
     auto fields(auto use) { return use(path, partitions); }
 };
 
-class WakeReceiver final : public Behavior {
+}  // namespace
+
+class Durables::Endpoint final : public Behavior {
   public:
-    explicit WakeReceiver(WriterQueue &queue) : queue_(queue) {}
+    explicit Endpoint(Durables &durables) : durables_(durables) {}
 
     Code receive(Context &, const Envelope &envelope) override {
-        const auto wake = decode<WakeFields>(envelope.payload());
-        const auto layout = wake ? queue_.find_layout(wake->path) : nullptr;
-        if (envelope.type() != types::durable_wake || !layout) {
+        if (envelope.type() == types::durable_wake) {
+            return wake(envelope.payload());
+        }
+        const auto fields = decode<WitnessFields>(envelope.payload(), {.text = 1024});
+        if (envelope.type() != types::durable_witness || !fields || !envelope.sender()) {
             return Code::UNHANDLED;
         }
-        const Bytes numbers = wake->partitions;
-        for (size_t i = 0; i + 1 < numbers.size() && i / 2 < static_cast<size_t>(layout->count); i += 2) {
-            queue_.wake({layout->path, numbers[i] << 8 | numbers[i + 1]});
-        }
+        durables_.on_witness(*fields, hold(envelope.sender()));
         return Code::OK;
     }
 
   private:
-    WriterQueue &queue_;
+    Code wake(Bytes payload) {
+        const auto wake = decode<WakeFields>(payload);
+        const auto layout = wake ? durables_.queue_.find_layout(wake->path) : nullptr;
+        if (!layout) {
+            return Code::UNHANDLED;
+        }
+        const Bytes numbers = wake->partitions;
+        for (size_t i = 0; i + 1 < numbers.size() && i / 2 < static_cast<size_t>(layout->count); i += 2) {
+            durables_.queue_.wake({layout->path, numbers[i] << 8 | numbers[i + 1]});
+        }
+        return Code::OK;
+    }
+
+    Durables &durables_;
 };
 
-}  // namespace
-
-Durables::Durables(std::unique_ptr<store::Store> store) : queue_([this] { notify(); }), store_(std::move(store)) {}
+Durables::Durables(std::unique_ptr<store::Store> store, int64_t cache_size)
+    : queue_([this] { notify(); }, cache_size), store_(std::move(store)) {}
 
 Durables::~Durables() = default;
 
@@ -82,7 +97,7 @@ Status Durables::open() {
 }
 
 Status Durables::spawn_endpoint() {
-    const auto props = Props::internal([this](Context &) { return std::make_unique<WakeReceiver>(queue_); });
+    const auto props = Props::internal([this](Context &) { return std::make_unique<Endpoint>(*this); });
     const Ptr<Cell> parent = system_->guardians().system();
     Result<Ptr<Cell>> made =
         parent ? system_->spawn(*parent, Ptr<const Props>(props), kEndpoint) : Status(Code::CLOSED);
@@ -209,7 +224,65 @@ Nanos Durables::run() {
     for (const auto &work : queued_work) {
         writer_->with_store(work);
     }
+    ask_witnesses();
     return next;
+}
+
+StoreMatch Durables::compare_store(const UniqueAddress &member, const std::string &caller, std::function<void()> then) {
+    const StoreMatch match = witnesses_.compare(member, caller, std::move(then));
+    if (match == StoreMatch::unknown || match == StoreMatch::doubtful) {
+        notify();
+    }
+    return match;
+}
+
+void Durables::ask_witnesses() {
+    const auto [to_ask, to_call] = witnesses_.take_work(system_->clock().mono());
+    for (const UniqueAddress &member : to_ask) {
+        writer_->with_store([&](store::Store *store) {
+            Status status =
+                store ? store->heartbeat({writer_->node(), wall_time(*system_), kHeartbeatLasts}) : Status();
+            if (store && status.ok()) {
+                send(member.address.text(), types::durable_witness,
+                     encode_fields(WitnessFields{instance_of(member.uid), writer_->node(), {}}));
+            }
+            return status;
+        });
+    }
+    for (const auto &call : to_call) {
+        call();
+    }
+}
+
+// A question that gets no answer is asked again.
+void Durables::on_witness(WitnessFields fields, Ref sender) {
+    if (!fields.store.empty()) {
+        witnesses_.on_answer(fields, report().id);
+        return notify();
+    }
+    if (fields.witness != instance_of(system_->uid()) || printable(fields.node) != fields.node) {
+        return;
+    }
+    (void)with_store([this, fields, sender](store::Store *store) mutable {
+        Result<bool> is_found = store ? store->has_node(fields.node, wall_time(*system_)) : Status(Code::IO);
+        if (is_found.ok()) {
+            fields = {fields.witness, fields.node, writer_->report().id, is_found.value(), witnesses_.is_copy()};
+            (void)sender->tell(types::durable_witness, encode_fields(fields), endpoint().get(), {});
+        }
+        return std::move(is_found.status());
+    });
+}
+
+Ptr<Cell> Durables::endpoint() {
+    const std::lock_guard lock(mutex_);
+    return endpoint_;
+}
+
+void Durables::send(const std::string &node, TypeId type, Bytes payload) {
+    const Ptr<Cell> sender = endpoint();
+    if (const Result<Ref> there = system_->resolve(node + "/system/" + kEndpoint); there.ok() && sender) {
+        (void)there.value()->tell(type, payload, sender.get(), {});
+    }
 }
 
 // A wake-up only saves time, so it can be lost.
@@ -230,13 +303,7 @@ void Durables::send_wakes(const std::set<PartitionId> &posted) {
         }
     }
     for (const auto &[to, numbers] : wakes) {
-        std::unique_lock lock(mutex_);
-        const Ptr<Cell> sender = endpoint_;
-        lock.unlock();
-        if (const Result<Ref> there = system_->resolve(to.first + "/system/" + kEndpoint); there.ok() && sender) {
-            (void)there.value()->tell(types::durable_wake, encode_body<WakeFields>(to.second, Bytes(numbers)),
-                                      sender.get(), {});
-        }
+        send(to.first, types::durable_wake, encode_body<WakeFields>(to.second, Bytes(numbers)));
     }
 }
 
@@ -265,6 +332,7 @@ void Durables::close(Nanos patience) {
         store_->interrupt();
         thread.join();
     }
+    witnesses_.close();
     writer_.reset();
     store_.reset();
     queue_.close();

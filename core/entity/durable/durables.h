@@ -6,6 +6,7 @@
 #include <condition_variable>
 #include <thread>
 
+#include "core/entity/durable/witnesses.h"
 #include "core/entity/step/writer_queue.h"
 #include "core/local/actor/system.h"
 
@@ -15,7 +16,7 @@ class Writer;
 
 class Durables final : public Extension {
   public:
-    explicit Durables(std::unique_ptr<store::Store> store);
+    Durables(std::unique_ptr<store::Store> store, int64_t cache_size);
     ~Durables() override;
 
     static Durables &of(System &system) { return *system.extensions().find<Durables>(); }
@@ -40,6 +41,9 @@ class Durables final : public Extension {
     // (this node uses no store), QUEUE_FULL, CLOSED.
     Status with_store(std::function<Status(store::Store *)> work);
 
+    // See Witnesses::compare(). `then` is called between two requests of the writer.
+    StoreMatch compare_store(const UniqueAddress &member, const std::string &caller, std::function<void()> then);
+
     // Takes the error of a close whose actors have not stopped. Returns OUTCOME_UNKNOWN if steps are unconfirmed.
     Status explain(Status late) const;
 
@@ -49,6 +53,8 @@ class Durables final : public Extension {
     void close(Nanos) override;
 
   private:
+    class Endpoint;
+
     void notify();
     void work();
     void simulate();
@@ -56,9 +62,14 @@ class Durables final : public Extension {
     Nanos run();
     Status spawn_endpoint();
     void send_wakes(const std::set<PartitionId> &posted);
+    void send(const std::string &node, TypeId type, Bytes payload);
+    Ptr<Cell> endpoint();
+    void ask_witnesses();
+    void on_witness(WitnessFields fields, Ref sender);
 
     System *system_ = nullptr;
     WriterQueue queue_;
+    Witnesses witnesses_;
     std::unique_ptr<store::Store> store_;
     std::unique_ptr<Writer> writer_;  // from open() until close()
 

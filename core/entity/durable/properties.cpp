@@ -1,6 +1,9 @@
 #include "core/entity/durable/properties.h"
 
+#include <algorithm>
+
 #include "core/base/config/cluster_use.h"
+#include "core/base/machine.h"
 #include "core/entity/durable/durables.h"
 #include "core/entity/durable/work_queue.h"
 #include "core/features/topic/topic_path.h"
@@ -69,15 +72,18 @@ const char *find_conflict(const Cell &parent, const Props &props, const ActorNam
 Result<Ptr<Extension>> make_durables(Config &config) {
     const std::string url = config.text("store.url");
     const char *setting = url == config.text("cluster.url") ? "cluster.url" : "store.url";  // the first is the default
+    const int64_t configured = config.size("store.cache-size");
+    const int64_t cache_size =
+        configured > 0 ? configured : std::min<int64_t>(int64_t{1} << 30, static_cast<int64_t>(memory_limit() / 4));
     if (url == kMemoryUrl) {
-        return Ptr<Extension>(
-            make_counted<Durables>(store::connect(std::make_shared<store::MemoryDatabase>(random_number()))));
+        return Ptr<Extension>(make_counted<Durables>(
+            store::connect(std::make_shared<store::MemoryDatabase>(random_number())), cache_size));
     }
     auto made = store::make_store(url, config.duration("store.timeout"), setting);
     if (!made.ok()) {
         return std::move(made.status());
     }
-    return Ptr<Extension>(make_counted<Durables>(std::move(made.value())));
+    return Ptr<Extension>(make_counted<Durables>(std::move(made.value()), cache_size));
 }
 
 }  // namespace

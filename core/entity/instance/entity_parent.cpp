@@ -5,6 +5,7 @@
 
 #include "core/base/assertion.h"
 #include "core/base/flat_map.h"
+#include "core/entity/durable/durables.h"
 #include "core/entity/durable/key_listing.h"
 #include "core/entity/handover/transfer_order.h"
 #include "core/entity/instance/false_starts.h"
@@ -107,6 +108,8 @@ class EntityParent final : public Behavior {
     std::optional<LocalPartition::Names> offered_;         // see release_others()
     std::optional<Nanos> ends_since_;                      // when the last of them began to end
     Stragglers stragglers_;
+    Nanos sweep_at_ = 0;
+    Nanos paused_until_ = 0;
 };
 
 Code EntityParent::receive(Context &context, const Envelope &envelope) {
@@ -357,18 +360,30 @@ Ptr<Cell> EntityParent::make(Context &context, const std::string &name) {
 
 // An entity without messages from here can have received others, such as posts, or can be working. The messages of its
 // timers and reminders do not count.
+//
+// While the node has too many entities, checks come far more often than the sweeps, and only look for surplus ones.
+// They can pile up behind a long one, so each is followed by a pause.
 void EntityParent::sweep(Context &context) {
-    if (settings_.passivate_after == 0) {
+    const Nanos now = context.system().clock().mono();
+    const bool is_due = now >= sweep_at_;
+    if (settings_.passivate_after == 0 || (!is_due && now < paused_until_)) {
         return;
     }
-    const Nanos now = context.system().clock().mono();
+    sweep_at_ = is_due ? now + settings_.passivate_after / 4 : sweep_at_;
+    const durable::Residents &residents = durable::Durables::of(context.system()).queue().residents();
     for (auto &[name, entity] : entities_) {
+        const durable::DurableActor *stored = durable::DurableActor::of(entity.actor.get());
+        const bool is_surplus = stored && residents.is_surplus(stored->residence);
+        if (!is_due && !is_surplus) {
+            continue;
+        }
         Usage &usage = entity.actor->state().usage();
         const bool has_taken = usage.take_use();
-        const durable::DurableActor *stored = durable::DurableActor::of(entity.actor.get());
         const bool is_busy =
             !MailboxLoad(*entity.actor).is_idle() || (stored && stored->wait() == durable::DurableActor::Wait::handler);
-        if (std::exchange(entity.is_used, false) || has_taken || (is_busy && !usage.is_scheduled())) {
+        if (is_surplus && !is_busy) {
+            end(entity, StopAfter::messages);
+        } else if (std::exchange(entity.is_used, false) || has_taken || (is_busy && !usage.is_scheduled())) {
             entity.used_at = now;
         } else if (PolledActor *polled = entity.actor->polled(); polled && polled->direct().clear(DirectState::kOpen)) {
             // The engine cannot see whether direct messages wait. The entity is busy until it has come to this mark.
@@ -377,6 +392,7 @@ void EntityParent::sweep(Context &context) {
             end(entity, StopAfter::messages);
         }
     }
+    paused_until_ = now + 10 * (context.system().clock().mono() - now);
 }
 
 void EntityParent::end(Entity &entity, StopAfter what) {

@@ -32,14 +32,15 @@ Result<Ptr<Cell>> Starter::start(Cell &parent, const Ptr<LocalPartition> &local,
     return made;
 }
 
-std::shared_ptr<const Starter> make_starter(const System &system, const PartitionSettings &settings,
-                                            Ptr<const Props> actor, const Ptr<Cluster> &cluster,
-                                            const Ptr<Allocator> &allocator, Ptr<EntityRoute> route) {
+std::shared_ptr<const Starter> make_starter(System &system, const PartitionSettings &settings, Ptr<const Props> actor,
+                                            const Ptr<Cluster> &cluster, const Ptr<Allocator> &allocator,
+                                            Ptr<EntityRoute> route) {
     std::shared_ptr<durable::Layout> layout;
     const durable::Durability any;  // a sender needs none of these settings, and check_post refuses other targets
     if (const durable::Durability *durability = settings.is_automatic ? &any : durable::find_durability(*actor)) {
-        layout = std::make_shared<durable::Layout>(durable::Layout{
-            allocator->path(), *durability, std::max(settings.count, 1), settings.entities, settings.can_run});
+        layout = std::make_shared<durable::Layout>(durable::Layout{allocator->path(), *durability,
+                                                                   std::max(settings.count, 1), settings.entities,
+                                                                   settings.can_run, settings.passivate_after > 0});
         layout->owner_of = [allocator](int32_t number) {
             const Assignment now = allocator->assignment_of(static_cast<size_t>(number));
             return now.owner && now.reachable ? std::optional(now.owner->address) : std::nullopt;
@@ -48,7 +49,7 @@ std::shared_ptr<const Starter> make_starter(const System &system, const Partitio
             const Id128 id = cluster->inspect([](const Membership &machine, Now) { return machine.cluster(); });
             return static_cast<int32_t>(Random::mix(id.high ^ Random::mix(id.low)) >> 33 | 1);
         };
-        layout->check_post = [allocator](const durable::WriterQueue &own) { return allocator->check_post(own); };
+        layout->check_post = [allocator, &own = durable::Durables::of(system)] { return allocator->check_post(own); };
         layout->may_claim = [allocator, cluster](int32_t number) {
             const Assignment now = allocator->assignment_of(static_cast<size_t>(number));
             // The last host has no successor, so it must still handle the messages that wait for their states.

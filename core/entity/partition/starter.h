@@ -20,8 +20,8 @@ struct Starter {
     Result<Ptr<Cell>> start(Cell &parent, const Ptr<LocalPartition> &local, ActorName name) const;
 };
 
-std::shared_ptr<const Starter> make_starter(const System &system, const PartitionSettings &settings,
-                                            Ptr<const Props> actor, const Ptr<Cluster> &cluster,
-                                            const Ptr<Allocator> &allocator, Ptr<EntityRoute> route);
+std::shared_ptr<const Starter> make_starter(System &system, const PartitionSettings &settings, Ptr<const Props> actor,
+                                            const Ptr<Cluster> &cluster, const Ptr<Allocator> &allocator,
+                                            Ptr<EntityRoute> route);
 
 }  // namespace motet

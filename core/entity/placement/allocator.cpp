@@ -161,7 +161,8 @@ Assignment Allocator::assignment(size_t number) {
         takes_posts_ = false;
     }
     if (can_run_) {
-        agreement_.follow(chosen);
+        agreement_.follow(chosen,
+                          chosen && agreement_.needs_witness(*chosen) ? compare_store(*durables_) : std::nullopt);
     }
     if (agreement_.refused_by()) {
         result.owner.reset();
@@ -176,6 +177,15 @@ Assignment Allocator::assignment(size_t number) {
     return result;
 }
 
+// Returns nothing unless the chosen store is open on another node.
+std::optional<durable::StoreMatch> Allocator::compare_store(durable::Durables &own) {
+    const std::optional<ChosenStore> &chosen = allocation_.chosen_store();
+    if (!chosen || chosen->record.is_pending() || instance_of(chosen->node.uid) == instance_of(cluster_->self().uid)) {
+        return std::nullopt;
+    }
+    return own.compare_store(chosen->node, path_, [self = Ptr<Allocator>(this)] { (void)self->assignment_of(0); });
+}
+
 Assignment Allocator::assignment_of(size_t number) {
     std::unique_lock lock(mutex_);
     const Assignment now = assignment(number);
@@ -188,6 +198,11 @@ Assignment Allocator::assignment_of(size_t number) {
     std::string mismatch = now.fits                  ? ""
                            : agreement_.refused_by() ? describe_refusal(*agreement_.refused_by())
                                                      : describe_mismatch(*allocation_.overruled_by());
+    if (mismatch.empty() && agreement_.is_doubtful()) {  // a rolling restart must not go on meanwhile
+        mismatch = path_ + " has the store " + durables_->report().name +
+                   " here, but a member does not see what this node writes there, as if it were a copy; members need "
+                   "the same database in store.url";
+    }
     if (mismatch != mismatch_) {
         mismatch_ = std::move(mismatch);
         handover_->set_mismatch(path_, mismatch_);
@@ -229,7 +244,8 @@ void Allocator::log_moves(Logger &log) {
     }
 }
 
-Status Allocator::check_post(const durable::WriterQueue &own) {
+Status Allocator::check_post(durable::Durables &own) {
+    using durable::StoreMatch;
     if (takes_posts_) {
         return {};
     }
@@ -237,8 +253,11 @@ Status Allocator::check_post(const durable::WriterQueue &own) {
     const std::lock_guard lock(mutex_);
     (void)assignment(0);
     if (!last_store_ || !last_store_->excludes(StoreRecord::opened(store.id))) {
-        takes_posts_ = true;
-        return {};
+        const StoreMatch match = compare_store(own).value_or(StoreMatch::same);
+        takes_posts_ = match == StoreMatch::same;
+        if (match <= StoreMatch::same) {
+            return {};
+        }
     }
     return {Code::INCOMPATIBLE, "no member would read a post to " + path_ + " from the store " + store.name + ", as " +
                                     last_store_->node.address.text() + " reports: " +
@@ -264,8 +283,10 @@ std::string Allocator::describe_mismatch(const Member &older) const {
 
 std::string Allocator::describe_refusal(const ChosenStore &chosen) const {
     const bool are_both_durable = durables_ && chosen.record.is_durable();
+    const bool is_copy = are_both_durable && StoreRecord::opened(durables_->report().id).store == chosen.record.store;
+    const char *other = is_copy ? "another copy of that store" : "another store";
     return path_ +
-           (are_both_durable ? " has the store " + durables_->report().name + " here, but another store"
+           (are_both_durable ? " has the store " + durables_->report().name + " here, but " + other
             : durables_      ? " is durable here, but not durable"
                              : " is not durable here, but durable") +
            " in the cluster, as " + chosen.node.address.text() + " reports: this node never runs it. " +
@@ -348,8 +369,9 @@ std::optional<Handover::Names> Allocator::ask_for(size_t number) {
     if (durables_) {
         std::unique_lock lock(mutex_);
         agreement_.on_start();
+        const bool awaits_witness = agreement_.awaits_witness();
         lock.unlock();
-        if (!assignment_of(number).fits) {
+        if (!assignment_of(number).fits || awaits_witness) {
             return std::nullopt;
         }
     }

@@ -60,7 +60,7 @@ class Allocator final : public RefCounted {
     std::optional<UniqueAddress> keeper_of(size_t number);
 
     // See durable::Layout. It takes no lock while the answer stays yes.
-    Status check_post(const durable::WriterQueue &own);
+    Status check_post(durable::Durables &own);
 
     // Returns why the last assignment_of() has found that this node does not fit.
     std::string mismatch();
@@ -104,6 +104,7 @@ class Allocator final : public RefCounted {
     void on_store(const std::string &id);
     std::string describe_refusal(const ChosenStore &chosen) const;
     Assignment assignment(size_t number) MOTET_REQUIRES(mutex_);
+    std::optional<durable::StoreMatch> compare_store(durable::Durables &own) MOTET_REQUIRES(mutex_);
     std::string describe_mismatch(const Member &older) const;
 
     const std::string path_;

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string_view>
 
+#include "core/entity/durable/witnesses.h"
 #include "core/entity/placement/participation.h"
 
 namespace motet {
@@ -50,7 +51,14 @@ class StoreAgreement {
     void on_store(std::string_view id);
     void on_start();
 
-    void follow(const std::optional<ChosenStore> &chosen);
+    // Returns whether the chosen store has the same id, so that it could be a copy, and this node has not begun yet.
+    bool needs_witness(const ChosenStore &chosen) const;
+
+    // match: with the chosen store; none if no other member has to confirm it.
+    void follow(const std::optional<ChosenStore> &chosen, std::optional<durable::StoreMatch> match = {});
+
+    bool awaits_witness() const { return awaits_witness_; }
+    bool is_doubtful() const { return is_doubtful_; }
 
     // Returns nullptr unless this node is refused, which is final.
     const ChosenStore *refused_by() const { return is_refused_ ? &*seen_ : nullptr; }
@@ -62,6 +70,9 @@ class StoreAgreement {
     StoreRecord own_;
     std::optional<ChosenStore> seen_;
     bool is_refused_ = false;
+    bool awaits_witness_ = false;
+    bool is_doubtful_ = false;
+    bool shows_open_ = false;  // it is never taken back, because that would move partitions
 };
 
 }  // namespace motet

@@ -50,7 +50,12 @@ void warn_of_dropped_step(Cell &actor, const std::string &reason) {
     }
 }
 
-bool has_mail(Cell &actor) { return actor.locked_mailbox()->waiting() > 0 || !actor.inbox().set_aside().empty(); }
+// The result can be too low, but is 0 only if there is none.
+int64_t count_mail(Cell &actor) {
+    return actor.locked_mailbox()->waiting() + (actor.inbox().set_aside().empty() ? 0 : 1);
+}
+
+bool has_mail(Cell &actor) { return count_mail(actor) > 0; }
 
 void restart(Cell &actor, Code code, const std::string &why) {
     actor.deliver_system(new SystemMessage{.kind = SystemKind::restart, .subject = {}, .code = code, .text = why});
@@ -197,6 +202,7 @@ Inbox::Popped DurableActor::take(Cell &) {
         inbox.put_back(message);
         return kAgain;
     }
+    turns_.mail.on_take(has_turn && message);
     return {message};
 }
 
@@ -254,7 +260,7 @@ void DurableActor::begin(const Envelope *message) {
     MOTET_ASSERT(message || output_.unconfirmed().empty());  // invariant 1
     if (!message && phase_ != Phase::loading) {
         phase_ = Phase::started;
-        was_read_ = was_read_ && rejection_.ok();
+        of_state_.was_read = of_state_.was_read && rejection_.ok();
         rejection_ = {};
     }
     if (message && !next_ && !is_signal(message->type())) {
@@ -291,7 +297,7 @@ void DurableActor::conclude(HeldStep &held) {
     MOTET_ASSERT(phase_ == Phase::started && !is_void(step));  // invariant 2
     if (failure_.ok()) {
         state_ = step.save.value_or(state_);
-        is_checked_ = is_checked_ || step.save;
+        of_state_.is_checked = of_state_.is_checked || step.save;
         apply_reminders(step, stored_);
     } else {
         const std::string_view text = failure_.message();
@@ -327,9 +333,6 @@ void DurableActor::conclude(HeldStep &held) {
 // Moves the open step behind the earlier ones, and gives it to the writer if it changes the store. A step that only
 // reads still waits in the output, because its reply can show what an unconfirmed step has saved. If the claim was lost
 // while the handler ran, the step builds on a state that no longer counts, so it is lost and the actor restarts.
-//
-// After a stored message, one that has waited in the mailbox meanwhile gets its turn. But a reminder is not a reason
-// for an ask to overtake a confirmed post.
 void DurableActor::end(Code code, std::string_view text) {
     if (code != Code::OK) {
         abort(code, text);
@@ -338,7 +341,7 @@ void DurableActor::end(Code code, std::string_view text) {
     HeldSteps lost;
     std::shared_ptr<const Step> step;
     std::string unreported;
-    const bool is_mail_waiting = has_mail(cell_);
+    const int64_t mail = count_mail(cell_);
     {
         const std::lock_guard lock(mutex_);
         history_.end();
@@ -358,9 +361,11 @@ void DurableActor::end(Code code, std::string_view text) {
             }
             conclude(open_.front());
             step = open_.front().step;
-            const bool is_post_next = posts_.is_expected() || (!stored_.empty() && stored_.back().due == store::kPost);
             turns_.is_mailbox_next =
-                is_mail_waiting && step && step->handled && (step->handled->due == store::kPost || !is_post_next);
+                step && step->handled && turns_.mail.is_due(posts_, mail, !stored_.empty(), cell_.system().clock());
+            if (partition->layout->passivates && !is_stopping.load(std::memory_order_relaxed)) {
+                queue_.residents().use(residence, id.key.size() + (state_ ? state_->data.size() : 0));
+            }
             output_.append(open_);
         }
     }
@@ -428,11 +433,13 @@ void DurableActor::cut_off() {
 // An actor normally stops only after its steps are stored. Some are unconfirmed here only if the close of the system
 // has run out of time. Their commit may still succeed, so their askers are told that the outcome is unknown.
 void DurableActor::close() {
+    is_stopping.store(true);
     cut_off();
     posts_.close();
     HeldSteps lost;
     {
         const std::lock_guard lock(mutex_);
+        queue_.residents().remove(residence);
         lost = output_.take_unconfirmed();
         note_dropped(lost);
         if (!lost.empty()) {  // the first of these may not be the first in the store
@@ -490,7 +497,7 @@ std::string DurableActor::describe_wait(bool in_detail) const {
         return outer_gate_->describe_wait(in_detail);
     }
     const StoreReport report = queue_.report();
-    const bool is_held_up = queue_.is_full() || (!posts_.is_empty() && !report.error.empty());
+    const bool is_held_up = queue_.is_full() || ((!posts_.is_empty() || posts_.is_expected()) && !report.error.empty());
     const std::lock_guard lock(mutex_);
     if (phase_ != Phase::loading && output_.is_empty() && !is_held_up) {
         return {};
@@ -509,8 +516,8 @@ void DurableActor::loaded(std::shared_ptr<const store::State> state) {
         MOTET_ASSERT(phase_ == Phase::loading && output_.unconfirmed().empty());  // invariant 1
         phase_ = Phase::loaded;
         state_ = std::move(state);
-        was_read_ = false;
-        is_checked_ = false;
+        of_state_.was_read = false;
+        of_state_.is_checked = false;
     }
     cell_.wake();
 }
@@ -549,6 +556,7 @@ void DurableActor::offer(std::list<store::Message> messages) {
             apply_reminders(*step, messages);
         }
         stored_.swap(messages);
+        turns_.mail.on_offer(posts_);
         posts_.set_paused(false);
     }
     cell_.wake();

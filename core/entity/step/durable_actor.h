@@ -9,6 +9,7 @@
 #pragma once
 
 #include "core/entity/step/incoming_posts.h"
+#include "core/entity/step/mail_turn.h"
 
 namespace motet::durable {
 
@@ -25,6 +26,7 @@ class DurableActor final : public InputGate, public OutputGate {
     const std::shared_ptr<ClaimGroup> partition;
     const store::ActorId id;
     std::atomic<bool> is_stopping{false};  // it has handled its last message
+    Residents::Mark residence;             // changed under the lock
 
     // InputGate
     bool allows_handlers() const override { return !outer_gate_ || outer_gate_->allows_handlers(); }
@@ -118,6 +120,8 @@ class DurableActor final : public InputGate, public OutputGate {
         bool has_stream = false;       // which waits until all steps are stored
         bool has_failed = false;  // its last handler has, or was cut short, so its fields may hold a dropped change
         std::unique_ptr<Timer> last_step_limit;  // the handler sets it, so it is used under the lock
+
+        MailTurn mail;
     } turns_;
 
     mutable std::mutex mutex_;
@@ -125,8 +129,10 @@ class DurableActor final : public InputGate, public OutputGate {
     Phase phase_ MOTET_GUARDED_BY(mutex_) = Phase::loading;
     std::shared_ptr<const store::State> state_ MOTET_GUARDED_BY(mutex_);  // after the last step that has ended
     bool is_cut_off_ MOTET_GUARDED_BY(mutex_) = false;
-    bool was_read_ MOTET_GUARDED_BY(mutex_) = false;
-    bool is_checked_ MOTET_GUARDED_BY(mutex_) = false;  // a save may replace the state
+    struct {
+        bool was_read = false;
+        bool is_checked = false;  // a save may replace it
+    } of_state_ MOTET_GUARDED_BY(mutex_);
     Status rejection_ MOTET_GUARDED_BY(mutex_);
     std::list<store::Message> stored_ MOTET_GUARDED_BY(mutex_);
     std::unique_ptr<store::Message> next_ MOTET_GUARDED_BY(mutex_);  // from take() until begin()

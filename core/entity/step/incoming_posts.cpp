@@ -71,7 +71,9 @@ bool IncomingPosts::is_empty() const {
 }
 
 void IncomingPosts::set_expected(bool is_expected) {
-    if (is_expected_.exchange(is_expected) && !is_expected) {
+    if (is_expected) {
+        ++confirmed_;
+    } else if (const uint32_t all = confirmed_.load(); arrived_.exchange(all) != all) {
         actor_.wake();
     }
 }

@@ -30,8 +30,13 @@ class IncomingPosts {
 
     // Returns whether the mailbox must wait, because a confirmed post is on its way from the store. It does not wait
     // for posts that are held up by a failed message.
-    bool is_expected() const { return is_expected_.load() && !is_paused_.load(); }
+    bool is_expected() const { return confirmed_.load() != arrived_.load() && !is_paused_.load(); }
     void set_paused(bool is_paused) { is_paused_.store(is_paused); }
+
+    // Return a count of the confirmations, and what that count was when all posts so far had been given to the actor.
+    // Both wrap around.
+    uint32_t confirmed() const { return confirmed_.load(); }
+    uint32_t arrived() const { return arrived_.load(); }
 
     // ---- For the writer, which gives each post that it has taken to one of the last four functions
 
@@ -55,8 +60,8 @@ class IncomingPosts {
 
     Cell &actor_;
     WriterQueue &queue_;
-    std::atomic<bool> is_expected_{false};
-    std::atomic<bool> is_paused_{false};
+    std::atomic<uint32_t> confirmed_{0};
+    std::atomic<uint32_t> arrived_{0};
 
     mutable std::mutex mutex_;
     EnvelopeList waiting_ MOTET_GUARDED_BY(mutex_);
@@ -64,6 +69,7 @@ class IncomingPosts {
     bool is_announced_ MOTET_GUARDED_BY(mutex_) = false;
     enum class State : uint8_t { open, finishing, finished, closed };
     State state_ MOTET_GUARDED_BY(mutex_) = State::open;
+    std::atomic<bool> is_paused_{false};
 };
 
 }  // namespace motet::durable

@@ -16,7 +16,6 @@
 namespace motet::durable {
 
 class QueueWorkers;
-class WriterQueue;
 
 // See properties.def.
 struct Durability {
@@ -40,13 +39,14 @@ struct Layout {
     int32_t count = 1;
     bool is_keyed = false;  // they are entities
     bool can_run = true;    // this node has their handler, and their role
+    bool passivates = false;
 
     // For a cluster. Return the node that runs a partition, and whether this node may claim it now.
     std::function<std::optional<Address>(int32_t number)> owner_of = {};
     std::function<bool(int32_t number)> may_claim = {};
     std::function<int32_t()> cluster = {};  // returns its number for store::make_owner(), which is above 0
     // Returns INCOMPATIBLE if the members that run the actors do not read the store of this node.
-    std::function<Status(const WriterQueue &own)> check_post = {};
+    std::function<Status()> check_post = {};
 
     bool has_entities() const { return is_keyed; }
     bool is_plain() const { return !may_claim; }

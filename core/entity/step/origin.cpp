@@ -21,6 +21,12 @@ std::string name_of_type(TypeId type) { return TypeTable::of_process().name(type
 
 std::string string_of(const ByteVector &bytes) { return {bytes.begin(), bytes.end()}; }
 
+uint64_t hash_with_type(const store::Message &message, const auto &hash_of_msgpack) {
+    const bool is_msgpack = message.type.find('+') == std::string::npos;
+    const std::optional<uint64_t> hash = is_msgpack ? hash_of_msgpack(view_of(message.data)) : std::nullopt;
+    return Random::mix(stable_hash(message.type) + (hash ? *hash : stable_hash(message.data)));
+}
+
 void post_back(store::Batch &batch, const Origin &origin, store::Message outcome) {
     static const std::string kOfReply = Origin{Origin::Kind::reply}.encode();
     outcome.actor = {origin.path, origin.key};
@@ -67,10 +73,12 @@ std::string Origin::encode() const {
     return string_of(sink.bytes);
 }
 
-int64_t digest_of(const store::Message &message) {
-    const bool is_msgpack = message.type.find('+') == std::string::npos;
-    const std::optional<uint64_t> hash = is_msgpack ? hash_of_content(view_of(message.data)) : std::nullopt;
-    return static_cast<int64_t>(stable_hash(message.type) + (hash ? *hash : stable_hash(message.data)));
+int64_t digest_of(const store::Message &message, const contract::Schema *reader) {
+    const auto half = [&message](const contract::Schema *schema) {
+        return hash_with_type(message, [schema](Bytes data) { return contract::hash_of_content(schema, data); }) >> 32;
+    };
+    const uint64_t exact = half(nullptr);
+    return static_cast<int64_t>(exact << 32 | (reader ? half(reader) : exact));
 }
 
 // The handler of a post that wants a reply can begin without a row, and a crash then leaves nothing of it. The
@@ -81,8 +89,8 @@ std::string message_id_of(const store::Message &message) {
     if (origin.seed == 0) {
         return store::public_id(message);
     }
-    const std::string text =
-        store::store_id_of(origin.seed) + store::store_id_of(static_cast<uint64_t>(origin.digest)) + origin.key;
+    const std::string text = store::store_id_of(origin.seed) +
+                             store::store_id_of(hash_with_type(message, contract::loose_hash_of_content)) + origin.key;
     unsigned char hash[16];
     char digits[2 * sizeof hash + 1];
     const std::string input = message.actor.path + '\0' + text;

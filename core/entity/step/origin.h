@@ -5,6 +5,7 @@
 
 #include <string>
 
+#include "core/features/contract/content_hash.h"
 #include "core/local/message/message.h"
 #include "core/store/store.h"
 
@@ -38,8 +39,15 @@ struct Origin {
 // A post that its receiver gets at once, without a row. Its step stores only its receipt, or the post if it fails.
 inline bool is_unstored(const store::Message &message) { return message.id == 0; }
 
-// Returns a hash that is the same for equal messages; see hash_of_content().
-int64_t digest_of(const store::Message &message);
+// A digest tells whether a post repeats another. It has two halves, because a host may not have declared the type yet:
+// hash_of_content() without the schema, and with it. reader: nullptr if there is none.
+inline bool is_same_digest(int64_t first, int64_t second) {
+    return first >> 32 == second >> 32 || static_cast<uint32_t>(first) == static_cast<uint32_t>(second);
+}
+int64_t digest_of(const store::Message &message, const contract::Schema *reader);
+
+// Returns how the values of store::Post::once begin for one key, and for no other.
+inline std::string prefix_of_ids(const std::string &key) { return std::to_string(key.size()) + ":" + key; }
 
 // Returns the id that the handler of a post or reminder sees.
 std::string message_id_of(const store::Message &message);

@@ -26,13 +26,14 @@ void apply_reminders(const Step &step, std::list<store::Message> &messages) {
 
 Nanos pause_after(int32_t earlier) { return std::min(100 * kMillisecond << std::clamp(earlier, 0, 10), 60 * kSecond); }
 
-void BatchBuilder::add(const store::ActorId &actor, int32_t partition, const Step &step) {
+void BatchBuilder::add(const store::ActorId &actor, int32_t partition, const Step &step, int64_t upload) {
     if (step.save) {
         const auto [found, is_first] = saves_.emplace(reinterpret_cast<uintptr_t>(&actor), batch_.saves.size());
         if (is_first) {
             batch_.saves.push_back({actor, nullptr});
         }
         batch_.saves[found->second].state = *step.save;
+        batch_.saves[found->second].upload = upload;
     }
     for (const store::Reminder &change : step.reminders) {
         add_reminder(actor, change);

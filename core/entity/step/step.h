@@ -51,7 +51,7 @@ class BatchBuilder {
     store::Batch &batch() { return batch_; }
 
     // REQUIRES: each actor has one ActorId, which outlives the builder.
-    void add(const store::ActorId &actor, int32_t partition, const Step &step);
+    void add(const store::ActorId &actor, int32_t partition, const Step &step, int64_t upload = 0);
 
   private:
     void add_handled(const store::ActorId &actor, int32_t partition, const Step &step);

@@ -70,7 +70,7 @@ Result<std::shared_ptr<const store::State>> StepRef::state() const {
     if (Status readable = check_readable(); !readable.ok()) {
         return readable;
     }
-    actor_.was_read_ = true;
+    actor_.of_state_.was_read = true;
     return actor_.open_.empty() ? actor_.state_ : actor_.open_.front().step->save.value_or(actor_.state_);
 }
 
@@ -123,9 +123,9 @@ Status StepRef::save(std::optional<TypeId> type, Bytes payload) const {
     if (Status readable = check_readable(); !readable.ok()) {
         return readable;
     }
-    if (actor_.state_ && !actor_.is_checked_ && (actor_.open_.empty() || !actor_.open_.front().step->save)) {
+    if (actor_.state_ && !actor_.of_state_.is_checked && (actor_.open_.empty() || !actor_.open_.front().step->save)) {
         const std::shared_ptr<const store::State> loaded = actor_.state_;
-        const bool was_read = actor_.was_read_;
+        const bool was_read = actor_.of_state_.was_read;
         lock.unlock();
         if (Status replaces = check_replacement(*loaded, was_read, next.get()); !replaces.ok()) {
             return replaces;
@@ -183,7 +183,7 @@ Status StepRef::post(ActorRef &target, TypeId type, Bytes payload, const TraceCo
                                      target.public_path() +
                                      " as one; a node that only sends spawns it without a handler"};
     }
-    if (Status reaches = layout->check_post ? layout->check_post(actor_.queue_) : Status(); !reaches.ok()) {
+    if (Status reaches = layout->check_post ? layout->check_post() : Status(); !reaches.ok()) {
         return reaches;
     }
     Result<store::Message> row = make_post(system(), *layout, std::move(key), type, payload, trace);

@@ -118,9 +118,9 @@ Result<OpenedPost> open_post(System &system, const Layout &layout, const std::st
     const Nanos lasts =
         std::max(layout.settings.remember_ids, fields->client != 0 ? std::min(repeats, kLongestOfClient) : repeats);
     Origin origin{.kind = Origin::Kind::caller,
-                  .key = std::to_string(key.size()) + ":" + key + std::string(fields->id),
+                  .key = prefix_of_ids(key) + std::string(fields->id),
                   .expires = wall_time(system) + lasts / kMillisecond,
-                  .digest = digest_of(row.value()),
+                  .digest = digest_of(row.value(), Contracts::of(system).reader_of(row.value().type)),
                   .client = static_cast<int64_t>(fields->client),
                   .seed = call ? seed | 1 : 0};
     row.value().origin = origin.encode();

@@ -6,6 +6,7 @@
 #include <mutex>
 #include <set>
 
+#include "core/entity/step/residents.h"
 #include "core/entity/step/step.h"
 #include "core/entity/step/store_report.h"
 #include "core/local/actor/cell.h"
@@ -17,13 +18,15 @@ struct Request {
         host,  // the cell creates the actors of the partition, when it gets a DurableStart
         open,
         step,
-        posts,  // the actor has IncomingPosts
+        uploaded,  // a step that comes back from Uploads
+        posts,     // the actor has IncomingPosts
         close,
     };
     Kind kind;
     Ptr<Cell> cell;
     std::shared_ptr<const Step> step = nullptr;
     std::shared_ptr<ClaimGroup> partition = nullptr;  // for host
+    int64_t upload = 0;                               // see store::Save
 };
 
 class WriterQueue {
@@ -32,7 +35,8 @@ class WriterQueue {
     static constexpr int64_t kMaxUnconfirmed = int64_t{64} << 20;
 
     // notify is called when the queue is no longer empty.
-    explicit WriterQueue(std::function<void()> notify) : notify_(std::move(notify)) {}
+    WriterQueue(std::function<void()> notify, int64_t cache_size)
+        : notify_(std::move(notify)), residents_(cache_size) {}
 
     // It has no effect after close().
     void push(Request request);
@@ -58,6 +62,8 @@ class WriterQueue {
     // Counts the asks of all AwaitedReplies, and returns their number. Only the writer calls it.
     int64_t add_awaited(int64_t count) { return awaited_ += count; }
 
+    Residents &residents() { return residents_; }
+
     StoreReport report() const;
     void set_report(const StoreReport &report);
 
@@ -66,6 +72,7 @@ class WriterQueue {
     std::atomic<int64_t> unconfirmed_{0};
     std::atomic<int64_t> incoming_{0};
     int64_t awaited_ = 0;
+    Residents residents_;
 
     mutable std::mutex mutex_;
     bool is_closed_ MOTET_GUARDED_BY(mutex_) = false;

@@ -42,6 +42,7 @@ void PartitionWriter::close(const Cell &cell) {
     if (deliveries) {
         deliveries->closed(actor);
     }
+    ids_.forget(actor.id.key);
     actors_.erase(found);
 }
 
@@ -67,6 +68,7 @@ void PartitionWriter::lose(Code code, const std::string &why, bool ends) {
     }
     claim.reset();
     deliveries.reset();
+    ids_.clear();
     unloaded.clear();
     replies.fail_all(why);
     put_back_unstored();
@@ -93,6 +95,12 @@ void PartitionWriter::release_unloaded() {
         if (cell->inbox().returns_messages()) {
             hand_over(*cell, StopAfter::handler);
         }
+    }
+}
+
+void PartitionWriter::passivate_surplus() {
+    if (parent && !parent->stopped() && partition->layout->passivates && !actors_.empty()) {
+        parent->deliver_unbounded(Envelope::certain(types::check, {}, nullptr, {}));
     }
 }
 
@@ -160,11 +168,22 @@ int64_t PartitionWriter::add_post(System &system, const Ptr<Cell> &cell, OwnedEn
         answer(taken, *running, false, 0);
         return size;
     }
+    const bool is_new = !stored.once.empty() && ids_.add(actor.id.key, stored.once);
     if (taken.wants_reply && is_first && !opened.value().is_repeated && size <= kMaxUnstored &&
         layout.settings.attempts > 1 && (unsettled_.empty() || unsettled_.front().message) &&
         deliveries->is_idle(actor.id.key)) {
         taken.kind = Taken::Kind::unstored;
         taken.message = std::make_unique<store::Message>(std::move(stored.message));
+        if (is_new) {
+            taken.post = std::move(post);
+            start(taken, system.clock().mono());
+            ++started;
+            return size;
+        }
+        if (actors_.contains(actor.id.key)) {
+            ids_.follow(actor.id.key);
+            ids_.add(actor.id.key, stored.once);
+        }
     } else if (partition->workers ? queue_size >= layout.settings.max_backlog : deliveries->is_full(actor.id.key)) {
         taken.kind = Taken::Kind::refused;
     } else {
@@ -175,6 +194,11 @@ int64_t PartitionWriter::add_post(System &system, const Ptr<Cell> &cell, OwnedEn
     std::list<Taken> &list = taken.kind == Taken::Kind::stored ? posts_ : unsettled_;
     list.splice(list.end(), own);
     return size;
+}
+
+void PartitionWriter::start(Taken &taken, Nanos now) {
+    deliveries->deliver_unstored(std::move(*taken.message), taken.receipt, now);
+    answer(taken, taken.receipt, false, now);
 }
 
 // known: the receipt of its id. is_stored: otherwise that belongs to an unstored post, which can still be lost.
@@ -189,7 +213,7 @@ void PartitionWriter::answer(Taken &taken, const store::Receipt &known, bool is_
         return incoming.refuse(std::move(taken.post), Code::UNTRUSTED,
                                "another sender has used this id, and a client gets only the replies to its own posts");
     }
-    if (taken.receipt.digest != known.digest) {
+    if (!is_same_digest(taken.receipt.digest, known.digest)) {
         return incoming.refuse(std::move(taken.post), Code::ALREADY_EXISTS,
                                "an earlier post with this id and other content was accepted, and counts; use a new id "
                                "only if this is a new request");
@@ -211,20 +235,25 @@ void PartitionWriter::answer(Taken &taken, const store::Receipt &known, bool is_
 void PartitionWriter::add_unsettled(store::Recall &recall) const {
     recall.claims.push_back(*claim);
     for (const Taken &each : unsettled_) {
-        recall.ids.emplace_back(partition->id.first, each.receipt.once);
+        const std::string &key = DurableActor::of(each.actor.get())->id.key;
+        const bool lists = each.kind == Taken::Kind::unstored && ids_.lacks_stored(key);
+        recall.ids.push_back(
+            {partition->id.first, each.receipt.once, lists ? static_cast<int32_t>(prefix_of_ids(key).size()) : 0});
     }
 }
 
-void PartitionWriter::settle(std::span<std::optional<store::Receipt>> &receipts, Nanos now) {
-    for (; !unsettled_.empty() && !receipts.empty(); receipts = receipts.subspan(1)) {
+void PartitionWriter::settle(std::span<store::Recalled> &answers, Nanos now) {
+    for (; !unsettled_.empty() && !answers.empty(); answers = answers.subspan(1)) {
         Taken &taken = unsettled_.front();
-        const std::optional<store::Receipt> &known = receipts.front();
+        const auto &[known, listed] = answers.front();
         DurableActor &actor = *DurableActor::of(taken.actor.get());
+        if (taken.kind == Taken::Kind::unstored && ids_.lacks_stored(actor.id.key)) {
+            ids_.add_stored(actor.id.key, listed);
+        }
         if (known || taken.kind == Taken::Kind::stored) {
             answer(taken, known ? *known : taken.receipt, true, now);
         } else if (taken.kind == Taken::Kind::unstored) {
-            deliveries->deliver_unstored(std::move(*taken.message), taken.receipt, now);
-            answer(taken, taken.receipt, false, now);
+            start(taken, now);
         } else {
             const std::string why = "the stored messages that wait for " + actor.id.path +
                                     (actor.id.key.empty() ? "" : " with the key " + excerpt(actor.id.key)) +

@@ -5,12 +5,15 @@
 
 #include "core/entity/delivery/awaited_replies.h"
 #include "core/entity/delivery/deliveries.h"
+#include "core/entity/writer/known_ids.h"
 
 namespace motet::durable {
 
 class PartitionWriter {
   public:
-    PartitionWriter(std::shared_ptr<ClaimGroup> of, WriterQueue &queue) : partition(std::move(of)), replies(queue) {}
+    // known_ids: see KnownIds.
+    PartitionWriter(std::shared_ptr<ClaimGroup> of, WriterQueue &queue, int64_t &known_ids)
+        : partition(std::move(of)), replies(queue), ids_(known_ids) {}
     PartitionWriter(const PartitionWriter &) = delete;
 
     const std::shared_ptr<ClaimGroup> partition;
@@ -22,6 +25,7 @@ class PartitionWriter {
     std::deque<Ptr<Cell>> unloaded;  // actors that wait for their states
     std::deque<Ptr<Cell>> posting;   // actors with IncomingPosts
     int64_t queue_size = 0;          // of a work queue: its last survey, and the changes that are known since
+    int32_t started = 0;             // counts the posts that add_changes() has given straight to their actors
 
     void open(const Ptr<Cell> &actor);
     void close(const Cell &actor);
@@ -38,6 +42,9 @@ class PartitionWriter {
 
     // Stops the actors that must move to another node, but would first wait for their states.
     void release_unloaded();
+
+    // Lets the parent of its entities look for those that must leave the memory.
+    void passivate_surplus();
 
     // Makes it read at once, if it has a claim.
     void wake();
@@ -57,8 +64,8 @@ class PartitionWriter {
     bool has_unsettled() const { return !unsettled_.empty(); }
     void add_unsettled(store::Recall &recall) const;
 
-    // Takes the receipts of the first ones from the front of the span.
-    void settle(std::span<std::optional<store::Receipt>> &receipts, Nanos now);
+    // Takes the answers for the first ones from the front of the span.
+    void settle(std::span<store::Recalled> &answers, Nanos now);
 
     // Follows a recall that has failed. The next batch must not take later posts before those that are not stored.
     void put_back_unstored();
@@ -83,9 +90,11 @@ class PartitionWriter {
 
     int64_t add_post(System &system, const Ptr<Cell> &cell, OwnedEnvelope &post, store::Batch &batch, uint64_t seed,
                      bool is_first);
+    void start(Taken &taken, Nanos now);
     void answer(Taken &taken, const store::Receipt &known, bool is_stored, Nanos now);
 
     Deliveries::Actors actors_;
+    KnownIds ids_;
     std::vector<store::Attempt> unrecorded_;  // from the loss of a claim until the next one
     std::list<Taken> posts_;                  // of the open batch
     std::list<Taken> unsettled_;

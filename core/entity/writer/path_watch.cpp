@@ -8,7 +8,6 @@
 
 namespace motet::durable {
 
-constexpr store::Millis kHeartbeatLasts = 12'000;  // cli/state.cpp waits for that
 constexpr store::Millis kFreshHeartbeat = 2500;
 
 // A member of a cluster sends one in each round of its writer, which comes at least once a second.

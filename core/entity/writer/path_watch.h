@@ -16,6 +16,8 @@
 
 namespace motet::durable {
 
+constexpr store::Millis kHeartbeatLasts = 12'000;  // cli/state.cpp waits for that
+
 class PathWatch {
   public:
     PathWatch(System &system, const WriterQueue &queue, store::Store &store)

@@ -6,6 +6,7 @@
 #include "core/base/hash.h"
 #include "core/base/text.h"
 #include "core/entity/delivery/waiting_messages.h"
+#include "core/entity/step/origin.h"
 #include "core/entity/step/stored_message.h"
 #include "core/store/rules.h"
 
@@ -26,28 +27,36 @@ Nanos Writer::run() {
     if (now_ >= tick_at_) {
         tick();
     }
-    if (now_ < retry_at_) {
-        return std::min(retry_at_, tick_at_);
+    if (queue_.residents().take_news()) {
+        for (auto &[id, hosted] : hosted_) {
+            hosted.passivate_surplus();
+        }
+    }
+    if (now_ < link_.retry_at) {
+        return std::min(link_.retry_at, tick_at_);
     }
     Status status(Code::NO_MEMORY);
     try {
         status = make_requests();
     } catch (const std::bad_alloc &) {  // states can be large. It may have stopped anywhere, so all begins again
         batch_.reset();
+        last_ = {};
         for (auto &entry : hosted_) {
             entry.second.lose(Code::OUTCOME_UNKNOWN, code_text(Code::NO_MEMORY), false);
         }
     }
     note_result(status);
     partitions_at_ = now_ < partitions_at_ && status.ok() ? partitions_at_ : partitions_due();
-    const Nanos next = std::min(steps_.empty() && is_open_ ? tick_at_ : now_, partitions_at_);
-    return std::max(next, std::min(retry_at_, tick_at_));
+    const Nanos next =
+        std::min(steps_.empty() && link_.is_open ? tick_at_ : std::max(now_, awaited_.until), partitions_at_);
+    return std::max(next, std::min(link_.retry_at, tick_at_));
 }
 
 void Writer::finish() {
-    if (is_open_ && !batch_) {
+    if (link_.is_open && !batch_) {
         take_requests();
         partitions_at_ = 0;
+        last_.duration = awaited_.until = 0;
         if (commit().ok()) {
             paths_.withdraw(node_);
         }
@@ -57,10 +66,10 @@ void Writer::finish() {
 void Writer::with_store(const std::function<Status(store::Store *)> &work) {
     report_.busy_since = system_.clock().mono();
     queue_.set_report(report_);
-    if (!work(is_open_ ? &store_ : nullptr).ok()) {
-        is_open_ = false;
+    if (!work(link_.is_open ? &store_ : nullptr).ok()) {
+        link_.is_open = false;
     }
-    survey_at_ = std::min(survey_at_, tick_at_);
+    survey_ = {std::min(survey_.at, tick_at_), survey_.not_before};
     report_.busy_since.reset();
     queue_.set_report(report_);
 }
@@ -82,7 +91,7 @@ void Writer::take_requests() {
 }
 
 void Writer::take(Request &request) {
-    partitions_at_ = request.kind == Request::Kind::step ? partitions_at_ : 0;
+    partitions_at_ = request.step ? partitions_at_ : 0;
     switch (request.kind) {
     case Request::Kind::host:
         host(request.partition).parent = request.cell;
@@ -91,7 +100,12 @@ void Writer::take(Request &request) {
         host(DurableActor::of(request.cell.get())->partition).open(request.cell);
         break;
     case Request::Kind::step:
-        steps_.push_back(std::move(request));
+    case Request::Kind::uploaded:
+        if (!uploads_.take(request)) {
+            awaited_.steps -=
+                awaited_.steps > 0 && request.step->handled && is_unstored(*request.step->handled) ? 1 : 0;
+            steps_.push_back(std::move(request));
+        }
         break;
     case Request::Kind::posts:
         if (!request.cell->stopped()) {  // otherwise its partition may have come back since
@@ -113,7 +127,7 @@ PartitionWriter &Writer::host(const std::shared_ptr<ClaimGroup> &partition) {
         old->second.replies.fail_all(kHasLeft);
         hosted_.erase(old);
     }
-    return hosted_.try_emplace(partition->id, partition, queue_).first->second;
+    return hosted_.try_emplace(partition->id, partition, queue_, known_ids_).first->second;
 }
 
 PartitionWriter *Writer::find(const Cell &actor) {
@@ -122,29 +136,45 @@ PartitionWriter *Writer::find(const Cell &actor) {
     return found == hosted_.end() || found->second.partition != partition ? nullptr : &found->second;
 }
 
-// The read of each second finds reminders, posts whose wake-up was lost, and claims that are lost.
 void Writer::tick() {
     for (auto each = hosted_.begin(); each != hosted_.end();) {
-        if (each->second.is_over()) {
-            each->second.replies.fail_all(kHasLeft);
+        PartitionWriter &hosted = each->second;
+        if (hosted.is_over()) {
+            hosted.replies.fail_all(kHasLeft);
             each = hosted_.erase(each);
-        } else {
-            ++each;
+            continue;
         }
-    }
-    for (auto &[id, hosted] : hosted_) {
-        hosted.wake();
         hosted.replies.sweep();
-        if (hosted.deliveries) {
-            hosted.deliveries->expire(now_);
-        }
-        if (failures_ > 0) {
+        if (link_.failures > 0) {
             hosted.release_unloaded();
         }
+        ++each;
     }
+    queue_.residents().review();
     report_.lag = now_ < lag_until_ ? report_.lag : 0;
     tick_at_ = now_ + kSecond;
-    partitions_at_ = 0;
+    poll_.is_due = true;
+}
+
+// The read of each second finds reminders, posts whose wake-up was lost, and claims that are lost. It is left out if
+// the store can tell that it would find nothing, and would have found nothing the last time.
+Status Writer::poll() {
+    if (!poll_.is_due) {
+        return {};
+    }
+    Result<int64_t> revision = hosted_.empty() ? int64_t{0} : store_.revision_if_idle(last_.commit, wall_time(system_));
+    if (!revision.ok()) {
+        return std::move(revision.status());
+    }
+    if (revision.value() == 0 || revision.value() != poll_.revision) {
+        for (auto &[id, hosted] : hosted_) {
+            hosted.wake();
+        }
+        partitions_at_ = 0;
+        survey_.is_idle = false;
+    }
+    poll_ = {false, revision.value()};
+    return {};
 }
 
 Nanos Writer::partitions_due() const {
@@ -160,11 +190,11 @@ Nanos Writer::partitions_due() const {
     return next;
 }
 
-// No request follows a commit that is in doubt. So all others know the versions of the claims.
+// No request follows a commit that is in doubt. So all others know the number of the last commit.
 Status Writer::make_requests() {
     report_.busy_since = now_;
     queue_.set_report(report_);
-    for (const auto request : {&Writer::open, &Writer::commit, &Writer::recall, &Writer::watch_paths,
+    for (const auto request : {&Writer::open, &Writer::commit, &Writer::recall, &Writer::watch_paths, &Writer::poll,
                                &Writer::serve_partitions, &Writer::survey}) {
         if (Status status = (this->*request)(); !status.ok()) {
             return status;
@@ -190,11 +220,11 @@ Status Writer::serve_partitions() {
 
 void Writer::note_result(const Status &status) {
     const Nanos now = system_.clock().mono();
-    if (status.ok() && failures_ > 0) {
+    if (status.ok() && link_.failures > 0) {
         system_.log().info("the store " + report_.name + " works again");
     }
     if (status.ok()) {
-        failures_ = 0;
+        link_.failures = 0;
         report_.error.clear();
         report_.latency.add(now - now_, now);
     } else {
@@ -202,10 +232,10 @@ void Writer::note_result(const Status &status) {
         if (const std::optional<std::string> more = is_new ? system_.log().admit("store", now) : std::nullopt) {
             system_.log().error("durable actors wait for the store " + report_.name + ": " + report_.error + *more);
         }
-        report_.failing_since = failures_ == 0 ? now_ : report_.failing_since;
-        retry_at_ = now + (10 * kMillisecond << failures_);
-        failures_ = std::min(failures_ + 1, 7);
-        is_open_ = false;
+        report_.failing_since = link_.failures == 0 ? now_ : report_.failing_since;
+        link_.retry_at = now + (10 * kMillisecond << link_.failures);
+        link_.failures = std::min(link_.failures + 1, 7);
+        link_.is_open = false;
         ++report_.errors;
     }
     report_.busy_since.reset();
@@ -213,7 +243,7 @@ void Writer::note_result(const Status &status) {
 }
 
 Status Writer::open() {
-    if (is_open_) {
+    if (link_.is_open) {
         return {};
     }
     Result<std::string> id = store_.open(system_.name());
@@ -229,7 +259,7 @@ Status Writer::open() {
     }
     report_.id = std::move(id.value());
     queue_.set_report(report_);  // before any actor runs
-    is_open_ = true;
+    link_.is_open = true;
     return {};
 }
 
@@ -239,7 +269,7 @@ Status Writer::recall() {
     MOTET_ASSERT(!batch_);
     Status status;
     while (now_ >= partitions_at_ && status.ok()) {
-        store::Recall request{{}, {}, wall_time(system_)};
+        store::Recall request{.now = wall_time(system_), .last = last_.commit};
         std::vector<PartitionWriter *> waiting;
         for (auto &[id, hosted] : hosted_) {
             if (hosted.has_unsettled()) {
@@ -254,12 +284,12 @@ Status Writer::recall() {
         if (!found.ok() || found.value().empty()) {
             status = found.ok() ? recheck(request.claims) : std::move(found.status());
         }
-        std::span<std::optional<store::Receipt>> receipts;
+        std::span<store::Recalled> answers;
         if (status.ok()) {
-            receipts = found.value();
+            answers = found.value();
         }
         for (PartitionWriter *hosted : waiting) {
-            status.ok() ? hosted->settle(receipts, now_) : hosted->put_back_unstored();
+            status.ok() ? hosted->settle(answers, now_) : hosted->put_back_unstored();
         }
     }
     return status;
@@ -286,7 +316,7 @@ Status Writer::claim() {
     }
     std::stable_partition(due.begin(), due.end(),
                           [](const PartitionWriter *hosted) { return !hosted->unloaded.empty(); });
-    due.resize(std::min(due.size(), claims_at_once_));
+    due.resize(std::min(due.size(), link_.claims_at_once));
     std::ranges::sort(due, {}, [](const PartitionWriter *hosted) { return hosted->partition->id; });
     std::vector<store::Claim> claims;
     for (PartitionWriter *each : due) {
@@ -303,26 +333,44 @@ Status Writer::claim() {
         }
         if (may_claim.value()) {
             const int64_t owner = store::make_owner(cluster, system_.secret_number());
-            claims.push_back({id.first, id.second, layout.count, owner, 0, node_});
+            claims.push_back({id.first, id.second, layout.count, owner, node_});
         } else {
             hosted.claim_at = now_ + kAgain;
             hosted.release_unloaded();
         }
     }
     const Nanos begin = system_.clock().mono();
-    Status claimed = claims.empty() ? Status() : store_.claim(claims);
+    Status claimed = claims.empty() ? Status() : send_claims(claims);
     if (system_.clock().mono() - begin > kMoment) {
-        claims_at_once_ = std::max<size_t>(claims.size() / 2, 4);
-    } else if (claims.size() == claims_at_once_) {
-        claims_at_once_ *= 2;
+        link_.claims_at_once = std::max<size_t>(claims.size() / 2, 4);
+    } else if (claims.size() == link_.claims_at_once) {
+        link_.claims_at_once *= 2;
     }
     for (size_t i = 0; claimed.ok() && i < claims.size(); ++i) {
         PartitionWriter &hosted = hosted_.at({claims[i].path, claims[i].partition});
         hosted.claimed(system_, std::move(claims[i]));
         hosted.claim_at = now_ + kAgain;
-        survey_at_ = hosted.partition->workers ? 0 : survey_at_;  // the limit of a work queue needs its size
+        if (hosted.partition->workers) {  // the limit of a work queue needs its size
+            survey_ = {0, survey_.not_before};
+        }
     }
     return claimed;
+}
+
+// The store forgets a writer that has had no claim and no commit for a day. A request that brings a new writer can
+// still arrive after its failure, so the next one brings another.
+Status Writer::send_claims(std::span<const store::Claim> claims) {
+    constexpr Nanos kForgotten = 3600 * kSecond;
+    if (now_ - last_.time > kForgotten &&
+        std::ranges::none_of(hosted_, [](auto &each) { return each.second.claim.has_value(); })) {
+        last_ = {};
+    }
+    const int64_t new_writer = last_.commit.writer == 0 ? static_cast<int64_t>(system_.secret_number() | 1) : 0;
+    Status status = store_.claim(claims, new_writer);
+    if (status.ok() && new_writer != 0) {
+        last_ = {{new_writer, 0}, now_};
+    }
+    return status;
 }
 
 // The store can return only the first states. So the partitions take turns in the request, and any can be the first.
@@ -340,7 +388,7 @@ Status Writer::load() {
     }
     const auto first = static_cast<ptrdiff_t>(system_.secret_number() % waiting.size());
     std::rotate(waiting.begin(), waiting.begin() + first, waiting.end());
-    store::Load request{{}, {}, load_limit_.bytes()};
+    store::Load request{{}, {}, load_limit_.bytes(), last_.commit};
     std::vector<PartitionWriter *> owners;
     for (size_t turn = 0; !waiting.empty(); ++turn) {
         waiting.resize(std::min(waiting.size(), load_limit_.states() - owners.size()));
@@ -372,17 +420,21 @@ Status Writer::load() {
     return states.value().empty() ? recheck(request.claims) : Status();
 }
 
-// A load or read has found another owner or version for one of these claims. Either that claim is lost, or the answer
-// came from an outdated copy of the store. A check can tell, because it writes.
+// A load or read has found another owner for one of these claims, or another last commit. Either the claim or the
+// commit is lost, or the answer came from an outdated copy of the store. A check can tell, because it locks.
 Status Writer::recheck(std::span<const store::Claim> claims) {
-    Result<std::vector<store::Claim>> found = store_.check(claims);
+    Result<store::Checked> found = store_.check(claims, last_.commit.writer);
     if (!found.ok()) {
         return std::move(found.status());
     }
+    if (found.value().number != last_.commit.number) {
+        lose_all(Code::NOT_STORED);
+        return {};
+    }
     bool is_outdated = true;
     for (size_t i = 0; i < claims.size(); ++i) {
-        if (found.value()[i].owner != claims[i].owner || found.value()[i].version != claims[i].version) {
-            lose(claims[i], found.value()[i], Code::NOT_STORED);
+        if (const store::Claim &stored = found.value().claims[i]; stored.owner != claims[i].owner) {
+            lose(claims[i], &stored, Code::NOT_STORED);
             is_outdated = false;
         }
     }
@@ -416,7 +468,7 @@ Status Writer::read() {
     }
     // The store fills the first ones first.
     std::rotate(due.begin(), due.begin() + static_cast<ptrdiff_t>(system_.secret_number() % due.size()), due.end());
-    store::Read request{{}, wall_time(system_), kMaxBytes};
+    store::Read request{{}, wall_time(system_), kMaxBytes, last_.commit};
     for (const auto &[hosted, load] : due) {
         ++load->readers;
     }
@@ -453,7 +505,8 @@ void Writer::note_lag(const store::Message &message, store::Millis now) {
 // queue takes long, so the pause after a survey grows with its cost.
 Status Writer::survey() {
     constexpr Nanos kPauseForEachRow = 100'000;
-    if (now_ < std::max(survey_at_, no_survey_until_)) {
+    constexpr Nanos kWhileIdle = 25 * kSecond;
+    if (now_ < std::max(survey_.at + (survey_.is_idle ? kWhileIdle : 0), survey_.not_before)) {
         return {};
     }
     std::vector<store::Claim> claims;
@@ -480,8 +533,9 @@ Status Writer::survey() {
     }
     waiting.write_to(report_);
     report_.parked = survey.value().parked;
-    survey_at_ = now_ + 5 * kSecond;
-    no_survey_until_ = now_ + (survey.value().cost + std::ssize(claims)) * kPauseForEachRow;
+    survey_.at = now_ + 5 * kSecond;
+    survey_.is_idle = poll_.revision != 0 && report_.waiting.count == 0;
+    survey_.not_before = now_ + (survey.value().cost + std::ssize(claims)) * kPauseForEachRow;
     return {};
 }
 
@@ -498,7 +552,10 @@ Status Writer::commit() {
     bool has_repeats = false;
     Result<bool> stored = store_.commit(*batch_, has_repeats);
     if (!stored.ok()) {
-        is_in_doubt_ = true;
+        of_batch_.is_in_doubt = true;
+        for (store::Save &save : batch_->saves) {  // their uploads may be gone
+            save.upload = 0;
+        }
         return std::move(stored.status());
     }
     if (!stored.value()) {
@@ -521,8 +578,21 @@ std::set<const PartitionWriter *> Writer::add_changes(store::Batch &batch, int64
         if (hosted->add_changes(system_, batch, bytes / std::ssize(changed) + 1, stable_hash(report_.id))) {
             touched.insert(hosted);
         }
+        awaited_.steps += std::exchange(hosted->started, 0);
     }
     return touched;
+}
+
+// Returns whether the next batch waits. The posts that came during the last commit have only just begun, and most
+// handlers take far less time than a commit. Without a moment for them, each would wait for two commits.
+bool Writer::gathers(bool has_changes) {
+    if (awaited_.steps > 0 && awaited_.until == 0) {
+        awaited_.until = now_ + std::min(last_.duration / 8, 2 * kMillisecond);
+    }
+    if (has_changes || awaited_.steps == 0 || now_ >= awaited_.until) {
+        awaited_ = {};
+    }
+    return !has_changes && (steps_.empty() || awaited_.steps > 0);
 }
 
 // A batch is what has gathered while the last one ran. The changes of the partitions come first, because a step that
@@ -535,22 +605,24 @@ void Writer::build_batch() {
     });
     BatchBuilder builder(wall_time(system_));
     std::set<const PartitionWriter *> touched = add_changes(builder.batch(), kMaxBytes);
-    if (steps_.empty() && touched.empty()) {
+    if (gathers(!touched.empty())) {
         return;
     }
     std::set<const ClaimGroup *> partitions;
     size_t bytes = 0;
-    for (batch_size_ = 0; batch_size_ < std::min(steps_.size(), kMaxSteps) && bytes < kMaxBytes; ++batch_size_) {
-        const Request &next = steps_[batch_size_];
+    for (of_batch_.steps = 0; of_batch_.steps < std::min(steps_.size(), kMaxSteps) && bytes < kMaxBytes;
+         ++of_batch_.steps) {
+        const Request &next = steps_[of_batch_.steps];
         const DurableActor &actor = *DurableActor::of(next.cell.get());
         MOTET_ASSERT(!next.step->handled || next.step->handled->actor == actor.id);  // invariant 3 of DurableActor
-        builder.add(actor.id, actor.partition->id.second, *next.step);
+        builder.add(actor.id, actor.partition->id.second, *next.step, next.upload);
         if (partitions.insert(actor.partition.get()).second) {
             touched.insert(find(*next.cell));
         }
         bytes += next.step->bytes;
     }
     batch_ = std::move(builder.batch());
+    batch_->last = last_.commit;
     MOTET_ASSERT(!touched.contains(nullptr));  // no step is written without a claim
     touched.erase(nullptr);
     for (const PartitionWriter *hosted : touched) {
@@ -559,34 +631,29 @@ void Writer::build_batch() {
     }
     std::ranges::sort(batch_->claims, {},
                       [](const store::Claim &claim) { return std::tie(claim.path, claim.partition); });
-    is_in_doubt_ = false;
+    of_batch_.is_in_doubt = false;
 }
 
-// The store has refused the batch. An earlier attempt has raised the versions of all its claims or of none. So each
-// claim that this node still has shows the outcome.
+// The store has refused the batch. The number of the last commit shows whether an earlier attempt is stored. If none
+// is, none will be, because a claim of the batch is lost.
 Status Writer::settle() {
     partitions_at_ = 0;
     const std::vector<store::Claim> own = batch_->claims;
-    Result<std::vector<store::Claim>> checked = store_.check(own);
+    Result<store::Checked> checked = store_.check(own, last_.commit.writer);
     if (!checked.ok()) {
         return std::move(checked.status());
     }
-    const auto has = [&](size_t i, int commits) {
-        return checked.value()[i].owner == own[i].owner && checked.value()[i].version == own[i].version + commits;
-    };
-    bool is_stored = false;
-    bool is_known = !is_in_doubt_;
-    for (size_t i = 0; i < own.size(); ++i) {
-        is_stored = is_stored || (is_in_doubt_ && has(i, 1));
-        is_known = is_known || is_stored || has(i, 0);
-    }
-    if (is_stored) {
+    if (of_batch_.is_in_doubt && checked.value().number == last_.commit.number + 1) {
         confirm(true);  // the answer that would have told is lost
     }
     batch_.reset();
+    if (checked.value().number != last_.commit.number) {
+        lose_all(of_batch_.is_in_doubt ? Code::OUTCOME_UNKNOWN : Code::NOT_STORED);
+        return {};
+    }
     for (size_t i = 0; i < own.size(); ++i) {
-        if (!has(i, is_stored ? 1 : 0)) {
-            lose(own[i], checked.value()[i], is_known ? Code::NOT_STORED : Code::OUTCOME_UNKNOWN);
+        if (const store::Claim &stored = checked.value().claims[i]; stored.owner != own[i].owner) {
+            lose(own[i], &stored, Code::NOT_STORED);
         } else if (const auto hosted = hosted_.find({own[i].path, own[i].partition}); hosted != hosted_.end()) {
             hosted->second.undo_changes();
         }
@@ -596,22 +663,22 @@ Status Writer::settle() {
 
 void Writer::confirm(bool has_repeats) {
     const Now now = system_.clock().now();
+    last_ = {{last_.commit.writer, last_.commit.number + 1}, now_, now.mono - now_};
     ++report_.commits;
-    report_.steps += batch_size_;
+    report_.steps += of_batch_.steps;
     report_.commit_time += now.mono - now_;
     if (std::ranges::any_of(batch_->attempts, [](auto &each) { return each.then == store::Attempt::Then::parks; })) {
-        survey_at_ = std::min(survey_at_, tick_at_);
+        survey_ = {std::min(survey_.at, tick_at_), survey_.not_before};
     }
     for (const store::Claim &claim : batch_->claims) {
         if (const auto found = hosted_.find({claim.path, claim.partition});
             found != hosted_.end() && found->second.claim) {
-            MOTET_ASSERT(found->second.claim->owner == claim.owner && found->second.claim->version == claim.version);
-            ++found->second.claim->version;
+            MOTET_ASSERT(found->second.claim->owner == claim.owner);
             found->second.confirm_changes(has_repeats, now.mono);
             partitions_at_ = found->second.has_unsettled() ? 0 : partitions_at_;
         }
     }
-    for (; batch_size_ > 0; --batch_size_, steps_.pop_front()) {
+    for (; of_batch_.steps > 0; --of_batch_.steps, steps_.pop_front()) {
         Cell &cell = *steps_.front().cell;
         const Step &step = *steps_.front().step;
         Output &output = DurableActor::of(&cell)->output();
@@ -646,8 +713,20 @@ void Writer::confirm(bool has_repeats) {
     batch_.reset();
 }
 
+// The store has lost commits of this node, and nothing tells of which partitions.
+void Writer::lose_all(Code code) {
+    for (auto &[id, hosted] : hosted_) {
+        if (const std::optional<store::Claim> own = hosted.claim) {
+            lose(*own, nullptr, code);
+        }
+    }
+    last_ = {};
+    partitions_at_ = 0;
+}
+
+// found: nullptr if the store has lost commits.
 // Nothing decides between two nodes that run one plain actor, so the later one keeps it.
-void Writer::lose(const store::Claim &own, const store::Claim &found, Code code) {
+void Writer::lose(const store::Claim &own, const store::Claim *found, Code code) {
     const auto hosted = hosted_.find({own.path, own.partition});
     if (hosted == hosted_.end()) {
         return;
@@ -655,12 +734,12 @@ void Writer::lose(const store::Claim &own, const store::Claim &found, Code code)
     if (hosted->second.is_over()) {  // it has moved on, and its last changes came too late
         return hosted->second.lose(code, {}, false);
     }
-    const bool went_back = found.owner != 0 && found.version < own.version;
-    const bool has_rival = !went_back && found.owner != 0 && found.node != node_;
+    const bool went_back = found == nullptr;
+    const bool has_rival = found && found->owner != 0 && found->node != node_;
     const bool ends = has_rival && hosted->second.partition->layout->is_plain();
     const std::string why = went_back   ? "the store has lost confirmed steps, as after a restore or a failover"
-                            : ends      ? found.node + " runs it too; in a cluster, make it a singleton"
-                            : has_rival ? found.node + " has claimed it in the store"
+                            : ends      ? found->node + " runs it too; in a cluster, make it a singleton"
+                            : has_rival ? found->node + " has claimed it in the store"
                                         : "its claim in the store was revoked";
     ++report_.lost_claims;
     report_.lost_claim = "the node has lost a claim of " + own.path + ": " + why;

@@ -6,6 +6,7 @@
 #include "core/entity/writer/load_limit.h"
 #include "core/entity/writer/path_watch.h"
 #include "core/entity/writer/suspects.h"
+#include "core/entity/writer/uploads.h"
 
 namespace motet::durable {
 
@@ -29,6 +30,9 @@ class Writer {
 
     const StoreReport &report() const { return report_; }
 
+    // Returns the name of this node in claims and heartbeats.
+    const std::string &node() const { return node_; }
+
   private:
     void take_requests();
     void take(Request &request);
@@ -43,7 +47,9 @@ class Writer {
     Status open();
     Status recall();
     Status watch_paths();
+    Status poll();
     Status claim();
+    Status send_claims(std::span<const store::Claim> claims);
     Status load();
     Status recheck(std::span<const store::Claim> claims);
     Status read();
@@ -52,10 +58,12 @@ class Writer {
 
     Status commit();
     std::set<const PartitionWriter *> add_changes(store::Batch &batch, int64_t bytes);
+    bool gathers(bool has_changes);
     void build_batch();
     Status settle();
     void confirm(bool has_repeats);
-    void lose(const store::Claim &own, const store::Claim &found, Code code);
+    void lose_all(Code code);
+    void lose(const store::Claim &own, const store::Claim *found, Code code);
 
     System &system_;
     WriterQueue &queue_;
@@ -66,25 +74,47 @@ class Writer {
     Nanos now_ = 0;
     Nanos tick_at_ = 0;
     Nanos partitions_at_ = 0;  // until then, no partition needs more than the commit of its steps
-    Nanos survey_at_ = 0;
-    Nanos no_survey_until_ = 0;
     Nanos lag_until_ = 0;
+    struct {
+        Nanos at = 0;
+        Nanos not_before = 0;
+        bool is_idle = false;  // the last one and all polls since have found nothing
+    } survey_;
+    struct {
+        bool is_due = false;
+        int64_t revision = 0;  // see Store::revision_if_idle()
+    } poll_;
 
-    bool is_open_ = false;
-    int failures_ = 0;  // in a row
-    Nanos retry_at_ = 0;
+    struct {
+        bool is_open = false;
+        int failures = 0;  // in a row
+        Nanos retry_at = 0;
+        size_t claims_at_once = 4;
+    } link_;
     LoadLimit load_limit_;
-    size_t claims_at_once_ = 4;
 
     std::deque<Request> requests_;
+    int64_t known_ids_ = 0;
     std::map<PartitionId, PartitionWriter> hosted_;
     std::set<PartitionId> posted_;
     Suspects suspects_;
+    Uploads uploads_{queue_, store_};
 
     std::deque<Request> steps_;          // that are not confirmed
     std::optional<store::Batch> batch_;  // of the first ones
-    size_t batch_size_ = 0;
-    bool is_in_doubt_ = false;  // an attempt to commit it has had no answer
+    struct {
+        size_t steps = 0;
+        bool is_in_doubt = false;  // an attempt to commit it has had no answer
+    } of_batch_;
+    struct {
+        store::LastCommit commit;
+        Nanos time = 0;
+        Nanos duration = 0;
+    } last_;
+    struct {
+        int32_t steps = 0;  // of the posts that have gone straight to their actors since the last batch
+        Nanos until = 0;
+    } awaited_;
 };
 
 }  // namespace motet::durable

@@ -24,11 +24,6 @@ struct PostFields {
 
 ByteVector encode_post(const PostFields &post);
 
-// Returns a hash that is the same for equal messages, whichever language or release has written them. So it ignores the
-// spelling of keys, the encoding of numbers, fields that are empty or zero, and all order: a set is an array too.
-// Returns nothing unless the bytes are one value of MessagePack.
-std::optional<uint64_t> hash_of_content(Bytes value);
-
 // A stored failure is the outcome of its post, so a repetition would only get it again, whatever its code suggests.
 ByteVector encode_stored_failure(Code code, std::string_view text);
 bool is_stored_failure(Bytes body);

@@ -132,6 +132,7 @@ constexpr TypeId ticket_question = 123;               // motet.ticket.Question
 constexpr TypeId ticket_answer = 124;                 // motet.ticket.Answer
 constexpr TypeId child_envelope = 125;                // motet.ChildEnvelope
 constexpr TypeId partition_share = 126;               // motet.PartitionShare
+constexpr TypeId durable_witness = 127;               // motet.durable.Witness
 
 constexpr TypeId first_user = 128;  // the types of programs
 }  // namespace types
@@ -259,6 +260,7 @@ constexpr EngineType kEngineTypes[] = {
     {types::ticket_answer, "motet.ticket.Answer", TypeGroup::protocol, Rights::client, Sender::peer},
     {types::child_envelope, "motet.ChildEnvelope", TypeGroup::request, Rights::member, Sender::any},
     {types::partition_share, "motet.PartitionShare", TypeGroup::reply, Rights::member, Sender::any},
+    {types::durable_witness, "motet.durable.Witness", TypeGroup::protocol, Rights::member, Sender::peer},
 };
 
 constexpr TypeRange kDeadLettersEvents{types::dead_letter, types::dead_letter};

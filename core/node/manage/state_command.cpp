@@ -20,7 +20,7 @@ namespace motet {
 namespace {
 
 constexpr std::string_view kStateVerbs =
-    "list|export|show|delete|messages|parked|retry|discard|backup|create|paths|move|purge";
+    "list|export|show|delete|messages|parked|retry|discard|backup|create|paths|move|purge|fork";
 
 // For each verb: the argument that it needs, and all that it accepts.
 constexpr std::pair<std::string_view, std::string_view> kStateArguments[] = {
@@ -36,7 +36,8 @@ constexpr std::pair<std::string_view, std::string_view> kStateArguments[] = {
     {"system", "system"},
     {"", "after-path"},
     {"path", "path|to|skip-existing"},
-    {"path", "path|key"}};
+    {"path", "path|key"},
+    {"", ""}};
 
 std::string hex_of_key(std::string_view bytes) {
     std::string text(2 * bytes.size(), '\0');
@@ -187,6 +188,11 @@ Result<std::string> outcome_of_move(const StateCommand &command, const store::Mo
                         : line_with_tabs({states, messages, existing});
 }
 
+Status is_no_copy(const std::string &host) {
+    return {Code::ADDRESS_IN_USE,
+            "the store is in use by " + printable(host) + "; fork only a copy, before any node runs on it"};
+}
+
 Status no_such_state(const store::ActorId &actor) {
     return {Code::NOT_FOUND, "the store has no state of " + excerpt(actor.path) +
                                  (actor.key.empty() ? " without a key" : " with the key " + excerpt(actor.key)) +
@@ -316,6 +322,10 @@ Status StateCommand::run(store::Store &store, Result<std::string> &outcome) cons
         return answer(store.discard({!id, id}), count);
     case Verb::purge:
         return answer(store.discard({.path = path, .key = key}), count);
+    case Verb::fork:
+        return answer(store.fork(now), [this](const store::Fork &forked) {
+            return forked.host.empty() ? count_of_messages(*this, forked.paused) : is_no_copy(forked.host);
+        });
     case Verb::backup:
     case Verb::create:
         break;

@@ -32,7 +32,8 @@ struct StateCommand {
         create,
         paths,
         move,
-        purge
+        purge,
+        fork
     };
 
     // words: what follows "state". Errors: INVALID.

@@ -212,7 +212,7 @@ void ZmqLinks::on_event(Now now, const ZmqRouter::Event &event, std::vector<Loss
         losses.push_back(loss_of(link, Loss::Cause::closed, "the connection to " + event.endpoint + " was lost"));
     } else if (event.kind == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH) {
         losses.push_back(loss_of(link, Loss::Cause::refused,
-                                 "the node at " + event.endpoint + " does not accept the key of this node" +
+                                 "the node at " + event.endpoint + kKeyIsNotAccepted +
                                      (curve_ ? ", " + key_text(curve_->own_key()) : "") +
                                      "; check its cluster.url or remote.curve.authorized-keys-file"));
     } else if (event.kind == ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL) {

@@ -65,9 +65,9 @@ void MemoryDatabase::restore(const Snapshot &snapshot) {
 void MemoryDatabase::revoke(const std::string &path, int32_t partition) {
     const std::lock_guard lock(mutex_);
     const Claim claim{path, partition};
-    if (Result<std::vector<Claim>> stored = sql().check({&claim, 1}); stored.ok() && stored.value()[0].owner != 0) {
-        stored.value()[0].owner = 0;
-        (void)sql().claim(stored.value());
+    if (Result<Checked> stored = sql().check({&claim, 1}, 0); stored.ok() && stored.value().claims[0].owner != 0) {
+        stored.value().claims[0].owner = 0;
+        (void)sql().claim(stored.value().claims, 0);
     }
 }
 
@@ -85,6 +85,7 @@ Store &MemoryDatabase::sql() {
 Result<std::vector<std::shared_ptr<const State>>> MemoryDatabase::load(Load load) {
     if (!checks_claims_) {
         load.claims.clear();
+        load.last = {};
     }
     auto states = (standby_ ? *standby_ : sql()).load(load);
     int64_t bytes = 0;
@@ -97,9 +98,10 @@ Result<std::vector<std::shared_ptr<const State>>> MemoryDatabase::load(Load load
     return states;
 }
 
-Result<std::vector<std::optional<Receipt>>> MemoryDatabase::recall(Recall recall) {
+Result<std::vector<Recalled>> MemoryDatabase::recall(Recall recall) {
     if (!checks_claims_) {
         recall.claims.clear();
+        recall.last = {};
     }
     return (standby_ ? *standby_ : sql()).recall(recall);
 }
@@ -110,9 +112,10 @@ Result<std::vector<Due>> MemoryDatabase::read(const Read &read) {
         return (standby_ ? *standby_ : sql()).read(read);
     }
     Read unchecked = read;
+    unchecked.last = {};
     for (Read::Partition &partition : unchecked.partitions) {
-        if (Result<std::vector<Claim>> stored = sql().check({&partition.claim, 1}); stored.ok()) {
-            partition.claim = stored.value()[0];
+        if (Result<Checked> stored = sql().check({&partition.claim, 1}, 0); stored.ok()) {
+            partition.claim = stored.value().claims[0];
         }
     }
     return sql().read(unchecked);
@@ -123,9 +126,8 @@ Result<bool> MemoryDatabase::commit(const Batch &batch, bool &has_repeats) {
         return sql().commit(batch, has_repeats);
     }
     Batch unchecked = batch;
-    if (Result<std::vector<Claim>> stored = sql().check(batch.claims); stored.ok()) {
-        unchecked.claims = std::move(stored.value());
-    }
+    unchecked.claims.clear();
+    unchecked.last = {};
     return sql().commit(unchecked, has_repeats);
 }
 
@@ -153,16 +155,21 @@ class MemoryStore final : public Store {
         return database_->id_;
     }
 
-    Status claim(std::span<Claim> claims) override {
+    Status claim(std::span<const Claim> claims, int64_t new_writer) override {
         const auto unanswered = [&] {
-            write_unanswered([copy = std::vector<Claim>(claims.begin(), claims.end())](
-                                 MemoryDatabase &database) mutable { (void)database.sql().claim(copy); });
+            write_unanswered([copy = std::vector(claims.begin(), claims.end()), new_writer](MemoryDatabase &database) {
+                (void)database.sql().claim(copy, new_writer);
+            });
         };
-        return request([&](Store &sql) { return sql.claim(claims); }, unanswered);
+        return request([&](Store &sql) { return sql.claim(claims, new_writer); }, unanswered);
     }
 
-    Result<std::vector<Claim>> check(std::span<const Claim> claims) override {
-        return request([&](Store &sql) { return sql.check(claims); });
+    Result<Checked> check(std::span<const Claim> claims, int64_t writer) override {
+        return request([&](Store &sql) { return sql.check(claims, writer); });
+    }
+
+    Result<int64_t> revision_if_idle(LastCommit last, Millis now) override {
+        return request([&](Store &sql) { return sql.revision_if_idle(last, now); });
     }
 
     Result<std::vector<std::shared_ptr<const State>>> load(const Load &load) override {
@@ -199,7 +206,7 @@ class MemoryStore final : public Store {
         return request([&](Store &sql) { return sql.list_messages(query); });
     }
 
-    Result<std::vector<std::optional<Receipt>>> recall(const Recall &recall) override {
+    Result<std::vector<Recalled>> recall(const Recall &recall) override {
         return request([&](Store &) { return database_->recall(recall); });
     }
 
@@ -234,6 +241,12 @@ class MemoryStore final : public Store {
     Result<Moved> move_path(const Move &move) override {
         return request([&](Store &sql) { return sql.move_path(move); });
     }
+
+    Result<bool> has_node(const std::string &node, Millis now) override {
+        return request([&](Store &sql) { return sql.has_node(node, now); });
+    }
+
+    Result<Fork> fork(Millis) override { return Status(Code::INVALID, "a store in memory has no copies"); }
 
     void interrupt() override { is_interrupted_ = true; }
 

@@ -60,7 +60,7 @@ class MemoryDatabase {
     Store &sql();
     void reopen();
     Result<std::vector<std::shared_ptr<const State>>> load(Load load);
-    Result<std::vector<std::optional<Receipt>>> recall(Recall recall);
+    Result<std::vector<Recalled>> recall(Recall recall);
     Result<std::vector<Due>> read(const Read &read);
     Result<bool> commit(const Batch &batch, bool &has_repeats);
 

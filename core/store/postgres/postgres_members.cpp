@@ -11,13 +11,16 @@ namespace motet::store {
 namespace {
 
 // The first format; changes belong in postgres_member_formats(), whose migrations end this block. The procedure is
-// apply_round() in SQL. The advisory lock is that of the store, which may create the schema too.
+// apply_round() in SQL. The advisory lock is that with which the store creates the schema. Nothing else takes it.
 //
 // - A round that only renews locks only its own row. Any other one first locks the row of its cluster, so two rounds
 //   cannot deadlock, and of two joins the later one sees the earlier one.
 // - The era is the start of the server, so it also changes when a standby takes over: that has started at another
 //   microsecond, and a server cannot become a standby again without a restart. The functions of the WAL would show a
 //   promotion too, but Amazon Aurora refuses them.
+// - The era also names the table, so it changes when a dump is restored, even on the same server.
+// - Beside an open snapshot, a statement passes over all versions of a row that it finds by its key. So a renewal only
+//   locks its member's row, and the beat is a part of the key of another row. Readers stop at the newest one.
 // - A renewal waits for the synchronous standby, so it does not succeed on a primary that was replaced.
 // - The lock timeout keeps the sessions of rounds that were given up from piling up.
 // - client_keys() runs with the rights of its owner, so the login of a client needs no right on any table. Members only
@@ -26,9 +29,6 @@ constexpr const char *kPgMembersCreation = R"(
 BEGIN ISOLATION LEVEL READ COMMITTED;
 DO $creation$
 BEGIN
-IF EXISTS (SELECT FROM pg_tables WHERE schemaname = 'motet' AND tablename = 'members') THEN
-    RETURN;
-END IF;
 PERFORM pg_advisory_xact_lock(x'4d6f746574'::bigint);
 IF EXISTS (SELECT FROM pg_tables WHERE schemaname = 'motet' AND tablename = 'members') THEN
     RETURN;
@@ -37,9 +37,11 @@ ELSIF NOT EXISTS (SELECT FROM pg_namespace WHERE nspname = 'motet') THEN
 END IF;
 CREATE TABLE motet.clusters (name text PRIMARY KEY, era text NOT NULL, settled bool NOT NULL, founded bigint NOT NULL,
     version bigint NOT NULL);
-CREATE TABLE motet.members (cluster text, uid bigint, address text NOT NULL, since bigint NOT NULL, beat bigint NOT NULL,
+CREATE TABLE motet.members (cluster text, uid bigint, address text NOT NULL, since bigint NOT NULL,
     wait_ns bigint NOT NULL, evicted bool NOT NULL, unreachable bytea NOT NULL, key text NOT NULL,
     workers text NOT NULL, PRIMARY KEY (cluster, uid)) WITH (fillfactor = 20, vacuum_truncate = off);
+CREATE TABLE motet.beats (cluster text, uid bigint, beat bigint, PRIMARY KEY (cluster, uid, beat))
+    WITH (vacuum_truncate = off);
 CREATE TABLE motet.clients (cluster text, login name, key text CHECK (length(key) = 64),
     address text NOT NULL CHECK (length(address) < 512), since timestamptz NOT NULL, expires timestamptz NOT NULL,
     PRIMARY KEY (cluster, login, key)) WITH (fillfactor = 50, vacuum_truncate = off);
@@ -48,21 +50,29 @@ CREATE TYPE motet.member_row AS (uid bigint, address text, since bigint, beat bi
     unreachable bytea);
 CREATE TYPE motet.removal AS (uid bigint, beat bigint);
 
+CREATE FUNCTION motet.beat_of(its_cluster text, its_uid bigint) RETURNS SETOF bigint LANGUAGE sql STABLE AS
+    'SELECT beat FROM motet.beats WHERE (cluster, uid) = (its_cluster, its_uid) ORDER BY beat DESC LIMIT 1';
+
 CREATE PROCEDURE motet.member_round(own_cluster text, timeout_ms text, kind text, own_uid bigint, own_address text,
     own_wait bigint, own_unreachable bytea, known_era text, settles bigint, removals motet.removal[], evictions bigint[],
     min_version bigint, own_key text, OUT c_era text, OUT c_settled bool, OUT c_founded bigint, OUT c_version bigint,
     OUT c_rows motet.member_row[]) LANGUAGE plpgsql AS $$
 DECLARE
-    server_era text := extract(epoch FROM pg_postmaster_start_time());
+    server_era text := concat_ws(' ', extract(epoch FROM pg_postmaster_start_time()), current_database(),
+        'motet.clusters'::regclass::oid);
     now_ms bigint := extract(epoch FROM clock_timestamp()) * 1000;
     c motet.clusters;
     changes bool;
+    own motet.members;
+    gone motet.removal;
+    has_removed bool := false;
 BEGIN
     IF current_setting('transaction_isolation') <> 'read committed' THEN
         COMMIT;
         SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
     END IF;
     PERFORM set_config('lock_timeout', timeout_ms, true), set_config('jit', 'off', true),
+        set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true),
         CASE WHEN current_setting('synchronous_commit') IN ('off', 'local')
             THEN set_config('synchronous_commit', 'on', true) END;
     SELECT * INTO c FROM motet.clusters WHERE name = own_cluster;
@@ -78,26 +88,39 @@ BEGIN
         END IF;
     END IF;
     IF kind = 'join' THEN
-        INSERT INTO motet.members VALUES (own_cluster, own_uid, own_address, greatest(c.version + 1, now_ms), 0,
+        INSERT INTO motet.members VALUES (own_cluster, own_uid, own_address, greatest(c.version + 1, now_ms),
             own_wait, false, '', own_key, '') ON CONFLICT DO NOTHING;
         IF FOUND THEN
+            INSERT INTO motet.beats VALUES (own_cluster, own_uid, 0);
             c.version := greatest(c.version + 1, now_ms);
         END IF;
-    ELSIF kind = 'leave' THEN
-        UPDATE motet.members SET beat = beat + 1, wait_ns = own_wait, evicted = true
-            WHERE cluster = own_cluster AND uid = own_uid;
     ELSE
-        UPDATE motet.members SET beat = beat + 1, unreachable = own_unreachable
-            WHERE cluster = own_cluster AND uid = own_uid AND NOT evicted;
-        IF FOUND AND changes AND known_era = server_era THEN
+        SELECT * INTO own FROM motet.members WHERE (cluster, uid) = (own_cluster, own_uid) FOR NO KEY UPDATE;
+    END IF;
+    IF own.uid IS NOT NULL AND (kind = 'leave' OR NOT own.evicted) THEN
+        UPDATE motet.beats SET beat = beat + 1
+            WHERE (cluster, uid, beat) = (own_cluster, own_uid, (SELECT * FROM motet.beat_of(own_cluster, own_uid)));
+        IF kind = 'leave' THEN
+            UPDATE motet.members SET wait_ns = own_wait, evicted = true WHERE (cluster, uid) = (own_cluster, own_uid);
+        ELSIF own.unreachable <> own_unreachable THEN
+            UPDATE motet.members SET unreachable = own_unreachable WHERE (cluster, uid) = (own_cluster, own_uid);
+        END IF;
+        IF kind = 'renew' AND changes AND known_era = server_era THEN
             IF settles <> 0 AND NOT c.settled THEN
                 c.settled := true;
                 c.version := greatest(c.version + 1, now_ms);
             END IF;
             c.version := greatest(c.version, min_version);
             UPDATE motet.members SET evicted = true WHERE cluster = own_cluster AND uid = ANY (evictions);
-            DELETE FROM motet.members WHERE cluster = own_cluster AND (uid, beat)::motet.removal = ANY (removals);
-            IF FOUND THEN
+            FOREACH gone IN ARRAY removals LOOP  -- the lock comes first, so that it sees a renewal that was under way
+                PERFORM FROM motet.members WHERE (cluster, uid) = (own_cluster, gone.uid) FOR UPDATE;
+                DELETE FROM motet.beats WHERE (cluster, uid, beat) = (own_cluster, gone.uid, gone.beat);
+                IF FOUND THEN
+                    DELETE FROM motet.members WHERE (cluster, uid) = (own_cluster, gone.uid);
+                    has_removed := true;
+                END IF;
+            END LOOP;
+            IF has_removed THEN
                 c.version := greatest(c.version + 1, now_ms);
             END IF;
         END IF;
@@ -107,7 +130,7 @@ BEGIN
     END IF;
     SELECT era, settled, founded, version, ARRAY(
             SELECT (uid, address, since, beat, wait_ns, evicted, unreachable)::motet.member_row
-            FROM motet.members WHERE cluster = own_cluster ORDER BY since)
+            FROM motet.members, motet.beat_of(cluster, uid) beat WHERE cluster = own_cluster ORDER BY since)
         INTO c_era, c_settled, c_founded, c_version, c_rows FROM motet.clusters WHERE name = own_cluster;
     COMMIT;
 END $$;
@@ -147,7 +170,7 @@ END $$;
 REVOKE ALL ON PROCEDURE motet.client_keys FROM PUBLIC;
 )";
 
-constexpr const char *kPgMembersFormat2 = R"(
+constexpr const char *kPgMembersFormat4 = R"(
 CREATE TABLE motet.member_formats (format int PRIMARY KEY, needs int, motet_version text);
 GRANT SELECT ON motet.member_formats TO PUBLIC;
 )";
@@ -245,9 +268,10 @@ class PostgresMembers final : public MemberTable {
         const Formats formats = postgres_member_formats();
         Status status = connection_.open();
         if (status.ok()) {
-            status =
-                connection_.run_script(kPgMembersCreation + postgres_migrations(formats) + "END $creation$; COMMIT;");
+            const std::string script = kPgMembersCreation + postgres_migrations(formats) + "END $creation$; COMMIT;";
+            status = create_if_missing(connection_, "members", script, has_existed_);
         }
+        has_existed_ = has_existed_ || status.ok();
         return status.ok() ? migrate(connection_, formats, opener) : std::move(status);
     }
 
@@ -281,6 +305,7 @@ class PostgresMembers final : public MemberTable {
     std::vector<std::string> keys_;
     PostgresConnection connection_;
     bool is_open_ = false;
+    bool has_existed_ = false;
 };
 
 }  // namespace
@@ -295,7 +320,11 @@ Result<std::unique_ptr<MemberTable>> make_postgres_members(const std::string &ur
 }
 
 Formats postgres_member_formats() {
-    return {.subject = "the table of members", .table = "motet.member_formats", .migrations = {{kPgMembersFormat2}}};
+    return {.subject = "the table of members",
+            .table = "motet.member_formats",
+            .lock = "motet.clusters",
+            .first = 3,
+            .migrations = {{kPgMembersFormat4}}};
 }
 
 }  // namespace motet::store

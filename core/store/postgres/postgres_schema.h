@@ -9,7 +9,15 @@
 namespace motet::store {
 
 // What a row of motet.read() stands for if it is not a message to deliver. Due has their meanings.
-enum PgFinding { kPgLostClaim = -1, kPgStray = -2, kPgSkipped = -3, kPgFull = -4, kPgHasBacklogs = -5 };
+enum PgFinding {
+    kPgLostClaim = -1,
+    kPgStray = -2,
+    kPgSkipped = -3,
+    kPgFull = -4,
+    kPgHasBacklogs = -5,
+    kPgFirstRows = -6,  // this and the next are for PgFloors
+    kPgSnapshot = -7,
+};
 
 // Returns statements that create the store unless it exists. Several nodes can run them at once.
 std::string postgres_schema(const std::string &id, const std::string &system);

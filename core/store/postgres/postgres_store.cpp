@@ -1,6 +1,7 @@
 #include "core/store/postgres/postgres_store.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <map>
 #include <string_view>
 #include <utility>
@@ -8,6 +9,7 @@
 #include "core/base/hash.h"
 #include "core/base/random.h"
 #include "core/store/postgres/postgres_connection.h"
+#include "core/store/postgres/postgres_floors.h"
 #include "core/store/postgres/postgres_schema.h"
 #include "core/store/rules.h"
 
@@ -20,7 +22,7 @@ namespace {
 constexpr const char *kPgListStates = R"(
     SELECT path, coalesce(long_key, key), type, version, data FROM (
         SELECT *, sum(length(data)) OVER (ORDER BY path, key ROWS UNBOUNDED PRECEDING) - length(data) AS bytes
-        FROM motet.states WHERE ($1 = '' OR path = $1) AND (path, key) > ($2, motet.short($3))
+        FROM motet.states WHERE path > '' AND ($1 = '' OR path = $1) AND (path, key) > ($2, motet.short($3))
         ORDER BY path, key LIMIT $4) page
     WHERE bytes < $5 ORDER BY path, key)";
 constexpr const char *kPgListMessages = R"(
@@ -52,6 +54,16 @@ Message pg_message(const PgRow &row, std::string path) {
             .is_alone = row.number(19) != 0};
 }
 
+int64_t pg_hash_of(const ActorId &actor) { return static_cast<int64_t>(stable_hash(actor.key)); }
+
+// Adds a motet.part, or a row that begins like one.
+template <typename... More>
+void pg_add_part(PgArray &array, const PgFloors &floors, const std::string &path, int32_t partition, Millis now,
+                 const More &...more) {
+    const auto [post, due, may_have_backlogs] = floors.of(path, partition, now);
+    array.add_row(PgText{path}, partition, post, due, int32_t{may_have_backlogs}, more...);
+}
+
 // Turns the rows of motet.read() into the results of its partitions.
 class PgReadResult {
   public:
@@ -59,6 +71,10 @@ class PgReadResult {
         : read_(read), all_(read.partitions.size(), Due{true}), seen_(all_.size()) {}
 
     void add(const PgRow &row) {
+        if (row.number(16) == kPgSnapshot) {
+            era_ = row.view(0);
+            oldest_transaction_ = row.number(3);
+        }
         const auto at = static_cast<size_t>(row.number(1) - 1);
         if (at >= all_.size()) {
             return;
@@ -67,6 +83,8 @@ class PgReadResult {
         const int64_t finding = row.number(16), backlog_due = std::max<int64_t>(finding, 0), size = row.number(17);
         if (finding == kPgLostClaim) {
             due.is_claimed = false;
+        } else if (finding == kPgFirstRows) {
+            seen_[at].first = {row.number(3), row.number(2)};
         } else if (finding == kPgHasBacklogs) {
             due.has_backlogs = true;
         } else if (finding == kPgFull) {
@@ -89,10 +107,23 @@ class PgReadResult {
         }
     }
 
+    // Returns false if the read has used floors that were not valid.
+    bool raise(PgFloors &floors) const {
+        if (!floors.note_snapshot(era_, oldest_transaction_)) {
+            return false;
+        }
+        for (size_t at = 0; at < all_.size(); ++at) {
+            const Claim &claim = read_.partitions[at].claim;
+            all_[at].is_claimed ? floors.raise(claim, seen_[at].first, all_[at].has_backlogs, read_.now)
+                                : floors.forget(claim);
+        }
+        return true;
+    }
+
     std::vector<Due> &finish() {
         for (size_t at = 0; at < all_.size(); ++at) {
             const Read::Partition &asked = read_.partitions[at];
-            const auto &[posts, reminders, backlogs] = seen_[at];
+            const auto &[posts, reminders, backlogs, first] = seen_[at];
             all_[at].has_more =
                 all_[at].is_claimed && (at >= first_cut_ || std::max(posts, reminders) >= std::max(asked.most, 1) ||
                                         backlogs >= std::max(asked.most_backlogs, 1));
@@ -105,6 +136,7 @@ class PgReadResult {
         int32_t posts = 0;
         int32_t reminders = 0;
         int32_t backlogs = 0;
+        PgFloors::FirstRows first;
     };
 
     const Read &read_;
@@ -112,79 +144,20 @@ class PgReadResult {
     std::vector<Seen> seen_;
     int64_t bytes_[2] = {};  // outside of backlogs, and in them
     size_t first_cut_ = SIZE_MAX;
+    std::string era_;
+    int64_t oldest_transaction_ = 0;
 };
 
-class PostgresStore final : public Store {
-  public:
-    PostgresStore(std::string name, const std::string &url, Nanos timeout)
-        : name_(std::move(name)), connection_(url, timeout) {}
-
-    std::string name() const override { return name_; }
-
-    Result<std::string> open(const std::string &system) override {
-        if (Status status = connection_.open(); !status.ok()) {
-            return status;
-        }
-        Status created = create(system);
-        Result<std::string> id = created.ok() ? identify_and_migrate(system) : Result<std::string>(std::move(created));
-        if (id.ok()) {
-            has_existed_ = true;
-        } else {
-            connection_.close();
-        }
-        return id;
-    }
-
-    Status claim(std::span<Claim> claims) override {
-        Result<std::vector<Claim>> stored = call_with_claims("CALL motet.claim($1, NULL)", claims);
-        for (size_t at = 0; stored.ok() && at < claims.size(); ++at) {
-            claims[at].version = stored.value()[at].version;
-        }
-        return std::move(stored.status());
-    }
-
-    Result<std::vector<Claim>> check(std::span<const Claim> claims) override {
-        return call_with_claims("CALL motet.check($1, NULL)", claims);
-    }
-
-    Result<std::vector<std::shared_ptr<const State>>> load(const Load &load) override {
-        PgArray wanted;
-        for (const ActorId &actor : load.actors) {
-            wanted.add_row(PgText{actor.path}, actor.key);
-        }
-        std::vector<std::shared_ptr<const State>> states;
-        const auto on_row = [&](const PgRow &row) {
-            states.push_back(row.view(0).empty() ? nullptr : std::make_shared<const State>(state_of(row)));
-        };
-        return result_of(connection_.run("SELECT * FROM motet.load($1, $2, $3)",
-                                         {array_of(load.claims), wanted, pg_bigint(load.most_bytes)}, on_row),
-                         states);
-    }
-
-    Result<std::vector<Due>> read(const Read &read) override {
-        PgArray readers;
-        for (const auto &[claim, keys, most, most_backlogs, most_ahead, full_at, seen] : read.partitions) {
-            PgArray busy(PgType::bytea);
-            for (const std::string &key : keys) {
-                busy.add(key);
-            }
-            readers.add_row(PgText{claim.path}, claim.partition, claim.owner, claim.version, most, most_backlogs,
-                            most_ahead, full_at, seen, busy);
-        }
-        PgReadResult result(read);
-        Status status = connection_.run("SELECT * FROM motet.read($1, $2, $3)",
-                                        {readers, pg_bigint(last_due(read.now)), pg_bigint(read.most_bytes)},
-                                        [&](const PgRow &row) { result.add(row); });
-        return result_of(std::move(status), result.finish());
-    }
-
-    Result<bool> commit(const Batch &batch, bool &has_repeats) override {
-        PgArray saves, deletions, handled, attempts, backlogs, reminders, posts, paths(PgType::text), receipts, gathers;
-        for (const auto &[actor, state] : batch.saves) {
-            if (state) {
-                saves.add_row(PgText{actor.path}, actor.key, state->type, state->version, state->data);
-            } else {
+// The parameters of motet.commit().
+struct PgBatch {
+    PgBatch(const Batch &batch, const PgFloors &floors) {
+        for (const auto &[actor, state, upload] : batch.saves) {
+            if (!state) {
                 deletions.add_row(PgText{actor.path}, actor.key);
+            } else if (upload != 0) {
+                uploads.add_row(PgText{actor.path}, actor.key, state->type, state->version, upload);
+            } else {
+                saves.add_row(PgText{actor.path}, actor.key, state->type, state->version, state->data);
             }
         }
         for (const MessageId &row : batch.handled) {
@@ -199,7 +172,7 @@ class PostgresStore final : public Store {
             backlogs.add_row(backlog_of(actor.key), PgText{actor.path}, partition, due, actor.key);
         }
         for (const auto &[path, partition, most] : batch.gathers) {
-            gathers.add_row(PgText{path}, partition, most);
+            pg_add_part(gathers, floors, path, partition, batch.now, most);
         }
         for (const auto &[change, message] : batch.reminders) {
             using Change = Reminder::Change;
@@ -220,15 +193,166 @@ class PostgresStore final : public Store {
         for (const auto &[path, once, expires, digest, client, type, data, partition] : batch.receipts) {
             receipts.add_row(PgText{path}, once, expires, digest, client, type, data);
         }
+    }
+
+    template <typename... More> static void add_message(PgArray &array, const Message &message, const More &...more) {
+        array.add_row(PgText{message.actor.path}, message.actor.key, pg_hash_of(message.actor), message.count,
+                      message.due, message.type, message.data, message.trace, more...);
+    }
+
+    PgArray saves, uploads, deletions, handled, attempts, backlogs, reminders, posts, paths{PgType::text}, receipts,
+        gathers;
+};
+
+// A purge begins where the last one has ended, because the deleted rows stay in the index until the next vacuum. Once
+// a day it begins at zero, for the rows that have arrived behind that place.
+class PgPurge {
+  public:
+    Millis position() const { return position_; }
+
+    int64_t limit(const Batch &batch) {
+        constexpr Millis kPause = 1000, kDay = 86'400'000;
+        if (batch.now - began_ >= kDay) {
+            *this = {};
+            began_ = batch.now;
+        }
+        return is_complete_ && std::abs(batch.now - position_) < kPause ? 0 : purge_limit(batch);
+    }
+
+    void advance(Millis position, Millis now) {
+        position_ = position;
+        is_complete_ = position >= now;
+    }
+
+  private:
+    Millis began_ = 0;
+    Millis position_ = 0;
+    bool is_complete_ = false;
+};
+
+class PostgresStore final : public Store {
+  public:
+    PostgresStore(std::string name, const std::string &url, Nanos timeout)
+        : name_(std::move(name)), url_(url), timeout_(timeout), connection_(url, timeout) {}
+
+    std::string name() const override { return name_; }
+
+    Result<std::string> open(const std::string &system) override {
+        if (Status status = connection_.open(); !status.ok()) {
+            return status;
+        }
+        const bool may_create = !system.empty() && !has_existed_;
+        Status created =
+            create_if_missing(connection_, "store",
+                              may_create ? postgres_schema(store_id_of(random_number()), system) : "", has_existed_);
+        Result<std::string> id = created.ok() ? identify_and_migrate(system) : Result<std::string>(std::move(created));
+        if (id.ok()) {
+            has_existed_ = true;
+        } else {
+            connection_.close();
+        }
+        return id;
+    }
+
+    Status claim(std::span<const Claim> claims, int64_t new_writer) override {
+        for (const Claim &claim : claims) {
+            floors_.forget(claim);
+        }
+        return connection_.run(
+            "CALL motet.claim($1, $2, NULL, NULL, NULL)", {array_of(claims), pg_bigint(new_writer)},
+            [this](const PgRow &row) { floors_.add_horizon(row.view(0), row.number(1), row.number(2)); });
+    }
+
+    Result<Checked> check(std::span<const Claim> claims, int64_t writer) override {
+        Checked stored;
+        const auto on_row = [&](const PgRow &result) {
+            for (const PgRow &row : pg_rows_of(result.view(0))) {
+                stored.claims.push_back({row.bytes(0), row.small(1), row.small(2), row.number(3), row.bytes(4)});
+            }
+            stored.number = result.number(1);
+        };
+        Status status =
+            connection_.run("CALL motet.check($1, $2, NULL, NULL)", {array_of(claims), pg_bigint(writer)}, on_row);
+        if (status.ok() && stored.claims.size() != claims.size()) {
+            status = {Code::IO, "the server has returned " + std::to_string(stored.claims.size()) +
+                                    " claims instead of " + std::to_string(claims.size())};
+        }
+        return result_of(std::move(status), stored);
+    }
+
+    Result<std::vector<std::shared_ptr<const State>>> load(const Load &load) override {
+        PgArray wanted;
+        for (const ActorId &actor : load.actors) {
+            wanted.add_row(PgText{actor.path}, actor.key);
+        }
+        std::vector<std::shared_ptr<const State>> states;
+        const auto on_row = [&](const PgRow &row) {
+            states.push_back(row.view(0).empty() ? nullptr : std::make_shared<const State>(state_of(row)));
+        };
+        return result_of(connection_.run("SELECT * FROM motet.load($1, $2, $3, $4, $5)",
+                                         {array_of(load.claims), pg_bigint(load.last.writer),
+                                          pg_bigint(load.last.number), wanted, pg_bigint(load.most_bytes)},
+                                         on_row),
+                         states);
+    }
+
+    Result<std::vector<Due>> read(const Read &read) override {
+        PgArray readers;
+        for (const auto &[claim, keys, most, most_backlogs, most_ahead, full_at, seen] : read.partitions) {
+            PgArray busy(PgType::bytea);
+            for (const std::string &key : keys) {
+                busy.add(key);
+            }
+            pg_add_part(readers, floors_, claim.path, claim.partition, read.now, most, claim.owner, most_backlogs,
+                        most_ahead, full_at, seen, busy);
+        }
+        PgReadResult result(read);
+        Status status = connection_.run("SELECT * FROM motet.read($1, $2, $3, $4, $5)",
+                                        {readers, pg_bigint(read.last.writer), pg_bigint(read.last.number),
+                                         pg_bigint(last_due(read.now)), pg_bigint(read.most_bytes)},
+                                        [&](const PgRow &row) { result.add(row); });
+        if (status.ok() && !result.raise(floors_)) {
+            return this->read(read);  // it has no floors now, so this happens only once
+        }
+        return result_of(std::move(status), result.finish());
+    }
+
+    Result<bool> commit(const Batch &batch, bool &has_repeats) override {
+        floors_.before_commit(batch);
+        const PgBatch rows(batch, floors_);
+        const int64_t purge_limit = purge_.limit(batch);
+        const auto on_row = [&](const PgRow &row) {
+            if (purge_limit > 0) {
+                purge_.advance(row.number(0), batch.now);
+            }
+            has_repeats = row.number(1) != 0;
+            floors_.add_horizon(row.view(2), row.number(3), row.number(4));
+        };
         Status status = connection_.run(
-            "CALL motet.commit($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, NULL)",
-            {array_of(batch.claims), saves, deletions, handled, attempts, backlogs, reminders, posts, paths, receipts,
-             gathers, pg_bigint(batch.now), pg_bigint(batch.nonce), pg_bigint(purge_limit(batch))},
-            [&](const PgRow &row) { has_repeats = row.number(0) != 0; });
+            "CALL motet.commit($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, "
+            "NULL, NULL, NULL, NULL)",
+            {array_of(batch.claims), pg_bigint(batch.last.writer), pg_bigint(batch.last.number), rows.saves,
+             rows.uploads, rows.deletions, rows.handled, rows.attempts, rows.backlogs, rows.reminders, rows.posts,
+             rows.paths, rows.receipts, rows.gathers, pg_bigint(batch.now), pg_bigint(batch.nonce),
+             pg_bigint(purge_limit), pg_bigint(purge_.position())},
+            on_row);
         if (status.ok() || status.code() == Code::REFUSED) {
             return status.ok();
         }
         return status;
+    }
+
+    std::unique_ptr<Store> connect_again() const override {
+        return std::make_unique<PostgresStore>(name_, url_, timeout_);
+    }
+
+    Status upload(std::span<const Save> saves) override {
+        PgArray numbers(PgType::bigint), data(PgType::bytea);
+        for (const Save &save : saves) {
+            numbers.add(pg_bigint(save.upload));
+            data.add(save.state->data);
+        }
+        return connection_.run("CALL motet.upload($1, $2)", {numbers, data});
     }
 
     Result<std::vector<StoredState>> list_states(const StateQuery &query) override {
@@ -252,7 +376,7 @@ class PostgresStore final : public Store {
 
     Result<bool> delete_state(const ActorId &actor) override {
         Result<int64_t> changed =
-            number("CALL motet.delete_state($1, $2, $3, NULL)", {actor.path, actor.key, pg_bigint(hash_of(actor))});
+            number("CALL motet.delete_state($1, $2, $3, NULL)", {actor.path, actor.key, pg_bigint(pg_hash_of(actor))});
         return changed.ok() ? Result<bool>(changed.value() > 0) : Result<bool>(std::move(changed.status()));
     }
 
@@ -272,22 +396,32 @@ class PostgresStore final : public Store {
         return result_of(std::move(status), page);
     }
 
-    Result<std::vector<std::optional<Receipt>>> recall(const Recall &recall) override {
+    Result<std::vector<Recalled>> recall(const Recall &recall) override {
         PgArray wanted;
-        for (const auto &[path, once] : recall.ids) {
-            wanted.add_row(PgText{path}, once);
+        for (const auto &[path, once, prefix] : recall.ids) {
+            const std::string first = once.substr(0, std::min(static_cast<size_t>(prefix), kPlainKeySize));
+            wanted.add_row(PgText{path}, once, first, first.empty() ? first : end_of_prefix(first));
         }
-        std::vector<std::optional<Receipt>> receipts;
+        std::vector<Recalled> all;
         const auto on_row = [&](const PgRow &row) {
-            if (std::optional<Receipt> &found = receipts.emplace_back(); !row.view(0).empty()) {
-                found = {{}, {}, row.number(2), row.number(3), row.number(4), row.bytes(5), row.bytes(6)};
+            auto &[receipt, listed] = all.emplace_back();
+            if (!row.view(0).empty()) {
+                receipt = {{}, {}, row.number(0), row.number(1), row.number(2), row.bytes(3), row.bytes(4)};
+            }
+            if (const std::vector<PgRow> ids = pg_rows_of(row.view(5));
+                !row.view(5).empty() && std::ssize(ids) <= Recall::kMaxListed) {
+                listed.emplace();
+                for (const PgRow &id : ids) {
+                    listed->push_back(hash_of_id(id.view(1)));
+                }
             }
         };
         return result_of(
-            connection_.run("SELECT * FROM motet.recall($1, $2, $3, $4)",
-                            {array_of(recall.claims), wanted, pg_bigint(recall.now), pg_bigint(recall.most_bytes)},
+            connection_.run("SELECT * FROM motet.recall($1, $2, $3, $4, $5, $6)",
+                            {array_of(recall.claims), pg_bigint(recall.last.writer), pg_bigint(recall.last.number),
+                             wanted, pg_bigint(recall.now), pg_bigint(recall.most_bytes)},
                             on_row),
-            receipts);
+            all);
     }
 
     Result<int64_t> retry(const Selection &selection) override {
@@ -300,6 +434,10 @@ class PostgresStore final : public Store {
     }
 
     Result<Survey> survey(std::span<const Claim> claims, Millis now) override {
+        PgArray wanted;
+        for (const Claim &claim : claims) {
+            pg_add_part(wanted, floors_, claim.path, claim.partition, now, int32_t{0});
+        }
         Survey survey;
         const auto on_row = [&](const PgRow &row) {
             if (survey.partitions.size() < claims.size()) {
@@ -311,8 +449,7 @@ class PostgresStore final : public Store {
             }
         };
         return result_of(
-            connection_.run("SELECT * FROM motet.survey($1, $2)", {array_of(claims), pg_bigint(last_due(now))}, on_row),
-            survey);
+            connection_.run("SELECT * FROM motet.survey($1, $2)", {wanted, pg_bigint(last_due(now))}, on_row), survey);
     }
 
     Status backup(const std::string &) override {
@@ -351,39 +488,37 @@ class PostgresStore final : public Store {
         return result_of(std::move(status), moved);
     }
 
+    Result<bool> has_node(const std::string &node, Millis) override {
+        Result<int64_t> rows = number("SELECT count(*) FROM motet.nodes WHERE node = $1 AND expires > now()", {node});
+        return rows.ok() ? Result<bool>(rows.value() > 0) : Result<bool>(std::move(rows.status()));
+    }
+
+    Result<Fork> fork(Millis) override {
+        Fork forked;
+        Status status = connection_.run("CALL motet.fork($1, $2, NULL, NULL)",
+                                        {store_id_of(random_number()), kPausedByFork}, [&](const PgRow &row) {
+                                            forked = {row.bytes(0), row.number(1)};
+                                        });
+        return result_of(std::move(status), forked);
+    }
+
     void interrupt() override { connection_.interrupt(); }
 
   private:
     static constexpr std::string_view kNull{};
 
-    static int64_t hash_of(const ActorId &actor) { return static_cast<int64_t>(stable_hash(actor.key)); }
-
     static State state_of(const PgRow &row) { return {row.bytes(2), row.small(3), row.bytes(4)}; }
-
-    template <typename... More> static void add_message(PgArray &array, const Message &message, const More &...more) {
-        array.add_row(PgText{message.actor.path}, message.actor.key, hash_of(message.actor), message.count, message.due,
-                      message.type, message.data, message.trace, more...);
-    }
 
     static PgArray array_of(std::span<const Claim> claims) {
         PgArray array;
         for (const Claim &claim : claims) {
-            array.add_row(PgText{claim.path}, claim.partition, claim.count, claim.owner, claim.version,
-                          PgText{claim.node});
+            array.add_row(PgText{claim.path}, claim.partition, claim.count, claim.owner, PgText{claim.node});
         }
         return array;
     }
 
     template <typename T> static Result<T> result_of(Status status, T &value) {
         return status.ok() ? Result<T>(std::move(value)) : Result<T>(std::move(status));
-    }
-
-    template <typename T> static Result<T> result_of(Status status, T &rows, size_t expected) {
-        if (status.ok() && rows.size() != expected) {
-            status = {Code::IO, "the server has returned " + std::to_string(rows.size()) + " rows instead of " +
-                                    std::to_string(expected)};
-        }
-        return result_of(std::move(status), rows);
     }
 
     Result<int64_t> number(const char *sql, std::initializer_list<std::string_view> parameters = {}) {
@@ -395,29 +530,6 @@ class PostgresStore final : public Store {
         const auto &[only_parked, id, path, key] = selection;
         return number(sql, {pg_bigint(only_parked), id ? pg_bigint(id->first) : kNull,
                             id ? pg_bigint(id->second) : kNull, path, key ? *key : kNull});
-    }
-
-    Result<std::vector<Claim>> call_with_claims(const char *sql, std::span<const Claim> claims) {
-        std::vector<Claim> stored;
-        Status status = connection_.run(sql, {array_of(claims)}, [&](const PgRow &result) {
-            for (const PgRow &row : pg_rows_of(result.view(0))) {
-                stored.push_back(
-                    {row.bytes(0), row.small(1), row.small(2), row.number(3), row.number(4), row.bytes(5)});
-            }
-        });
-        return result_of(std::move(status), stored, claims.size());
-    }
-
-    Status create(const std::string &system) {
-        Result<int64_t> tables =
-            number("SELECT count(*) FROM pg_tables WHERE schemaname = 'motet' AND tablename = 'store'");
-        if (!tables.ok() || tables.value() > 0) {
-            return std::move(tables.status());
-        }
-        if (has_existed_ || system.empty()) {
-            return has_existed_ ? store_is_erased() : store_is_empty();
-        }
-        return connection_.run_script(postgres_schema(store_id_of(random_number()), system));
     }
 
     Result<std::string> identify_and_migrate(const std::string &system) {
@@ -437,7 +549,11 @@ class PostgresStore final : public Store {
     }
 
     const std::string name_;
+    const std::string url_;
+    const Nanos timeout_;
     PostgresConnection connection_;
+    PgFloors floors_;
+    PgPurge purge_;
     bool has_existed_ = false;
 };
 

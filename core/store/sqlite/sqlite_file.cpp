@@ -209,12 +209,16 @@ void SqliteFile::begin_write() {
 // come by itself, so the checkpoint waits for readers, but briefly, because all writers wait meanwhile. It runs within
 // the turn, since a checkpoint that meets a write can lose commits in SQLite before 3.51.3 (the WAL-reset bug). Its
 // errors do not matter: the commit is in the log. Source: https://sqlite.org/wal.html.
+//
+// Large commits change many of the same pages, so several of them share a checkpoint, which writes each page once.
 void SqliteFile::limit_log() {
-    constexpr int kPagesPerCheckpoint = 1000;
+    constexpr int kFewestPages = 1000, kMostPages = 8000, kFewestCommits = 16;
     constexpr Nanos kWaitForReaders = 20 * kMillisecond;
     const int pages = std::exchange(log_pages_, 0);
     pinned_pages_ = pages > 0 && pages < pinned_pages_ ? 0 : pinned_pages_;
-    if (pages >= pinned_pages_ + kPagesPerCheckpoint) {
+    log_commits_ += pages > 0 ? 1 : 0;
+    if (pages >= pinned_pages_ + (log_commits_ >= kFewestCommits ? kFewestPages : kMostPages)) {
+        log_commits_ = 0;
         busy_limit_ = kWaitForReaders;
         const int result = sqlite3_wal_checkpoint_v2(connection_, "main", SQLITE_CHECKPOINT_RESTART, nullptr, nullptr);
         pinned_pages_ = result == SQLITE_OK ? 0 : pages;

@@ -138,6 +138,7 @@ class SqliteFile {
     Companion log_;
     Companion index_;
     int log_pages_ = 0;     // after the last commit of this connection
+    int log_commits_ = 0;   // of this connection, since its last checkpoint
     int pinned_pages_ = 0;  // the size of the log when a reader last kept it from starting again
     Nanos busy_limit_ = 0;  // of each wait for a lock of SQLite
     Nanos busy_since_ = 0;

@@ -31,6 +31,9 @@ constexpr const char *kSqliteMembersFormat2 =
 
 // Commits are lost only when the machine fails, which also ends all members. So there is one era, and no commit is
 // synced to the disk.
+//
+// A copy of the file has none of the locks of the original, whose members would all seem dead there. So the file
+// remembers its inode, and with another one it counts as an era that is not settled.
 constexpr const char *kSqliteEra = "sqlite";
 
 class SqliteMembers final : public MemberTable {
@@ -53,14 +56,18 @@ class SqliteMembers final : public MemberTable {
         const TableContent before = read();
         TableContent table = before;
         apply_round(table, round, kSqliteEra, SystemClock().now().wall);
-        table.settled = true;
+        table.settled = table.settled || before.rows.empty();
+        if (table.settled && !is_original()) {
+            file_.run_script(("PRAGMA user_version = " + std::to_string(mark_of_inode())).c_str());
+        }
         write(before, table);
         if (Status status = file_.finish(); !status.ok()) {
             return status;
         }
         is_open_ = true;
         for (MemberRow &row : table.rows) {
-            row.dead = row.uid != round.uid && !file_.locks().obstacle(Lock::exclusive, sign_of_life(row.uid));
+            row.dead = table.settled && row.uid != round.uid &&
+                       !file_.locks().obstacle(Lock::exclusive, sign_of_life(row.uid));
         }
         return table;
     }
@@ -100,6 +107,9 @@ class SqliteMembers final : public MemberTable {
     static LockableFile::Range sign_of_life(uint64_t uid) {
         return {SqliteFile::kFreeBytes.start + static_cast<int64_t>(instance_of(uid) % SqliteFile::kFreeBytes.length)};
     }
+
+    int64_t mark_of_inode() const { return static_cast<int64_t>(file_.locks().inode().second % INT32_MAX); }
+    bool is_original() { return file_.number("SELECT user_version FROM pragma_user_version") == mark_of_inode(); }
 
     Status open(uint64_t uid, Opener opener) {
         file_.open(true);
@@ -171,7 +181,8 @@ class SqliteMembers final : public MemberTable {
         TableContent table;
         if (SqliteFile::Rows row = file_.query("SELECT founded, version FROM clusters WHERE name = ?", cluster_);
             row.next()) {
-            table = {kSqliteEra, true, static_cast<uint64_t>(row.number(0)), static_cast<uint64_t>(row.number(1))};
+            table = {kSqliteEra, is_original(), static_cast<uint64_t>(row.number(0)),
+                     static_cast<uint64_t>(row.number(1))};
         }
         for (SqliteFile::Rows rows = file_.query("SELECT * FROM members WHERE cluster = ? ORDER BY since", cluster_);
              rows.next();) {
@@ -237,6 +248,18 @@ Result<std::unique_ptr<MemberTable>> make_sqlite_members(const std::string &file
     }
     return std::unique_ptr<MemberTable>(
         std::make_unique<SqliteMembers>(store.string() + "-members", cluster, timeout, key));
+}
+
+Status forget_sqlite_members(const std::string &store) {
+    if (std::error_code ignored; !std::filesystem::exists(store + "-members", ignored)) {
+        return {};
+    }
+    SqliteFile file(store + "-members");
+    file.open(false);
+    file.use_log();
+    file.begin_write();
+    file.run_script("DELETE FROM members; DELETE FROM clients");
+    return file.finish();
 }
 
 Formats sqlite_member_formats() {

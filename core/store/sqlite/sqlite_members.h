@@ -19,4 +19,7 @@ Result<std::unique_ptr<MemberTable>> make_sqlite_members(const std::string &file
 
 Formats sqlite_member_formats();
 
+// Deletes all members and clients in the table that belongs to the store in a file, if it has one.
+Status forget_sqlite_members(const std::string &store);
+
 }  // namespace motet::store

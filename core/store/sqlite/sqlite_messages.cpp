@@ -18,7 +18,8 @@ namespace {
 constexpr const char *kSqliteMessageTables = R"(
     CREATE TABLE messages (path TEXT, key BLOB, count INTEGER, id INTEGER PRIMARY KEY, due INTEGER, part INTEGER,
         backlog INTEGER, size INTEGER, nonce INTEGER, stored INTEGER, starts INTEGER, is_alone INTEGER,
-        name TEXT, schedule TEXT, attempts INTEGER, error TEXT, type TEXT, trace BLOB, origin BLOB, data BLOB);
+        name TEXT, schedule TEXT, attempts INTEGER, error TEXT, type TEXT, trace BLOB, origin BLOB, data BLOB,
+        resumes INTEGER);
     CREATE INDEX due ON messages (path, part, backlog, due);
     CREATE INDEX parked ON messages (path, part, backlog, due) WHERE due = 9223372036854775807;
     CREATE UNIQUE INDEX named ON messages (path, key, name) WHERE name <> '';
@@ -34,7 +35,8 @@ constexpr const char *kSqliteMessageTables = R"(
         UPDATE backlogs SET count = count - 1, size = size - old.size WHERE path = old.path AND id = old.backlog;
     END;
     CREATE TRIGGER put_in AFTER UPDATE OF backlog ON messages WHEN old.backlog = 0 AND new.backlog <> 0 BEGIN
-        INSERT INTO backlogs VALUES (new.path, new.backlog, new.part, 1, 1, new.size, new.key)
+        INSERT INTO backlogs (path, id, part, due, count, size, key)
+            VALUES (new.path, new.backlog, new.part, 1, 1, new.size, new.key)
             ON CONFLICT DO UPDATE SET count = count + 1, size = size + new.size;
     END;
     CREATE TRIGGER emptied AFTER UPDATE ON backlogs WHEN new.count = 0 AND new.due <> 9223372036854775806 BEGIN
@@ -236,19 +238,56 @@ bool SqliteMessages::write(const Batch &batch) {
     return has_repeats;
 }
 
-std::vector<std::optional<Receipt>> SqliteMessages::recall(const Recall &recall) {
-    std::vector<std::optional<Receipt>> receipts;
+std::vector<Recalled> SqliteMessages::recall(const Recall &recall) {
+    using Blob = SqliteFile::Blob;
+    std::vector<Recalled> all;
     int64_t bytes = 0;
     for (auto id = recall.ids.begin(); id != recall.ids.end() && bytes < recall.most_bytes; ++id) {
-        std::optional<Receipt> &found = receipts.emplace_back();
-        if (auto row =
-                file_.query("SELECT * FROM once WHERE path = ? AND value = ?", id->first, SqliteFile::Blob{id->second});
+        auto &[receipt, listed] = all.emplace_back();
+        if (auto row = file_.query("SELECT * FROM once WHERE path = ? AND value = ?", id->path, Blob{id->once});
             row.next() && row.number(2) >= recall.now) {
-            found = {{}, {}, row.number(2), row.number(3), row.number(4), row.bytes(5), row.bytes(6)};
-            bytes += std::ssize(found->data);
+            receipt = {{}, {}, row.number(2), row.number(3), row.number(4), row.bytes(5), row.bytes(6)};
+            bytes += std::ssize(receipt->data);
+        }
+        if (id->prefix > 0) {
+            const std::string first = id->once.substr(0, static_cast<size_t>(id->prefix)), end = end_of_prefix(first);
+            listed.emplace();
+            for (auto rows = file_.query("SELECT value FROM once WHERE path = ? AND value >= ? AND value < ? LIMIT ?",
+                                         id->path, Blob{first}, Blob{end}, Recall::kMaxListed + 1);
+                 rows.next(); bytes += 16) {
+                listed->push_back(hash_of_id(rows.bytes(0)));
+            }
+            listed = std::ssize(*listed) > Recall::kMaxListed ? std::nullopt : std::move(listed);
         }
     }
-    return receipts;
+    return all;
+}
+
+// It steps from partition to partition in the index, so those without messages cost nothing.
+bool SqliteMessages::is_idle(Millis now) {
+    if (file_.number("SELECT 1 FROM backlogs LIMIT 1") != 0) {
+        return false;
+    }
+    for (std::pair<std::string, int64_t> next;;) {
+        const auto [path, partition] = next;
+        auto first = file_.query("SELECT path, part, due FROM messages INDEXED BY due WHERE (path, part) >= (?, ?) "
+                                 "ORDER BY path, part, backlog, due LIMIT 1",
+                                 path, partition);
+        if (!first.next()) {
+            return true;
+        }
+        if (first.number(2) <= last_due(now)) {
+            return false;
+        }
+        next = {first.bytes(0), first.number(1) + 1};
+    }
+}
+
+int64_t SqliteMessages::pause_all() {
+    file_.run("DELETE FROM backlogs");
+    return file_.run("UPDATE messages SET backlog = 0, resumes = due, due = ?1, error = ?2, starts = 0, is_alone = 0 "
+                     "WHERE due <> ?1",
+                     kParked, std::string(kPausedByFork));
 }
 
 bool SqliteMessages::renew(const Message &message) {
@@ -382,8 +421,9 @@ std::vector<int64_t> SqliteMessages::select(const Selection &selection) {
 int64_t SqliteMessages::retry(const Selection &selection) {
     const std::vector<int64_t> ids = select({true, selection.id, selection.path, selection.key});
     for (const int64_t id : ids) {
-        file_.run("UPDATE messages SET due = iif(name = '', ?, ?), attempts = 0, error = '' WHERE id = ?", kPost,
-                  kOverdue, id);
+        file_.run("UPDATE messages SET due = coalesce(resumes, iif(name = '', ?, ?)), resumes = NULL, attempts = 0, "
+                  "error = '' WHERE id = ?",
+                  kPost, kOverdue, id);
     }
     return std::ssize(ids);
 }

@@ -9,6 +9,7 @@
 #include "core/base/text.h"
 #include "core/store/rules.h"
 #include "core/store/sqlite/sqlite_file.h"
+#include "core/store/sqlite/sqlite_members.h"
 #include "core/store/sqlite/sqlite_messages.h"
 
 namespace motet::store {
@@ -18,24 +19,17 @@ namespace {
 // The first format. Each INSERT of a node names its columns, so that the next release can add one.
 constexpr const char *kSqliteSchema = R"(
     PRAGMA application_id = 0x4d6f7465;
-    CREATE TABLE store (id TEXT, format INTEGER, system TEXT, last_message INTEGER);
-    CREATE TABLE claims (path TEXT, part INTEGER, count INTEGER, owner INTEGER, version INTEGER, node TEXT,
-        PRIMARY KEY (path, part)) WITHOUT ROWID;
+    CREATE TABLE store (id TEXT, format INTEGER, system TEXT, last_message INTEGER, revision INTEGER);
+    CREATE TABLE claims (path TEXT, part INTEGER, count INTEGER, owner INTEGER, node TEXT, PRIMARY KEY (path, part))
+        WITHOUT ROWID;
+    CREATE TABLE commits (writer INTEGER PRIMARY KEY, number INTEGER, node TEXT, made INTEGER);
     CREATE TABLE nodes (node TEXT PRIMARY KEY, expires INTEGER) WITHOUT ROWID;
     CREATE TABLE states (path TEXT, key BLOB, type TEXT, version INTEGER, data BLOB, PRIMARY KEY (path, key));
 )";
 constexpr int64_t kSqliteApplication = 0x4d6f7465;
 
-// The earlier trigger did not name its columns.
-constexpr const char *kSqliteFormat3 = R"(
-    CREATE TABLE formats (format INTEGER PRIMARY KEY, needs INTEGER, motet_version TEXT);
-    DROP TRIGGER put_in;
-    CREATE TRIGGER put_in AFTER UPDATE OF backlog ON messages WHEN old.backlog = 0 AND new.backlog <> 0 BEGIN
-        INSERT INTO backlogs (path, id, part, due, count, size, key)
-            VALUES (new.path, new.backlog, new.part, 1, 1, new.size, new.key)
-            ON CONFLICT DO UPDATE SET count = count + 1, size = size + new.size;
-    END;
-)";
+constexpr const char *kSqliteFormat5 =
+    "CREATE TABLE formats (format INTEGER PRIMARY KEY, needs INTEGER, motet_version TEXT)";
 
 class SqliteStore final : public Store {
   public:
@@ -62,9 +56,15 @@ class SqliteStore final : public Store {
         return status.ok() ? Result<std::string>(std::move(id)) : std::move(status);
     }
 
-    Status claim(std::span<Claim> claims) override {
-        file_.begin_write();
-        for (Claim &claim : claims) {
+    Status claim(std::span<const Claim> claims, int64_t new_writer) override {
+        begin_revision();
+        if (new_writer != 0) {
+            file_.run("DELETE FROM commits WHERE made < strftime('%s') - 86400 "
+                      "AND node NOT IN (SELECT node FROM claims UNION SELECT node FROM nodes)");
+            file_.run("INSERT INTO commits (writer, number, node, made) VALUES (?, 0, ?, strftime('%s'))", new_writer,
+                      claims.empty() ? std::string() : claims[0].node);
+        }
+        for (const Claim &claim : claims) {
             if (messages_.count_of(claim.path) != claim.count) {
                 messages_.end_backlogs(claim.path);
                 file_.run("UPDATE claims SET owner = 0, count = ? WHERE path = ?", claim.count, claim.path);
@@ -72,28 +72,32 @@ class SqliteStore final : public Store {
                     "UPDATE messages SET count = ?1, part = partition_of(key, ?1) WHERE path = ?2 AND count <> ?1",
                     claim.count, claim.path);
             }
-            claim.version = stored_claim(claim).version;
-            file_.run("REPLACE INTO claims (path, part, count, owner, version, node) VALUES (?, ?, ?, ?, ?, ?)",
-                      claim.path, claim.partition, claim.count, claim.owner, claim.version, claim.node);
+            file_.run("REPLACE INTO claims (path, part, count, owner, node) VALUES (?, ?, ?, ?, ?)", claim.path,
+                      claim.partition, claim.count, claim.owner, claim.node);
             messages_.note_claim(claim);
         }
         return file_.finish();
     }
 
-    Result<std::vector<Claim>> check(std::span<const Claim> claims) override {
+    Result<Checked> check(std::span<const Claim> claims, int64_t writer) override {
         file_.begin_write();
         file_.run("UPDATE store SET last_message = last_message + 1");  // only a change syncs the log
-        std::vector<Claim> stored;
+        Checked stored{{}, number_of(writer)};
         for (const Claim &claim : claims) {
-            stored.push_back(stored_claim(claim));
+            stored.claims.push_back(stored_claim(claim));
         }
         return finish(std::move(stored));
+    }
+
+    Result<int64_t> revision_if_idle(LastCommit last, Millis now) override {
+        file_.run("BEGIN");
+        return finish(is_current(last) && messages_.is_idle(now) ? file_.number("SELECT revision FROM store") : 0);
     }
 
     Result<std::vector<std::shared_ptr<const State>>> load(const Load &load) override {
         file_.run("BEGIN");
         std::vector<std::shared_ptr<const State>> states;
-        if (!are_current(load.claims)) {
+        if (!is_current(load.last, load.claims)) {
             return finish(std::move(states));
         }
         int64_t bytes = 0;
@@ -112,9 +116,9 @@ class SqliteStore final : public Store {
         file_.run("BEGIN");
         std::vector<Due> all;
         SqliteMessages::Budget budget{read.most_bytes, read.most_bytes};
+        const bool has_all_commits = is_current(read.last);
         for (const Read::Partition &partition : read.partitions) {
-            const Claim stored = stored_claim(partition.claim);
-            const bool is_claimed = stored.owner == partition.claim.owner && stored.version == partition.claim.version;
+            const bool is_claimed = has_all_commits && is_held(partition.claim);
             all.push_back(is_claimed ? messages_.read(partition, read.now, budget) : Due());
         }
         return finish(std::move(all));
@@ -122,15 +126,12 @@ class SqliteStore final : public Store {
 
     Result<bool> commit(const Batch &batch, bool &has_repeats) override {
         file_.begin_write();
-        for (const Claim &claim : batch.claims) {
-            if (file_.run(
-                    "UPDATE claims SET version = version + 1 WHERE path = ? AND part = ? AND owner = ? AND version = ?",
-                    claim.path, claim.partition, claim.owner, claim.version) == 0) {
-                file_.run("ROLLBACK");
-                return finish(false);
-            }
+        if (!is_current(batch.last, batch.claims)) {
+            file_.run("ROLLBACK");
+            return finish(false);
         }
-        for (const auto &[actor, state] : batch.saves) {
+        file_.run("UPDATE commits SET number = number + 1, made = strftime('%s') WHERE writer = ?", batch.last.writer);
+        for (const auto &[actor, state, upload] : batch.saves) {
             if (state) {
                 file_.run("INSERT INTO states (path, key, type, version, data) VALUES (?1, ?2, ?3, ?4, ?5) "
                           "ON CONFLICT DO UPDATE SET type = ?3, version = ?4, data = ?5",
@@ -169,7 +170,7 @@ class SqliteStore final : public Store {
     }
 
     Result<bool> delete_state(const ActorId &actor) override {
-        file_.begin_write();
+        begin_revision();
         const bool had_reminders = messages_.erase_reminders(actor);
         const bool has_existed = erase_state(actor) || had_reminders;
         if (has_existed) {
@@ -183,18 +184,18 @@ class SqliteStore final : public Store {
         return finish(messages_.list(query));
     }
 
-    Result<std::vector<std::optional<Receipt>>> recall(const Recall &recall) override {
+    Result<std::vector<Recalled>> recall(const Recall &recall) override {
         file_.run("BEGIN");
-        return finish(are_current(recall.claims) ? messages_.recall(recall) : std::vector<std::optional<Receipt>>());
+        return finish(is_current(recall.last, recall.claims) ? messages_.recall(recall) : std::vector<Recalled>());
     }
 
     Result<int64_t> retry(const Selection &selection) override {
-        file_.begin_write();
+        begin_revision();
         return finish(messages_.retry(selection));
     }
 
     Result<int64_t> discard(const Selection &selection) override {
-        file_.begin_write();
+        begin_revision();
         return finish(messages_.discard(selection));
     }
 
@@ -210,6 +211,10 @@ class SqliteStore final : public Store {
         file_.run("DELETE FROM nodes WHERE expires <= ?", heartbeat.now);
         file_.run("REPLACE INTO nodes (node, expires) VALUES (?, ?)", heartbeat.node, heartbeat.now + heartbeat.lasts);
         return file_.finish();
+    }
+
+    Result<bool> has_node(const std::string &node, Millis now) override {
+        return finish(file_.number("SELECT expires > ? FROM nodes WHERE node = ?", now, node) != 0);
     }
 
     Result<std::vector<StoredPath>> list_paths(const PathQuery &query) override {
@@ -238,7 +243,7 @@ class SqliteStore final : public Store {
     }
 
     Result<Moved> move_path(const Move &move) override {
-        file_.begin_write();
+        begin_revision();
         Moved moved;
         moved.host = host_of(move.from, move.now);
         if (Rows row = file_.query("SELECT count(*), min(key) FROM states AS own WHERE path = ? AND EXISTS "
@@ -252,6 +257,21 @@ class SqliteStore final : public Store {
             move_rows(move, moved);
         }
         return finish(std::move(moved));
+    }
+
+    Result<Fork> fork(Millis now) override {
+        begin_revision();
+        Fork forked;
+        if (Rows row = file_.query("SELECT node FROM nodes WHERE expires > ?", now); row.next()) {
+            forked.host = row.bytes(0);
+        }
+        if (forked.host.empty()) {
+            forked.paused = messages_.pause_all();
+            file_.run("UPDATE claims SET owner = 0, node = ''");
+            file_.run("UPDATE store SET id = ?", store_id_of(random_number()));
+            file_.fail(file_.path().empty() ? Status() : forget_sqlite_members(file_.path()));
+        }
+        return finish(std::move(forked));
     }
 
     void interrupt() override { file_.interrupt(); }
@@ -286,7 +306,7 @@ class SqliteStore final : public Store {
         }
         file_.run_script(kSqliteSchema);
         messages_.create_tables();
-        file_.run("INSERT INTO store VALUES (?, ?, ?, 0)", store_id_of(random_number()), kFirstStoreFormat, system);
+        file_.run("INSERT INTO store VALUES (?, ?, ?, 0, 1)", store_id_of(random_number()), kFirstStoreFormat, system);
         apply_migrations(file_, sqlite_store_formats());
         file_.run("COMMIT");
     }
@@ -321,9 +341,8 @@ class SqliteStore final : public Store {
             file_.run("INSERT OR IGNORE INTO once (path, value, expires, digest, client, type, data) "
                       "SELECT ?, value, expires, digest, client, type, data FROM once WHERE path = ?",
                       move.to, move.from);
-            file_.run(
-                "INSERT OR IGNORE INTO claims (path, part, count, owner, version, node) VALUES (?, 0, ?, 0, 0, '')",
-                move.to, count);
+            file_.run("INSERT OR IGNORE INTO claims (path, part, count, owner, node) VALUES (?, 0, ?, 0, '')", move.to,
+                      count);
             file_.run("UPDATE claims SET owner = 0 WHERE path IN (?, ?)", move.from, move.to);
         }
     }
@@ -333,14 +352,26 @@ class SqliteStore final : public Store {
         if (!row.next()) {
             return {claim.path, claim.partition, claim.count};
         }
-        return {claim.path, claim.partition, row.small(2), row.number(3), row.number(4), row.bytes(5)};
+        return {claim.path, claim.partition, row.small(2), row.number(3), row.bytes(4)};
     }
 
-    bool are_current(std::span<const Claim> claims) {
-        return std::ranges::all_of(claims, [&](const Claim &claim) {
-            const Claim stored = stored_claim(claim);
-            return stored.owner == claim.owner && stored.version == claim.version;
-        });
+    void begin_revision() {
+        file_.begin_write();
+        file_.run("UPDATE store SET revision = revision + 1");
+    }
+
+    int64_t number_of(int64_t writer) {
+        return file_.number("SELECT number + 1 FROM commits WHERE writer = ?", writer) - 1;
+    }
+
+    bool is_held(const Claim &claim) {
+        return file_.number("SELECT owner = ? FROM claims WHERE path = ? AND part = ?", claim.owner, claim.path,
+                            claim.partition) != 0;
+    }
+
+    bool is_current(LastCommit last, std::span<const Claim> claims = {}) {
+        return (last.writer == 0 || number_of(last.writer) == last.number) &&
+               std::ranges::all_of(claims, [&](const Claim &claim) { return is_held(claim); });
     }
 
     bool erase_state(const ActorId &actor) {
@@ -368,7 +399,7 @@ std::unique_ptr<Store> make_sqlite_store(std::shared_ptr<SqliteFile> file) {
 }
 
 Formats sqlite_store_formats() {
-    return {.subject = "the store", .table = "formats", .first = kFirstStoreFormat, .migrations = {{kSqliteFormat3}}};
+    return {.subject = "the store", .table = "formats", .first = kFirstStoreFormat, .migrations = {{kSqliteFormat5}}};
 }
 
 }  // namespace motet::store

@@ -1,5 +1,7 @@
 #include "tests/unit/store/fixture.h"
 
+#include <set>
+
 namespace motet::store {
 
 class StoreContract : public StoreFixture, public testing::WithParamInterface<const char *> {
@@ -61,7 +63,7 @@ TEST_P(StoreContract, BelongsToTheFirstSystem) {
 TEST_P(StoreContract, EmptyRequestsSucceed) {
     start(0);
     commit({});
-    EXPECT_TRUE(must(store->check({})).empty());
+    EXPECT_TRUE(must(store->check({}, 0)).claims.empty());
     EXPECT_TRUE(must(store->load({})).empty());
     EXPECT_TRUE(must(store->read({})).empty());
 }
@@ -87,16 +89,16 @@ TEST_P(StoreContract, LoadEndsAtItsLimitInBytes) {
     }
 }
 
-TEST_P(StoreContract, LoadReturnsNothingIfAClaimDiffers) {
+TEST_P(StoreContract, LoadReturnsNothingIfAnOwnerOrTheLastCommitDiffers) {
     start(2);
     commit({.saves = {save("a", "1")}});
-    const auto loaded = [&](const Claim &second) { return must(store->load({{claims[0], second}, {{kPath, "a"}}})); };
+    const auto loaded = [&](const Claim &second, LastCommit known) {
+        return must(store->load({{claims[0], second}, {{kPath, "a"}}, 1, known})).size();
+    };
     const Claim &own = claims[1];
-    EXPECT_EQ(loaded(own).size(), 1u);
-    EXPECT_TRUE(loaded({kPath, 1, 2, own.owner, own.version + 1}).empty());
-    EXPECT_TRUE(loaded({kPath, 1, 2, own.owner, own.version - 1}).empty());
-    EXPECT_TRUE(loaded({kPath, 1, 2, 77, own.version}).empty());
-    EXPECT_TRUE(loaded({"/unclaimed", 1, 2, own.owner, own.version}).empty());
+    EXPECT_EQ(loaded(own, last), 1u);
+    EXPECT_EQ(loaded(own, {last.writer, 0}) + loaded(own, {last.writer, 2}) + loaded(own, {5, 1}), 0u);
+    EXPECT_EQ(loaded({kPath, 1, 2, 77}, last) + loaded({"/unclaimed", 1, 2, own.owner}, last), 0u);
 }
 
 TEST_P(StoreContract, KeepsAnyBytesOfAnyLength) {
@@ -127,30 +129,35 @@ TEST_P(StoreContract, KeepsAnyBytesOfAnyLength) {
 TEST_P(StoreContract, OneLostClaimRefusesTheWholeBatch) {
     start(2);
     commit(numbered(10));
-    std::vector<Claim> taken{{kPath, 1, 2, 77, 0, "successor"}};
-    must(store->claim(taken));
-    EXPECT_EQ(taken[0].version, 1);
-    EXPECT_FALSE(must(store->commit({.claims = claims, .saves = {save("a", "1")}, .posts = {post("a", "1")}})));
+    must(store->claim(std::vector<Claim>{{kPath, 1, 2, 77, "successor"}}, 0));
+    EXPECT_FALSE(
+        must(store->commit({.claims = claims, .saves = {save("a", "1")}, .posts = {post("a", "1")}, .last = last})));
     EXPECT_EQ(load("a"), "none");
     EXPECT_EQ(message_pages({.key = "a"}), "");
 
-    const auto stored = must(store->check(std::vector<Claim>{claims[1], {"/x", 0, 1, 5, 5}, claims[0]}));
+    const auto [stored, number] =
+        must(store->check(std::vector<Claim>{claims[1], {"/x", 0, 1, 5}, claims[0]}, last.writer));
     EXPECT_TRUE(stored.at(0).owner == 77 && stored[0].node == "successor" && stored[0].count == 2);
-    EXPECT_TRUE(stored.at(1).owner == 0 && stored[1].version == 0 && stored[1].path == "/x");
-    EXPECT_TRUE(stored.at(2).owner == claims[0].owner && stored[2].version == 1);
+    EXPECT_TRUE(stored.at(1).owner == 0 && stored[1].path == "/x");
+    EXPECT_TRUE(stored.at(2).owner == claims[0].owner && number == 1);
     const auto read = must(store->read({{{claims[1], {}, 9}, {claims[0], {}, 9}, {{"/x", 0, 1, 5}, {}, 9}}, 9, 99}));
     EXPECT_TRUE(!read.at(0).is_claimed && read[0].messages.empty());
     EXPECT_TRUE(read.at(1).is_claimed && !read[1].messages.empty());
     EXPECT_FALSE(read.at(2).is_claimed);
 }
 
-TEST_P(StoreContract, RepeatedBatchIsRefused) {
+TEST_P(StoreContract, RepeatedBatchIsRefusedAlsoAfterLaterOnes) {
     start();
-    const Batch batch{.claims = claims, .posts = {post("a", "1")}};
-    commit(batch);
-    EXPECT_FALSE(must(store->commit(batch)));
-    EXPECT_FALSE(must(store->read({{{batch.claims[0], {}, 9}}, 9, 99})).at(0).is_claimed);
+    const Batch batch{.claims = claims, .posts = {post("a", "1")}, .last = last};
+    for (int later = 0; later < 3; ++later) {
+        commit(later == 0 ? batch : Batch());
+        EXPECT_FALSE(must(store->commit(batch)));
+        EXPECT_FALSE(must(store->read({{{claims[0], {}, 9}}, 9, 99, batch.last})).at(0).is_claimed);
+    }
     EXPECT_EQ(data_of(due()), "1");
+    EXPECT_FALSE(must(store->commit({.claims = claims, .last = {last.writer, last.number + 1}})));
+    EXPECT_EQ(check().number, 3);
+    EXPECT_EQ(must(store->check(claims, 5)).number, -1);
 }
 
 TEST_P(StoreContract, IdsRiseAndAreNotUsedAgain) {
@@ -230,10 +237,10 @@ TEST_P(StoreContract, MessagesFollowTheCountOfTheClaims) {
     EXPECT_EQ(due().size(), 100u);
     commit(batch);
     EXPECT_EQ(due().size(), 200u);
-    const Claim last = claims.back();
+    const Claim dropped = claims.back();
     start(50);
     EXPECT_EQ(due().size(), 200u);
-    EXPECT_FALSE(must(store->commit({.claims = {last}})));
+    EXPECT_FALSE(must(store->commit({.claims = {dropped}})));
     EXPECT_EQ(load("7"), "7");
 }
 
@@ -247,8 +254,8 @@ TEST_P(StoreContract, PostCountsOnceForItsPathUntilItExpires) {
     commit({.posts = {post("a", "6", "x")}, .now = 1000});
     EXPECT_EQ(message_pages({}), "1245|");
     const auto found = must(store->recall({claims, {{"/user/b", "y"}, {"/user/b", "x"}, {"/user/b", ""}}, 1000}));
-    EXPECT_TRUE(found.size() == 3 && !found[0] && found[1] && !found[2]);
-    EXPECT_FALSE(must(store->recall({claims, {{"/user/b", "x"}}, 1001})).at(0));
+    EXPECT_TRUE(found.size() == 3 && !found[0].receipt && found[1].receipt && !found[2].receipt);
+    EXPECT_FALSE(must(store->recall({claims, {{"/user/b", "x"}}, 1001})).at(0).receipt);
     commit({.posts = {post("a", "7", "x")}, .now = 1001});
     EXPECT_EQ(message_pages({}), "12475|");
 }
@@ -266,15 +273,51 @@ TEST_P(StoreContract, ReceiptGetsTheReplyOfItsPost) {
         EXPECT_EQ(has_repeats, is_repeat);
     }
     EXPECT_TRUE(due().at(0).origin == first.message.origin && due().at(0).attempts == 1);
-    const Receipt open = must(store->recall({claims, {{kPath, "x"}}})).at(0).value();
+    const Receipt open = must(store->recall({claims, {{kPath, "x"}}})).at(0).receipt.value();
     EXPECT_TRUE(open.digest == -5 && open.client == 6 && open.type.empty());
-    const std::vector<Claim> outdated = claims;
+    const LastCommit outdated = last;
     commit({.receipts = {{kPath, "x", 1000, -5, 6, "Sum", "12"}, {kPath, "y", 1000, 1, 0, "Sum", "34"}}});
     commit({.receipts = {{kPath, "x", 999, -5, 6, "Sum", "of an earlier post with this id"}}});
     const auto found = must(store->recall({claims, {{kPath, "x"}, {kPath, "y"}, {kPath, "x"}}, 0, 3}));
     ASSERT_EQ(found.size(), 2u);
-    EXPECT_EQ(found[0].value().type + found[0].value().data + found[1].value().data, "Sum1234");
-    EXPECT_TRUE(must(store->recall({outdated, {{kPath, "x"}}})).empty());
+    EXPECT_EQ(found[0].receipt.value().type + found[0].receipt.value().data + found[1].receipt.value().data, "Sum1234");
+    EXPECT_TRUE(must(store->recall({claims, {{kPath, "x"}}, 0, 99, outdated})).empty());
+}
+
+TEST_P(StoreContract, RecallListsTheIdsWithAPrefixUnlessTheyAreTooMany) {
+    start();
+    const std::string long_id = "a\xff" + std::string(600, 'x');
+    Batch batch{
+        .receipts = {{kPath, "a\xff", 9}, {kPath, long_id, 9}, {kPath, "b", 9}, {kPath, "a", 9}, {"/x", "a\xffz", 9}}};
+    for (int number = 0; number < Recall::kMaxListed; ++number) {
+        batch.receipts.push_back({kPath, "c" + std::to_string(number), 9});
+    }
+    commit(batch);
+    auto found =
+        must(store->recall({claims, {{kPath, "a\xffnew", 2}, {kPath, "c", 1}, {kPath, "d", 1}, {kPath, "a"}}}));
+    EXPECT_EQ(std::multiset(found.at(0).listed.value().begin(), found[0].listed->end()),
+              (std::multiset{hash_of_id("a\xff"), hash_of_id(long_id)}));
+    EXPECT_EQ(std::ssize(found.at(1).listed.value()), Recall::kMaxListed);
+    EXPECT_TRUE(found.at(2).listed.value().empty() && !found.at(3).listed);
+    commit({.receipts = {{kPath, "c", 9}}});
+    EXPECT_FALSE(must(store->recall({claims, {{kPath, "c", 1}}})).at(0).listed);
+}
+
+TEST_P(StoreContract, IsIdleOnlyWhileNothingIsDueAndNoCommitIsMissing) {
+    start(3);
+    commit({.reminders = {reminder("r", 500, "R")}});
+    const auto revision = [&](Millis now) { return must(store->revision_if_idle(last, now)); };
+    const int64_t idle = revision(499);
+    EXPECT_EQ(idle == 0, GetParam() == std::string("Postgres"));  // that store does not tell
+    commit({.saves = {save("b", "1")}});
+    EXPECT_EQ(revision(499), idle);
+    EXPECT_EQ(revision(500) + must(store->revision_if_idle({last.writer, 9}, 499)), 0);
+    EXPECT_TRUE(must(store->delete_state({kPath, "b"})));
+    EXPECT_TRUE(idle == 0 || revision(499) > idle);
+    Post elsewhere = post("a", "1");
+    elsewhere.message.actor.path = "/user/z";
+    must(store->commit({.posts = {elsewhere}}));
+    EXPECT_EQ(revision(499), 0);
 }
 
 TEST_P(StoreContract, ExpiredValuesArePurgedInPieces) {
@@ -323,7 +366,7 @@ TEST_P(StoreContract, DiscardingAWaitingMessageRevokesItsClaim) {
     commit({.attempts = {failure(first, "no", Attempt::Then::waits)}});
     EXPECT_EQ(must(store->discard({.id = std::pair(first.id, first.nonce + 1)})), 0);
     EXPECT_EQ(must(store->discard(one(first))), 1);
-    for (const Claim &claim : must(store->check(claims))) {
+    for (const Claim &claim : check().claims) {
         EXPECT_EQ(claim.owner == 0, claim.partition == partition_of_key("a", 7));
     }
     start(7);
@@ -456,9 +499,8 @@ TEST_P(StoreContract, DeletingAStateRevokesItsClaim) {
     commit({});
     EXPECT_TRUE(must(store->delete_state({kPath, "a"})));
     EXPECT_EQ(state_pages({}), "2|");
-    for (const Claim &claim : must(store->check(claims))) {
+    for (const Claim &claim : check().claims) {
         EXPECT_EQ(claim.owner == 0, claim.partition == partition_of_key("a", 7));
-        EXPECT_EQ(claim.version, 2);
     }
 }
 

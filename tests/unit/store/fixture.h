@@ -69,7 +69,7 @@ class StoreFixture : public testing::Test {
             url = "sqlite:" + file;
         } else if (kind == "Postgres") {
             url = postgres_variable("POSTGRES_STORE_URL");
-            psql("DROP SCHEMA IF EXISTS motet CASCADE");
+            psql("DROP SCHEMA IF EXISTS motet, motet_erased CASCADE");
         }
         store = another();
     }
@@ -86,18 +86,20 @@ class StoreFixture : public testing::Test {
         must(store->open("shop"));
         claims.clear();
         for (int32_t partition = 0; partition < count; ++partition) {
-            claims.push_back({kPath, partition, count, --last_owner, 0, "node"});
+            claims.push_back({kPath, partition, count, --last_owner, "node"});
         }
-        must(store->claim(claims));
+        last = {--last_owner, 0};
+        must(store->claim(claims, last.writer));
     }
 
     void commit(Batch batch) {
         batch.claims = claims;
+        batch.last = last;
         ASSERT_TRUE(must(store->commit(batch)));
-        for (Claim &claim : claims) {
-            ++claim.version;
-        }
+        ++last.number;
     }
+
+    Checked check() { return must(store->check(claims, last.writer)); }
 
     static Save save(const std::string &key, const std::string &data) {
         return {{kPath, key}, std::make_shared<State>(State{"Balance", 3, data})};
@@ -138,7 +140,7 @@ class StoreFixture : public testing::Test {
     };
 
     std::vector<Due> results(const Limits &limits) {
-        Read request{{}, limits.now, limits.bytes};
+        Read request{{}, limits.now, limits.bytes, last};
         for (const Claim &claim : claims) {
             request.partitions.push_back(
                 {claim, limits.busy, limits.most, limits.backlogs, limits.ahead, limits.full_at, limits.seen});
@@ -175,6 +177,7 @@ class StoreFixture : public testing::Test {
     std::string url;
     std::unique_ptr<Store> store;
     std::vector<Claim> claims;
+    LastCommit last;
     int64_t last_owner = INT64_MAX;
 };
 

@@ -21,11 +21,12 @@ class MemoryFaults : public StoreFixture {
             std::vector<Claim> next{{kPath, 0, 1, 7}};
             memory->set_faults(0.8);
             const bool is_slow = store->delay() > 2 * kMillisecond;
-            const bool is_answered = of_claims ? store->claim(next).ok() : store->commit({claims}).ok();
+            const bool is_answered =
+                of_claims ? store->claim(next, 0).ok() : store->commit({.claims = claims, .last = last}).ok();
             memory->set_faults(0);
             reopen();
             int unchanged = 0;
-            while (unchanged < 5 && must(store->read({{{claims[0]}}})).at(0).is_claimed) {
+            while (unchanged < 5 && must(store->read({.partitions = {{claims[0]}}, .last = last})).at(0).is_claimed) {
                 ++unchanged;
             }
             const char *effect = unchanged == 0 ? "unanswered" : unchanged < 5 ? "late" : "lost";
@@ -67,7 +68,7 @@ TEST_F(MemoryFaults, RestoreLosesLaterCommits) {
     commit({.saves = {save("a", "2")}});
     memory->restore(snapshot);
     EXPECT_EQ(load("a"), "1");
-    EXPECT_EQ(must(store->check(claims)).at(0).version, 1);
+    EXPECT_EQ(check().number, 1);
 }
 
 }  // namespace motet::store

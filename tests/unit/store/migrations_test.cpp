@@ -73,7 +73,7 @@ INSTANTIATE_TEST_SUITE_P(, StoreMigrations, testing::Values("Sqlite", "Postgres"
 TEST_P(StoreMigrations, RunningNodeWritesEachTableAfterItGotAColumn) {
     commit({.posts = {post("a", "2", "first")}});
     const Message first = due().at(0);
-    add_columns({"store", "states", "messages", "once", "backlogs", "nodes", is_postgres ? "floors" : "claims"});
+    add_columns({"store", "states", "messages", "once", "backlogs", "nodes", is_postgres ? "commits" : "claims"});
     must(start_later_release());
 
     commit({.saves = {save("b", "3")},

@@ -38,8 +38,8 @@ class StorePaths : public StoreFixture, public testing::WithParamInterface<const
 
     // Takes the only claim that the fixture commits with.
     void claim_target(int32_t count) {
-        claims = {{kTarget, 0, count, --last_owner, 0, "other"}};
-        must(store->claim(claims));
+        claims = {{kTarget, 0, count, --last_owner, "other"}};
+        must(store->claim(claims, 0));
     }
 
     void commit_to_target(Batch batch) {
@@ -61,9 +61,9 @@ INSTANTIATE_TEST_SUITE_P(, StorePaths, testing::Values("Sqlite", "Postgres"),
 
 TEST_P(StorePaths, RivalIsARunningNodeOfAnotherCluster) {
     must(store->open("shop"));
-    claims = {{"/user/a", 0, 2, make_owner(7, UINT64_MAX), 0, "member"},
-              {"/user/a", 1, 2, make_owner(0, UINT64_MAX), 0, "plain"}};
-    must(store->claim(claims));
+    claims = {{"/user/a", 0, 2, make_owner(7, UINT64_MAX), "member"},
+              {"/user/a", 1, 2, make_owner(0, UINT64_MAX), "plain"}};
+    must(store->claim(claims, 0));
     const auto rival = [&](const char *path, int32_t cluster) { return store->find_rival({0, path, cluster}).value(); };
     must(store->heartbeat({"plain", 0, 2'000'000}));
     EXPECT_EQ(rival("/user/a", 9).node, "");
@@ -92,6 +92,28 @@ TEST_P(StorePaths, PathIsHostedWhileItsNodeSendsHeartbeats) {
     EXPECT_EQ(rows(kPath), "a=1 ");
     must(store->heartbeat({"node", 0, -1}));
     EXPECT_EQ(paths(), "/user/accounts= /user/wallets= ");
+}
+
+TEST_P(StorePaths, ForkPausesAllMessagesOfAStoreThatNoNodeUses) {
+    start();
+    const std::string id = reopen();
+    commit({.saves = {save("a", "1")},
+            .reminders = {reminder("soon", 50, "S"), reminder("later", 500, "L")},
+            .posts = {post("b", "1"), post("b", "2")}});
+    commit({.attempts = {failure(due().at(1), "no", Attempt::Then::waits)}});
+    must(store->heartbeat({"node", 0, 1'000'000}));
+    EXPECT_TRUE(must(store->has_node("node", 0)) && !must(store->has_node("other", 0)));
+    EXPECT_EQ(must(store->fork(0)).host, "node");
+    EXPECT_EQ(reopen(), id);
+
+    must(store->heartbeat({"node", 0, -1}));
+    EXPECT_EQ(must(store->fork(0)).paused, 4);
+    EXPECT_NE(reopen(), id);
+    EXPECT_FALSE(must(store->commit({claims})));
+    start();
+    EXPECT_EQ(load("a") + data_of(due({.now = 1000})), "1");
+    EXPECT_EQ(must(store->retry({})), 4);
+    EXPECT_EQ(data_of(due()) + " " + data_of(due({.now = 500})), "S12 SL12");
 }
 
 TEST_P(StorePaths, MoveTakesAllRowsAndFencesBothOwners) {

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <thread>
+#include <unistd.h>
 
 #include "core/base/random.h"
 #include "core/store/members.h"
@@ -37,7 +38,7 @@ TableRound random_round(Random &random, const TableContent &table) {
 
 // With a version that is ahead of the time of day, each change adds exactly one.
 TEST(PostgresMembers, RoundsHaveTheEffectOfTheReference) {
-    psql("DROP SCHEMA IF EXISTS motet CASCADE");
+    psql("DROP SCHEMA IF EXISTS motet, motet_erased CASCADE");
     const std::unique_ptr<MemberTable> table = postgres_table("shop");
     TableRound first;
     first.kind = TableRound::Kind::join;
@@ -62,11 +63,11 @@ TEST(PostgresMembers, RoundsHaveTheEffectOfTheReference) {
         ASSERT_TRUE(must(table->run(round)) == expected) << "round " << rounds;
     }
     EXPECT_GT(removals, 5);
-    EXPECT_EQ(psql("SELECT beat FROM motet.members WHERE cluster = 'another'"), "0");
+    EXPECT_EQ(psql("SELECT beat FROM motet.beats WHERE cluster = 'another'"), "0");
 }
 
 TEST(PostgresMembers, OfNodesThatStartTogetherEachSeesAllOlderOnes) {
-    psql("DROP SCHEMA IF EXISTS motet CASCADE");
+    psql("DROP SCHEMA IF EXISTS motet, motet_erased CASCADE");
     std::vector<size_t> seen(6);
     std::vector<std::thread> threads;
     for (size_t node = 0; node < seen.size(); ++node) {
@@ -83,6 +84,24 @@ TEST(PostgresMembers, OfNodesThatStartTogetherEachSeesAllOlderOnes) {
     std::ranges::sort(seen);
     EXPECT_EQ(seen, (std::vector<size_t>{1, 2, 3, 4, 5, 6}));
     must(must(make_store(postgres_variable("POSTGRES_URL"), 300 * kSecond))->open("shop"));
+}
+
+TEST(PostgresMembers, DroppedTablesAreNotCreatedAgainByAnyNode) {
+    psql("DROP SCHEMA IF EXISTS motet, motet_erased CASCADE");
+    const TableRound join{.kind = TableRound::Kind::join, .uid = 1};
+    const std::unique_ptr<MemberTable> running = postgres_table("shop");
+    const std::string era = must(running->run(join)).era;
+    const std::string dump = testing::TempDir() + "motet-members-" + std::to_string(getpid());
+    shell("pg_dump --schema=motet $POSTGRES_URL >" + dump);
+    psql("DROP SCHEMA motet CASCADE");
+    EXPECT_TRUE(fails(running->run(join), "does not exist"));
+    EXPECT_TRUE(fails(running->run(join), "erased"));
+    EXPECT_TRUE(fails(postgres_table("shop")->run(join), "DROP SCHEMA motet_erased"));
+    EXPECT_TRUE(fails(must(make_store(postgres_variable("POSTGRES_URL"), 300 * kSecond))->open("shop"), "erased"));
+
+    shell("psql -Xq -v ON_ERROR_STOP=1 $POSTGRES_URL <" + dump + " && rm " + dump);
+    EXPECT_NE(must(running->run(join)).era, era);
+    EXPECT_EQ(psql("SELECT count(*) FROM pg_namespace WHERE nspname = 'motet_erased'"), "0");
 }
 
 TEST(MemberTableUrl, ErrorsNameTheSettingAndNoPassword) {

@@ -45,6 +45,15 @@ class PostgresFaults : public StoreFixture {
         });
     }
 
+    // Handles some posts, with the reads that let the floors follow.
+    void raise_floors() {
+        for (int round = 0; round < 3; ++round) {
+            commit({.posts = {post("z", "passing")}});
+            commit({.handled = {row_of(due().back())}});
+            due();
+        }
+    }
+
     // Defaults of the server that a store must not depend on.
     void use_unsafe_defaults() {
         url += "?options=-cdefault_transaction_isolation%3Dserializable%20-csynchronous_commit%3Doff%20-cclient_min_"
@@ -139,10 +148,10 @@ TEST_F(PostgresFaults, PausedServerCausesTimeouts) {
     Nanos timeout = 100 * kMillisecond;
     ASSERT_TRUE(soon([&] { return (impatient = must(make_store(url, timeout *= 2)))->open("shop").ok(); }));
     server("pause");
-    EXPECT_TRUE(fails(impatient->commit({claims}), "store.timeout"));
+    EXPECT_TRUE(fails(impatient->commit({.claims = claims, .last = last}), "store.timeout"));
     EXPECT_TRUE(fails(impatient->open("shop"), "store.timeout"));
     server("resume");
-    EXPECT_TRUE(soon([&] { return must(store->check(claims)).at(0).version == 1; }));
+    EXPECT_TRUE(soon([&] { return check().number == 1; }));
 }
 
 TEST_F(PostgresFaults, CheckWaitsForAnInterruptedCommit) {
@@ -151,14 +160,15 @@ TEST_F(PostgresFaults, CheckWaitsForAnInterruptedCommit) {
          "'BEGIN PERFORM pg_advisory_xact_lock(1); RETURN NULL; END';"
          "CREATE TRIGGER hold AFTER INSERT ON motet.states EXECUTE FUNCTION motet.hold()");
     Session blocker = session("SELECT pg_advisory_lock(1)");
-    auto writing = std::async(std::launch::async, [&] { return store->commit({claims, {save("a", "1")}}); });
+    auto writing = std::async(
+        std::launch::async, [&] { return store->commit({.claims = claims, .saves = {save("a", "1")}, .last = last}); });
     EXPECT_TRUE(soon_waiting(1, "Lock"));
     store->interrupt();
     EXPECT_TRUE(fails(writing.get(), "interrupted"));
-    auto checking = in_background([&](Store &other) { return other.check(claims); });
+    auto checking = in_background([&](Store &other) { return other.check(claims, last.writer); });
     EXPECT_TRUE(soon_waiting(2, "Lock"));
     blocker.reset();
-    EXPECT_EQ(must(checking.get()).at(0).version, 1);
+    EXPECT_EQ(must(checking.get()).number, 1);
 }
 
 // The client stops before the message Sync, which would end the transaction of an ordinary statement.
@@ -167,15 +177,17 @@ TEST_F(PostgresFaults, StoppedClientHoldsNoLock) {
     const Session stopped = session("");
     ASSERT_EQ(PQenterPipelineMode(stopped.get()), 1);
     const std::string held = psql("SELECT array_agg(claims) FROM motet.claims");
-    const char *value = held.c_str();
-    PQsendQueryParams(
-        stopped.get(),
-        "CALL motet.commit($1, '{}', '{}', '{}', '{}', '{}', '{}', '{}', '{}', '{}', '{}', 0, 0, 0, NULL)", 1, nullptr,
-        &value, nullptr, nullptr, 0);
+    const LastCommit before = last;
+    const std::string writer = std::to_string(before.writer);
+    const char *values[] = {held.c_str(), writer.c_str()};
+    PQsendQueryParams(stopped.get(),
+                      "CALL motet.commit($1, $2, 0, '{}', '{}', '{}', '{}', '{}', '{}', '{}', '{}', '{}', '{}', '{}', "
+                      "0, 0, 0, 0, NULL, NULL, NULL, NULL)",
+                      2, nullptr, values, nullptr, nullptr, 0);
     PQsendFlushRequest(stopped.get());
     PQclear(PQgetResult(stopped.get()));
     start(2);
-    EXPECT_EQ(claims[0].version, 1);
+    EXPECT_EQ(must(store->check(claims, before.writer)).number, 1);
 }
 
 TEST_F(PostgresFaults, PostDuringAChangeOfTheCountIsFound) {
@@ -185,7 +197,7 @@ TEST_F(PostgresFaults, PostDuringAChangeOfTheCountIsFound) {
     auto sending = in_background([&](Store &other) { return other.commit({.posts = {post("a", "1", "once")}}); });
     EXPECT_TRUE(soon_waiting(1, "Lock"));
     std::vector<Claim> next{{kPath, 0, 7, 1}};
-    auto claiming = in_background([&](Store &other) { return other.claim(next); });
+    auto claiming = in_background([&](Store &other) { return other.claim(next, 0); });
     EXPECT_TRUE(soon_waiting(2, "Lock"));
     auto later = in_background([&](Store &other) { return other.commit({.posts = {post("a", "1")}}); });
     EXPECT_TRUE(soon_waiting(3, "Lock"));
@@ -198,24 +210,70 @@ TEST_F(PostgresFaults, PostDuringAChangeOfTheCountIsFound) {
 
 TEST_F(PostgresFaults, FloorHidesNeitherALateCommitNorARetriedPost) {
     start();
-    commit({.backlogs = {{{kPath, "a"}, 0, kAtClaim}}, .posts = {post("b", "parked")}});
+    commit({.posts = {post("b", "parked")}});
     commit({.attempts = {parking(due().at(0), "no")}});
     const Session late = session("BEGIN; SELECT pg_current_xact_id(); "
                                  "INSERT INTO motet.messages (path, part, due, key, count, data, hash, size) "
                                  "VALUES ('/user/accounts', 0, 0, 'b', 1, 'late', 2, 1)");
-    const auto gather = [&] {
-        for (int i = 0; i < 3; ++i) {
-            commit({.posts = {post("a", "")}, .gathers = {{kPath, 0, 9}}});
-        }
-    };
-    gather();
+    raise_floors();
     PQclear(PQexec(late.get(), "COMMIT"));
-    gather();
+    raise_floors();
     EXPECT_EQ(data_of(due()), "late");
     commit({.handled = {row_of(due().at(0))}});
-    EXPECT_TRUE(soon([&] { return gather(), psql("SELECT id > 8 FROM motet.floors") == "t"; }));
-    EXPECT_EQ(must(store->retry({})), 1);
+    raise_floors();
+    const auto visitor = another();
+    must(visitor->open(""));
+    EXPECT_EQ(must(visitor->retry({})), 1);
     EXPECT_EQ(data_of(due()), "parked");
+}
+
+TEST_F(PostgresFaults, FloorHidesNoReminderThatIsSetForThePast) {
+    start();
+    EXPECT_EQ(data_of(due({.now = 5000})), "");
+    commit({.reminders = {reminder("r", 50, "R")}});
+    EXPECT_EQ(data_of(due({.now = 5000})) + data_of(due({.now = 5001})), "RR");
+}
+
+// Logical replication copies the rows, and leaves the sequence as it is in the new database.
+TEST_F(PostgresFaults, SequenceCatchesUpWithItsRows) {
+    start();
+    std::string all;
+    for (const char *move : {"ALTER SEQUENCE motet.messages_id_seq RESTART",
+                             "SELECT setval('motet.messages_id_seq', 1); UPDATE motet.store SET sequence = 1"}) {
+        raise_floors();
+        psql(move);
+        for (const char *data : {"1", "2"}) {
+            commit({.posts = {post("a", data)}});
+            EXPECT_EQ(data_of(due()), all += data);
+        }
+    }
+}
+
+TEST_F(PostgresFaults, UploadBecomesAStateOnlyWhenACommitNamesIt) {
+    start();
+    commit({.saves = {save("a", "old")}});
+    Save large = save("a", std::string(1 << 20, 'x'));
+    large.upload = -7;
+    const auto second = store->connect_again();
+    must(second->open(""));
+    must(second->upload({&large, 1}));
+    EXPECT_EQ(load("a"), "old");
+    EXPECT_EQ(must(store->list_states({})).size(), 1u);
+    commit({.saves = {large}});
+    const auto stored = must(store->load({{}, {large.actor}})).at(0);
+    EXPECT_TRUE(stored->data == large.state->data && stored->type == "Balance" && stored->version == 3);
+
+    must(second->upload({&large, 1}));
+    psql("UPDATE motet.states SET version = version - 3 WHERE path = ''");  // minutes
+    must(second->upload({}));
+    EXPECT_TRUE(fails(store->commit({claims, {large}}), "is gone"));
+    EXPECT_EQ(psql("SELECT count(*) FROM motet.states"), "1");
+}
+
+TEST_F(PostgresFaults, NoRoutineTakesALockThatEachLoginMayTake) {
+    start();
+    EXPECT_EQ(psql("SELECT count(*) FROM pg_proc WHERE pronamespace = 'motet'::regnamespace AND prosrc ~ 'advisory'"),
+              "0");
 }
 
 TEST_F(PostgresFaults, CommitWithoutItsStandbyIsNotConfirmed) {
@@ -230,7 +288,7 @@ TEST_F(PostgresFaults, CommitWithoutItsStandbyIsNotConfirmed) {
     };
     cancel();
     EXPECT_TRUE(fails(writing.get(), "standby"));
-    auto checking = in_background([&](Store &other) { return other.check(claims); });
+    auto checking = in_background([&](Store &other) { return other.check(claims, last.writer); });
     cancel();
     EXPECT_TRUE(fails(checking.get(), "standby"));
     psql("ALTER SYSTEM RESET synchronous_standby_names");

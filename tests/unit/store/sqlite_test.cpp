@@ -45,7 +45,7 @@ class SqliteFaults : public StoreFixture {
 };
 
 TEST_F(SqliteFaults, FullDiskAtEachWriteStoresNothing) {
-    const Batch batch{.claims = claims, .saves = {save("a", "2")}, .posts = {post("a", "1", "once")}};
+    const Batch batch{.claims = claims, .saves = {save("a", "2")}, .posts = {post("a", "1", "once")}, .last = last};
     for (int writes = 0;; ++writes) {
         fill_disk_after(writes);
         const Result<bool> result = store->commit(batch);
@@ -57,7 +57,7 @@ TEST_F(SqliteFaults, FullDiskAtEachWriteStoresNothing) {
         must(store->open("shop"));
         ASSERT_EQ(load("a") + data_of(due()), "1");
     }
-    ++claims[0].version;
+    ++last.number;
     reopen();
     EXPECT_EQ(load("a") + data_of(due()), "21");
 }

@@ -49,7 +49,7 @@ template <> struct detail::Words<AllocationStrategy> {
 // The options of host(). An empty one leaves its property unchanged.
 struct EntityOptions {
     // An entity stops when it has handled no message for this time, apart from its timers and reminders. 0s: never.
-    // Default: 0s.
+    // Without it, durable entities stop after 15 minutes, and others never.
     std::optional<Duration> passivate_after = {};
     // Whether the clients of the cluster may send to the entities, with any key. Default: off.
     std::optional<bool> open_to_clients = {};

@@ -79,6 +79,24 @@ TEST_F(StoreAgreementTest, RefusalOutlastsTheOlderMember) {
     EXPECT_EQ(node.record(), a_in_use);
 }
 
+TEST_F(StoreAgreementTest, JoinerOfAStoreInUseShowsNoStoreUntilAMemberConfirmsIt) {
+    using durable::StoreMatch;
+    for (const auto end :
+         {std::optional(StoreMatch::same), std::optional(StoreMatch::copy), std::optional<StoreMatch>()}) {
+        StoreAgreement node(true);
+        node.on_store("a");
+        EXPECT_TRUE(node.needs_witness(*chosen({a_in_use})) && !node.needs_witness(*chosen({b})));
+        for (const StoreMatch match : {StoreMatch::unknown, StoreMatch::doubtful}) {
+            node.follow(chosen({a_in_use, opening}), match);
+            node.on_start();
+            EXPECT_TRUE(node.record() == opening && !node.refused_by());
+        }
+        node.follow(end ? chosen({a_in_use, opening}) : chosen({opening}), end);  // without one, the member has left
+        EXPECT_EQ(node.refused_by() == nullptr, end == StoreMatch::same);
+        EXPECT_EQ(node.record(), a_in_use);
+    }
+}
+
 TEST_F(StoreAgreementTest, StoreThatOpensAfterACrashIsCompared) {
     for (const std::string id : {"a", "b"}) {
         StoreAgreement node(true);

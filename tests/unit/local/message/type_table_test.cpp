@@ -72,7 +72,8 @@ const std::set<TypeId> kForMembers{types::poison_pill,
                                    types::load_gossip,
                                    types::console_question,
                                    types::console_answer,
-                                   types::durable_wake};
+                                   types::durable_wake,
+                                   types::durable_witness};
 
 TEST(TypeTable, EveryEngineTypeHasItsRequiredRights) {
     const TypeTable table;
@@ -97,7 +98,8 @@ TEST(TypeTable, ProtocolTypesAreMarked) {
             type == types::map_exchange || type == types::map_quorum || type == types::cluster_packet ||
             type == types::ticket_question || type == types::ticket_answer || type == types::topic_update ||
             type == types::load_gossip || type == types::console_question || type == types::console_answer ||
-            type == types::durable_wake || (type >= types::partition_recall && type <= types::entities_answer) ||
+            type == types::durable_wake || type == types::durable_witness ||
+            (type >= types::partition_recall && type <= types::entities_answer) ||
             (type >= types::partition_question && type <= types::client_answer) ||
             (type >= types::contract_summary && type <= types::contract_page);
         EXPECT_EQ(is_protocol(type), expected) << type;

@@ -43,7 +43,8 @@ class Hosting:
 
         actor: its class, function or props.
         passivate_after: an entity stops when it has handled no message for this time, apart from its timers and
-            reminders. 0s: never. Default: 0s. A number means seconds.
+            reminders. 0s: never. Without it, durable entities stop after 15 minutes, and others never. A number means
+            seconds.
         open_to_clients: whether the clients of the cluster may send to the entities, with any key. Default: off.
         partitions: the keys are divided into this number of partitions, which move between members as a whole. It must
             be equal on all hosts. Accepted: 1 to 10000. Default: 256.

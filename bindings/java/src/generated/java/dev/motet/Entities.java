@@ -23,7 +23,7 @@ public final class Entities {
 
     /**
      * Sets entities.passivate-after: an entity stops when it has handled no message for this time, apart from its
-     * timers and reminders. 0s: never. Default: 0s.
+     * timers and reminders. 0s: never. Without it, durable entities stop after 15 minutes, and others never.
      */
     public Entities passivateAfter(Duration passivateAfter) {
         return new Entities(PropertyText.added(settings, "entities.passivate-after", passivateAfter));

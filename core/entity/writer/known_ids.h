@@ -1,0 +1,47 @@
+// KnownIds has hashes of all idempotency keys that the running actors of one partition have got. A post whose hash is
+// missing is new, so its handler can begin without a question to the store. That holds while the claim does, because
+// only the owner of a partition adds its ids. Knows: hashes. Must never know: receipts, the store.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+namespace motet::durable {
+
+class KnownIds {
+  public:
+    // total: counts the hashes of all partitions of the node.
+    explicit KnownIds(int64_t &total) : total_(total) {}
+    KnownIds(const KnownIds &) = delete;
+    ~KnownIds() { clear(); }
+
+    // Begins to note the ids of a key, unless it does. It then lacks those in the store, until add_stored().
+    void follow(const std::string &key) { keys_.try_emplace(key); }
+    bool lacks_stored(const std::string &key) const;
+
+    // hashes: none if the store has too many, so that each post of the key needs a question.
+    void add_stored(const std::string &key, const std::optional<std::vector<uint32_t>> &hashes);
+
+    // Notes an id. Returns true if the key has certainly not had it before.
+    bool add(const std::string &key, const std::string &once);
+
+    void forget(const std::string &key);
+    void clear();
+
+  private:
+    struct OfKey {
+        enum class Stage : uint8_t { lacks_stored, complete, too_many } stage = Stage::lacks_stored;
+        std::vector<uint32_t> hashes;  // sorted
+    };
+
+    bool insert(OfKey &ids, uint32_t hash);
+    void give_up(OfKey &ids);
+
+    int64_t &total_;
+    std::unordered_map<std::string, OfKey> keys_;
+};
+
+}  // namespace motet::durable

@@ -1,0 +1,105 @@
+#include "core/features/contract/content_hash.h"
+
+#include <algorithm>
+#include <bit>
+
+#include "core/base/hash.h"
+#include "core/base/random.h"
+#include "core/base/text.h"
+#include "core/local/message/scanner.h"
+#include "core/local/message/value_check.h"
+
+namespace motet::contract {
+
+namespace {
+
+class ContentHash {
+  public:
+    ContentHash(const Schema *schema, Bytes payload, bool is_loose)
+        : schema_(schema), is_loose_(is_loose), scanner_(payload) {}
+
+    std::optional<uint64_t> whole() {
+        const uint64_t hash = next(schema_ ? &schema_->type : nullptr, 0);
+        return !scanner_.failed() && scanner_.at_end() ? std::optional(hash) : std::nullopt;
+    }
+
+  private:
+    using Item = motet::Field;
+
+    // Returns 0 for nil, and for what is zero or empty if its type has no nil. type: nullptr if it is not known.
+    uint64_t next(const Type *type, size_t depth) {
+        const bool has_nil = !type || type->kind == Kind::optional || type->kind == Kind::any ||
+                             type->kind == Kind::opaque || type->kind == Kind::either;
+        const Item value = scanner_.next();
+        const uint64_t content = of(value, type && type->kind == Kind::optional ? &type->parts[0] : type, depth);
+        const uint64_t form = static_cast<uint64_t>(value.kind) << 16 | static_cast<uint8_t>(value.extension) << 8 |
+                              (value.negative ? 1u : 0u);
+        return value.is(Item::Kind::absent) || (content == 0 && (!has_nil || is_loose_)) ? 0 : joined(content, form);
+    }
+
+    static uint64_t joined(uint64_t first, uint64_t second) { return Random::mix(Random::mix(first + 1) + second); }
+
+    static const Type *part_of(const Type *type, Kind kind, size_t index) {
+        return type && type->kind == kind && index < type->parts.size() ? &type->parts[index] : nullptr;
+    }
+
+    uint64_t of(const Item &value, const Type *type, size_t depth) {
+        if (!value.is_container() || depth >= kMaxValueDepth) {
+            return value.bytes.empty() ? value.integer ^ std::bit_cast<uint64_t>(value.real) : stable_hash(value.bytes);
+        }
+        const Record *const record = value.is(Item::Kind::map) ? record_of(type) : nullptr;
+        uint64_t hash = 0;
+        for (uint32_t at = 0; at < value.count && !scanner_.failed(); ++at) {
+            if (record) {
+                hash += next_field(*record, depth + 1);
+            } else if (value.is(Item::Kind::map)) {
+                const uint64_t key = next(part_of(type, Kind::map, 0), depth + 1);
+                hash += joined(key, next(part_of(type, Kind::map, 1), depth + 1));
+            } else if (const Type *member = part_of(type, Kind::set, 0); member || is_loose_) {
+                hash += joined(next(member, depth + 1), 0);
+            } else {
+                const Type *element = part_of(type, Kind::list, 0);
+                hash = joined(hash, next(element ? element : part_of(type, Kind::tuple, at), depth + 1));
+            }
+        }
+        return hash;
+    }
+
+    // The tag of a union is its first entry, as all bindings write it.
+    const Record *record_of(const Type *type) const {
+        if (static const Record kAny; is_loose_) {
+            return &kAny;
+        }
+        if (type && type->kind == Kind::tagged_union) {
+            Scanner ahead = scanner_;
+            const auto member = ahead.next().bytes == "$type" ? find_member(*type, ahead.next().bytes) : std::nullopt;
+            type = member ? &type->parts[*member] : nullptr;
+        }
+        return type && type->kind == Kind::record ? &schema_->records[type->record] : nullptr;
+    }
+
+    // A field that this release does not know may be zero too, so that the next release can repeat a post.
+    uint64_t next_field(const Record &record, size_t depth) {
+        static const Type kUnknown{Kind::bytes};
+        const Item name = scanner_.next();
+        const std::string key = folded(name.bytes);
+        const auto field = std::ranges::find(record.fields, key, &contract::Field::key);
+        const uint64_t of_name = name.is(Item::Kind::text) ? stable_hash(key) : of(name, nullptr, depth);
+        const uint64_t value = next(field == record.fields.end() ? &kUnknown : &field->type, depth);
+        return value == 0 ? 0 : joined(of_name, value);
+    }
+
+    const Schema *const schema_;
+    const bool is_loose_;
+    Scanner scanner_;
+};
+
+}  // namespace
+
+std::optional<uint64_t> hash_of_content(const Schema *schema, Bytes payload) {
+    return ContentHash(schema, payload, false).whole();
+}
+
+std::optional<uint64_t> loose_hash_of_content(Bytes payload) { return ContentHash(nullptr, payload, true).whole(); }
+
+}  // namespace motet::contract

@@ -1,0 +1,78 @@
+#include "core/store/postgres/postgres_floors.h"
+
+#include <algorithm>
+
+#include "core/store/rules.h"
+
+namespace motet::store {
+
+PgFloors::Floor PgFloors::of(const std::string &path, int32_t partition, Millis now) const {
+    constexpr Millis kFresh = 60'000;
+    const auto found = floors_.find({path, partition});
+    return found == floors_.end() || now - found->second.read_at > kFresh ? Floor() : found->second.floor;
+}
+
+PgFloors::Known *PgFloors::find(const std::string &path, int32_t partition) {
+    const auto found = floors_.find({path, partition});
+    return found == floors_.end() ? nullptr : &found->second;
+}
+
+// It comes before the commit, because that can take effect without an answer.
+void PgFloors::before_commit(const Batch &batch) {
+    for (const auto &[change, message] : batch.reminders) {
+        const auto claim = std::ranges::find(batch.claims, message.actor.path, &Claim::path);
+        const int32_t count = claim == batch.claims.end() ? message.count : claim->count;
+        if (Known *known = find(message.actor.path, partition_of_key(message.actor.key, count));
+            known && change != Reminder::Change::cancel) {
+            known->floor.due = std::clamp(message.due, kOverdue, known->floor.due);
+        }
+    }
+    const auto expect_backlog = [this](const std::string &path, int32_t partition) {
+        if (Known *known = find(path, partition)) {
+            known->floor.may_have_backlogs = true;
+        }
+    };
+    for (const Attempt &attempt : batch.attempts) {
+        expect_backlog(attempt.message.path, attempt.message.partition);
+    }
+    for (const Backlog &backlog : batch.backlogs) {
+        expect_backlog(backlog.actor.path, backlog.partition);
+    }
+}
+
+// Returns whether the floors so far remain.
+bool PgFloors::enter(std::string_view era) {
+    const bool is_same = era == era_;
+    if (!is_same) {
+        *this = {};
+        era_ = era;
+    }
+    return is_same;
+}
+
+void PgFloors::add_horizon(std::string_view era, int64_t last_id, int64_t transaction) {
+    if (last_id > 0) {
+        enter(era);
+        horizons_.resize(std::min<size_t>(horizons_.size(), 1));
+        horizons_.push_back({last_id, transaction});
+    }
+}
+
+bool PgFloors::note_snapshot(std::string_view era, int64_t oldest) {
+    if (const bool had_floors = !floors_.empty(); !enter(era)) {
+        return !had_floors;
+    }
+    for (; !horizons_.empty() && horizons_.front().transaction < oldest; horizons_.pop_front()) {
+        visible_ = horizons_.front().last_id;
+    }
+    return true;
+}
+
+void PgFloors::raise(const Claim &claim, FirstRows first, bool has_backlogs, Millis now) {
+    Known &known = floors_[{claim.path, claim.partition}];
+    known.floor = {first.post == 0 ? visible_ : std::min(visible_, first.post - 1),
+                   first.due == 0 ? last_due(now) + 1 : first.due, has_backlogs};
+    known.read_at = now;
+}
+
+}  // namespace motet::store
