@@ -10,6 +10,11 @@ if(MOTET_BINDINGS AND NOT MOTET_SANITIZE)
         add_test(NAME multinode/${test} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}_test.py ${PROJECT_BINARY_DIR})
         set_tests_properties(multinode/${test} PROPERTIES TIMEOUT 1200 RUN_SERIAL ON LABELS network)
     endforeach()
+    foreach(test faults fence)
+        add_test(NAME multinode/linearizable/${test}
+            COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/linearizable_test.py ${PROJECT_BINARY_DIR} ${test})
+        set_tests_properties(multinode/linearizable/${test} PROPERTIES TIMEOUT 900 RUN_SERIAL ON LABELS network)
+    endforeach()
 endif()
 # Seventy nodes at once: too many for two processors when a sanitizer slows them down.
 if(NOT MOTET_SANITIZE)
