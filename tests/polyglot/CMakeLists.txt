@@ -56,10 +56,10 @@ if(MOTET_BINDINGS)
     endforeach()
 endif()
 
-# Payments between durable actors of three languages, under faults; and failovers behind connection poolers.
+# Payments between durable actors of three languages, under faults; failovers behind connection poolers; old stores, and copies.
 if(MOTET_BINDINGS)
-    add_test(NAME durable/payments COMMAND /usr/bin/python3 ${PROJECT_SOURCE_DIR}/tests/durable/payments_test.py ${PROJECT_BINARY_DIR})
-    add_test(NAME durable/poolers COMMAND /usr/bin/python3 ${PROJECT_SOURCE_DIR}/tests/durable/poolers_test.py ${PROJECT_BINARY_DIR})
-    add_test(NAME durable/failover COMMAND /usr/bin/python3 ${PROJECT_SOURCE_DIR}/tests/durable/failover_test.py ${PROJECT_BINARY_DIR})
-    set_tests_properties(durable/payments durable/poolers durable/failover PROPERTIES LABELS postgres TIMEOUT 1200)
+    foreach(name payments poolers failover age copies)
+        add_test(NAME durable/${name} COMMAND /usr/bin/python3 ${PROJECT_SOURCE_DIR}/tests/durable/${name}_test.py ${PROJECT_BINARY_DIR})
+        set_tests_properties(durable/${name} PROPERTIES LABELS postgres TIMEOUT 1200)
+    endforeach()
 endif()

@@ -1,0 +1,154 @@
+"""A cluster beside copies of its database: copies_test.py BUILD_FOLDER [TEST]"""
+
+import asyncio
+import contextlib
+import pathlib
+import sqlite3
+import subprocess
+import sys
+import tempfile
+import unittest
+
+sys.dont_write_bytecode = True
+BUILD = pathlib.Path(sys.argv.pop(1)).resolve()
+sys.path.insert(1, str(BUILD / "python"))
+
+from postgres import PATIENCE, Postgres  # noqa: E402
+
+import motet  # noqa: E402
+from motet.testkit import await_until  # noqa: E402
+
+KEYS = 8
+
+
+@motet.message("copies.Add")
+class Add:
+    amount: int
+    is_later: bool = False
+
+
+def account(context, add):
+    if add.is_later:
+        context.remind("later", Add(add.amount), on_start=True)
+    else:
+        context.save(Add((context.state.amount if context.state else 0) + add.amount))
+    context.reply(context.state or Add(0))
+
+
+async def run(*command, **options):
+    done = await asyncio.to_thread(subprocess.run, command, capture_output=True, text=True, **options)
+    assert done.returncode == 0, done.stderr
+    return done.stdout
+
+
+class Copies(unittest.IsolatedAsyncioTestCase):
+    async def asyncSetUp(self):
+        asyncio.get_running_loop().set_debug(False)  # it would report each call of psql
+        self.server = self.enterContext(Postgres(wal_level="logical"))
+
+    async def start(self, url, **settings):
+        system = await self.enterAsyncContext(motet.System({"log.level": "off", "cluster.url": url, **settings}))
+        system.host("accounts", motet.durable(account), partitions=KEYS)
+        return system
+
+    async def add(self, system, message):
+        """Returns the different balances."""
+        asks = (system.entity("accounts", key).ask(message, PATIENCE) for key in range(KEYS))
+        return {reply.amount for reply in await asyncio.gather(*asks)}
+
+    async def copy(self, *options):
+        self.server.sql("CREATE DATABASE copy")
+        url = self.server.url.rpartition("/")[0] + "/copy"
+        dump = await run(self.server.programs / "pg_dump", "--schema=motet", *options, self.server.url)
+        await run(self.server.programs / "psql", "-Xq", "-v", "ON_ERROR_STOP=1", url, input=dump)
+        return url
+
+    async def expect_problem(self, system, text):
+        def has_it():
+            with self.assertRaisesRegex(motet.Error, text):
+                system.check_ready()
+            return True
+
+        await await_until(has_it, PATIENCE)
+
+    async def test_a_member_whose_store_is_a_copy_is_refused(self):
+        first = await self.start(self.server.url)
+        await self.add(first, Add(10))
+        copy = await self.copy()
+        await self.add(first, Add(5))
+        second = await self.start(self.server.url, **{"store.url": copy})
+        await self.expect_problem(second, "another copy of that store")
+        third = await self.start(self.server.url)
+        self.assertEqual([await self.add(each, Add(1)) for each in (first, third)], [{16}, {17}])
+
+    async def test_a_member_on_a_copy_does_not_lock_out_the_successor_of_its_witness(self):
+        first = await self.start(self.server.url)
+        await self.add(first, Add(10))
+        second = await self.start(self.server.url, **{"store.url": await self.copy()})
+        await self.expect_problem(second, "copy")
+        await first.close()
+        await self.expect_problem(second, "another copy of that store")
+        self.assertEqual(await self.add(await self.start(self.server.url), Add(1)), {11})
+
+    async def test_a_node_on_a_copied_folder_of_sqlite_does_not_act(self):
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (folder / "original").mkdir()
+        await self.add(await self.start(f"sqlite:{folder}/original/shop.db"), Add(10))
+        (folder / "copy").mkdir()
+        for name in "shop.db", "shop.db-members":
+            with contextlib.closing(sqlite3.connect(folder / "original" / name)) as file:
+                file.execute("VACUUM INTO ?", [str(folder / "copy" / name)])
+        await self.expect_problem(await self.start(f"sqlite:{folder}/copy/shop.db"), "a copy of the database")
+
+    async def check_staging(self, **settings):
+        production = await self.start(self.server.url, **settings)
+        await self.add(production, Add(10))
+        await self.add(production, Add(100, is_later=True))
+        copy = await self.copy()
+        staging = await self.start(copy, **settings)
+        await self.expect_problem(staging, "a copy of the database")
+        with self.assertRaisesRegex(motet.TimeoutError, "a copy of the database"):
+            await staging.entity("accounts", 0).ask(Add(1000), 5)
+        await staging.close()
+        self.assertEqual(await self.add(production, Add(0)), {10})
+
+        self.assertEqual(await run(BUILD / "cli/motet", "state", "fork", "--store", copy), f"{KEYS}\n")
+        staging = await self.start(copy, **settings)
+        self.assertEqual([await self.add(each, Add(1)) for each in (staging, production)], [{11}, {11}])
+
+    async def test_staging_acts_only_after_a_fork(self):
+        await self.check_staging()
+
+    async def test_staging_without_keys_acts_only_after_a_fork(self):
+        await self.check_staging(**{"remote.curve.enabled": "off"})
+
+    async def test_a_store_moves_by_logical_replication(self):
+        async with motet.System({"log.level": "off", "cluster.url": self.server.url}) as old:
+            old.host("accounts", motet.durable(account), partitions=KEYS)
+            await self.add(old, Add(1))
+            copy = await self.copy("--schema-only")
+            self.server.sql("CREATE PUBLICATION everything FOR ALL TABLES")
+            self.server.sql("SELECT pg_create_logical_replication_slot('move', 'pgoutput')")
+            psql = self.server.programs / "psql", "-XAtq", copy, "-c"
+            subscribe = f"CREATE SUBSCRIPTION move CONNECTION '{self.server.url}' PUBLICATION everything"
+            await run(*psql, subscribe + " WITH (create_slot = false)")
+            for key in range(KEYS):
+                await old.entity("accounts", key).post(Add(100, is_later=True), timeout=PATIENCE)
+            await self.add(old, Add(1))
+        self.server.sql("UPDATE motet.store_formats SET motet_version = 'last'")
+
+        async def has_caught_up():
+            is_copied = await run(*psql, "SELECT bool_and(srsubstate = 'r') FROM pg_subscription_rel") == "t\n"
+            return is_copied and await run(*psql, "SELECT motet_version FROM motet.store_formats") == "last\n"
+
+        await await_until(has_caught_up, PATIENCE)
+        await run(*psql, "ALTER SUBSCRIPTION move DISABLE")
+        new = await self.start(copy)
+        for key in range(KEYS):
+            await new.entity("accounts", key).post(Add(1), timeout=PATIENCE)
+        self.assertEqual(await self.add(new, Add(0)), {103})
+        self.assertEqual(await run(*psql, f"SELECT last_value >= {3 * KEYS} FROM motet.messages_id_seq"), "t\n")
+
+
+if __name__ == "__main__":
+    unittest.main()
