@@ -4,7 +4,7 @@
 // member.
 //
 // It never decides for good. After a failover the members may only need longer to find the new primary.
-// Knows: rows, and who has answered. Must never know: packets, leases.
+// Knows: rows, and which processes have answered. Must never know: packets, leases.
 #pragma once
 
 #include <map>

@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <cstdio>
@@ -212,16 +213,17 @@ void SqliteFile::begin_write() {
 //
 // Large commits change many of the same pages, so several of them share a checkpoint, which writes each page once.
 void SqliteFile::limit_log() {
-    constexpr int kFewestPages = 1000, kMostPages = 8000, kFewestCommits = 16;
+    constexpr int kFewestPages = 1000, kMostPages = 8000, kCommits = 9;
     constexpr Nanos kWaitForReaders = 20 * kMillisecond;
     const int pages = std::exchange(log_pages_, 0);
     pinned_pages_ = pages > 0 && pages < pinned_pages_ ? 0 : pinned_pages_;
-    log_commits_ += pages > 0 ? 1 : 0;
-    if (pages >= pinned_pages_ + (log_commits_ >= kFewestCommits ? kFewestPages : kMostPages)) {
-        log_commits_ = 0;
+    const int growth = pages > earlier_pages_ ? pages - earlier_pages_ : pages;
+    earlier_pages_ = pages > 0 ? pages : earlier_pages_;
+    if (pages >= pinned_pages_ + std::clamp(kCommits * std::min(growth, kMostPages), kFewestPages, kMostPages)) {
         busy_limit_ = kWaitForReaders;
         const int result = sqlite3_wal_checkpoint_v2(connection_, "main", SQLITE_CHECKPOINT_RESTART, nullptr, nullptr);
         pinned_pages_ = result == SQLITE_OK ? 0 : pages;
+        earlier_pages_ = pinned_pages_;
         busy_limit_ = patience_;
     }
 }

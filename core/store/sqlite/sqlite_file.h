@@ -137,10 +137,10 @@ class SqliteFile {
     FairLock turn_{file_};
     Companion log_;
     Companion index_;
-    int log_pages_ = 0;     // after the last commit of this connection
-    int log_commits_ = 0;   // of this connection, since its last checkpoint
-    int pinned_pages_ = 0;  // the size of the log when a reader last kept it from starting again
-    Nanos busy_limit_ = 0;  // of each wait for a lock of SQLite
+    int log_pages_ = 0;      // after the last commit of this connection
+    int earlier_pages_ = 0;  // after the commit before that
+    int pinned_pages_ = 0;   // the size of the log when a reader last kept it from starting again
+    Nanos busy_limit_ = 0;   // of each wait for a lock of SQLite
     Nanos busy_since_ = 0;
     sqlite3 *connection_ = nullptr;
     std::unordered_map<const char *, sqlite3_stmt *> statements_;

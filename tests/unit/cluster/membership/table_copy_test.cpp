@@ -30,7 +30,7 @@ TEST_F(TableCopyTest, SparesAMemberThatAnswersButNeverRenews) {
     EXPECT_TRUE(removes_at(41 * kSecond));
 }
 
-TEST_F(TableCopyTest, SparesNobodyInASettledEra) {
+TEST_F(TableCopyTest, SparesNoRowInASettledEra) {
     copy.heard(kSecond, 1);
     table.settled = true;
     EXPECT_TRUE(removes_at(4 * kSecond));
