@@ -3,16 +3,22 @@ argument."""
 
 import contextlib
 import functools
+import json
 import os
 import runpy
+import sys
 import tempfile
+import urllib.parse
 
 from . import console, contests, programs
 
 LEAST_TURN = 1  # seconds, so that a turn has many commits
 UNITS = {"saves": "saves/s", "scattered": "saves/s", "posts": "steps/s", "replies": "replies/s", "single": "us"}
+UNITS |= {"few-replies": "replies/s", "large": "us", "memory": "bytes"}
+TESTS = programs.SOURCES.parents[1] / "tests/durable"
 
-motet_cpp = functools.partial(programs.motet_cpp, path="cpp/durable.cpp")
+# The path is absolute, so that an older commit runs the present scenarios too.
+motet_cpp = functools.partial(programs.motet_cpp, path=programs.SOURCES / "cpp/durable.cpp")
 motet_java = functools.partial(programs.motet_java, path="java/DurableSaves.java")
 
 
@@ -27,12 +33,22 @@ def sqlite():
 def postgres():
     """Yields the URLs of two databases in a new server."""
     try:
-        with runpy.run_path(programs.SOURCES.parents[1] / "tests/durable/postgres.py")["Postgres"]() as server:
+        with runpy.run_path(TESTS / "postgres.py")["Postgres"]() as server:
             for name in ("ours", "theirs"):
                 server.sql(f"CREATE DATABASE {name}")
             yield [f"{server.url.rpartition('/')[0]}/{name}" for name in ("ours", "theirs")]
     except RuntimeError as error:
         raise programs.Failure(str(error)) from None
+
+
+@contextlib.contextmanager
+def far():
+    """As postgres(), behind a proxy that adds 5 ms to each round trip, as the way to another zone does."""
+    with postgres() as urls:
+        port = str(urllib.parse.urlsplit(urls[0]).port)
+        with contests.Process([sys.executable, programs.SOURCES / "python/far.py", port]) as proxy:
+            entrance = proxy.read()
+            yield [url.replace(f":{port}/", f":{entrance}/") for url in urls]
 
 
 def measure(contest, store, build, turns, seconds, other):
@@ -74,6 +90,34 @@ def beside_neighbor(scenario, store, build, *_):
         yield from programs.execute(*command, scenario, *urls[:1]).splitlines()
 
 
+def age(build, _turns, _seconds, other):
+    """Yields the pages that each routine request visits in an old store, against a new one of the same build."""
+    for suffix, each in [("", build), *([(f".{other[0]}", other[1])] if other else [])]:
+        pages = json.loads(programs.execute(*programs.python(TESTS / "age.py", each.folder / "python")))
+        for name, (new, old) in pages.items():
+            yield f"figure durable.age.{name}{suffix} {old:.0f} pages ratio {old / new:.2f} of a-new-store"
+
+
+def idle_hour(build, turns, _seconds, other):
+    def seconds(of, *partitions):
+        return float(programs.execute(*programs.motet_python(of, "python/idle_hour.py"), *partitions))
+
+    theirs = functools.partial(seconds, other[1]) if other else functools.partial(seconds, build, "1")
+    value, ratio = console.in_turns(functools.partial(seconds, build), theirs, turns or 3)
+    yield f"figure durable.idle-hour {value:.2f} s ratio {ratio:.2f} of {other[0] if other else 'one-partition'}"
+
+
+def keys(build, *_):
+    """Yields the memory of a node after five million keys, against that after the first million."""
+    with sqlite() as urls, contests.Process([*motet_cpp(build), urls[0]]) as node:
+        first, *_, last = (node.measure("keys", 0) for _ in range(5))
+    yield f"figure durable.keys {last / 2**20:.0f} MiB ratio {last / first:.2f} of the-first-million"
+
+
+def beside_itself(scenario, name, yardstick):
+    return contests.Contest(scenario, "motet", motet_cpp, name, motet_cpp, yardstick)
+
+
 def beside_commits(scenario):
     return contests.Contest(scenario, "motet", motet_cpp, "commit-each", programs.commits)
 
@@ -85,18 +129,11 @@ FIGURES = {
         ("durable.sqlite", beside_commits("saves"), sqlite),
         ("durable.postgres", beside_commits("saves"), postgres),
         ("durable.java", contests.Contest("saves", "motet_jar", motet_java, "Pekko", programs.pekko_durable), postgres),
-        (
-            "durable.post",
-            contests.Contest("posts", "motet", motet_cpp, "no-post", motet_cpp, "saves"),
-            sqlite,
-            postgres,
-        ),
-        (
-            "durable.reply",
-            contests.Contest("replies", "motet", motet_cpp, "asks", motet_cpp, "saves"),
-            sqlite,
-            postgres,
-        ),
+        ("durable.post", beside_itself("posts", "no-post", "saves"), sqlite, postgres),
+        ("durable.reply", beside_itself("replies", "asks", "saves"), sqlite, postgres),
+        ("durable.reply.far", beside_itself("few-replies", "asks", "few-saves"), far),
+        ("durable.beside.large", beside_itself("large", "the-median-alone", "single"), postgres),
+        ("durable.memory", beside_itself("memory", "itself", "memory"), sqlite),
         ("durable.latency", beside_commits("single"), sqlite, postgres),
         ("durable.sqlite.scattered", beside_commits("scattered"), sqlite),
         ("durable.postgres.scattered", beside_commits("scattered"), postgres),
@@ -110,4 +147,9 @@ FIGURES = {
         ("broken", None),
         ("remembered", postgres),
     ]
+}
+FIGURES |= {
+    "durable.age": (age, {"motet_python"}),
+    "durable.idle-hour": (idle_hour, {"motet_python"}),
+    "durable.keys": (keys, {"motet"}),
 }
