@@ -343,8 +343,9 @@ void EntityParent::forward(Context &context, Envelope *copy, Entity &entity) {
 // a dead letter.
 Ptr<Cell> EntityParent::make(Context &context, const std::string &name) {
     MOTET_ASSERT(!ends_since_ && !elsewhere_.contains(name) && entities_.find(name) == entities_.end());
-    if (hash_of_entity(name) % static_cast<size_t>(settings_.count) != partition_->number ||
-        !check_actor_name(name).ok() || name_of_key(unescape_name(name)) != name) {
+    const std::string key = unescape_name(name);
+    if (hash_of_entity(name) % static_cast<size_t>(settings_.count) != partition_->number || key.empty() ||
+        key.size() > kMaxKeySize || name_of_key(key) != name) {
         context.drop(Code::INVALID, "its key is not valid, or belongs to another partition");
         return {};
     }

@@ -26,17 +26,14 @@ Result<Ref> EntityRef::make(System &system, std::string_view name, std::string_v
 }
 
 Result<Ref> EntityRef::make(System &system, Ptr<EntityGroup> group, std::string_view key) {
-    const std::string escaped = name_of_key(key);
-    if (escaped.empty() || escaped.size() > kMaxNameSize) {
+    if (key.empty() || key.size() > kMaxKeySize) {
         return Status(Code::BAD_NAME,
                       "an entity of " + group->name() + ": " +
                           (key.empty() ? "the key is empty"
-                                       : "the key " + excerpt(key) + " takes " + std::to_string(escaped.size()) +
-                                             " characters in its path, at most " + std::to_string(kMaxNameSize) +
-                                             " are accepted: a letter from a to z, a digit and -_@. take one, any "
-                                             "other byte takes 3"));
+                                       : "the key " + excerpt(key) + " has " + std::to_string(key.size()) +
+                                             " bytes, but at most " + std::to_string(kMaxKeySize) + " are accepted"));
     }
-    return Ref(make_counted<EntityRef>(system, std::move(group), escaped));
+    return Ref(make_counted<EntityRef>(system, std::move(group), name_of_key(key)));
 }
 
 EntityRef::EntityRef(System &system, Ptr<EntityGroup> group, std::string_view escaped_key)

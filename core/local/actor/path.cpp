@@ -112,7 +112,7 @@ static Status bad_path(std::string_view text, const std::string &problem) {
 Result<ActorPath> ActorPath::parse(std::string_view text) {
     ActorPath path;
     if (text.size() > kMaxPathSize) {
-        return bad_path(text, "a path has at most 2048 bytes");
+        return bad_path(text, "a path has at most 4096 bytes");
     }
     if (const std::string_view name = text.substr(0, text.find('/'));
         is_lasting_path(text) && check_entities_name(name).ok()) {

@@ -13,10 +13,11 @@
 
 namespace motet {
 
-constexpr size_t kMaxPathSize = 2048;
-constexpr size_t kMaxLocalPathSize = 1600;  // leaves space for every address and incarnation
+constexpr size_t kMaxPathSize = 4096;
+constexpr size_t kMaxLocalPathSize = 3600;  // leaves space for every address and incarnation
 constexpr size_t kMaxNameSize = 255;
-constexpr size_t kMaxPatterns = 8;  // in one path, because each can visit every actor of the node
+constexpr size_t kMaxKeySize = 512;  // of an entity, in bytes. As a name it takes up to three times as many
+constexpr size_t kMaxPatterns = 8;   // in one path, because each can visit every actor of the node
 
 // Checks a name that a program gives to an actor: letters, digits and -_.*$+:@&=,!~';%, but no '$' at the start.
 // Errors: BAD_NAME.
@@ -26,7 +27,7 @@ Status check_actor_name(std::string_view name);
 std::string unescape_name(std::string_view name);
 
 // Returns the name of the entity of a key: its text, or the digits of its number. Bytes that a name cannot have become
-// %XX. The result is not a valid name if the key is empty or too long.
+// %XX. The result can be longer than a name that a program gives.
 std::string name_of_key(std::string_view key);
 
 // Checks the name under which entities are hosted. Errors: BAD_NAME.
