@@ -38,7 +38,8 @@ class CanonicalWriter {
         }
         return "{\"name\":" + json_text(schema_.name) + ",\"was\":" + json_texts(schema_.was) +
                ",\"reply\":" + json_text(schema_.reply) + (schema_.receive_only ? ",\"receive-only\":true" : "") +
-               ",\"type\":" + root + ",\"records\":[" + joined(records, ",") + "]}";
+               (schema_.is_stream ? ",\"stream\":true" : "") + ",\"type\":" + root + ",\"records\":[" +
+               joined(records, ",") + "]}";
     }
 
   private:

@@ -59,6 +59,8 @@ struct Schema {
     std::string reply;             // empty: not known
     std::string language;          // empty: not known
     bool receive_only = false;
+    bool is_method = false;  // it is a call, and its fields are parameters
+    bool is_stream = false;  // of replies
     Type type;
     std::vector<Record> records;
     std::string json;       // all of this, on one line

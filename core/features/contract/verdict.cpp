@@ -87,6 +87,9 @@ class PayloadComparison {
 
     std::vector<Difference> run() {
         try {
+            if (writer_.is_method && reader_.is_method && writer_.is_stream != reader_.is_stream) {
+                add(Verdict::incompatible, reader_.name, [] { return "only one of the two methods returns a stream"; });
+            }
             compare(writer_.type, reader_.type, reader_.name);
             for (; !waiting_.empty(); waiting_.pop_front()) {
                 const RecordPair &next = waiting_.front();
@@ -268,8 +271,14 @@ class PayloadComparison {
         for (const Field *field : missing) {
             add_missing(*field, unknown, place + '.' + field->name);
         }
+        // A caller that passes `dry_run` must not get a real run.
+        const bool are_parameters = writer_.is_method && place == reader_.name;
         for (const auto &entry : unknown) {
-            add(Verdict::compatible, place + '.' + entry.second->name, [] { return "the reader skips this field"; });
+            add(are_parameters ? Verdict::suspect : Verdict::compatible, place + '.' + entry.second->name, [&] {
+                return are_parameters
+                           ? "the reader ignores this parameter, so update the hosts before the callers use it"
+                           : "the reader skips this field";
+            });
         }
     }
 
