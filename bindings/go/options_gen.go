@@ -74,8 +74,9 @@ type EntityOptions struct {
 	// PassivateAfter: an entity stops when it has handled no message for this time, apart from its timers and
 	// reminders. 0s: never. Without it, durable entities stop after 15 minutes, and others never.
 	PassivateAfter *time.Duration
-	// OpenToClients: whether the clients of the cluster may send to the entities, with any key. Default: off.
-	OpenToClients bool
+	// OpenToClients: the methods that clients of the cluster may call, with any key, and the types of other messages
+	// that they may send.
+	OpenToClients []string
 	// Partitions: the keys are divided into this number of partitions, which move between members as a whole. It must
 	// be equal on all hosts. Accepted: 1 to 10000. Default: 256.
 	Partitions int

@@ -116,7 +116,7 @@ public class Customers implements Actor {
             System.out.print(system.schemas());
             System.exit(0);
         }
-        Entities options = Entities.of().passivateAfter(Duration.ofHours(1)).openToClients();
+        Entities options = Entities.of().passivateAfter(Duration.ofHours(1)).openToClients("search.GetBill");
         system.host("customers", Props.durable(Props.of(Customers::new), Durable.of()), options);
         system.waitClosed();
     }

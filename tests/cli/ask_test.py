@@ -131,7 +131,9 @@ class Ask(Scratch):
     def test_only_open_entities_answer(self):
         url = f"sqlite:{self.folder}/shop.db"
         system = self.enterContext(motet.System({"log.level": "off", "cluster.url": url}))
-        system.host("rooms", lambda context, line: Line(context.self.name + line.text), open_to_clients=True)
+        system.host(
+            "rooms", lambda context, line: Line(context.self.name + line.text), open_to_clients=["shop.Line+utf8"]
+        )
         system.host("vaults", echo)
         self.assertEqual(self.reply("rooms/ada", "shop.Line+utf8", '"!"', "--cluster", url), "ada!")
         done = self.run_motet("ask", "vaults/ada", "shop.Line+utf8", '"!"', "--cluster", url, "--timeout", "2")
@@ -140,7 +142,7 @@ class Ask(Scratch):
 
     def test_entities_are_reached_through_an_address(self):
         system = self.enterContext(motet.System({"log.level": "off", "system.name": "shop"}))
-        system.host("rooms", echo, open_to_clients=True)
+        system.host("rooms", echo, open_to_clients=["shop.Line+utf8"])
         self.assertEqual(self.reply("rooms/ada", "shop.Line+utf8", '"a"', "--cluster", system.address), "a")
 
     def test_members_are_found_with_the_variables_of_one(self):

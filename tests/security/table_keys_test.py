@@ -162,7 +162,7 @@ async def client_learns_the_members_only_from_one_that_opens_entities(cluster):
     await cluster.logged("no member of the cluster answers")
     await client.ref(f"{member.address}/user/open").ask(Call(), PATIENCE)  # so it is not the connection that fails
     assert "provides the list of members" not in cluster.lines.text
-    member.host("public", Echo, partitions=1, open_to_clients=True)
+    member.host("public", Echo, partitions=1, open_to_clients=["test.Call"])
     await cluster.logged(f"{member.address} provides the list of members")
 
 
@@ -264,7 +264,7 @@ async def later_host_replies_to_a_client_without_a_login(cluster):
 
     async def host():
         member = await cluster.member({"remote.curve.key-file": shared, "remote.curve.authorized-keys-file": listed})
-        member.host("echoes", Echo, partitions=4, open_to_clients=True)
+        member.host("echoes", Echo, partitions=4, open_to_clients=["test.Call"])
         return member
 
     async def ask_all():

@@ -123,7 +123,9 @@ async def main(path, settings):
     async with motet.System(settings) as system:
         if not is_client:
             system.host("ledgers", motet.durable(ledger), partitions=3)
-            system.host("accounts", motet.durable(account), partitions=3, open_to_clients=True)
+            # The previous commit has a switch in place of the list.
+            opened = ["bank.Deposit", "bank.Audit"] if hasattr(motet.Code, "REFUSAL") else True
+            system.host("accounts", motet.durable(account), partitions=3, open_to_clients=opened)
         await asyncio.gather(*map(keep_depositing, KEYS))
         while command.result() == b"audit\n" and not commands.at_eof():
             for key in KEYS:

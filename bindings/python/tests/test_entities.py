@@ -82,7 +82,7 @@ def test_what_an_entity_cannot_do_is_refused():
 def test_an_ask_waits_for_a_host_and_then_names_the_entities(settings):
     async def story(kit):
         host, sender = motet.System(MEMBER), motet.System(settings)
-        host.host("rooms", echo, open_to_clients=True)
+        host.host("rooms", echo, open_to_clients=["entities.Note"])
         host.host("vaults", echo)
         error = await failure(sender.entity("room", "a").ask(Note(), 20))
         assert error.code is Code.TIMEOUT and "to room/a: " in str(error)
@@ -91,7 +91,9 @@ def test_an_ask_waits_for_a_host_and_then_names_the_entities(settings):
             assert '"vaults" and opens it' in str(await failure(sender.entity("vaults", "a").ask(Note(), 5)))
         asks = [asyncio.ensure_future(sender.entity("room", key).ask(Note(key), 20)) for key in range(20)]
         await asyncio.sleep(5)
-        host.host("room", echo, open_to_clients=True, partitions=7, strategy=motet.AllocationStrategy.STABLE)
+        host.host(
+            "room", echo, open_to_clients=["entities.Note"], partitions=7, strategy=motet.AllocationStrategy.STABLE
+        )
         assert await asyncio.gather(*asks) == [Note(key, sender.entity("room", key)) for key in range(20)]
 
     simulate(story)
@@ -114,7 +116,7 @@ def test_asks_wait_while_the_only_host_restarts(settings, crashes):
     async def story(kit):
         table = {**QUIET, "cluster.url": "sqlite:members.db"}
         host = motet.System(table)
-        host.host("rooms", echo, open_to_clients=True, partitions=4)
+        host.host("rooms", echo, open_to_clients=["entities.Note"], partitions=4)
         sender = motet.System({**table, "cluster.client.enabled": settings is CLIENT})
         room = sender.entity("rooms", "a")
         await room.ask(Note(), 60)
@@ -127,7 +129,7 @@ def test_asks_wait_while_the_only_host_restarts(settings, crashes):
         asks = []
         for number in range(40):
             if number == 10:  # with other settings, which the sender must learn again
-                motet.System(table).host("rooms", echo, open_to_clients=True, partitions=9)
+                motet.System(table).host("rooms", echo, open_to_clients=["entities.Note"], partitions=9)
             asks.append(asyncio.ensure_future(room.ask(Note(number), 90)))
             await asyncio.sleep(0.2)
         assert [reply.number for reply in await asyncio.gather(*asks)] == list(range(40))
@@ -162,7 +164,7 @@ def test_a_message_leaves_although_its_node_closes_at_once():
     async def story(kit):
         host = motet.System(MEMBER)
         probe = Probe(host)
-        host.host("rooms", lambda context, note: context.forward(probe.ref), open_to_clients=True)
+        host.host("rooms", lambda context, note: context.forward(probe.ref), open_to_clients=["entities.Note"])
         await host.cluster.wait_up(60)
         for number, settings in enumerate((MEMBER, CLIENT)):
             async with motet.System(settings) as sender:

@@ -71,7 +71,7 @@ class Shop:
         durable = self.durable
         self.props = motet.durable(Room) if durable else Room
         if hosts:
-            system.host("rooms", self.props, partitions=1, open_to_clients=True)
+            system.host("rooms", self.props, partitions=1, open_to_clients=["moves.Work", "moves.Words"])
         if "cluster.client.enabled" not in settings:
             await system.cluster.wait_up()
         return system
@@ -248,7 +248,7 @@ def test_a_stream_that_has_waited_outlives_the_old_host(reader):
         stream = room.stream(Words(10))
         first = asyncio.ensure_future(anext(stream))
         await asyncio.sleep(0.1)
-        shop.systems[1].host("rooms", shop.props, partitions=1, open_to_clients=True)
+        shop.systems[1].host("rooms", shop.props, partitions=1, open_to_clients=["moves.Work", "moves.Words"])
         await shop.systems[0].close()
         await first
         assert len([word async for word in stream]) == 9

@@ -68,7 +68,12 @@ async def start(count, tokens=None, durable=False):
     for _ in range(count):
         systems.append(system := motet.System(MEMBER))
         props = motet.Props(Counter, tokens)
-        system.host("counters", motet.durable(props) if durable else props, partitions=8, open_to_clients=True)
+        system.host(
+            "counters",
+            motet.durable(props) if durable else props,
+            partitions=8,
+            open_to_clients=["outages.Add", "outages.Words"],
+        )
         await system.cluster.wait_up()
     await asyncio.sleep(3)
     return systems

@@ -79,6 +79,9 @@ bool is_type_name(std::string_view text) {
     return !text.empty() && text.size() <= 255 && text.find('=') == std::string_view::npos;
 }
 
+// A switch would open nothing, and say nothing.
+bool is_method_name(std::string_view text) { return is_type_name(text) && !find_choice("on|off|true|false", text); }
+
 bool is_type_priority(std::string_view text) {
     size_t equal = text.find('=');
     return equal != std::string_view::npos && is_type_name(text.substr(0, equal)) &&
@@ -150,6 +153,7 @@ constexpr Rule kRules[] = {
     {"type-name", is_type_name, "the name of a message type"},
     {"actor-type", is_type_name, "the name of an actor type, in which \"*\" and \"?\" match"},
     {"type-priority", is_type_priority, "the name of a message type, '=' and a number"},
+    {"method", is_method_name, "the name of a method or of a message type"},
     {"field", is_not_empty, "the name of a field"},
     {"file", is_not_empty, "the path of a file"},
     {"file-or-empty", is_anything, "the path of a file, or nothing"},

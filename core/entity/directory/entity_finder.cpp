@@ -334,7 +334,7 @@ void EntityFinder::answer(Context &context, const Envelope &question) {
     const bool is_client = !asker->peer().is_member || decode_field<bool>(question.payload(), "client").value_or(true);
     std::vector<Entry> entries = directory_.take_entries();
     std::erase_if(entries, [is_client](const Entry &entry) {
-        return !entry.is_hosted() || (is_client && !entry.settings.is_open_to_clients);
+        return !entry.is_hosted() || (is_client && entry.settings.open_to_clients.empty());
     });
     (void)context.reply(types::entities_answer, encode_hosted(entries));
 }

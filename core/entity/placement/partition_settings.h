@@ -15,9 +15,9 @@ struct PartitionSettings {
     std::string key = {};   // the field of a message that selects the partition
     std::string role = {};  // of the members that run them; empty: all members
     bool entities = false;
-    bool is_open_to_clients = false;
-    Nanos passivate_after = 0;  // the idle time after which an entity stops; 0: never
-    Share share = {};           // of this node, at its start
+    std::vector<std::string> open_to_clients = {};  // names of methods or types
+    Nanos passivate_after = 0;                      // the idle time after which an entity stops; 0: never
+    Share share = {};                               // of this node, at its start
     const AllocationStrategy *strategy = &AllocationStrategy::all()[0];
     std::vector<std::string> family = {};  // the paths that are placed together, with this one; empty: none
     bool sends_only = false;               // this node has no behavior for the actors

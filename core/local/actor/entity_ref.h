@@ -52,7 +52,8 @@ class EntityProvider : public Extension {
     virtual Ptr<EntityGroup> group(std::string_view name) = 0;
 
     // Returns whether this node has opened a name to clients. Empty: any name.
-    virtual bool is_open_to_clients(std::string_view name) const = 0;
+    // type: of a message of the program, which must be open too. Empty: any type.
+    virtual bool is_open_to_clients(std::string_view name, std::string_view type) const = 0;
 
     // Returns whether a name means the same entities here and on another node.
     virtual bool shares_entities(const Address &node) const = 0;

@@ -26,10 +26,20 @@ Trust::Trust(const Config &config, TypeTable &types, IsKnown is_known, OpensEnti
 bool Trust::is_open(std::string_view path) const {
     const Result<ActorPath> parsed = ActorPath::parse(path);
     if (parsed.ok() && parsed.value().is_entity()) {
-        return opens_entities_ && opens_entities_(parsed.value().elements[1]);
+        return opens_entities_ && opens_entities_(parsed.value().elements[1], {});
     }
     return trusted_paths_.contains(std::string(path)) ||
            (parsed.ok() && parsed.value().exact() && parsed.value().incarnation != 0);
+}
+
+constexpr std::string_view kClosedMethod = "a client sent it, and its method or type is not open to clients; the host "
+                                           "must list it in entities.open-to-clients";
+
+// REQUIRES: is_open(path).
+bool Trust::is_closed_method(std::string_view type, std::string_view path) const {
+    const Result<ActorPath> parsed = ActorPath::parse(path);
+    return parsed.ok() && parsed.value().is_entity() &&
+           (type.empty() || !opens_entities_(parsed.value().elements[1], type));
 }
 
 std::string_view Trust::why_refused(const Address &client, TypeId type, Bytes payload, std::string_view path,
@@ -37,18 +47,21 @@ std::string_view Trust::why_refused(const Address &client, TypeId type, Bytes pa
     if (!admits(type, path)) {
         return "a client sent it, and its type or its target is not open to clients";
     }
+    if (type >= types::first_user && is_closed_method(types_.name(type), path)) {
+        return kClosedMethod;
+    }
     if (!has_open_sender) {
         return "a client sent it in the name of an actor that is not open to clients";
     }
     if (!may_name_all(client, types_.name(type), payload)) {
         return "a client sent it with a reference to an actor that is not open to clients";
     }
-    return contains_message(type) ? why_content_refused(client, payload) : std::string_view();
+    return contains_message(type) ? why_content_refused(client, payload, path) : std::string_view();
 }
 
 // The content has the target and the sender of its wrapper, so only its type and its references remain to be checked.
 // It must be a message of the program. That excludes further wrappers, and so no nesting can hide anything.
-std::string_view Trust::why_content_refused(const Address &client, Bytes wrapper) const {
+std::string_view Trust::why_content_refused(const Address &client, Bytes wrapper, std::string_view path) const {
     const std::optional<WrappedMessage> content = content_of_wrapper(wrapper);
     if (!content) {
         return "a client sent it, and the message inside cannot be read";
@@ -56,6 +69,9 @@ std::string_view Trust::why_content_refused(const Address &client, Bytes wrapper
     const std::optional<TypeId> type = types_.find(content->type);
     if (is_engines(content->type) || (type && harmful_.contains(*type))) {
         return "a client sent it, and the type of the message inside is not open to clients";
+    }
+    if (is_closed_method(content->type, path)) {
+        return kClosedMethod;
     }
     if (!may_name_all(client, content->type, content->payload)) {
         return "a client sent it, and the message inside has a reference to an actor that is not open to clients";

@@ -31,8 +31,8 @@ class Trust {
     // Returns whether an address is that of this node, or of one that it knows.
     using IsKnown = std::function<bool(const Address &)>;
 
-    // Returns whether this node has opened the entities with a name to clients.
-    using OpensEntities = std::function<bool(std::string_view name)>;
+    // Returns whether this node has opened the entities with a name to clients, for messages of a type. Empty: any.
+    using OpensEntities = std::function<bool(std::string_view name, std::string_view type)>;
 
     Trust(const Config &config, TypeTable &types, IsKnown is_known, OpensEntities opens_entities = nullptr);
 
@@ -61,7 +61,8 @@ class Trust {
     bool may_name_all(const Address &client, std::string_view type_name, Bytes payload) const;
 
   private:
-    std::string_view why_content_refused(const Address &client, Bytes wrapper) const;
+    std::string_view why_content_refused(const Address &client, Bytes wrapper, std::string_view path) const;
+    bool is_closed_method(std::string_view type, std::string_view path) const;
 
     const TypeTable &types_;
     const bool untrusted_;

@@ -61,7 +61,10 @@ public class Accounts {
 
     private static void host(ActorSystem system, String name, int count, Durable options) {
         Props account = Props.durable(Props.of(() -> Accounts::receive), options);
-        system.host(name, account, Entities.of().partitions(count).openToClients());
+        system.host(
+                name,
+                account,
+                Entities.of().partitions(count).openToClients("payments.Pay", "payments.Read", "payments.Chore"));
     }
 
     public static void main(String[] arguments) {

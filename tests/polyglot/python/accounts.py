@@ -9,6 +9,8 @@ import motet
 
 FOLDER = pathlib.Path(os.environ.get("ACCOUNTS_FOLDER", ""))
 
+OPEN = ["payments.Pay", "payments.Read", "payments.Chore"]
+
 
 @motet.message("payments.Pay")
 class Pay:
@@ -64,8 +66,8 @@ async def account(context, message):
 async def main():
     async with motet.System(environment=True) as system:
         accounts = motet.durable(account, version=int(os.environ["ACCOUNTS_VERSION"]))
-        system.host("accounts", accounts, partitions=12, open_to_clients=True)
-        system.host("imports", motet.durable(account, attempts=3), partitions=1, open_to_clients=True)
+        system.host("accounts", accounts, partitions=12, open_to_clients=OPEN)
+        system.host("imports", motet.durable(account, attempts=3), partitions=1, open_to_clients=OPEN)
         await system.run_until_terminated()
 
 

@@ -51,8 +51,9 @@ struct EntityOptions {
     // An entity stops when it has handled no message for this time, apart from its timers and reminders. 0s: never.
     // Without it, durable entities stop after 15 minutes, and others never.
     std::optional<Duration> passivate_after = {};
-    // Whether the clients of the cluster may send to the entities, with any key. Default: off.
-    std::optional<bool> open_to_clients = {};
+    // The methods that clients of the cluster may call, with any key, and the types of other messages that they may
+    // send.
+    std::vector<std::string> open_to_clients = {};
     // The keys are divided into this number of partitions, which move between members as a whole. It must be equal on
     // all hosts. Accepted: 1 to 10000. Default: 256.
     std::optional<int> partitions = {};

@@ -99,9 +99,10 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
+	open := []string{"payments.Pay", "payments.Read", "payments.Chore"}
 	host := func(name string, count int, options motet.DurableOptions) {
 		props := motet.Durable(motet.Func(receive), options)
-		if _, err := system.Host(name, props, motet.EntityOptions{Partitions: count, OpenToClients: true}); err != nil {
+		if _, err := system.Host(name, props, motet.EntityOptions{Partitions: count, OpenToClients: open}); err != nil {
 			log.Fatal(err)
 		}
 	}

@@ -50,7 +50,8 @@ class Incident : public testing::Test {
             ASSERT_TRUE(config.set(key, value).ok()) << key;
         }
         nodes[number] = simulation.start(number, config).value();
-        spawn(number, "tills", {{"entities", "on"}, {"entities.partitions", "4"}, {"entities.open-to-clients", "on"}});
+        spawn(number, "tills",
+              {{"entities", "on"}, {"entities.partitions", "4"}, {"entities.open-to-clients", "problems.Order"}});
         spawn(number, "accounts", {{"entities", "on"}, {"entities.partitions", "1"}, {"durable", "on"}});
         spawn(number, "mute", {});
     }

@@ -27,7 +27,7 @@ class Hosting:
         actor: type[Actor[P]] | Handler[P] | Props[P],
         *,
         passivate_after: float | timedelta | None = None,
-        open_to_clients: bool | None = None,
+        open_to_clients: Iterable[str] | None = None,
         partitions: int | None = None,
         role: str | None = None,
         strategy: AllocationStrategy | None = None,
@@ -45,7 +45,8 @@ class Hosting:
         passivate_after: an entity stops when it has handled no message for this time, apart from its timers and
             reminders. 0s: never. Without it, durable entities stop after 15 minutes, and others never. A number means
             seconds.
-        open_to_clients: whether the clients of the cluster may send to the entities, with any key. Default: off.
+        open_to_clients: the methods that clients of the cluster may call, with any key, and the types of other messages
+            that they may send.
         partitions: the keys are divided into this number of partitions, which move between members as a whole. It must
             be equal on all hosts. Accepted: 1 to 10000. Default: 256.
         role: only members with this role run the entities.
@@ -59,7 +60,7 @@ class Hosting:
         properties = {
             "entities": True,
             "entities.passivate-after": _properties.duration(passivate_after),
-            "entities.open-to-clients": open_to_clients,
+            "entities.open-to-clients": _properties.items(open_to_clients),
             "entities.partitions": partitions,
             "entities.role": role,
             "entities.strategy": strategy,

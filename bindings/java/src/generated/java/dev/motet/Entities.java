@@ -30,10 +30,11 @@ public final class Entities {
     }
 
     /**
-     * Switches on entities.open-to-clients: whether the clients of the cluster may send to the entities, with any key.
+     * Sets entities.open-to-clients: the methods that clients of the cluster may call, with any key, and the types of
+     * other messages that they may send.
      */
-    public Entities openToClients() {
-        return new Entities(PropertyText.added(settings, "entities.open-to-clients", true));
+    public Entities openToClients(String... openToClients) {
+        return new Entities(PropertyText.added(settings, "entities.open-to-clients", openToClients));
     }
 
     /**
