@@ -42,6 +42,7 @@ enum motet_constants {
     MOTET_E_NOT_BEGUN = (-37),
     MOTET_E_NOT_STORED = (-38),
     MOTET_E_OUTCOME_UNKNOWN = (-39),
+    MOTET_E_REFUSAL = (-40),
     MOTET_TYPE_PRE_START = 1,
     MOTET_TYPE_POST_STOP = 2,
     MOTET_TYPE_PRE_RESTART = 3,
@@ -484,10 +485,14 @@ void motet_dead_letters_free(motet_dead_letters_t *letters);
 int64_t motet_step_number(const motet_ref_t *actor);
 motet_type_t motet_step_state_type(const motet_ref_t *actor, int64_t step);
 motet_error_t *motet_step_state(const motet_ref_t *actor, int64_t step, motet_bytes_t **out);
+int64_t motet_step_state_origin(const motet_ref_t *actor, int64_t step);
 motet_error_t *motet_step_reject_state(const motet_ref_t *actor, int64_t step, const char *reason);
 motet_error_t *motet_step_save(const motet_ref_t *actor, int64_t step, motet_type_t type, const uint8_t *data, size_t size);
 motet_error_t *motet_step_delete_state(const motet_ref_t *actor, int64_t step);
 motet_error_t *motet_step_post(const motet_ref_t *actor, int64_t step, const motet_ref_t *target, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
+motet_error_t *motet_step_post_call(const motet_ref_t *actor, int64_t step, const motet_ref_t *target, motet_type_t type, const uint8_t *data, size_t size, motet_type_t done_type, const uint8_t *done, size_t done_size, motet_type_t failed_type, const uint8_t *failed, size_t failed_size, const uint8_t *trace, size_t trace_size);
+motet_type_t motet_step_outcome_type(const motet_ref_t *actor, int64_t step);
+motet_error_t *motet_step_outcome(const motet_ref_t *actor, int64_t step, motet_bytes_t **out);
 motet_error_t *motet_step_remind(const motet_ref_t *actor, int64_t step, const char *name, const char *schedule, motet_type_t type, const uint8_t *data, size_t size);
 motet_error_t *motet_step_cancel_reminder(const motet_ref_t *actor, int64_t step, const char *name);
 const char *motet_step_message_id(const motet_ref_t *actor, int64_t step);

@@ -6,7 +6,7 @@
  *   motet_X_t **out                             result: becomes the value that the call returns
  *   uint64_t *task                              the same
  *   (const uint8_t *data, size_t size)          input bytes
- *   (const uint8_t *trace, size_t trace_size)   input bytes
+ *   (const uint8_t *trace, size_t trace_size)   input bytes; so are done and failed
  *   (const int32_t *nodes, size_t count)        input numbers
  *   (motet_ref_t **out, size_t capacity)        output refs, at most capacity; the result is the number of refs
  *   (char *buffer, size_t capacity)             output text; the result is the length of the whole text

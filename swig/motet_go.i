@@ -28,8 +28,10 @@
 %handle(motet_testkit_t)
 
 /* Input bytes: C reads the slice during the call and copies what it keeps. */
-%typemap(gotype) (const uint8_t *data, size_t size), (const uint8_t *trace, size_t trace_size) "[]byte"
-%typemap(in) (const uint8_t *data, size_t size), (const uint8_t *trace, size_t trace_size) %{
+%typemap(gotype) (const uint8_t *data, size_t size), (const uint8_t *trace, size_t trace_size),
+    (const uint8_t *done, size_t done_size), (const uint8_t *failed, size_t failed_size) "[]byte"
+%typemap(in) (const uint8_t *data, size_t size), (const uint8_t *trace, size_t trace_size),
+    (const uint8_t *done, size_t done_size), (const uint8_t *failed, size_t failed_size) %{
   $1 = (uint8_t *)$input.array;
   $2 = (size_t)$input.len;
 %}

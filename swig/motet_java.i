@@ -172,6 +172,8 @@ jobject buffer_to_java(JNIEnv *jenv, const uint8_t *data, int64_t size) {
 %enddef
 MOTET_BYTES(const uint8_t, data, size, ArrayCopy)
 MOTET_BYTES(const uint8_t, trace, trace_size, ArrayCopy)
+MOTET_BYTES(const uint8_t, done, done_size, ArrayCopy)
+MOTET_BYTES(const uint8_t, failed, failed_size, ArrayCopy)
 MOTET_BYTES(char, buffer, capacity, ArrayRoom)
 MOTET_BYTES(uint8_t, buffer, capacity, ArrayRoom)
 %typemap(javain) (char *buffer, size_t capacity), (uint8_t *buffer, size_t capacity) MOTET_REQUIRED

@@ -226,7 +226,10 @@ class TYPE: ...
 }
 %typemap(freearg) (const uint8_t *data, size_t size) "PyBuffer_Release(&view$argnum);"
 %typemap(pytyping) (const uint8_t *data, size_t size) "bytes | bytearray | memoryview | None"
-%apply (const uint8_t *data, size_t size) { (const uint8_t *trace, size_t trace_size) }
+%apply (const uint8_t *data, size_t size) {
+    (const uint8_t *trace, size_t trace_size), (const uint8_t *done, size_t done_size),
+    (const uint8_t *failed, size_t failed_size)
+}
 
 /* Input node numbers: any iterable. */
 %typemap(in) (const int32_t *nodes, size_t count) (std::vector<int32_t> numbers) {

@@ -46,6 +46,7 @@ const (
 	CodeNotBegun        Code = -37 // the worker process ended before it had begun to handle the message
 	CodeNotStored       Code = -38 // the step of a durable actor was not stored, and has no effect
 	CodeOutcomeUnknown  Code = -39 // the step of a durable actor may or may not be stored
+	CodeRefusal         Code = -40 // the application has refused the request, which has had no effect
 )
 
 // An error for each code, for errors.Is.
@@ -88,6 +89,7 @@ var (
 	ErrNotBegun        = &Error{Code: CodeNotBegun, Message: "the worker process ended before it had begun to handle the message"}
 	ErrNotStored       = &Error{Code: CodeNotStored, Message: "the step of a durable actor was not stored, and has no effect"}
 	ErrOutcomeUnknown  = &Error{Code: CodeOutcomeUnknown, Message: "the step of a durable actor may or may not be stored"}
+	ErrRefusal         = &Error{Code: CodeRefusal, Message: "the application has refused the request, which has had no effect"}
 )
 
 // Retriable returns whether it is safe to repeat the call: it has had no effect, and may succeed later.
@@ -139,4 +141,5 @@ var codeNames = map[Code]string{
 	CodeNotBegun:        "NOT_BEGUN",
 	CodeNotStored:       "NOT_STORED",
 	CodeOutcomeUnknown:  "OUTCOME_UNKNOWN",
+	CodeRefusal:         "REFUSAL",
 }

@@ -4,6 +4,7 @@
 #include "capi/src/objects.h"
 #include "capi/src/send.h"
 #include "core/entity/step/step_ref.h"
+#include "core/entity/step/stored_message.h"
 
 using motet::Code;
 using motet::Status;
@@ -95,6 +96,14 @@ motet_error_t *motet_step_state(const motet_ref_t *actor, int64_t step, motet_by
     return error != nullptr || *out != nullptr ? error : make_error(Code::NOT_FOUND, "the actor has no state");
 }
 
+int64_t motet_step_state_origin(const motet_ref_t *actor, int64_t step) {
+    return guard_or(int64_t{MOTET_E_NO_MEMORY}, [&]() -> int64_t {
+        const std::optional<StepRef> own = to_step(actor, step);
+        const motet::Result<int64_t> origin = own ? own->state_origin() : not_durable(actor);
+        return origin.ok() ? origin.value() : to_number(origin.status().code());
+    });
+}
+
 motet_error_t *motet_step_reject_state(const motet_ref_t *actor, int64_t step, const char *reason) {
     return in_step(actor, step, reason == nullptr ? "reason" : nullptr,
                    [&](const StepRef &own) { return own.reject_state(reason); });
@@ -116,6 +125,44 @@ motet_error_t *motet_step_post(const motet_ref_t *actor, int64_t step, const mot
         return is_trace(trace, trace_size)
                    ? own.post(*to_ref(target), type, to_bytes(data, size), to_trace(trace, trace_size))
                    : bad_trace(trace_size);
+    });
+}
+
+motet_error_t *motet_step_post_call(const motet_ref_t *actor, int64_t step, const motet_ref_t *target,
+                                    motet_type_t type, const uint8_t *data, size_t size, motet_type_t done_type,
+                                    const uint8_t *done, size_t done_size, motet_type_t failed_type,
+                                    const uint8_t *failed, size_t failed_size, const uint8_t *trace,
+                                    size_t trace_size) {
+    const char *missing = target == nullptr                   ? "target"
+                          : missing_data(done, done_size)     ? "done"
+                          : missing_data(failed, failed_size) ? "failed"
+                                                              : missing_data(data, size);
+    return in_step(actor, step, missing, [&](const StepRef &own) {
+        const StepRef::Callbacks callbacks{{done_type, to_bytes(done, done_size)},
+                                           {failed_type, to_bytes(failed, failed_size)}};
+        return is_trace(trace, trace_size)
+                   ? own.post(*to_ref(target), type, to_bytes(data, size), to_trace(trace, trace_size), callbacks)
+                   : bad_trace(trace_size);
+    });
+}
+
+motet_type_t motet_step_outcome_type(const motet_ref_t *actor, int64_t step) {
+    return guard_or(motet_type_t{0}, [&] {
+        const std::optional<StepRef> own = to_step(actor, step);
+        const auto outcome = own ? own->outcome() : std::nullopt;
+        return outcome ? motet::durable::learn_type(outcome->type) : 0;
+    });
+}
+
+motet_error_t *motet_step_outcome(const motet_ref_t *actor, int64_t step, motet_bytes_t **out) {
+    return guard({{"actor", actor}, cleared(out)}, [&]() -> Status {
+        const std::optional<StepRef> own = to_step(actor, step);
+        auto outcome = own ? own->outcome() : std::nullopt;
+        if (!outcome) {
+            return {Code::NOT_FOUND, "this step handles no outcome of a call"};
+        }
+        *out = new motet_bytes{std::move(outcome->data)};
+        return {};
     });
 }
 

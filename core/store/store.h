@@ -24,6 +24,10 @@ constexpr Millis kOverdue = 1;              // what a claim makes of kAtClaim
 constexpr Millis kAtClaim = INT64_MAX - 1;  // a reminder that is due after the next claim of its partition
 constexpr Millis kParked = INT64_MAX;
 
+// Values of Message::starts of a parked message that can never run again.
+constexpr int32_t kFinal = -1;      // its sender knows that
+constexpr int32_t kDiscarded = -2;  // its sender must still be told; see Store::discard()
+
 // The right to write for the actors of one partition. A singleton or plain actor is partition 0 of 1.
 struct Claim {
     std::string path;  // of the spawn, such as "/user/accounts"
@@ -152,6 +156,7 @@ struct Receipt {
     std::string type = {};  // of its reply; empty: it has not been handled yet
     std::string data = {};
     int32_t partition = 0;  // of its receiver, which the store does not keep
+    bool frees_id = false;  // in a batch: the store forgets the receipt with this id and this expiry instead
 };
 
 struct Recall {
@@ -413,12 +418,13 @@ class Store {
     // Returns messages by path, partition, backlog, due and id.
     virtual Result<std::vector<StoredMessage>> list_messages(const MessageQuery &query) = 0;
 
-    // Makes the selected messages due if they are parked. Each keeps its id, and loses its attempts and its error. A
-    // reminder becomes kOverdue, unless fork() has parked it. Returns their number.
+    // Makes the selected messages due if they are parked, and may still run. Each keeps its id, and loses its attempts
+    // and its error. A reminder becomes kOverdue, unless fork() has parked it. Returns their number.
     virtual Result<int64_t> retry(const Selection &selection) = 0;
 
     // Deletes the selected messages, and returns their number. One that is not parked can be in the memory of its
-    // owner, so the same transaction revokes the claim of its partition.
+    // owner, so the same transaction revokes the claim of its partition. A message with an origin, whose sender
+    // can still be waiting, is parked as kDiscarded instead. A commit must then replace it by its outcome.
     virtual Result<int64_t> discard(const Selection &selection) = 0;
 
     // Counts what waits in these partitions. A backlog costs as little as one message.

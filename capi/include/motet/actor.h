@@ -55,6 +55,8 @@ typedef struct motet_context motet_context_t;
  *   MOTET_E_UNHANDLED       if the actor does not handle messages of this type. The message becomes a dead letter with
  *                           this cause
  *   MOTET_E_TYPE_MISMATCH   if the payload does not fit its type. The message becomes a dead letter with this cause
+ *   MOTET_E_REFUSAL         if the application says no. The actor goes on, and the step of a durable one is undone. An
+ *                           asker gets this code and the text of motet_context_fail(), such as "NoFunds: only 70 left"
  *   another MOTET_E_* code  if the actor failed. Its supervisor decides what happens: see motet_props_set().
  *                           motet_context_fail() adds a message to the failure
  */
@@ -375,8 +377,8 @@ MOTET_API int32_t motet_context_unbecome(motet_context_t *context);
  *
  *     return motet_context_fail(context, MOTET_E_FAILED, "the disk is full");
  *
- * With MOTET_E_UNHANDLED or MOTET_E_TYPE_MISMATCH, the message says why the actor declines this message, and the actor
- * does not fail. If the sender asked, it receives the message. Since 0.1.
+ * With MOTET_E_UNHANDLED, MOTET_E_TYPE_MISMATCH or MOTET_E_REFUSAL, the message says why the actor declines this
+ * message, and the actor does not fail. If the sender asked, it receives the message. Since 0.1.
  */
 MOTET_API int32_t motet_context_fail(motet_context_t *context, int32_t code, const char *message);
 

@@ -45,5 +45,6 @@
 #define MOTET_E_NOT_BEGUN (-37)        /* the worker process ended before it had begun to handle the message */
 #define MOTET_E_NOT_STORED (-38)       /* the step of a durable actor was not stored, and has no effect */
 #define MOTET_E_OUTCOME_UNKNOWN (-39)  /* the step of a durable actor may or may not be stored */
+#define MOTET_E_REFUSAL (-40)          /* the application has refused the request, which has had no effect */
 
 #endif

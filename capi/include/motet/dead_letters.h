@@ -22,7 +22,7 @@
  *   STOPPED       The target has stopped or never existed, or stopped before it handled the message. The target stopped
  *                 or restarted while it waited for a reply that it needed to handle the message. A reply has no
  *                 receiver. A router has no routees.
- *   UNHANDLED     The target does not handle messages of this type.
+ *   UNHANDLED     The target does not handle messages of this type, or has refused one that is not an ask.
  *   TYPE_MISMATCH        The payload does not fit the type that the target has declared. The reason names the field.
  *   TIMEOUT       The message is an ask that was not begun: its deadline had passed, or was too near for an actor that
  *                 is overloaded.

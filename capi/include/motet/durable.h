@@ -53,22 +53,28 @@ MOTET_API motet_type_t motet_step_state_type(const motet_ref_t *actor, int64_t s
 /* Returns the payload of the last save, also of one in this step. Free it with motet_bytes_free().
  *
  * Errors: NOT_FOUND (it has no state, which does not drop the step), TYPE_MISMATCH (the state has a higher
- * durable.version, or was rejected). Since 0.1.
+ * durable.version, seems to have a renamed field, or was rejected). Since 0.1.
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_state(const motet_ref_t *actor, int64_t step,
                                                                      MOTET_OWNED motet_bytes_t **out);
+
+/* Returns the number of the step whose save or deletion has made the state; 0 if that is as it was loaded. It is
+ * negative after the end of the step. A step can be dropped after its handler has returned. So an object that keeps the
+ * state in its fields compares this with the step in which it has saved last, and reads the state again if they differ.
+ * Since 0.1. */
+MOTET_API int64_t motet_step_state_origin(const motet_ref_t *actor, int64_t step);
 
 /* Notes that the program cannot decode the state. The actor then cannot overwrite or delete it, until it has restarted.
  * Returns TYPE_MISMATCH with the actor, the type and the reason, for the failure of the handler. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_reject_state(const motet_ref_t *actor, int64_t step,
                                                                             const char *reason);
 
-/* Replaces the state. It copies the payload, and returns at once.
+/* Replaces the state. It copies the payload, and returns at once. Fields at the top of the stored state that the
+ * declared schema lacks (motet/contract.h) are kept, unless they are in the property durable.retired-fields.
  *
  * Errors: TYPE_MISMATCH if the stored state cannot be read, has another type and was never read, or has a field that
- * the save would erase and that is not in the property durable.retired-fields. Such a field is one that the declared
- * schema lacks (motet/contract.h). Without a schema, it is a key of the outermost map that the new payload lacks. Since
- * 0.1.
+ * the save would erase and that is not retired. That is a nested field which the schema lacks. Without a schema, it is
+ * a key of the outermost map that the new payload lacks. Since 0.1.
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_save(const motet_ref_t *actor, int64_t step,
                                                                     motet_type_t type,
@@ -92,6 +98,28 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_post(const motet_
                                                                     MOTET_NULLABLE const uint8_t *data, size_t size,
                                                                     MOTET_NULLABLE const uint8_t *trace,
                                                                     size_t trace_size);
+
+/* Posts a call of a method (docs/methods.md), as motet_step_post() does. Instead of the reply, the actor gets one of
+ * two calls of its own methods as a post: done after a success, and failed if the call was refused, parked or
+ * discarded. After failed, the call can never run. The type 0 stands for none; a failure is then logged.
+ *
+ * Errors: those of motet_step_post(), and TOO_LARGE if done or failed has more than 16 KiB. Since 0.1.
+ */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
+motet_step_post_call(const motet_ref_t *actor, int64_t step, const motet_ref_t *target, motet_type_t type,
+                     MOTET_NULLABLE const uint8_t *data, size_t size, motet_type_t done_type,
+                     MOTET_NULLABLE const uint8_t *done, size_t done_size, motet_type_t failed_type,
+                     MOTET_NULLABLE const uint8_t *failed, size_t failed_size, MOTET_NULLABLE const uint8_t *trace,
+                     size_t trace_size);
+
+/* Returns the type of the outcome, if the step handles the done or failed of such a call; otherwise 0. That is the type
+ * of the reply, MOTET_TYPE_POSTED if there was none, or MOTET_TYPE_FAILURE. Since 0.1. */
+MOTET_API motet_type_t motet_step_outcome_type(const motet_ref_t *actor, int64_t step);
+
+/* Returns the payload of that outcome. Free it with motet_bytes_free(). Errors: NOT_FOUND (there is none, which does
+ * not drop the step). Since 0.1. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_outcome(const motet_ref_t *actor, int64_t step,
+                                                                       MOTET_OWNED motet_bytes_t **out);
 
 /* Stores a message that the actor gets later, also if all nodes were down at that time. It replaces a reminder with the
  * same name, of 1 to 256 bytes. If both repeat by the same schedule, the next time stays as it was. The schedules:

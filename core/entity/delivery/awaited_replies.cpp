@@ -59,8 +59,15 @@ std::vector<AwaitedReplies::Waiter> AwaitedReplies::take(std::pair<Waiters::iter
 
 void AwaitedReplies::answer(const store::Receipt &receipt) {
     for (const Waiter &each : take(waiters_.equal_range(receipt.once))) {
-        answer(each.wants_reply ? receipt : confirmation(), *each.ask, *each.receiver, each.trace);
+        if (receipt.frees_id) {
+            failed_[0].insert(each.ask->incarnation());
+        }
+        answer(each.wants_reply || receipt.frees_id ? receipt : confirmation(), *each.ask, *each.receiver, each.trace);
     }
+}
+
+bool AwaitedReplies::has_failed(const ActorRef *ask) const {
+    return ask && (failed_[0].contains(ask->incarnation()) || failed_[1].contains(ask->incarnation()));
 }
 
 void AwaitedReplies::answer(const store::Receipt &receipt, const ActorRef &ask, const Cell &receiver,
@@ -73,14 +80,9 @@ void AwaitedReplies::answer(const store::Receipt &receipt, const ActorRef &ask, 
     }
 }
 
-// The post is in the store by now, which is all that a caller without a wish for the reply needs to know.
 void AwaitedReplies::fail(const std::string &once, const std::string &why) {
     for (const Waiter &each : take(waiters_.equal_range(once))) {
-        if (each.wants_reply) {
-            Ask::fail(each.ask.get(), each.trace, Code::OUTCOME_UNKNOWN, why, each.receiver.get());
-        } else {
-            answer(confirmation(), *each.ask, *each.receiver, each.trace);
-        }
+        Ask::fail(each.ask.get(), each.trace, Code::OUTCOME_UNKNOWN, why, each.receiver.get());
     }
 }
 
@@ -91,6 +93,10 @@ void AwaitedReplies::fail_all(const std::string &why) {
 }
 
 void AwaitedReplies::sweep() {
+    constexpr int kPeriod = 10;  // sweeps, of which there is one each second
+    if (++sweeps_ % kPeriod == 0) {
+        failed_[1] = std::exchange(failed_[0], {});
+    }
     const size_t ended = std::erase_if(waiters_, [](const auto &each) {
         const Call *call = each.second.ask->call();
         return call && call->status() != Code::OK;

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <unordered_map>
+#include <unordered_set>
 
 #include "core/entity/step/writer_queue.h"
 
@@ -23,6 +24,10 @@ class AwaitedReplies {
     void answer(const store::Receipt &receipt) MOTET_OUTWARD;
     static void answer(const store::Receipt &receipt, const ActorRef &ask, const Cell &receiver,
                        const TraceContext &trace) MOTET_OUTWARD;
+
+    // Returns whether the sender of a post was told that it has failed. A repetition that was on its way must then not
+    // run, although the id is unused.
+    bool has_failed(const ActorRef *ask) const;
 
     // Make the callers repeat their posts. If such a call times out, its error has the last of these texts.
     void fail(const std::string &once, const std::string &why) MOTET_OUTWARD;
@@ -44,6 +49,8 @@ class AwaitedReplies {
 
     WriterQueue &queue_;
     Waiters waiters_;
+    std::unordered_set<uint64_t> failed_[2];  // the incarnations of asks: those of late, and of the period before
+    int sweeps_ = 0;
 };
 
 }  // namespace motet::durable

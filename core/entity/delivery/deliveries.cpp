@@ -36,7 +36,7 @@ Nanos coarse(Nanos time) { return (time / kReadGrain + 1) * kReadGrain; }
 
 bool is_from_outside(const store::Message &message) {
     return message.due == store::kPost && !is_unstored(message) &&
-           (message.origin.empty() || Origin::of(message).kind == Origin::Kind::caller);
+           (message.origin.empty() || Origin::kind_of(message) == Origin::Kind::caller);
 }
 
 // Returns since when a message could have been handled.
@@ -326,14 +326,15 @@ void Deliveries::blame(const store::Message &message) {
     const std::string key = message.actor.key;
     const int32_t attempts = std::max(message.attempts, message.starts) + 1;
     const bool parks = attempts >= partition_.layout->settings.attempts;
-    attempts_.push_back({store::row_of(message), parks ? Then::parks : Then::waits, attempts,
-                         "its process ended while the handler ran", parks ? 0 : message.starts});
+    const std::string error = "its process ended while the handler ran";
+    attempts_.push_back(parks ? parking_of(message, attempts, error)
+                              : store::Attempt{store::row_of(message), Then::waits, attempts, error, message.starts});
     system_.log().error("the stored message " + store::public_id(message) + " (" + printable(message.type) + ") for " +
                         name_in_text(message.actor) + " seems to end its process, and has failed " +
                         std::to_string(attempts) + " times; " +
-                        (parks ? "it is parked until `motet state retry`" : "`motet state discard` can delete it"));
+                        (parks ? "it is parked" : "`motet state discard` can delete it"));
     if (parks) {
-        given_up_.emplace_back(message).error = attempts_.back().error;
+        given_up_.emplace_back(message).error = error;
     } else {
         set_backlog(key, pause_after(attempts - 1));
     }
@@ -457,7 +458,6 @@ void Deliveries::forget(const std::string &key) {
 // ---- Posts from outside
 
 void Deliveries::expect(const std::string &key, Nanos now) {
-
     has_unread_posts_ = true;
     if (partition_.workers) {
         return;

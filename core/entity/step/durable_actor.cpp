@@ -288,45 +288,69 @@ void DurableActor::begin(const Envelope *message) {
 }
 
 // A step that has succeeded changes the state in memory at once, so that the next handler does not wait for the store.
-// A step that has failed loses all its changes and messages. Only the failed attempt of its stored message is written,
-// so that the count of attempts survives a crash. The later stored messages are then forgotten, because they must not
-// overtake the one that is repeated.
+// A step that has failed or was refused loses all its changes and messages.
 void DurableActor::conclude(HeldStep &held) {
-    constexpr size_t kMaxError = 1000;
     Step &step = *held.step;
     MOTET_ASSERT(phase_ == Phase::started && !is_void(step));  // invariant 2
     if (failure_.ok()) {
-        state_ = step.save.value_or(state_);
-        of_state_.is_checked = of_state_.is_checked || step.save;
+        if (step.save) {
+            state_ = *step.save;
+            state_origin_ = step.number;
+            of_state_.is_checked = true;
+            if (kept_fields_ && step.has_deleted()) {
+                kept_fields_ = nullptr;
+            }
+        }
         apply_reminders(step, stored_);
     } else {
-        const std::string_view text = failure_.message();
         note_dropped(open_);
-        held.fail(cell_, failure_.code(), text);
+        held.fail(cell_, failure_.code(), failure_.message());
         step.save.reset();
         step.posts.clear();
         step.reminders.clear();
         step.reply.reset();
-        step.ignores_reply =
-            step.handled && failure_.code() == Code::UNHANDLED && Origin::of(*step.handled).kind == Origin::Kind::reply;
         if (step.starts_instance && !stored_.empty()) {  // otherwise it would start the actor again without end
-            const store::Message &first = stored_.front();
-            step.handled = std::make_unique<store::Message>(first);
+            step.handled = std::make_unique<store::Message>(stored_.front());
         }
-        if (step.handled && !step.ignores_reply) {
-            step.error = printable(text.substr(0, kMaxError));
-            step.parks = !step.is_excused && step.handled->attempts + 1 >= partition->layout->settings.attempts;
-            if (step.parks && !step.handled->schedule.empty()) {  // only this time is given up
-                (void)repeat_reminder(step, wall_time(cell_.system()));
-            }
-            step.bytes += step.handled->data.size();  // its batch can have a copy
-            posts_.set_paused(!step.parks);
-            stored_.clear();  // the writer reads them again after a pause
+        if (step.handled) {
+            fail_stored(held);
         }
     }
     held.bytes += step.bytes;
     if (!step.changes_store()) {
         held.step = nullptr;
+    }
+}
+
+// Decides what becomes of the stored message of a failed step. A refusal is its outcome. So is a failure while its
+// caller still waits, because that caller has been promised nothing yet, and can decide for itself whether to try
+// again.
+//
+// Any other message is repeated. Its failed attempt is written, so that the count survives a crash. The later stored
+// messages are then forgotten, because they must not overtake it.
+void DurableActor::fail_stored(HeldStep &held) {
+    constexpr size_t kMaxError = 1000;
+    Step &step = *held.step;
+    const store::Message &message = *step.handled;
+    const Code code = failure_.code();
+    const Origin origin = Origin::of(message);
+    step.ignores_reply = !step.starts_instance && code == Code::UNHANDLED && origin.kind == Origin::Kind::reply;
+    step.frees_id = origin.is_awaited() && code != Code::REFUSAL && !step.is_excused;
+    if (code == Code::REFUSAL || step.frees_id) {
+        const Code told = is_declined(code) ? code : held.has_unfit_state ? Code::TYPE_MISMATCH : Code::FAILED;
+        step.reply = std::make_unique<store::Message>(make_failure(told, failure_.message()));
+        if (step.starts_instance) {
+            stored_.pop_front();
+        }
+    } else if (!step.ignores_reply) {
+        step.error = printable(std::string_view(failure_.message()).substr(0, kMaxError));
+        step.parks = !step.is_excused && message.attempts + 1 >= partition->layout->settings.attempts;
+        step.bytes += message.data.size();  // its batch can have a copy
+        posts_.set_paused(!step.parks);
+        stored_.clear();  // the writer reads them again after a pause
+    }
+    if ((step.parks || !step.error) && !message.schedule.empty()) {  // only this time is given up
+        (void)repeat_reminder(step, wall_time(cell_.system()));
     }
 }
 
@@ -355,7 +379,8 @@ void DurableActor::end(Code code, std::string_view text) {
             note_dropped(open_);
             lost.swap(open_);
         } else {
-            if (failure_.ok() && !drop_reason_.ok()) {  // a failure of the handler would say more
+            // A failure of the handler would say more. But a refusal can be the mere consequence of such an error.
+            if ((failure_.ok() || failure_.code() == Code::REFUSAL) && !drop_reason_.ok()) {
                 failure_ = std::move(drop_reason_);
                 unreported = is_reported(open_.front()) ? "" : std::string(failure_.message());
             }
@@ -516,8 +541,9 @@ void DurableActor::loaded(std::shared_ptr<const store::State> state) {
         MOTET_ASSERT(phase_ == Phase::loading && output_.unconfirmed().empty());  // invariant 1
         phase_ = Phase::loaded;
         state_ = std::move(state);
-        of_state_.was_read = false;
-        of_state_.is_checked = false;
+        state_origin_ = 0;
+        kept_fields_ = nullptr;
+        of_state_ = {};
     }
     cell_.wake();
 }
@@ -629,6 +655,15 @@ Code DurableActor::send_outside(const ActorRef *target, OwnedEnvelope &message) 
     return Code::OK;
 }
 
+// A caller takes a refusal to mean that nothing has happened, also if the handler has sent it as a reply.
+void DurableActor::note_refusal(TypeId reply, Bytes payload) {
+    if (reply == types::failure && failure_.ok()) {
+        if (Status failure = decode_failure(payload); failure.code() == Code::REFUSAL) {
+            failure_ = std::move(failure);
+        }
+    }
+}
+
 // A message joins the open step only if it comes from the handler of that step. A late one, from a handler that has
 // ended, waits behind the steps that have ended. If its own step was dropped it is refused, because it would report
 // something that has not happened. end() moves the step under the same lock, so no message overtakes its own step.
@@ -645,6 +680,9 @@ Code DurableActor::send_in(StepNumber step, const ActorRef *target, Envelope *en
         HeldStep &held = open_.front();
         if (held.bytes >= Output::kMaxBytes && !held.sends.empty()) {
             return Code::QUEUE_FULL;
+        }
+        if (held.cause && target == held.cause->sender()) {
+            note_refusal(message->type(), message->payload());
         }
         held.add(target, std::move(message));
         return Code::OK;

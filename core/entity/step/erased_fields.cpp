@@ -1,21 +1,133 @@
 #include "core/entity/step/erased_fields.h"
 
+#include <msgpack.hpp>
+
+#include <algorithm>
+
 #include "core/base/text.h"
 #include "core/entity/step/stored_message.h"
 #include "core/features/contract/payload_check.h"
+#include "core/local/message/body.h"
 #include "core/local/message/codec.h"
+#include "core/local/message/scanner.h"
 
 namespace motet::durable {
 
-// The engine cannot look into the payloads of a program's own codec.
-static contract::SkippedFields skipped_in_state(const contract::Schema *reader, const store::State &state,
-                                                bool with_nil) {
+// Returns the data of a state as MessagePack, for which it may need the buffer. Returns nothing for the payloads of a
+// program's own codec, into which the engine cannot look.
+static Bytes packed_data(const store::State &state, std::string &buffer) {
     const std::string_view codec = codec_of(state.type);
     if (codec == "json") {
-        const Result<std::string> packed = json_to_msgpack(state.data);
-        return contract::skipped_fields(reader, packed.ok() ? view_of(packed.value()) : Bytes(), with_nil);
+        Result<std::string> packed = json_to_msgpack(state.data);
+        buffer = packed.ok() ? std::move(packed.value()) : "";
+        return view_of(buffer);
     }
-    return contract::skipped_fields(reader, codec == "msgpack" ? view_of(state.data) : Bytes(), with_nil);
+    return codec == "msgpack" ? view_of(state.data) : Bytes();
+}
+
+static contract::SkippedFields skipped_in_state(const contract::Schema *reader, const store::State &state,
+                                                bool with_nil) {
+    std::string buffer;
+    return contract::skipped_fields(reader, packed_data(state, buffer), with_nil);
+}
+
+namespace {
+
+struct Entry {
+    std::string_view name;
+    Bytes whole;  // with its value
+    bool is_nil;
+};
+
+// Returns nothing unless the payload is a map with texts as keys.
+std::optional<std::vector<Entry>> top_entries(Bytes payload) {
+    Scanner scanner(payload);
+    const Field map = scanner.next();
+    std::vector<Entry> entries;
+    for (uint32_t left = map.is(Field::Kind::map) ? map.count : 0; left > 0 && !scanner.failed(); --left) {
+        const char *start = scanner.position();
+        const Field name = scanner.next();
+        if (!name.is(Field::Kind::text)) {
+            return std::nullopt;
+        }
+        const Field value = scanner.next();
+        for (uint64_t inner = value.inner(); inner > 0 && !scanner.failed();) {
+            inner += scanner.next().inner() - 1;
+        }
+        entries.push_back({name.bytes, view_of({start, scanner.position()}), value.is(Field::Kind::absent)});
+    }
+    return map.is(Field::Kind::map) && !scanner.failed() ? std::optional(std::move(entries)) : std::nullopt;
+}
+
+}  // namespace
+
+void KeptFields::add_to(store::State &next) const {
+    std::string buffer;
+    const std::optional<std::vector<Entry>> own =
+        next.type == type ? top_entries(packed_data(next, buffer)) : std::nullopt;
+    if (!own) {
+        return;
+    }
+    std::string body;
+    auto count = static_cast<uint32_t>(own->size());
+    for (const Entry &entry : *own) {
+        body.append(entry.whole.begin(), entry.whole.end());
+    }
+    for (const auto &kept : entries) {
+        if (std::ranges::none_of(*own, [&kept](const Entry &each) { return equal_folded(each.name, kept.first); })) {
+            body += kept.second;
+            ++count;
+        }
+    }
+    ByteSink head;
+    BodyPacker(head).pack_map(count);
+    body.insert(body.begin(), head.bytes.begin(), head.bytes.end());
+    Result<std::string> data = buffer.empty() ? std::move(body) : json_from_msgpack(view_of(body));
+    if (data.ok()) {
+        next.data = std::move(data.value());
+    }
+}
+
+Result<std::shared_ptr<const KeptFields>> find_kept_fields(const contract::Schema *reader, const store::State &stored,
+                                                           const std::vector<std::string> &retired) {
+    std::string buffer;
+    const bool is_record = reader && reader->type.kind == contract::Kind::record;
+    const std::optional<std::vector<Entry>> entries =
+        is_record ? top_entries(packed_data(stored, buffer)) : std::nullopt;
+    if (!entries) {
+        return std::shared_ptr<const KeptFields>();
+    }
+    const std::vector<contract::Field> &fields = reader->records[reader->type.record].fields;
+    std::vector<bool> is_present(fields.size());
+    KeptFields kept{reader->name, {}};
+    std::vector<std::string> unknown, missing;
+    for (const Entry &entry : *entries) {
+        const auto is_same = [&entry](const std::string &name) { return equal_folded(name, entry.name); };
+        const auto field = std::ranges::find_if(fields, [&](const contract::Field &each) {
+            return is_same(each.key) || std::ranges::any_of(each.was, is_same);
+        });
+        if (field != fields.end()) {
+            is_present[static_cast<size_t>(field - fields.begin())] = true;
+        } else if (entry.name != "$type" && std::ranges::none_of(retired, is_same)) {
+            kept.entries.emplace_back(entry.name, std::string(entry.whole.begin(), entry.whole.end()));
+            if (!entry.is_nil) {
+                unknown.push_back(excerpt(entry.name));
+            }
+        }
+    }
+    for (size_t i = 0; i < fields.size() && !unknown.empty(); ++i) {
+        if (!is_present[i]) {
+            missing.push_back(excerpt(fields[i].name));
+        }
+    }
+    if (!missing.empty()) {
+        return Status(Code::TYPE_MISMATCH,
+                      "it has " + contract::listed(unknown) + ", which this program does not know, and lacks " +
+                          contract::listed(missing) +
+                          ". That looks like a rename. Give a renamed field its former name; if the old values are no "
+                          "longer needed, list their field in durable.retired-fields");
+    }
+    return kept.entries.empty() ? nullptr : std::make_shared<const KeptFields>(std::move(kept));
 }
 
 // The stored state is compared with the schema, and not with the next state. So the keys of a map can vanish, and a

@@ -35,6 +35,21 @@ void post_back(store::Batch &batch, const Origin &origin, store::Message outcome
     batch.posts.push_back(post_of(std::move(outcome)));
 }
 
+store::Message make_posted(const store::Message &post) {
+    store::Message posted;
+    posted.type = name_of_type(types::posted);
+    posted.data = "\x80";
+    posted.trace = post.trace;
+    return posted;
+}
+
+void call_back(store::Batch &batch, const Origin &origin, const Origin::Callback &call, store::Message outcome) {
+    if (!call.type.empty()) {
+        post_back(batch, origin, std::move(outcome));
+        batch.posts.back().message.origin = Origin{.kind = Origin::Kind::outcome, .done = call}.encode();
+    }
+}
+
 void add_receipt(store::Batch &batch, const store::Message &post, Origin origin, std::string type, std::string data) {
     batch.receipts.push_back({post.actor.path, std::move(origin.key), origin.expires, origin.digest, origin.client,
                               std::move(type), std::move(data), store::partition_of_key(post.actor.key, post.count)});
@@ -55,6 +70,10 @@ void add_failure(store::Batch &batch, const store::Message &post, const Status &
                                           failure.code(), failure.message(), is_parked, post.type, view_of(post.data)));
         notice.trace = post.trace;
         post_back(batch, origin, std::move(notice));
+    } else if (origin.kind == Origin::Kind::call) {
+        store::Message notice = make_failure(failure.code(), failure.message());
+        notice.trace = post.trace;
+        call_back(batch, origin, origin.failed, std::move(notice));
     }
 }
 
@@ -64,12 +83,27 @@ Origin Origin::of(const store::Message &message) {
     return message.origin.empty() ? Origin() : decode<Origin>(view_of(message.origin)).value_or(Origin());
 }
 
+// The first byte begins the array, and the second one is the kind.
+Origin::Kind Origin::kind_of(const store::Message &message) {
+    return message.origin.size() < 2 ? Kind::none : static_cast<Kind>(message.origin[1]);
+}
+
 std::string Origin::encode() const {
+    const bool has_calls = kind >= Kind::call;
     ByteSink sink;
     sink.bytes.reserve(64 + key.size() + path.size());
     BodyPacker packer(sink);
-    packer.pack_array(9).pack(static_cast<int>(kind)).pack(key).pack(path).pack(count).pack(is_for_entity);
+    packer.pack_array(has_calls ? 11 : 9)
+        .pack(static_cast<int>(kind))
+        .pack(key)
+        .pack(path)
+        .pack(count)
+        .pack(is_for_entity);
     packer.pack(expires).pack(digest).pack(client).pack(seed);
+    if (has_calls) {
+        packer.pack_array(2).pack(done.type).pack(done.data);
+        packer.pack_array(2).pack(failed.type).pack(failed.data);
+    }
     return string_of(sink.bytes);
 }
 
@@ -107,18 +141,15 @@ store::Post post_of(store::Message message) {
 // A durable sender takes a failure to mean that it must compensate, so a reply that cannot be stored fails the step.
 // For a caller, the step stands, as it does when the reply to an ask is too large for the network.
 Result<store::Message> make_reply(const store::Message &post, TypeId type, Bytes payload, const TraceContext &trace) {
-    const Origin::Kind kind = Origin::of(post).kind;
-    store::Message reply;
-    if (kind != Origin::Kind::actor && kind != Origin::Kind::caller) {
-        return reply;
+    const Origin::Kind kind = Origin::kind_of(post);
+    if (type == types::failure) {
+        const Status failure = decode_failure(payload);
+        return make_failure(failure.code(), failure.message());
     }
-    if (type < types::first_user) {
-        if (type == types::failure) {
-            const Status failure = decode_failure(payload);
-            reply.type = name_of_type(type);
-            reply.data = string_of(encode_failure(failure.code(), failure.message().substr(0, 64 << 10)));
-        }
-        return reply;
+    const bool is_wanted = kind == Origin::Kind::actor || kind == Origin::Kind::caller ||
+                           (kind == Origin::Kind::call && !Origin::of(post).done.type.empty());
+    if (!is_wanted || type < types::first_user) {
+        return store::Message();
     }
     Result<store::Message> row =
         kind == Origin::Kind::caller && payload.size() > kMaxRememberedReply
@@ -127,18 +158,38 @@ Result<store::Message> make_reply(const store::Message &post, TypeId type, Bytes
     if (row.ok()) {
         row.value().trace = stored_trace(trace);
     } else if (kind == Origin::Kind::caller) {
-        reply.type = name_of_type(types::failure);
-        reply.data = string_of(
-            encode_failure(row.status().code(),
-                           "the post has taken effect, but its reply cannot be stored: " + row.status().message()));
-        return reply;
+        return make_failure(row.status().code(),
+                            "the post has taken effect, but its reply cannot be stored: " + row.status().message());
     }
     return row;
 }
 
-void add_success(store::Batch &batch, const store::Message &post, const store::Message *reply) {
+store::Message make_failure(Code code, std::string_view text) {
+    store::Message failure;
+    failure.type = name_of_type(types::failure);
+    failure.data = string_of(encode_failure(code, text.substr(0, 64 << 10)));
+    return failure;
+}
+
+bool reports_failure(const store::Message &post) {
+    const Origin origin = Origin::of(post);
+    return origin.kind == Origin::Kind::actor || origin.is_awaited() || !origin.failed.type.empty();
+}
+
+store::Attempt parking_of(const store::Message &post, int32_t attempts, std::string error) {
+    const bool is_final = !Origin::of(post).failed.type.empty();
+    return {store::row_of(post), store::Attempt::Then::parks, attempts,
+            is_final ? "its sender knows that it has failed, so it can only be discarded: " + error : std::move(error),
+            is_final ? store::kFinal : 0};
+}
+
+void add_outcome(store::Batch &batch, const store::Message &post, const store::Message *reply, bool frees_id) {
     if (reply && is_engines(reply->type)) {
-        return add_failure(batch, post, decode_failure(view_of(reply->data)), false);
+        add_failure(batch, post, decode_failure(view_of(reply->data)), false);
+        if (frees_id) {
+            batch.receipts.back().frees_id = true;
+        }
+        return;
     }
     Origin origin = Origin::of(post);
     if (origin.kind == Origin::Kind::caller) {
@@ -146,11 +197,47 @@ void add_success(store::Batch &batch, const store::Message &post, const store::M
                     reply ? reply->data : "\x80");
     } else if (origin.kind == Origin::Kind::actor && reply) {
         post_back(batch, origin, *reply);
+    } else if (origin.kind == Origin::Kind::call) {
+        call_back(batch, origin, origin.done, reply ? *reply : make_posted(post));
     }
 }
 
 void add_parking(store::Batch &batch, const store::Message &post, std::string_view error) {
     add_failure(batch, post, {Code::FAILED, std::string(error)}, true);
+}
+
+// Two operators can find the same rows, so each outcome has an id.
+Result<int64_t> discard_and_tell(store::Store &store, const store::Selection &selection, store::Millis now) {
+    constexpr store::Millis kDay = 86'400'000;
+    const store::Message failure = make_failure(Code::FAILED, "an operator has discarded the post");
+    Result<int64_t> count = store.discard(selection);
+    for (store::MessageQuery query{.path = {}, .key = {}, .only_parked = true, .after = {}}; count.ok();) {
+        Result<std::vector<store::StoredMessage>> page = store.list_messages(query);
+        if (!page.ok()) {
+            return std::move(page.status());
+        }
+        if (page.value().empty()) {
+            break;
+        }
+        store::Batch batch;
+        batch.now = now;
+        randombytes_buf(&batch.nonce, sizeof batch.nonce);
+        for (const auto &[row, message] : page.value()) {
+            query.after = row;
+            if (const size_t before = batch.posts.size(); message.starts == store::kDiscarded) {
+                batch.handled.push_back(row);
+                add_outcome(batch, message, &failure);
+                if (batch.posts.size() > before) {
+                    batch.posts.back().once = "discarded " + store::public_id(message);
+                    batch.posts.back().expires = now + kDay;
+                }
+            }
+        }
+        if (Result<bool> stored = batch.handled.empty() ? true : store.commit(batch); !stored.ok()) {
+            return std::move(stored.status());
+        }
+    }
+    return count;
 }
 
 }  // namespace motet::durable

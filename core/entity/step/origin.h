@@ -13,10 +13,12 @@ namespace motet::durable {
 
 struct Origin {
     enum class Kind : uint8_t {
-        none,    // a reminder, or a post from outside without an id
-        actor,   // a durable actor, which gets the outcome as a post
-        caller,  // a post with an id, whose receipt gets the outcome
-        reply,   // the message is an outcome itself. It has none, so two actors never reply to each other for ever
+        none,     // a reminder, or a post from outside without an id
+        actor,    // a durable actor, which gets the outcome as a post
+        caller,   // a post with an id, whose receipt gets the outcome
+        reply,    // the message is an outcome itself. It has none, so two actors never reply to each other for ever
+        call,     // a durable actor, which has named the calls that get the outcome
+        outcome,  // the message is the outcome of such a post, and its receiver gets the call in `done`
     };
     Kind kind = Kind::none;
     std::string key = {};        // of the actor; for a caller, the value of store::Post::once
@@ -30,11 +32,35 @@ struct Origin {
     int64_t client = 0;
     uint64_t seed = 0;  // the hash of the id of the store if the caller waits for the reply; see message_id_of()
 
-    auto fields(auto use) { return use(kind, key, path, count, is_for_entity, expires, digest, client, seed); }
+    // Of a call. An empty type stands for none.
+    struct Callback {
+        std::string type = {};
+        std::string data = {};
+
+        auto fields(auto use) { return use(type, data); }
+    };
+    Callback done = {};
+    Callback failed = {};
+
+    static constexpr size_t kRequired = 9;
+    auto fields(auto use) {
+        return use(kind, key, path, count, is_for_entity, expires, digest, client, seed, done, failed);
+    }
+
+    // Returns whether the post has come with a wish for its reply, so that no caller has been told that it is stored.
+    bool is_awaited() const { return seed != 0; }
 
     static Origin of(const store::Message &message);
+    static Kind kind_of(const store::Message &message);  // without decoding the rest
     std::string encode() const;
 };
+
+// A post that waits for its reply is withdrawn if its handler fails. So until then, a repetition must not be confirmed
+// either, and only finds the receipt. The lowest bit of its expiry, a millisecond, tells it.
+constexpr store::Millis marked_expiry(store::Millis expires, bool is_awaited) {
+    return (expires + 1) / 2 * 2 + (is_awaited ? 1 : 0);
+}
+inline bool is_awaited(const store::Receipt &pending) { return pending.expires % 2 != 0; }
 
 // A post that its receiver gets at once, without a row. Its step stores only its receipt, or the post if it fails.
 inline bool is_unstored(const store::Message &message) { return message.id == 0; }
@@ -58,8 +84,21 @@ store::Post post_of(store::Message message);
 // Returns what a step keeps of the reply to a post; no type if it is not worth keeping. Errors: those of make_row().
 Result<store::Message> make_reply(const store::Message &post, TypeId type, Bytes payload, const TraceContext &trace);
 
-// Add the outcome of a post to the batch that ends it. reply: nullptr if its handler has sent none.
-void add_success(store::Batch &batch, const store::Message &post, const store::Message *reply);
+store::Message make_failure(Code code, std::string_view text);
+
+// Returns whether the sender of a post or reminder will learn of its failure.
+bool reports_failure(const store::Message &post);
+
+// Returns the change that parks a message. If that tells a sender that its call has failed, the call never runs again.
+store::Attempt parking_of(const store::Message &post, int32_t attempts, std::string error);
+
+// Add the outcome of a post to the batch that ends it. reply: nullptr if its handler has sent none. frees_id: the reply
+// is a failure, after which the id of the post is unused.
+void add_outcome(store::Batch &batch, const store::Message &post, const store::Message *reply, bool frees_id = false);
 void add_parking(store::Batch &batch, const store::Message &post, std::string_view error);
+
+// Discards messages for an operator, and gives each sender that still waits a failure. Returns their number. After an
+// error, the next call also tells the senders that are left.
+Result<int64_t> discard_and_tell(store::Store &store, const store::Selection &selection, store::Millis now);
 
 }  // namespace motet::durable

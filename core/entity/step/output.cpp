@@ -36,7 +36,7 @@ void HeldStep::fail(const Cell &actor, Code code, std::string_view text) {
             failures.push_back({hold(ask), std::move(failure)});
         }
     };
-    if (asker && !is_declined(code)) {
+    if (asker && (!is_declined(code) || code == Code::REFUSAL)) {
         notify(asker, *cause);
     }
     for (const Send &send : sends) {

@@ -31,7 +31,8 @@ struct HeldStep {
 
     void add(const ActorRef *target, OwnedEnvelope message);
 
-    // Replaces the messages by a failure for each ask that depends on them, and on the cause unless that was declined.
+    // Replaces the messages by a failure for each ask that depends on them, and on the cause unless the actor will
+    // make a dead letter of that.
     void fail(const Cell &actor, Code code, std::string_view text);
 
     // Fails these asks now, because the step is lost. Its cause becomes a dead letter.

@@ -52,13 +52,13 @@ void BatchBuilder::add_handled(const store::ActorId &actor, int32_t partition, c
         if (!is_unstored(message)) {
             batch_.handled.push_back(store::row_of(message));
         }
-        add_success(batch_, message, step.reply.get());
+        add_outcome(batch_, message, step.reply.get(), step.frees_id);
     } else if (is_unstored(message)) {
         store::Message &row = batch_.posts.emplace_back(post_of(message)).message;
         row.attempts = attempts;
         row.error = *step.error;
     } else if (step.parks) {
-        batch_.attempts.push_back({store::row_of(message), Then::parks, attempts, *step.error});
+        batch_.attempts.push_back(parking_of(message, attempts, *step.error));
         add_parking(batch_, message, *step.error);
     } else {
         batch_.attempts.push_back({store::row_of(message), Then::waits, attempts, *step.error});

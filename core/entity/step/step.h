@@ -2,6 +2,7 @@
 // Knows: which change replaces which. Must never know: actors, the store.
 #pragma once
 
+#include <algorithm>
 #include <list>
 #include <map>
 
@@ -25,12 +26,14 @@ struct Step {
     std::optional<std::string> error;         // with which that message has failed
     std::string message_id;                   // of that message, once its handler has asked for it
     bool is_excused = false;                  // the failure does not count as an attempt
+    bool frees_id = false;                    // its reply is a failure, which the id of its message does not keep
     bool parks = false;
     bool ignores_reply = false;  // its message is the reply to a post, and the actor does not handle that
     bool starts_instance = false;
     bool is_last = false;  // it is that of PostStop
     size_t bytes = 0;
 
+    bool has_deleted() const { return std::ranges::any_of(reminders, &store::Reminder::cancels_all); }
     bool changes_store() const { return save || handled || !posts.empty() || !reminders.empty(); }
 };
 

@@ -65,9 +65,38 @@ Status StepRef::check_readable() const {
     return actor_.rejection_.ok() ? Status() : Status(actor_.rejection_.code(), actor_.rejection_.message());
 }
 
-Result<std::shared_ptr<const store::State>> StepRef::state() const {
+// Also checks that the state is readable. The search takes time, so it runs without the lock, once after each load.
+Status StepRef::survey_fields(std::unique_lock<std::mutex> &lock) const {
+    if (Status readable = check_readable();
+        !readable.ok() || !actor_.state_ || actor_.state_origin_ != 0 || actor_.of_state_.is_surveyed) {
+        return readable;
+    }
+    const std::shared_ptr<const store::State> loaded = actor_.state_;
+    lock.unlock();
+    auto kept = find_kept_fields(Contracts::of(system()).reader_of(loaded->type), *loaded,
+                                 actor_.partition->layout->settings.retired_fields);
+    lock.lock();
+    if (actor_.state_ == loaded && !kept.ok()) {
+        actor_.rejection_ = unreadable_state(actor_.id, *loaded, kept.status().message());
+    } else if (actor_.state_ == loaded) {
+        actor_.kept_fields_ = std::move(kept.value());
+        actor_.of_state_.is_surveyed = true;
+    }
+    return check_readable();
+}
+
+Result<StepNumber> StepRef::state_origin() const {
     const std::lock_guard lock(actor_.mutex_);
-    if (Status readable = check_readable(); !readable.ok()) {
+    if (!actor_.history_.is_current(number_)) {
+        return step_has_ended(actor_.id);
+    }
+    const Step *step = open_step();
+    return step && step->save ? step->number : actor_.state_origin_;
+}
+
+Result<std::shared_ptr<const store::State>> StepRef::state() const {
+    std::unique_lock lock(actor_.mutex_);
+    if (Status readable = survey_fields(lock); !readable.ok()) {
         return readable;
     }
     actor_.of_state_.was_read = true;
@@ -88,7 +117,7 @@ Status StepRef::reject_state(std::string_view reason) const {
 // A program must not overwrite a state that it cannot understand, such as one that a newer version has written. A
 // handler that reads the state finds that out and rejects it. If no handler has read it, the engine checks it here
 // against the contract of its type. But readers skip unknown fields without an error, so the engine always looks for
-// those. A deletion needs no such check, because it is meant to erase all fields.
+// those that it does not keep. A deletion needs no such check, because it is meant to erase all fields.
 Status StepRef::check_replacement(const store::State &loaded, bool was_read, const store::State *next) const {
     const Contracts &contracts = Contracts::of(system());
     if (!was_read) {
@@ -108,7 +137,7 @@ Status StepRef::check_replacement(const store::State &loaded, bool was_read, con
 
 // Only the state from the store is checked. This program has written all later ones, so they cost nothing.
 Status StepRef::save(std::optional<TypeId> type, Bytes payload) const {
-    std::shared_ptr<const store::State> next;
+    std::shared_ptr<store::State> next;
     if (type) {
         Result<store::Message> row = make_row(*type, payload);
         if (!row.ok()) {
@@ -120,8 +149,12 @@ Status StepRef::save(std::optional<TypeId> type, Bytes payload) const {
                                                                std::move(row.value().data)});
     }
     std::unique_lock lock(actor_.mutex_);
-    if (Status readable = check_readable(); !readable.ok()) {
+    if (Status readable = next ? survey_fields(lock) : check_readable(); !readable.ok()) {
         return readable;
+    }
+    const Step *open = open_step();
+    if (next && actor_.kept_fields_ && !(open && open->has_deleted())) {
+        actor_.kept_fields_->add_to(*next);
     }
     if (actor_.state_ && !actor_.of_state_.is_checked && (actor_.open_.empty() || !actor_.open_.front().step->save)) {
         const std::shared_ptr<const store::State> loaded = actor_.state_;
@@ -148,10 +181,29 @@ Status StepRef::save(std::optional<TypeId> type, Bytes payload) const {
     return std::move(step.status());
 }
 
+// The limits of backlogs and reads count only the payload of a row, so what is stored beside it must be small.
+static Status set_callback(Origin::Callback &stored, const StepRef::Callback &given) {
+    constexpr size_t kMaxSize = size_t{16} << 10;
+    if (given.type == 0) {
+        return {};
+    }
+    Result<store::Message> row = make_row(given.type, given.payload);
+    if (row.ok() && given.payload.size() > kMaxSize) {
+        return {Code::TOO_LARGE,
+                "the arguments of " + row.value().type + " have " + std::to_string(given.payload.size()) +
+                    " bytes, but a call that gets an outcome can have 16 KiB; keep the rest in the state"};
+    }
+    if (row.ok()) {
+        stored = {std::move(row.value().type), std::move(row.value().data)};
+    }
+    return std::move(row.status());
+}
+
 // A post is a row in the store of this node, so it arrives only if the target reads the same store. The row also needs
 // the partitions of the target, which are known for a target that this node has spawned as durable, and for entities
 // whose host it has found. Before that, a post to an entity is stored with a guess, which the store corrects.
-Status StepRef::post(ActorRef &target, TypeId type, Bytes payload, const TraceContext &trace) const {
+Status StepRef::post(ActorRef &target, TypeId type, Bytes payload, const TraceContext &trace,
+                     const std::optional<Callbacks> &callbacks) const {
     const Cell *cell = Cell::from(&target);
     const DurableActor *receiver = DurableActor::of(cell);
     std::shared_ptr<const Layout> layout;
@@ -190,9 +242,17 @@ Status StepRef::post(ActorRef &target, TypeId type, Bytes payload, const TraceCo
     if (!row.ok()) {
         return std::move(row.status());
     }
-    row.value().origin = Origin{Origin::Kind::actor, actor_.id.key, actor_.id.path, actor_.partition->layout->count,
-                                layout->has_entities()}
-                             .encode();
+    Origin origin{callbacks ? Origin::Kind::call : Origin::Kind::actor, actor_.id.key, actor_.id.path,
+                  actor_.partition->layout->count, layout->has_entities()};
+    if (callbacks) {
+        for (const auto &[given, stored] :
+             {std::pair(callbacks->done, &origin.done), {callbacks->failed, &origin.failed}}) {
+            if (Status fits = set_callback(*stored, given); !fits.ok()) {
+                return fits;
+            }
+        }
+    }
+    row.value().origin = origin.encode();
     const std::lock_guard lock(actor_.mutex_);
     Result<Step *> step = writable(size_of(row.value()));
     if (step.ok()) {
@@ -244,6 +304,15 @@ StepRef::StoredMessage StepRef::stored_message() const {
                                  : StoredMessage();
 }
 
+std::optional<store::State> StepRef::outcome() const {
+    const std::lock_guard lock(actor_.mutex_);
+    const Step *step = open_step();
+    if (!step || !step->handled || Origin::kind_of(*step->handled) != Origin::Kind::outcome) {
+        return std::nullopt;
+    }
+    return store::State{step->handled->type, 0, step->handled->data};
+}
+
 const char *StepRef::message_id() const {
     const std::lock_guard lock(actor_.mutex_);
     Step *step = open_step();
@@ -283,6 +352,7 @@ Code StepRef::reply(const ActorRef *asker, TypeId type, Bytes payload, const Tra
         lock.unlock();
         return Context::answer(actor_.cell_, nullptr, type, payload, trace);
     }
+    actor_.note_refusal(type, payload);
     Result<store::Message> row = step->reply ? store::Message() : make_reply(*step->handled, type, payload, trace);
     if (!row.ok()) {
         lock.unlock();

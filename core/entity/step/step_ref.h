@@ -22,9 +22,23 @@ class StepRef {
     System &system() const { return actor_.cell_.system(); }
 
     Result<std::shared_ptr<const store::State>> state() const;  // nullptr: it has none
+    Result<StepNumber> state_origin() const;
     Status reject_state(std::string_view reason) const;
     Status save(std::optional<TypeId> type, Bytes payload) const;  // no type: deletes state and reminders
-    Status post(ActorRef &target, TypeId type, Bytes payload, const TraceContext &trace) const;
+
+    struct Callback {
+        TypeId type = 0;  // 0: none
+        Bytes payload = {};
+    };
+    struct Callbacks {
+        Callback done;
+        Callback failed;
+    };
+    // callbacks: none if the reply itself is to come back.
+    Status post(ActorRef &target, TypeId type, Bytes payload, const TraceContext &trace,
+                const std::optional<Callbacks> &callbacks = std::nullopt) const;
+    std::optional<store::State> outcome() const;  // of the call for which this step is the callback
+
     Status remind(std::string_view name, std::string_view schedule, TypeId type, Bytes payload) const;
     Status cancel_reminder(std::string_view name) const;
 
@@ -51,6 +65,7 @@ class StepRef {
     Result<Step *> writable(size_t more) const MOTET_REQUIRES(actor_.mutex_);
     Step *open_step() const MOTET_REQUIRES(actor_.mutex_);  // nullptr: it has ended
     Status check_readable() const MOTET_REQUIRES(actor_.mutex_);
+    Status survey_fields(std::unique_lock<std::mutex> &lock) const MOTET_REQUIRES(actor_.mutex_);
     Status check_replacement(const store::State &loaded, bool was_read, const store::State *next) const;
     Status change_reminder(std::string_view name, store::Reminder change) const;
 

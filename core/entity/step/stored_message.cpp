@@ -119,7 +119,7 @@ Result<OpenedPost> open_post(System &system, const Layout &layout, const std::st
         std::max(layout.settings.remember_ids, fields->client != 0 ? std::min(repeats, kLongestOfClient) : repeats);
     Origin origin{.kind = Origin::Kind::caller,
                   .key = prefix_of_ids(key) + std::string(fields->id),
-                  .expires = wall_time(system) + lasts / kMillisecond,
+                  .expires = marked_expiry(wall_time(system) + lasts / kMillisecond, call != nullptr),
                   .digest = digest_of(row.value(), Contracts::of(system).reader_of(row.value().type)),
                   .client = static_cast<int64_t>(fields->client),
                   .seed = call ? seed | 1 : 0};
@@ -130,10 +130,16 @@ Result<OpenedPost> open_post(System &system, const Layout &layout, const std::st
 }
 
 Envelope *make_envelope(const store::Message &message) {
-    const Bytes trace = view_of(message.trace);
-    const TypeId type = learn_type(message.type);
-    return Envelope::certain(is_engines(message.type) && type != types::post_failed ? 0 : type, view_of(message.data),
-                             nullptr, TraceContext::from_bytes(trace.data(), trace.size()));
+    const auto make = [trace = view_of(message.trace)](const std::string &name, const std::string &data) {
+        const TypeId type = learn_type(name);
+        return Envelope::certain(is_engines(name) && type != types::post_failed ? 0 : type, view_of(data), nullptr,
+                                 TraceContext::from_bytes(trace.data(), trace.size()));
+    };
+    if (Origin::kind_of(message) == Origin::Kind::outcome) {
+        const Origin origin = Origin::of(message);
+        return make(origin.done.type, origin.done.data);
+    }
+    return make(message.type, message.data);
 }
 
 }  // namespace motet::durable

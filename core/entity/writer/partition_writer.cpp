@@ -15,10 +15,23 @@ namespace {
 
 void report_parked(Cell &actor, const Step &step) {
     const store::Message &message = *step.handled;
-    const char *outcome = step.reminders.empty() ? "is parked until `motet state retry`" : "waits for its next time";
+    const char *outcome = !step.reminders.empty()                   ? "waits for its next time"
+                          : Origin::of(message).failed.type.empty() ? "is parked until `motet state retry`"
+                                                                    : "is parked, which its sender is told";
     const std::string why = "the stored message " + store::public_id(message) + " has failed " +
                             std::to_string(message.attempts + 1) + " times, and " + outcome + ": " + *step.error;
     actor.system().dead_letters().take(make_envelope(message), Code::UNHANDLED, actor, 0, why);
+}
+
+void warn_of_failure(Cell &actor, const Step &step) {
+    System &system = actor.system();
+    if (const std::optional<std::string> more = system.log().admit("refused posts", system.clock().mono())) {
+        const OwnedEnvelope message(make_envelope(*step.handled));
+        const char *type = system.types().name(message->type());
+        system.log().warning(name_in_text(step.handled->actor) + " has refused a stored " +
+                             printable(type ? type : "message") + ", and no caller waits for that: " +
+                             printable(decode_failure(view_of(step.reply->data)).message()) + *more);
+    }
 }
 
 }  // namespace
@@ -151,6 +164,10 @@ int64_t PartitionWriter::add_post(System &system, const Ptr<Cell> &cell, OwnedEn
             opened = std::move(room);
         }
     }
+    if (opened.ok() && opened.value().is_repeated && replies.has_failed(post->sender())) {
+        actor.posts().release(std::move(post));
+        return store::kRowSize;
+    }
     if (!opened.ok()) {
         actor.posts().refuse(std::move(post), opened.status().code(), opened.status().message());
         return store::kRowSize;
@@ -221,7 +238,7 @@ void PartitionWriter::answer(Taken &taken, const store::Receipt &known, bool is_
     if (is_stored && known.type.empty()) {
         deliveries->expect(actor.id.key, now);
     }
-    if (is_stored && !taken.wants_reply) {
+    if (is_stored && !taken.wants_reply && !(known.type.empty() && is_awaited(known))) {
         return incoming.confirm(std::move(taken.post));
     }
     if (known.type.empty()) {
@@ -250,7 +267,9 @@ void PartitionWriter::settle(std::span<store::Recalled> &answers, Nanos now) {
         if (taken.kind == Taken::Kind::unstored && ids_.lacks_stored(actor.id.key)) {
             ids_.add_stored(actor.id.key, listed);
         }
-        if (known || taken.kind == Taken::Kind::stored) {
+        if (!known && taken.kind == Taken::Kind::stored && taken.receipt.expires > wall_time(taken.actor->system())) {
+            actor.posts().put_back(std::move(taken.post));  // the post that had its id has failed meanwhile
+        } else if (known || taken.kind == Taken::Kind::stored) {
             answer(taken, known ? *known : taken.receipt, true, now);
         } else if (taken.kind == Taken::Kind::unstored) {
             start(taken, now);
@@ -300,6 +319,8 @@ void PartitionWriter::confirmed(Cell &cell, const Step &step, Now now) {
         if (const Origin origin = Origin::of(*step.handled); origin.kind == Origin::Kind::caller) {
             replies.fail(origin.key, "its handler has failed, and will run again: " + *step.error);
         }
+    } else if (step.reply && is_engines(step.reply->type) && !reports_failure(*step.handled)) {
+        warn_of_failure(cell, step);
     } else if (step.ignores_reply && !is_engines(step.handled->type)) {
         cell.system().dead_letters().take(make_envelope(*step.handled), Code::UNHANDLED, cell, 0,
                                           "it is the reply to a post of this actor, which does not handle it");

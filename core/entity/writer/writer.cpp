@@ -595,6 +595,13 @@ bool Writer::gathers(bool has_changes) {
     return !has_changes && (steps_.empty() || awaited_.steps > 0);
 }
 
+// The store frees an id before it adds posts. So in one batch, a mere repetition of the failed post would run again.
+static bool repeats_id(const store::Batch &batch, const store::Message &failed) {
+    const std::string once = Origin::of(failed).key;
+    return std::ranges::any_of(
+        batch.posts, [&](const store::Post &each) { return each.once == once && each.message.actor == failed.actor; });
+}
+
 // A batch is what has gathered while the last one ran. The changes of the partitions come first, because a step that
 // fails must replace what they say about its key.
 void Writer::build_batch() {
@@ -615,6 +622,9 @@ void Writer::build_batch() {
         const Request &next = steps_[of_batch_.steps];
         const DurableActor &actor = *DurableActor::of(next.cell.get());
         MOTET_ASSERT(!next.step->handled || next.step->handled->actor == actor.id);  // invariant 3 of DurableActor
+        if (next.step->frees_id && repeats_id(builder.batch(), *next.step->handled)) {
+            break;
+        }
         builder.add(actor.id, actor.partition->id.second, *next.step, next.upload);
         if (partitions.insert(actor.partition.get()).second) {
             touched.insert(find(*next.cell));
@@ -683,7 +693,7 @@ void Writer::confirm(bool has_repeats) {
         const Step &step = *steps_.front().step;
         Output &output = DurableActor::of(&cell)->output();
         MOTET_ASSERT(!DurableActor::of(&cell)->is_void(step));
-        report_.failed_messages += step.error ? 1 : 0;
+        report_.failed_messages += step.error || step.frees_id ? 1 : 0;
         output.confirm(step);
         output.flush();
         if (PartitionWriter *hosted = step.handled || !step.reminders.empty() ? find(cell) : nullptr) {

@@ -26,6 +26,16 @@ Code DeadLetters::take(Envelope *envelope, Code cause, const ActorRef &target, u
     return take(envelope, cause, target.public_path(), limit, why);
 }
 
+void DeadLetters::decline(Envelope *envelope, Code code, const ActorRef &handler, std::string_view text) noexcept {
+    if (code != Code::REFUSAL) {
+        take(envelope, code, handler, 0, text);
+    } else if (Ask::fail(*envelope, code, text.empty() ? code_text(code) : text, &handler)) {
+        envelope->destroy();
+    } else {
+        take(envelope, Code::UNHANDLED, handler, 0, "its handler has refused it: " + std::string(text));
+    }
+}
+
 // An Identify or Flush for a missing or forbidden actor gets its answer without a sender. Returns false for other
 // messages.
 static bool answer_for_missing(const Envelope &question) {

@@ -25,7 +25,9 @@ constexpr Code kDeadLetterCauses[] = {
     Code::NO_MEMORY,  Code::UNTRUSTED, Code::TYPE_MISMATCH, Code::TIMEOUT,     Code::CANCELED};
 
 // Returns whether a handler that returned this code has declined its message. The actor has not failed.
-constexpr bool is_declined(Code code) { return code == Code::UNHANDLED || code == Code::TYPE_MISMATCH; }
+constexpr bool is_declined(Code code) {
+    return code == Code::UNHANDLED || code == Code::TYPE_MISMATCH || code == Code::REFUSAL;
+}
 
 class DeadLetters {
   public:
@@ -44,6 +46,10 @@ class DeadLetters {
               std::string_view why = {}) noexcept MOTET_OUTWARD;
     Code take(Envelope *envelope, Code cause, const std::string &target, uint64_t limit = 0, std::string_view why = {},
               const char *type = nullptr) noexcept MOTET_OUTWARD;
+
+    // Takes a message that its handler has declined with this code. A refusal is the regular answer to an ask, and
+    // makes a dead letter only if no caller can be told.
+    void decline(Envelope *envelope, Code code, const ActorRef &handler, std::string_view text) noexcept MOTET_OUTWARD;
 
     // Counts messages of which only the number is known, such as those in a lost frame.
     void count(Code cause, uint64_t number);

@@ -24,8 +24,8 @@ inline bool can_run_handler(const Cell &cell) { return cell.state().behavior() &
 // Returns the outcome for the actor, after a handler has returned another code than OK.
 [[gnu::noinline]] Code outcome_of_error(Cell &cell, const Envelope &message, Code code) {
     const ColdState *cold = cell.state().cold_if_any();
-    return cold && cold->batch.asks && !is_declined(code) ? cold->batch.asks->fail(cell, code, cold->explanation)
-                                                          : excuse(cell, message.sender(), code);
+    return cold && cold->batch.asks && fails_batch(code) ? cold->batch.asks->fail(cell, code, cold->explanation)
+                                                         : excuse(cell, message.sender(), code);
 }
 
 // trace: of the messages that the handler sends.
@@ -109,18 +109,20 @@ void fail_with_message(Cell &cell, Envelope *message, Code code, std::string_vie
 
 // Tells the output gate that a handler has ended, unless it still waits for a future. Returns the outcome for the
 // actor. A message that the gates own comes again if it was declined, so the actor must not make a dead letter of it.
-Code end_at_gate(Cell &cell, OutputGate &gate, Code code, std::string_view text) {
+// The gate also tells an asker of a refusal, which can show the effect of steps that are not stored yet.
+Code end_at_gate(Cell &cell, OutputGate &gate, const ActorRef *sender, Code code, std::string_view text) {
     Continuations *waiting = cell.state().cold().continuations.get();
     // No continuation runs after PostStop, so the gate must not wait for one.
     if (code == Code::OK && waiting && !waiting->empty() && !cell.state().lifecycle().is_ending()) {
         return code;
     }
-    const bool is_repeated = is_declined(code) && gate.owns_message();
+    const bool is_settled =
+        is_declined(code) && (gate.owns_message() || (code == Code::REFUSAL && sender && sender->is_ask()));
     gate.end(code, text);
     if (waiting) {
         waiting->cancel_all();  // they must not run as a part of the next handler
     }
-    return is_repeated ? Code::OK : code;
+    return is_settled ? Code::OK : code;
 }
 
 // Continues a handler that has waited for a future.
@@ -145,10 +147,10 @@ void run_continuation(Cell &cell, Envelope *tick) {
         }
     }
     if (cell.output_gate() && can_run_handler(cell)) {
-        code = end_at_gate(cell, *cell.output_gate(), code, text);
+        code = end_at_gate(cell, *cell.output_gate(), message->sender(), code, text);
     }
     if (is_declined(code) && !is_signal(message->type())) {
-        cell.system().dead_letters().take(message, code, cell, 0, text);
+        cell.system().dead_letters().decline(message, code, cell, text);
     } else if (code != Code::OK && !is_declined(code)) {
         fail_with_message(cell, message, code, text);
     } else {
@@ -269,8 +271,11 @@ bool run_turn(Cell &cell, int throughput) {
 }
 
 void apply_outcome(Cell &cell, Envelope *message, Code code, std::string_view text) {
+    if (code == Code::REFUSAL && is_signal(message->type()) && message->type() != types::post_failed) [[unlikely]] {
+        code = Code::FAILED;  // the engine has not asked for anything that could be refused
+    }
     if (OutputGate *gate = cell.output_gate()) [[unlikely]] {
-        code = end_at_gate(cell, *gate,
+        code = end_at_gate(cell, *gate, message->sender(),
                            code == Code::UNHANDLED && is_lifecycle_signal(message->type()) ? Code::OK : code, text);
     }
     const TypeId type = message->type();
@@ -282,7 +287,7 @@ void apply_outcome(Cell &cell, Envelope *message, Code code, std::string_view te
             "it watches " + message->sender()->public_full_path() + " and does not handle Terminated";
         fail_with_message(cell, message, code, reason);
     } else if (is_declined(code) && !is_signal(type)) {
-        cell.system().dead_letters().take(message, code, cell, 0, text);
+        cell.system().dead_letters().decline(message, code, cell, text);
     } else if (code != Code::OK && !is_declined(code)) {
         fail_with_message(cell, message, code, text);
     } else {

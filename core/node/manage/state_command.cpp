@@ -10,6 +10,7 @@
 #include "core/base/config/value.h"
 #include "core/base/json.h"
 #include "core/base/text.h"
+#include "core/entity/step/origin.h"
 #include "core/local/actor/path.h"
 #include "core/local/message/codec.h"
 #include "core/local/message/timestamp.h"
@@ -188,7 +189,7 @@ Result<std::string> outcome_of_move(const StateCommand &command, const store::Mo
                         : line_with_tabs({states, messages, existing});
 }
 
-Status is_no_copy(const std::string &host) {
+Status store_in_use(const std::string &host) {
     return {Code::ADDRESS_IN_USE,
             "the store is in use by " + printable(host) + "; fork only a copy, before any node runs on it"};
 }
@@ -202,10 +203,10 @@ Status no_such_state(const store::ActorId &actor) {
 Result<std::string> count_of_messages(const StateCommand &command, int64_t count) {
     if (count == 0 && command.id) {
         const std::string id = store::public_id({.id = command.id->first, .nonce = command.id->second});
-        return Status(Code::NOT_FOUND,
-                      command.verb == StateCommand::Verb::retry
-                          ? "no parked message has the id " + id + "; `motet state parked` shows the ids"
-                          : "no message has the id " + id + "; `motet state messages` shows the ids");
+        return Status(Code::NOT_FOUND, command.verb == StateCommand::Verb::retry
+                                           ? "no parked message that may run again has the id " + id +
+                                                 "; `motet state parked` shows the ids"
+                                           : "no message has the id " + id + "; `motet state messages` shows the ids");
     }
     return command.json ? "{\"messages\":" + std::to_string(count) + "}" : std::to_string(count) + "\n";
 }
@@ -319,12 +320,12 @@ Status StateCommand::run(store::Store &store, Result<std::string> &outcome) cons
     case Verb::retry:
         return answer(store.retry({true, id}), count);
     case Verb::discard:
-        return answer(store.discard({!id, id}), count);
+        return answer(durable::discard_and_tell(store, {!id, id}, now), count);
     case Verb::purge:
-        return answer(store.discard({.path = path, .key = key}), count);
+        return answer(durable::discard_and_tell(store, {.path = path, .key = key}, now), count);
     case Verb::fork:
         return answer(store.fork(now), [this](const store::Fork &forked) {
-            return forked.host.empty() ? count_of_messages(*this, forked.paused) : is_no_copy(forked.host);
+            return forked.host.empty() ? count_of_messages(*this, forked.paused) : store_in_use(forked.host);
         });
     case Verb::backup:
     case Verb::create:

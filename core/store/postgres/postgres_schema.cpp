@@ -813,6 +813,65 @@ CREATE TABLE motet.store_formats (format int PRIMARY KEY, needs int, motet_versi
 GRANT SELECT ON motet.store_formats TO PUBLIC;
 )";
 
+// A receipt without a type frees its id. A message that can never run again is not retried, and a discarded one waits
+// until its sender has been told.
+constexpr const char *kPgFormat6 = R"(
+CREATE OR REPLACE FUNCTION motet.remember(receipts motet.receipt[], are_new bool) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+    r motet.receipt;
+BEGIN
+    IF are_new THEN
+        BEGIN
+            INSERT INTO motet.once SELECT path, motet.short(once), expires, digest, client, type, data
+                FROM unnest(receipts) WHERE type <> '' ORDER BY path COLLATE "C", once;
+            RETURN;
+        EXCEPTION WHEN unique_violation THEN
+        END;
+    END IF;
+    FOR r IN SELECT * FROM unnest(receipts) WHERE type = '' LOOP
+        DELETE FROM motet.once WHERE (path, value) = (r.path, motet.short(r.once)) AND expires + 0 = r.expires;
+    END LOOP;
+    INSERT INTO motet.once AS own SELECT DISTINCT ON (path COLLATE "C", once)
+            path, motet.short(once), expires, digest, client, type, data
+        FROM unnest(receipts) WHERE type <> '' ORDER BY path COLLATE "C", once, expires DESC
+        ON CONFLICT (path, value) DO UPDATE SET expires = excluded.expires, digest = excluded.digest,
+            client = excluded.client, type = excluded.type, data = excluded.data
+        WHERE own.expires <= excluded.expires;
+END $$;
+
+CREATE OR REPLACE PROCEDURE motet.retry_or_discard(retries bool, only_parked bigint, its_id bigint, its_nonce bigint,
+    its_path text, its_key bytea, OUT changed bigint) LANGUAGE plpgsql AS $$
+DECLARE
+    its_part int;
+    b record;
+{begin}
+    ignored := set_config('plan_cache_mode', 'force_custom_plan', true) || set_config('enable_seqscan', 'on', true);
+    IF its_id IS NOT NULL THEN
+        SELECT path, part INTO its_path, its_part FROM motet.messages WHERE {selected};
+        its_path := coalesce(its_path, '/');
+    END IF;
+    {lock alone}
+    IF retries THEN
+        UPDATE motet.messages SET due = coalesce(resumes, CASE WHEN label IS NULL THEN {post} ELSE {overdue} END),
+            resumes = NULL, attempts = 0, error = NULL WHERE {selected} AND coalesce(starts, 0) >= 0;
+        GET DIAGNOSTICS changed = ROW_COUNT;
+        UPDATE motet.store SET revision = revision + 1;
+    ELSE
+        changed := 0;
+        FOR b IN SELECT path, part, backlog, count(*), sum(size), bool_or(due <> {parked}) AS is_live
+            FROM motet.messages WHERE {selected} GROUP BY 1, 2, 3 LOOP
+            changed := changed + b.count;
+            PERFORM motet.resize(b.path, b.backlog, -b.count, -b.sum);
+            UPDATE motet.claims SET owner = 0 WHERE b.is_live AND (path, part) = (b.path, b.part) AND owner <> 0;
+        END LOOP;
+        UPDATE motet.messages SET due = {parked}, backlog = 0, starts = {discarded}, resumes = NULL
+            WHERE {selected} AND length(origin) > 0 AND (due <> {parked} OR resumes IS NOT NULL);
+        DELETE FROM motet.messages WHERE {selected} AND starts IS DISTINCT FROM {discarded};
+    END IF;
+    COMMIT;
+END $$;
+)";
+
 std::string pg_literal(std::string_view text) {
     constexpr const char *kDigits = "0123456789abcdef";
     std::string literal = "E'";
@@ -861,6 +920,7 @@ std::string pg_expand(std::string sql) {
         {"{overdue}", std::to_string(kOverdue)},
         {"{at claim}", std::to_string(kAtClaim)},
         {"{parked}", std::to_string(kParked)},
+        {"{discarded}", std::to_string(kDiscarded)},
     };
     return pg_replace(std::move(sql), parts);
 }
@@ -872,7 +932,7 @@ Formats postgres_store_formats() {
             .table = "motet.store_formats",
             .lock = "motet.store",
             .first = kFirstStoreFormat,
-            .migrations = {{pg_expand(kPgFormat5)}}};
+            .migrations = {{pg_expand(kPgFormat5)}, {pg_expand(kPgFormat6)}}};
 }
 
 std::string postgres_schema(const std::string &id, const std::string &system) {

@@ -190,8 +190,8 @@ struct PgBatch {
             add_message(posts, message, once, expires, digest, client, message.origin, message.attempts, message.error,
                         path->second);
         }
-        for (const auto &[path, once, expires, digest, client, type, data, partition] : batch.receipts) {
-            receipts.add_row(PgText{path}, once, expires, digest, client, type, data);
+        for (const auto &[path, once, expires, digest, client, type, data, partition, frees_id] : batch.receipts) {
+            receipts.add_row(PgText{path}, once, expires, digest, client, frees_id ? std::string() : type, data);
         }
     }
 

@@ -221,7 +221,12 @@ bool SqliteMessages::write(const Batch &batch) {
                       actor.path, id, partition, due, SqliteFile::Blob{actor.key});
         }
     }
-    for (const auto &[path, once, expires, digest, client, type, data, partition] : batch.receipts) {
+    for (const auto &[path, once, expires, digest, client, type, data, partition, frees_id] : batch.receipts) {
+        if (frees_id) {
+            file_.run("DELETE FROM once WHERE path = ? AND value = ? AND expires = ?", path, SqliteFile::Blob{once},
+                      expires);
+            continue;
+        }
         file_.run("INSERT INTO once (path, value, expires, digest, client, type, data) "
                   "VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7) ON CONFLICT DO UPDATE "
                   "SET expires = ?3, digest = ?4, client = ?5, type = ?6, data = ?7 WHERE expires <= ?3",
@@ -419,13 +424,13 @@ std::vector<int64_t> SqliteMessages::select(const Selection &selection) {
 }
 
 int64_t SqliteMessages::retry(const Selection &selection) {
-    const std::vector<int64_t> ids = select({true, selection.id, selection.path, selection.key});
-    for (const int64_t id : ids) {
-        file_.run("UPDATE messages SET due = coalesce(resumes, iif(name = '', ?, ?)), resumes = NULL, attempts = 0, "
-                  "error = '' WHERE id = ?",
-                  kPost, kOverdue, id);
+    int64_t count = 0;
+    for (const int64_t id : select({true, selection.id, selection.path, selection.key})) {
+        count += file_.run("UPDATE messages SET due = coalesce(resumes, iif(name = '', ?, ?)), resumes = NULL, "
+                           "attempts = 0, error = '' WHERE id = ? AND starts >= 0",
+                           kPost, kOverdue, id);
     }
-    return std::ssize(ids);
+    return count;
 }
 
 int64_t SqliteMessages::discard(const Selection &selection) {
@@ -434,7 +439,11 @@ int64_t SqliteMessages::discard(const Selection &selection) {
         file_.run("UPDATE claims SET owner = 0 WHERE (path, part) = "
                   "(SELECT path, part FROM messages WHERE id = ? AND due <> ?)",
                   id, kParked);
-        erase(id, file_.number("SELECT due FROM messages WHERE id = ?", id));
+        if (file_.run("UPDATE messages SET due = ?2, backlog = 0, starts = ?3, resumes = NULL WHERE id = ?1 "
+                      "AND length(origin) > 0 AND (due <> ?2 OR resumes IS NOT NULL OR starts = ?3)",
+                      id, kParked, kDiscarded) == 0) {
+            erase(id, file_.number("SELECT due FROM messages WHERE id = ?", id));
+        }
     }
     return std::ssize(ids);
 }

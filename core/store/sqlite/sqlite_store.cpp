@@ -398,8 +398,10 @@ std::unique_ptr<Store> make_sqlite_store(std::shared_ptr<SqliteFile> file) {
     return std::make_unique<SqliteStore>(std::move(file));
 }
 
+// Format 6 changes only procedures of PostgreSQL.
 Formats sqlite_store_formats() {
-    return {.subject = "the store", .table = "formats", .first = kFirstStoreFormat, .migrations = {{kSqliteFormat5}}};
+    return {
+        .subject = "the store", .table = "formats", .first = kFirstStoreFormat, .migrations = {{kSqliteFormat5}, {""}}};
 }
 
 }  // namespace motet::store

@@ -46,6 +46,7 @@ enum class Code : std::int32_t {
     not_begun = -37,         // the worker process ended before it had begun to handle the message
     not_stored = -38,        // the step of a durable actor was not stored, and has no effect
     outcome_unknown = -39,   // the step of a durable actor may or may not be stored
+    refusal = -40,           // the application has refused the request, which has had no effect
 };
 
 // Whether it is safe to repeat the call: it has had no effect, and may succeed later.

@@ -1826,6 +1826,21 @@ motet_error_t *_wrap_step_state_raw(motet_ref_t *_swig_go_0, long long _swig_go_
 }
 
 
+long long _wrap_step_state_origin_raw(motet_ref_t *_swig_go_0, long long _swig_go_1) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t arg2 ;
+  int64_t result;
+  long long _swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  
+  result = (int64_t)motet_step_state_origin((struct motet_ref const *)arg1,arg2);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
 motet_error_t *_wrap_step_reject_state_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, _gostring_ _swig_go_2) {
   motet_ref_t *arg1 = (motet_ref_t *) 0 ;
   int64_t arg2 ;
@@ -1912,6 +1927,85 @@ motet_error_t *_wrap_step_post_raw(motet_ref_t *_swig_go_0, long long _swig_go_1
   
   
   result = (motet_error_t *)motet_step_post((struct motet_ref const *)arg1,arg2,(struct motet_ref const *)arg3,arg4,(unsigned char const *)arg5,arg6,(unsigned char const *)arg7,arg8);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_step_post_call_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, motet_ref_t *_swig_go_2, intgo _swig_go_3, _goslice_ _swig_go_4, intgo _swig_go_5, _goslice_ _swig_go_6, intgo _swig_go_7, _goslice_ _swig_go_8, _goslice_ _swig_go_9) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t arg2 ;
+  motet_ref_t *arg3 = (motet_ref_t *) 0 ;
+  motet_type_t arg4 ;
+  uint8_t *arg5 = (uint8_t *) 0 ;
+  size_t arg6 ;
+  motet_type_t arg7 ;
+  uint8_t *arg8 = (uint8_t *) 0 ;
+  size_t arg9 ;
+  motet_type_t arg10 ;
+  uint8_t *arg11 = (uint8_t *) 0 ;
+  size_t arg12 ;
+  uint8_t *arg13 = (uint8_t *) 0 ;
+  size_t arg14 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  arg3 = *(motet_ref_t **)&_swig_go_2; 
+  arg4 = (motet_type_t)_swig_go_3; 
+  
+  arg5 = (uint8_t *)_swig_go_4.array;
+  arg6 = (size_t)_swig_go_4.len;
+  
+  arg7 = (motet_type_t)_swig_go_5; 
+  
+  arg8 = (uint8_t *)_swig_go_6.array;
+  arg9 = (size_t)_swig_go_6.len;
+  
+  arg10 = (motet_type_t)_swig_go_7; 
+  
+  arg11 = (uint8_t *)_swig_go_8.array;
+  arg12 = (size_t)_swig_go_8.len;
+  
+  
+  arg13 = (uint8_t *)_swig_go_9.array;
+  arg14 = (size_t)_swig_go_9.len;
+  
+  
+  result = (motet_error_t *)motet_step_post_call((struct motet_ref const *)arg1,arg2,(struct motet_ref const *)arg3,arg4,(unsigned char const *)arg5,arg6,arg7,(unsigned char const *)arg8,arg9,arg10,(unsigned char const *)arg11,arg12,(unsigned char const *)arg13,arg14);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  return _swig_go_result;
+}
+
+
+intgo _wrap_step_outcome_type_raw(motet_ref_t *_swig_go_0, long long _swig_go_1) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t arg2 ;
+  motet_type_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  
+  result = (motet_type_t)motet_step_outcome_type((struct motet_ref const *)arg1,arg2);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_step_outcome_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, motet_bytes_t **_swig_go_2) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t arg2 ;
+  motet_bytes_t **arg3 = (motet_bytes_t **) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  arg3 = *(motet_bytes_t ***)&_swig_go_2; 
+  
+  result = (motet_error_t *)motet_step_outcome((struct motet_ref const *)arg1,arg2,arg3);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
   return _swig_go_result;
 }

@@ -110,182 +110,191 @@ typedef long long swig_type_80;
 typedef long long swig_type_81;
 typedef long long swig_type_82;
 typedef long long swig_type_83;
-typedef _gostring_ swig_type_84;
+typedef long long swig_type_84;
 typedef long long swig_type_85;
-typedef _goslice_ swig_type_86;
+typedef _gostring_ swig_type_86;
 typedef long long swig_type_87;
-typedef long long swig_type_88;
-typedef _goslice_ swig_type_89;
-typedef _goslice_ swig_type_90;
-typedef long long swig_type_91;
-typedef _gostring_ swig_type_92;
-typedef _gostring_ swig_type_93;
+typedef _goslice_ swig_type_88;
+typedef long long swig_type_89;
+typedef long long swig_type_90;
+typedef _goslice_ swig_type_91;
+typedef _goslice_ swig_type_92;
+typedef long long swig_type_93;
 typedef _goslice_ swig_type_94;
-typedef long long swig_type_95;
-typedef _gostring_ swig_type_96;
-typedef _gostring_ swig_type_97;
+typedef _goslice_ swig_type_95;
+typedef _goslice_ swig_type_96;
+typedef _goslice_ swig_type_97;
 typedef long long swig_type_98;
 typedef long long swig_type_99;
 typedef long long swig_type_100;
 typedef _gostring_ swig_type_101;
-typedef long long swig_type_102;
+typedef _gostring_ swig_type_102;
 typedef _goslice_ swig_type_103;
-typedef _goslice_ swig_type_104;
-typedef long long swig_type_105;
-typedef _goslice_ swig_type_106;
-typedef _goslice_ swig_type_107;
+typedef long long swig_type_104;
+typedef _gostring_ swig_type_105;
+typedef _gostring_ swig_type_106;
+typedef long long swig_type_107;
 typedef long long swig_type_108;
-typedef _goslice_ swig_type_109;
-typedef _goslice_ swig_type_110;
-typedef _gostring_ swig_type_111;
-typedef _gostring_ swig_type_112;
-typedef long long swig_type_113;
+typedef long long swig_type_109;
+typedef _gostring_ swig_type_110;
+typedef long long swig_type_111;
+typedef _goslice_ swig_type_112;
+typedef _goslice_ swig_type_113;
 typedef long long swig_type_114;
-typedef long long swig_type_115;
-typedef long long swig_type_116;
+typedef _goslice_ swig_type_115;
+typedef _goslice_ swig_type_116;
 typedef long long swig_type_117;
-typedef _gostring_ swig_type_118;
-typedef long long swig_type_119;
-typedef long long swig_type_120;
-typedef _goslice_ swig_type_121;
+typedef _goslice_ swig_type_118;
+typedef _goslice_ swig_type_119;
+typedef _gostring_ swig_type_120;
+typedef _gostring_ swig_type_121;
 typedef long long swig_type_122;
-typedef _goslice_ swig_type_123;
+typedef long long swig_type_123;
 typedef long long swig_type_124;
 typedef long long swig_type_125;
 typedef long long swig_type_126;
-typedef long long swig_type_127;
-typedef _gostring_ swig_type_128;
-typedef _goslice_ swig_type_129;
-typedef long long swig_type_130;
-typedef _goslice_ swig_type_131;
+typedef _gostring_ swig_type_127;
+typedef long long swig_type_128;
+typedef long long swig_type_129;
+typedef _goslice_ swig_type_130;
+typedef long long swig_type_131;
 typedef _goslice_ swig_type_132;
 typedef long long swig_type_133;
 typedef long long swig_type_134;
 typedef long long swig_type_135;
 typedef long long swig_type_136;
-typedef long long swig_type_137;
-typedef long long swig_type_138;
-typedef _goslice_ swig_type_139;
+typedef _gostring_ swig_type_137;
+typedef _goslice_ swig_type_138;
+typedef long long swig_type_139;
 typedef _goslice_ swig_type_140;
-typedef long long swig_type_141;
+typedef _goslice_ swig_type_141;
 typedef long long swig_type_142;
 typedef long long swig_type_143;
 typedef long long swig_type_144;
-typedef _gostring_ swig_type_145;
-typedef _gostring_ swig_type_146;
+typedef long long swig_type_145;
+typedef long long swig_type_146;
 typedef long long swig_type_147;
-typedef _gostring_ swig_type_148;
-typedef long long swig_type_149;
-typedef _goslice_ swig_type_150;
+typedef _goslice_ swig_type_148;
+typedef _goslice_ swig_type_149;
+typedef long long swig_type_150;
 typedef long long swig_type_151;
 typedef long long swig_type_152;
 typedef long long swig_type_153;
-typedef _goslice_ swig_type_154;
-typedef long long swig_type_155;
+typedef _gostring_ swig_type_154;
+typedef _gostring_ swig_type_155;
 typedef long long swig_type_156;
-typedef long long swig_type_157;
+typedef _gostring_ swig_type_157;
 typedef long long swig_type_158;
-typedef long long swig_type_159;
+typedef _goslice_ swig_type_159;
 typedef long long swig_type_160;
 typedef long long swig_type_161;
 typedef long long swig_type_162;
 typedef _goslice_ swig_type_163;
 typedef long long swig_type_164;
-typedef _goslice_ swig_type_165;
+typedef long long swig_type_165;
 typedef long long swig_type_166;
 typedef long long swig_type_167;
 typedef long long swig_type_168;
 typedef long long swig_type_169;
-typedef _goslice_ swig_type_170;
-typedef _goslice_ swig_type_171;
-typedef long long swig_type_172;
+typedef long long swig_type_170;
+typedef long long swig_type_171;
+typedef _goslice_ swig_type_172;
 typedef long long swig_type_173;
-typedef long long swig_type_174;
-typedef _gostring_ swig_type_175;
-typedef _goslice_ swig_type_176;
-typedef _goslice_ swig_type_177;
-typedef _goslice_ swig_type_178;
+typedef _goslice_ swig_type_174;
+typedef long long swig_type_175;
+typedef long long swig_type_176;
+typedef long long swig_type_177;
+typedef long long swig_type_178;
 typedef _goslice_ swig_type_179;
 typedef _goslice_ swig_type_180;
-typedef _goslice_ swig_type_181;
+typedef long long swig_type_181;
 typedef long long swig_type_182;
 typedef long long swig_type_183;
-typedef long long swig_type_184;
-typedef long long swig_type_185;
-typedef long long swig_type_186;
-typedef _gostring_ swig_type_187;
+typedef _gostring_ swig_type_184;
+typedef _goslice_ swig_type_185;
+typedef _goslice_ swig_type_186;
+typedef _goslice_ swig_type_187;
 typedef _goslice_ swig_type_188;
 typedef _goslice_ swig_type_189;
-typedef long long swig_type_190;
+typedef _goslice_ swig_type_190;
 typedef long long swig_type_191;
 typedef long long swig_type_192;
 typedef long long swig_type_193;
 typedef long long swig_type_194;
 typedef long long swig_type_195;
 typedef _gostring_ swig_type_196;
-typedef long long swig_type_197;
-typedef _gostring_ swig_type_198;
-typedef _gostring_ swig_type_199;
-typedef _gostring_ swig_type_200;
+typedef _goslice_ swig_type_197;
+typedef _goslice_ swig_type_198;
+typedef long long swig_type_199;
+typedef long long swig_type_200;
 typedef long long swig_type_201;
 typedef long long swig_type_202;
-typedef _gostring_ swig_type_203;
-typedef _gostring_ swig_type_204;
-typedef long long swig_type_205;
-typedef _gostring_ swig_type_206;
-typedef _goslice_ swig_type_207;
+typedef long long swig_type_203;
+typedef long long swig_type_204;
+typedef _gostring_ swig_type_205;
+typedef long long swig_type_206;
+typedef _gostring_ swig_type_207;
 typedef _gostring_ swig_type_208;
 typedef _gostring_ swig_type_209;
 typedef long long swig_type_210;
-typedef _gostring_ swig_type_211;
-typedef _goslice_ swig_type_212;
-typedef long long swig_type_213;
-typedef _gostring_ swig_type_214;
-typedef long long swig_type_215;
-typedef _gostring_ swig_type_216;
-typedef long long swig_type_217;
+typedef long long swig_type_211;
+typedef _gostring_ swig_type_212;
+typedef _gostring_ swig_type_213;
+typedef long long swig_type_214;
+typedef _gostring_ swig_type_215;
+typedef _goslice_ swig_type_216;
+typedef _gostring_ swig_type_217;
 typedef _gostring_ swig_type_218;
-typedef _gostring_ swig_type_219;
+typedef long long swig_type_219;
 typedef _gostring_ swig_type_220;
-typedef _gostring_ swig_type_221;
+typedef _goslice_ swig_type_221;
 typedef long long swig_type_222;
 typedef _gostring_ swig_type_223;
-typedef _goslice_ swig_type_224;
+typedef long long swig_type_224;
 typedef _gostring_ swig_type_225;
 typedef long long swig_type_226;
-typedef long long swig_type_227;
-typedef long long swig_type_228;
+typedef _gostring_ swig_type_227;
+typedef _gostring_ swig_type_228;
 typedef _gostring_ swig_type_229;
 typedef _gostring_ swig_type_230;
-typedef _goslice_ swig_type_231;
+typedef long long swig_type_231;
 typedef _gostring_ swig_type_232;
-typedef _gostring_ swig_type_233;
+typedef _goslice_ swig_type_233;
 typedef _gostring_ swig_type_234;
-typedef _gostring_ swig_type_235;
-typedef _gostring_ swig_type_236;
-typedef _gostring_ swig_type_237;
-typedef _goslice_ swig_type_238;
+typedef long long swig_type_235;
+typedef long long swig_type_236;
+typedef long long swig_type_237;
+typedef _gostring_ swig_type_238;
 typedef _gostring_ swig_type_239;
 typedef _goslice_ swig_type_240;
-typedef long long swig_type_241;
-typedef _goslice_ swig_type_242;
-typedef _goslice_ swig_type_243;
-typedef long long swig_type_244;
+typedef _gostring_ swig_type_241;
+typedef _gostring_ swig_type_242;
+typedef _gostring_ swig_type_243;
+typedef _gostring_ swig_type_244;
 typedef _gostring_ swig_type_245;
-typedef _goslice_ swig_type_246;
-typedef _gostring_ swig_type_247;
+typedef _gostring_ swig_type_246;
+typedef _goslice_ swig_type_247;
 typedef _gostring_ swig_type_248;
-typedef long long swig_type_249;
+typedef _goslice_ swig_type_249;
 typedef long long swig_type_250;
-typedef long long swig_type_251;
-typedef long long swig_type_252;
+typedef _goslice_ swig_type_251;
+typedef _goslice_ swig_type_252;
 typedef long long swig_type_253;
-typedef long long swig_type_254;
+typedef _gostring_ swig_type_254;
 typedef _goslice_ swig_type_255;
 typedef _gostring_ swig_type_256;
 typedef _gostring_ swig_type_257;
-typedef _gostring_ swig_type_258;
-typedef _goslice_ swig_type_259;
+typedef long long swig_type_258;
+typedef long long swig_type_259;
+typedef long long swig_type_260;
+typedef long long swig_type_261;
+typedef long long swig_type_262;
+typedef long long swig_type_263;
+typedef _goslice_ swig_type_264;
+typedef _gostring_ swig_type_265;
+typedef _gostring_ swig_type_266;
+typedef _gostring_ swig_type_267;
+typedef _goslice_ swig_type_268;
 extern void _wrap_Swig_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_Swig_malloc_raw(swig_intgo arg1);
 extern swig_intgo _wrap_error_code_raw(uintptr_t arg1);
@@ -384,149 +393,153 @@ extern uintptr_t _wrap_system_entity_raw(uintptr_t arg1, swig_type_78 arg2, swig
 extern swig_type_80 _wrap_step_number_raw(uintptr_t arg1);
 extern swig_intgo _wrap_step_state_type_raw(uintptr_t arg1, swig_type_81 arg2);
 extern uintptr_t _wrap_step_state_raw(uintptr_t arg1, swig_type_82 arg2, swig_voidp arg3);
-extern uintptr_t _wrap_step_reject_state_raw(uintptr_t arg1, swig_type_83 arg2, swig_type_84 arg3);
-extern uintptr_t _wrap_step_save_raw(uintptr_t arg1, swig_type_85 arg2, swig_intgo arg3, swig_type_86 arg4);
-extern uintptr_t _wrap_step_delete_state_raw(uintptr_t arg1, swig_type_87 arg2);
-extern uintptr_t _wrap_step_post_raw(uintptr_t arg1, swig_type_88 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_89 arg5, swig_type_90 arg6);
-extern uintptr_t _wrap_step_remind_raw(uintptr_t arg1, swig_type_91 arg2, swig_type_92 arg3, swig_type_93 arg4, swig_intgo arg5, swig_type_94 arg6);
-extern uintptr_t _wrap_step_cancel_reminder_raw(uintptr_t arg1, swig_type_95 arg2, swig_type_96 arg3);
-extern swig_type_97 _wrap_step_message_id_raw(uintptr_t arg1, swig_type_98 arg2);
-extern swig_intgo _wrap_step_attempt_raw(uintptr_t arg1, swig_type_99 arg2);
-extern void _wrap_step_abort_raw(uintptr_t arg1, swig_type_100 arg2, swig_type_101 arg3);
-extern swig_intgo _wrap_step_tell_raw(uintptr_t arg1, swig_type_102 arg2, uintptr_t arg3, uintptr_t arg4, swig_intgo arg5, swig_type_103 arg6, swig_type_104 arg7);
-extern swig_intgo _wrap_step_reply_raw(uintptr_t arg1, swig_type_105 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_106 arg5, swig_type_107 arg6);
-extern uintptr_t _wrap_step_publish_raw(uintptr_t arg1, swig_type_108 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_109 arg5, swig_type_110 arg6);
+extern swig_type_83 _wrap_step_state_origin_raw(uintptr_t arg1, swig_type_84 arg2);
+extern uintptr_t _wrap_step_reject_state_raw(uintptr_t arg1, swig_type_85 arg2, swig_type_86 arg3);
+extern uintptr_t _wrap_step_save_raw(uintptr_t arg1, swig_type_87 arg2, swig_intgo arg3, swig_type_88 arg4);
+extern uintptr_t _wrap_step_delete_state_raw(uintptr_t arg1, swig_type_89 arg2);
+extern uintptr_t _wrap_step_post_raw(uintptr_t arg1, swig_type_90 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_91 arg5, swig_type_92 arg6);
+extern uintptr_t _wrap_step_post_call_raw(uintptr_t arg1, swig_type_93 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_94 arg5, swig_intgo arg6, swig_type_95 arg7, swig_intgo arg8, swig_type_96 arg9, swig_type_97 arg10);
+extern swig_intgo _wrap_step_outcome_type_raw(uintptr_t arg1, swig_type_98 arg2);
+extern uintptr_t _wrap_step_outcome_raw(uintptr_t arg1, swig_type_99 arg2, swig_voidp arg3);
+extern uintptr_t _wrap_step_remind_raw(uintptr_t arg1, swig_type_100 arg2, swig_type_101 arg3, swig_type_102 arg4, swig_intgo arg5, swig_type_103 arg6);
+extern uintptr_t _wrap_step_cancel_reminder_raw(uintptr_t arg1, swig_type_104 arg2, swig_type_105 arg3);
+extern swig_type_106 _wrap_step_message_id_raw(uintptr_t arg1, swig_type_107 arg2);
+extern swig_intgo _wrap_step_attempt_raw(uintptr_t arg1, swig_type_108 arg2);
+extern void _wrap_step_abort_raw(uintptr_t arg1, swig_type_109 arg2, swig_type_110 arg3);
+extern swig_intgo _wrap_step_tell_raw(uintptr_t arg1, swig_type_111 arg2, uintptr_t arg3, uintptr_t arg4, swig_intgo arg5, swig_type_112 arg6, swig_type_113 arg7);
+extern swig_intgo _wrap_step_reply_raw(uintptr_t arg1, swig_type_114 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_115 arg5, swig_type_116 arg6);
+extern uintptr_t _wrap_step_publish_raw(uintptr_t arg1, swig_type_117 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_118 arg5, swig_type_119 arg6);
 extern uintptr_t _wrap_step_ask_target_raw(uintptr_t arg1, uintptr_t arg2, swig_voidp arg3);
-extern uintptr_t _wrap_system_topic_raw(uintptr_t arg1, swig_type_111 arg2, swig_intgo arg3, swig_voidp arg4);
-extern uintptr_t _wrap_system_service_raw(uintptr_t arg1, swig_type_112 arg2, swig_voidp arg3);
+extern uintptr_t _wrap_system_topic_raw(uintptr_t arg1, swig_type_120 arg2, swig_intgo arg3, swig_voidp arg4);
+extern uintptr_t _wrap_system_service_raw(uintptr_t arg1, swig_type_121 arg2, swig_voidp arg3);
 extern uintptr_t _wrap_dispatcher_new_raw(uintptr_t arg1, swig_voidp arg2);
 extern void _wrap_dispatcher_close_raw(uintptr_t arg1);
 extern void _wrap_dispatcher_free_raw(uintptr_t arg1);
 extern swig_intgo _wrap_dispatcher_fd_raw(uintptr_t arg1);
-extern swig_type_113 _wrap_dispatcher_poll_raw(uintptr_t arg1, uintptr_t arg2, swig_type_114 arg3, swig_type_115 arg4);
-extern swig_intgo _wrap_dispatcher_complete_raw(uintptr_t arg1, swig_type_116 arg2, swig_type_117 arg3, swig_intgo arg4, swig_type_118 arg5);
-extern swig_intgo _wrap_dispatcher_fail_batch_raw(uintptr_t arg1, swig_type_119 arg2, swig_intgo arg3);
-extern swig_intgo _wrap_dispatcher_ask_raw(uintptr_t arg1, uintptr_t arg2, swig_type_120 arg3, swig_intgo arg4, swig_type_121 arg5, swig_type_122 arg6, uintptr_t arg7, swig_type_123 arg8);
-extern uintptr_t _wrap_props_new_polled_raw(uintptr_t arg1, swig_type_124 arg2);
+extern swig_type_122 _wrap_dispatcher_poll_raw(uintptr_t arg1, uintptr_t arg2, swig_type_123 arg3, swig_type_124 arg4);
+extern swig_intgo _wrap_dispatcher_complete_raw(uintptr_t arg1, swig_type_125 arg2, swig_type_126 arg3, swig_intgo arg4, swig_type_127 arg5);
+extern swig_intgo _wrap_dispatcher_fail_batch_raw(uintptr_t arg1, swig_type_128 arg2, swig_intgo arg3);
+extern swig_intgo _wrap_dispatcher_ask_raw(uintptr_t arg1, uintptr_t arg2, swig_type_129 arg3, swig_intgo arg4, swig_type_130 arg5, swig_type_131 arg6, uintptr_t arg7, swig_type_132 arg8);
+extern uintptr_t _wrap_props_new_polled_raw(uintptr_t arg1, swig_type_133 arg2);
 extern uintptr_t _wrap_batch_new_raw(void);
 extern void _wrap_batch_free_raw(uintptr_t arg1);
-extern swig_type_125 _wrap_batch_stride_raw(uintptr_t arg1);
+extern swig_type_134 _wrap_batch_stride_raw(uintptr_t arg1);
 extern swig_voidp _wrap_batch_records_raw(uintptr_t arg1);
 extern swig_voidp _wrap_batch_arena_raw(uintptr_t arg1);
-extern swig_type_126 _wrap_batch_complete_raw(uintptr_t arg1);
+extern swig_type_135 _wrap_batch_complete_raw(uintptr_t arg1);
 extern void _wrap_dispatcher_wakeup_raw(uintptr_t arg1);
 extern swig_intgo _wrap_ref_interrupted_raw(uintptr_t arg1);
 extern swig_intgo _wrap_call_begin_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3);
-extern swig_intgo _wrap_dispatcher_unhandled_raw(uintptr_t arg1, swig_type_127 arg2, swig_intgo arg3, swig_type_128 arg4);
-extern swig_intgo _wrap_dispatcher_late_reply_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_129 arg4);
-extern swig_intgo _wrap_dispatcher_stash_raw(uintptr_t arg1, swig_type_130 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_131 arg5, swig_type_132 arg6);
-extern swig_type_133 _wrap_dispatcher_unstash_all_raw(uintptr_t arg1, swig_type_134 arg2);
-extern uintptr_t _wrap_dispatcher_timer_raw(uintptr_t arg1, swig_type_135 arg2, swig_type_136 arg3, swig_type_137 arg4, swig_type_138 arg5, swig_intgo arg6, swig_intgo arg7, swig_type_139 arg8, swig_type_140 arg9);
-extern uintptr_t _wrap_dispatcher_timer_cancel_raw(uintptr_t arg1, swig_type_141 arg2, swig_type_142 arg3);
-extern uintptr_t _wrap_dispatcher_receive_timeout_raw(uintptr_t arg1, swig_type_143 arg2, swig_type_144 arg3);
-extern uintptr_t _wrap_shutdown_add_polled_raw(uintptr_t arg1, swig_type_145 arg2, swig_type_146 arg3, swig_voidp arg4);
+extern swig_intgo _wrap_dispatcher_unhandled_raw(uintptr_t arg1, swig_type_136 arg2, swig_intgo arg3, swig_type_137 arg4);
+extern swig_intgo _wrap_dispatcher_late_reply_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_138 arg4);
+extern swig_intgo _wrap_dispatcher_stash_raw(uintptr_t arg1, swig_type_139 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_140 arg5, swig_type_141 arg6);
+extern swig_type_142 _wrap_dispatcher_unstash_all_raw(uintptr_t arg1, swig_type_143 arg2);
+extern uintptr_t _wrap_dispatcher_timer_raw(uintptr_t arg1, swig_type_144 arg2, swig_type_145 arg3, swig_type_146 arg4, swig_type_147 arg5, swig_intgo arg6, swig_intgo arg7, swig_type_148 arg8, swig_type_149 arg9);
+extern uintptr_t _wrap_dispatcher_timer_cancel_raw(uintptr_t arg1, swig_type_150 arg2, swig_type_151 arg3);
+extern uintptr_t _wrap_dispatcher_receive_timeout_raw(uintptr_t arg1, swig_type_152 arg2, swig_type_153 arg3);
+extern uintptr_t _wrap_shutdown_add_polled_raw(uintptr_t arg1, swig_type_154 arg2, swig_type_155 arg3, swig_voidp arg4);
 extern uintptr_t _wrap_discovery_set_polled_raw(uintptr_t arg1);
-extern swig_intgo _wrap_dispatcher_answer_raw(uintptr_t arg1, swig_type_147 arg2, swig_intgo arg3, swig_type_148 arg4);
-extern swig_intgo _wrap_dispatcher_stream_raw(uintptr_t arg1, uintptr_t arg2, swig_type_149 arg3, swig_intgo arg4, swig_type_150 arg5, swig_type_151 arg6, swig_type_152 arg7, swig_type_153 arg8, uintptr_t arg9, swig_type_154 arg10);
-extern void _wrap_dispatcher_read_raw(uintptr_t arg1, swig_type_155 arg2, swig_type_156 arg3);
-extern swig_intgo _wrap_dispatcher_wait_raw(uintptr_t arg1, uintptr_t arg2, swig_type_157 arg3, swig_intgo arg4);
-extern void _wrap_dispatcher_cancel_raw(uintptr_t arg1, swig_type_158 arg2);
-extern swig_type_159 _wrap_dispatcher_await_raw(uintptr_t arg1, uintptr_t arg2, swig_type_160 arg3, swig_type_161 arg4);
-extern uintptr_t _wrap_dispatcher_graceful_stop_raw(uintptr_t arg1, uintptr_t arg2, swig_type_162 arg3, swig_intgo arg4, swig_type_163 arg5, swig_type_164 arg6, swig_type_165 arg7);
-extern swig_type_166 _wrap_batch_count_raw(uintptr_t arg1);
-extern swig_type_167 _wrap_batch_arena_size_raw(uintptr_t arg1);
-extern swig_type_168 _wrap_direct_actor_raw(uintptr_t arg1, uintptr_t arg2);
+extern swig_intgo _wrap_dispatcher_answer_raw(uintptr_t arg1, swig_type_156 arg2, swig_intgo arg3, swig_type_157 arg4);
+extern swig_intgo _wrap_dispatcher_stream_raw(uintptr_t arg1, uintptr_t arg2, swig_type_158 arg3, swig_intgo arg4, swig_type_159 arg5, swig_type_160 arg6, swig_type_161 arg7, swig_type_162 arg8, uintptr_t arg9, swig_type_163 arg10);
+extern void _wrap_dispatcher_read_raw(uintptr_t arg1, swig_type_164 arg2, swig_type_165 arg3);
+extern swig_intgo _wrap_dispatcher_wait_raw(uintptr_t arg1, uintptr_t arg2, swig_type_166 arg3, swig_intgo arg4);
+extern void _wrap_dispatcher_cancel_raw(uintptr_t arg1, swig_type_167 arg2);
+extern swig_type_168 _wrap_dispatcher_await_raw(uintptr_t arg1, uintptr_t arg2, swig_type_169 arg3, swig_type_170 arg4);
+extern uintptr_t _wrap_dispatcher_graceful_stop_raw(uintptr_t arg1, uintptr_t arg2, swig_type_171 arg3, swig_intgo arg4, swig_type_172 arg5, swig_type_173 arg6, swig_type_174 arg7);
+extern swig_type_175 _wrap_batch_count_raw(uintptr_t arg1);
+extern swig_type_176 _wrap_batch_arena_size_raw(uintptr_t arg1);
+extern swig_type_177 _wrap_direct_actor_raw(uintptr_t arg1, uintptr_t arg2);
 extern swig_intgo _wrap_direct_is_proxy_raw(uintptr_t arg1);
-extern swig_type_169 _wrap_direct_receiver_raw(uintptr_t arg1, uintptr_t arg2, swig_type_170 arg3);
-extern uintptr_t _wrap_direct_entity_raw(uintptr_t arg1, swig_type_171 arg2);
+extern swig_type_178 _wrap_direct_receiver_raw(uintptr_t arg1, uintptr_t arg2, swig_type_179 arg3);
+extern uintptr_t _wrap_direct_entity_raw(uintptr_t arg1, swig_type_180 arg2);
 extern swig_intgo _wrap_direct_holds_lease_raw(uintptr_t arg1);
 extern swig_intgo _wrap_direct_records_spans_raw(uintptr_t arg1);
-extern swig_type_172 _wrap_direct_state_raw(uintptr_t arg1);
-extern swig_type_173 _wrap_direct_open_raw(uintptr_t arg1);
-extern swig_type_174 _wrap_direct_mailbox_size_raw(uintptr_t arg1);
+extern swig_type_181 _wrap_direct_state_raw(uintptr_t arg1);
+extern swig_type_182 _wrap_direct_open_raw(uintptr_t arg1);
+extern swig_type_183 _wrap_direct_mailbox_size_raw(uintptr_t arg1);
 extern swig_intgo _wrap_direct_reserve_raw(uintptr_t arg1);
 extern void _wrap_direct_release_raw(uintptr_t arg1);
-extern swig_intgo _wrap_direct_dead_letter_raw(uintptr_t arg1, swig_intgo arg2, swig_type_175 arg3, uintptr_t arg4, swig_intgo arg5, swig_type_176 arg6, swig_type_177 arg7);
-extern swig_intgo _wrap_direct_return_raw(uintptr_t arg1, swig_intgo arg2, uintptr_t arg3, swig_intgo arg4, swig_type_178 arg5, swig_type_179 arg6);
-extern swig_intgo _wrap_direct_stash_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_180 arg4, swig_type_181 arg5);
-extern uintptr_t _wrap_direct_ask_raw(uintptr_t arg1, uintptr_t arg2, swig_type_182 arg3, swig_intgo arg4, swig_type_183 arg5, swig_type_184 arg6, uintptr_t arg7, swig_voidp arg8);
+extern swig_intgo _wrap_direct_dead_letter_raw(uintptr_t arg1, swig_intgo arg2, swig_type_184 arg3, uintptr_t arg4, swig_intgo arg5, swig_type_185 arg6, swig_type_186 arg7);
+extern swig_intgo _wrap_direct_return_raw(uintptr_t arg1, swig_intgo arg2, uintptr_t arg3, swig_intgo arg4, swig_type_187 arg5, swig_type_188 arg6);
+extern swig_intgo _wrap_direct_stash_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_189 arg4, swig_type_190 arg5);
+extern uintptr_t _wrap_direct_ask_raw(uintptr_t arg1, uintptr_t arg2, swig_type_191 arg3, swig_intgo arg4, swig_type_192 arg5, swig_type_193 arg6, uintptr_t arg7, swig_voidp arg8);
 extern void _wrap_direct_unanswered_raw(uintptr_t arg1, uintptr_t arg2);
 extern void _wrap_direct_make_room_raw(uintptr_t arg1);
-extern swig_intgo _wrap_direct_fail_raw(uintptr_t arg1, swig_type_185 arg2, swig_type_186 arg3, swig_intgo arg4, swig_type_187 arg5, uintptr_t arg6, swig_intgo arg7, swig_type_188 arg8, swig_type_189 arg9);
+extern swig_intgo _wrap_direct_fail_raw(uintptr_t arg1, swig_type_194 arg2, swig_type_195 arg3, swig_intgo arg4, swig_type_196 arg5, uintptr_t arg6, swig_intgo arg7, swig_type_197 arg8, swig_type_198 arg9);
 extern swig_intgo _wrap_METER_WAITING_raw(void);
-extern swig_type_190 _wrap_meter_open_raw(uintptr_t arg1);
-extern void _wrap_meter_close_raw(swig_type_191 arg1);
+extern swig_type_199 _wrap_meter_open_raw(uintptr_t arg1);
+extern void _wrap_meter_close_raw(swig_type_200 arg1);
 extern swig_intgo _wrap_meter_group_raw(uintptr_t arg1);
-extern void _wrap_meter_record_raw(swig_type_192 arg1, uintptr_t arg2, swig_type_193 arg3);
-extern void _wrap_meter_describe_raw(swig_type_194 arg1, swig_type_195 arg2, swig_type_196 arg3);
-extern void _wrap_meter_backlog_raw(uintptr_t arg1, swig_type_197 arg2);
-extern void _wrap_log_add_raw(uintptr_t arg1, swig_intgo arg2, swig_type_198 arg3, swig_type_199 arg4, swig_type_200 arg5, swig_type_201 arg6);
-extern swig_type_202 _wrap_log_line_tag_raw(uintptr_t arg1);
-extern swig_intgo _wrap_log_level_override_raw(uintptr_t arg1, swig_type_203 arg2);
-extern swig_intgo _wrap_log_admit_stack_trace_raw(uintptr_t arg1, swig_type_204 arg2);
-extern swig_type_205 _wrap_public_path_raw(swig_type_206 arg1, swig_type_207 arg2);
+extern void _wrap_meter_record_raw(swig_type_201 arg1, uintptr_t arg2, swig_type_202 arg3);
+extern void _wrap_meter_describe_raw(swig_type_203 arg1, swig_type_204 arg2, swig_type_205 arg3);
+extern void _wrap_meter_backlog_raw(uintptr_t arg1, swig_type_206 arg2);
+extern void _wrap_log_add_raw(uintptr_t arg1, swig_intgo arg2, swig_type_207 arg3, swig_type_208 arg4, swig_type_209 arg5, swig_type_210 arg6);
+extern swig_type_211 _wrap_log_line_tag_raw(uintptr_t arg1);
+extern swig_intgo _wrap_log_level_override_raw(uintptr_t arg1, swig_type_212 arg2);
+extern swig_intgo _wrap_log_admit_stack_trace_raw(uintptr_t arg1, swig_type_213 arg2);
+extern swig_type_214 _wrap_public_path_raw(swig_type_215 arg1, swig_type_216 arg2);
 extern swig_intgo _wrap_system_is_worker_raw(uintptr_t arg1);
-extern swig_type_208 _wrap_type_codec_raw(swig_type_209 arg1);
-extern swig_type_210 _wrap_console_snapshot_raw(uintptr_t arg1, swig_type_211 arg2, swig_type_212 arg3);
-extern swig_intgo _wrap_shutdown_cancel_raw(uintptr_t arg1, swig_type_213 arg2);
-extern uintptr_t _wrap_shutdown_run_raw(uintptr_t arg1, swig_intgo arg2, swig_type_214 arg3, swig_type_215 arg4);
-extern uintptr_t _wrap_shutdown_begin_raw(uintptr_t arg1, swig_intgo arg2, swig_type_216 arg3, swig_type_217 arg4);
+extern swig_type_217 _wrap_type_codec_raw(swig_type_218 arg1);
+extern swig_type_219 _wrap_console_snapshot_raw(uintptr_t arg1, swig_type_220 arg2, swig_type_221 arg3);
+extern swig_intgo _wrap_shutdown_cancel_raw(uintptr_t arg1, swig_type_222 arg2);
+extern uintptr_t _wrap_shutdown_run_raw(uintptr_t arg1, swig_intgo arg2, swig_type_223 arg3, swig_type_224 arg4);
+extern uintptr_t _wrap_shutdown_begin_raw(uintptr_t arg1, swig_intgo arg2, swig_type_225 arg3, swig_type_226 arg4);
 extern swig_intgo _wrap_shutdown_reason_raw(uintptr_t arg1);
-extern uintptr_t _wrap_cluster_join_raw(uintptr_t arg1, swig_type_218 arg2);
-extern uintptr_t _wrap_cluster_join_seeds_raw(uintptr_t arg1, swig_type_219 arg2);
-extern uintptr_t _wrap_cluster_leave_raw(uintptr_t arg1, swig_type_220 arg2);
-extern uintptr_t _wrap_cluster_down_raw(uintptr_t arg1, swig_type_221 arg2);
+extern uintptr_t _wrap_cluster_join_raw(uintptr_t arg1, swig_type_227 arg2);
+extern uintptr_t _wrap_cluster_join_seeds_raw(uintptr_t arg1, swig_type_228 arg2);
+extern uintptr_t _wrap_cluster_leave_raw(uintptr_t arg1, swig_type_229 arg2);
+extern uintptr_t _wrap_cluster_down_raw(uintptr_t arg1, swig_type_230 arg2);
 extern uintptr_t _wrap_cluster_prepare_for_full_shutdown_raw(uintptr_t arg1);
 extern uintptr_t _wrap_cluster_subscribe_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3);
-extern uintptr_t _wrap_cluster_wait_up_raw(uintptr_t arg1, swig_type_222 arg2);
-extern uintptr_t _wrap_cluster_set_data_raw(uintptr_t arg1, swig_type_223 arg2, swig_type_224 arg3);
-extern uintptr_t _wrap_cluster_remove_data_raw(uintptr_t arg1, swig_type_225 arg2);
+extern uintptr_t _wrap_cluster_wait_up_raw(uintptr_t arg1, swig_type_231 arg2);
+extern uintptr_t _wrap_cluster_set_data_raw(uintptr_t arg1, swig_type_232 arg2, swig_type_233 arg3);
+extern uintptr_t _wrap_cluster_remove_data_raw(uintptr_t arg1, swig_type_234 arg2);
 extern uintptr_t _wrap_cluster_report_raw(uintptr_t arg1, swig_voidp arg2);
 extern uintptr_t _wrap_cluster_snapshot_raw(uintptr_t arg1, swig_voidp arg2);
 extern uintptr_t _wrap_quorum_lease_open_raw(uintptr_t arg1, swig_voidp arg2);
-extern swig_type_226 _wrap_quorum_lease_epoch_raw(uintptr_t arg1);
-extern swig_type_227 _wrap_quorum_lease_takeover_wait_raw(uintptr_t arg1, swig_type_228 arg2);
+extern swig_type_235 _wrap_quorum_lease_epoch_raw(uintptr_t arg1);
+extern swig_type_236 _wrap_quorum_lease_takeover_wait_raw(uintptr_t arg1, swig_type_237 arg2);
 extern void _wrap_quorum_lease_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_system_peers_raw(uintptr_t arg1, swig_voidp arg2);
-extern uintptr_t _wrap_keys_create_raw(swig_type_229 arg1);
+extern uintptr_t _wrap_keys_create_raw(swig_type_238 arg1);
 extern uintptr_t _wrap_system_reload_keys_raw(uintptr_t arg1);
-extern uintptr_t _wrap_span_start_raw(uintptr_t arg1, swig_type_230 arg2, swig_type_231 arg3, swig_voidp arg4);
+extern uintptr_t _wrap_span_start_raw(uintptr_t arg1, swig_type_239 arg2, swig_type_240 arg3, swig_voidp arg4);
 extern swig_voidp _wrap_span_trace_raw(uintptr_t arg1);
-extern void _wrap_span_set_raw(uintptr_t arg1, swig_type_232 arg2, swig_type_233 arg3);
-extern void _wrap_span_end_raw(uintptr_t arg1, swig_intgo arg2, swig_type_234 arg3);
-extern uintptr_t _wrap_span_set_baggage_raw(uintptr_t arg1, swig_type_235 arg2, swig_type_236 arg3);
-extern uintptr_t _wrap_span_add_baggage_raw(uintptr_t arg1, swig_type_237 arg2);
-extern uintptr_t _wrap_trace_baggage_raw(uintptr_t arg1, swig_type_238 arg2, swig_type_239 arg3, swig_voidp arg4);
-extern uintptr_t _wrap_trace_baggage_header_raw(uintptr_t arg1, swig_type_240 arg2, swig_voidp arg3);
+extern void _wrap_span_set_raw(uintptr_t arg1, swig_type_241 arg2, swig_type_242 arg3);
+extern void _wrap_span_end_raw(uintptr_t arg1, swig_intgo arg2, swig_type_243 arg3);
+extern uintptr_t _wrap_span_set_baggage_raw(uintptr_t arg1, swig_type_244 arg2, swig_type_245 arg3);
+extern uintptr_t _wrap_span_add_baggage_raw(uintptr_t arg1, swig_type_246 arg2);
+extern uintptr_t _wrap_trace_baggage_raw(uintptr_t arg1, swig_type_247 arg2, swig_type_248 arg3, swig_voidp arg4);
+extern uintptr_t _wrap_trace_baggage_header_raw(uintptr_t arg1, swig_type_249 arg2, swig_voidp arg3);
 extern uintptr_t _wrap_span_hand_off_raw(uintptr_t arg1, swig_voidp arg2);
-extern swig_type_241 _wrap_trace_format_raw(swig_type_242 arg1, swig_type_243 arg2);
-extern swig_type_244 _wrap_trace_parse_raw(swig_type_245 arg1, swig_type_246 arg2);
-extern uintptr_t _wrap_trace_import_raw(uintptr_t arg1, swig_type_247 arg2, swig_type_248 arg3, swig_voidp arg4);
-extern uintptr_t _wrap_testkit_new_raw(swig_type_249 arg1);
+extern swig_type_250 _wrap_trace_format_raw(swig_type_251 arg1, swig_type_252 arg2);
+extern swig_type_253 _wrap_trace_parse_raw(swig_type_254 arg1, swig_type_255 arg2);
+extern uintptr_t _wrap_trace_import_raw(uintptr_t arg1, swig_type_256 arg2, swig_type_257 arg3, swig_voidp arg4);
+extern uintptr_t _wrap_testkit_new_raw(swig_type_258 arg1);
 extern void _wrap_testkit_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_testkit_start_raw(uintptr_t arg1, swig_intgo arg2, uintptr_t arg3, swig_voidp arg4);
 extern swig_intgo _wrap_testkit_step_raw(uintptr_t arg1);
-extern swig_type_250 _wrap_testkit_skip_raw(uintptr_t arg1, swig_type_251 arg2);
-extern swig_type_252 _wrap_testkit_now_raw(uintptr_t arg1);
+extern swig_type_259 _wrap_testkit_skip_raw(uintptr_t arg1, swig_type_260 arg2);
+extern swig_type_261 _wrap_testkit_now_raw(uintptr_t arg1);
 extern swig_intgo _wrap_testkit_crash_raw(uintptr_t arg1, swig_intgo arg2);
 extern swig_intgo _wrap_testkit_store_faults_raw(uintptr_t arg1, double arg2);
 extern swig_intgo _wrap_testkit_store_away_raw(uintptr_t arg1, swig_intgo arg2);
 extern swig_intgo _wrap_testkit_table_block_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
-extern swig_intgo _wrap_testkit_table_failover_raw(uintptr_t arg1, swig_type_253 arg2);
+extern swig_intgo _wrap_testkit_table_failover_raw(uintptr_t arg1, swig_type_262 arg2);
 extern swig_intgo _wrap_testkit_block_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
 extern swig_intgo _wrap_testkit_heal_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
 extern swig_intgo _wrap_testkit_drop_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3, double arg4);
-extern swig_intgo _wrap_testkit_delay_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3, swig_type_254 arg4);
-extern swig_intgo _wrap_testkit_partition_raw(uintptr_t arg1, swig_type_255 arg2);
+extern swig_intgo _wrap_testkit_delay_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3, swig_type_263 arg4);
+extern swig_intgo _wrap_testkit_partition_raw(uintptr_t arg1, swig_type_264 arg2);
 extern void _wrap_testkit_heal_all_raw(uintptr_t arg1);
 extern uintptr_t _wrap_process_kit_new_raw(swig_intgo arg1, swig_voidp arg2);
 extern void _wrap_process_kit_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_process_kit_start_raw(uintptr_t arg1, swig_intgo arg2, swig_type_256 arg3);
+extern uintptr_t _wrap_process_kit_start_raw(uintptr_t arg1, swig_intgo arg2, swig_type_265 arg3);
 extern swig_intgo _wrap_process_kit_kill_raw(uintptr_t arg1, swig_intgo arg2);
-extern swig_type_257 _wrap_process_kit_address_raw(uintptr_t arg1, swig_intgo arg2);
-extern swig_type_258 _wrap_process_kit_status_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
+extern swig_type_266 _wrap_process_kit_address_raw(uintptr_t arg1, swig_intgo arg2);
+extern swig_type_267 _wrap_process_kit_status_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
 extern swig_intgo _wrap_process_kit_block_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
-extern swig_intgo _wrap_process_kit_partition_raw(uintptr_t arg1, swig_type_259 arg2);
+extern swig_intgo _wrap_process_kit_partition_raw(uintptr_t arg1, swig_type_268 arg2);
 extern void _wrap_process_kit_heal_all_raw(uintptr_t arg1);
 #undef intgo
 */
@@ -1594,12 +1607,20 @@ func Step_state(arg1 uintptr, arg2 int64, arg3 *uintptr) (_swig_ret uintptr) {
 	return swig_r
 }
 
+func Step_state_origin(arg1 uintptr, arg2 int64) (_swig_ret int64) {
+	var swig_r int64
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	swig_r = (int64)(C._wrap_step_state_origin_raw(C.uintptr_t(_swig_i_0), C.swig_type_84(_swig_i_1)))
+	return swig_r
+}
+
 func Step_reject_state(arg1 uintptr, arg2 int64, arg3 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_step_reject_state_raw(C.uintptr_t(_swig_i_0), C.swig_type_83(_swig_i_1), *(*C.swig_type_84)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_step_reject_state_raw(C.uintptr_t(_swig_i_0), C.swig_type_85(_swig_i_1), *(*C.swig_type_86)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1612,7 +1633,7 @@ func Step_save(arg1 uintptr, arg2 int64, arg3 int, arg4 []byte) (_swig_ret uintp
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_step_save_raw(C.uintptr_t(_swig_i_0), C.swig_type_85(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_86)(unsafe.Pointer(&_swig_i_3))))
+	swig_r = (uintptr)(C._wrap_step_save_raw(C.uintptr_t(_swig_i_0), C.swig_type_87(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_88)(unsafe.Pointer(&_swig_i_3))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -1623,7 +1644,7 @@ func Step_delete_state(arg1 uintptr, arg2 int64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_step_delete_state_raw(C.uintptr_t(_swig_i_0), C.swig_type_87(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_step_delete_state_raw(C.uintptr_t(_swig_i_0), C.swig_type_89(_swig_i_1)))
 	return swig_r
 }
 
@@ -1635,13 +1656,58 @@ func Step_post(arg1 uintptr, arg2 int64, arg3 uintptr, arg4 int, arg5 []byte, ar
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (uintptr)(C._wrap_step_post_raw(C.uintptr_t(_swig_i_0), C.swig_type_88(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_89)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_90)(unsafe.Pointer(&_swig_i_5))))
+	swig_r = (uintptr)(C._wrap_step_post_raw(C.uintptr_t(_swig_i_0), C.swig_type_90(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_91)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_92)(unsafe.Pointer(&_swig_i_5))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
 	if Swig_escape_always_false {
 		Swig_escape_val = arg6
 	}
+	return swig_r
+}
+
+func Step_post_call(arg1 uintptr, arg2 int64, arg3 uintptr, arg4 int, arg5 []byte, arg6 int, arg7 []byte, arg8 int, arg9 []byte, arg10 []byte) (_swig_ret uintptr) {
+	var swig_r uintptr
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	_swig_i_2 := arg3
+	_swig_i_3 := arg4
+	_swig_i_4 := arg5
+	_swig_i_5 := arg6
+	_swig_i_6 := arg7
+	_swig_i_7 := arg8
+	_swig_i_8 := arg9
+	_swig_i_9 := arg10
+	swig_r = (uintptr)(C._wrap_step_post_call_raw(C.uintptr_t(_swig_i_0), C.swig_type_93(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_94)(unsafe.Pointer(&_swig_i_4)), C.swig_intgo(_swig_i_5), *(*C.swig_type_95)(unsafe.Pointer(&_swig_i_6)), C.swig_intgo(_swig_i_7), *(*C.swig_type_96)(unsafe.Pointer(&_swig_i_8)), *(*C.swig_type_97)(unsafe.Pointer(&_swig_i_9))))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg5
+	}
+	if Swig_escape_always_false {
+		Swig_escape_val = arg7
+	}
+	if Swig_escape_always_false {
+		Swig_escape_val = arg9
+	}
+	if Swig_escape_always_false {
+		Swig_escape_val = arg10
+	}
+	return swig_r
+}
+
+func Step_outcome_type(arg1 uintptr, arg2 int64) (_swig_ret int) {
+	var swig_r int
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	swig_r = (int)(C._wrap_step_outcome_type_raw(C.uintptr_t(_swig_i_0), C.swig_type_98(_swig_i_1)))
+	return swig_r
+}
+
+func Step_outcome(arg1 uintptr, arg2 int64, arg3 *uintptr) (_swig_ret uintptr) {
+	var swig_r uintptr
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	_swig_i_2 := arg3
+	swig_r = (uintptr)(C._wrap_step_outcome_raw(C.uintptr_t(_swig_i_0), C.swig_type_99(_swig_i_1), C.swig_voidp(_swig_i_2)))
 	return swig_r
 }
 
@@ -1653,7 +1719,7 @@ func Step_remind(arg1 uintptr, arg2 int64, arg3 string, arg4 string, arg5 int, a
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (uintptr)(C._wrap_step_remind_raw(C.uintptr_t(_swig_i_0), C.swig_type_91(_swig_i_1), *(*C.swig_type_92)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_93)(unsafe.Pointer(&_swig_i_3)), C.swig_intgo(_swig_i_4), *(*C.swig_type_94)(unsafe.Pointer(&_swig_i_5))))
+	swig_r = (uintptr)(C._wrap_step_remind_raw(C.uintptr_t(_swig_i_0), C.swig_type_100(_swig_i_1), *(*C.swig_type_101)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_102)(unsafe.Pointer(&_swig_i_3)), C.swig_intgo(_swig_i_4), *(*C.swig_type_103)(unsafe.Pointer(&_swig_i_5))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1671,7 +1737,7 @@ func Step_cancel_reminder(arg1 uintptr, arg2 int64, arg3 string) (_swig_ret uint
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_step_cancel_reminder_raw(C.uintptr_t(_swig_i_0), C.swig_type_95(_swig_i_1), *(*C.swig_type_96)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_step_cancel_reminder_raw(C.uintptr_t(_swig_i_0), C.swig_type_104(_swig_i_1), *(*C.swig_type_105)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1682,7 +1748,7 @@ func Step_message_id(arg1 uintptr, arg2 int64) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_step_message_id_raw(C.uintptr_t(_swig_i_0), C.swig_type_98(_swig_i_1))
+	swig_r_p := C._wrap_step_message_id_raw(C.uintptr_t(_swig_i_0), C.swig_type_107(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -1693,7 +1759,7 @@ func Step_attempt(arg1 uintptr, arg2 int64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_step_attempt_raw(C.uintptr_t(_swig_i_0), C.swig_type_99(_swig_i_1)))
+	swig_r = (int)(C._wrap_step_attempt_raw(C.uintptr_t(_swig_i_0), C.swig_type_108(_swig_i_1)))
 	return swig_r
 }
 
@@ -1701,7 +1767,7 @@ func Step_abort(arg1 uintptr, arg2 int64, arg3 string) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_step_abort_raw(C.uintptr_t(_swig_i_0), C.swig_type_100(_swig_i_1), *(*C.swig_type_101)(unsafe.Pointer(&_swig_i_2)))
+	C._wrap_step_abort_raw(C.uintptr_t(_swig_i_0), C.swig_type_109(_swig_i_1), *(*C.swig_type_110)(unsafe.Pointer(&_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1716,7 +1782,7 @@ func Step_tell(arg1 uintptr, arg2 int64, arg3 uintptr, arg4 uintptr, arg5 int, a
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
-	swig_r = (int)(C._wrap_step_tell_raw(C.uintptr_t(_swig_i_0), C.swig_type_102(_swig_i_1), C.uintptr_t(_swig_i_2), C.uintptr_t(_swig_i_3), C.swig_intgo(_swig_i_4), *(*C.swig_type_103)(unsafe.Pointer(&_swig_i_5)), *(*C.swig_type_104)(unsafe.Pointer(&_swig_i_6))))
+	swig_r = (int)(C._wrap_step_tell_raw(C.uintptr_t(_swig_i_0), C.swig_type_111(_swig_i_1), C.uintptr_t(_swig_i_2), C.uintptr_t(_swig_i_3), C.swig_intgo(_swig_i_4), *(*C.swig_type_112)(unsafe.Pointer(&_swig_i_5)), *(*C.swig_type_113)(unsafe.Pointer(&_swig_i_6))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg6
 	}
@@ -1734,7 +1800,7 @@ func Step_reply(arg1 uintptr, arg2 int64, arg3 uintptr, arg4 int, arg5 []byte, a
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (int)(C._wrap_step_reply_raw(C.uintptr_t(_swig_i_0), C.swig_type_105(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_106)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_107)(unsafe.Pointer(&_swig_i_5))))
+	swig_r = (int)(C._wrap_step_reply_raw(C.uintptr_t(_swig_i_0), C.swig_type_114(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_115)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_116)(unsafe.Pointer(&_swig_i_5))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -1752,7 +1818,7 @@ func Step_publish(arg1 uintptr, arg2 int64, arg3 uintptr, arg4 int, arg5 []byte,
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (uintptr)(C._wrap_step_publish_raw(C.uintptr_t(_swig_i_0), C.swig_type_108(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_109)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_110)(unsafe.Pointer(&_swig_i_5))))
+	swig_r = (uintptr)(C._wrap_step_publish_raw(C.uintptr_t(_swig_i_0), C.swig_type_117(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_118)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_119)(unsafe.Pointer(&_swig_i_5))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -1777,7 +1843,7 @@ func System_topic(arg1 uintptr, arg2 string, arg3 int, arg4 *uintptr) (_swig_ret
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_system_topic_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_111)(unsafe.Pointer(&_swig_i_1)), C.swig_intgo(_swig_i_2), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_system_topic_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_120)(unsafe.Pointer(&_swig_i_1)), C.swig_intgo(_swig_i_2), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1789,7 +1855,7 @@ func System_service(arg1 uintptr, arg2 string, arg3 *uintptr) (_swig_ret uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_system_service_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_112)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_system_service_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_121)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1833,7 +1899,7 @@ func Dispatcher_poll(arg1 uintptr, arg2 uintptr, arg3 int64, arg4 int64) (_swig_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int64)(C._wrap_dispatcher_poll_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_114(_swig_i_2), C.swig_type_115(_swig_i_3)))
+	swig_r = (int64)(C._wrap_dispatcher_poll_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_123(_swig_i_2), C.swig_type_124(_swig_i_3)))
 	return swig_r
 }
 
@@ -1844,7 +1910,7 @@ func Dispatcher_complete(arg1 uintptr, arg2 uint64, arg3 int64, arg4 int, arg5 s
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (int)(C._wrap_dispatcher_complete_raw(C.uintptr_t(_swig_i_0), C.swig_type_116(_swig_i_1), C.swig_type_117(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_118)(unsafe.Pointer(&_swig_i_4))))
+	swig_r = (int)(C._wrap_dispatcher_complete_raw(C.uintptr_t(_swig_i_0), C.swig_type_125(_swig_i_1), C.swig_type_126(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_127)(unsafe.Pointer(&_swig_i_4))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -1856,7 +1922,7 @@ func Dispatcher_fail_batch(arg1 uintptr, arg2 uint64, arg3 int) (_swig_ret int) 
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (int)(C._wrap_dispatcher_fail_batch_raw(C.uintptr_t(_swig_i_0), C.swig_type_119(_swig_i_1), C.swig_intgo(_swig_i_2)))
+	swig_r = (int)(C._wrap_dispatcher_fail_batch_raw(C.uintptr_t(_swig_i_0), C.swig_type_128(_swig_i_1), C.swig_intgo(_swig_i_2)))
 	return swig_r
 }
 
@@ -1870,7 +1936,7 @@ func Dispatcher_ask(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int, arg5 []by
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
 	_swig_i_7 := arg8
-	swig_r = (int)(C._wrap_dispatcher_ask_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_120(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_121)(unsafe.Pointer(&_swig_i_4)), C.swig_type_122(_swig_i_5), C.uintptr_t(_swig_i_6), *(*C.swig_type_123)(unsafe.Pointer(&_swig_i_7))))
+	swig_r = (int)(C._wrap_dispatcher_ask_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_129(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_130)(unsafe.Pointer(&_swig_i_4)), C.swig_type_131(_swig_i_5), C.uintptr_t(_swig_i_6), *(*C.swig_type_132)(unsafe.Pointer(&_swig_i_7))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -1884,7 +1950,7 @@ func Props_new_polled(arg1 uintptr, arg2 uint64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_props_new_polled_raw(C.uintptr_t(_swig_i_0), C.swig_type_124(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_props_new_polled_raw(C.uintptr_t(_swig_i_0), C.swig_type_133(_swig_i_1)))
 	return swig_r
 }
 
@@ -1960,7 +2026,7 @@ func Dispatcher_unhandled(arg1 uintptr, arg2 uint64, arg3 int, arg4 string) (_sw
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_dispatcher_unhandled_raw(C.uintptr_t(_swig_i_0), C.swig_type_127(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_128)(unsafe.Pointer(&_swig_i_3))))
+	swig_r = (int)(C._wrap_dispatcher_unhandled_raw(C.uintptr_t(_swig_i_0), C.swig_type_136(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_137)(unsafe.Pointer(&_swig_i_3))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -1973,7 +2039,7 @@ func Dispatcher_late_reply(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte) (_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_dispatcher_late_reply_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_129)(unsafe.Pointer(&_swig_i_3))))
+	swig_r = (int)(C._wrap_dispatcher_late_reply_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_138)(unsafe.Pointer(&_swig_i_3))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -1988,7 +2054,7 @@ func Dispatcher_stash(arg1 uintptr, arg2 uint64, arg3 uintptr, arg4 int, arg5 []
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (int)(C._wrap_dispatcher_stash_raw(C.uintptr_t(_swig_i_0), C.swig_type_130(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_131)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_132)(unsafe.Pointer(&_swig_i_5))))
+	swig_r = (int)(C._wrap_dispatcher_stash_raw(C.uintptr_t(_swig_i_0), C.swig_type_139(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_140)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_141)(unsafe.Pointer(&_swig_i_5))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -2002,7 +2068,7 @@ func Dispatcher_unstash_all(arg1 uintptr, arg2 uint64) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_dispatcher_unstash_all_raw(C.uintptr_t(_swig_i_0), C.swig_type_134(_swig_i_1)))
+	swig_r = (int64)(C._wrap_dispatcher_unstash_all_raw(C.uintptr_t(_swig_i_0), C.swig_type_143(_swig_i_1)))
 	return swig_r
 }
 
@@ -2017,7 +2083,7 @@ func Dispatcher_timer(arg1 uintptr, arg2 uint64, arg3 int64, arg4 int64, arg5 in
 	_swig_i_6 := arg7
 	_swig_i_7 := arg8
 	_swig_i_8 := arg9
-	swig_r = (uintptr)(C._wrap_dispatcher_timer_raw(C.uintptr_t(_swig_i_0), C.swig_type_135(_swig_i_1), C.swig_type_136(_swig_i_2), C.swig_type_137(_swig_i_3), C.swig_type_138(_swig_i_4), C.swig_intgo(_swig_i_5), C.swig_intgo(_swig_i_6), *(*C.swig_type_139)(unsafe.Pointer(&_swig_i_7)), *(*C.swig_type_140)(unsafe.Pointer(&_swig_i_8))))
+	swig_r = (uintptr)(C._wrap_dispatcher_timer_raw(C.uintptr_t(_swig_i_0), C.swig_type_144(_swig_i_1), C.swig_type_145(_swig_i_2), C.swig_type_146(_swig_i_3), C.swig_type_147(_swig_i_4), C.swig_intgo(_swig_i_5), C.swig_intgo(_swig_i_6), *(*C.swig_type_148)(unsafe.Pointer(&_swig_i_7)), *(*C.swig_type_149)(unsafe.Pointer(&_swig_i_8))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg8
 	}
@@ -2032,7 +2098,7 @@ func Dispatcher_timer_cancel(arg1 uintptr, arg2 uint64, arg3 int64) (_swig_ret u
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_dispatcher_timer_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_141(_swig_i_1), C.swig_type_142(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_dispatcher_timer_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_150(_swig_i_1), C.swig_type_151(_swig_i_2)))
 	return swig_r
 }
 
@@ -2041,7 +2107,7 @@ func Dispatcher_receive_timeout(arg1 uintptr, arg2 uint64, arg3 int64) (_swig_re
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_dispatcher_receive_timeout_raw(C.uintptr_t(_swig_i_0), C.swig_type_143(_swig_i_1), C.swig_type_144(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_dispatcher_receive_timeout_raw(C.uintptr_t(_swig_i_0), C.swig_type_152(_swig_i_1), C.swig_type_153(_swig_i_2)))
 	return swig_r
 }
 
@@ -2051,7 +2117,7 @@ func Shutdown_add_polled(arg1 uintptr, arg2 string, arg3 string, arg4 *uint64) (
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_shutdown_add_polled_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_145)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_146)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_shutdown_add_polled_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_154)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_155)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2074,7 +2140,7 @@ func Dispatcher_answer(arg1 uintptr, arg2 uint64, arg3 int, arg4 string) (_swig_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_dispatcher_answer_raw(C.uintptr_t(_swig_i_0), C.swig_type_147(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_148)(unsafe.Pointer(&_swig_i_3))))
+	swig_r = (int)(C._wrap_dispatcher_answer_raw(C.uintptr_t(_swig_i_0), C.swig_type_156(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_157)(unsafe.Pointer(&_swig_i_3))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -2093,7 +2159,7 @@ func Dispatcher_stream(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int, arg5 [
 	_swig_i_7 := arg8
 	_swig_i_8 := arg9
 	_swig_i_9 := arg10
-	swig_r = (int)(C._wrap_dispatcher_stream_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_149(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_150)(unsafe.Pointer(&_swig_i_4)), C.swig_type_151(_swig_i_5), C.swig_type_152(_swig_i_6), C.swig_type_153(_swig_i_7), C.uintptr_t(_swig_i_8), *(*C.swig_type_154)(unsafe.Pointer(&_swig_i_9))))
+	swig_r = (int)(C._wrap_dispatcher_stream_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_158(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_159)(unsafe.Pointer(&_swig_i_4)), C.swig_type_160(_swig_i_5), C.swig_type_161(_swig_i_6), C.swig_type_162(_swig_i_7), C.uintptr_t(_swig_i_8), *(*C.swig_type_163)(unsafe.Pointer(&_swig_i_9))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -2107,7 +2173,7 @@ func Dispatcher_read(arg1 uintptr, arg2 uint64, arg3 int64) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_dispatcher_read_raw(C.uintptr_t(_swig_i_0), C.swig_type_155(_swig_i_1), C.swig_type_156(_swig_i_2))
+	C._wrap_dispatcher_read_raw(C.uintptr_t(_swig_i_0), C.swig_type_164(_swig_i_1), C.swig_type_165(_swig_i_2))
 }
 
 func Dispatcher_wait(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int) (_swig_ret int) {
@@ -2116,14 +2182,14 @@ func Dispatcher_wait(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int) (_swig_r
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_dispatcher_wait_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_157(_swig_i_2), C.swig_intgo(_swig_i_3)))
+	swig_r = (int)(C._wrap_dispatcher_wait_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_166(_swig_i_2), C.swig_intgo(_swig_i_3)))
 	return swig_r
 }
 
 func Dispatcher_cancel(arg1 uintptr, arg2 uint64) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	C._wrap_dispatcher_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_158(_swig_i_1))
+	C._wrap_dispatcher_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_167(_swig_i_1))
 }
 
 func Dispatcher_await(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int64) (_swig_ret int64) {
@@ -2132,7 +2198,7 @@ func Dispatcher_await(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int64) (_swi
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int64)(C._wrap_dispatcher_await_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_160(_swig_i_2), C.swig_type_161(_swig_i_3)))
+	swig_r = (int64)(C._wrap_dispatcher_await_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_169(_swig_i_2), C.swig_type_170(_swig_i_3)))
 	return swig_r
 }
 
@@ -2145,7 +2211,7 @@ func Dispatcher_graceful_stop(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int,
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
-	swig_r = (uintptr)(C._wrap_dispatcher_graceful_stop_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_162(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_163)(unsafe.Pointer(&_swig_i_4)), C.swig_type_164(_swig_i_5), *(*C.swig_type_165)(unsafe.Pointer(&_swig_i_6))))
+	swig_r = (uintptr)(C._wrap_dispatcher_graceful_stop_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_171(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_172)(unsafe.Pointer(&_swig_i_4)), C.swig_type_173(_swig_i_5), *(*C.swig_type_174)(unsafe.Pointer(&_swig_i_6))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -2202,7 +2268,7 @@ func Direct_receiver(arg1 uintptr, arg2 uintptr, arg3 []byte) (_swig_ret uint64)
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uint64)(C._wrap_direct_receiver_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), *(*C.swig_type_170)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uint64)(C._wrap_direct_receiver_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), *(*C.swig_type_179)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2214,7 +2280,7 @@ func Direct_entity(arg1 uintptr, arg2 []byte) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_direct_entity_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_171)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_direct_entity_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_180)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2277,7 +2343,7 @@ func Direct_dead_letter(arg1 uintptr, arg2 int, arg3 string, arg4 uintptr, arg5 
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
-	swig_r = (int)(C._wrap_direct_dead_letter_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_175)(unsafe.Pointer(&_swig_i_2)), C.uintptr_t(_swig_i_3), C.swig_intgo(_swig_i_4), *(*C.swig_type_176)(unsafe.Pointer(&_swig_i_5)), *(*C.swig_type_177)(unsafe.Pointer(&_swig_i_6))))
+	swig_r = (int)(C._wrap_direct_dead_letter_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_184)(unsafe.Pointer(&_swig_i_2)), C.uintptr_t(_swig_i_3), C.swig_intgo(_swig_i_4), *(*C.swig_type_185)(unsafe.Pointer(&_swig_i_5)), *(*C.swig_type_186)(unsafe.Pointer(&_swig_i_6))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2298,7 +2364,7 @@ func Direct_return(arg1 uintptr, arg2 int, arg3 uintptr, arg4 int, arg5 []byte, 
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (int)(C._wrap_direct_return_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_178)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_179)(unsafe.Pointer(&_swig_i_5))))
+	swig_r = (int)(C._wrap_direct_return_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_187)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_188)(unsafe.Pointer(&_swig_i_5))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -2315,7 +2381,7 @@ func Direct_stash(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte, arg5 []byte
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (int)(C._wrap_direct_stash_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_180)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_181)(unsafe.Pointer(&_swig_i_4))))
+	swig_r = (int)(C._wrap_direct_stash_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_189)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_190)(unsafe.Pointer(&_swig_i_4))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -2335,7 +2401,7 @@ func Direct_ask(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int, arg5 int64, a
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
 	_swig_i_7 := arg8
-	swig_r = (uintptr)(C._wrap_direct_ask_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_182(_swig_i_2), C.swig_intgo(_swig_i_3), C.swig_type_183(_swig_i_4), C.swig_type_184(_swig_i_5), C.uintptr_t(_swig_i_6), C.swig_voidp(_swig_i_7)))
+	swig_r = (uintptr)(C._wrap_direct_ask_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_191(_swig_i_2), C.swig_intgo(_swig_i_3), C.swig_type_192(_swig_i_4), C.swig_type_193(_swig_i_5), C.uintptr_t(_swig_i_6), C.swig_voidp(_swig_i_7)))
 	return swig_r
 }
 
@@ -2361,7 +2427,7 @@ func Direct_fail(arg1 uintptr, arg2 uint64, arg3 int64, arg4 int, arg5 string, a
 	_swig_i_6 := arg7
 	_swig_i_7 := arg8
 	_swig_i_8 := arg9
-	swig_r = (int)(C._wrap_direct_fail_raw(C.uintptr_t(_swig_i_0), C.swig_type_185(_swig_i_1), C.swig_type_186(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_187)(unsafe.Pointer(&_swig_i_4)), C.uintptr_t(_swig_i_5), C.swig_intgo(_swig_i_6), *(*C.swig_type_188)(unsafe.Pointer(&_swig_i_7)), *(*C.swig_type_189)(unsafe.Pointer(&_swig_i_8))))
+	swig_r = (int)(C._wrap_direct_fail_raw(C.uintptr_t(_swig_i_0), C.swig_type_194(_swig_i_1), C.swig_type_195(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_196)(unsafe.Pointer(&_swig_i_4)), C.uintptr_t(_swig_i_5), C.swig_intgo(_swig_i_6), *(*C.swig_type_197)(unsafe.Pointer(&_swig_i_7)), *(*C.swig_type_198)(unsafe.Pointer(&_swig_i_8))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -2402,7 +2468,7 @@ func Meter_open(arg1 uintptr) (_swig_ret uint64) {
 
 func Meter_close(arg1 uint64) {
 	_swig_i_0 := arg1
-	C._wrap_meter_close_raw(C.swig_type_191(_swig_i_0))
+	C._wrap_meter_close_raw(C.swig_type_200(_swig_i_0))
 }
 
 func Meter_group(arg1 uintptr) (_swig_ret int) {
@@ -2416,14 +2482,14 @@ func Meter_record(arg1 uint64, arg2 uintptr, arg3 int64) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_meter_record_raw(C.swig_type_192(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_193(_swig_i_2))
+	C._wrap_meter_record_raw(C.swig_type_201(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_202(_swig_i_2))
 }
 
 func Meter_describe(arg1 uint64, arg2 uint64, arg3 string) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_meter_describe_raw(C.swig_type_194(_swig_i_0), C.swig_type_195(_swig_i_1), *(*C.swig_type_196)(unsafe.Pointer(&_swig_i_2)))
+	C._wrap_meter_describe_raw(C.swig_type_203(_swig_i_0), C.swig_type_204(_swig_i_1), *(*C.swig_type_205)(unsafe.Pointer(&_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2432,7 +2498,7 @@ func Meter_describe(arg1 uint64, arg2 uint64, arg3 string) {
 func Meter_backlog(arg1 uintptr, arg2 int64) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	C._wrap_meter_backlog_raw(C.uintptr_t(_swig_i_0), C.swig_type_197(_swig_i_1))
+	C._wrap_meter_backlog_raw(C.uintptr_t(_swig_i_0), C.swig_type_206(_swig_i_1))
 }
 
 func Log_add(arg1 uintptr, arg2 int, arg3 string, arg4 string, arg5 string, arg6 int64) {
@@ -2442,7 +2508,7 @@ func Log_add(arg1 uintptr, arg2 int, arg3 string, arg4 string, arg5 string, arg6
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	C._wrap_log_add_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_198)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_199)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_200)(unsafe.Pointer(&_swig_i_4)), C.swig_type_201(_swig_i_5))
+	C._wrap_log_add_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_207)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_208)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_209)(unsafe.Pointer(&_swig_i_4)), C.swig_type_210(_swig_i_5))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2465,7 +2531,7 @@ func Log_level_override(arg1 uintptr, arg2 string) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_log_level_override_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_203)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int)(C._wrap_log_level_override_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_212)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2476,7 +2542,7 @@ func Log_admit_stack_trace(arg1 uintptr, arg2 string) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_log_admit_stack_trace_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_204)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int)(C._wrap_log_admit_stack_trace_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_213)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2487,7 +2553,7 @@ func Public_path(arg1 string, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_public_path_raw(*(*C.swig_type_206)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_207)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_public_path_raw(*(*C.swig_type_215)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_216)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -2507,7 +2573,7 @@ func System_is_worker(arg1 uintptr) (_swig_ret int) {
 func Type_codec(arg1 string) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
-	swig_r_p := C._wrap_type_codec_raw(*(*C.swig_type_209)(unsafe.Pointer(&_swig_i_0)))
+	swig_r_p := C._wrap_type_codec_raw(*(*C.swig_type_218)(unsafe.Pointer(&_swig_i_0)))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
@@ -2522,7 +2588,7 @@ func Console_snapshot(arg1 uintptr, arg2 string, arg3 []byte) (_swig_ret int64) 
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (int64)(C._wrap_console_snapshot_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_211)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_212)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (int64)(C._wrap_console_snapshot_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_220)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_221)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2543,7 +2609,7 @@ func Shutdown_cancel(arg1 uintptr, arg2 uint64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_shutdown_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_213(_swig_i_1)))
+	swig_r = (int)(C._wrap_shutdown_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_222(_swig_i_1)))
 	return swig_r
 }
 
@@ -2553,7 +2619,7 @@ func Shutdown_run(arg1 uintptr, arg2 int, arg3 string, arg4 int64) (_swig_ret ui
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_shutdown_run_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_214)(unsafe.Pointer(&_swig_i_2)), C.swig_type_215(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_shutdown_run_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_223)(unsafe.Pointer(&_swig_i_2)), C.swig_type_224(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2566,7 +2632,7 @@ func Shutdown_begin(arg1 uintptr, arg2 int, arg3 string, arg4 int64) (_swig_ret 
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_shutdown_begin_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_216)(unsafe.Pointer(&_swig_i_2)), C.swig_type_217(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_shutdown_begin_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_225)(unsafe.Pointer(&_swig_i_2)), C.swig_type_226(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2584,7 +2650,7 @@ func Cluster_join(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_join_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_218)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_join_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_227)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2595,7 +2661,7 @@ func Cluster_join_seeds(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_join_seeds_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_219)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_join_seeds_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_228)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2606,7 +2672,7 @@ func Cluster_leave(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_leave_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_220)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_leave_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_229)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2617,7 +2683,7 @@ func Cluster_down(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_down_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_221)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_down_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_230)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2646,7 +2712,7 @@ func Cluster_wait_up(arg1 uintptr, arg2 int64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_wait_up_raw(C.uintptr_t(_swig_i_0), C.swig_type_222(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_cluster_wait_up_raw(C.uintptr_t(_swig_i_0), C.swig_type_231(_swig_i_1)))
 	return swig_r
 }
 
@@ -2655,7 +2721,7 @@ func Cluster_set_data(arg1 uintptr, arg2 string, arg3 []byte) (_swig_ret uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_cluster_set_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_223)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_224)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_cluster_set_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_232)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_233)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2669,7 +2735,7 @@ func Cluster_remove_data(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_remove_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_225)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_remove_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_234)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2711,7 +2777,7 @@ func Quorum_lease_takeover_wait(arg1 uintptr, arg2 uint64) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_quorum_lease_takeover_wait_raw(C.uintptr_t(_swig_i_0), C.swig_type_228(_swig_i_1)))
+	swig_r = (int64)(C._wrap_quorum_lease_takeover_wait_raw(C.uintptr_t(_swig_i_0), C.swig_type_237(_swig_i_1)))
 	return swig_r
 }
 
@@ -2731,7 +2797,7 @@ func System_peers(arg1 uintptr, arg2 *uintptr) (_swig_ret uintptr) {
 func Keys_create(arg1 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
-	swig_r = (uintptr)(C._wrap_keys_create_raw(*(*C.swig_type_229)(unsafe.Pointer(&_swig_i_0))))
+	swig_r = (uintptr)(C._wrap_keys_create_raw(*(*C.swig_type_238)(unsafe.Pointer(&_swig_i_0))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -2753,7 +2819,7 @@ func Span_start(arg1 uintptr, arg2 string, arg3 []byte, arg4 *uintptr) (_swig_re
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_span_start_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_230)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_231)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_span_start_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_239)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_240)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2774,7 +2840,7 @@ func Span_set(arg1 uintptr, arg2 string, arg3 string) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_span_set_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_232)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_233)(unsafe.Pointer(&_swig_i_2)))
+	C._wrap_span_set_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_241)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_242)(unsafe.Pointer(&_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2787,7 +2853,7 @@ func Span_end(arg1 uintptr, arg2 int, arg3 string) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_span_end_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_234)(unsafe.Pointer(&_swig_i_2)))
+	C._wrap_span_end_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_243)(unsafe.Pointer(&_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2798,7 +2864,7 @@ func Span_set_baggage(arg1 uintptr, arg2 string, arg3 string) (_swig_ret uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_span_set_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_235)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_236)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_span_set_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_244)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_245)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2812,7 +2878,7 @@ func Span_add_baggage(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_span_add_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_237)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_span_add_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_246)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2825,7 +2891,7 @@ func Trace_baggage(arg1 uintptr, arg2 []byte, arg3 string, arg4 *uintptr) (_swig
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_trace_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_238)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_239)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_trace_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_247)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_248)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2840,7 +2906,7 @@ func Trace_baggage_header(arg1 uintptr, arg2 []byte, arg3 *uintptr) (_swig_ret u
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_trace_baggage_header_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_240)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_trace_baggage_header_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_249)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2859,7 +2925,7 @@ func Trace_format(arg1 []byte, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_trace_format_raw(*(*C.swig_type_242)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_243)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_trace_format_raw(*(*C.swig_type_251)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_252)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -2873,7 +2939,7 @@ func Trace_parse(arg1 string, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_trace_parse_raw(*(*C.swig_type_245)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_246)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_trace_parse_raw(*(*C.swig_type_254)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_255)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -2889,7 +2955,7 @@ func Trace_import(arg1 uintptr, arg2 string, arg3 string, arg4 *uintptr) (_swig_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_trace_import_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_247)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_248)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_trace_import_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_256)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_257)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2902,7 +2968,7 @@ func Trace_import(arg1 uintptr, arg2 string, arg3 string, arg4 *uintptr) (_swig_
 func Testkit_new(arg1 uint64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
-	swig_r = (uintptr)(C._wrap_testkit_new_raw(C.swig_type_249(_swig_i_0)))
+	swig_r = (uintptr)(C._wrap_testkit_new_raw(C.swig_type_258(_swig_i_0)))
 	return swig_r
 }
 
@@ -2932,7 +2998,7 @@ func Testkit_skip(arg1 uintptr, arg2 int64) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_testkit_skip_raw(C.uintptr_t(_swig_i_0), C.swig_type_251(_swig_i_1)))
+	swig_r = (int64)(C._wrap_testkit_skip_raw(C.uintptr_t(_swig_i_0), C.swig_type_260(_swig_i_1)))
 	return swig_r
 }
 
@@ -2980,7 +3046,7 @@ func Testkit_table_failover(arg1 uintptr, arg2 int64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_testkit_table_failover_raw(C.uintptr_t(_swig_i_0), C.swig_type_253(_swig_i_1)))
+	swig_r = (int)(C._wrap_testkit_table_failover_raw(C.uintptr_t(_swig_i_0), C.swig_type_262(_swig_i_1)))
 	return swig_r
 }
 
@@ -3018,7 +3084,7 @@ func Testkit_delay(arg1 uintptr, arg2 int, arg3 int, arg4 int64) (_swig_ret int)
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_testkit_delay_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.swig_intgo(_swig_i_2), C.swig_type_254(_swig_i_3)))
+	swig_r = (int)(C._wrap_testkit_delay_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.swig_intgo(_swig_i_2), C.swig_type_263(_swig_i_3)))
 	return swig_r
 }
 
@@ -3026,7 +3092,7 @@ func Testkit_partition(arg1 uintptr, arg2 []int32) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_testkit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_255)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int)(C._wrap_testkit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_264)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -3056,7 +3122,7 @@ func Process_kit_start(arg1 uintptr, arg2 int, arg3 string) (_swig_ret uintptr) 
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_process_kit_start_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_256)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_process_kit_start_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_265)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -3107,7 +3173,7 @@ func Process_kit_partition(arg1 uintptr, arg2 []int32) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_process_kit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_259)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int)(C._wrap_process_kit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_268)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}

@@ -31,7 +31,7 @@ Code BatchAsks::fail(Cell &cell, Code code, std::string_view text) {
     auto asks = std::exchange(asks_, {});
     const auto has_given_up = [](const auto &ask) { return is_given_up(ask->sender()->call()->status()); };
     const bool is_excused = is_given_up(code) && std::ranges::any_of(asks, has_given_up);
-    const bool repeats = members_ > 1 && continues_after_failure(cell, code);
+    const bool repeats = members_ > 1 && (code == Code::REFUSAL || continues_after_failure(cell, code));
     for (auto ask = asks.rbegin(); repeats && ask != asks.rend(); ++ask) {
         Call &call = *(*ask)->sender()->call();
         if (call.status() == Code::OK && call.progress().items == 0) {  // a reader must not get an item twice
@@ -47,8 +47,9 @@ Code BatchAsks::fail(Cell &cell, Code code, std::string_view text) {
             Ask::fail(ask->sender(), ask->trace(), reported, text.empty() ? code_text(code) : text, &cell);
         }
     }
-    cell.state().cold().batch.has_failed = !is_excused;
-    return is_excused ? Code::OK : code;
+    const bool goes_on = is_excused || (code == Code::REFUSAL && !asks.empty());
+    cell.state().cold().batch.has_failed = !goes_on && code != Code::REFUSAL;
+    return goes_on ? Code::OK : code;
 }
 
 bool comes_alone(const Envelope &message) {

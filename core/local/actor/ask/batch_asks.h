@@ -16,6 +16,9 @@ namespace motet {
 
 class Cell;
 
+// Returns whether an error of the handler of a batch is about all its members, and not only the first.
+constexpr bool fails_batch(Code code) { return code != Code::UNHANDLED && code != Code::TYPE_MISMATCH; }
+
 class BatchAsks {
   public:
     // Adds the next member. Has no effect on the message.

@@ -26,6 +26,7 @@ constexpr CallOutcome outcome_of(Code code) {
     case Code::TOO_LARGE:
     case Code::MALFORMED:
     case Code::TYPE_MISMATCH:
+    case Code::REFUSAL:
         return CallOutcome::neutral;
     default:
         return CallOutcome::failure;

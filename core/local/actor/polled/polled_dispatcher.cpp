@@ -465,10 +465,14 @@ Code PolledDispatcher::fail_direct(uint64_t actor, int64_t handled, Envelope *me
     {
         const std::lock_guard lock(mutex_);
         cell = Ptr<Cell>(running(actor));
-        if (cell) {
+        if (cell && reason.code() != Code::REFUSAL) {
             std::swap(cell->state().cold().failed_message, message);
             cell->state().cold().is_interrupted = is_cancelled(actor);
         }
+    }
+    if (cell && reason.code() == Code::REFUSAL) {
+        cell->system().dead_letters().decline(message, reason.code(), *cell, reason.message());
+        return complete(actor, handled, Code::OK, {}).status().code();
     }
     if (message) {
         message->destroy();

@@ -107,7 +107,7 @@ bool begin_polled_turn(Cell &cell, size_t most) {
 // Returns the outcome of the last of these messages, whose handler has returned this code. first: see failed_batch().
 static Code outcome_of_last(Cell &cell, const std::vector<Envelope *> &messages, std::optional<size_t> first, Code code,
                             std::string_view text) {
-    if (!first || *first >= messages.size() || is_declined(code) || is_signal(messages.back()->type()) ||
+    if (!first || *first >= messages.size() || !fails_batch(code) || is_signal(messages.back()->type()) ||
         cell.output_gate()) {
         return excuse(cell, messages.back()->sender(), code);
     }

@@ -45,6 +45,7 @@ class Code(IntEnum):
     NOT_BEGUN = -37  #: the worker process ended before it had begun to handle the message
     NOT_STORED = -38  #: the step of a durable actor was not stored, and has no effect
     OUTCOME_UNKNOWN = -39  #: the step of a durable actor may or may not be stored
+    REFUSAL = -40  #: the application has refused the request, which has had no effect
 
 
 #: The codes with which it is safe to repeat a call: it has had no effect, and may succeed later.

@@ -81,7 +81,9 @@ public enum Code {
     /** The step of a durable actor was not stored, and has no effect. */
     NOT_STORED(-38, true),
     /** The step of a durable actor may or may not be stored. */
-    OUTCOME_UNKNOWN(-39, false);
+    OUTCOME_UNKNOWN(-39, false),
+    /** The application has refused the request, which has had no effect. */
+    REFUSAL(-40, false);
 
     private final int number;
     private final boolean retriable;
