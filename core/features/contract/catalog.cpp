@@ -23,8 +23,11 @@ Result<bool> Catalog::add(Schema schema) {
         if (known->canonical == schema.canonical) {
             return false;
         }
-        return Status(Code::ALREADY_EXISTS, "the message type " + schema.name + " is declared with another schema: " +
-                                                known->json + ", not " + schema.json);
+        if (!schema.replaces) {
+            return Status(Code::ALREADY_EXISTS, "the message type " + schema.name +
+                                                    " is declared with another schema: " + known->json + ", not " +
+                                                    schema.json);
+        }
     }
     if (schemas_.size() == kMaxCatalogTypes || size_ + schema.json.size() > kMaxCatalogSize) {
         return Status(Code::TOO_LARGE, "the message type " + schema.name + " cannot be declared: a node has at most " +

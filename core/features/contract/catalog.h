@@ -20,14 +20,16 @@ class Catalog {
     // Reads the result of json(). Errors: INVALID, and those of add().
     static Result<Catalog> parse(std::string_view file);
 
-    // Returns false if an equal schema is there already. Errors: ALREADY_EXISTS (the name has another schema),
-    // TOO_LARGE. An error changes nothing.
+    // Returns false if an equal schema is there already. Errors: ALREADY_EXISTS (the name has another schema, which
+    // this one does not replace), TOO_LARGE. An error changes nothing.
     Result<bool> add(Schema schema);
 
     // Returns the schema with this name; nullptr if there is none.
     const Schema *find(std::string_view name) const;
 
-    // In the order in which they were added.
+    bool is_replaced(const Schema &schema) const { return find(schema.name) != &schema; }
+
+    // In the order in which they were added, with those that were replaced.
     const std::vector<std::shared_ptr<const Schema>> &schemas() const { return schemas_; }
 
     // Returns {"types": [...]}, with one line for each schema, sorted by name.

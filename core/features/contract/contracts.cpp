@@ -152,7 +152,7 @@ const contract::Schema *Contracts::reader_of(std::string_view type) const {
         return schema;
     }
     for (const std::shared_ptr<const contract::Schema> &schema : exchange_.own().schemas()) {
-        if (std::binary_search(schema->was.begin(), schema->was.end(), type)) {
+        if (std::binary_search(schema->was.begin(), schema->was.end(), type) && !exchange_.own().is_replaced(*schema)) {
             return schema.get();
         }
     }

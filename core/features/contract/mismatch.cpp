@@ -14,6 +14,9 @@ class NameIndex {
   public:
     explicit NameIndex(const Catalog &catalog) : catalog_(catalog) {
         for (const auto &schema : catalog.schemas()) {
+            if (catalog.is_replaced(*schema)) {
+                continue;
+            }
             by_stem_.emplace(without_codec(schema->name), schema.get());
             for (const std::string &former : schema->was) {
                 by_former_name_.emplace(former, schema.get());
@@ -67,7 +70,7 @@ void compare_direction(const NameIndex &writer, const NameIndex &reader, bool fi
     for (const auto &written : writer.catalog().schemas()) {
         const Schema *by_name = reader.reader_of(written->name);
         const Schema *read = by_name ? by_name : counterpart_of(*written, writer, reader);
-        if (written->receive_only || !read) {
+        if (written->receive_only || !read || writer.catalog().is_replaced(*written)) {
             continue;
         }
         std::vector<Difference> differences;

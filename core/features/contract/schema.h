@@ -59,6 +59,7 @@ struct Schema {
     std::string reply;             // empty: not known
     std::string language;          // empty: not known
     bool receive_only = false;
+    bool replaces = false;   // an earlier schema with its name, as when a notebook defines a class again
     bool is_method = false;  // it is a call, and its fields are parameters
     bool is_stream = false;  // of replies
     Type type;

@@ -141,8 +141,8 @@ class SchemaParser {
     Schema parse(std::string_view text) {
         check_size(text);
         const Json root = parse_json(text);
-        check_keys(root, {"name", "was", "reply", "method", "stream", "protocol", "language", "receive-only", "type",
-                          "records"});
+        check_keys(root, {"name", "was", "reply", "method", "stream", "protocol", "language", "receive-only",
+                          "replaces", "type", "records"});
         schema_.name = type_name(required(root, "name"));
         place_ = schema_.name;
         for (const Json &former : list(root, "was")) {
@@ -157,6 +157,7 @@ class SchemaParser {
         schema_.is_stream = flag(root, "stream");
         schema_.language = root.contains("language") ? name(root["language"]) : "";
         schema_.receive_only = flag(root, "receive-only");
+        schema_.replaces = flag(root, "replaces");
         read_records(root.value("records", Json::object()));
         place_ = schema_.name;
         schema_.type = type(required(root, "type"), 1);
