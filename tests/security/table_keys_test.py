@@ -166,6 +166,26 @@ async def client_learns_the_members_only_from_one_that_opens_entities(cluster):
     await cluster.logged(f"{member.address} provides the list of members")
 
 
+async def client_sends_to_an_entity_only_what_its_host_has_listed(cluster):
+    def greet(context, message):
+        context.reply(Answer(context.self.path))
+
+    member, client = await cluster.member(), await cluster.client()
+    member.host("rooms", motet.durable(greet), partitions=1, open_to_clients=["test.Call", "Get_Size"])
+    room, senders = client.entity("rooms", "a"), asyncio.Queue()
+    await room.ask(Call(), PATIENCE)
+    await room.ask(motet.Message("rooms.getsize", {}), PATIENCE)
+    room.tell(Call(), sender=client.spawn(lambda context, _: senders.put_nowait(context.sender)))
+    closed = motet.Message("rooms.close", {})
+    for ref in room, await senders.get(), client.ref(f"{member.address}/entities/rooms/a"):
+        for send in ref.ask, ref.post:
+            try:
+                await send(closed, timeout=PATIENCE)
+                raise AssertionError(f"{ref} has accepted a method that is not open")
+            except motet.Error as error:
+                assert error.code is motet.Code.UNTRUSTED and "entities.open-to-clients" in str(error), error
+
+
 async def row_of_a_client_gives_no_right_to_join(cluster):
     first, second = await cluster.member(), await cluster.member()
     key, public = cluster.make_key("client")
@@ -336,6 +356,7 @@ async def run_cases(database, chosen):
         stranger_gets_nothing_in,
         client_finds_the_members_and_has_only_its_rights,
         client_learns_the_members_only_from_one_that_opens_entities,
+        client_sends_to_an_entity_only_what_its_host_has_listed,
         row_of_a_client_gives_no_right_to_join,
         restarted_node_is_reached_with_its_new_key,
         removed_rows_lose_their_connections,

@@ -65,6 +65,8 @@ def test_what_an_entity_cannot_do_is_refused():
         assert "is an entity" in str(await failure(room.graceful_stop(5)))
         for text, call in {
             "the key is empty": lambda: system.entity("rooms", ""),
+            "has 513 bytes, but at most 512": lambda: system.entity("rooms", "字" * 171),
+            "the name of a method": lambda: system.host("halls", echo, open_to_clients=["on"]),
             "name of a guardian": lambda: system.host("user", echo),
             "need a handler": lambda: system.host("halls", None),
             "cannot also be": lambda: system.host("halls", motet.singleton(echo)),
@@ -88,6 +90,9 @@ def test_an_ask_waits_for_a_host_and_then_names_the_entities(settings):
         assert error.code is Code.TIMEOUT and "to room/a: " in str(error)
         assert str(error).endswith("are: rooms" if settings is CLIENT else "are: rooms, vaults")
         if settings is CLIENT:
+            closed = motet.Message("rooms.close", {})
+            for send in sender.entity("rooms", "a").ask, sender.entity("rooms", "a").post:
+                assert (await failure(send(closed))).code is Code.UNTRUSTED
             assert '"vaults" and opens it' in str(await failure(sender.entity("vaults", "a").ask(Note(), 5)))
         asks = [asyncio.ensure_future(sender.entity("room", key).ask(Note(key), 20)) for key in range(20)]
         await asyncio.sleep(5)
@@ -95,6 +100,31 @@ def test_an_ask_waits_for_a_host_and_then_names_the_entities(settings):
             "room", echo, open_to_clients=["entities.Note"], partitions=7, strategy=motet.AllocationStrategy.STABLE
         )
         assert await asyncio.gather(*asks) == [Note(key, sender.entity("room", key)) for key in range(20)]
+
+    simulate(story)
+
+
+def test_the_longest_key_has_a_state_and_posts_on_any_node():
+    name, key = "n" * 255, "字" * 170 + "ab"
+
+    def count(context, note):
+        if note.number:
+            context.save(Note((context.state or Note()).number + 1))
+        if note.number > 1:
+            context.post(context.self, Note(note.number - 1))
+        if context.sender:
+            context.reply(Note(context.state.number, context.self))
+
+    async def story(kit):
+        sender = motet.System(MEMBER)
+        entity = sender.entity(name, key)
+        for expected in 3, 6:
+            async with motet.System(MEMBER) as host:
+                host.host(name, motet.durable(count))
+                await entity.post(Note(3), str(expected), 60)
+                await asyncio.sleep(5)
+                assert await entity.ask(Note(), 60) == Note(expected, entity)
+                assert (await sender.stored_keys(name)).keys == [key]
 
     simulate(story)
 

@@ -91,12 +91,9 @@ Result<Ptr<Cell>> EntityDirectory::host(const PartitionSettings &settings, Cell 
 
 // A name stays open after its host has stopped here. The clients that use this node then reach the other hosts.
 bool EntityDirectory::is_open_to_clients(std::string_view name, std::string_view type) const {
-    const bool is_call = type.size() > name.size() && type.starts_with(name) && type[name.size()] == '.';
-    const auto names_type = [&](const std::string &open) {
-        return type.empty() || open == type || (is_call && folded(open) == type.substr(name.size() + 1));
-    };
     const auto is_open = [&](const auto &each) {
-        return std::ranges::any_of(each.second.settings.open_to_clients, names_type);
+        const std::vector<std::string> &open = each.second.settings.open_to_clients;
+        return type.empty() ? !open.empty() : opens_type(open, name, type);
     };
     const std::lock_guard lock(mutex_);
     const auto found = entries_.find(name);

@@ -2,10 +2,12 @@
 
 #include "core/base/assertion.h"
 #include "core/entity/handover/remote_proxy.h"
+#include "core/entity/placement/partition_settings.h"
 #include "core/local/actor/ask/call.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/path.h"
 #include "core/local/actor/system.h"
+#include "core/local/message/wrapper.h"
 
 namespace motet {
 
@@ -74,9 +76,22 @@ void EntityRoute::count(int64_t bytes) {
     shared_.waiting += bytes;
 }
 
+// A host without keys cannot tell a client from a member. The client then finds its own mistake, as it will in
+// production.
+static bool is_closed_to_clients(const EntityRoute::Way &way, const std::string &name, const Envelope &message) {
+    const std::optional<WrappedMessage> content =
+        message.type() == types::post ? content_of_wrapper(message.payload()) : std::nullopt;
+    const char *type = message.type() >= types::first_user ? TypeTable::of_process().name(message.type()) : nullptr;
+    return !way.open.empty() && (content || type) && !opens_type(way.open, name, content ? content->type : type);
+}
+
 Code EntityRoute::send(const Way &way, Envelope *envelope, uint64_t hash) {
     if (way.router) [[likely]] {
         return way.proxies[hash % way.proxies.size()]->deliver(envelope);
+    }
+    if (is_closed_to_clients(way, name(), *envelope)) {
+        return refuse(envelope, Code::UNTRUSTED,
+                      "its method or type is not open to clients; the host must list it in entities.open-to-clients");
     }
     return through_gateway(*way.gateway.peer(), name(), addressed_key(*envelope, name()))->deliver(envelope);
 }

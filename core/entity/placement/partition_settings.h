@@ -10,6 +10,9 @@
 
 namespace motet {
 
+// Returns whether the list of entities.open-to-clients of a name has a message type, or the method that it calls.
+bool opens_type(const std::vector<std::string> &open, std::string_view name, std::string_view type);
+
 struct PartitionSettings {
     int count = 0;          // 0: the actor has no partitions
     std::string key = {};   // the field of a message that selects the partition

@@ -114,7 +114,7 @@ class DirectEntityTest {
         }
         assertTrue(Handles.held() < before + 100);
         assertThrows(MotetException.class, () -> system.entity("orders", ""));
-        assertThrows(MotetException.class, () -> system.entity("orders", "/".repeat(86)));
+        assertThrows(MotetException.class, () -> system.entity("orders", "/".repeat(513)));
         ActorRef unused = system.entity("orders", "first");
         system.close();
         assertEquals(first, unused);
