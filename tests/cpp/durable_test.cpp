@@ -219,9 +219,11 @@ TEST_F(CppDurable, StateFollowsTheRulesOfMessages) {
     EXPECT_PRED2(contains, error_of([&] { add(1); }), "it is not a test.Number");
 }
 
-TEST_F(CppDurable, SaveDoesNotEraseAnUnknownField) {
+TEST_F(CppDurable, UnknownFieldIsRefusedOnlyIfItLooksLikeARename) {
     leave_state("test.Number", "82a66e756d62657205a179c3");  // {"number": 5, "y": true}
-    EXPECT_PRED2(contains, error_of([&] { add(1); }), "erase \"y\"");
+    add(1);
+    leave_state("test.Number", "81a179c3");  // {"y": true}
+    EXPECT_PRED2(contains, error_of([&] { add(1); }), "looks like a rename");
 }
 
 TEST_F(CppDurable, FailedPostComesAgainWithItsId) {

@@ -103,11 +103,176 @@ TEST(PostReplies, FailuresAreOutcomesToo) {
     EXPECT_EQ(notes.request({"a", "no"}, "1") + notes.request({"a", "no"}, "1"), "UNREACHABLEUNREACHABLE");
     EXPECT_EQ(notes.request({"a", "large"}, "2"), "TOO_LARGE");
     EXPECT_EQ(notes.get("a"), "large");
+    EXPECT_TRUE(notes.post({"a", "bad"}, "3").value()->wait().ok());
     const Status late = notes.begin_request({"a", "bad"}, "3", 1, kSecond).value()->wait();
     EXPECT_NE(late.message().find("its handler has failed"), std::string::npos) << late.message();
     EXPECT_EQ(notes.request({"a", "bad"}, "3") + notes.request({"a", "bad"}, "3"), "FAILEDFAILED");
     EXPECT_EQ(attempts, (std::vector{1, 2, 3, 4, 5, 6}));
     EXPECT_EQ(ids.size(), 1u);
+}
+
+// "no" and "bug" change the state and post before they end. "NO" refuses with a reply. "slow" keeps the key busy, so
+// that the next post gets a row.
+Notes::Script refuse_or_fail(int &runs) {
+    return [&runs](Turn &turn) -> std::optional<Code> {
+        if (turn.text == "slow") {
+            return turn.take(kSecond / 2), Code::OK;
+        }
+        if (turn.text != "no" && turn.text != "NO" && turn.text != "bug") {
+            return append_and_reply(turn);
+        }
+        ++runs;
+        turn.append("!"), turn.post({"other", "!"}), turn.remind("!", "after 1s");
+        if (turn.text == "NO") {
+            return turn.step().reply(turn.context.envelope()->sender(), types::failure,
+                                     encode_failure(Code::REFUSAL, "No: never"), {});
+        }
+        turn.context.self().state().cold().explanation = "No: never";
+        return turn.text == "no" ? Code::REFUSAL : Code::FAILED;
+    };
+}
+
+TEST(Refusals, UndoTheStepAndNeitherRestartNorRepeat) {
+    for (const char *text : {"no", "NO"}) {
+        int runs = 0;
+        Notes notes(1, 2, refuse_or_fail(runs));
+        EXPECT_EQ(notes.add("a", "1"), "1");
+        const Status asked = notes.ask({"a", text})->wait();
+        EXPECT_EQ(code_name(asked.code()) + (" " + asked.message()), "REFUSAL No: never");
+        EXPECT_EQ(notes.request({"a", text}, "x") + notes.request({"a", text}, "x"), "REFUSALREFUSAL");
+        EXPECT_EQ(notes.stored({"a", text}), Code::OK);
+        notes.run_for(5 * kSecond);
+        EXPECT_EQ(notes.get("a") + notes.get("other"), "1");
+        EXPECT_EQ(std::tuple(runs, notes.restarts, notes.rows().size()), std::tuple(3, 0, 0u));
+        EXPECT_FALSE(notes.system().dead_letters().counts().contains(Code::UNHANDLED));
+    }
+}
+
+TEST(Refusals, WaitForTheStepsThatTheyCanReveal) {
+    int runs = 0;
+    Notes notes(1, 1, refuse_or_fail(runs));
+    (void)notes.get("a");
+    notes.store().set_away(true);
+    const Ptr<Future> saved = notes.ask({"a", "1"}), refused = notes.ask({"a", "no"});
+    notes.run_for(kSecond);
+    EXPECT_EQ(std::tuple(runs, refused->done()), std::tuple(1, false));
+    notes.store().set_away(false);
+    EXPECT_EQ(Notes::reply(refused), "REFUSAL");
+}
+
+TEST(Refusals, DoNotEndARepeatingReminder) {
+    int runs = 0;
+    Notes notes(1, 1, [&, rest = refuse_or_fail(runs)](Turn &turn) {
+        return turn.text == "set" ? turn.remind("no", "every 10s"), std::optional(Code::OK) : rest(turn);
+    });
+    (void)notes.add("a", "set");
+    notes.run_for(35 * kSecond);
+    EXPECT_EQ(runs, 3);
+}
+
+TEST(PostReplies, BugFailsTheCallAtOnceAndLeavesItsIdUnused) {
+    for (const bool has_row : {false, true}) {
+        int runs = 0;
+        Notes notes(1, 2, refuse_or_fail(runs));
+        (void)notes.get("a");
+        const Ptr<Future> before = has_row ? notes.begin_request({"a", "slow"}, "s").value() : nullptr;
+        const Ptr<Future> bug = notes.begin_request({"a", "bug"}, "x").value();
+        const Ptr<Future> next = notes.begin_request({"a", "1"}, "y").value();
+        notes.run_for(kSecond);
+        ASSERT_TRUE(bug->done() && next->done());
+        EXPECT_EQ(Notes::reply(bug) + Notes::reply(next), "FAILED1");
+        notes.restart_all(60 * kSecond);
+        EXPECT_EQ(notes.request({"a", "2"}, "x") + notes.get("other"), "12");
+        EXPECT_EQ(std::tuple(runs, notes.rows().size()), std::tuple(1, 0u));
+    }
+}
+
+TEST(PostReplies, PostIsNotConfirmedWhileTheCallWithItsIdCanStillBeWithdrawn) {
+    int runs = 0;
+    Notes notes(1, 1, refuse_or_fail(runs));
+    (void)notes.get("a");
+    (void)notes.begin_request({"a", "slow"}, "s");
+    const Ptr<Future> call = notes.begin_request({"a", "bug"}, "x").value();
+    notes.run_for(kSecond / 4);
+    EXPECT_EQ(Notes::reply(notes.post({"a", "bug"}, "x").value()) + Notes::reply(call), "FAILEDFAILED");
+}
+
+// The handler succeeds at its second run. So a repetition that runs after the caller has got the failure would count.
+TEST(PostReplies, CallThatHasFailedDoesNotRunThroughItsOwnRepetition) {
+    for (uint64_t seed = 1; seed <= 10; ++seed) {
+        std::set<std::string> failed;
+        Notes notes(seed, 2, [&](Turn &turn) -> std::optional<Code> {
+            if (turn.text == "slow") {
+                return turn.take(990 * kMillisecond + static_cast<Nanos>(seed) * kMillisecond), Code::OK;
+            }
+            return turn.text == "x" && failed.insert(turn.actor.id.key).second ? std::optional(Code::FAILED)
+                                                                               : std::nullopt;
+        });
+        for (const char *key : {"a", "b", "c", "d"}) {
+            (void)notes.get(key);
+            (void)notes.ask({key, "slow"});
+            EXPECT_EQ(Notes::reply(notes.begin_request({key, "x"}, "x", 1, 5 * kSecond).value()), "FAILED");
+            notes.run_for(kSecond);
+            EXPECT_EQ(notes.get(key), "") << seed;
+        }
+    }
+}
+
+// "call TEXT" posts that text to "b". The sender appends the outcomes to its state.
+Notes::Script call_with_callbacks(int &runs) {
+    return [rest = refuse_or_fail(runs)](Turn &turn) -> std::optional<Code> {
+        if (turn.text.starts_with("call ")) {
+            const Note call{"b", turn.text.substr(5)};
+            const ByteVector done = Note{"", "done"}.bytes(), failed = Note{"", "failed"}.bytes();
+            return turn.step()
+                .post(*receiver_of(turn.context.system(), call, nullptr), note_type(), call.bytes(), {},
+                      StepRef::Callbacks{{note_type(), done}, {note_type(), failed}})
+                .code();
+        }
+        if (const auto outcome = turn.step().outcome()) {
+            const Bytes data = durable::view_of(outcome->data);
+            turn.append(turn.text + " " +
+                        (turn.text == "done" ? Note::read(data).text : decode_failure(data).message()) + ";");
+            return Code::OK;
+        }
+        return rest(turn);
+    };
+}
+
+TEST(Callbacks, ExactlyOneArrivesAndAFailedCallNeverRuns) {
+    int runs = 0;
+    Notes notes(1, 2, call_with_callbacks(runs), {{"durable.attempts", "2"}});
+    const auto database = store::connect(notes.simulation.database);
+    ASSERT_TRUE(database->open("").ok());
+    for (const char *call : {"call 1", "call no", "call bug"}) {
+        (void)notes.add("a", call);
+    }
+    notes.run_for(10 * kSecond);
+    const std::string outcomes = "done 1;failed No: never;failed No: never;";
+    EXPECT_EQ(notes.get("a"), outcomes);
+    EXPECT_EQ(database->retry({.only_parked = true}).value(), 0);
+    EXPECT_EQ(durable::discard_and_tell(*database, {.only_parked = true}, 0).value(), 1);
+    notes.run_for(10 * kSecond);
+    EXPECT_EQ(std::tuple(notes.get("a"), runs, notes.rows().size()), std::tuple(outcomes, 3, 0u));
+}
+
+TEST(Callbacks, DiscardTellsEachSenderThatStillWaits) {
+    int runs = 0;
+    Notes notes(1, 2, [rest = call_with_callbacks(runs)](Turn &turn) {
+        return turn.text == "post" ? turn.post({"b", "1"}), std::optional(Code::OK) : rest(turn);
+    });
+    const auto database = store::connect(notes.simulation.database);
+    ASSERT_TRUE(database->open("").ok());
+    (void)notes.add("a", "call bug");
+    (void)notes.add("a", "post");
+    notes.run_for(kSecond);
+    const Ptr<Future> waiting = notes.begin_request({"b", "2"}, "x").value();
+    notes.run_for(kSecond);
+    EXPECT_EQ(durable::discard_and_tell(*database, {.path = "/user/notes", .key = "b"}, 0).value(), 3);
+    notes.run_for(20 * kSecond);
+    EXPECT_EQ(notes.get("a") + notes.get("b"), "failed an operator has discarded the post;");
+    EXPECT_EQ(notes.failures, std::vector<std::string>{"a: notes/b 1"});
+    EXPECT_EQ(std::tuple(Notes::reply(waiting), notes.rows().size()), std::tuple("FAILED", 0u));
 }
 
 TEST(PostReplies, CallerSeesOnlyAPauseWhenTheHostCrashes) {

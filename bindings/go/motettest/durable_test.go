@@ -340,7 +340,7 @@ func TestOldStateIsReadAndDeleted(t *testing.T) {
 		f.start(saves(motet.Message{Type: "durable.Sum", Value: map[string]any{"cents": 5, "gone": 1}}))
 		f.must(f.ask(custom{}))
 		f.start(counter(nil))
-		if err := f.ask(add{Amount: 1}); err == nil || !strings.Contains(err.Error(), `erase "gone"`) {
+		if err := f.ask(add{Amount: 1}); err == nil || !strings.Contains(err.Error(), `has "gone"`) {
 			f.Error(err)
 		}
 		f.start(counter(func(ctx *motet.Context) error {

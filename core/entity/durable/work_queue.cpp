@@ -45,9 +45,10 @@ class JobResult final : public Continuation {
     Code run(Context &context, const Future &future) override {
         const Envelope *reply = future.reply();
         const StepRef step(*DurableActor::of(&context.self()));
-        workers_of(context).note_outcome(*assignment_.worker, future.status().ok(), context.system().clock().mono());
+        const bool has_answered = future.status().ok() || future.status().code() == Code::REFUSAL;
+        workers_of(context).note_outcome(*assignment_.worker, has_answered, context.system().clock().mono());
         assignment_.worker = nullptr;  // before the step ends, after which the writer looks for a free worker
-        if (assignment_.is_doubted && !future.status().ok()) {
+        if (assignment_.is_doubted && !has_answered) {
             step.excuse_failure();
         }
         if (future.status().ok()) {

@@ -335,7 +335,8 @@ void DurableActor::fail_stored(HeldStep &held) {
     const Code code = failure_.code();
     const Origin origin = Origin::of(message);
     step.ignores_reply = !step.starts_instance && code == Code::UNHANDLED && origin.kind == Origin::Kind::reply;
-    step.frees_id = origin.is_awaited() && code != Code::REFUSAL && !step.is_excused;
+    step.frees_id = origin.is_awaited() && code != Code::REFUSAL && !step.is_excused &&
+                    !partition->layout->settings.is_work_queue();  // the failure of a job can be that of its worker
     if (code == Code::REFUSAL || step.frees_id) {
         const Code told = is_declined(code) ? code : held.has_unfit_state ? Code::TYPE_MISMATCH : Code::FAILED;
         step.reply = std::make_unique<store::Message>(make_failure(told, failure_.message()));

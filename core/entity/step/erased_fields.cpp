@@ -9,7 +9,7 @@
 #include "core/features/contract/payload_check.h"
 #include "core/local/message/body.h"
 #include "core/local/message/codec.h"
-#include "core/local/message/scanner.h"
+#include "core/local/message/fields.h"
 
 namespace motet::durable {
 
@@ -31,50 +31,20 @@ static contract::SkippedFields skipped_in_state(const contract::Schema *reader, 
     return contract::skipped_fields(reader, packed_data(state, buffer), with_nil);
 }
 
-namespace {
-
-struct Entry {
-    std::string_view name;
-    Bytes whole;  // with its value
-    bool is_nil;
-};
-
-// Returns nothing unless the payload is a map with texts as keys.
-std::optional<std::vector<Entry>> top_entries(Bytes payload) {
-    Scanner scanner(payload);
-    const Field map = scanner.next();
-    std::vector<Entry> entries;
-    for (uint32_t left = map.is(Field::Kind::map) ? map.count : 0; left > 0 && !scanner.failed(); --left) {
-        const char *start = scanner.position();
-        const Field name = scanner.next();
-        if (!name.is(Field::Kind::text)) {
-            return std::nullopt;
-        }
-        const Field value = scanner.next();
-        for (uint64_t inner = value.inner(); inner > 0 && !scanner.failed();) {
-            inner += scanner.next().inner() - 1;
-        }
-        entries.push_back({name.bytes, view_of({start, scanner.position()}), value.is(Field::Kind::absent)});
-    }
-    return map.is(Field::Kind::map) && !scanner.failed() ? std::optional(std::move(entries)) : std::nullopt;
-}
-
-}  // namespace
-
 void KeptFields::add_to(store::State &next) const {
     std::string buffer;
-    const std::optional<std::vector<Entry>> own =
-        next.type == type ? top_entries(packed_data(next, buffer)) : std::nullopt;
+    const std::optional<std::vector<MapEntry>> own =
+        next.type == type ? entries_of_map(packed_data(next, buffer)) : std::nullopt;
     if (!own) {
         return;
     }
     std::string body;
     auto count = static_cast<uint32_t>(own->size());
-    for (const Entry &entry : *own) {
+    for (const MapEntry &entry : *own) {
         body.append(entry.whole.begin(), entry.whole.end());
     }
     for (const auto &kept : entries) {
-        if (std::ranges::none_of(*own, [&kept](const Entry &each) { return equal_folded(each.name, kept.first); })) {
+        if (std::ranges::none_of(*own, [&kept](const MapEntry &each) { return equal_folded(each.name, kept.first); })) {
             body += kept.second;
             ++count;
         }
@@ -92,8 +62,8 @@ Result<std::shared_ptr<const KeptFields>> find_kept_fields(const contract::Schem
                                                            const std::vector<std::string> &retired) {
     std::string buffer;
     const bool is_record = reader && reader->type.kind == contract::Kind::record;
-    const std::optional<std::vector<Entry>> entries =
-        is_record ? top_entries(packed_data(stored, buffer)) : std::nullopt;
+    const std::optional<std::vector<MapEntry>> entries =
+        is_record ? entries_of_map(packed_data(stored, buffer)) : std::nullopt;
     if (!entries) {
         return std::shared_ptr<const KeptFields>();
     }
@@ -101,7 +71,7 @@ Result<std::shared_ptr<const KeptFields>> find_kept_fields(const contract::Schem
     std::vector<bool> is_present(fields.size());
     KeptFields kept{reader->name, {}};
     std::vector<std::string> unknown, missing;
-    for (const Entry &entry : *entries) {
+    for (const MapEntry &entry : *entries) {
         const auto is_same = [&entry](const std::string &name) { return equal_folded(name, entry.name); };
         const auto field = std::ranges::find_if(fields, [&](const contract::Field &each) {
             return is_same(each.key) || std::ranges::any_of(each.was, is_same);
@@ -124,8 +94,8 @@ Result<std::shared_ptr<const KeptFields>> find_kept_fields(const contract::Schem
         return Status(Code::TYPE_MISMATCH,
                       "it has " + contract::listed(unknown) + ", which this program does not know, and lacks " +
                           contract::listed(missing) +
-                          ". That looks like a rename. Give a renamed field its former name; if the old values are no "
-                          "longer needed, list their field in durable.retired-fields");
+                          ". That looks like a rename. Give a renamed field its former name; if its old values may "
+                          "be erased, list their field in durable.retired-fields");
     }
     return kept.entries.empty() ? nullptr : std::make_shared<const KeptFields>(std::move(kept));
 }

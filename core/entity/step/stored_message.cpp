@@ -119,7 +119,8 @@ Result<OpenedPost> open_post(System &system, const Layout &layout, const std::st
         std::max(layout.settings.remember_ids, fields->client != 0 ? std::min(repeats, kLongestOfClient) : repeats);
     Origin origin{.kind = Origin::Kind::caller,
                   .key = prefix_of_ids(key) + std::string(fields->id),
-                  .expires = marked_expiry(wall_time(system) + lasts / kMillisecond, call != nullptr),
+                  .expires =
+                      marked_expiry(wall_time(system) + lasts / kMillisecond, call && !layout.settings.is_work_queue()),
                   .digest = digest_of(row.value(), Contracts::of(system).reader_of(row.value().type)),
                   .client = static_cast<int64_t>(fields->client),
                   .seed = call ? seed | 1 : 0};

@@ -109,7 +109,7 @@ void fail_with_message(Cell &cell, Envelope *message, Code code, std::string_vie
 
 // Tells the output gate that a handler has ended, unless it still waits for a future. Returns the outcome for the
 // actor. A message that the gates own comes again if it was declined, so the actor must not make a dead letter of it.
-// The gate also tells an asker of a refusal, which can show the effect of steps that are not stored yet.
+// The gate also tells an asker of a refusal, behind the messages that it still holds.
 Code end_at_gate(Cell &cell, OutputGate &gate, const ActorRef *sender, Code code, std::string_view text) {
     Continuations *waiting = cell.state().cold().continuations.get();
     // No continuation runs after PostStop, so the gate must not wait for one.
@@ -271,8 +271,8 @@ bool run_turn(Cell &cell, int throughput) {
 }
 
 void apply_outcome(Cell &cell, Envelope *message, Code code, std::string_view text) {
-    if (code == Code::REFUSAL && is_signal(message->type()) && message->type() != types::post_failed) [[unlikely]] {
-        code = Code::FAILED;  // the engine has not asked for anything that could be refused
+    if (code == Code::REFUSAL && is_lifecycle_signal(message->type())) [[unlikely]] {
+        code = Code::FAILED;  // an actor that cannot start has failed
     }
     if (OutputGate *gate = cell.output_gate()) [[unlikely]] {
         code = end_at_gate(cell, *gate, message->sender(),

@@ -43,6 +43,28 @@ Field find_folded_field(Bytes map, std::string_view name) {
     return {};
 }
 
+std::optional<std::vector<MapEntry>> entries_of_map(Bytes map) {
+    Scanner scanner(map);
+    const Field head = scanner.next();
+    std::vector<MapEntry> entries;
+    for (uint32_t left = head.is(Field::Kind::map) ? head.count : 0; left > 0 && !scanner.failed(); --left) {
+        const char *start = scanner.position();
+        const Field name = scanner.next();
+        if (!name.is(Field::Kind::text)) {
+            return std::nullopt;
+        }
+        const Field value = scanner.next();
+        for (uint64_t inner = value.inner(); inner > 0 && !scanner.failed();) {
+            inner += scanner.next().inner() - 1;
+        }
+        entries.push_back(
+            {name.bytes,
+             Bytes(reinterpret_cast<const uint8_t *>(start), static_cast<size_t>(scanner.position() - start)),
+             value.is(Field::Kind::absent)});
+    }
+    return head.is(Field::Kind::map) && !scanner.failed() ? std::optional(std::move(entries)) : std::nullopt;
+}
+
 bool all_refs(Bytes value, const std::function<bool(std::string_view)> &test) {
     for (Scanner scanner(value); !scanner.at_end() && !scanner.failed();) {
         if (const Field item = scanner.next(); item.is(Field::Kind::ref) && !scanner.failed() && !test(item.bytes)) {

@@ -260,6 +260,45 @@ TEST_P(StoreContract, PostCountsOnceForItsPathUntilItExpires) {
     EXPECT_EQ(message_pages({}), "12475|");
 }
 
+TEST_P(StoreContract, FreedIdCanBeUsedAgainButALaterOneStays) {
+    start();
+    commit({.posts = {post("a", "1", "x"), post("a", "2", "y")}});
+    const MessageId first = row_of(due().at(0));
+    commit({.handled = {first},
+            .receipts = {{.path = kPath, .once = "x", .expires = 1000, .type = "Failure", .frees_id = true},
+                         {.path = kPath, .once = "y", .expires = 999, .type = "Failure", .frees_id = true}}});
+    commit({.receipts = {{.path = kPath, .once = "z", .expires = 1000, .type = "Failure", .frees_id = true}}});
+    commit({.posts = {post("a", "3", "x"), post("a", "4", "y"), post("a", "5", "z")}});
+    EXPECT_EQ(message_pages({}), "235|");
+}
+
+TEST_P(StoreContract, DiscardKeepsAMessageUntilItsSenderIsToldAndNoRetryRunsIt) {
+    start();
+    Batch batch{.posts = {post("a", "1"), post("a", "2"), post("a", "3"), post("a", "4")}};
+    for (const size_t each : {0, 1, 2}) {
+        batch.posts[each].message.origin = "o";
+    }
+    commit(batch);
+    const std::vector<Message> all = due();
+    commit({.attempts = {failure(all[0], "no", Attempt::Then::waits),
+                         {row_of(all[1]), Attempt::Then::parks, 1, "no", kFinal}}});
+    EXPECT_EQ(must(store->retry({})), 0);
+    EXPECT_EQ(must(store->discard({.path = kPath})), 4);
+    EXPECT_EQ(must(store->retry({})), 0);
+    EXPECT_EQ(must(store->discard({.only_parked = true})), 2);
+    Batch told;
+    for (const auto &[row, message] : must(store->list_messages({.only_parked = true}))) {
+        EXPECT_EQ(message.starts, kDiscarded);
+        EXPECT_EQ(message.origin, "o");
+        told.handled.push_back(row);
+    }
+    EXPECT_EQ(message_pages({}), "13|");
+    EXPECT_TRUE(must(store->commit(told)));
+    EXPECT_EQ(message_pages({}), "");
+    start();
+    EXPECT_EQ(must(store->survey(claims, 100)).partitions.at(0).count, 0);
+}
+
 TEST_P(StoreContract, ReceiptGetsTheReplyOfItsPost) {
     start();
     Post first = post("a", "1", "x");
@@ -292,6 +331,9 @@ TEST_P(StoreContract, RecallListsTheIdsWithAPrefixUnlessTheyAreTooMany) {
     for (int number = 0; number < Recall::kMaxListed; ++number) {
         batch.receipts.push_back({kPath, "c" + std::to_string(number), 9});
     }
+    for (Receipt &each : batch.receipts) {
+        each.type = "Reply";
+    }
     commit(batch);
     auto found =
         must(store->recall({claims, {{kPath, "a\xffnew", 2}, {kPath, "c", 1}, {kPath, "d", 1}, {kPath, "a"}}}));
@@ -299,7 +341,7 @@ TEST_P(StoreContract, RecallListsTheIdsWithAPrefixUnlessTheyAreTooMany) {
               (std::multiset{hash_of_id("a\xff"), hash_of_id(long_id)}));
     EXPECT_EQ(std::ssize(found.at(1).listed.value()), Recall::kMaxListed);
     EXPECT_TRUE(found.at(2).listed.value().empty() && !found.at(3).listed);
-    commit({.receipts = {{kPath, "c", 9}}});
+    commit({.receipts = {{kPath, "c", 9, 0, 0, "Reply"}}});
     EXPECT_FALSE(must(store->recall({claims, {{kPath, "c", 1}}})).at(0).listed);
 }
 

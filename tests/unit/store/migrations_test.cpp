@@ -80,7 +80,7 @@ TEST_P(StoreMigrations, RunningNodeWritesEachTableAfterItGotAColumn) {
             .attempts = {failure(first, "failed", Attempt::Then::waits)},
             .backlogs = {{{kPath, "c"}, 0, kAtClaim}},
             .reminders = {reminder("later", 5000, "4")},
-            .receipts = {{kPath, "answered", 1000}},
+            .receipts = {{kPath, "answered", 1000, 0, 0, "Reply"}},
             .posts = {post("b", "5", "second")}});
     EXPECT_EQ(load("a") + load("b"), "13");
     EXPECT_EQ(due().size(), 2u);

@@ -120,11 +120,12 @@ template <std::derived_from<Props> P>
 
 // The options of durable(). An empty one leaves its property unchanged.
 struct DurableOptions {
-    // The version of its state. It refuses a state that was saved with a higher one. Raise it with each new field, so
-    // that a rolling update moves no state back to an older program. Accepted: 0 to 1000000. Default: 0.
+    // The version of its state. It refuses a state that was saved with a higher one. Raise it for a change that an
+    // older program cannot save, such as a new nested field, so that a rolling update moves no state back. Accepted: 0
+    // to 1000000. Default: 0.
     std::optional<int> version = {};
-    // Fields of stored states that a save may erase, such as bonus or address.fax. A save that would erase any other
-    // field is refused.
+    // Fields of stored states that a save may erase, such as bonus or address.fax. A save keeps any other unknown field
+    // at the top of the state, and is refused if it would erase a nested one.
     std::vector<std::string> retired_fields = {};
     // How often the handler of a post or reminder may fail or end its process, before that message is parked. Accepted:
     // 1 to 1000000. Default: 20.

@@ -84,8 +84,9 @@ AskWatch::Target &AskWatch::target_of(const Key &key, Nanos now) {
 }
 
 void AskWatch::note_error(const Ask &ask, const Status &error) {
-    // To leave a stream is the usual way to end it.
-    if (!is_watched(ask) || error.code() == Code::CLOSED || (error.code() == Code::CANCELED && ask.is_stream())) {
+    // To leave a stream is the usual way to end it, and a refusal is an answer.
+    if (!is_watched(ask) || error.code() == Code::CLOSED || error.code() == Code::REFUSAL ||
+        (error.code() == Code::CANCELED && ask.is_stream())) {
         return;
     }
     const Key key(group_asked(ask), ask.type_);

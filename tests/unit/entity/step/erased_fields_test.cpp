@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "core/entity/step/stored_message.h"
 #include "core/local/message/codec.h"
 #include "tests/unit/features/contract/schemas.h"
 
@@ -59,6 +60,42 @@ TEST(ErasedFields, AreFoundAtEachDepthAndCanBeRetired) {
         EXPECT_EQ(erased_of_account(stored, {"fax", name}), "") << stored;
     }
     EXPECT_EQ(erased_of_account("{'b': 1, 'old_name': 1, 'a': 1}", {"OldName"}), "a, b");
+}
+
+// Returns the state after a save of `next`, as JSON; or the error of the read.
+std::string after_save(const std::string &stored, const std::string &next, const std::vector<std::string> &retired = {},
+                       const std::string &type = "T") {
+    const contract::Schema reader = contract::schema_of("{'name': '" + type + R"(', 'type': {'record': 'T'},
+        'records': {'T': [{'name': 'balance', 'type': 'int', 'default': 0, 'was': ['cents']}]}})");
+    const auto kept = find_kept_fields(&reader, state_from_json(stored, type), retired);
+    if (!kept.ok()) {
+        return kept.status().message();
+    }
+    store::State saved = state_from_json(next, type);
+    if (kept.value()) {
+        kept.value()->add_to(saved);
+    }
+    EXPECT_EQ(describe_erased_fields(&reader, state_from_json(stored, type), saved, retired), "");
+    std::string json = type == "T" ? json_from_msgpack(view_of(saved.data)).value() : saved.data;
+    std::erase(json, '"');
+    return json;
+}
+
+TEST(KeptFields, SurviveASaveUnlessTheyAreRetired) {
+    const std::string stored = "{'tags': [{'a': [1]}, 2], 'balance': 1, 'note': null}";
+    EXPECT_EQ(after_save(stored, "{'balance': 2}"), "{balance:2,tags:[{a:[1]},2],note:null}");
+    EXPECT_EQ(after_save(stored, "{'balance': 2}", {}, "T+json"), "{balance:2,tags:[{a:[1]},2],note:null}");
+    EXPECT_EQ(after_save(stored, "{'balance': 2}", {"Tags"}), "{balance:2,note:null}");
+    EXPECT_EQ(after_save(stored, "{'balance': 2, 'Tags': 0}"), "{balance:2,Tags:0,note:null}");
+}
+
+TEST(KeptFields, ThatLookLikeARenameMakeTheStateUnreadable) {
+    EXPECT_NE(
+        after_save("{'amount': 5}", "{}").find(R"("amount", which this program does not know, and lacks "balance")"),
+        std::string::npos);
+    EXPECT_EQ(after_save("{'amount': 5}", "{'balance': 1}", {"amount"}), "{balance:1}");
+    EXPECT_EQ(after_save("{'cents': 5, 'new': 1}", "{'balance': 5}"), "{balance:5,new:1}");
+    EXPECT_EQ(after_save("{}", "{'balance': 1}"), "{balance:1}");
 }
 
 TEST(ErasedFields, DoNotIncludeWhatTheProgramHasSeen) {

@@ -22,9 +22,9 @@ public final class Durable {
     }
 
     /**
-     * Sets durable.version: the version of its state. It refuses a state that was saved with a higher one. Raise it
-     * with each new field, so that a rolling update moves no state back to an older program. Accepted: 0 to 1000000.
-     * Default: 0.
+     * Sets durable.version: the version of its state. It refuses a state that was saved with a higher one. Raise it for
+     * a change that an older program cannot save, such as a new nested field, so that a rolling update moves no state
+     * back. Accepted: 0 to 1000000. Default: 0.
      */
     public Durable version(int version) {
         return new Durable(PropertyText.added(settings, "durable.version", version));
@@ -32,7 +32,7 @@ public final class Durable {
 
     /**
      * Sets durable.retired-fields: fields of stored states that a save may erase, such as bonus or address.fax. A save
-     * that would erase any other field is refused.
+     * keeps any other unknown field at the top of the state, and is refused if it would erase a nested one.
      */
     public Durable retiredFields(String... retiredFields) {
         return new Durable(PropertyText.added(settings, "durable.retired-fields", retiredFields));
