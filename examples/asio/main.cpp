@@ -16,9 +16,7 @@ struct Number {
     int number = 0;
     MOTET_FIELDS(number)
 };
-struct Draw {
-    using Reply = Number;
-};
+struct Draw {};
 MOTET_MESSAGE(Number, "queue.Number");
 MOTET_MESSAGE(Draw, "queue.Draw");
 
@@ -68,7 +66,7 @@ asio::awaitable<void> serve(motet::System &system, motet::EventLoop loop, tcp::a
         tcp::socket socket = co_await acceptor.async_accept(asio::use_awaitable);
         const motet::Ref session =
             system.spawn(motet::with_dispatcher(motet::actor<Session>(std::move(socket)), loop.name()));
-        const Number drawn = co_await reply_of(dispenser.ask(Draw{}));
+        const Number drawn = co_await reply_of(dispenser.ask<Number>(Draw{}));
         session.tell(drawn);
     }
 }

@@ -22,13 +22,10 @@ struct Record {  // the state of a player
     MOTET_FIELDS(wins)
 };
 struct Shot {
-    using Reply = Match;
     std::string player;
     MOTET_FIELDS(player)
 };
-struct GetRecord {
-    using Reply = Record;
-};
+struct GetRecord {};
 struct Tick {};
 struct Win {};
 
@@ -101,7 +98,7 @@ void host_game(const motet::System &node) {
 
 void shoot(const motet::Ref &room, const std::string &player) {
     // An ask waits while its room has no host or is moving, so a generous timeout is all that the caller needs.
-    const Match match = room.ask(Shot{player}, 30s).get();
+    const Match match = room.ask<Match>(Shot{player}, 30s).get();
     std::cout << player << " scores:";
     for (const auto &[name, points] : match.points) {
         std::cout << " " << name << "=" << points;
@@ -116,7 +113,7 @@ void print_leaderboard(const motet::System &node) {
     do {
         const motet::store::KeyPage page = node.stored_keys("players", request, 30s).get();
         for (const std::string &name : page.keys) {
-            ranking.emplace(node.entity("players", name).ask(GetRecord{}, 30s).get().wins, name);
+            ranking.emplace(node.entity("players", name).ask<Record>(GetRecord{}, 30s).get().wins, name);
         }
         request.page_token = page.next_page_token;
     } while (!request.page_token.empty());
@@ -155,7 +152,7 @@ int main() try {
     // The room's reply proves that the win is stored as a post, but not that Ada has handled it yet. An ask can
     // overtake that post, so wait until the win shows.
     const motet::Ref ada = second.entity("players", "Ada");
-    while (ada.ask(GetRecord{}, 30s).get().wins == 0) {
+    while (ada.ask<Record>(GetRecord{}, 30s).get().wins == 0) {
         std::this_thread::sleep_for(10ms);
     }
     print_leaderboard(second);

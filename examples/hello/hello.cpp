@@ -3,24 +3,13 @@
 #include <iostream>
 #include <string>
 
-struct Greeter {};
-struct Greeting {
-    std::string text;
-    MOTET_FIELDS(text)
+struct Greeter : motet::Entity {
+    std::string greet(const std::string &name) { return "Hello, " + name + "!"; }
+    MOTET_METHODS(Greeter, "greeter", (greet, name))
 };
-struct Greet {
-    using Protocol = Greeter;
-    using Reply = Greeting;
-    std::string name;
-    MOTET_FIELDS(name)
-};
-MOTET_MESSAGE(Greet, "hello.Greet");
-MOTET_MESSAGE(Greeting, "hello.Greeting");
 
 int main() {
     motet::System system;
-    auto greet = [](motet::Context &, const Greet &greet) { return Greeting{"Hello, " + greet.name + "!"}; };
-    motet::TypedRef<Greeter> greeter(system.spawn(motet::actor(greet), "greeter"));
-    Greeting greeting = greeter.ask(Greet{"world"}).get();
-    std::cout << greeting.text << "\n";
+    auto greeter = system.spawn(motet::actor<Greeter>(), "greeter");
+    std::cout << greeter.call<&Greeter::greet>("world").ask().get() << "\n";
 }

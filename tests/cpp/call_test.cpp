@@ -19,14 +19,12 @@ struct Work {
     MOTET_FIELDS(key)
 };
 struct Count {
-    using Reply = Text;
     int to = 0;
     bool fails = false;
     int key = 0;
     MOTET_FIELDS(to, fails, key)
 };
 struct Square {
-    using Reply = Number;
     int of = 0;
     int key = 0;
     MOTET_FIELDS(of, key)
@@ -38,7 +36,6 @@ struct Done {
     MOTET_FIELDS(begun, stops, ended, produced, nanoseconds_left, batches)
 };
 struct GetDone {
-    using Reply = Done;
     int key = 0;
     MOTET_FIELDS(key)
 };
@@ -143,7 +140,7 @@ std::string read_all(motet::Stream<Text> stream) {
 struct Caller {
     motet::Ref model;
 
-    [[nodiscard]] Done done() const { return model.ask(GetDone{}, patience).get(); }
+    [[nodiscard]] Done done() const { return model.ask<Done>(GetDone{}, patience).get(); }
 
     // Each ask lets a test kit run, so this needs no kit.
     template <class Condition> void until(Condition condition) const {
@@ -163,13 +160,13 @@ struct Caller {
     }
 
     void streams() const {
-        EXPECT_EQ(read_all(model.stream(Count{0}, patience)), "0, no error");
-        EXPECT_EQ(read_all(model.stream(Count{50}, patience, {.window = 4})), "50, no error");
-        EXPECT_EQ(read_all(model.stream(Count{3, true}, patience)), "3, FAILED: std::out_of_range: no more");
+        EXPECT_EQ(read_all(model.stream<Text>(Count{0}, patience)), "0, no error");
+        EXPECT_EQ(read_all(model.stream<Text>(Count{50}, patience, {.window = 4})), "50, no error");
+        EXPECT_EQ(read_all(model.stream<Text>(Count{3, true}, patience)), "3, FAILED: std::out_of_range: no more");
         const Done before = done();
         EXPECT_EQ(before.produced, 53);
         {
-            const auto unread = model.stream(Count{1'000'000}, 1h, {.window = 8});
+            const auto unread = model.stream<Text>(Count{1'000'000}, 1h, {.window = 8});
             until([](const Done &now) { return now.produced >= 53 + 8; });
             EXPECT_EQ(done().ended, before.ended);
         }
@@ -180,7 +177,7 @@ struct Caller {
     void batches() const {
         std::vector<motet::Future<Number>> squares;
         for (int i = 0; i < 10; ++i) {
-            squares.push_back(model.ask(Square{i == 5 ? -1 : i}, patience));
+            squares.push_back(model.ask<Number>(Square{i == 5 ? -1 : i}, patience));
         }
         for (int i = 0; motet::Future<Number> & square : squares) {
             if (i == 5) {
@@ -271,7 +268,7 @@ TEST_F(CppCall, DeadlineEndsHandlerWithoutFailure) {
 TEST_F(CppCall, CanceledAskIsNotBegun) {
     const Caller caller = local();
     (void)caller.model.ask<Ping>(Work{}, patience);
-    (void)caller.model.stream(Count{1}, patience);
+    (void)caller.model.stream<Text>(Count{1}, patience);
     EXPECT_EQ(caller.done().begun, 0);
 }
 
@@ -335,7 +332,7 @@ TEST_F(CppCall, WithinChangesTheInheritedCall) {
             batch[0].call.reply(Number{});
         }));
     outer.ask<Ping>(Ping{}).get();
-    outer.ask(Square{}, 7s).get();
+    outer.ask<Number>(Square{}, 7s).get();
     EXPECT_EQ(left, (std::vector<std::chrono::nanoseconds>{1h, 5s, 1h, 1h, 7s}));
 }
 
@@ -370,11 +367,11 @@ TEST(CppCallWithThreads, ThreadSendsAStream) {
         EXPECT_EQ(call.finish(), Code::ok);
     };
     std::thread whole(produce, 0, 1000);
-    EXPECT_EQ(read_all(keeper.stream(Count{}, patience, {.window = 2})), "1000, no error");
+    EXPECT_EQ(read_all(keeper.stream<Text>(Count{}, patience, {.window = 2})), "1000, no error");
     whole.join();
 
     std::thread cut([&] { EXPECT_TRUE(error_of([&] { produce(1, 1000); }).starts_with("CANCELED")); });
-    EXPECT_EQ(keeper.stream(Count{}, patience, {.window = 2}).next().get(), Text{"0"});
+    EXPECT_EQ(keeper.stream<Text>(Count{}, patience, {.window = 2}).next().get(), Text{"0"});
     cut.join();
 }
 
@@ -382,15 +379,15 @@ TEST_F(CppCall, CoroutineReadsAStreamAndPassesItOn) {
     const Caller caller = local();
     const motet::Ref relay =
         system.spawn(motet::actor([&](motet::Context &, const Count &count) -> motet::Generator<Text> {
-            auto items = caller.model.stream(count, 24h, {.window = 4});
+            auto items = caller.model.stream<Text>(count, 24h, {.window = 4});
             while (const auto item = co_await items.next()) {
                 co_yield *item;
             }
         }));
-    EXPECT_EQ(read_all(relay.stream(Count{20'000}, patience)), "20000, no error");
-    EXPECT_TRUE(read_all(relay.stream(Count{2, true}, patience)).starts_with("2, FAILED"));
+    EXPECT_EQ(read_all(relay.stream<Text>(Count{20'000}, patience)), "20000, no error");
+    EXPECT_TRUE(read_all(relay.stream<Text>(Count{2, true}, patience)).starts_with("2, FAILED"));
     {
-        const auto unread = relay.stream(Count{1000}, patience, {.window = 2});
+        const auto unread = relay.stream<Text>(Count{1000}, patience, {.window = 2});
         kit.run();
         EXPECT_EQ(caller.done().ended, 2);
     }
@@ -401,21 +398,21 @@ TEST_F(CppCall, CoroutineReadsAStreamAndPassesItOn) {
 
 TEST_F(CppCall, GeneratorLetsOtherMessagesPass) {
     const Caller caller = local();
-    const auto stream = caller.model.stream(Count{100}, patience);
+    const auto stream = caller.model.stream<Text>(Count{100}, patience);
     EXPECT_EQ(caller.done().produced, 1);
 }
 
 TEST_F(CppCall, GeneratorNeedsAStream) {
     const Caller caller = local();
     motet::DeadLetterWatch letters(system);
-    EXPECT_TRUE(contains(error_of([&] { return caller.model.ask(Count{1}, patience).get(); }), "use stream"));
+    EXPECT_TRUE(contains(error_of([&] { return caller.model.ask<Text>(Count{1}, patience).get(); }), "use stream"));
     caller.model.tell(Count{1});
     letters.expect<Count>(Code::unhandled, 1);
     EXPECT_EQ(caller.done().begun, 0);
 }
 
 TEST_F(CppCall, OrdinaryReplyIsTheOnlyItem) {
-    auto stream = local().model.stream(Square{3}, patience);
+    auto stream = local().model.stream<Number>(Square{3}, patience);
     EXPECT_EQ(stream.next().get().value().number, 9);
     EXPECT_FALSE(stream.next().get());
     EXPECT_FALSE(stream.next().get());
@@ -433,7 +430,7 @@ TEST_F(CppCall, StreamChecksItsUse) {
 
 TEST_F(CppCall, StopOfTheProducerFailsTheStream) {
     const Caller caller = local();
-    auto stream = caller.model.stream(Count{100}, 1h, {.window = 2});
+    auto stream = caller.model.stream<Text>(Count{100}, 1h, {.window = 2});
     kit.run();
     caller.model.stop();
     kit.run();
@@ -441,7 +438,7 @@ TEST_F(CppCall, StopOfTheProducerFailsTheStream) {
 }
 
 TEST_F(CppCall, CloseEndsAStreamThatIsNotRead) {
-    auto stream = local().model.stream(Count{100}, 1h, {.window = 2});
+    auto stream = local().model.stream<Text>(Count{100}, 1h, {.window = 2});
     kit.run();
     system.close(patience);
     EXPECT_TRUE(read_all(std::move(stream)).starts_with("2, CLOSED"));
@@ -456,10 +453,10 @@ TEST_F(CppCall, BatchLeavesOutBadAndCanceledMembers) {
                        nullptr, 0);
     };
     tell_mismatch();
-    auto first = caller.model.ask(Square{2}, patience);
+    auto first = caller.model.ask<Number>(Square{2}, patience);
     tell_mismatch();
-    (void)caller.model.ask(Square{3}, patience);
-    auto last = caller.model.ask(Square{4}, patience);
+    (void)caller.model.ask<Number>(Square{3}, patience);
+    auto last = caller.model.ask<Number>(Square{4}, patience);
     EXPECT_EQ(first.get().number, 4);
     EXPECT_EQ(last.get().number, 16);
     EXPECT_EQ(caller.done().batches, std::vector<std::size_t>{2});
@@ -485,7 +482,7 @@ TEST_F(CppCall, ActorThatResumesRepeatsEachAskOfAFailedCoroutineAlone) {
         system.spawn(motet::supervised(batched(motet::actor(square)), {.directive = motet::Directive::resume}));
     std::vector<motet::Future<Number>> squares;
     for (int i = 0; i < 3; ++i) {
-        squares.push_back(model.ask(Square{i}, patience));
+        squares.push_back(model.ask<Number>(Square{i}, patience));
     }
     EXPECT_EQ(squares[0].get().number, 0);
     EXPECT_EQ(error_of([&] { return squares[1].get(); }), "FAILED: std::runtime_error: a bad member");
@@ -509,7 +506,7 @@ TEST_F(CppCall, FailedBatchFailsItsAsksAndTheActorOnce) {
         const motet::Ref failing = system.spawn(props);
         std::vector<motet::Future<Number>> squares;
         for (int i = 0; i < 3; ++i) {
-            squares.push_back(failing.ask(Square{i}, patience));
+            squares.push_back(failing.ask<Number>(Square{i}, patience));
         }
         kit.run();
         EXPECT_EQ(error_of([&] { return squares[0].get(); }), "FAILED: std::runtime_error: no device");

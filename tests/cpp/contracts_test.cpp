@@ -1,4 +1,4 @@
-// Strict readers, arrays, schemas and typed references. tests/vectors/contracts.tsv has the verdicts of all languages.
+// Strict readers, arrays and schemas. tests/vectors/contracts.tsv has the verdicts of all languages.
 #include "support.h"
 
 #include <motet/msgpack.hpp>
@@ -13,7 +13,6 @@
 #include <optional>
 #include <set>
 #include <sstream>
-#include <unordered_set>
 #include <variant>
 
 namespace contract {
@@ -86,21 +85,13 @@ struct Tensor {
     MOTET_FIELDS(values)
 };
 
-struct Stoppable {};
-struct Teller : Stoppable {};
 struct Balance {
-    std::int64_t cents = 0;
-    std::optional<motet::TypedRef<Teller>> teller;
-    MOTET_FIELDS(cents, teller)
-};
-struct Pay {
-    using Protocol = Teller;
-    using Reply = Balance;
     std::int64_t cents = 0;
     MOTET_FIELDS(cents)
 };
-struct Close {
-    using Protocol = Stoppable;
+struct Pay {
+    std::int64_t cents = 0;
+    MOTET_FIELDS(cents)
 };
 struct Notice {};
 
@@ -158,7 +149,6 @@ MOTET_MESSAGE(contract::Image, "contract.Image");
 MOTET_MESSAGE(contract::Tensor, "contract.Tensor");
 MOTET_MESSAGE(contract::Pay, "contract.Pay", .was = {"contract.Charge", "contract.Debit"});
 MOTET_MESSAGE(contract::Balance, "contract.Balance");
-MOTET_MESSAGE(contract::Close, "contract.Close");
 MOTET_MESSAGE(contract::Notice, "contract.Notice", .receive_only = true);
 MOTET_MESSAGE(contract::Kinds, "contract.Kinds");
 
@@ -259,7 +249,7 @@ TEST(CppContracts, SchemasDescribeEveryKindOfType) {
         "Colors": [{"name": "items", "type": {"list": {"enum": ["red", "green"]}}}]}})"),
               motet::Code::ok);
     EXPECT_EQ(declare(system, R"({"name": "contract.Pay", "was": ["contract.Charge", "contract.Debit"],
-        "reply": "contract.Balance", "type": {"record": "Pay"}, "records": {"Pay": [{"name": "cents", "type": "i64"}]}})"),
+        "type": {"record": "Pay"}, "records": {"Pay": [{"name": "cents", "type": "i64"}]}})"),
               motet::Code::ok);
     EXPECT_TRUE(contains(motet::detail::schema_of<Notice>(), R"("receive-only":true)"));
 }
@@ -392,22 +382,7 @@ TEST(CppArrays, LargeArrayArrivesAligned) {
 }
 
 motet::Props teller() {
-    return motet::actor<std::int64_t>(
-        [](std::int64_t &cents, motet::Context &context, const Pay &pay) {
-            context.reply(Balance{cents += pay.cents, motet::TypedRef<Teller>(context.self())});
-        },
-        [](std::int64_t &, motet::Context &context, const Close &) { context.stop(); });
-}
-
-TEST(CppContracts, TypedReferenceKnowsTheReply) {
-    motet::System system(quiet());
-    const motet::TypedRef<Teller> ref(system.spawn(teller()));
-    const Balance balance = ref.ask(Pay{5}, patience).get();
-    EXPECT_EQ(balance.cents, 5);
-    EXPECT_EQ((std::unordered_set<motet::TypedRef<Teller>>{ref, balance.teller.value()}).size(), 1u);
-    EXPECT_EQ(ref.untyped().ask(Pay{2}, patience).get().cents, 7);
-    const motet::TypedRef<Stoppable> stoppable = ref;
-    EXPECT_EQ(stoppable.graceful_stop(patience, Close{}).get().ref, ref);
+    return motet::actor([](motet::Context &, const Pay &pay) { return Balance{pay.cents}; });
 }
 
 TEST(CppContracts, FormerNamesOfATypeAreRead) {

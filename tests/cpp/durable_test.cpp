@@ -10,9 +10,7 @@
 
 namespace durable_test {
 
-struct Counter {};
 struct Add {
-    using Protocol = Counter;
     std::int64_t amount = 0;
     std::string key = "a";
     MOTET_FIELDS(amount, key)
@@ -219,11 +217,16 @@ TEST_F(CppDurable, StateFollowsTheRulesOfMessages) {
     EXPECT_PRED2(contains, error_of([&] { add(1); }), "it is not a test.Number");
 }
 
-TEST_F(CppDurable, UnknownFieldIsRefusedOnlyIfItLooksLikeARename) {
+TEST_F(CppDurable, SaveKeepsAnUnknownField) {
     leave_state("test.Number", "82a66e756d62657205a179c3");  // {"number": 5, "y": true}
-    add(1);
-    leave_state("test.Number", "81a179c3");  // {"y": true}
-    EXPECT_PRED2(contains, error_of([&] { add(1); }), "looks like a rename");
+    EXPECT_EQ(add(1), 6);
+    crash_and_start();
+    EXPECT_EQ("no error", run([](Context &context) {
+                  const std::string stored = motet::detail::made_text([&](motet_bytes_t **out) {
+                      return motet_step_state(context.self().get(), MOTET_STEP_CURRENT, out);
+                  });
+                  EXPECT_PRED2(contains, hex(motet::detail::as_bytes(stored)), "a179c3");
+              }));
 }
 
 TEST_F(CppDurable, FailedPostComesAgainWithItsId) {
@@ -393,9 +396,9 @@ TEST_F(CppDurable, SqliteKeepsStatesAndIds) {
     crash();
     for (int starts = 1; starts <= 2; ++starts) {
         system = std::make_unique<motet::System>(quiet().set("store.url", "sqlite:" + folder + "/motet.db"));
-        const motet::TypedRef<Counter> typed(counter = system->spawn(props(), "counter"));
-        typed.post(Add{1}, "once", patience).get();
-        typed.post(Add{10}, "", patience).get();
+        counter = system->spawn(props(), "counter");
+        counter.post(Add{1}, "once", patience).get();
+        counter.post(Add{10}, "", patience).get();
         motet::await_until([&] { return add(0) == 1 + 10 * starts; }, patience);
         system->close(patience);
     }

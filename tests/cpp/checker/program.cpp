@@ -10,64 +10,96 @@
 
 using namespace std::chrono_literals;
 
-struct Stoppable {};
-struct Greeter : Stoppable {};
 struct Teller {};
-
 struct Greeting {};
-struct Greet {
-    using Protocol = Greeter;
-    using Reply = Greeting;
-};
-struct Stop {
-    using Protocol = Stoppable;
-};
-struct Pay {
-    using Protocol = Teller;
-    using Reply = Greeting;
-};
+struct Greet {};
+struct Stop {};
+struct Pay {};
 MOTET_MESSAGE(Greeting, "check.Greeting");
 MOTET_MESSAGE(Greet, "check.Greet");
 MOTET_MESSAGE(Stop, "check.Stop");
 MOTET_MESSAGE(Pay, "check.Pay");
 
-motet::Task<> right(motet::Context &context, motet::TypedRef<Greeter> greeter) {
-    motet::Future<Greeting> future = greeter.ask(Greet{});
-    future = greeter.ask<Greeting>(Greet{}, 1s);
-    [[maybe_unused]] Greeting greeting = co_await greeter.ask(Greet{});
-    greeter.tell(Stop{});
-    greeter.tell(motet::PoisonPill{});
-    context.watch(greeter);
-    motet::TypedRef<Stoppable>(greeter).tell(Stop{});
-    greeter.untyped().tell(Pay{});
-    (void)greeter.untyped().ask<Stop>(Greet{});
-    (void)greeter.ask<motet::ActorIdentity>(motet::Identify{});
-    (void)greeter.graceful_stop();
-}
-
-// The compiler reports a mistake once for each combination of types, so each line has a protocol of its own.
-template <int> struct Own : Greeter {};
-template <int number> motet::TypedRef<Own<number>> own;
-
 struct Nameless {};
 
-void wrong(motet::Probe &probe, motet::TypedRef<Greeter> greeter) {
-    own<1>.tell(Pay{});                                      // error: does not belong to the protocol
-    own<2>.tell(Greeting{});                                 // error: does not belong to the protocol
-    own<3>.tell(Pay{}, greeter);                             // error: does not belong to the protocol
-    own<4>.tell(Pay{}, motet::Trace());                      // error: does not belong to the protocol
-    motet::TypedRef<Stoppable>(greeter).tell(Greet{});       // error: does not belong to the protocol
-    (void)own<5>.graceful_stop(1s, Pay{});                   // error: does not belong to the protocol
-    (void)own<6>.ask(Pay{});                                 // error: does not belong to the protocol
-    (void)own<7>.stream(Pay{});                              // error: does not belong to the protocol
-    (void)own<8>.stream<Stop>(Greet{});                      // error: does not declare this reply
-    (void)own<9>.ask<Greeting>(Stop{});                      // error: does not declare this reply
-    (void)greeter.untyped().ask(Stop{});                     // error: the type of the reply is not known
-    greeter.untyped().tell(Nameless{});                      // error: give it a name with MOTET_MESSAGE
-    probe.tell(greeter, Pay{});                              // error: no matching
-    Stop stop = greeter.ask(Greet{}).get();                  // error: conversion
-    motet::TypedRef<Teller> teller(greeter);                 // error: deleted
-    motet::TypedRef<Greeter> unchecked = greeter.untyped();  // error: conversion
+void messages(const motet::Ref &ref) {
+    (void)ref.ask(Stop{});  // error: the type of the reply is not known
+    ref.tell(Nameless{});   // error: give it a name with MOTET_MESSAGE
+}
+
+struct Account : motet::Entity {
+    int deposit(int amount, const std::string &note, std::optional<int> fee) noexcept;
+    motet::Task<> close();
+    motet::Generator<int> history() const;
+    motet::Generator<bool> changes();
+    motet::Generator<float> rates();
+    void unlisted();
+    MOTET_METHODS(Account, "accounts", (deposit, amount, note, fee), (close), (history), (changes), (rates))
+    MOTET_PARAMETER_DEFAULT(deposit, note, "none")
+    MOTET_PARAMETER_NAMES(deposit, cents, .was = {"sum"})  // error: does not list this method with this parameter
+};
+struct Bank : motet::Entity {
+    void close();
+    MOTET_METHODS(Bank, "banks", (close))
+};
+
+motet::Task<> calls(motet::Context &context, motet::RefTo<Account> ada) {
+    [[maybe_unused]] int balance = co_await ada.call<&Account::deposit>(1).ask({.idempotency_key = "key"});
+    co_await ada.call<&Account::deposit>(short{1}, "rent", 2).post();
+    co_await ada.call<&Account::close>().ask(1s);
+    [[maybe_unused]] std::optional<int> item = co_await ada.call<&Account::history>().stream().next();
+    context.watch(ada);
+}
+
+void wrong_calls(motet::Context &context, motet::RefTo<Account> ada) {
+    (void)ada.call<&Account::deposit>("ten");                       // error: does not have the type of its parameter
+    (void)ada.call<&Account::deposit>(1.5);                         // error: does not have the type of its parameter
+    (void)ada.call<&Account::deposit>();                            // error: the call lacks an argument
+    (void)ada.call<&Account::close>(1);                             // error: more arguments than the method has
+    (void)ada.call<&Account::unlisted>();                           // error: does not list the method
+    (void)ada.call<&Bank::close>();                                 // error: does not list the method
+    (void)ada.call<&Account::close>().stream();                     // error: use ask()
+    (void)ada.call<&Account::history>().ask();                      // error: use stream()
+    ada.call<&Account::changes>().tell();                           // error: use stream()
+    context.post(ada.call<&Account::rates>());                      // error: use stream()
+    std::string text = ada.call<&Account::deposit>(1).ask().get();  // error: conversion
+    motet::RefTo<Bank> bank = ada;                                  // error: conversion
+    (void)context.system().entity<Teller>("key");                   // error: derives from motet::Entity
+}
+
+struct LacksName : motet::Entity {
+    void pay(int amount, int fee);
+    MOTET_METHODS(LacksName, "a", (pay, amount))  // error: one name for each parameter
+};
+struct Overloads : motet::Entity {
+    void pay(int amount);
+    void pay(float amount);
+    MOTET_METHODS(Overloads, "b", (pay, amount))  // error: without overloads
+};
+struct ChangesArgument : motet::Entity {
+    void pay(int &amount);
+    MOTET_METHODS(ChangesArgument, "c", (pay, amount))  // error: by value or as a const reference
+};
+struct SimilarMethods : motet::Entity {
+    void pay_out();
+    void payOut();
+    MOTET_METHODS(SimilarMethods, "d", (pay_out), (payOut))  // error: rename one
+};
+struct LosesField : Bank {
+    int count = 0;
+};
+struct LosesOneField : Bank {
+    int count = 0, size = 0;
+    MOTET_FIELDS(count)
+};
+struct NeverReceives : Bank {
+    void receive(motet::Context &, const Greeting &) {}
+};
+
+void hosts(motet::System &system) {
+    system.host<LosesField>();     // error: would be lost
+    system.host<LosesOneField>();  // error: would be lost
+    system.host<NeverReceives>();  // error: add the type to Messages
 }
 
 using motet::Context;
@@ -121,7 +153,6 @@ void actors() {
     (void)motet::actor([](Context &, Stop) {}, [](Context &, const Stop &) {});  // error: join them into one
     (void)motet::actor([](Context &, const Unnamed &) {});          // error: give it a name with MOTET_MESSAGE
     (void)motet::actor([](Context &, const Stop &) { return 7; });  // error: is its reply, but this is not a message
-    (void)motet::actor([](Context &, const Greet &) { return Stop{}; });  // error: another type than the Reply
 }
 
 struct Unsaved {};

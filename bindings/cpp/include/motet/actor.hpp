@@ -108,7 +108,7 @@ template <class Class, class... Arguments> Props class_actor(Arguments... argume
     constexpr bool fits = lends || Constructs<Class, Passed<Arguments>...>;
     static_assert(fits, "no public constructor of the actor class takes these arguments; it can take each by value or "
                         "as a const reference, after an optional motet::Context &");
-    if constexpr (check_class<Class>(typename Class::Messages()) && fits) {
+    if constexpr (check_class<Class>(typename Class::Messages()) && check_entity<Class>() && fits) {
         return make_props<Class, !lends>([... kept = std::move(arguments)](Context &context) mutable {
             return construct<Class>(
                 context, static_cast<std::conditional_t<lends, const Arguments &, Passed<Arguments>>>(kept)...);
@@ -117,6 +117,8 @@ template <class Class, class... Arguments> Props class_actor(Arguments... argume
         return Props::none();
     }
 }
+
+template <class Class> using PropsFor = std::conditional_t<is_entity<Class>, PropsOf<Class>, Props>;
 
 // Handlers that do not come from props, such as those of Context::become(), and the instance that calls them.
 template <class... Handlers> struct Becoming {
@@ -156,8 +158,8 @@ template <class... Handlers> Code Context::become(Handlers... handlers) {
 
 // Creates props in one of three ways:
 //
-//     motet::actor<Worker>(arguments...)  a class with Messages, and the arguments of its constructor. If that takes a
-//                                         Context & first, it receives one
+//     motet::actor<Worker>(arguments...)  a motet::Entity or a class with Messages, and the arguments of its
+//                                         constructor. If that takes a Context & first, it receives one
 //     motet::actor(functions...)          lambdas or functions of (Context &, const M &). Each handles the type M
 //     motet::actor<State>(functions...)   functions that take a State & first. Each instance has a new State
 //
@@ -165,9 +167,9 @@ template <class... Handlers> Code Context::become(Handlers... handlers) {
 // copied, such as a socket or a std::unique_ptr, is moved into the first instance instead. The props can then create no
 // other one, so a failure stops the actor. To keep such a value across restarts, take it as a const reference.
 template <class Class = void, class... Arguments, bool is_class = detail::ListsMessages<Class>>
-[[nodiscard]] Props actor(Arguments... arguments) {
+[[nodiscard]] detail::PropsFor<Class> actor(Arguments... arguments) {
     if constexpr (is_class) {
-        return detail::class_actor<Class>(std::move(arguments)...);
+        return detail::PropsFor<Class>(detail::class_actor<Class>(std::move(arguments)...));
     } else if constexpr (std::is_void_v<Class>) {
         return detail::function_actor<detail::NoState>(std::move(arguments)...);
     } else if constexpr ((detail::Handler<Arguments> || ...) || (!std::is_class_v<Class> && sizeof...(Arguments) > 0)) {
@@ -176,6 +178,14 @@ template <class Class = void, class... Arguments, bool is_class = detail::ListsM
         static_assert(std::is_void_v<Class>, "an actor class lists its messages; add `using Messages = "
                                              "motet::Messages<...>;` to its public part");
         return Props::none();
+    }
+}
+
+template <class Class> Ref SystemView::host(const HostOptions &options) const {
+    if constexpr (detail::check_methods<Class>()) {
+        return host(actor<Class>(), options);
+    } else {
+        return {};
     }
 }
 

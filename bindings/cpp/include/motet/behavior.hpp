@@ -58,7 +58,9 @@ concept Receives = requires(Class &object, Context &context, M &&message) {
 // Calls the handler of a message. A handler that takes a batch by value gets a copy, because its calls are still
 // needed.
 template <class Class, class M> auto call_handler(Class &object, Context &context, M &message) {
-    if constexpr (Sendable<M> && Receives<Class, M>) {
+    if constexpr (is_call<M>) {
+        return message.call(object);
+    } else if constexpr (Sendable<M> && Receives<Class, M>) {
         return object.receive(context, std::move(message));
     } else {
         return object.receive(context, message);
@@ -68,19 +70,15 @@ template <class Class, class M>
 using ResultOf =
     decltype(detail::call_handler(std::declval<Class &>(), std::declval<Context &>(), std::declval<M &>()));
 
-// Sends the value of a handler of M as its reply. to: a Context or a Call.
-template <class M, class To, class Value> void reply_with(To &to, const Value &value) {
+// Sends the value of a handler as its reply. to: a Context or a Call.
+template <class To, class Value> void reply_with(To &to, const Value &value) {
     if constexpr (is_optional<Value>) {
         if (value) {
-            reply_with<M>(to, *value);
+            reply_with(to, *value);
         }
     } else if constexpr (is_variant<Value>) {
-        std::visit([&to](const auto &member) { reply_with<M>(to, member); }, value);
+        std::visit([&to](const auto &member) { reply_with(to, member); }, value);
     } else if constexpr (Sendable<Value>) {
-        if constexpr (requires { typename M::Reply; }) {
-            static_assert(is_one_of<Value, typename M::Reply, Failure>,
-                          "a handler returns another type than the Reply of its message; change one of the two");
-        }
         const Code code = to.reply(value);
         if (code != Code::ok && std::is_same_v<To, Context>) {  // a Call also reports that its caller has left
             throw Error(code, std::string("the reply ") + message_name<Value>::value + ": " + text(code));
@@ -92,7 +90,7 @@ template <class M, class To, class Value> void reply_with(To &to, const Value &v
 }
 
 template <class M, class Value> void reply_to(Context &context, const M &, const Value &value) {
-    reply_with<M>(context, value);
+    reply_with(context, value);
 }
 template <class M, class Values> void reply_to(Context &, const Batch<M> &batch, const Values &values) {
     static_assert(ListContainer<Values>, "a handler of a batch returns a std::vector with the reply to each member");
@@ -102,7 +100,66 @@ template <class M, class Values> void reply_to(Context &, const Batch<M> &batch,
                                            " replies to a batch of " + std::to_string(batch.size()));
         }
         for (auto member = batch.begin(); const auto &value : values) {
-            reply_with<M>((member++)->call, value);
+            reply_with((member++)->call, value);
+        }
+    }
+}
+
+// Sends the result of a method, unless its call was told. A stored call has no sender either, but has an attempt.
+template <class M> void reply_to_call(Context &context, motet_context_t *raw, const ReplyTo<M> &reply) {
+    if (motet_message_sender(motet_context_message(raw)) != nullptr || context.attempt() != 0) {
+        reply_with(context, reply);
+    }
+}
+
+// The time in which a handler runs without waiting. Only a motet::Entity has anything to do before and after it.
+template <bool has_fields> class Turn {
+  public:
+    Turn(NoFields &, Context &, motet_context_t *) {}
+    void pause() {}
+    void finish(bool) {}
+};
+template <> class Turn<true> {
+  public:
+    Turn(StoredFields &fields, Context &context, motet_context_t *raw) : context_(context), raw_(raw) {
+        fields.enter(raw, &context);
+        context.fields_ = &fields;
+        method_context = &context;
+    }
+    ~Turn() { method_context = outer_; }
+    Turn(const Turn &) = delete;
+    Turn &operator=(const Turn &) = delete;
+
+    void pause() { context_.fields_->pause(&context_); }
+    void finish(bool may_have_changed) { context_.fields_->finish(raw_, may_have_changed); }
+
+  private:
+    Context &context_;
+    motet_context_t *raw_;
+    Context *outer_ = method_context;
+};
+
+template <class M> inline constexpr bool may_change = true;
+template <class Class, std::size_t index>
+inline constexpr bool may_change<Arguments<Class, index>> = !MethodAt<Class, index>::is_const;
+
+// Gets the result of a handler, saves the fields, and replies. The reply comes last, because the save can still fail.
+template <class M, class ThisTurn, class GetResult>
+void end_handler(Context &context, [[maybe_unused]] motet_context_t *raw, [[maybe_unused]] const M &message,
+                 ThisTurn &turn, GetResult get_result) {
+    if constexpr (std::is_void_v<decltype(get_result())>) {
+        get_result();
+        turn.finish(may_change<M>);
+        if constexpr (is_call<M>) {
+            reply_to_call<M>(context, raw, {});
+        }
+    } else {
+        auto result = get_result();
+        turn.finish(may_change<M>);
+        if constexpr (is_call<M>) {
+            reply_to_call<M>(context, raw, {{std::move(result)}});
+        } else {
+            reply_to(context, message, result);
         }
     }
 }
@@ -116,13 +173,39 @@ template <class M, class Run> void run_handler(const Batch<M> &, Run run) { with
 template <class Object, class M> class HandlingOf final : public Handling {
   public:
     // keep: the owner of the object, if that can end before the coroutine.
-    HandlingOf(Object &object, motet_context_t *context, M message, std::shared_ptr<void> keep)
-        : keep_(std::move(keep)), context_(context), message_(std::move(message)),
-          task_(call_handler(object, context_, message_)) {}
+    HandlingOf(Object &object, FieldsFor<Object> &fields, motet_context_t *context, M message,
+               std::shared_ptr<void> keep)
+        : keep_(std::move(keep)), fields_(fields), context_(context), message_(std::move(message)),
+          task_(create(object)) {}
 
-    void begin(motet_context_t *context) { resume(context, task_.begin(*this)); }
+    void begin(motet_context_t *context) {
+        if constexpr (is_generator<ResultOf<Object, M>>) {
+            resume(context, task_.begin(*this, &try_send<typename InReply<Streamed>::type>));
+        } else {
+            resume(context, task_.begin(*this));
+        }
+    }
 
   private:
+    using ThisTurn = Turn<is_entity<Object>>;
+    using Streamed = typename ForCaller<ResultOf<Object, M>>::type;
+
+    // This is a turn too, because a plain function can change fields before it returns the task of another one.
+    ResultOf<Object, M> create(Object &object) {
+        ThisTurn turn(fields_, context_, context_.context_);
+        auto task = call_handler(object, context_, message_);
+        turn.pause();
+        return task;
+    }
+
+    template <class Item> static bool try_send(const Call &call, const Item &item) {
+        if constexpr (is_call<M>) {
+            return call.try_send(ReplyTo<M>{{item}});
+        } else {
+            return call.try_send(item);
+        }
+    }
+
     [[nodiscard]] motet_context_t *context() const override { return context_.context_; }
     [[nodiscard]] const Call &call() const override { return context_.call(); }
     [[nodiscard]] bool interleaves() const override {
@@ -132,34 +215,26 @@ template <class Object, class M> class HandlingOf final : public Handling {
     void resume(motet_context_t *context, std::coroutine_handle<> point) override {
         const ContextScope scope(context);
         run_handler(message_, [&] {
+            ThisTurn turn(fields_, context_, context);
             context_.context_ = context;
             point.resume();
             context_.context_ = nullptr;
-            if (task_.has_ended()) {
-                end(context);
+            if (!task_.has_ended()) {
+                turn.pause();
+            } else if constexpr (is_generator<ResultOf<Object, M>>) {
+                task_.result([&] { turn.finish(may_change<M>); });
+            } else {
+                Context last(context);
+                end_handler(last, context, message_, turn, [&] { return task_.result(); });
             }
         });
     }
 
-    void end([[maybe_unused]] motet_context_t *context) {
-        if constexpr (std::is_void_v<decltype(task_.result())>) {
-            task_.result();
-        } else {
-            Context last(context);
-            reply_to(last, message_, task_.result());
-        }
-    }
-
     std::shared_ptr<void> keep_;
+    FieldsFor<Object> &fields_;
     Context context_;
     M message_;
     ResultOf<Object, M> task_;
-};
-
-// Why a message cannot be read as the struct that a handler takes. The message is then unhandled, and the actor does
-// not fail.
-struct Unreadable {
-    std::string reason;
 };
 
 template <class T> T read_message(const Message &message) {
@@ -209,7 +284,8 @@ template <class Class, class List> class Instance;
 template <class Class, class... M> class Instance<Class, Messages<M...>> {
   public:
     template <class Make>
-    Instance(Make &&make, Context &context) : types_{number<M>(context.system().get())...}, object_(make(context)) {}
+    Instance(Make &&make, Context &context)
+        : types_{number<M>(context.system().get())...}, object_(make(context)), fields_(object_, context.context_) {}
 
     // Returns whether the message was handled. keep: the owner of this instance, if that can end before a coroutine.
     bool receive(Context &context, const Message &message, const std::shared_ptr<void> &keep = {}) {
@@ -249,14 +325,21 @@ template <class Class, class... M> class Instance<Class, Messages<M...>> {
             }
             static_assert(std::convertible_to<decltype(object_.receive(context, message)), bool>,
                           "the overload for motet::Message returns whether it handled it, and is not a coroutine");
-            return object_.receive(context, message);
+            Turn<is_entity<Class>> turn(fields_, context, context.context_);
+            const bool is_handled = object_.receive(context, message);
+            if (is_handled) {
+                turn.finish(true);
+            }
+            return is_handled;
         } else if constexpr (EventFamily<T>) {
             if (!T::includes(type)) {
                 return false;
             }
             static_assert(std::is_void_v<decltype(object_.receive(context, T{message}))>,
                           "the handler of a family of events is not a coroutine, and returns nothing");
+            Turn<is_entity<Class>> turn(fields_, context, context.context_);
             object_.receive(context, T{message});
+            turn.finish(true);
             return true;
         } else {
             return (type == handled || stands_in_for<T>(type) ||
@@ -277,15 +360,13 @@ template <class Class, class... M> class Instance<Class, Messages<M...>> {
             }
         }
         if constexpr (is_task<Result>) {
-            std::make_shared<HandlingOf<Class, T>>(object_, raw, read_entry<T>(raw, message), keep)->begin(raw);
+            std::make_shared<HandlingOf<Class, T>>(object_, fields_, raw, read_entry<T>(raw, message), keep)
+                ->begin(raw);
         } else {
             T entry = read_entry<T>(raw, message);
             run_handler(entry, [&] {
-                if constexpr (std::is_void_v<Result>) {
-                    call_handler(object_, context, entry);
-                } else {
-                    reply_to(context, entry, call_handler(object_, context, entry));
-                }
+                Turn<is_entity<Class>> turn(fields_, context, raw);
+                end_handler(context, raw, entry, turn, [&] { return call_handler(object_, context, entry); });
             });
         }
         return true;
@@ -293,7 +374,20 @@ template <class Class, class... M> class Instance<Class, Messages<M...>> {
 
     std::array<motet_type_t, sizeof...(M)> types_;
     Class object_;
+    [[no_unique_address]] FieldsFor<Class> fields_;
 };
+
+template <class Class, std::size_t... index, class... M>
+Messages<Arguments<Class, index>..., M...> with_calls(std::index_sequence<index...>, Messages<M...>);
+
+// The messages of a class, after the calls of its methods.
+template <class Class> auto all_messages() {
+    if constexpr (is_entity<Class>) {
+        return decltype(with_calls<Class>(Indices<Class>(), typename Class::Messages()))();
+    } else {
+        return typename Class::Messages();
+    }
+}
 
 // Passes a message from the handler of the C interface to an instance.
 template <class ThisInstance>
@@ -318,7 +412,7 @@ template <class Class, bool once, class Make> Props make_props(Make make) {
         Make make;
         std::atomic<bool> is_used{false};
     };
-    using ThisInstance = Instance<Class, typename Class::Messages>;
+    using ThisInstance = Instance<Class, decltype(all_messages<Class>())>;
     motet_props_t *props = motet_props_new(
         [](motet_context_t *raw, const motet_message_t *message, void *state) -> std::int32_t {
             return receive(*static_cast<ThisInstance *>(state), raw, message);

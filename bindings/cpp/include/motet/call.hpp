@@ -36,7 +36,8 @@ namespace motet {
 
 namespace detail {
 template <class Value> class TaskPromiseOf;
-}
+template <class Object, class M> class HandlingOf;
+}  // namespace detail
 
 // The call of one message. If the message is not an ask, its call has no deadline and is never canceled.
 class Call {
@@ -122,6 +123,7 @@ class Call {
 
   private:
     template <class Value> friend class detail::TaskPromiseOf;
+    template <class Object, class M> friend class detail::HandlingOf;
 
     // Encodes a message, and passes it to a function of the C interface that has the parameters of motet_ref_tell().
     template <Sendable T> Code pass(decltype(&motet_ref_tell) function, const T &message) const {

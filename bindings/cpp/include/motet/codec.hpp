@@ -36,17 +36,21 @@ template <class Value, class Use> auto encode(const Value &value, const char *na
     throw Error(Code::type_mismatch, name + (": " + std::string(reason)));
 }
 
+inline std::string_view as_text(Bytes bytes) { return {reinterpret_cast<const char *>(bytes.data()), bytes.size()}; }
+inline Bytes as_bytes(std::string_view text) {
+    return {reinterpret_cast<const std::uint8_t *>(text.data()), text.size()};
+}
+
 // Decodes a payload, or throws Code::type_mismatch. name: the name of the message type. No length in the payload can be
 // larger than the payload itself, so a few bytes cannot cause a large allocation.
-template <class Value> Value decode(motet_system_t *system, Bytes payload, const char *name) {
+template <class Value> void decode_into(Value &value, motet_system_t *system, Bytes payload, const char *name) {
     static constexpr std::uint8_t empty_map[] = {0x80};
     static constexpr std::uint8_t nil[] = {0xc0};
     if (payload.empty() || (payload.size() == 1 && payload[0] == nil[0])) {
         payload = form_of<Value> == Form::record ? empty_map : nil;
     }
-    Value value{};
     if (std::is_empty_v<Value> && form_of<Value> == Form::record && payload.size() == 1 && payload[0] == empty_map[0]) {
-        return value;
+        return;
     }
     try {
         Reader reader(system, payload);
@@ -59,6 +63,11 @@ template <class Value> Value decode(motet_system_t *system, Bytes payload, const
     } catch (const TypeMismatch &mismatch) {
         throw Error(Code::type_mismatch, mismatch.text(name));
     }
+}
+
+template <class Value> Value decode(motet_system_t *system, Bytes payload, const char *name) {
+    Value value{};
+    decode_into(value, system, payload, name);
     return value;
 }
 

@@ -26,7 +26,7 @@ class Config {
     // cluster before it joins. Throws Code::already_exists if two different structs have the same name.
     Config() : Config(motet_config_new()) {
         for (const detail::Declaration *type = nullptr; (type = detail::Declaration::after(type)) != nullptr;) {
-            declare(type->schema());
+            declare(type->value());
         }
     }
 

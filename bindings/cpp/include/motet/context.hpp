@@ -14,6 +14,8 @@
 #include <motet/durable.hpp>
 #include <motet/duration.hpp>
 #include <motet/exception.hpp>
+#include <motet/invocation.hpp>
+#include <motet/stored_fields.hpp>
 #include <motet/system.hpp>
 #include <motet/task.hpp>
 
@@ -26,6 +28,7 @@ namespace motet {
 namespace detail {
 template <class Object, class M> class HandlingOf;
 template <class Object, class List> class Instance;
+template <bool has_fields> class Turn;
 }  // namespace detail
 
 // An actor while it handles one message. Valid only inside the handler that received it; in a coroutine, until the
@@ -40,6 +43,15 @@ class Context {
     Context &operator=(const Context &) = delete;
 
     [[nodiscard]] Ref self() const { return Ref::retain(motet_context_self(context_)); }
+    // The same reference, with the methods of a class: context().self<Account>().
+    template <class Class> [[nodiscard]] RefTo<Class> self() const { return RefTo<Class>(self()); }
+    // The key of this entity. For any other actor, it is the name.
+    [[nodiscard]] std::string key() const { return self().name(); }
+    // The reference of an entity, as from SystemView::entity(): context().entity<Account>("bob").
+    template <class Class, class Key> [[nodiscard]] RefTo<Class> entity(const Key &of) const {
+        return system().template entity<Class>(of);
+    }
+
     // The arguments with which the actor was created; see Props::of_type().
     template <class = void> [[nodiscard]] std::vector<std::uint8_t> arguments() const {
         std::size_t size = 0;
@@ -122,6 +134,10 @@ class Context {
         return Ref(child);
     }
 
+    template <class Class> RefTo<Class> spawn(const PropsOf<Class> &props, const std::string &name = {}) {
+        return RefTo<Class>(spawn(static_cast<const Props &>(props), name));
+    }
+
     // Watches an actor on any node: when it stops, this actor receives a Terminated. An actor that does not handle it
     // fails.
     // Throws Code::invalid for an entity, which outlives all its instances.
@@ -198,7 +214,11 @@ class Context {
     // Returns a copy of the last save, also of one in this step; empty if there is no state. Throws Code::type_mismatch
     // if the state has another type or a higher version, or does not fit. The actor then cannot overwrite or delete it.
     template <Sendable T> [[nodiscard]] std::optional<T> state() const {
-        return detail::read_state<T>(motet_context_system(context_), motet_context_self(context_));
+        motet_system_t *own = motet_context_system(context_);
+        std::optional<T> value;
+        detail::read_state<T>(own, motet_context_self(context_),
+                              [&](Bytes bytes) { value.emplace(detail::decode_message<T>(own, bytes)); });
+        return value;
     }
 
     // Whether there is a state with the name of T, or a former one. Use it if the state can have several types.
@@ -209,8 +229,12 @@ class Context {
     }
 
     // Replaces the state. Does not wait. Throws Code::type_mismatch if the stored state cannot be read, has another
-    // type and was never read, or has a field that its struct lacks and that is not in DurableOptions::retired_fields.
+    // type and was never read, or has a nested field that its struct lacks and that is not in
+    // DurableOptions::retired_fields. Throws Code::invalid_state in a motet::Entity, whose fields are its state.
     template <class T> void save(const T &value) {
+        if (fields_ != nullptr) {
+            reject(Code::invalid_state, "save() in a motet::Entity; change its fields instead, which are its state");
+        }
         if constexpr (detail::check_message<T>()) {
             add_to_step(value, [&](motet_type_t type, Bytes bytes) {
                 return motet_step_save(motet_context_self(context_), MOTET_STEP_CURRENT, type, bytes.data(),
@@ -220,19 +244,61 @@ class Context {
     }
 
     // Deletes the state and the reminders. Posts stay. Throws Code::type_mismatch if the stored state cannot be read.
-    void delete_state() { detail::check(motet_step_delete_state(motet_context_self(context_), MOTET_STEP_CURRENT)); }
+    // The fields of a motet::Entity get their initial values, also if it is not durable.
+    void delete_state() {
+        if (fields_ != nullptr) {
+            fields_->erase(context_);
+        } else {
+            detail::check(motet_step_delete_state(motet_context_self(context_), MOTET_STEP_CURRENT));
+        }
+    }
 
     // Stores a message with this step. It counts once at its receiver, in the order of this sender. target: this actor,
     // a durable entity, or a durable actor, singleton or work queue that this node has spawned. Throws Code::not_found
     // for any other. A post to entities that no member hosts yet waits in the store.
     // Its reply comes to this actor as a post, and a store::PostFailed comes if it is parked.
-    template <Sendable T, Takes<T> Target = Ref> void post(const Target &target, const T &message) {
-        const Ref &ref = target;
+    template <Sendable T> void post(const Ref &target, const T &message) {
         const Trace current = trace();
         add_to_step(message, [&](motet_type_t type, Bytes bytes) {
-            return motet_step_post(motet_context_self(context_), MOTET_STEP_CURRENT, ref.get(), type, bytes.data(),
+            return motet_step_post(motet_context_self(context_), MOTET_STEP_CURRENT, target.get(), type, bytes.data(),
                                    bytes.size(), current.data(), current.size());
         });
+    }
+
+    // Does the same with a call of a method. Its outcome comes back as a call of one of this actor's own methods:
+    //
+    //     context().post(bank.call<&Bank::charge>(10), {.done = self.call<&Order::ship>(),
+    //                                                   .failed = self.call<&Order::cancel>()});
+    //
+    // Throws Code::invalid if done or failed is a call of another actor.
+    template <class = void> void post(const detail::PostedCall &posted, const PostOptions &options = {}) {
+        const auto &[done, failed] = options;
+        expect_own(done, "done");
+        expect_own(failed, "failed");
+        const Trace current = trace();
+        detail::check(motet_step_post_call(motet_context_self(context_), MOTET_STEP_CURRENT, posted.target.get(),
+                                           posted.type, posted.data(), posted.payload.size(), done.type, done.data(),
+                                           done.payload.size(), failed.type, failed.data(), failed.payload.size(),
+                                           current.data(), current.size()));
+    }
+
+    // How the posted call has ended, in a method that was given as its done or failed. Value: the type of its result,
+    // which can be left out to ignore that. Throws Code::invalid_state in any other step, and Code::type_mismatch if
+    // the result has another type.
+    template <class Value = std::monostate> [[nodiscard]] Outcome<Value> outcome() const {
+        const motet_type_t type = motet_step_outcome_type(motet_context_self(context_), MOTET_STEP_CURRENT);
+        if (type <= 0) {
+            throw Error(Code::invalid_state, "outcome() works only in a method that runs as done or failed of a post");
+        }
+        const std::string payload = detail::made_text([&](motet_bytes_t **out) {
+            return motet_step_outcome(motet_context_self(context_), MOTET_STEP_CURRENT, out);
+        });
+        motet_system_t *own = motet_context_system(context_);
+        if (type == MOTET_TYPE_FAILURE) {
+            const auto failure = detail::decode_message<Failure>(own, detail::as_bytes(payload));
+            return Error(failure.code, failure.error);
+        }
+        return detail::decode<detail::Returned<Value>>(own, detail::as_bytes(payload), "the outcome").value;
     }
 
     // Stores a message that this actor gets later, also if all nodes were down at that time. It replaces a reminder
@@ -242,6 +308,16 @@ class Context {
         add_to_step(message, [&](motet_type_t type, Bytes bytes) {
             return motet_step_remind(motet_context_self(context_), MOTET_STEP_CURRENT, detail::to_text(name),
                                      detail::to_text(schedule.text), type, bytes.data(), bytes.size());
+        });
+    }
+
+    // Does the same with a call of one of this actor's own methods. Throws Code::invalid for a call of another actor.
+    template <class = void>
+    void remind(const std::string &name, const detail::PostedCall &due, const Schedule &schedule) {
+        expect_own(due, "a reminder");
+        or_drop_step([&] {
+            detail::check(motet_step_remind(motet_context_self(context_), MOTET_STEP_CURRENT, detail::to_text(name),
+                                            detail::to_text(schedule.text), due.type, due.data(), due.payload.size()));
         });
     }
 
@@ -272,6 +348,18 @@ class Context {
     }
 
     void drop_step(const char *reason) { motet_step_abort(motet_context_self(context_), MOTET_STEP_CURRENT, reason); }
+
+    template <class = void> [[noreturn]] void reject(Code code, const std::string &reason) {
+        drop_step(reason.c_str());
+        throw Error(code, reason);
+    }
+
+    template <class = void> void expect_own(const detail::PostedCall &own, const char *what) {
+        if (own.type != 0 && own.target != self()) {
+            reject(Code::invalid, what + (" is a call of " + own.target.path()) +
+                                      ", but must be one of this actor; use context().self<Class>()");
+        }
+    }
 
     // Throws instead of returning a code, because the step is dropped.
     template <Sendable T, class Add> void add_to_step(const T &value, Add &&add) {
@@ -306,8 +394,10 @@ class Context {
 
     template <class Object, class M> friend class detail::HandlingOf;
     template <class Object, class List> friend class detail::Instance;
+    template <bool has_fields> friend class detail::Turn;
 
     motet_context_t *context_;
+    detail::StoredFields *fields_ = nullptr;  // only in a motet::Entity
     bool interleaves_ = false;
     mutable std::optional<Call> call_;
 };

@@ -18,6 +18,7 @@
 #include <motet/exception.hpp>
 #include <motet/future.hpp>
 #include <motet/message.hpp>
+#include <motet/send.hpp>
 #include <motet/signals.hpp>
 
 #include <chrono>
@@ -60,8 +61,6 @@ namespace store {
 
 // The message with which Ref::post() asks. Ask with it yourself to name a trace.
 struct Post {
-    using Reply = Posted;
-
     Post() = default;
     template <Sendable T>
     Post(std::string key, const T &message, bool with_reply = false)
@@ -129,22 +128,7 @@ template <class T> auto Ref::post(T &&message, const std::string &id, Duration t
 }
 
 template <class Reply, class T> auto Ref::post_for_reply(T &&message, const std::string &id, Duration timeout) const {
-    return detail::send_post<detail::ReplyTo<Reply, T>, T>(*this, store::Post(id, message, true), timeout);
-}
-
-template <class P>
-template <class Reply, class T>
-auto TypedRef<P>::post_for_reply(T &&message, const std::string &id, Duration timeout) const {
-    static_assert(Answers<TypedRef, T, Reply>,
-                  "the message does not belong to the protocol, or declares another reply");
-    return Ref::post_for_reply<Reply>(std::forward<T>(message), id, timeout);
-}
-
-template <class P>
-template <class T>
-auto TypedRef<P>::post(T &&message, const std::string &id, Duration timeout) const {
-    static_assert(Takes<TypedRef, T>, "the message does not belong to the protocol of this reference");
-    return Ref::post(std::forward<T>(message), id, timeout);
+    return detail::send_post<detail::FoundReply<Reply>, T>(*this, store::Post(id, message, true), timeout);
 }
 
 namespace detail {
@@ -154,10 +138,11 @@ template <Sendable T> bool is_state_type(motet_system_t *system, motet_type_t ty
            (type == check_number(type_of<T>(system), message_name<T>::value) || is_former_type<T>(system, type));
 }
 
-template <Sendable T> std::optional<T> read_state(motet_system_t *system, const motet_ref_t *actor) {
+// Passes the payload of the state to decode(), if there is one. Rejects the state if it is not a T, or if that throws.
+template <Sendable T, class Decode> void read_state(motet_system_t *system, const motet_ref_t *actor, Decode decode) {
     const motet_type_t type = motet_step_state_type(actor, MOTET_STEP_CURRENT);
     if (type == 0) {
-        return std::nullopt;
+        return;
     }
     motet_bytes_t *out = nullptr;
     check(motet_step_state(actor, MOTET_STEP_CURRENT, &out));
@@ -165,7 +150,8 @@ template <Sendable T> std::optional<T> read_state(motet_system_t *system, const 
     std::string reason;
     try {
         if (is_state_type<T>(system, type)) {
-            return decode_message<T>(system, Bytes(motet_bytes_data(out), motet_bytes_size(out)));
+            decode(Bytes(motet_bytes_data(out), motet_bytes_size(out)));
+            return;
         }
         reason = std::string("it is not a ") + message_name<T>::value;
     } catch (const std::bad_alloc &) {

@@ -17,7 +17,7 @@
 
 namespace motet::detail {
 
-// "Type: what" of the present exception.
+// "Type: what" of the present exception. A refusal has its name already.
 inline std::string current_exception_text() {
     const std::type_info *type = abi::__cxa_current_exception_type();
     std::string name = "unknown exception";
@@ -28,6 +28,8 @@ inline std::string current_exception_text() {
     }
     try {
         throw;
+    } catch (const Error &error) {
+        return error.code() == Code::refusal ? error.what() : name + ": " + error.what();
     } catch (const std::exception &error) {
         return name + ": " + error.what();
     } catch (...) {

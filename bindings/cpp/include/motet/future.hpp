@@ -32,10 +32,10 @@ template <class Value> class Outcome {
 
     explicit operator bool() const { return content_.index() == 0; }
 
-    // The value. Throws the Error if there is none.
+    // The value. Throws the Error if there is none, and a refusal as its own class.
     [[nodiscard]] const Value &value() const {
         if (const auto *error = std::get_if<Error>(&content_)) {
-            throw *error;
+            detail::throw_error(*error);
         }
         return std::get<Value>(content_);
     }
@@ -165,7 +165,7 @@ inline constexpr bool breaks_in_co_await =
 template <class T> inline constexpr bool breaks_in_co_await = false;
 #endif
 
-template <Sendable Reply> class FutureOfTemporary : public Future<Reply> {
+template <class Reply> class FutureOfTemporary : public Future<Reply> {
   public:
     using Future<Reply>::Future;
     explicit FutureOfTemporary(Future<Reply> &&future) : Future<Reply>(std::move(future)) {}

@@ -11,7 +11,7 @@
 //
 // - The end of the coroutine is the end of the stream.
 // - If the reader has left, co_yield throws Code::canceled or Code::timeout.
-// - An exception that leaves the coroutine fails the stream. The actor does not fail.
+// - An exception that leaves the coroutine fails the stream. The actor does not fail. A refusal keeps its class.
 // - In a durable actor, the coroutine is one step. It can save, also when it has caught the exception of a reader that
 //   has left. Any other exception drops the step.
 // - The message must be sent with stream(). An ask fails with Code::invalid_state, and a tell is unhandled.
@@ -42,24 +42,29 @@ template <class Item> class TaskPromiseOf<Yields<Item>> : public TaskPromise {
     }
     void return_void() const noexcept {}
 
-    auto yield_value(const Item &item) { return await_transform(send(*call_, item)); }
+    auto yield_value(const Item &item) { return await_transform(send(item)); }
     void yield_value(Item &&) requires breaks_in_co_await<Item>
     = delete;  // name the item before
 
-    void begin(Handling &handling) {
+    // Sends an item, or returns false if the reader is behind.
+    using TrySend = bool (*)(const Call &, const Item &);
+
+    void begin(Handling &handling, TrySend try_send) {
         call_ = &handling.call();
+        try_send_ = try_send;
         TaskPromise::begin(handling);
     }
 
-    // Ends the stream.
-    void result() const {
+    // Ends the stream. Calls finish() before that, unless the step is undone.
+    template <class Finish> void result(Finish finish) const {
         try {
-            check();
+            check_unless_reader_left();
+            finish();
         } catch (...) {
-            const auto code = static_cast<Code>(current_exception_code());
-            if (!call_->given_up() || (code != Code::canceled && code != Code::timeout)) {
-                motet_step_abort(call_->self_.get(), MOTET_STEP_CURRENT, current_exception_text().c_str());
+            if (current_exception_code() == MOTET_E_REFUSAL) {
+                throw;  // so the engine undoes the step even if the reader has left
             }
+            motet_step_abort(call_->self_.get(), MOTET_STEP_CURRENT, current_exception_text().c_str());
             fail_with_current_exception(*call_);
             return;
         }
@@ -69,15 +74,26 @@ template <class Item> class TaskPromiseOf<Yields<Item>> : public TaskPromise {
     }
 
   private:
+    void check_unless_reader_left() const {
+        try {
+            check();
+        } catch (const Error &error) {
+            if (!call_->given_up() || (error.code() != Code::canceled && error.code() != Code::timeout)) {
+                throw;
+            }
+        }
+    }
+
     // Waits also if the reader keeps up. Otherwise a fast reader would keep the actor from its other messages.
-    static Task<> send(const Call &call, const Item &item) {
+    Task<> send(const Item &item) const {
         for (bool sent = false; !sent;) {
-            sent = call.try_send(item);
-            co_await call.writable();
+            sent = try_send_(*call_, item);
+            co_await call_->writable();
         }
     }
 
     const Call *call_ = nullptr;
+    TrySend try_send_ = nullptr;
 };
 
 }  // namespace detail

@@ -140,12 +140,23 @@ template <class Class, class... M> constexpr bool check_class(Messages<M...>) {
                   "receive(motet::Context &, const motet::PostStop &)");
     if constexpr (!(check_entry<M>() && ...)) {
         return false;
-    } else if constexpr (((ReceivesWithoutTemplates<Class, const M &> || ReceivesWithoutTemplates<Class, M> ||
+    } else if constexpr (sizeof...(M) == 0 ||
+                         ((ReceivesWithoutTemplates<Class, const M &> || ReceivesWithoutTemplates<Class, M> ||
                            ReceivesWithoutTemplates<Class, M &&> || ReceivesWithoutTemplates<Class, M &>) ||
                           ...)) {
         (void)Receives<Class, AnyListed<M...>>;
     }
     return (check_receive<Class, M>() && ...);
+}
+
+template <class Class> constexpr bool check_entity() {
+    if constexpr (!is_entity<Class>) {
+        return true;
+    } else if constexpr (check_methods<Class>()) {
+        return check_fields<Class>();
+    } else {
+        return false;
+    }
 }
 
 }  // namespace motet::detail

@@ -86,40 +86,6 @@ template <Sendable T> bool has_name(std::string_view name) {
     return name == message_name<T>::value || std::find(was.begin(), was.end(), name) != was.end();
 }
 
-template <class T>
-concept ForEveryActor = EngineMessage<T> &&
-    (message_type<T>::value == MOTET_TYPE_POISON_PILL || message_type<T>::value == MOTET_TYPE_KILL ||
-     message_type<T>::value == MOTET_TYPE_IDENTIFY);
-
-template <class T, class Protocol>
-concept InProtocol = std::same_as<typename T::Protocol, Protocol> || std::derived_from<Protocol, typename T::Protocol>;
-
-// The reply to a T: the type that the caller names, or else T::Reply.
-template <class Named, class T> struct ReplyType { using type = Named; };
-template <class T>
-requires requires { typename T::Reply; }
-struct ReplyType<void, T> {
-    using type = typename T::Reply;
-};
-template <class Named, class T> using ReplyTo = typename ReplyType<Named, std::remove_cvref_t<T>>::type;
-
-}  // namespace detail
-
-// Whether a reference takes a message. A Ref takes all messages, and a TypedRef those of its protocol.
-template <class Target, class T>
-concept Takes = std::convertible_to<const Target &, const Ref &> &&
-    (!detail::is_typed_ref<Target> || detail::ForEveryActor<std::remove_cvref_t<T>> ||
-     detail::InProtocol<std::remove_cvref_t<T>, typename Target::Protocol>);
-
-// Whether a reference can be asked with a message. Reply: the type that the caller names, or void. For a TypedRef, the
-// message must declare this reply.
-template <class Target, class T, class Reply>
-concept Answers = Takes<Target, T> && Sendable<detail::ReplyTo<Reply, T>> &&
-    (!detail::is_typed_ref<Target> || detail::ForEveryActor<std::remove_cvref_t<T>> ||
-     std::same_as<detail::ReplyTo<Reply, T>, typename std::remove_cvref_t<T>::Reply>);
-
-namespace detail {
-
 // Whether the payload is the value of the only field.
 template <Sendable T> constexpr bool is_one_field() { return codec_of<T>() == "utf8" || codec_of<T>() == "raw"; }
 
@@ -158,12 +124,12 @@ template <Sendable T, class Use> auto encode_message(const T &message, Use &&use
         return use(bytes);
     } else {
         const std::string bytes = payload_codec<T>::encode(message);
-        return use(Bytes(reinterpret_cast<const std::uint8_t *>(bytes.data()), bytes.size()));
+        return use(as_bytes(bytes));
     }
 }
 
 // Replaces the description of a type mismatch with that of the engine, which is the same in every language.
-inline void explain_mismatch(Declaration::MakeSchema schema, Bytes payload) {
+inline void explain_mismatch(MakeSchema schema, Bytes payload) {
     motet_error_t *error = motet_schema_check(schema().c_str(), payload.data(), payload.size());
     if (motet_error_code(error) == MOTET_E_TYPE_MISMATCH) {
         check(error);

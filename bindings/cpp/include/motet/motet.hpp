@@ -1,18 +1,18 @@
 // Motet: actors that form a cluster. This header includes the whole C++ interface except for motet/testkit.hpp and
 // motet/msgpack.hpp. It is header-only; link the library motet.
 //
-//     struct Order {
-//         int count = 0;
-//         MOTET_FIELDS(count)
+//     struct Till : motet::Entity {
+//         int sold = 0;
+//         MOTET_FIELDS(sold)
+//
+//         int order(int count) { return sold += count; }
+//         MOTET_METHODS(Till, "tills", (order, count))
 //     };
-//     MOTET_MESSAGE(Order, "shop.Order");
 //
 //     int main() {
 //         motet::System system;
-//         motet::Ref till = system.spawn(motet::actor<int>([](int &sold, motet::Context &, const Order &order) {
-//             return Order{sold += order.count};
-//         }));
-//         std::cout << till.ask<Order>(Order{2}).get().count << "\n";
+//         system.host<Till>();
+//         std::cout << system.entity<Till>("north").call<&Till::order>(2).ask().get() << "\n";
 //     }
 //
 // Errors: functions throw motet::Error, which has a code (motet/code.hpp) and a message. Functions that send messages
@@ -22,7 +22,8 @@
 // a program that does not use them need not compile them.
 //
 //   for                   read
-//   the basics            system.hpp, actor.hpp, context.hpp, message.hpp, ref.hpp, future.hpp, task.hpp, signals.hpp
+//   the basics            system.hpp, entity.hpp, invocation.hpp, context.hpp
+//   messages and actors   actor.hpp, message.hpp, ref.hpp, future.hpp, task.hpp, signals.hpp
 //   calls                 call.hpp, stream.hpp, generator.hpp, batch.hpp
 //   values in messages    fields.hpp, array.hpp
 //   settings              config.hpp, props.hpp, log.hpp, keys.hpp
@@ -48,12 +49,14 @@
 #include <motet/discovery.hpp>
 #include <motet/durable.hpp>
 #include <motet/duration.hpp>
+#include <motet/entity.hpp>
 #include <motet/error.hpp>
 #include <motet/event_loop.hpp>
 #include <motet/events.hpp>
 #include <motet/exception.hpp>
 #include <motet/future.hpp>
 #include <motet/generator.hpp>
+#include <motet/invocation.hpp>
 #include <motet/keys.hpp>
 #include <motet/log.hpp>
 #include <motet/map.hpp>

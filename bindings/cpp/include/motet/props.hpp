@@ -71,4 +71,10 @@ class Props {
     detail::Owned<motet_props_t, motet_props_free> props_;
 };
 
+// The props of a class with methods (motet/entity.hpp). Spawning them returns a motet::RefTo that class.
+template <class Class> class PropsOf : public Props {
+  public:
+    explicit PropsOf(Props props) : Props(std::move(props)) {}
+};
+
 }  // namespace motet

@@ -15,7 +15,6 @@
 #include <motet/trace.hpp>
 
 #include <chrono>
-#include <concepts>
 #include <cstdint>
 #include <string>
 #include <type_traits>
@@ -106,8 +105,7 @@ class Ref {
     template <class T> Code tell(const T &message, const Trace &trace) const;
 
     // Sends a message and returns a Future of the reply, which is the first message that comes back. Name the type of
-    // the reply, as in ask<Price>(...), unless the message declares it with `using Reply = Price;`. Without a trace,
-    // the ask belongs to that of the handler.
+    // the reply, as in ask<Price>(...). Without a trace, the ask belongs to that of the handler.
     template <class Reply = void, class T>
     [[nodiscard]] auto ask(T &&message, Duration timeout = detail::usual_timeout, const Trace &trace = {}) const;
 
@@ -196,60 +194,11 @@ class Ref {
     motet_ref_t *ref_ = nullptr;
 };
 
-// A reference to an actor that takes the messages of one protocol. The compiler rejects all other messages, and knows
-// the type of each reply. A protocol is an empty struct, and each message names it:
-//
-//     struct Greeter {};
-//     struct Greet {
-//         using Protocol = Greeter;
-//         using Reply = Greeting; // only for a message that is asked
-//         std::string name;
-//         MOTET_FIELDS(name)
-//     };
-//
-//     motet::TypedRef<Greeter> greeter(system.spawn(motet::actor<Host>()));
-//     Greeting greeting = greeter.ask(Greet{"world"}).get();
-//
-// A protocol includes the messages of its base classes. Every protocol includes PoisonPill, Kill and Identify.
-template <class P> class TypedRef : public Ref {
-  public:
-    using Protocol = P;
-
-    TypedRef() = default;
-    // States that the actor takes the messages of this protocol. Nothing checks this.
-    explicit TypedRef(Ref ref) : Ref(std::move(ref)) {}
-    // Converts to a protocol with fewer messages. For any other protocol, convert untyped().
-    template <class Other>
-    requires std::derived_from<Other, P> TypedRef(const TypedRef<Other> &other) : Ref(other) {}
-    template <class Other>
-    requires(!std::derived_from<Other, P>) TypedRef(const TypedRef<Other> &other)
-    = delete;
-
-    // These do the same as the functions of Ref, for a message of the protocol.
-    template <class T> Code tell(const T &message) const;
-    template <class T> Code tell(const T &message, const Ref &sender, const Trace &trace = {}) const;
-    template <class T> Code tell(const T &message, const Trace &trace) const;
-    template <class Reply = void, class T>
-    [[nodiscard]] auto ask(T &&message, Duration timeout = detail::usual_timeout, const Trace &trace = {}) const;
-    template <class Item = void, class T>
-    [[nodiscard]] auto stream(const T &message, Duration timeout = std::chrono::seconds(60),
-                              const StreamOptions &options = {}, const Trace &trace = {}) const;
-    template <class T = PoisonPill>
-    [[nodiscard]] auto graceful_stop(Duration timeout = detail::usual_timeout, T &&message = {}) const;
-    template <class T>
-    [[nodiscard]] auto post(T &&message, const std::string &id, Duration timeout = std::chrono::seconds(30)) const;
-    template <class Reply = void, class T>
-    [[nodiscard]] auto post_for_reply(T &&message, const std::string &id,
-                                      Duration timeout = std::chrono::seconds(30)) const;
-
-    // The same reference, which takes every message.
-    [[nodiscard]] Ref untyped() const { return *this; }
-};
+template <class Class> class RefTo;
 
 namespace detail {
-template <class Value> inline constexpr bool is_typed_ref = false;
-template <class P> inline constexpr bool is_typed_ref<TypedRef<P>> = true;
-template <class Value> inline constexpr bool is_ref = std::is_same_v<Value, Ref> || is_typed_ref<Value>;
+template <class Value> inline constexpr bool is_ref = std::is_same_v<Value, Ref>;
+template <class Class> inline constexpr bool is_ref<RefTo<Class>> = true;
 }  // namespace detail
 
 }  // namespace motet
@@ -257,5 +206,3 @@ template <class Value> inline constexpr bool is_ref = std::is_same_v<Value, Ref>
 template <> struct std::hash<motet::Ref> {
     std::size_t operator()(const motet::Ref &ref) const { return motet_ref_hash(ref.get()); }
 };
-
-template <class P> struct std::hash<motet::TypedRef<P>> : std::hash<motet::Ref> {};

@@ -5,13 +5,13 @@
 #include <motet/codec.hpp>
 #include <motet/contract.h>
 #include <motet/forms.hpp>
+#include <motet/registered.hpp>
 #include <motet/trace.hpp>
 
 #include <algorithm>
 #include <array>
 #include <atomic>
 #include <cstddef>
-#include <mutex>
 #include <span>
 #include <string>
 #include <string_view>
@@ -28,12 +28,8 @@ class Schema {
     template <Sendable T> MOTET_DETAIL_RARELY static std::string of() {
         constexpr std::string_view codec = codec_of<T>();
         Schema schema(options_of<T>);
-        if constexpr (requires { typename T::Reply; }) {
-            static_assert(Sendable<typename T::Reply>, "a Reply is a message; give it a name with MOTET_MESSAGE");
-            schema.add(R"(,"reply":)").quoted(message_name<typename T::Reply>::value);
-        }
-        if constexpr (requires { typename T::Protocol; }) {
-            schema.add(R"(,"protocol":)").quoted(simple_name(full_name<typename T::Protocol>()));
+        if constexpr (requires { message_name<T>::reply; }) {
+            schema.method(T::motet_class, T::motet_record, message_name<T>::reply, T::motet_is_stream);
         }
         schema.add(R"(,"type":)");
         if constexpr (codec == "msgpack" || codec == "json") {
@@ -56,6 +52,12 @@ class Schema {
     MOTET_DETAIL_RARELY explicit Schema(const MessageOptions &options) {
         add(R"({"language":"cpp","name":)").quoted(options.name).former_names(options.was);
         add(options.receive_only ? R"(,"receive-only":true)" : "");
+    }
+
+    template <class = void>
+    MOTET_DETAIL_RARELY void method(std::string_view owner, std::string_view name, const char *reply, bool is_stream) {
+        add(R"(,"method":)").quoted(std::string(simple_name(owner)).append(".").append(name));
+        add(R"(,"reply":)").quoted(reply).add(is_stream ? R"(,"stream":true)" : "");
     }
 
     MOTET_DETAIL_RARELY std::string finish() {
@@ -94,8 +96,10 @@ class Schema {
 
     template <class Value> MOTET_DETAIL_RARELY void type() {
         constexpr Form form = form_of<Value>;
-        if constexpr (form == Form::record) {
-            record(full_name<Value>(), &Schema::fields<Value>);
+        if constexpr (requires { Value::motet_record; }) {
+            record(full_name<Value>(), Value::motet_record, &Schema::fields<Value>);
+        } else if constexpr (form == Form::record) {
+            record(full_name<Value>(), full_name<Value>(), &Schema::fields<Value>);
         } else if constexpr (form == Form::boolean || form == Form::integer || form == Form::real) {
             quoted(name_of(dtype_of<NumberOf<Value>>()));
         } else if constexpr (form == Form::enumeration) {
@@ -217,8 +221,8 @@ class Schema {
         add(either ? "]}" : "").add(optional ? "}" : "");
     }
 
-    MOTET_DETAIL_RARELY void record(std::string_view name, Describe describe_fields) {
-        std::string key(simple_name(name));
+    MOTET_DETAIL_RARELY void record(std::string_view name, std::string_view shown, Describe describe_fields) {
+        std::string key(simple_name(shown));
         bool is_taken = false;
         std::size_t at = 0;
         for (; at < records_.size() && records_[at].full_name != name; ++at) {
@@ -237,7 +241,9 @@ class Schema {
         for (std::size_t i = 0; i != describe_types.size(); ++i) {
             field(fields_of<Value>[i], describe_types[i]);
             if constexpr (count_defaults<Value>() > 0) {
-                if (fields_of<Value>[i].has_default) {
+                if constexpr (requires { Value::motet_computes_defaults; }) {
+                    add(R"(,"computed-default":true)");
+                } else if (fields_of<Value>[i].has_default) {
                     default_value(&write_default<Value>, i);
                 }
             }
@@ -279,58 +285,16 @@ class Schema {
     std::vector<Record> records_;
 };
 
-// A message type of this program. MOTET_MESSAGE creates one before main() begins. They form a list, in that order.
-class Declaration {
-  public:
-    using MakeSchema = std::string (*)();
+using MakeSchema = std::string (*)();
 
-    MOTET_DETAIL_RARELY explicit Declaration(MakeSchema make) : schema_(make) {
-        const std::lock_guard lock(all().mutex);
-        link_to(nullptr) = this;
-    }
-    MOTET_DETAIL_RARELY ~Declaration() {
-        const std::lock_guard lock(all().mutex);
-        link_to(this) = next_;
-    }
-    Declaration(const Declaration &) = delete;
-    Declaration &operator=(const Declaration &) = delete;
-
-    // Returns the declaration after this one, or the first one for nullptr. Returns nullptr after the last.
-    static const Declaration *after(const Declaration *previous) {
-        const std::lock_guard lock(all().mutex);
-        return previous == nullptr ? all().first : previous->next_;
-    }
-
-    [[nodiscard]] std::string schema() const { return schema_(); }
-
-  private:
-    struct All {
-        std::mutex mutex;
-        const Declaration *first = nullptr;
-    };
-
-    [[gnu::visibility("default")]] static All &all() {
-        static All declarations;
-        return declarations;
-    }
-
-    static const Declaration *&link_to(const Declaration *declaration) {
-        const Declaration **link = &all().first;
-        while (*link != declaration) {
-            link = &(*link)->next_;
-        }
-        return *link;
-    }
-
-    MakeSchema schema_;
-    mutable const Declaration *next_ = nullptr;
-};
+// A message type of this program. MOTET_MESSAGE and MOTET_METHODS create them before main() begins.
+using Declaration = Registered<MakeSchema>;
 
 // The last systems to which one type was declared. Handles of systems are never reused.
 class DeclaredSystems {
   public:
     // Declares the type to a system that may lack it. Returns the code of a failure.
-    MOTET_DETAIL_RARELY std::int32_t declare(motet_system_t *system, Declaration::MakeSchema schema) {
+    MOTET_DETAIL_RARELY std::int32_t declare(motet_system_t *system, MakeSchema schema) {
         for (const auto &known : systems_) {
             if (known == system) {
                 return MOTET_OK;

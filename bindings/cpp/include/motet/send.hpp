@@ -42,24 +42,15 @@ template <class T, class Pass> void request(const Ref &target, const T &message,
     }
 }
 
-// The type of the reply to a T. If there is none, the compiler names the cure, and continues with any type.
-template <class Named, class T> constexpr auto find_reply() {
-    using Reply = ReplyTo<Named, T>;
-    static_assert(!std::is_void_v<Reply>, "the type of the reply is not known; name it, as in ask<Price>(message), or "
-                                          "add `using Reply = Price;` to the message");
+// The type of a reply. If the caller has named none, the compiler names the cure, and continues with any type.
+template <class Reply> constexpr auto find_reply() {
+    static_assert(!std::is_void_v<Reply>, "the type of the reply is not known; name it, as in ask<Price>(message)");
     if constexpr (!std::is_void_v<Reply>) {
         check_message<Reply>();
     }
     return std::type_identity<std::conditional_t<Sendable<Reply>, Reply, Failure>>();
 }
-template <class Named, class T> using FoundReply = typename decltype(find_reply<Named, T>())::type;
-
-template <class Protocol, class T, class Named = void> constexpr void check_protocol() {
-    static_assert(Takes<TypedRef<Protocol>, T>, "the message does not belong to the protocol of this reference; give "
-                                                "it `using Protocol = ...;`, or send it to untyped()");
-    static_assert(!Takes<TypedRef<Protocol>, T> || std::is_void_v<Named> || Answers<TypedRef<Protocol>, T, Named>,
-                  "the message does not declare this reply; a typed reference needs `using Reply = ...;` in it");
-}
+template <class Reply> using FoundReply = typename decltype(find_reply<Reply>())::type;
 
 }  // namespace detail
 
@@ -89,7 +80,7 @@ template <class Reply, class T> auto Ref::ask(T &&message, Duration timeout, con
         return motet_ref_ask(ref_, type, bytes.data(), bytes.size(), timeout.milliseconds(), within.data(),
                              within.size(), &future);
     });
-    return detail::Asked<detail::FoundReply<Reply, T>, T>(motet_ref_system(ref_), future);
+    return detail::Asked<detail::FoundReply<Reply>, T>(motet_ref_system(ref_), future);
 }
 
 template <class Item, class T>
@@ -100,7 +91,7 @@ auto Ref::stream(const T &message, Duration timeout, const StreamOptions &option
         return motet_ref_stream(ref_, type, bytes.data(), bytes.size(), timeout.milliseconds(), options.window,
                                 options.silence.count(), within.data(), within.size(), &opened);
     });
-    return Stream<detail::FoundReply<Item, T>>(motet_ref_system(ref_), opened);
+    return Stream<detail::FoundReply<Item>>(motet_ref_system(ref_), opened);
 }
 
 template <class T> auto Ref::graceful_stop(Duration timeout, T &&message) const {
@@ -109,42 +100,6 @@ template <class T> auto Ref::graceful_stop(Duration timeout, T &&message) const 
         return motet_ref_graceful_stop(ref_, type, bytes.data(), bytes.size(), timeout.milliseconds(), &future);
     });
     return detail::Asked<Stopped, T>(motet_ref_system(ref_), future);
-}
-
-template <class P> template <class T> Code TypedRef<P>::tell(const T &message) const {
-    detail::check_protocol<P, T>();
-    return Ref::tell(message);
-}
-
-template <class P>
-template <class T>
-Code TypedRef<P>::tell(const T &message, const Ref &sender, const Trace &trace) const {
-    detail::check_protocol<P, T>();
-    return Ref::tell(message, sender, trace);
-}
-
-template <class P> template <class T> Code TypedRef<P>::tell(const T &message, const Trace &trace) const {
-    detail::check_protocol<P, T>();
-    return Ref::tell(message, trace);
-}
-
-template <class P>
-template <class Reply, class T>
-auto TypedRef<P>::ask(T &&message, Duration timeout, const Trace &trace) const {
-    detail::check_protocol<P, std::remove_cvref_t<T>, Reply>();
-    return Ref::ask<Reply>(std::forward<T>(message), timeout, trace);
-}
-
-template <class P>
-template <class Item, class T>
-auto TypedRef<P>::stream(const T &message, Duration timeout, const StreamOptions &options, const Trace &trace) const {
-    detail::check_protocol<P, T, Item>();
-    return Ref::stream<Item>(message, timeout, options, trace);
-}
-
-template <class P> template <class T> auto TypedRef<P>::graceful_stop(Duration timeout, T &&message) const {
-    detail::check_protocol<P, std::remove_cvref_t<T>>();
-    return Ref::graceful_stop(timeout, std::forward<T>(message));
 }
 
 }  // namespace motet

@@ -21,7 +21,11 @@ namespace motet {
 // The reader of a stream. Its destructor cancels the stream unless that has ended.
 template <class Item> class [[nodiscard]] Stream {
   public:
-    Stream(motet_system_t *system, motet_stream_t *owned) : system_(system), stream_(owned) {}
+    // Makes an item from its message.
+    using Read = std::optional<Item> (*)(const Message &);
+
+    Stream(motet_system_t *system, motet_stream_t *owned, Read read = decode)
+        : system_(system), stream_(owned), read_(read) {}
 
     // Returns a future of the next item. Its value is empty after the last item. If the stream has failed, the items
     // that have arrived come first, and then the future fails as that of an ask does.
@@ -31,12 +35,15 @@ template <class Item> class [[nodiscard]] Stream {
     [[nodiscard]] Future<std::optional<Item>> next() {
         motet_future_t *future = nullptr;
         detail::check(motet_stream_next(stream_.get(), &future));
-        return {system_, future, [](const Message &item) { return std::optional<Item>(item.as<Item>()); }};
+        return {system_, future, read_};
     }
 
   private:
+    static std::optional<Item> decode(const Message &item) { return item.as<Item>(); }
+
     motet_system_t *system_;
     detail::Owned<motet_stream_t, motet_stream_free> stream_;
+    Read read_;
 };
 
 }  // namespace motet

@@ -14,6 +14,7 @@
 #include <motet/entity.h>
 #include <motet/events.hpp>
 #include <motet/future.hpp>
+#include <motet/invocation.hpp>
 #include <motet/options.hpp>
 #include <motet/props.hpp>
 #include <motet/send.hpp>
@@ -37,6 +38,14 @@ namespace topic {
 class Service;
 class Topic;
 }  // namespace topic
+
+// The options for hosting a class with methods.
+struct HostOptions {
+    // Whether the fields are in the store. Otherwise they are lost when an entity stops, moves or restarts.
+    bool durable = true;
+    EntityOptions entities = {};
+    DurableOptions store = {};
+};
 
 // A system that another object owns. It can be copied. After the system has closed, functions throw or return
 // Code::closed.
@@ -115,6 +124,31 @@ class SystemView {
         return Ref(ref);
     }
 
+    // Does the same for a class with methods: system.spawn(motet::actor<Greeter>(), "greeter").
+    template <class Class>
+    RefTo<Class> spawn(const PropsOf<Class> &props, const std::string &name = {}, const Trace &trace = {}) const {
+        const Props &plain = props;
+        return RefTo<Class>(trace ? spawn(plain, name, trace) : spawn(plain, name));
+    }
+
+    // Makes this node a host of the entities of a class (motet/entity.hpp), under the name from its MOTET_METHODS. Each
+    // key has an object of its own, which its first call creates on one of the hosts. The result is rarely needed.
+    // Needs motet/actor.hpp.
+    template <class Class> Ref host(const HostOptions &options = {}) const;
+
+    // Does the same with props, which can have arguments for the constructor and further options:
+    // system.host(motet::actor<Account>(rates)).
+    template <class Class> Ref host(PropsOf<Class> props, const HostOptions &options = {}) const {
+        Props stored = motet::durable<Props>(std::move(props), options.store);
+        stored.set("durable", options.durable ? "on" : "off");
+        if constexpr (detail::check_methods<Class>()) {
+            detail::check(motet_system_declare(system_, detail::schema_of<detail::State<Class>>().c_str()));
+            return host(std::string(Class::motet_name), std::move(stored), options.entities);
+        } else {
+            return {};
+        }
+    }
+
     // Makes this node a host of the entities with a name: each key has an actor of its own, which its first message
     // creates on one of the hosts. The result is rarely needed. See motet_system_host().
     Ref host(const std::string &name, Props props, const EntityOptions &options = {}) const {
@@ -134,6 +168,15 @@ class SystemView {
     }
     [[nodiscard]] Ref entity(const std::string &name, std::integral auto key) const {
         return entity(name, std::to_string(key));
+    }
+
+    // Does the same for the entities of a class with methods: system.entity<Account>("ada").
+    template <class Class, class Key> [[nodiscard]] RefTo<Class> entity(const Key &key) const {
+        if constexpr (detail::check_methods<Class>()) {
+            return RefTo<Class>(entity(std::string(Class::motet_name), key));
+        } else {
+            return {};
+        }
     }
 
     // Returns the future of a store::KeyPage, with the keys of durable entities that have a state. It works on any

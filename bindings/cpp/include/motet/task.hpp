@@ -145,7 +145,7 @@ class TaskPromise {
     template <class Reply> Answer<Reply> await_transform(Future<Reply> &&future) {
         return Answer<Reply>(std::move(future), *handling_);
     }
-    template <Sendable Reply> void await_transform(FutureOfTemporary<Reply> &&) = delete;  // name the message before
+    template <class Reply> void await_transform(FutureOfTemporary<Reply> &&) = delete;  // name the message before
     template <class Value> auto await_transform(Task<Value> &&task) { return std::move(task).part_of(*handling_); }
     template <class Item> void await_transform(Task<Yields<Item>> &&) = delete;  // a generator is only a handler
     template <class Other> void await_transform(Other &&) = delete;
@@ -229,12 +229,12 @@ template <class Value> class [[nodiscard]] Task {
     Part part_of(detail::Handling &handling) && { return {std::move(*this), handling}; }
 
     // Functions for a task that is a handler: they begin it, and return its value or throw its exception.
-    std::coroutine_handle<> begin(detail::Handling &handling) {
-        coroutine_.promise().begin(handling);
+    std::coroutine_handle<> begin(detail::Handling &handling, auto... more) {
+        coroutine_.promise().begin(handling, more...);
         return coroutine_;
     }
     [[nodiscard]] bool has_ended() const { return coroutine_.done(); }
-    auto result() { return coroutine_.promise().result(); }
+    auto result(auto... more) { return coroutine_.promise().result(more...); }
 
     std::coroutine_handle<promise_type> coroutine_;
 };

@@ -252,9 +252,7 @@ class Probe {
     Code forward(const Ref &target) { return static_cast<Code>(motet_probe_forward(probe_.get(), target.get())); }
 
     // Sends a message. The probe is the sender, so it receives the replies.
-    template <Sendable T, Takes<T> Target = Ref> Code tell(const Target &target, const T &told) {
-        return target.tell(told, ref());
-    }
+    template <Sendable T> Code tell(const Ref &target, const T &told) { return target.tell(told, ref()); }
 
     Code watch(const Ref &target) {
         return static_cast<Code>(motet_ref_watch(motet_probe_ref(probe_.get()), target.get()));

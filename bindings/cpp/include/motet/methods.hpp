@@ -1,0 +1,310 @@
+// Methods: makes message types for the calls, replies and state of a class with MOTET_METHODS. Internal:
+// motet/entity.hpp describes such classes.
+#pragma once
+
+#include <motet/message.hpp>
+#include <motet/stream.hpp>
+#include <motet/task.hpp>
+
+#include <array>
+#include <cstddef>
+#include <span>
+#include <string_view>
+#include <tuple>
+#include <type_traits>
+#include <utility>
+#include <variant>
+
+namespace motet {
+
+class Entity;
+
+namespace detail {
+
+template <class Class> inline constexpr bool is_entity = std::is_base_of_v<Entity, Class>;
+
+// What the caller of a method gets: a value, void, or a Stream.
+template <class Returned> struct ForCaller { using type = Returned; };
+template <class Value> struct ForCaller<Task<Value>> { using type = Value; };
+template <class Item> struct ForCaller<Task<Yields<Item>>> { using type = Stream<Item>; };
+
+// The value in a reply to such a caller.
+template <class Result> struct InReply { using type = Result; };
+template <> struct InReply<void> { using type = std::monostate; };
+template <class Item> struct InReply<Stream<Item>> { using type = Item; };
+
+template <class Result> inline constexpr bool is_stream = false;
+template <class Item> inline constexpr bool is_stream<Stream<Item>> = true;
+
+template <bool reads_only, class Returned, class... Parameter> struct MethodParts {
+    static constexpr bool is_method = true;
+    static constexpr bool is_const = reads_only;
+    static constexpr bool takes_values = (std::is_convertible_v<std::remove_cvref_t<Parameter>, Parameter> && ...);
+    using Values = std::tuple<std::remove_cvref_t<Parameter>...>;
+    using Result = typename ForCaller<std::remove_cvref_t<Returned>>::type;
+};
+struct NoMethod : MethodParts<false, void> {
+    static constexpr bool is_method = false;
+};
+
+template <class R, class C, class... P> MethodParts<false, R, P...> parts_of(R (C::*)(P...));
+template <class R, class C, class... P> MethodParts<true, R, P...> parts_of(R (C::*)(P...) const);
+NoMethod parts_of(...);
+
+// Stands for a method. Only a host reads the pointer, so a caller links without the definition.
+template <auto method> struct Method : decltype(detail::parts_of(method)) {
+    template <class Class, class... Value> static auto call(Class &object, Value &...values) {
+        return (object.*method)(std::move(values)...);
+    }
+};
+
+template <class Class, auto... method> struct Methods {
+    static constexpr std::size_t size = sizeof...(method);
+    template <std::size_t index> using At = std::tuple_element_t<index, std::tuple<Method<method>...>>;
+
+    // The index of a method; size if it is not in the list.
+    template <auto wanted> static constexpr std::size_t find() {
+        std::size_t index = 0;
+        (void)((std::is_same_v<Method<method>, Method<wanted>> || (++index, false)) || ...);
+        return index;
+    }
+};
+
+template <class Class> using MethodsOf = typename Class::template MotetMethods<Class>;
+template <class Class, std::size_t index> using MethodAt = typename MethodsOf<Class>::template At<index>;
+template <class Class> using Indices = std::make_index_sequence<MethodsOf<Class>::size>;
+
+// The signatures of a class begin with its name. Each further one is a list such as "transfer, to, amount".
+using Signatures = std::span<const std::string_view>;
+
+constexpr std::string_view method_name(Signatures signatures, std::size_t index) {
+    std::string_view list = signatures[index + 1];
+    return take_name(list);
+}
+
+constexpr std::string_view parameter_names(Signatures signatures, std::size_t index) {
+    std::string_view list = signatures[index + 1];
+    take_name(list);
+    return list;
+}
+
+// A number that differs for all parameters of a class.
+constexpr int parameter_number(std::size_t index, int position) { return static_cast<int>(index) * 1024 + position; }
+
+// Returns -1 if there is no such parameter.
+constexpr int find_parameter(Signatures signatures, std::string_view method, std::string_view parameter) {
+    for (std::size_t index = 0; index + 1 < signatures.size(); ++index) {
+        const int position = position_in(parameter_names(signatures, index), parameter);
+        if (method_name(signatures, index) == method && position >= 0) {
+            return parameter_number(index, position);
+        }
+    }
+    return -1;
+}
+
+constexpr bool methods_differ(Signatures signatures) {
+    for (std::size_t index = 0; index + 1 < signatures.size(); ++index) {
+        for (std::size_t other = 0; other < index; ++other) {
+            if (same_name(method_name(signatures, index), method_name(signatures, other))) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
+template <class Class, std::size_t index> constexpr bool check_method() {
+    using Parts = MethodAt<Class, index>;
+    static_assert(Parts::is_method, "a name in MOTET_METHODS is a field or a static function; list only methods");
+    constexpr bool has_names =
+        count_names(parameter_names(Class::motet_signatures, index)) == std::tuple_size_v<typename Parts::Values>;
+    static_assert(has_names, "MOTET_METHODS needs one name for each parameter of a method, as in (deposit, amount)");
+    static_assert(Parts::takes_values, "a method cannot change the variables of its caller; take each parameter by "
+                                       "value or as a const reference");
+    return Parts::is_method && has_names && Parts::takes_values;
+}
+
+template <class Class, std::size_t... index> constexpr bool check_each(std::index_sequence<index...>) {
+    return (check_method<Class, index>() && ...);
+}
+
+// Returns whether the methods are valid, so that the caller can leave out code that would cause further errors.
+template <class Class> constexpr bool check_methods() {
+    constexpr bool has_list = is_entity<Class> && requires { Class::motet_signatures; };
+    static_assert(has_list, "a class with methods derives from motet::Entity, and lists them with MOTET_METHODS in "
+                            "its public part");
+    if constexpr (!has_list) {
+        return false;
+    } else if constexpr (requires { typename MethodsOf<Class>; }) {
+        static_assert(methods_differ(Class::motet_signatures),
+                      "two names in MOTET_METHODS differ only in case or _; rename one");
+        return check_each<Class>(Indices<Class>());
+    } else {
+        static_assert(!has_list, "each name in MOTET_METHODS must be a public method without overloads");
+        return false;
+    }
+}
+
+// The message that calls a method.
+template <class Class, std::size_t index> struct Arguments {
+    using Parts = MethodAt<Class, index>;
+    using Values = typename Parts::Values;
+    static constexpr std::size_t size = std::tuple_size_v<Values>;
+    template <std::size_t at> using Value = std::tuple_element_t<at, Values>;
+    template <std::size_t at> using Key = Position<parameter_number(index, at)>;
+
+    template <std::size_t at> static constexpr bool has_default = requires {
+        Class::template motet_parameter_default<Value<at>>(Key<at>());
+    };
+
+    template <std::size_t at> static constexpr Field describe() {
+        Names names;
+        if constexpr (requires { Class::motet_parameter_names(Key<at>()); }) {
+            names = Class::motet_parameter_names(Key<at>());
+        }
+        const std::string_view listed = split_names<size>(motet_field_names)[at];
+        return {names.name != nullptr ? std::string_view(names.name) : listed, names.was, has_default<at>};
+    }
+
+    template <std::size_t at> static Value<at> default_of() {
+        if constexpr (has_default<at>) {
+            return Class::template motet_parameter_default<Value<at>>(Key<at>());
+        } else {
+            return {};
+        }
+    }
+
+    template <std::size_t... at> static constexpr std::array<Field, size> describe_all(std::index_sequence<at...>) {
+        return {describe<at>()...};
+    }
+    template <std::size_t... at> static Values defaults(std::index_sequence<at...>) {
+        return Values(default_of<at>()...);
+    }
+
+    template <std::size_t... at, class... Given> void assign(std::index_sequence<at...>, Given &&...given) {
+        ((std::get<at>(values) = static_cast<Value<at>>(std::forward<Given>(given))), ...);
+    }
+
+    auto call(Class &object) {
+        return std::apply([&](auto &...each) { return Parts::call(object, each...); }, values);
+    }
+
+    Values values = defaults(std::make_index_sequence<size>());
+
+    static constexpr std::string_view motet_class = Class::motet_signatures[0];
+    static constexpr std::string_view motet_record = method_name(Class::motet_signatures, index);
+    static constexpr std::string_view motet_field_names = parameter_names(Class::motet_signatures, index);
+    static constexpr bool motet_is_stream = is_stream<typename Parts::Result>;
+    template <class Use> auto motet_use_fields(Use &&use) { return std::apply(use, values); }
+    template <class Use> auto motet_use_fields(Use &&use) const { return std::apply(use, values); }
+};
+
+template <class Class, std::size_t index>
+inline constexpr auto fields_of<Arguments<Class, index>> =
+    Arguments<Class, index>::describe_all(std::make_index_sequence<Arguments<Class, index>::size>());
+template <class Class, std::size_t index> inline constexpr Form form_of<Arguments<Class, index>> = Form::record;
+
+template <class M> inline constexpr bool is_call = false;
+template <class Class, std::size_t index> inline constexpr bool is_call<Arguments<Class, index>> = true;
+
+// The payload of a reply, or of an item of a stream.
+template <class Value> struct Returned {
+    Value value{};
+    MOTET_FIELDS(value)
+};
+template <> struct Returned<std::monostate> { static constexpr std::monostate value{}; };
+
+// The message with the result of a method.
+template <class M> struct ReplyTo : Returned<typename InReply<typename M::Parts::Result>::type> {
+    static constexpr std::string_view motet_record = M::motet_record;
+};
+
+// The stored fields of an object, as a message that reads and writes them in place.
+template <class Class> struct State {
+    Class *object = nullptr;
+
+    static constexpr std::string_view motet_record = Class::motet_signatures[0];
+    static constexpr std::string_view motet_field_names{};
+    static constexpr bool motet_computes_defaults = true;  // the constructor must not run only to make a schema
+    template <class Use> auto motet_use_fields(Use &&use) const {
+        if constexpr (HasFields<Class>) {
+            return object->motet_use_fields(use);
+        } else {
+            return use();
+        }
+    }
+};
+
+// A stored state may lack any field.
+template <class Class>
+inline constexpr auto fields_of<State<Class>> = [] {
+    auto fields = fields_of<Class>;
+    for (Field &field : fields) {
+        field.has_default = true;
+    }
+    return fields;
+}();
+template <class Class> inline constexpr Form form_of<State<Class>> = Form::record;
+
+// Returns a name such as "accounts.getbalance.reply", followed by NUL characters.
+template <std::size_t size>
+constexpr std::array<char, size> type_name(std::string_view name, std::string_view method, std::string_view end) {
+    std::array<char, size> text{};
+    char *next = std::copy(name.begin(), name.end(), text.data());
+    *next++ = method.empty() ? '\0' : '.';
+    for (const char letter : method) {
+        if (letter != '_') {
+            *next++ = letter >= 'A' && letter <= 'Z' ? static_cast<char>(letter - 'A' + 'a') : letter;
+        }
+    }
+    std::copy(end.begin(), end.end(), next);
+    return text;
+}
+
+template <class Class, std::size_t index, bool is_reply> struct MethodTypeName {
+    static constexpr std::string_view method = method_name(Class::motet_signatures, index);
+    static constexpr auto text =
+        type_name<Class::motet_name.size() + method.size() + 8>(Class::motet_name, method, is_reply ? ".reply" : "");
+    static constexpr const char *value = text.data();
+};
+
+template <class Class> inline constexpr FormerNames former_states{};
+template <class Class>
+requires requires { Class::motet_state_was; }
+inline constexpr FormerNames former_states<Class> = Class::motet_state_was;
+
+template <class Class, std::size_t index> void declare_method() {
+    using M = Arguments<Class, index>;
+    static_assert(names_differ(fields_of<M>), "two names of parameters differ only in case, _ or -; rename one");
+    static const Declaration call(&schema_of<M>), reply(&schema_of<ReplyTo<M>>);
+}
+
+template <class Class, std::size_t... index> void declare_each(std::index_sequence<index...>) {
+    (declare_method<Class, index>(), ...);
+}
+
+// MOTET_METHODS calls this before main() begins. The compiler instantiates it after the class is complete.
+template <class Class> bool declare_methods() {
+    if constexpr (check_methods<Class>()) {
+        declare_each<Class>(Indices<Class>());
+    }
+    return true;
+}
+
+}  // namespace detail
+
+template <class Class, std::size_t index>
+struct message_name<detail::Arguments<Class, index>> : detail::MethodTypeName<Class, index, false> {
+    static constexpr const char *reply = detail::MethodTypeName<Class, index, true>::value;
+};
+
+template <class Class, std::size_t index>
+struct message_name<detail::ReplyTo<detail::Arguments<Class, index>>> : detail::MethodTypeName<Class, index, true> {};
+
+template <class Class> struct message_name<detail::State<Class>> {
+    static constexpr auto text = detail::type_name<Class::motet_name.size() + 1>(Class::motet_name, "", "");
+    static constexpr const char *value = text.data();
+    static constexpr detail::MessageOptions options{value, detail::former_states<Class>};
+};
+
+}  // namespace motet

@@ -1,0 +1,180 @@
+// Stored fields: loads, saves and restores the fields of a motet::Entity. Internal: programs do not need this header.
+#pragma once
+
+#include <motet/durable.hpp>
+#include <motet/entity.hpp>
+
+#include <cstdint>
+#include <string>
+#include <utility>
+
+namespace motet::detail {
+
+// Why a message or a state cannot be read as the struct that a handler takes. The message is then unhandled, and the
+// actor does not fail.
+struct Unreadable {
+    std::string reason;
+};
+
+// Keeps the fields of an object equal to its last committed state.
+//
+// A handler runs from enter() to pause() or finish(). One that throws reaches neither, so the next enter() undoes its
+// changes. Changes are found by comparing two encodings of this very object, never with the stored bytes. Those can
+// differ for equal values, if another release or language wrote them, or if a container has no order.
+class StoredFields {
+  public:
+    StoredFields(const StoredFields &) = delete;
+    StoredFields &operator=(const StoredFields &) = delete;
+
+    // handler: tells coroutines apart. Throws Unreadable if the stored state does not fit the class.
+    void enter(motet_context_t *context, const void *handler) {
+        if (paused_ == handler) {
+            // No other handler has run since.
+        } else if (is_durable_) {
+            // The engine can drop a step after its handler has finished.
+            const std::int64_t origin = motet_step_state_origin(motet_context_self(context), MOTET_STEP_CURRENT);
+            if (is_open_ || origin < 0 || origin != origin_) {
+                reload(context, origin);
+            }
+        } else if (paused_ != nullptr) {
+            encode(kept_);  // handlers interleave, and a refusal of this one must not undo the work of the other
+        } else if (is_open_) {
+            restore(context, kept_);
+        }
+        is_open_ = true;
+        paused_ = nullptr;
+    }
+
+    void pause(const void *handler) { paused_ = handler; }
+
+    void finish(motet_context_t *context, bool may_have_changed) {
+        const bool was_erased = std::exchange(was_erased_, false);
+        if ((may_have_changed || was_erased) && encode(kept_) && is_durable_) {
+            if (motet_message_type(motet_context_message(context)) == MOTET_TYPE_PRE_RESTART) {
+                return;  // that step can only read
+            }
+            const motet_ref_t *actor = motet_context_self(context);
+            const Bytes bytes = as_bytes(kept_);
+            check(motet_step_save(actor, MOTET_STEP_CURRENT, type_, bytes.data(), bytes.size()));
+            origin_ = motet_step_number(actor);
+        }
+        is_open_ = false;
+    }
+
+    // Gives the fields their initial values, and deletes the stored state.
+    void erase(motet_context_t *context) {
+        const motet_ref_t *actor = motet_context_self(context);
+        if (is_durable_) {
+            check(motet_step_delete_state(actor, MOTET_STEP_CURRENT));
+        }
+        restore(context, initial_);
+        was_erased_ = true;
+        if (is_durable_) {
+            encode(kept_);  // so that finish() does not save them again
+            origin_ = motet_step_number(actor);
+        }
+    }
+
+  protected:
+    StoredFields(motet_context_t *context, motet_type_t type)
+        : type_(type), is_durable_(motet_step_number(motet_context_self(context)) != 0) {}
+    ~StoredFields() = default;
+
+    void keep_initial_values() {
+        encode(initial_);
+        kept_ = initial_;
+    }
+
+  private:
+    // Replaces the bytes with the encoded fields, and returns whether they have changed.
+    virtual bool encode(std::string &bytes) const = 0;
+    virtual void decode(motet_system_t *system, Bytes bytes) = 0;
+    // Decodes the state that the engine has, if there is one.
+    virtual void load(motet_context_t *context) = 0;
+
+    void reload(motet_context_t *context, std::int64_t origin) {
+        is_open_ = true;
+        restore(context, initial_);
+        try {
+            load(context);
+        } catch (const Error &error) {
+            if (error.code() == Code::type_mismatch) {
+                throw Unreadable{error.what()};
+            }
+            throw;
+        }
+        encode(kept_);
+        origin_ = origin;
+    }
+
+    // Leaves equal fields alone, because a paused stream may be iterating over one of them.
+    void restore(motet_context_t *context, const std::string &bytes) {
+        try {
+            if (std::string now = bytes; !encode(now)) {
+                return;
+            }
+        } catch (const Error &) {  // a field has a value that cannot be encoded, so it differs
+        }
+        decode(motet_context_system(context), as_bytes(bytes));
+    }
+
+    std::string initial_;           // the fields as the constructor has left them
+    std::string kept_;              // the fields as the last finished handler has left them
+    std::int64_t origin_ = -1;      // the step that has saved them, as for motet_step_state_origin()
+    const void *paused_ = nullptr;  // the coroutine that has run last, if it waits
+    motet_type_t type_;
+    bool is_durable_;
+    bool is_open_ = false;     // the fields may differ from kept_
+    bool was_erased_ = false;  // even a const method can do that
+};
+
+template <class Class> class StoredFieldsOf final : public StoredFields {
+  public:
+    StoredFieldsOf(Class &object, motet_context_t *context)
+        : StoredFields(context, check_number(type_of<State<Class>>(motet_context_system(context)), name)) {
+        state_.object = &object;
+        keep_initial_values();
+    }
+
+  private:
+    static constexpr const char *name = message_name<State<Class>>::value;
+
+    bool encode(std::string &bytes) const override {
+        return detail::encode(state_, name, [&](Bytes now) {
+            const bool has_changed = bytes != as_text(now);
+            if (has_changed) {
+                bytes = as_text(now);
+            }
+            return has_changed;
+        });
+    }
+
+    void decode(motet_system_t *system, Bytes bytes) override { decode_into(state_, system, bytes, name); }
+
+    void load(motet_context_t *context) override {
+        motet_system_t *system = motet_context_system(context);
+        read_state<State<Class>>(system, motet_context_self(context), [&](Bytes bytes) { decode(system, bytes); });
+    }
+
+    State<Class> state_;
+};
+
+// Stands in for StoredFields in an actor that is not an Entity.
+struct NoFields {
+    NoFields(const auto &, motet_context_t *) {}
+};
+
+template <class Class> using FieldsFor = std::conditional_t<is_entity<Class>, StoredFieldsOf<Class>, NoFields>;
+
+// Returns whether the fields are valid, so that the caller can leave out code that would cause further errors.
+template <class Class> constexpr bool check_fields() {
+    constexpr bool loses_member =
+        has_further_members<Class>(FieldTypes<Class>{}, decltype(list_other_types<Class>()){});
+    static_assert(!loses_member, "a member of this class would be lost; add it to MOTET_FIELDS, or to MOTET_NOT_SENT "
+                                 "if it is not a part of the state");
+    static_assert(names_differ(fields_of<Class>),
+                  "two names of fields differ only in case, _ or -; give one another name with MOTET_NAMES");
+    return !loses_member;
+}
+
+}  // namespace motet::detail

@@ -1,0 +1,429 @@
+// Classes with methods: their state, their refusals, and each way to send a call. tests/polyglot/methods has the calls
+// between languages.
+#include "support.h"
+
+#include <motet/testkit.hpp>
+
+#include <functional>
+#include <stdexcept>
+#include <unordered_set>
+
+namespace methods_test {
+struct InWords {
+    std::string balance;
+    MOTET_FIELDS(balance)
+};
+}  // namespace methods_test
+MOTET_MESSAGE(methods_test::InWords, "methods.InWords");
+
+namespace methods_test {
+
+using motet::Context;
+
+MOTET_REFUSAL(NoFunds);
+
+// What a caller knows. None of these methods is defined, so this file links only if a caller needs no definition.
+struct Account : motet::Entity {
+    std::int64_t add(std::int64_t amount, const std::string &note);
+    std::int64_t get_Balance();
+    void run();
+    std::int64_t run_after(const motet::Ref &asked);
+    motet::Generator<std::int64_t> count(int up_to);
+
+    MOTET_METHODS(Account, "accounts", (add, amount, note), (get_Balance), (run), (run_after, asked), (count, up_to))
+    MOTET_PARAMETER_DEFAULT(add, note, "none")
+    MOTET_PARAMETER_NAMES(add, amount, .was = {"cents"})
+};
+
+// Each test decides what run() and the other handlers do.
+struct Hosted;
+struct Script {
+    std::function<void(Hosted &, Context &)> run = [](Hosted &, Context &) {}, start = run, stop = run;
+    int instances = 0;
+};
+
+struct Hosted : Account {
+    explicit Hosted(Script *given) : script(given) { ++script->instances; }
+
+    std::int64_t add(std::int64_t amount, std::string note) {
+        notes.insert(std::move(note));
+        return balance += amount;
+    }
+    std::int64_t get_Balance() const { return balance; }
+    void run() { script->run(*this, context()); }
+
+    motet::Task<std::int64_t> run_after(const motet::Ref &asked) {
+        balance += 100;
+        co_await asked.ask<Ping>(Ping{}, patience);
+        run();
+        co_return balance;
+    }
+
+    motet::Generator<std::int64_t> count(int up_to) {
+        for (int item = 1; item <= up_to; ++item) {
+            ++balance;
+            co_yield item;
+        }
+        run();
+    }
+
+    using Messages = motet::Messages<Number, motet::PreStart, motet::PostStop>;
+    void receive(Context &, const Number &number) { balance = number.number; }
+    void receive(Context &own, const motet::PreStart &) { script->start(*this, own); }
+    void receive(Context &own, const motet::PostStop &) { script->stop(*this, own); }
+
+    std::int64_t balance = 1;
+    std::unordered_set<std::string> notes;
+    std::optional<motet::RefTo<Account>> partner;
+    Script *script;
+    int cache = 0;
+    MOTET_FIELDS(balance, notes, partner)
+    MOTET_NAMES(balance, .was = {"number"})
+    MOTET_NOT_SENT(script, cache)
+    MOTET_STATE_WAS("test.Number", "methods.InWords")
+};
+
+void refuse(Hosted &account, Context &) {
+    account.balance += 1000;
+    ++account.cache;
+    throw NoFunds("only 1 left");
+}
+
+void fail(Hosted &account, Context &) {
+    account.balance += 1000;
+    throw std::runtime_error("bug");
+}
+
+template <class Call> std::string refusal_of(Call call) {
+    try {
+        call();
+    } catch (const NoFunds &refusal) {
+        return refusal.text();
+    } catch (const motet::Refusal &refusal) {
+        return "unknown " + refusal.name() + ", " + refusal.text();
+    }
+    return "no refusal";
+}
+
+class CppMethods : public testing::Test {
+  protected:
+    static motet::Config config() {
+        return motet::Config::with_messages<>().set("cluster.url", "sqlite:test.db").set("log.level", "off");
+    }
+
+    void start() {
+        probe.reset();
+        system.reset();
+        system.reset(new motet::System(kit.start(config())));
+        probe.emplace(*system);
+        ada = system->entity<Account>("ada");
+    }
+
+    void host(const motet::HostOptions &options = {}) {
+        start();
+        system->host(motet::actor<Hosted>(&script), options);
+    }
+
+    void crash_and_host() {
+        kit.crash(1);
+        host();
+    }
+
+    // Leaves a state as a handler without methods would.
+    template <class T> void leave_state(const T &state) {
+        start();
+        system->host("accounts", motet::durable(motet::actor([](Context &context, const T &given) {
+                         context.save(given);
+                         return Ping{};
+                     })));
+        ada.ask<Ping>(state, patience).get();
+        crash_and_host();
+    }
+
+    std::int64_t add(std::int64_t amount) { return ada.call<&Account::add>(amount).ask(patience).get(); }
+    std::int64_t balance() { return ada.call<&Account::get_Balance>().ask(patience).get(); }
+    std::int64_t stored_keys() { return std::ssize(system->stored_keys("accounts", {}, patience).get().keys); }
+
+    void run(std::function<void(Hosted &, Context &)> body, std::string_view key = {}) {
+        script.run = std::move(body);
+        ada.call<&Account::run>().ask({.idempotency_key = key, .timeout = patience}).get();
+    }
+
+    std::int64_t sum_of_stream(int up_to) {
+        std::int64_t sum = 0;
+        auto items = ada.call<&Account::count>(up_to).stream(patience);
+        while (const auto item = items.next().get()) {
+            sum += *item;
+        }
+        return sum;
+    }
+
+    Script script;
+    motet::TestKit kit;
+    std::unique_ptr<motet::System> system;
+    std::optional<motet::Probe> probe;
+    motet::RefTo<Account> ada;
+};
+
+TEST_F(CppMethods, FieldsOutliveACrashAndReadsWriteNothing) {
+    host();
+    EXPECT_EQ(balance(), 1);
+    run([](Hosted &account, Context &) { ++account.cache; });
+    EXPECT_EQ(stored_keys(), 0);
+    for (int note = 0; note < 20; ++note) {
+        ada.call<&Account::add>(1, std::to_string(note)).ask(patience).get();
+    }
+    run([](Hosted &account, Context &context) { account.partner = context.entity<Account>(7); });
+    crash_and_host();
+    EXPECT_EQ(balance(), 21);
+    kit.store_away(true);  // a save would now hold back the reply
+    run([&](Hosted &account, Context &context) {
+        EXPECT_EQ(context.key(), "ada");
+        EXPECT_EQ(account.partner, system->entity<Account>("7"));
+        EXPECT_EQ(account.notes.size(), 20u);
+        EXPECT_EQ(account.cache, 0);
+    });
+    kit.store_away(false);
+}
+
+TEST_F(CppMethods, CallsHaveTheTypesAndSchemasOfAllLanguages) {
+    host();
+    const auto send = [&](const char *type, const std::string &digits) {
+        const std::vector<std::uint8_t> payload = bytes_of(digits);
+        motet_future_t *future = nullptr;
+        motet::detail::check(motet_ref_ask(ada.get(), motet_system_type(system->get(), type), payload.data(),
+                                           payload.size(), 60'000, nullptr, 0, &future));
+        const auto read = [](const motet::Message &reply) {
+            return std::string(reply.type_name()) + " " + hex(reply.data());
+        };
+        return motet::Future<std::string>(system->get(), future, read).get();
+    };
+    EXPECT_EQ(send("accounts.add", "81a563656e747302"), "accounts.add.reply 81a576616c756503");  // {"cents": 2}
+    EXPECT_EQ(send("accounts.getbalance", "80"), "accounts.getbalance.reply 81a576616c756503");
+    script.run = [](Hosted &account, Context &) { EXPECT_TRUE(account.notes.contains("none")); };
+    EXPECT_EQ(send("accounts.run", "80"), "accounts.run.reply 80");
+    EXPECT_TRUE(error_of([&] { return send("accounts.add", "80"); }).starts_with("TYPE_MISMATCH"));
+
+    const std::string known = motet::System(kit.start(quiet(), 2)).schemas();  // of a program that hosts nothing
+    for (const char *part : {"Account.get_Balance", "accounts.count.reply", "\"stream\"", "\"none\"", "\"cents\""}) {
+        EXPECT_TRUE(contains(known, part)) << part;
+    }
+    EXPECT_FALSE(contains(known, "partner"));
+    EXPECT_TRUE(contains(system->schemas(), "partner"));
+}
+
+TEST_F(CppMethods, RefusalIsUndoneAndKeepsTheInstanceButABugRestartsIt) {
+    host();
+    EXPECT_EQ(refusal_of([&] { run(refuse); }), "only 1 left");
+    EXPECT_EQ(add(4), 5);
+    EXPECT_EQ(refusal_of([&] { run(refuse, "refused"); }), "only 1 left");
+    EXPECT_EQ(refusal_of([&] { run(fail, "refused"); }), "only 1 left");
+    EXPECT_EQ(refusal_of([&] { run([](Hosted &, Context &) { throw motet::Refusal("Closed", "a: b"); }); }),
+              "unknown Closed, a: b");
+    run([](Hosted &account, Context &) { EXPECT_EQ(account.cache, 2); });
+    EXPECT_EQ(balance(), 5);
+    EXPECT_EQ(script.instances, 1);
+
+    EXPECT_EQ(error_of([&] { run(fail, "failed"); }), "FAILED: std::runtime_error: bug");
+    EXPECT_EQ(ada.call<&Account::add>(1).ask({.idempotency_key = "failed"}).get(), 6);
+    EXPECT_EQ(script.instances, 2);
+}
+
+TEST_F(CppMethods, StepThatIsDroppedAfterTheReturnLeavesNoTrace) {
+    host();
+    add(4);
+    const auto post_wrongly = [&](Hosted &account, Context &context) {
+        account.balance = 500;
+        const auto other = context.entity<Account>("bob").call<&Account::run>();
+        EXPECT_TRUE(contains(error_of([&] { context.post(other, {.done = other}); }), "must be one of this actor"));
+        EXPECT_TRUE(contains(error_of([&] { context.remind("r", other, motet::after(1s)); }), "must be one of this"));
+        EXPECT_TRUE(contains(error_of([&] { context.save(Number{}); }), "change its fields"));
+    };
+    EXPECT_TRUE(error_of([&] { run(post_wrongly); }).starts_with("FAILED"));
+    EXPECT_EQ(balance(), 5);
+    EXPECT_EQ(script.instances, 1);
+}
+
+TEST_F(CppMethods, CoroutineIsOneStep) {
+    host();
+    script.run = [](Hosted &, Context &context) { EXPECT_EQ(context.key(), "ada"); };
+    auto result = ada.call<&Account::run_after>(probe->ref()).ask(patience);
+    probe->expect<Ping>(patience);
+    probe->reply(Ping{});
+    EXPECT_EQ(result.get(), 101);
+
+    const motet::Ref refuser = system->spawn(motet::actor([](Context &, const Ping &) { throw NoFunds("nested"); }));
+    EXPECT_EQ(refusal_of([&] { ada.call<&Account::run_after>(refuser).ask(patience).get(); }), "nested");
+    {
+        const auto abandoned = ada.call<&Account::run_after>(probe->ref()).ask(patience);
+        probe->expect<Ping>(patience);
+    }
+    EXPECT_EQ(balance(), 101);
+    EXPECT_EQ(script.instances, 1);
+}
+
+TEST_F(CppMethods, StreamIsSavedUnlessItRefusesOrFails) {
+    host();
+    EXPECT_EQ(sum_of_stream(3), 6);
+    script.run = refuse;
+    EXPECT_EQ(refusal_of([&] { sum_of_stream(2); }), "only 1 left");
+    script.run = fail;
+    EXPECT_EQ(error_of([&] { sum_of_stream(2); }), "FAILED: std::runtime_error: bug");
+    EXPECT_EQ(balance(), 4);
+
+    EXPECT_EQ(ada.call<&Account::count>(1000).stream(patience, {.window = 2}).next().get(), 1);  // the reader leaves
+    const std::int64_t produced = add(0);
+    EXPECT_GT(produced, 4);
+    crash_and_host();
+    EXPECT_EQ(balance(), produced);
+}
+
+TEST_F(CppMethods, OutcomeOfAPostComesBackAsACall) {
+    host();
+    std::vector<std::string> outcomes;
+    run([&](Hosted &, Context &context) {
+        if (context.key() == "bob") {
+            throw NoFunds("none");
+        }
+        if (context.attempt() == 0) {
+            EXPECT_TRUE(error_of([&] { return context.outcome(); }).starts_with("INVALID_STATE"));
+            const auto bob = context.entity<Account>("bob"), self = context.self<Account>();
+            context.post(bob.call<&Account::add>(6), {.done = self.call<&Account::run>()});
+            context.post(bob.call<&Account::run>(),
+                         {.done = self.call<&Account::add>(1000), .failed = self.call<&Account::run>()});
+            context.remind("later", self.call<&Account::add>(10), motet::after(1min));
+        } else if (const auto outcome = context.outcome<int>()) {
+            outcomes.push_back(std::to_string(outcome.value()));
+        } else {
+            outcomes.push_back(refusal_of([&] { (void)outcome.value(); }));
+        }
+    });
+    motet::DeadLetterWatch letters(*system);
+    kit.advance(62s);
+    EXPECT_EQ(outcomes, (std::vector<std::string>{"7", "none"}));
+    EXPECT_EQ(balance(), 11);
+    letters.expect_none(1s);
+}
+
+TEST_F(CppMethods, CallsOfAnotherNodeCanBePostedRepeatedAndTold) {
+    host();
+    const motet::System caller = kit.start(config(), 2);
+    const auto deposit = caller.entity<Account>("ada").call<&Account::add>(10);
+    deposit.post({.idempotency_key = "once", .timeout = patience}).get();
+    EXPECT_EQ(deposit.ask({.idempotency_key = "once"}).get(), 11);
+    motet::DeadLetterWatch letters(*system);
+    EXPECT_EQ(deposit.tell(), motet::Code::ok);
+    EXPECT_EQ(deposit.ask().get(), 31);
+    letters.expect_none(1s);
+    ada = caller.entity<Account>("ada");
+    EXPECT_EQ(refusal_of([&] { run(refuse); }), "only 1 left");
+    EXPECT_EQ(refusal_of([&] { sum_of_stream(2); }), "only 1 left");
+    ada = {};
+    EXPECT_TRUE(contains(error_of([&] { return ada.call<&Account::run>(); }), "the reference is empty"));
+}
+
+TEST_F(CppMethods, DeletedStateStaysDeletedUnlessAFieldChangesAgain) {
+    host();
+    add(4);
+    const auto erase_and_refuse = [](Hosted &account, Context &context) {
+        context.delete_state();
+        EXPECT_EQ(account.balance, 1);
+        throw NoFunds();
+    };
+    EXPECT_EQ(refusal_of([&] { run(erase_and_refuse); }), "");
+    EXPECT_EQ(balance(), 5);
+    run([](Hosted &, Context &context) { context.delete_state(); });
+    EXPECT_EQ(stored_keys(), 0);
+    add(4);
+    run([](Hosted &account, Context &context) {
+        context.delete_state();
+        account.balance += 4;
+    });
+    crash_and_host();
+    EXPECT_EQ(balance(), 5);
+}
+
+TEST_F(CppMethods, HooksAndOtherMessagesAreSaved) {
+    host({.entities = {.passivate_after = 1s}});
+    ada.tell(Number{5});
+    EXPECT_EQ(balance(), 5);
+    script.stop = [](Hosted &account, Context &) { account.balance *= 2; };
+    kit.advance(5s);
+    script.start = [](Hosted &account, Context &) { account.balance += 1; };
+    EXPECT_EQ(balance(), 11);
+    EXPECT_TRUE(error_of([&] { run(fail); }).starts_with("FAILED"));  // the stop hook of a restart saves nothing
+    EXPECT_EQ(balance(), 12);
+    script = {};
+    crash_and_host();
+    EXPECT_EQ(balance(), 12);
+}
+
+TEST_F(CppMethods, StateOfAHandlerIsTakenOver) {
+    leave_state(Number{40});
+    EXPECT_EQ(add(2), 42);
+    crash_and_host();
+    EXPECT_EQ(balance(), 42);
+}
+
+TEST_F(CppMethods, StateThatDoesNotFitFailsEachCall) {
+    leave_state(InWords{"forty"});
+    for (int call = 0; call < 2; ++call) {
+        EXPECT_TRUE(error_of([&] { add(1); }).starts_with("TYPE_MISMATCH"));
+        EXPECT_TRUE(contains(error_of([&] { balance(); }), "balance: an integer"));
+    }
+    EXPECT_EQ(script.instances, 1);
+}
+
+TEST_F(CppMethods, DurableSingletonHasMethods) {
+    const auto spawn = [&] {
+        start();
+        ada = motet::RefTo<Account>(system->spawn(singleton(durable(motet::actor<Hosted>(&script))), "treasury"));
+    };
+    spawn();
+    run([](Hosted &, Context &context) {
+        const auto self = context.self<Account>();
+        context.post(self.call<&Account::add>(1), {.done = self.call<&Account::add>(10)});
+    });
+    kit.crash(1);
+    spawn();
+    kit.await_until([&] { return balance() == 12; }, patience);
+}
+
+TEST_F(CppMethods, EntityInMemoryUndoesRefusals) {
+    host({.durable = false});
+    EXPECT_EQ(add(4), 5);
+    EXPECT_EQ(refusal_of([&] { run(refuse); }), "only 1 left");
+    EXPECT_EQ(refusal_of([&] { sum_of_stream(2); }), "only 1 left");
+    EXPECT_EQ(balance(), 5);
+    run([](Hosted &, Context &context) { context.delete_state(); });
+    EXPECT_EQ(add(1), 2);
+    EXPECT_EQ(script.instances, 1);
+    crash_and_host();
+    EXPECT_EQ(balance(), 1);
+}
+
+TEST_F(CppMethods, PlainActorKeepsTheWorkOfInterleavedMethods) {
+    start();
+    const motet::RefTo<Hosted> spawned =
+        system->spawn(motet::supervised(motet::actor<Hosted>(&script), {.directive = motet::Directive::resume}));
+    ada = motet::RefTo<Account>(spawned);
+    auto items = spawned.call<&Hosted::count>(5).stream(patience, {.window = 1});
+    EXPECT_EQ(items.next().get(), 1);
+    kit.advance(1s);
+    EXPECT_EQ(refusal_of([&] { run(refuse); }), "only 1 left");
+    const std::int64_t before = add(100);
+    EXPECT_GT(before, 101);
+    EXPECT_LT(before, 106);
+    EXPECT_EQ(refusal_of([&] {
+                  while (items.next().get()) {
+                  }
+              }),
+              "only 1 left");
+    EXPECT_EQ(balance(), before);
+
+    const auto spoil = [](Hosted &account, Context &) { account.partner.emplace(); };
+    EXPECT_TRUE(contains(error_of([&] { run(spoil); }), "partner"));
+    EXPECT_EQ(add(0), before);
+}
+
+}  // namespace methods_test
