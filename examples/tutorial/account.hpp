@@ -5,28 +5,33 @@
 #include <string>
 #include <unistd.h>
 
-struct Deposit {
-    std::int64_t amount = 0;
-    MOTET_FIELDS(amount)
-};
-struct Balance {
-    std::int64_t amount = 0;
-    MOTET_FIELDS(amount)
-};
+MOTET_REFUSAL(NoFunds);
+
 struct Receipt {
     std::int64_t balance = 0;
     std::string served_by;
     MOTET_FIELDS(balance, served_by)
 };
-MOTET_MESSAGE(Deposit, "bank.Deposit");
-MOTET_MESSAGE(Balance, "bank.Balance");
-MOTET_MESSAGE(Receipt, "bank.Receipt");
 
-inline motet::Props account() {
-    return motet::actor([](motet::Context &context, const Deposit &deposit) {
-        Balance balance = context.state<Balance>().value_or(Balance{});
-        balance.amount += deposit.amount;
-        context.save(balance);
-        context.reply(Receipt{balance.amount, "C++, process " + std::to_string(getpid())});
-    });
-}
+struct Account : motet::Entity {
+    std::int64_t balance = 0;
+    MOTET_FIELDS(balance)
+
+    Receipt deposit(std::int64_t amount) {
+        balance += amount;
+        return receipt();
+    }
+
+    Receipt withdraw(std::int64_t amount) {
+        if (amount > balance) {
+            throw NoFunds("only " + std::to_string(balance) + " left");
+        }
+        balance -= amount;
+        return receipt();
+    }
+
+    MOTET_METHODS(Account, "accounts", (deposit, amount), (withdraw, amount))
+
+  private:
+    Receipt receipt() const { return {balance, "C++, process " + std::to_string(getpid())}; }
+};

@@ -7,28 +7,39 @@
 
 using namespace std::chrono_literals;
 
-void expect_balance(const motet::Ref &ada, const std::string &deposit_id, std::int64_t expected) {
-    Receipt receipt = ada.post_for_reply<Receipt>(Deposit{10}, deposit_id, 10min).get();
+void expect_balance(const motet::RefTo<Account> &ada, const std::string &key, std::int64_t expected) {
+    Receipt receipt = ada.call<&Account::deposit>(10).ask({.idempotency_key = key, .timeout = 10min}).get();
     if (receipt.balance != expected) {
         std::cerr << "Ada has " << receipt.balance << ", not " << expected << "\n";
         std::exit(1);
     }
 }
 
+void expect_refusal(const motet::RefTo<Account> &ada) {
+    try {
+        ada.call<&Account::withdraw>(1000).ask({.idempotency_key = "too much", .timeout = 10min}).get();
+    } catch (const NoFunds &) {
+        return;
+    }
+    std::cerr << "Ada could withdraw more than she has\n";
+    std::exit(1);
+}
+
 void deposits_survive_a_crash(motet::TestKit &kit) {
     motet::Config config;
     config.set("cluster.url", "sqlite:test.db").set("log.level", "off");
     motet::System bank = kit.start(config, 1), teller = kit.start(config, 2);
-    bank.host("accounts", motet::durable(account()));
-    motet::Ref ada = teller.entity("accounts", "ada");
+    bank.host<Account>();
+    auto ada = teller.entity<Account>("ada");
     kit.store_faults(0.1);
     expect_balance(ada, "first", 10);
     expect_balance(ada, "second", 20);
 
     kit.crash(1);
     motet::System next_bank = kit.start(config, 1);
-    next_bank.host("accounts", motet::durable(account()));
-    expect_balance(ada, "second", 20);  // the same id, so it must not count again
+    next_bank.host<Account>();
+    expect_balance(ada, "second", 20);  // the same key, so it must not count again
+    expect_refusal(ada);
     expect_balance(ada, "third", 30);
 }
 

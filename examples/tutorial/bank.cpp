@@ -2,6 +2,6 @@
 
 int main() {
     motet::System system;
-    system.host("accounts", motet::durable(account()));
+    system.host<Account>();
     system.wait_closed();
 }
