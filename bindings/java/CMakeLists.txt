@@ -44,15 +44,16 @@ add_custom_target(motet_jar DEPENDS ${jar})
 set(programs_dir ${java_build}/programs)
 file(GLOB_RECURSE program_sources CONFIGURE_DEPENDS
     ${PROJECT_SOURCE_DIR}/examples/cluster/java/*.java ${PROJECT_SOURCE_DIR}/tests/polyglot/java/*.java
-    ${PROJECT_SOURCE_DIR}/tests/console/java/*.java)
+    ${PROJECT_SOURCE_DIR}/tests/console/java/*.java ${PROJECT_SOURCE_DIR}/tests/polyglot/methods/*.java)
 add_custom_command(OUTPUT ${programs_dir}/compiled
     COMMAND ${CMAKE_COMMAND} -E rm -rf ${programs_dir}
-    COMMAND ${Java_JAVAC_EXECUTABLE} -encoding UTF-8 -Xlint:all -Werror --release 17 -cp "${java_build}/lib/*" -d ${programs_dir} ${program_sources}
+    COMMAND ${Java_JAVAC_EXECUTABLE} -encoding UTF-8 -parameters -Xlint:all,-serial -Werror --release 17 -cp "${java_build}/lib/*" -d ${programs_dir} ${program_sources}
     COMMAND ${CMAKE_COMMAND} -E touch ${programs_dir}/compiled
     DEPENDS motet_jar ${jar} ${program_sources} VERBATIM)
 add_custom_target(motet_java_programs ALL DEPENDS ${programs_dir}/compiled)
-foreach(program Accounts Backend Incidents Peer Shop Sizes Worker)
+foreach(program Accounts Backend Incidents Peer methods.Peer Shop Sizes Worker)
     string(TOLOWER ${program} name)
+    string(REPLACE . - name ${name})
     file(CONFIGURE OUTPUT ${java_build}/bin/${name} @ONLY NEWLINE_STYLE UNIX CONTENT
 "#!/bin/sh
 exec @Java_JAVA_EXECUTABLE@ -cp '@java_build@/lib/*:@programs_dir@' @program@ \"$@\"

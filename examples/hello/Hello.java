@@ -1,36 +1,24 @@
 import dev.motet.ActorSystem;
-import dev.motet.Config;
-import dev.motet.Context;
-import dev.motet.MessageType;
-import dev.motet.Props;
-import dev.motet.Ref;
-import dev.motet.Request;
-import java.time.Duration;
+import dev.motet.Entity;
+import dev.motet.EntityName;
+import dev.motet.Field;
 
 public class Hello {
-    interface Greeter {}
+    @EntityName("greeter")
+    interface Greeter {
+        String greet(@Field(name = "name") String name); // With javac -parameters, @Field is not needed.
+    }
 
-    @MessageType("hello.Greet")
-    record Greet(String name) implements Request<Greeter, Greeting> {}
-
-    @MessageType("hello.Greeting")
-    record Greeting(String text) {}
-
-    static void greet(Context context, Object message) {
-        if (message instanceof Greet greet) {
-            context.reply(greet, new Greeting("Hello, " + greet.name() + "!"));
-        } else {
-            context.unhandled();
+    static class FriendlyGreeter extends Entity<Greeter> implements Greeter {
+        public String greet(String name) {
+            return "Hello, " + name + "!";
         }
     }
 
     public static void main(String[] arguments) {
-        try (ActorSystem system = ActorSystem.start(new Config().register(Greet.class))) {
-            Ref<Greeter> greeter =
-                    system.spawn(Props.of(() -> Hello::greet), "greeter").as(Greeter.class);
-            Greeting greeting =
-                    greeter.ask(new Greet("world"), Duration.ofSeconds(5)).join();
-            System.out.println(greeting.text());
+        try (ActorSystem system = ActorSystem.start()) {
+            Greeter greeter = system.spawn(Greeter.class, FriendlyGreeter::new, "greeter");
+            System.out.println(greeter.greet("world"));
         }
     }
 }

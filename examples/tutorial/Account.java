@@ -1,23 +1,36 @@
 import dev.motet.*;
 
-public class Account implements Actor {
-    @MessageType("bank.Deposit")
-    record Deposit(long amount) {}
+@EntityName("accounts")
+public interface Account {
+    Receipt deposit(long amount);
 
-    @MessageType("bank.Balance")
-    record Balance(long amount) {}
+    Receipt withdraw(long amount) throws NoFunds;
 
-    @MessageType("bank.Receipt")
     record Receipt(long balance, String servedBy) {}
 
-    static final Class<?>[] TYPES = {Deposit.class, Balance.class, Receipt.class};
+    class NoFunds extends Refusal {
+        NoFunds(String message) {
+            super(message);
+        }
+    }
 
-    @Override
-    public void receive(Context context, Object deposit) {
-        Balance before = context.state(Balance.class).orElse(new Balance(0));
-        Balance balance = new Balance(before.amount() + ((Deposit) deposit).amount());
-        context.save(balance);
-        long process = ProcessHandle.current().pid();
-        context.reply(new Receipt(balance.amount(), "Java, process " + process));
+    class Stored extends Entity<Account> implements Account {
+        long balance;
+
+        public Receipt deposit(long amount) {
+            balance += amount;
+            return receipt();
+        }
+
+        public Receipt withdraw(long amount) {
+            if (amount > balance) throw new NoFunds("only " + balance + " left");
+            balance -= amount;
+            return receipt();
+        }
+
+        private Receipt receipt() {
+            return new Receipt(
+                    balance, "Java, process " + ProcessHandle.current().pid());
+        }
     }
 }

@@ -7,31 +7,42 @@ public class AccountTest {
 
     static ActorSystem startNode() {
         Config config = new Config().set("cluster.url", "sqlite:test.db").set("log.level", "off");
-        return ActorSystem.start(config.register(Account.TYPES));
+        return ActorSystem.start(config.register(Account.class));
     }
 
-    static void expectBalance(ActorRef ada, String depositId, long expected) {
-        var receipt = ada.postForReply(new Account.Deposit(10), depositId, TIMEOUT, Account.Receipt.class)
-                .join();
+    static void expectBalance(Account ada, String key, long expected) {
+        var receipt =
+                Invocation.of(ada, a -> a.deposit(10)).withIdempotencyKey(key).call();
         if (receipt.balance() != expected) {
             throw new AssertionError("Ada has " + receipt.balance() + ", not " + expected);
         }
     }
 
+    static void expectNoFunds(Account ada) {
+        try {
+            Invocation.of(ada, a -> a.withdraw(1000))
+                    .withIdempotencyKey("too much")
+                    .call();
+            throw new AssertionError("Ada has withdrawn more than she has");
+        } catch (Account.NoFunds expected) {
+            // The next deposit shows that the balance has not changed.
+        }
+    }
+
     static void depositsSurviveACrash(TestKit kit) {
-        Props accounts = Props.durable(Props.of(Account::new), Durable.of());
         try (var bank = startNode();
                 var teller = startNode()) { // nodes 1 and 2
-            bank.host("accounts", accounts);
-            ActorRef ada = teller.entity("accounts", "ada");
+            bank.host(Account.class, Account.Stored::new);
+            Account ada = teller.entity(Account.class, "ada", TIMEOUT);
             kit.storeFaults(0.1);
             expectBalance(ada, "first", 10);
+            expectNoFunds(ada);
             expectBalance(ada, "second", 20);
 
             kit.crash(1);
             try (var nextBank = startNode()) {
-                nextBank.host("accounts", accounts);
-                expectBalance(ada, "second", 20); // the same id, so it must not count again
+                nextBank.host(Account.class, Account.Stored::new);
+                expectBalance(ada, "second", 20); // the same key, so it must not count again
                 expectBalance(ada, "third", 30);
             }
         }

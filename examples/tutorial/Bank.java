@@ -2,9 +2,8 @@ import dev.motet.*;
 
 public class Bank {
     public static void main(String[] arguments) {
-        Config config = new Config().register(Account.TYPES);
-        try (var system = ActorSystem.start(config)) {
-            system.host("accounts", Props.durable(Props.of(Account::new), Durable.of()));
+        try (var system = ActorSystem.start(new Config().register(Account.class))) {
+            system.host(Account.class, Account.Stored::new);
             system.waitClosed();
         }
     }

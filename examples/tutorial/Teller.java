@@ -1,24 +1,22 @@
 import dev.motet.*;
 import java.time.Duration;
 import java.util.UUID;
-import java.util.concurrent.CompletionException;
 
 public class Teller {
-    static final Duration TIMEOUT = Duration.ofMinutes(10);
-
     public static void main(String[] arguments) throws InterruptedException {
-        Config config = new Config().register(Account.TYPES);
+        Config config = new Config().register(Account.class);
         try (var system = ActorSystem.start(config.set("log.level", "warning"))) {
-            ActorRef ada = system.entity("accounts", "ada");
+            Account ada = system.entity(Account.class, "ada", Duration.ofMinutes(10));
             while (true) {
-                String id = UUID.randomUUID().toString();
-                var receipt = ada.postForReply(new Account.Deposit(10), id, TIMEOUT, Account.Receipt.class)
-                        .join();
+                String key = UUID.randomUUID().toString();
+                var receipt = Invocation.of(ada, a -> a.deposit(10))
+                        .withIdempotencyKey(key)
+                        .call();
                 System.out.println("Ada has " + receipt.balance() + " (" + receipt.servedBy() + ")");
                 Thread.sleep(1000);
             }
-        } catch (CompletionException error) {
-            if (!(error.getCause() instanceof MotetException.Closed)) throw error; // Ctrl-C closes the node
+        } catch (MotetException.Closed closed) {
+            // Ctrl-C closes the node.
         }
     }
 }

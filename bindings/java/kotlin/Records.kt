@@ -4,8 +4,6 @@ import com.fasterxml.jackson.annotation.JsonProperty
 import dev.motet.*
 import java.time.Duration
 
-interface Shop
-
 enum class Size { SMALL, @JsonProperty("xl") LARGE, @Fallback OTHER }
 
 sealed interface Payment
@@ -33,7 +31,7 @@ data class Order(
     val size: Size,
     val payments: Page<Payment>,
     @ArrayOf(dtype = [DType.F32], rank = 1) val weights: NdArray?,
-) : Request<Shop, Receipt>
+)
 
 @MessageType("kotlin.Receipt")
 @JvmRecord
@@ -55,10 +53,9 @@ fun expectFailure(words: String, call: () -> Any?) {
 fun main() {
     val timeout = Duration.ofSeconds(60)
     ActorSystem.start(Config().set("remote.enabled", "off").set("log.level", "off").register(Order::class.java)).use { system ->
-        val actor = system.spawn(Props.of { Actor { context, order -> context.reply(order as Order, Receipt(order)) } })
-        val shop: Ref<Shop> = actor.`as`(Shop::class.java)
+        val actor = system.spawn(Props.of { Actor { context, order -> context.reply(Receipt(order as Order)) } })
         val order = Order("a1", "tea", 2, null, 5, Size.LARGE, Page(listOf(Card("7"), Cash)), NdArray.of(floatArrayOf(1f)))
-        expectEqual(order, shop.ask(order, timeout).join().order)
+        expectEqual(order, actor.ask(order, timeout, Receipt::class.java).join().order)
 
         val payments = mapOf("items" to listOf(mapOf("\$type" to "Voucher")))
         val fields = mapOf("account_id" to "a1", "article" to "tea", "size" to "huge", "payments" to payments)

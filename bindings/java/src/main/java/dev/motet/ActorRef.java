@@ -5,6 +5,7 @@ import dev.motet.store.Post;
 import dev.motet.store.Posted;
 import java.lang.ref.Reference;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.function.LongToIntFunction;
@@ -171,11 +172,24 @@ public final class ActorRef {
     }
 
     /**
-     * Returns this reference with a protocol, so that the compiler checks its messages and replies. The caller states
-     * that the actor follows this protocol; nothing is sent.
+     * Returns this reference with the methods of an interface, which it registers. It sends nothing, and does not check the actor.
+     * Each method asks the actor, waits for the reply, and throws its {@link Refusal} or another {@link MotetException}. The
+     * timeouts are those of {@link Invocation#withTimeout}.
+     *
+     * @throws MotetException with {@link Code#INVALID} if the interface does not follow the rules of {@link EntityName}
      */
-    public <P> Ref<P> as(Class<P> protocol) {
-        return new Ref<>(this);
+    public <T> T as(Class<T> methods) {
+        return Stub.create(methods, this, null);
+    }
+
+    /** Does the same with one timeout for all calls. */
+    public <T> T as(Class<T> methods, Duration timeout) {
+        return Stub.create(methods, this, Objects.requireNonNull(timeout, "timeout"));
+    }
+
+    /** Returns the plain reference behind one with methods, for example to watch or stop its actor. */
+    public static ActorRef of(Object reference) {
+        return Stub.required(reference).target();
     }
 
     /**
@@ -417,7 +431,7 @@ public final class ActorRef {
         if (ask != null && ask.mayBegin()) {
             return Code.OK;
         }
-        int type = ask != null ? system.types().register(ask.type) : ((Delivery) message).type();
+        int type = ask != null ? system.types().numberOf(ask.kind) : ((Delivery) message).type();
         int code = Motet.call_begin(actor.handle, handle(), type);
         Reference.reachabilityFence(this);
         return code == 0 ? Code.OK : Code.of(code);

@@ -106,6 +106,9 @@ final class ActorRunner {
     }
 
     ActorRef spawn(Props props, String name, ActorRef parent) {
+        if (props.factory instanceof EntityClass entities) {
+            entities.declare(system, props);
+        }
         long number = numbers.incrementAndGet();
         long description = props.factory == null
                 ? Motet.props_of_type(props.type, props.arguments == null ? null : Encoder.encode(props.arguments))

@@ -20,6 +20,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * A running node. It owns actors, sockets and the membership in a cluster. All methods can be called from any thread,
@@ -67,7 +68,7 @@ public final class ActorSystem implements AutoCloseable {
         address = Buffers.text(buffer -> Motet.system_address(handle, buffer));
         String name = address.replaceAll("^.*://|@.*$", "");
         types = new Types(handle, this::ref);
-        config.declarations().forEach(types.declarations()::add);
+        types.declarations().addAll(config.declarations());
         threads = executor == null && simulation == null ? new Threads(name) : null;
         Executor handlers = simulation != null
                 ? simulation
@@ -151,17 +152,59 @@ public final class ActorSystem implements AutoCloseable {
     }
 
     /**
+     * Creates a plain actor with methods below /user, and returns its reference. Its fields are not stored. For other properties,
+     * spawn {@link Props#of(Class, Supplier)} and call {@link ActorRef#as(Class)}.
+     */
+    public <T> T spawn(Class<T> methods, Supplier<? extends Entity<T>> factory, String name) {
+        return spawn(Props.of(methods, factory), name).as(methods);
+    }
+
+    /**
+     * Makes this node a host of the durable entities with the methods of an interface: {@code host(Account.class,
+     * AccountEntity::new)}. See {@link Props#of(Class, Supplier)} for the factory and the errors.
+     */
+    public <T> ActorRef host(Class<T> methods, Supplier<? extends Entity<T>> factory) {
+        return host(Props.of(methods, factory), Entities.of());
+    }
+
+    /**
+     * Does the same with options. The entities are durable, unless the props are {@link Props#notDurable}.
+     *
+     * @param props from {@link Props#of(Class, Supplier)}
+     */
+    public ActorRef host(Props props, Entities options) {
+        if (!(props.factory instanceof EntityClass entities)) {
+            throw MotetException.of(
+                    Code.INVALID,
+                    "these props have no entity class, so they need a name: call host(name, props, options)");
+        }
+        return host(entities.methods.name, props, options);
+    }
+
+    /**
      * Makes this node a host of the entities with a name: each key has an actor of its own, which its first message
      * creates on one of the hosts. A node that was not told to join a cluster starts one of its own. The result stands
      * for the share of this node, and is rarely needed (docs/entities.md).
      */
     public ActorRef host(String name, Props props, Entities options) {
-        return spawn(props.with(options.settings), Objects.requireNonNull(name, "name"));
+        Objects.requireNonNull(name, "name");
+        Props hosted = props.factory instanceof EntityClass entities ? entities.hosted(name, props) : props;
+        return spawn(hosted.with(options.settings), name);
     }
 
     /** Does the same with the default options. */
     public ActorRef host(String name, Props props) {
         return host(name, props, Entities.of());
+    }
+
+    /** Returns the reference of an entity with its methods. See {@link #entity(String, String)} and {@link ActorRef#as(Class)}. */
+    public <T> T entity(Class<T> methods, String key) {
+        return entity(Methods.of(methods).name, key).as(methods);
+    }
+
+    /** Does the same with one timeout for all calls. */
+    public <T> T entity(Class<T> methods, String key, Duration timeout) {
+        return entity(Methods.of(methods).name, key).as(methods, timeout);
     }
 
     /**

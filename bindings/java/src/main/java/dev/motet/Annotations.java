@@ -18,6 +18,10 @@ final class Annotations {
                 .toList();
     }
 
+    private Annotations(List<Annotation> all) {
+        this.all = all;
+    }
+
     /** The target of an annotation decides where a compiler puts it. Kotlin prefers the parameter of the constructor. */
     static Annotations of(RecordComponent component, Parameter parameter) throws NoSuchFieldException {
         return new Annotations(
@@ -38,6 +42,11 @@ final class Annotations {
     /** Returns null if there is none. */
     <T extends Annotation> T find(Class<T> type) {
         return all.stream().filter(type::isInstance).map(type::cast).findFirst().orElse(null);
+    }
+
+    /** Returns those of one type. */
+    Annotations only(Class<? extends Annotation> type) {
+        return new Annotations(all.stream().filter(type::isInstance).toList());
     }
 
     boolean isNullable() {

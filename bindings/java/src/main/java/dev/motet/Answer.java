@@ -1,6 +1,7 @@
 package dev.motet;
 
 import dev.motet.internal.Simulation;
+import dev.motet.internal.ffi.Motet;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -12,7 +13,7 @@ import java.util.concurrent.TimeoutException;
 final class Answer<T> extends CompletableFuture<T> {
     private final ActorRef asked;
     private final Asks asks;
-    private final long number; // 0 for a direct ask.
+    private final long number; // 0 for a direct ask, and for the next item of a stream.
     private final DirectAsk direct; // Null for any other.
 
     Answer(ActorRef asked, Asks asks, long number, DirectAsk direct) {
@@ -103,7 +104,7 @@ final class Answer<T> extends CompletableFuture<T> {
         if (meter != null && direct != null) {
             direct.beginWait(meter);
         } else if (meter != null) {
-            meter.setWaits(number);
+            meter.setWaits(number != 0 ? number : Motet.METER_WAITING);
         }
         return meter;
     }

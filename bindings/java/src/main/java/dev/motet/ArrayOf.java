@@ -8,11 +8,11 @@ import java.lang.annotation.Target;
 
 /**
  * Demands an element type or a rank of each {@link NdArray} in a component: {@code @ArrayOf(dtype = DType.F32, rank = 2)}.
- * The sender and the receiver reject other arrays; they never convert them.
+ * The sender and the receiver reject other arrays; they never convert them. On a method of an entity, it applies to the result.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
-@Target({ElementType.RECORD_COMPONENT, ElementType.PARAMETER})
+@Target({ElementType.RECORD_COMPONENT, ElementType.PARAMETER, ElementType.FIELD, ElementType.METHOD})
 public @interface ArrayOf {
     /** The element type, at most one; none: any. */
     DType[] dtype() default {};

@@ -58,9 +58,9 @@ final class Asks {
             return within == null ? 0 : within.handle();
         }
 
-        MotetException failure(Delivery delivery) {
+        MotetException failure(Types types, Delivery delivery) {
             MotetException failure =
-                    MotetException.of(Code.of(delivery.type()), new String(delivery.payload(), StandardCharsets.UTF_8));
+                    types.failure(Code.of(delivery.type()), new String(delivery.payload(), StandardCharsets.UTF_8));
             failure.endedCall = true;
             failure.deadlineOf = hasItsDeadline && failure.code() == Code.TIMEOUT ? within : null;
             return failure;
@@ -222,7 +222,7 @@ final class Asks {
             ActorRef target, Object message, long millis, byte[] trace, ActorRef within) {
         Cell cell = message != null && DirectAsk.isAllowed(millis, within) ? target.receiver(message) : null;
         DirectAsk ask =
-                cell == null ? null : new DirectAsk(this, target, cell, message.getClass(), trace, within, millis);
+                cell == null ? null : new DirectAsk(this, target, cell, Types.kindOf(message), trace, within, millis);
         if (ask == null || cell.tell(message, new ActorRef(system, ask), trace) == null) {
             return null;
         }
@@ -250,7 +250,7 @@ final class Asks {
                     dispatcher,
                     ask.receiver.self().handle(),
                     number,
-                    types().register(ask.type),
+                    types().numberOf(ask.kind),
                     ask.timeoutMillis,
                     elapsed,
                     origin.withinHandle(),
@@ -380,7 +380,7 @@ final class Asks {
             new Origin(reply.trace() == null ? origin.trace() : reply.trace(), origin.within(), false, origin.step())
                     .run(system, () -> {
                         if (reply instanceof Delivery delivery && delivery.kind() == Motet.DELIVERY_FAILURE) {
-                            future.completeExceptionally(origin.failure(delivery));
+                            future.completeExceptionally(origin.failure(types(), delivery));
                         } else if (!future.complete(valueOf(reply))) {
                             late(reply);
                         }

@@ -404,7 +404,7 @@ final class Cell implements Runnable {
             return true;
         }
         if (next == Next.COMPLETE_AFTER_STREAM) {
-            ended.stream.whenOver(() -> pauseOrSchedule(Next.COMPLETE));
+            ended.stream.whenOver(() -> completeAfter(ended.stream));
             return true;
         }
         if (next == Next.COMPLETE) {
@@ -416,6 +416,15 @@ final class Cell implements Runnable {
         return idle
                 && !(((mailbox.state() & (WANTS_TURN | Motet.DIRECT_FULL)) != 0 || arrived == CLOSED)
                         && mailbox.wake());
+    }
+
+    /** A refusal in the stream of a step counts as one of the handler, although that has returned. */
+    private void completeAfter(StreamWriter stream) {
+        if (stream.refusal() != null) {
+            failed = new Handler.Failed(
+                    deliveries.get(--handled), Code.REFUSAL, stream.refusal().sent());
+        }
+        pauseOrSchedule(Next.COMPLETE);
     }
 
     /** Returns the turn to the engine. The result is that of {@link #pause}. */

@@ -37,7 +37,7 @@ final class Codecs {
 
     private static String single(Class<?> record, Class<?> component, String word) {
         Shape shape = Shape.of(record);
-        if (shape.parts.length != 1 || shape.parts[0].getType() != component) {
+        if (shape.parts.length != 1 || shape.parts[0].type() != component) {
             throw new TypeMismatch(
                     "a record for this codec has one component, a " + component.getSimpleName() + " with the payload");
         }

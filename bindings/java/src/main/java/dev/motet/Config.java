@@ -4,7 +4,6 @@ import dev.motet.internal.ffi.Motet;
 import java.lang.ref.Cleaner;
 import java.lang.ref.Reference;
 import java.nio.file.Path;
-import java.util.Collection;
 import java.util.List;
 
 /**
@@ -69,8 +68,11 @@ public final class Config implements AutoCloseable {
 
     /**
      * Registers records with a {@link MessageType}, so that their messages arrive as these records. A sealed interface
-     * stands for all its records, and a {@link Request} also registers its reply. The nodes compare these types when this
-     * one joins (docs/contracts.md). A record that is not registered here is registered when it is first sent.
+     * stands for all its records. The nodes compare these types when this one joins (docs/contracts.md). A record that is not
+     * registered here is registered when it is first sent.
+     *
+     * <p>An interface with an {@link EntityName} stands for the calls and replies of its methods, and the refusals that they
+     * declare. A subclass of {@link Refusal} can also be registered alone.
      *
      * <p>Fails with a {@link MotetException.Invalid} that names the component if a message cannot have its type.
      */
@@ -92,8 +94,8 @@ public final class Config implements AutoCloseable {
         return kept();
     }
 
-    Collection<Declarations.Declaration> declarations() {
-        return declarations.all();
+    Declarations declarations() {
+        return declarations;
     }
 
     /** Sets the logger for systems that are started with these settings; null: the logger "dev.motet". */

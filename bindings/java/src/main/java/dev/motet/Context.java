@@ -77,11 +77,6 @@ public final class Context {
         return self.answer(asked.sender(), message, system().trace(), asked.step());
     }
 
-    /** Replies as {@link #reply(Object)} does. The compiler checks that the reply is that of the request. */
-    public <R> Code reply(Request<?, R> request, R reply) {
-        return reply(reply);
-    }
-
     /**
      * Replies to {@link ActorRef#stream} with the items of a publisher. It subscribes now, and requests the items after the
      * handler has returned, as fast as the caller reads them. The actor handles other messages meanwhile, so the publisher must
@@ -97,13 +92,13 @@ public final class Context {
      * the step. To save what it has produced, use {@link #replyStream(Flow.Publisher, Runnable)} or {@link Stream#onClose}.
      */
     public void replyStream(Flow.Publisher<?> items) {
-        items.subscribe(newWriter());
+        items.subscribe(newWriter(false));
     }
 
     /** Does the same, and runs an action when the stream has ended or its reader has left. In a durable actor, that can save. */
     public void replyStream(Flow.Publisher<?> items, Runnable atEnd) {
         Objects.requireNonNull(atEnd, "atEnd");
-        StreamWriter writer = newWriter();
+        StreamWriter writer = newWriter(false);
         writer.atEnd(atEnd);
         items.subscribe(writer);
     }
@@ -111,10 +106,7 @@ public final class Context {
     /** Does the same with the elements of a stream, which may block. It takes one at a time, and closes the stream at the end. */
     public void replyStream(Stream<?> items) {
         Objects.requireNonNull(items, "items");
-        StreamWriter writer = newWriter();
-        PulledStream pulled = new PulledStream(items, writer);
-        writer.await(pulled.closed);
-        writer.onSubscribe(pulled);
+        newWriter(false).pull(items);
     }
 
     /** Returns the deadline and the cancellation of the current message. */
@@ -384,15 +376,21 @@ public final class Context {
      */
     public void post(ActorRef target, Object message) {
         Step step = inStep();
+        step.sendPosts();
         Types.Outgoing outgoing = step.encode(message);
         Motet.step_post(
                 self.handle(), step.number(), target.handle(), outgoing.type(), outgoing.payload(), system().trace());
         Reference.reachabilityFence(target);
     }
 
-    /** Posts as {@link #post(ActorRef, Object)} does. The compiler checks that the message belongs to the protocol. */
-    public <P> void post(Ref<P> target, Command<? super P> message) {
-        post(target.untyped(), message);
+    /**
+     * Posts a call of a method, as {@link #post(ActorRef, Object)} does. No reply comes back, and a failure is logged. Only an
+     * {@link Entity} can get the outcome.
+     */
+    public void post(Invocation<?> call) {
+        Step step = inStep();
+        step.sendPosts();
+        call.postIn(step, null).send();
     }
 
     /**
@@ -527,12 +525,13 @@ public final class Context {
         }
     }
 
-    private StreamWriter newWriter() {
+    /** holdsActor: whether the actor handles nothing else until the stream has ended, also if it is not durable. */
+    StreamWriter newWriter(boolean holdsActor) {
         ActorRef asker = current().asker();
         Step step = slice.current.step();
         boolean isInStep = asker != null && step != null && Motet.call_is_stream(asker.handle()) != 0;
         StreamWriter writer = new StreamWriter(self, asker, system().trace(), isInStep ? step : null, cell.executor());
-        slice.stream = isInStep ? writer : null;
+        slice.stream = isInStep || holdsActor ? writer : null;
         slice.handled &= asker != null;
         slice.afterHandler(writer::start);
         if (asker != null && step != null && !isInStep) {
@@ -551,7 +550,7 @@ public final class Context {
         timers().start(key, message, delay, interval, fixedRate, system().trace());
     }
 
-    private Incoming current() {
+    Incoming current() {
         Slice running = slice;
         if (running == null
                 || running.thread != Thread.currentThread()) { // What another one reads may be of another message.
@@ -567,7 +566,7 @@ public final class Context {
     }
 
     /** Returns the step that the thread works for, which may have ended. If the actor is not durable, the engine refuses it. */
-    private Step inStep() {
+    Step inStep() {
         Step step = Step.of(Scope.current());
         if (step != null && step.belongsTo(self)) {
             return step;

@@ -1,8 +1,6 @@
 package dev.motet;
 
 import dev.motet.internal.ffi.Motet;
-import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.HashMap;
@@ -12,30 +10,31 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The registered classes of a configuration or a system. A class has one name for sending, and a name has one class. */
 final class Declarations {
-    /** A class as a message type. was: its former names, for reading. schema: JSON for the engine. */
-    record Declaration(Class<?> type, String name, List<String> was, String schema) {
+    /** A message type. kind: its class or its {@link Layout}. was: its former names, for reading. schema: JSON for the engine. */
+    record Declaration(Object kind, String name, List<String> was, String schema) {
         List<String> names() {
             return Stream.concat(Stream.of(name), was.stream()).toList();
         }
+
+        /** Returns the class or method that declares it, for errors. */
+        String source() {
+            return kind instanceof Class<?> type ? type.getName() : ((Layout) kind).source;
+        }
     }
 
-    private static final ClassValue<Class<?>> REPLIES = new ClassValue<>() {
-        @Override
-        protected Class<?> computeValue(Class<?> type) {
-            Type reply = findArgument(type, Request.class, 1, Map.of());
-            return reply == null ? Object.class : Forms.erase(reply);
-        }
-    };
-
     private final Consumer<Declaration> declare;
-    private final Map<Class<?>, Declaration> byClass = new LinkedHashMap<>();
+    private final Map<Object, Declaration> byKind = new LinkedHashMap<>();
     private final Map<String, Declaration> byName = new HashMap<>();
     private final Set<Class<?>> taggedBySimpleName = new HashSet<>();
+    private final Map<String, Class<? extends Refusal>> refusals = new ConcurrentHashMap<>();
 
     /** declare: passes each new declaration to the engine, which can reject it. */
     Declarations(Consumer<Declaration> declare) {
@@ -43,19 +42,59 @@ final class Declarations {
     }
 
     synchronized Collection<Declaration> all() {
-        return List.copyOf(byClass.values());
+        return List.copyOf(byKind.values());
     }
 
-    /** Registers a record with a {@link MessageType}, or all records of a sealed interface. */
+    /** Registers what a configuration has registered. */
+    void addAll(Declarations other) {
+        other.all().forEach(this::add);
+        other.refusals.values().forEach(this::addRefusal);
+    }
+
+    /** Registers a record with a {@link MessageType}, all records of a sealed interface, the methods of an entity, or a refusal. */
     synchronized void add(Class<?> type) {
-        Map<Class<?>, Declaration> planned = new LinkedHashMap<>();
-        membersOf(type).forEach(member -> plan(member, planned));
-        planned.values().forEach(this::add);
+        if (Refusal.class.isAssignableFrom(type)) {
+            addRefusal(type.asSubclass(Refusal.class));
+        } else if (type.isAnnotationPresent(EntityName.class)) {
+            Methods.of(type).all().forEach(this::add);
+        } else {
+            membersOf(type).stream()
+                    .filter(member -> !byKind.containsKey(member))
+                    .map(Declarations::annotated)
+                    .toList() // So that a mistake in one member registers none.
+                    .forEach(this::add);
+        }
+    }
+
+    /** Registers the reply before the call, so a thread that can send the call can also read its reply. */
+    private void add(Signature method) {
+        method.refusals.forEach(this::addRefusal);
+        for (Layout layout : List.of(method.reply, method.call)) {
+            if (!byKind.containsKey(layout)) {
+                add(new Declaration(layout, layout.name, List.of(), layout.schema));
+            }
+        }
+    }
+
+    private void addRefusal(Class<? extends Refusal> type) {
+        Refusal.create(type); // A caller must be able to.
+        Class<?> known = refusals.putIfAbsent(type.getSimpleName(), type);
+        if (known != null && known != type) {
+            throw MotetException.of(
+                    Code.INVALID,
+                    "the refusal " + type.getSimpleName() + " is " + known.getName() + " already, it cannot be "
+                            + type.getName() + " too; rename one of them");
+        }
+    }
+
+    /** Returns null if no refusal with this name is registered. */
+    Class<? extends Refusal> refusal(String name) {
+        return refusals.get(name);
     }
 
     synchronized void add(String name, Class<?> type, List<String> was) {
         MessageType annotation = type.getAnnotation(MessageType.class);
-        Declaration known = byClass.get(type);
+        Declaration known = byKind.get(type);
         String present = known != null ? known.name : annotation != null ? annotation.value() : name;
         List<String> former = known != null ? known.was : annotation != null ? List.of(annotation.was()) : was;
         if (!present.equals(name) || !former.containsAll(was)) {
@@ -65,47 +104,45 @@ final class Declarations {
                             + " one name for sending; list the names that it also reads with it: @MessageType(value = name, was = ...)");
         }
         if (known == null) {
-            Map<Class<?>, Declaration> planned = new LinkedHashMap<>();
-            plan(type, name, former, planned);
-            planned.values().forEach(this::add);
+            add(declarationOf(type, name, former));
         }
     }
 
-    synchronized void add(Declaration declaration) {
+    private synchronized void add(Declaration declaration) {
         for (String name : declaration.names()) {
             if (byName.containsKey(name)) {
                 throw MotetException.of(
                         Code.INVALID,
-                        "message type \"" + name + "\" is "
-                                + byName.get(name).type.getName() + " already, it cannot be "
-                                + declaration.type.getName() + " too");
+                        "message type \"" + name + "\" is " + byName.get(name).source() + " already, it cannot be "
+                                + declaration.source() + " too");
             }
         }
         String codec = Motet.type_codec(declaration.name);
         List<Class<?>> members = codec.equals("msgpack") || codec.equals("json")
-                ? Forms.taggedBySimpleName(declaration.type)
+                ? Forms.taggedBySimpleName(declaration.kind)
                 : List.of();
         members.stream()
-                .map(member -> member == declaration.type ? declaration : byClass.get(member))
+                .map(member -> member == declaration.kind ? declaration : byKind.get(member))
                 .filter(Objects::nonNull)
                 .forEach(Declarations::checkTag);
-        if (taggedBySimpleName.contains(declaration.type)) {
+        if (taggedBySimpleName.contains(declaration.kind)) {
             checkTag(declaration);
         }
         declare.accept(declaration);
         taggedBySimpleName.addAll(members);
-        byClass.put(declaration.type, declaration);
+        byKind.put(declaration.kind, declaration);
         declaration.names().forEach(name -> byName.put(name, declaration));
     }
 
     /** A tag is the same in all systems, so it cannot follow a registration. Other languages would expect that. */
     private static void checkTag(Declaration member) {
+        Class<?> type = (Class<?>) member.kind;
         String name = UnionForm.withoutCodec(member.name);
-        if (!name.equals(member.type.getSimpleName())) {
+        if (!name.equals(type.getSimpleName())) {
             throw MotetException.of(
                     Code.INVALID,
-                    member.type.getName() + " is the message type \"" + name + "\", but has the tag \""
-                            + member.type.getSimpleName() + "\" in a union; choose its tag with an annotation: @Tag(\""
+                    type.getName() + " is the message type \"" + name + "\", but has the tag \""
+                            + type.getSimpleName() + "\" in a union; choose its tag with an annotation: @Tag(\""
                             + name + "\")");
         }
     }
@@ -120,33 +157,7 @@ final class Declarations {
                         .toList();
     }
 
-    /** Returns the class of the reply to a {@link Request}; Object for other messages. */
-    static Class<?> replyOf(Class<?> message) {
-        return REPLIES.get(message);
-    }
-
-    /** Returns the type argument at this position that a type gives to one of its interfaces; null if it gives none. */
-    private static Type findArgument(Type type, Class<?> wanted, int position, Map<Type, Type> outer) {
-        Class<?> raw = Forms.erase(type);
-        Map<Type, Type> variables = new HashMap<>();
-        Type[] arguments = type instanceof ParameterizedType generic ? generic.getActualTypeArguments() : new Type[0];
-        for (int i = 0; i < arguments.length; i++) {
-            variables.put(raw.getTypeParameters()[i], outer.getOrDefault(arguments[i], arguments[i]));
-        }
-        if (raw == wanted) {
-            return variables.get(raw.getTypeParameters()[position]);
-        }
-        return Stream.concat(Stream.of(raw.getGenericInterfaces()), Stream.ofNullable(raw.getGenericSuperclass()))
-                .filter(parent -> wanted.isAssignableFrom(Forms.erase(parent)))
-                .findFirst()
-                .map(parent -> findArgument(parent, wanted, position, variables))
-                .orElse(null);
-    }
-
-    private void plan(Class<?> type, Map<Class<?>, Declaration> planned) {
-        if (byClass.containsKey(type) || planned.containsKey(type)) {
-            return;
-        }
+    private static Declaration annotated(Class<?> type) {
         MessageType annotation = type.getAnnotation(MessageType.class);
         if (annotation == null) {
             throw MotetException.of(
@@ -154,50 +165,31 @@ final class Declarations {
                     type.getName() + " has no message type: annotate the record with"
                             + " @MessageType(name), register it under a name, or send a Message(type, value)");
         }
-        plan(type, annotation.value(), List.of(annotation.was()), planned);
+        return declarationOf(type, annotation.value(), List.of(annotation.was()));
     }
 
-    /** Plans the replies before their request, so a thread that can send the request can also read its reply. */
-    private void plan(Class<?> type, String name, List<String> was, Map<Class<?>, Declaration> planned) {
-        planned.put(type, new Declaration(type, name, was, null)); // A reply can be a request again.
-        Class<?> reply = replyOf(type);
-        for (Class<?> member : membersOf(reply)) {
-            if (member != Object.class && member != Message.class && !SignalTable.RECEIVED.containsValue(member)) {
-                try {
-                    plan(member, planned);
-                } catch (MotetException invalid) {
-                    throw MotetException.of(invalid.code(), "the reply to \"" + name + "\": " + invalid.getMessage());
-                }
-            }
-        }
-        String schema = schemaOf(type, name, was, byClass.getOrDefault(reply, planned.get(reply)));
-        planned.remove(type);
-        planned.put(type, new Declaration(type, name, was, schema));
-    }
-
-    private static String schemaOf(Class<?> type, String name, List<String> was, Declaration reply) {
-        Map<String, Object> schema = new LinkedHashMap<>();
-        Map<String, Object> records = new LinkedHashMap<>();
+    private static Declaration declarationOf(Class<?> type, String name, List<String> was) {
         MessageType annotation = type.getAnnotation(MessageType.class);
-        schema.put("name", name);
-        schema.put("was", was);
-        if (reply != null) {
-            schema.put("reply", reply.name);
-        }
-        Type protocol = findArgument(type, Command.class, 0, Map.of());
-        if (protocol != null && Forms.erase(protocol) != Object.class) {
-            schema.put("protocol", Forms.erase(protocol).getSimpleName());
-        }
-        schema.put("language", "java");
-        schema.put("receive-only", annotation != null && annotation.receiveOnly());
+        Map<String, Object> keys = Map.of("was", was, "receive-only", annotation != null && annotation.receiveOnly());
         try {
             if (was.stream().anyMatch(former -> !Motet.type_codec(former).equals(Motet.type_codec(name)))) {
                 throw new TypeMismatch("its former names must have the same codec");
             }
-            schema.put("type", Codecs.schemaOf(Motet.type_codec(name), type, records));
+            String schema = schemaOf(name, keys, records -> Codecs.schemaOf(Motet.type_codec(name), type, records));
+            return new Declaration(type, name, was, schema);
         } catch (TypeMismatch mismatch) {
             throw mismatch.as(Code.INVALID, "message type \"" + name + "\": ");
         }
+    }
+
+    /** Returns a verified schema. keys: its optional ones. type: returns its type, and adds the records that this uses. */
+    static String schemaOf(String name, Map<String, Object> keys, Function<Map<String, Object>, Object> type) {
+        Map<String, Object> schema = new LinkedHashMap<>();
+        Map<String, Object> records = new LinkedHashMap<>();
+        schema.put("name", name);
+        schema.putAll(new TreeMap<>(keys));
+        schema.put("language", "java");
+        schema.put("type", type.apply(records));
         schema.put("records", records);
         String text = new String(Codecs.toJson(Encoder.encode(schema)), StandardCharsets.UTF_8);
         Motet.schema_verify(text);

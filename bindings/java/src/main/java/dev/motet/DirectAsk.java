@@ -22,7 +22,7 @@ final class DirectAsk implements Pool.Continuation {
     private static final VarHandle END = Fields.of(MethodHandles.lookup(), DirectAsk.class, "end", Object.class);
 
     final Cell receiver;
-    final Class<?> type; // Of the message.
+    final Object kind; // Of the message.
     final byte[] trace;
     final ActorRef within; // The sender of the call that it inherits; null: none.
     final long timeoutMillis;
@@ -38,17 +38,11 @@ final class DirectAsk implements Pool.Continuation {
     private Thread passer; // The thread that passes the reply to the executor at this moment.
 
     DirectAsk(
-            Asks asks,
-            ActorRef target,
-            Cell receiver,
-            Class<?> type,
-            byte[] trace,
-            ActorRef within,
-            long timeoutMillis) {
+            Asks asks, ActorRef target, Cell receiver, Object kind, byte[] trace, ActorRef within, long timeoutMillis) {
         this.within = within;
         this.asks = asks;
         this.receiver = receiver;
-        this.type = type;
+        this.kind = kind;
         this.trace = trace;
         this.timeoutMillis = timeoutMillis;
         future = new Answer<>(target, asks, 0, this);

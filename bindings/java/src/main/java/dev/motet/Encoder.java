@@ -76,7 +76,11 @@ final class Encoder {
     }
 
     byte[] writePayload(Object value) {
-        write(value, 0);
+        return writePayload(ScalarForm.ANY, value);
+    }
+
+    byte[] writePayload(Form form, Object value) {
+        form.write(this, value, 0);
         return Arrays.copyOf(out, end);
     }
 
@@ -127,8 +131,8 @@ final class Encoder {
             writeInteger(nanoseconds(duration));
         } else if (value instanceof Optional<?> optional) {
             write(contentOf(optional), depth);
-        } else if (value instanceof Ref<?> ref) {
-            write(ref.untyped(), depth);
+        } else if (Stub.of(value) != null) {
+            write(Stub.of(value).target(), depth);
         } else if (value == ArrayForm.PAD) {
             int heads = 2 + 5 + 5; // Of the pad, the key "data" and its bytes.
             writeBlock(0xc4, new byte[-(end + heads) & 63]);

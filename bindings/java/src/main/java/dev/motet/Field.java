@@ -8,7 +8,7 @@ import java.lang.annotation.Target;
 
 /**
  * The names and the default of a component of a record in messages: {@code @Field(was = "cents") long amount}. On a
- * constant of an enum, it gives only the name.
+ * constant of an enum, it gives only the name. It also applies to the parameters and stored fields of an {@link Entity}.
  *
  * <p>Names match across styles without this annotation: {@code accountId} reads {@code account_id}. Jackson's {@code
  * JsonProperty} and {@code JsonAlias} apply where this annotation has no name or no former names.

@@ -7,7 +7,6 @@ import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.AnnotatedWildcardType;
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.lang.reflect.WildcardType;
@@ -62,10 +61,22 @@ final class Forms {
         return new Forms(true).root(Shape.of(record).type);
     }
 
-    /** Returns the records in the unions of a class whose tag is their simple name, because no annotation gives one. */
-    static List<Class<?>> taggedBySimpleName(Class<?> record) {
+    /** Returns the form of a call, reply or state. name: that of its record in a schema. */
+    static RecordForm ofLayout(Layout layout, String name) {
+        Forms forms = new Forms(true);
+        RecordForm form = forms.define(layout, name, Map.of());
+        forms.verify();
+        return form;
+    }
+
+    /** Returns the records in the unions of a class or layout whose tag is their simple name, because no annotation gives one. */
+    static List<Class<?>> taggedBySimpleName(Object kind) {
         Forms forms = new Forms(false);
-        forms.root(record);
+        if (kind instanceof Layout layout) {
+            forms.define(layout, layout.name, Map.of());
+        } else {
+            forms.root((Class<?>) kind);
+        }
         return forms.made.values().stream()
                 .filter(UnionForm.class::isInstance)
                 .flatMap(union -> Declarations.membersOf(union.type).stream())
@@ -78,12 +89,16 @@ final class Forms {
         Form form = type.isArray() && type != byte[].class
                 ? new ListForm(type, root(type.getComponentType()))
                 : of(type, null, null);
+        verify();
+        return form;
+    }
+
+    private void verify() {
         for (Form each : made.values()) {
             if (each instanceof RecordForm record) {
                 record.verify();
             }
         }
-        return form;
     }
 
     /** variables: the type arguments of the record around it. array: what the component demands of its arrays, or null. */
@@ -103,8 +118,6 @@ final class Forms {
                     erase(type) != item.type.arrayType() && erase(type).isAssignableFrom(item.type.arrayType());
             form = new ListForm(
                     isGeneric ? item.type.arrayType() : erase(type), item); // The compiler casts a T[] to its argument.
-        } else if (erase(type) == Ref.class) {
-            form = ScalarForm.of(Ref.class);
         } else {
             List<Form> arguments = declared instanceof AnnotatedParameterizedType generic ? new ArrayList<>() : null;
             for (int i = 0; arguments != null && i < erase(type).getTypeParameters().length; i++) {
@@ -129,6 +142,8 @@ final class Forms {
             return array == null
                     ? new ArrayForm(null, -1)
                     : new ArrayForm(array.dtype().length == 0 ? null : array.dtype()[0], array.rank());
+        } else if (type.isAnnotationPresent(EntityName.class)) {
+            return ScalarForm.reference(type);
         } else if (type.isEnum()) {
             return new EnumForm(type);
         } else if (isUnion(type) || Shape.fits(type)) {
@@ -204,15 +219,21 @@ final class Forms {
         if (Collections.frequency(unfinished, type) == EXPANSIONS_MAX) {
             throw new TypeMismatch(type.getName() + " contains itself with ever new type arguments; use the same ones");
         }
-        Shape shape = Shape.of(type);
+        return define(Shape.of(type), name, variables);
+    }
+
+    private RecordForm define(Shape shape, String name, Map<Type, Form> variables) {
         RecordForm form = new RecordForm(shape, name);
         made.put(name, form);
-        unfinished.add(type);
+        unfinished.add(shape.type);
         for (int i = 0; i < shape.parts.length; i++) {
             try {
-                form.define(i, component(shape, i, variables), defaultOf(shape.annotations[i].find(Field.class)));
+                form.define(
+                        i,
+                        component(shape, i, variables),
+                        defaultOf(shape.parts[i].annotations().find(Field.class)));
             } catch (TypeMismatch mismatch) {
-                throw mismatch.withinField(shape.parts[i].getName());
+                throw mismatch.withinField(shape.parts[i].name());
             }
         }
         unfinished.remove(unfinished.size() - 1);
@@ -220,27 +241,27 @@ final class Forms {
     }
 
     private Form component(Shape shape, int index, Map<Type, Form> variables) {
-        RecordComponent component = shape.parts[index];
-        if (shape.signal && component.getType() == long.class && shape.keys[index].endsWith("uid")) {
+        Shape.Part component = shape.parts[index];
+        if (shape.signal && component.type() == long.class && shape.keys[index].endsWith("uid")) {
             return ScalarForm.ID;
         }
         if (shape.signal && shape.keys[index].equals("ref")) { // The sender, which is not in the payload.
             return OptionalForm.nullable(ScalarForm.of(ActorRef.class));
         }
-        ArrayOf array = shape.annotations[index].find(ArrayOf.class);
+        ArrayOf array = component.annotations().find(ArrayOf.class);
         if (array != null
                 && (array.dtype().length > 1
                         || array.rank() < -1
                         || array.rank() > NdArray.RANK_MAX
-                        || !component.getGenericType().getTypeName().contains(NdArray.class.getName()))) {
+                        || !component.declared().getType().getTypeName().contains(NdArray.class.getName()))) {
             throw new TypeMismatch(
                     "@ArrayOf needs an NdArray, at most one dtype, and a rank from 0 to " + NdArray.RANK_MAX);
         }
-        Form form = of(component.getAnnotatedType(), variables, array);
-        if (shape.nullable[index] && component.getType().isPrimitive()) {
-            throw new TypeMismatch("a " + component.getType() + " cannot be @Nullable; use " + form.name);
+        Form form = of(component.declared(), variables, array);
+        if (component.isNullable() && component.type().isPrimitive()) {
+            throw new TypeMismatch("a " + component.type() + " cannot be @Nullable; use " + form.name);
         }
-        return shape.nullable[index] ? OptionalForm.nullable(form) : form;
+        return component.isNullable() ? OptionalForm.nullable(form) : form;
     }
 
     private static byte[] defaultOf(Field field) {

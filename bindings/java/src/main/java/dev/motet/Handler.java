@@ -87,12 +87,13 @@ final class Handler {
 
     /** Returns null if the exception is only the end of the call, or of all calls of the batch. */
     private static Failed failed(Context context, Slice slice, Incoming message, Throwable thrown) {
-        String text = describe(thrown);
+        Refusal refusal = Refusal.in(thrown);
+        String text = refusal != null ? refusal.sent() : describe(thrown);
         try {
             List<Incoming> all = slice.batch == null
                     ? List.of(message)
                     : slice.batch.stream().map(BatchMember::incoming).toList();
-            if (all.stream().allMatch(each -> Call.isEndOf(each.asker(), thrown))) {
+            if (refusal == null && all.stream().allMatch(each -> Call.isEndOf(each.asker(), thrown))) {
                 Code code = codeOf(thrown).retriable() ? Code.FAILED : codeOf(thrown); // The handler has begun.
                 for (Incoming each : all) {
                     context.self().failCall(each.asker(), new Failure(code, text), each.trace());
@@ -103,9 +104,14 @@ final class Handler {
             if (slice.batch != null && message instanceof Delivery first) {
                 context.cell().runner().failBatch(first);
             }
-            context.system()
-                    .actorLog()
-                    .write(System.Logger.Level.ERROR, () -> context.self().publicPath() + " failed: " + text, thrown);
+            if (refusal == null) {
+                context.system()
+                        .actorLog()
+                        .write(
+                                System.Logger.Level.ERROR,
+                                () -> context.self().publicPath() + " failed: " + text,
+                                thrown);
+            }
         } catch (Throwable worse) {
             // The supervisor must still decide.
         }
@@ -130,9 +136,9 @@ final class Handler {
 
     private static void receive(Context context, Slice slice, DirectMessage direct) throws Exception {
         ActorRunner runner = context.cell().runner();
-        Code refusal = refusal(context, direct);
-        if (refusal != Code.OK) {
-            runner.deadLetter(context.self(), direct, refusal);
+        Code obstacle = obstacle(context, direct);
+        if (obstacle != Code.OK) {
+            runner.deadLetter(context.self(), direct, obstacle);
             return;
         }
         slice.meter.begin(context.row(), direct.asker() != null);
@@ -186,7 +192,7 @@ final class Handler {
     }
 
     /** Returns OK, or why the handler of an ask must not begin. */
-    private static Code refusal(Context context, Incoming message) {
+    private static Code obstacle(Context context, Incoming message) {
         ActorRef asker = message.asker();
         return asker == null ? Code.OK : asker.beginCall(context.self(), message);
     }
@@ -197,7 +203,7 @@ final class Handler {
      */
     static Object admit(Context context, Delivery delivery) {
         ActorRunner runner = context.cell().runner();
-        if (refusal(context, delivery) != Code.OK) {
+        if (obstacle(context, delivery) != Code.OK) {
             runner.unhandled(delivery, null);
             return null;
         }

@@ -8,8 +8,9 @@ final class Hooks {
     private static final ClassValue<String> MISTAKES = new ClassValue<>() {
         @Override
         protected String computeValue(Class<?> type) {
-            for (Method hook : Actor.class.getMethods()) {
-                if (hook.isDefault() && isOnlyOverloaded(type, hook)) {
+            boolean isEntity = Entity.class.isAssignableFrom(type);
+            for (Method hook : (isEntity ? Entity.class : Actor.class).getDeclaredMethods()) {
+                if (hook.getName().matches("(pre|post).*") && isOnlyOverloaded(type, hook)) {
                     return hook.getName() + " of " + type.getName()
                             + " would never be called: give it this exact name and the parameters "
                             + Arrays.stream(hook.getParameterTypes())
@@ -24,7 +25,7 @@ final class Hooks {
 
     private Hooks() {}
 
-    static void check(Actor actor) {
+    static void check(Object actor) {
         String mistake = actor == null ? "" : MISTAKES.get(actor.getClass());
         if (!mistake.isEmpty()) {
             throw MotetException.of(Code.INVALID, mistake);
@@ -33,7 +34,7 @@ final class Hooks {
 
     private static boolean isOnlyOverloaded(Class<?> type, Method hook) {
         boolean hasName = false;
-        for (Class<?> each = type; each != null; each = each.getSuperclass()) {
+        for (Class<?> each = type; each != null && each != Entity.class; each = each.getSuperclass()) {
             for (Method method : each.getDeclaredMethods()) {
                 if (method.getName().replace("_", "").equalsIgnoreCase(hook.getName())) {
                     if (method.getName().equals(hook.getName())

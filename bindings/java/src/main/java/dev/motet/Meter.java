@@ -28,8 +28,8 @@ final class Meter {
     private boolean hasTrace;
     private boolean isTimed;
     private long began;
-    private Class<?> recent; // The last two classes of direct messages, with their types.
-    private Class<?> earlier;
+    private Object recent; // The last two kinds of direct messages, with their types.
+    private Object earlier;
     private int recentType;
     private int earlierType;
 
@@ -66,7 +66,7 @@ final class Meter {
             showTrace(trace);
         }
         int type = message instanceof DirectMessage direct
-                ? typeOf(direct.message.getClass())
+                ? typeOf(Types.kindOf(direct.message))
                 : ((Delivery) message).type();
         words.put(Motet.METER_SEQUENCE, (long) ++sequence << Integer.SIZE | Integer.toUnsignedLong(type));
         words.put(Motet.METER_ACTOR, actor);
@@ -77,15 +77,15 @@ final class Meter {
         bytes.put(Long.BYTES * Motet.METER_TRACE, hasTrace ? trace : NO_TRACE, 1, TRACE_ID_BYTES);
     }
 
-    private int typeOf(Class<?> record) {
-        if (record == earlier) {
+    private int typeOf(Object kind) {
+        if (kind == earlier) {
             return earlierType;
         }
-        if (record != recent) {
+        if (kind != recent) {
             earlier = recent;
             earlierType = recentType;
-            recentType = owner.runner.types().register(record);
-            recent = record;
+            recentType = owner.runner.types().numberOf(kind);
+            recent = kind;
         }
         return recentType;
     }

@@ -23,6 +23,7 @@ public class MotetException extends RuntimeException {
             case CLOSED, FORKED -> new Closed(code, message);
             case TIMEOUT -> new Timeout(message);
             case FAILED -> new Failed(message);
+            case REFUSAL -> Refusal.parse(message, name -> null);
             default -> new MotetException(code, message);
         };
     }

@@ -25,7 +25,7 @@ final class Names {
         return exact != null ? exact : numbers.get(fold(name));
     }
 
-    private static String fold(String name) {
+    static String fold(String name) {
         StringBuilder folded = new StringBuilder(name.length());
         for (int i = 0; i < name.length(); i++) {
             char unit = name.charAt(i);

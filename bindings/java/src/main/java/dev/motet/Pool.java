@@ -13,7 +13,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
 /**
  * Runs tasks on as many threads as there are processors, and on more while tasks block, for example in a future, a lock
@@ -27,6 +29,9 @@ import java.util.concurrent.locks.LockSupport;
 final class Pool implements Executor {
     /** The largest number of threads. If all of them block, further tasks get virtual threads, or are queued. */
     static final int MOST = 256;
+
+    /** The largest number of threads that wait for the reply of a method, unless there are virtual threads. They are in addition. */
+    static final int MOST_CALLERS = 1024;
 
     private static final int LEAST = 2;
     private static final int KEEP_MILLIS = 60_000;
@@ -56,6 +61,7 @@ final class Pool implements Executor {
             true; // Written under this. If they block, threads must be left for tasks.
     private volatile boolean hasWork; // Written under this.
     private volatile int ticksWithQueue; // Counts the ticks of the monitor that have found queued tasks.
+    private final AtomicInteger callers = new AtomicInteger();
     private final Deque<Runnable> tasks = new ArrayDeque<>(); // Under this, as all below.
     private final Deque<Yielded> yielded = new ArrayDeque<>();
     private final Set<Worker> threads = new HashSet<>();
@@ -123,6 +129,27 @@ final class Pool implements Executor {
         if (Thread.currentThread() instanceof Worker worker) {
             worker.release();
             worker.pool.offerWhenIdle();
+        }
+    }
+
+    /**
+     * Runs work that waits for another actor. If such waits took all threads, that actor would get none, and each wait would time
+     * out. So the calling thread does not count towards {@link #MOST} meanwhile.
+     */
+    static <T> T asCaller(Supplier<T> work) {
+        if (!(Thread.currentThread() instanceof Worker worker) || worker.pool.virtual != null) {
+            return work.get();
+        }
+        try {
+            if (worker.pool.callers.incrementAndGet() > MOST_CALLERS) {
+                throw MotetException.of(
+                        Code.NO_THREAD,
+                        MOST_CALLERS + " handlers wait for the replies of methods already, and each needs a thread;"
+                                + " post the call instead, or use Java 24 or later");
+            }
+            return work.get();
+        } finally {
+            worker.pool.callers.decrementAndGet();
         }
     }
 
@@ -421,7 +448,7 @@ final class Pool implements Executor {
         }
         ticksWithQueue++;
         for (int missing = Math.max(processors - (threads.size() - waiting), stuck ? 1 : 0); missing > 0; missing--) {
-            if (threads.size() < MOST) {
+            if (threads.size() < MOST + callers.get()) {
                 start();
             } else if (virtual != null && queued() > 0) {
                 virtual.newThread(poll()).start();

@@ -33,6 +33,17 @@ public final class Props {
     }
 
     /**
+     * Describes an actor with the methods of an interface. The factory creates an instance at each start and restart, and can pass
+     * arguments to the constructor. It is also called once now, to check the class.
+     *
+     * @throws MotetException with {@link Code#INVALID} if the interface does not follow the rules of {@link EntityName}, or the
+     *     class those of {@link Entity}
+     */
+    public static <T> Props of(Class<T> methods, Supplier<? extends Entity<T>> factory) {
+        return of(new EntityClass(Methods.of(methods), factory));
+    }
+
+    /**
      * Describes an actor by the name of a registered type. It can be registered in any language. The actor is created
      * on this node ({@link ActorSystem#registerActor}), or on the one that {@link #onNode} names.
      *
@@ -122,6 +133,11 @@ public final class Props {
      */
     public static Props durable(Props actor, Durable durable) {
         return actor.with(durable.settings);
+    }
+
+    /** Returns a copy for hosting an {@link Entity} whose fields are only in memory. It loses them when it stops, restarts or moves. */
+    public Props notDurable() {
+        return with("durable", "off");
     }
 
     /**

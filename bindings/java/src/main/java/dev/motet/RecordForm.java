@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 
 /** A record. It is sent as a map with a field for each component. */
 final class RecordForm extends Form {
-    private static final Object MISSING = new Object();
+    static final Object MISSING = new Object();
 
     private final Shape shape;
     private final Form[] forms;
@@ -27,7 +27,7 @@ final class RecordForm extends Form {
         forms = new Form[count];
         defaults = new byte[count][];
         objects = IntStream.range(0, count)
-                .filter(i -> !shape.parts[i].getType().isPrimitive() || shape.parts[i].getType() == char.class)
+                .filter(i -> !shape.parts[i].type().isPrimitive() || shape.parts[i].type() == char.class)
                 .toArray();
         fixedBytes = Budget.CONTAINER
                 + Arrays.stream(shape.encodedKeys).mapToInt(key -> key.length).sum()
@@ -38,9 +38,9 @@ final class RecordForm extends Form {
     void define(int index, Form form, byte[] orElse) {
         forms[index] = form;
         isImmutable = Arrays.stream(forms).allMatch(each -> each != null && each.isImmutable);
-        defaults[index] = orElse != null && shape.parts[index].getType() == byte[].class ? asBytes(orElse) : orElse;
+        defaults[index] = orElse != null && shape.parts[index].type() == byte[].class ? asBytes(orElse) : orElse;
         names.add(shape.keys[index], index);
-        shape.annotations[index].was().forEach(former -> names.add(former, ~index));
+        shape.parts[index].annotations().was().forEach(former -> names.add(former, ~index));
         if (names.find(UnionForm.KEY) != null) {
             throw new TypeMismatch(
                     "the name \"" + UnionForm.KEY + "\" is reserved for tags; choose another one with @Field");
@@ -56,7 +56,7 @@ final class RecordForm extends Form {
     /** Checks the defaults, when all forms are complete. */
     void verify() {
         for (int i = 0; i < forms.length; i++) {
-            String component = name + "." + shape.parts[i].getName();
+            String component = name + "." + shape.parts[i].name();
             if (defaults[i] != null) {
                 try {
                     absent(i, 0);
@@ -121,6 +121,9 @@ final class RecordForm extends Form {
     private Object absent(int index, int depth) {
         if (defaults[index] != null) {
             return readField(new Decoder(defaults[index], RecordForm::refuseRef), index, depth);
+        }
+        if (shape.allowsMissing()) {
+            return MISSING;
         }
         if (forms[index] instanceof OptionalForm optional) {
             return optional.none();
@@ -197,8 +200,8 @@ final class RecordForm extends Form {
                 Map<String, Object> field = new LinkedHashMap<>();
                 field.put("name", shape.keys[i]);
                 field.put("type", forms[i].schema(records));
-                if (!shape.annotations[i].was().isEmpty()) {
-                    field.put("was", shape.annotations[i].was());
+                if (!shape.parts[i].annotations().was().isEmpty()) {
+                    field.put("was", shape.parts[i].annotations().was());
                 }
                 if (defaults[i] != null) {
                     Object value = new Decoder(defaults[i], RecordForm::refuseRef).read(0);
@@ -207,6 +210,8 @@ final class RecordForm extends Form {
                     } else {
                         field.put("default", value);
                     }
+                } else if (shape.allowsMissing()) {
+                    field.put("computed-default", true);
                 }
                 fields.add(field);
             }

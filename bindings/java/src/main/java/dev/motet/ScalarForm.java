@@ -95,12 +95,6 @@ class ScalarForm extends Form {
                                     : budget.refuse()),
                     new ScalarForm(ActorRef.class, "ref", "a reference", only(ActorRef.class), ScalarForm::copyUntyped),
                     new ScalarForm(
-                            Ref.class,
-                            "ref",
-                            "a reference",
-                            value -> value instanceof ActorRef ref ? new Ref<>(ref) : null,
-                            (value, budget) -> budget.shareRef(value, ((Ref<?>) value).untyped())),
-                    new ScalarForm(
                             Character.class,
                             "text",
                             "one character",
@@ -144,6 +138,18 @@ class ScalarForm extends Form {
         this.conversion = conversion;
         this.copier = copier;
         isImmutable = type != Object.class && type != byte[].class;
+    }
+
+    /** Returns the form of a reference with the methods of an interface. In a message it is a reference like any other. */
+    static ScalarForm reference(Class<?> methods) {
+        return new ScalarForm(
+                methods,
+                "ref",
+                "a reference",
+                value -> value instanceof ActorRef ref ? ref.as(methods) : null,
+                (value, budget) -> Stub.of(value) == null
+                        ? budget.refuse()
+                        : budget.shareRef(value, Stub.of(value).target()));
     }
 
     /** Returns null if the class is not one of these types. */

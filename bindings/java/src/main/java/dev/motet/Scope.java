@@ -58,6 +58,11 @@ final class Scope {
         return system;
     }
 
+    /** Returns null if no actor runs. */
+    Context context() {
+        return context;
+    }
+
     /** Returns the actor; null if none runs. */
     ActorRef self() {
         return context == null ? null : context.self();

@@ -4,16 +4,25 @@ import dev.motet.cluster.Member;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
+import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
 /** The components of a record class with their keys in messages, and its constructor. Made once for each class. */
-final class Shape {
+sealed class Shape permits Layout {
+    /** A component of a record, or a parameter, result or field of an entity. */
+    record Part(String name, AnnotatedType declared, Annotations annotations, boolean isNullable) {
+        Class<?> type() {
+            return Forms.erase(declared.getType());
+        }
+    }
+
     private static final ClassValue<Shape> SHAPES = new ClassValue<>() {
         @Override
         protected Shape computeValue(Class<?> type) {
@@ -25,9 +34,7 @@ final class Shape {
     final boolean signal;
 
     final Class<?> type;
-    final RecordComponent[] parts;
-    final Annotations[] annotations;
-    final boolean[] nullable;
+    final Part[] parts;
     final String[] keys;
     final byte[][] encodedKeys;
     private final MethodHandle[] accessors;
@@ -42,39 +49,61 @@ final class Shape {
         }
         this.type = type;
         signal = Signal.class.isAssignableFrom(type) || type == Member.class || type == Peer.class;
-        parts = type.isRecord() ? type.getRecordComponents() : new RecordComponent[0];
-        annotations = new Annotations[parts.length];
-        nullable = new boolean[parts.length];
+        RecordComponent[] components = type.isRecord() ? type.getRecordComponents() : new RecordComponent[0];
+        parts = new Part[components.length];
         keys = new String[parts.length];
         encodedKeys = new byte[parts.length][];
         accessors = new MethodHandle[parts.length];
         Set<String> nullableFields = signal ? Set.of() : ClassFile.nullableFields(type);
         try {
-            Class<?>[] raw = Arrays.stream(parts).map(RecordComponent::getType).toArray(Class<?>[]::new);
+            Class<?>[] raw =
+                    Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
             Constructor<?> canonical = type.getDeclaredConstructor(raw);
             canonical.setAccessible(true);
             constructor = (type.isRecord() ? MethodHandles.lookup().unreflectConstructor(canonical) : instanceOf(type))
                     .asSpreader(Object[].class, raw.length)
                     .asType(MethodType.methodType(Object.class, Object[].class));
             for (int i = 0; i < parts.length; i++) {
-                String name = parts[i].getName();
-                annotations[i] = Annotations.of(parts[i], canonical.getParameters()[i]);
-                nullable[i] = annotations[i].isNullable() || nullableFields.contains(name);
-                keys[i] = signal ? underscored(name) : annotations[i].name(name);
+                String name = components[i].getName();
+                Annotations annotations =
+                        Annotations.of(components[i], canonical.getParameters()[i]);
+                boolean isNullable = annotations.isNullable() || nullableFields.contains(name);
+                parts[i] = new Part(name, components[i].getAnnotatedType(), annotations, isNullable);
+                keys[i] = signal ? underscored(name) : annotations.name(name);
                 encodedKeys[i] = Encoder.encode(keys[i]);
-                parts[i].getAccessor().setAccessible(true);
+                components[i].getAccessor().setAccessible(true);
                 accessors[i] = MethodHandles.lookup()
-                        .unreflect(parts[i].getAccessor())
+                        .unreflect(components[i].getAccessor())
                         .asType(MethodType.methodType(Object.class, Object.class));
             }
         } catch (InaccessibleObjectException error) {
-            throw MotetException.of(
-                    Code.INVALID,
-                    type.getName() + " cannot be read: its module must open the package " + type.getPackageName()
-                            + " to dev.motet");
+            throw notOpen(type);
         } catch (ReflectiveOperationException error) {
             throw new IllegalStateException(error);
         }
+    }
+
+    /** For a {@link Layout}, which has no class of its own. */
+    Shape(List<Part> given) {
+        type = Message.class;
+        signal = false;
+        parts = given.toArray(Part[]::new);
+        keys = given.stream().map(part -> part.annotations.name(part.name)).toArray(String[]::new);
+        encodedKeys = Arrays.stream(keys).map(Encoder::encode).toArray(byte[][]::new);
+        accessors = null;
+        constructor = null;
+    }
+
+    static MotetException notOpen(Class<?> type) {
+        return MotetException.of(
+                Code.INVALID,
+                type.getName() + " cannot be read: its module must open the package " + type.getPackageName()
+                        + " to dev.motet");
+    }
+
+    /** Returns whether every part may be missing in a payload. It is then read as {@link RecordForm#MISSING}. */
+    boolean allowsMissing() {
+        return false;
     }
 
     static Shape of(Class<?> type) {
@@ -121,7 +150,7 @@ final class Shape {
     }
 
     Object[] components(Object value) {
-        Object[] components = new Object[accessors.length];
+        Object[] components = new Object[parts.length];
         for (int i = 0; i < components.length; i++) {
             components[i] = get(value, i);
         }

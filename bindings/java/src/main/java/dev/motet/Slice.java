@@ -15,7 +15,7 @@ final class Slice {
     Object decoded; // The current message, if it is a delivery.
     List<? extends BatchMember<?>> batch; // Null unless the handler has taken one.
     Runnable afterHandler; // Null: nothing.
-    StreamWriter stream; // Null unless the step of a durable actor goes on until its stream has ended.
+    StreamWriter stream; // Null unless the actor waits until its stream has ended.
     boolean isTick; // Whether the current message is that of a timer.
     boolean handled;
     boolean unstashed;

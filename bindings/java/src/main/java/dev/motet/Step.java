@@ -2,6 +2,8 @@ package dev.motet;
 
 import dev.motet.internal.ffi.Motet;
 import java.lang.ref.Reference;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.LongToIntFunction;
 
 /**
@@ -13,6 +15,8 @@ final class Step {
     private ActorRef actor; // These are set before any other thread can know this step.
     private long number;
     private boolean beganInterrupted;
+    private List<PostedCall<?>>
+            posts; // Under this. They can still get their outcomes. Null: each post is sent at once.
 
     /** Returns null unless the thread works for a durable actor. scope: that of the thread, or null. */
     static Step of(Scope scope) {
@@ -35,6 +39,39 @@ final class Step {
 
     boolean belongsTo(ActorRef self) {
         return actor == self;
+    }
+
+    ActorRef actor() {
+        return actor;
+    }
+
+    /** Holds the posted calls back from now on, so that the method of an entity can say which calls get their outcomes. */
+    synchronized void holdPosts() {
+        posts = new ArrayList<>();
+    }
+
+    synchronized void add(PostedCall<?> post) {
+        if (posts == null) {
+            post.send();
+        } else {
+            posts.add(post);
+        }
+    }
+
+    /** Gives the held posts to the engine, in their order. */
+    synchronized void sendPosts() {
+        if (posts != null) {
+            List<PostedCall<?>> held = posts;
+            posts = new ArrayList<>();
+            held.forEach(PostedCall::send);
+        }
+    }
+
+    /** Returns the held posts, and holds no further ones. So the engine sees a post that comes too late, and refuses it. */
+    synchronized List<PostedCall<?>> releasePosts() {
+        List<PostedCall<?>> held = posts == null ? List.of() : posts;
+        posts = null;
+        return held;
     }
 
     long number() {

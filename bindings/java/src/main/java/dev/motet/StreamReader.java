@@ -71,7 +71,7 @@ final class StreamReader<T> implements Flow.Subscription, Runnable {
     /** For the thread that polls: takes an item or the end. */
     void take(Delivery delivery) {
         if (delivery.kind() != Motet.DELIVERY_ITEM) {
-            end = delivery.kind() == Motet.DELIVERY_FAILURE ? origin.failure(delivery) : COMPLETE;
+            end = delivery.kind() == Motet.DELIVERY_FAILURE ? origin.failure(asks.types(), delivery) : COMPLETE;
         } else if (subscriber != null) {
             items.add(delivery);
         }

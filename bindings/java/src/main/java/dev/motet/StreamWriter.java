@@ -6,6 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** Sends the items of a publisher to the caller of a stream. It requests the next item when the engine has taken one. */
 final class StreamWriter implements Flow.Subscriber<Object> {
@@ -18,8 +20,11 @@ final class StreamWriter implements Flow.Subscriber<Object> {
     private final CompletableFuture<Void> ended = new CompletableFuture<>(); // No further item is sent.
     private final CompletableFuture<Void> hasStarted = new CompletableFuture<>();
     private CompletableFuture<Void> over = ended; // The code of the program has ended too. Only the handler changes it.
+    private UnaryOperator<Object> wrap = UnaryOperator.identity(); // Only the handler changes it.
     private volatile Flow.Subscription subscription;
     private volatile boolean canceled;
+    private volatile boolean hasFailed;
+    private volatile Refusal refusal;
     private int sent;
 
     // Under this.
@@ -35,9 +40,26 @@ final class StreamWriter implements Flow.Subscriber<Object> {
         this.executor = executor;
     }
 
-    /** Makes the step wait for code of the program that still runs at the end of the stream. */
-    void await(CompletableFuture<Void> other) {
-        over = CompletableFuture.allOf(over, other);
+    /** Sets the function that makes the message for each item. */
+    void wrapItems(UnaryOperator<Object> wrapper) {
+        wrap = wrapper;
+    }
+
+    /** Sends the elements of a stream. The step waits until that is closed, because the code of the program runs until then. */
+    void pull(Stream<?> items) {
+        PulledStream pulled = new PulledStream(items, this);
+        over = CompletableFuture.allOf(over, pulled.closed);
+        onSubscribe(pulled);
+    }
+
+    /** Returns whether the code of the program has failed or refused. A reader that leaves is not a failure. */
+    boolean hasFailed() {
+        return hasFailed;
+    }
+
+    /** Returns the refusal with which the step must end; null if there is none. */
+    Refusal refusal() {
+        return refusal;
     }
 
     /** Runs an action of the program after the handler, when the stream has ended in any way. */
@@ -100,7 +122,7 @@ final class StreamWriter implements Flow.Subscriber<Object> {
             if (item instanceof Failure failure) {
                 throw MotetException.of(failure.code(), failure.error());
             }
-            send(self.system().types().outgoing(item));
+            send(self.system().types().outgoing(wrap.apply(item)));
         });
     }
 
@@ -195,7 +217,13 @@ final class StreamWriter implements Flow.Subscriber<Object> {
 
     /** A reader that has left ends the step in order. */
     private void dropStep(Throwable thrown) {
-        if (origin.step() != null && !(Call.isGivenUp(asker) && Call.isEndOf(asker, thrown))) {
+        if (Call.isGivenUp(asker) && Call.isEndOf(asker, thrown) && Refusal.in(thrown) == null) {
+            return;
+        }
+        hasFailed = true;
+        if (origin.step() != null && Refusal.in(thrown) != null) {
+            refusal = Refusal.in(thrown);
+        } else if (origin.step() != null) {
             origin.step().abort(Handler.describe(thrown));
         }
     }
@@ -210,6 +238,10 @@ final class StreamWriter implements Flow.Subscriber<Object> {
     /** The failure of another call is not a fault of the publisher, so it passes on unchanged and is not logged. */
     private void fail(Throwable thrown) {
         dropStep(thrown);
+        if (Refusal.in(thrown) != null) {
+            endWithFailure(new Failure(Code.REFUSAL, Refusal.in(thrown).sent()));
+            return;
+        }
         Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
         if (cause instanceof MotetException inner && inner.endedCall) {
             endWithFailure(new Failure(Handler.codeOf(inner), inner.getMessage()));

@@ -24,14 +24,14 @@ final class Types {
     private final Function<String, ActorRef> refs;
     private final Codecs codecs;
     private final Declarations declarations = new Declarations(this::install);
-    private final Set<Class<?>> replies = ConcurrentHashMap.newKeySet();
+    private final Set<Class<?>> expected = ConcurrentHashMap.newKeySet();
     private final Map<Integer, Codec> codecsOfTypes = new ConcurrentHashMap<>();
     private final Map<String, Integer> numbers = new ConcurrentHashMap<>();
     private final Map<Integer, String> names = new ConcurrentHashMap<>();
     private final Map<Integer, Declaration> records = new ConcurrentHashMap<>();
-    private final Map<Class<?>, Integer> numbersOfRecords = new ConcurrentHashMap<>();
+    private final Map<Object, Integer> numbersOfKinds = new ConcurrentHashMap<>();
     // Of the records that can be direct messages. Each tell reads it, so a change replaces it.
-    private volatile IdentityHashMap<Class<?>, RecordForm> direct = new IdentityHashMap<>();
+    private volatile IdentityHashMap<Object, RecordForm> direct = new IdentityHashMap<>();
 
     Types(long system, Function<String, ActorRef> refs) {
         this.system = system;
@@ -55,20 +55,21 @@ final class Types {
         List<Integer> all = declaration.names().stream().map(this::number).toList();
         Motet.system_declare(system, declaration.schema());
         all.forEach(number -> records.put(number, declaration));
-        numbersOfRecords.put(declaration.type(), all.get(0));
+        numbersOfKinds.put(declaration.kind(), all.get(0));
         if (Motet.type_codec(declaration.name()).equals("msgpack")) {
-            IdentityHashMap<Class<?>, RecordForm> changed = new IdentityHashMap<>(direct);
-            changed.put(declaration.type(), (RecordForm) Forms.of(declaration.type()));
+            IdentityHashMap<Object, RecordForm> changed = new IdentityHashMap<>(direct);
+            Object kind = declaration.kind();
+            changed.put(kind, kind instanceof Layout layout ? layout.form : (RecordForm) Forms.of((Class<?>) kind));
             direct = changed;
         }
     }
 
     /** Returns the number for sending a record. Registers it if necessary. */
     int register(Class<?> record) {
-        if (!numbersOfRecords.containsKey(record) && !Forms.isUnion(record)) {
+        if (!numbersOfKinds.containsKey(record) && !Forms.isUnion(record)) {
             declarations.add(record);
         }
-        Integer number = numbersOfRecords.get(record);
+        Integer number = numbersOfKinds.get(record);
         if (number == null) {
             throw MotetException.of(
                     Code.INVALID, record.getName() + " is not one message type: name one of its records");
@@ -76,13 +77,30 @@ final class Types {
         return number;
     }
 
-    /** Registers the annotated records of a type that an ask expects. */
+    /** Returns what stands for the type of a message: the {@link Layout} of a call or reply, and otherwise its class. */
+    static Object kindOf(Object message) {
+        Layout layout = Layout.of(message);
+        return layout != null ? layout : message.getClass();
+    }
+
+    /** Returns the number for the kind of a direct message, which is always registered. */
+    int numberOf(Object kind) {
+        return numbersOfKinds.get(kind);
+    }
+
+    /** Returns the exception for a failure. A refusal gets its class, if that is registered. */
+    MotetException failure(Code code, String text) {
+        return code == Code.REFUSAL ? Refusal.parse(text, declarations::refusal) : MotetException.of(code, text);
+    }
+
+    /** Registers the annotated records of a type that an ask expects, or the methods of an interface. */
     void expect(Class<?> reply) {
-        if (!replies.contains(reply)) {
+        if (!expected.contains(reply)) {
             Declarations.membersOf(reply).stream()
-                    .filter(member -> member.isAnnotationPresent(MessageType.class))
+                    .filter(member -> member.isAnnotationPresent(MessageType.class)
+                            || member.isAnnotationPresent(EntityName.class))
                     .forEach(declarations::add);
-            replies.add(reply);
+            expected.add(reply);
         }
     }
 
@@ -97,7 +115,7 @@ final class Types {
 
     /** Returns null unless this is a record that can be a direct message. */
     RecordForm directForm(Object message) {
-        return message == null ? null : direct.get(message.getClass());
+        return message == null ? null : direct.get(kindOf(message));
     }
 
     /** Returns a direct message: the record itself if it is immutable, or a copy. Returns null if it must be encoded. */
@@ -114,9 +132,7 @@ final class Types {
     /** Returns a source of messages with the present value of this one. An object without a message type stays as it is. */
     Supplier<Object> snapshot(Object message) {
         Class<?> type = message == null ? Object.class : message.getClass();
-        if (type == Message.class
-                || numbersOfRecords.containsKey(type)
-                || type.isAnnotationPresent(MessageType.class)) {
+        if (type == Message.class || numbersOfKinds.containsKey(type) || type.isAnnotationPresent(MessageType.class)) {
             Outgoing sent = outgoing(message);
             incoming(sent.type(), sent.payload().clone(), null);
             return () -> incoming(sent.type(), sent.payload().clone(), null);
@@ -134,12 +150,16 @@ final class Types {
 
     Outgoing outgoing(Object message) {
         if (message instanceof Message named) {
+            Layout layout = Layout.of(named);
+            if (layout != null) {
+                return new Outgoing(number(layout.name), layout.encode(named, "a message cannot be sent: "));
+            }
             return encode(number(named.type()), named.value());
         }
         if (message == null) {
             throw MotetException.of(Code.INVALID, "null is not a message");
         }
-        Integer number = numbersOfRecords.get(message.getClass());
+        Integer number = numbersOfKinds.get(message.getClass());
         if (number != null) {
             return encode(number, message);
         }
@@ -152,7 +172,7 @@ final class Types {
 
     /** Returns only the type of a registered record. */
     Outgoing withoutPayload(Object record) {
-        return new Outgoing(numbersOfRecords.get(record.getClass()), NOTHING);
+        return new Outgoing(numberOf(kindOf(record)), NOTHING);
     }
 
     private byte[] reservedPayload(Object message) {
@@ -242,9 +262,12 @@ final class Types {
             return signal;
         }
         try {
-            return record != null
-                    ? Codecs.decode(codec(type), payload, record.type())
-                    : new Message(name(type), Codecs.decode(codec(type), payload, null));
+            if (record == null) {
+                return new Message(name(type), Codecs.decode(codec(type), payload, null));
+            }
+            return record.kind() instanceof Layout layout
+                    ? new Decoder(payload, refs).readPayload(layout.form)
+                    : Codecs.decode(codec(type), payload, (Class<?>) record.kind());
         } catch (TypeMismatch mismatch) {
             throw explain(record, payload, mismatch.within(name(type)).as(Code.TYPE_MISMATCH, ""));
         }

@@ -171,12 +171,12 @@ class ContractTest {
     }
 
     @MessageType(value = "contract.Query", was = "contract.Question", receiveOnly = true)
-    record Query(String text) implements Request<Object, Transfer> {}
+    record Query(String text) {}
 
     @Test
     void aSystemOfTheTestKitExportsItsSchemas() throws Exception {
         TestKit.run(1, kit -> {
-            ActorSystem system = ActorSystem.start(local().register(Query.class));
+            ActorSystem system = ActorSystem.start(local().register(Query.class, Transfer.class));
             assertFalse(system.schemas().contains("contract.Paint"));
             system.spawn(Props.of(() -> (context, message) -> {})).tell(new Paint(Color.RED, Finish.MATTE));
             Map<?, ?> file = (Map<?, ?>)
@@ -187,8 +187,8 @@ class ContractTest {
                     List.of("contract.Paint", "contract.Query", "contract.Transfer"),
                     types.stream().map(type -> type.get("name")).toList());
             assertEquals(
-                    List.of(List.of("contract.Question"), "contract.Transfer", "java", true),
-                    List.of("was", "reply", "language", "receive-only").stream()
+                    List.of(List.of("contract.Question"), "java", true),
+                    List.of("was", "language", "receive-only").stream()
                             .map(types.get(1)::get)
                             .toList());
         });

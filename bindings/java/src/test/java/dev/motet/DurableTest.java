@@ -248,7 +248,7 @@ class DurableTest {
             });
             run(context -> context.save(new Message("test.Sum", Map.of("amount", 5, "unknown", true))));
             crashAndStart();
-            assertTrue(failureOf(begin(context -> context.save(new Sum(6, 1)))).contains("has \"unknown\""));
+            assertTrue(failureOf(begin(context -> context.state(Sum.class))).contains("\"unknown\""));
         });
     }
 

@@ -22,7 +22,7 @@ final class Model implements Actor {
 
     /** count: negative for a stream without an end. */
     @MessageType("model.Generate")
-    record Generate(int key, int count, ActorRef probe) implements Request<Model, Token> {}
+    record Generate(int key, int count, ActorRef probe) {}
 
     @MessageType("model.Token")
     record Token(int number) {}

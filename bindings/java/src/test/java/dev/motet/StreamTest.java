@@ -31,7 +31,7 @@ class StreamTest {
 
     private static Collector<Token> read(Site site, int count, StreamOptions options, long demand) {
         return new Collector<>(
-                site.model.as(Model.class).stream(new Generate(1, count, site.probe.ref()), options), demand);
+                site.model.stream(new Generate(1, count, site.probe.ref()), options, Token.class), demand);
     }
 
     private static Collector<Token> read(Site site, Actor actor, StreamOptions options, long demand) {

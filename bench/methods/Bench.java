@@ -1,0 +1,87 @@
+import dev.motet.*;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+
+/** Prints the calls per second of a durable counter. Arguments: method or handler, the bytes of a state, and the seconds. */
+public class Bench {
+    private static final int CALLERS = 64;
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final LongAdder CALLS = new LongAdder();
+    private static List<String> filling;
+    private static volatile boolean isOver;
+
+    @EntityName("counters")
+    interface Counter {
+        long add(long amount);
+    }
+
+    static class CounterEntity extends Entity<Counter> implements Counter {
+        long count;
+        List<String> texts = List.of();
+
+        public long add(long amount) {
+            if (texts.isEmpty()) texts = filling;
+            return count += amount;
+        }
+    }
+
+    @MessageType("bench.Add")
+    record Add(long amount) {}
+
+    @MessageType("bench.Count")
+    record Count(long value) {}
+
+    @MessageType("bench.State")
+    record State(long count, List<String> texts) {}
+
+    static void handle(Context context, Object add) {
+        State before = context.state(State.class).orElseGet(() -> new State(0, filling));
+        State after = new State(before.count() + ((Add) add).amount(), before.texts());
+        context.save(after);
+        context.reply(new Count(after.count()));
+    }
+
+    static void repeat(Supplier<CompletableFuture<?>> call) {
+        call.get().whenComplete((reply, failure) -> {
+            if (isOver) return;
+            if (failure != null) {
+                failure.printStackTrace();
+                Runtime.getRuntime().halt(1);
+            }
+            CALLS.increment();
+            repeat(call);
+        });
+    }
+
+    public static void main(String[] arguments) throws InterruptedException {
+        filling = Collections.nCopies(Integer.parseInt(arguments[1]) / 20, "abcdefghijklmnopqrs");
+        long millis = (long) (Double.parseDouble(arguments[2]) * 1000);
+        boolean hasMethods = arguments[0].equals("method");
+        try (var system = ActorSystem.start(new Config().register(Add.class, Count.class, State.class))) {
+            if (hasMethods) {
+                system.host(Counter.class, CounterEntity::new);
+            } else {
+                system.host("counters", Props.durable(Props.of(() -> Bench::handle), Durable.of()));
+            }
+            for (int key = 0; key < CALLERS; key++) {
+                ActorRef plain = system.entity("counters", key);
+                if (hasMethods) {
+                    Counter counter = plain.as(Counter.class, TIMEOUT);
+                    repeat(() -> Invocation.of(counter, c -> c.add(1)).ask());
+                } else {
+                    repeat(() -> plain.ask(new Add(1), TIMEOUT, Count.class));
+                }
+            }
+            Thread.sleep(millis / 2);
+            long before = CALLS.sum();
+            long began = System.nanoTime();
+            Thread.sleep(millis);
+            System.out.println(Math.round((CALLS.sum() - before) * 1e9 / (System.nanoTime() - began)));
+            isOver = true;
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package dev.motet;
+
+/**
+ * The base of a class whose fields are the state of an entity, and whose methods are what callers can ask: {@code class
+ * AccountEntity extends Entity<Account> implements Account}. Host it with {@link ActorSystem#host(Class,
+ * java.util.function.Supplier)}, or spawn it as a plain actor. One method runs at a time, and it may block.
+ *
+ * <p>After each method, the fields are saved if they have changed, and the caller gets the result after the commit. If the method
+ * throws, its changes are undone. After a {@link Refusal} the instance stays, and after any other exception it restarts.
+ *
+ * <p>The fields can have the types of the components of a message, and {@link Field} gives them former names. They cannot be
+ * final, because Motet sets them. A field that a stored state lacks keeps its initial value. A {@code transient} field is neither
+ * stored nor undone, so it suits caches and connections.
+ *
+ * @param <T> its interface, which has an {@link EntityName}
+ */
+public abstract class Entity<T> {
+    EntityContext<T> context; // Null until the instance runs in a system.
+
+    /** The fields have their initial values here. Use {@link #preStart} for what needs the stored ones or the context. */
+    protected Entity() {}
+
+    /** Returns what the entity can do besides changing its fields. Use it in a method or hook, on its thread. */
+    protected final EntityContext<T> context() {
+        if (context == null) {
+            throw new IllegalStateException(
+                    "an entity has a context only in a system, and not in its constructor: override preStart()");
+        }
+        return context;
+    }
+
+    /** Called when the fields are loaded, before the first method; also after a restart. Its changes are saved. */
+    protected void preStart() throws Exception {}
+
+    /** Called when the instance stops, moves or restarts. Its changes are saved, unless the instance has failed or was interrupted. */
+    protected void postStop() throws Exception {}
+
+    /** Handles a message that is not a call, such as one of a topic or timer. Its changes are saved. By default it is unhandled. */
+    protected void receive(Object message) throws Exception {
+        context().actor().unhandled();
+    }
+}

@@ -1,0 +1,270 @@
+package dev.motet;
+
+import dev.motet.internal.ffi.Motet;
+import java.lang.ref.Reference;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.concurrent.Flow;
+import java.util.stream.Stream;
+
+/**
+ * Runs one instance of an {@link Entity}: it calls its methods for messages, and keeps its fields equal to the state.
+ *
+ * <p>Fields are undone before their next use, and not when a method fails. That also covers a step which the engine drops after
+ * its method has returned, and of which this class hears nothing.
+ */
+final class EntityActor implements Actor {
+    private static final long UNKNOWN = Long.MIN_VALUE;
+
+    private final EntityClass type;
+    private final Entity<?> entity;
+    private final byte[] initial;
+    private Context context;
+    private ActorRef address; // Null until it is needed.
+    private ActorRef asker; // Of the present call.
+    private Step step; // That of the present method; null if the actor is not durable.
+
+    /** The encoding of the fields after the last method that has succeeded. It is never that of another release. */
+    private byte[] saved;
+
+    private long origin = UNKNOWN; // What motet_step_state_origin() returns as long as the engine has that state.
+    private boolean mayDiffer; // Whether code has run that has changed the fields without a save, or may have.
+    private boolean hasStarted;
+
+    EntityActor(EntityClass type, Entity<?> entity, byte[] initial) {
+        this.type = type;
+        this.entity = entity;
+        this.initial = initial;
+        saved = initial;
+    }
+
+    /** A state that cannot be read must fail each call with its reason, so it does not fail the start. */
+    @Override
+    public void preStart(Context given) throws Exception {
+        context = given;
+        attach(entity);
+        if (begin()) {
+            start();
+            save();
+        }
+    }
+
+    private <T> void attach(Entity<T> typed) {
+        typed.context = new EntityContext<>(this, context);
+    }
+
+    private void start() throws Exception {
+        hasStarted = true;
+        entity.preStart();
+    }
+
+    @Override
+    public void postStop(Context given) throws Exception {
+        if (hasStarted) {
+            boolean isLoaded = begin();
+            entity.postStop();
+            if (isLoaded) {
+                save();
+            }
+        }
+    }
+
+    /** This is not a step, so it saves nothing. */
+    @Override
+    public void preRestart(Context given, Failure reason) throws Exception {
+        if (hasStarted) {
+            begin();
+            releasePosts();
+            entity.postStop();
+        }
+    }
+
+    @Override
+    public void receive(Context given, Object message) throws Exception {
+        Signature method = methods().calledBy(message);
+        if (method != null && method.isStream && !isAskedForStream(method)) {
+            return;
+        }
+        begin();
+        try {
+            if (!hasStarted) {
+                start();
+            }
+            if (method == null) {
+                entity.receive(message);
+                if (context.slice().handled) {
+                    save();
+                }
+            } else if (method.isStream) {
+                stream(method, Objects.requireNonNull(method.invoke(entity, message), "the stream of a method"));
+            } else {
+                Object result = method.invoke(entity, message);
+                save();
+                if (context.sender() != null || step != null && context.attempt() > 0) {
+                    context.reply(method.replyWith(result));
+                }
+            }
+        } finally {
+            if (context.slice().stream == null) {
+                releasePosts();
+                asker = null;
+            }
+        }
+    }
+
+    /** If not, it ends the message. A method that ran without its stream would do only a part of its work. */
+    private boolean isAskedForStream(Signature method) {
+        ActorRef caller = context.current().asker();
+        boolean isStream = caller != null && Motet.call_is_stream(caller.handle()) != 0;
+        Reference.reachabilityFence(caller);
+        if (caller == null) {
+            context.unhandled();
+        } else if (!isStream) {
+            context.reply(new Failure(
+                    Code.INVALID_STATE, method.title + " replies with a stream, but was asked for one reply"));
+        }
+        return isStream;
+    }
+
+    /** The code of the items uses the fields, so the actor handles nothing else until the stream has ended. */
+    private void stream(Signature method, Object items) {
+        StreamWriter writer = context.newWriter(true);
+        writer.wrapItems(method::replyWith);
+        if (items instanceof Stream<?> elements) {
+            // Without a step, the end of the stream leaves before the save, so fields that do not fit must fail it
+            // here.
+            writer.pull(step != null ? elements : elements.onClose(() -> type.encode(entity)));
+        }
+        writer.atEnd(() -> {
+            if (writer.hasFailed()) {
+                releasePosts();
+            } else {
+                save();
+            }
+        });
+        if (items instanceof Flow.Publisher<?> publisher) {
+            try {
+                publisher.subscribe(writer);
+            } catch (RuntimeException
+                    | Error thrown) { // If the handler failed instead, the action above would still save.
+                writer.onError(thrown);
+            }
+        }
+    }
+
+    /**
+     * Brings the fields up to date for code of the entity. If the stored state cannot be read, it returns false in a hook, and
+     * otherwise fails with TYPE_MISMATCH.
+     */
+    private boolean begin() {
+        Incoming message = context.current();
+        asker = message.asker();
+        step = message.step();
+        long present =
+                step == null ? UNKNOWN : Motet.step_state_origin(context.self().handle(), step.number());
+        if (step != null && (present != origin || present < 0)) {
+            if (!load(((Delivery) message).isLifecycleSignal())) {
+                return false;
+            }
+            origin = present;
+        } else if (mayDiffer) {
+            restore(saved);
+        }
+        mayDiffer = true;
+        if (step != null) {
+            step.holdPosts();
+        }
+        return true;
+    }
+
+    private boolean load(boolean isHook) {
+        long self = context.self().handle();
+        int stored = Motet.step_state_type(self, step.number());
+        origin = UNKNOWN;
+        if (stored == 0) {
+            if (hasStarted) {
+                restore(initial);
+            }
+            saved = initial;
+            return true;
+        } else if (stored < 0 && isHook) {
+            return false;
+        }
+        byte[] payload = Codecs.take(out -> Motet.step_state(self, step.number(), out));
+        String name = context.system().types().name(stored);
+        try {
+            if (!name.equals(methods().name) && !methods().stateWas.contains(name)) {
+                throw new TypeMismatch("the type " + methods().name + " is expected; to take this state over, add"
+                        + " stateWas = \"" + name + "\" to the @EntityName");
+            }
+            restore(payload);
+        } catch (TypeMismatch unreadable) {
+            if (!isHook) {
+                Motet.step_reject_state(self, step.number(), unreadable.getMessage()); // It always throws.
+            }
+            return false;
+        }
+        saved = type.encode(entity);
+        return true;
+    }
+
+    private void restore(byte[] payload) {
+        type.restore(entity, payload, initial, context.system()::ref);
+    }
+
+    /** Ends the code of the entity that has succeeded. */
+    private void save() {
+        byte[] present = type.encode(entity);
+        if (step != null) {
+            step.releasePosts().forEach(PostedCall::send);
+        }
+        if (!Arrays.equals(present, saved)) {
+            if (step != null) {
+                int number = context.system().types().number(methods().name);
+                Motet.step_save(context.self().handle(), step.number(), number, present);
+                origin = step.number();
+            }
+            saved = present;
+        }
+        mayDiffer = false;
+    }
+
+    /** Forgets the posts of code that has failed. */
+    private void releasePosts() {
+        if (step != null) {
+            step.releasePosts();
+        }
+    }
+
+    void deleteState() {
+        if (step != null) {
+            context.deleteState();
+            saved = initial;
+            origin = UNKNOWN; // If the step is dropped, the engine has the old state again.
+        }
+        restore(initial);
+    }
+
+    Methods methods() {
+        return type.methods;
+    }
+
+    Call call() {
+        return new Call(asker);
+    }
+
+    /** Returns the reference with which others reach this instance. That of an entity outlasts its actor. */
+    ActorRef address() {
+        if (address == null) {
+            boolean isEntity = context.cell().props().settings.containsKey("entities");
+            address = isEntity
+                    ? context.system().entity(methods().name, context.self().name())
+                    : context.self();
+        }
+        return address;
+    }
+
+    boolean isAt(ActorRef target) {
+        return address().equals(target);
+    }
+}

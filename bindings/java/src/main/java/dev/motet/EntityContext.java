@@ -1,0 +1,109 @@
+package dev.motet;
+
+import dev.motet.internal.ffi.Motet;
+import java.util.function.Consumer;
+
+/**
+ * What an {@link Entity} can do besides changing its fields. Its posts and reminders belong to the step of the present method, so
+ * they are stored with the fields, or not at all. They fail with {@link Code#INVALID_STATE} if the entity is not durable.
+ *
+ * @param <T> the interface of the entity
+ */
+public final class EntityContext<T> {
+    private final EntityActor owner;
+    private final Context actor;
+
+    EntityContext(EntityActor owner, Context actor) {
+        this.owner = owner;
+        this.actor = actor;
+    }
+
+    /** Returns the key of the entity; for a plain actor, its name. */
+    public String key() {
+        return actor.self().name();
+    }
+
+    /** Returns the reference of this entity, to give to others or to post to. To call its own method, an entity simply calls it. */
+    @SuppressWarnings("unchecked")
+    public T self() {
+        return (T) owner.address().as(owner.methods().type);
+    }
+
+    /**
+     * Returns the reference of another entity, as {@link ActorSystem#entity(Class, String)} does. A call on it blocks this entity,
+     * and is not undone with this step. Two entities that wait for each other time out, so prefer {@link #post}.
+     */
+    public <E> E entity(Class<E> methods, String key) {
+        return actor.system().entity(methods, key);
+    }
+
+    /**
+     * Posts a call: {@code post(bob, other -> other.deposit(10))}. It takes effect exactly once, in the order of this sender. If the
+     * engine does not accept the post, the present method fails when it returns.
+     *
+     * @param target the reference of a durable entity or actor, or {@link #self}
+     * @param call makes exactly one call on its argument, which is only recorded
+     */
+    public <E> PostedCall<T> post(E target, Consumer<? super E> call) {
+        Stub stub = Stub.required(target);
+        Step step = actor.inStep();
+        PostedCall<T> post = new Invocation<>(stub, stub.methods().<E>recordVoid(call)).postIn(step, owner.methods());
+        step.add(post);
+        return post;
+    }
+
+    /** Stores a call that this entity gets later, as {@link Context#remind} does: {@code remind("fee", self -> self.charge(), when)}. */
+    public void remind(String name, Consumer<? super T> call, Schedule schedule) {
+        actor.remind(name, owner.methods().<T>recordLater(call), schedule);
+    }
+
+    /** Cancels a reminder, if there is one. */
+    public void cancelReminder(String name) {
+        actor.cancelReminder(name);
+    }
+
+    /** Deletes the stored state and the reminders, and gives the fields their initial values. Later changes make a new state. */
+    public void deleteState() {
+        owner.deleteState();
+    }
+
+    /**
+     * Returns the outcome of a posted call, in the method that its {@link PostedCall#done} or {@link PostedCall#failed} has named.
+     *
+     * @throws MotetException with {@link Code#INVALID_STATE} if the method was called in another way
+     */
+    public Outcome outcome() {
+        Step step = actor.inStep();
+        long self = actor.self().handle();
+        int type = Motet.step_outcome_type(self, step.number());
+        if (type <= 0) {
+            throw MotetException.of(
+                    Code.INVALID_STATE,
+                    "there is no outcome, because this method does not run as the done or failed of a post");
+        }
+        return new Outcome(actor.system(), type, Codecs.take(out -> Motet.step_outcome(self, step.number(), out)));
+    }
+
+    /** See {@link Context#messageId}. */
+    public String messageId() {
+        return actor.messageId();
+    }
+
+    /** See {@link Context#attempt}. */
+    public int attempt() {
+        return actor.attempt();
+    }
+
+    /** Returns the deadline and the cancellation of the present call, also while its stream is read. */
+    public Call call() {
+        return owner.call();
+    }
+
+    /**
+     * Returns the context of the actor, for its system, timers, children, watches and untyped messages. Do not save, reply or
+     * become with it, because Motet handles the calls and the state of an entity.
+     */
+    public Context actor() {
+        return actor;
+    }
+}

@@ -1,0 +1,649 @@
+package dev.motet;
+
+import static dev.motet.CodecTest.assertTells;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.motet.store.ListKeys;
+import dev.motet.testkit.Await;
+import dev.motet.testkit.Probe;
+import dev.motet.testkit.TestKit;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Classes with methods while they run. SignatureTest has the rules for declaring them. */
+class EntityTest {
+    private static final Duration LONG = Duration.ofMinutes(5);
+
+    static class NoFunds extends Refusal {
+        private static final long serialVersionUID = 1;
+
+        NoFunds(String left) {
+            super("only " + left + " left");
+        }
+    }
+
+    static class Undeclared extends Refusal {
+        private static final long serialVersionUID = 1;
+    }
+
+    @EntityName(value = "wallets", stateWas = "test.Balance")
+    interface Wallet {
+        long deposit(long amount);
+
+        long withdraw(long amount) throws NoFunds;
+
+        long getBalance();
+
+        List<String> getNotes();
+
+        void note(String text);
+
+        void noteOutcome();
+
+        /** Runs the script of the test. */
+        void run();
+
+        /** Adds 1 for each item, and runs the script before the last one. */
+        Stream<Long> count(long upTo);
+
+        Flow.Publisher<Long> relay(Wallet source);
+    }
+
+    @MessageType("test.Balance")
+    record Balance(long cents) {}
+
+    @MessageType("test.Reset")
+    record Reset(long balance) {}
+
+    private interface Script {
+        void run(WalletEntity wallet) throws Exception;
+    }
+
+    /** The ways in which a class can run. Only a durable entity and a remote one get no direct messages. */
+    private enum Kind {
+        DURABLE,
+        REMOTE,
+        IN_MEMORY,
+        PLAIN
+    }
+
+    class WalletEntity extends Entity<Wallet> implements Wallet {
+        @Field(was = "cents")
+        long balance;
+
+        List<String> notes = new ArrayList<>();
+        transient int withdrawals;
+
+        public long deposit(long amount) {
+            return balance += amount;
+        }
+
+        public long withdraw(long amount) {
+            withdrawals++;
+            notes.add("withdrawn");
+            balance -= amount;
+            if (balance < 0) {
+                throw new NoFunds(Long.toString(balance + amount));
+            }
+            return balance;
+        }
+
+        public long getBalance() {
+            return balance;
+        }
+
+        public List<String> getNotes() {
+            return notes;
+        }
+
+        public void note(String text) {
+            notes.add(text);
+        }
+
+        public void noteOutcome() {
+            Outcome outcome = context().outcome();
+            note(
+                    outcome.failure() == null
+                            ? "left " + outcome.value(long.class)
+                            : outcome.failure().getClass().getSimpleName());
+        }
+
+        public void run() {
+            try {
+                script.run(this);
+            } catch (RuntimeException unchecked) {
+                throw unchecked;
+            } catch (Exception checked) {
+                throw new IllegalStateException(checked);
+            }
+        }
+
+        public Stream<Long> count(long upTo) {
+            return LongStream.rangeClosed(1, upTo).boxed().peek(number -> {
+                balance++;
+                if (number == upTo) {
+                    run();
+                }
+            });
+        }
+
+        public Flow.Publisher<Long> relay(Wallet source) {
+            balance++;
+            return subscriber -> ActorRef.of(source).stream(
+                            new Message("wallets.count", Map.of("up_to", 2)), LONG, Message.class)
+                    .subscribe(new Values(subscriber));
+        }
+
+        @Override
+        protected void preStart() throws Exception {
+            starts.incrementAndGet();
+            atStart.run(this);
+        }
+
+        @Override
+        protected void postStop() throws Exception {
+            atStop.run(this);
+        }
+
+        @Override
+        protected void receive(Object message) throws Exception {
+            balance = message instanceof Reset reset ? reset.balance() : -1;
+            if (balance < 0) {
+                super.receive(message);
+            }
+        }
+    }
+
+    private record Values(Flow.Subscriber<? super Long> to) implements Flow.Subscriber<Message> {
+        public void onSubscribe(Flow.Subscription subscription) {
+            to.onSubscribe(subscription);
+        }
+
+        public void onNext(Message item) {
+            to.onNext((Long) ((Map<?, ?>) item.value()).get("value"));
+        }
+
+        public void onError(Throwable failure) {
+            to.onError(failure);
+        }
+
+        public void onComplete() {
+            to.onComplete();
+        }
+    }
+
+    private final AtomicInteger starts = new AtomicInteger();
+    private volatile Script script = wallet -> {};
+    private Script atStart = wallet -> {};
+    private Script atStop = wallet -> {};
+    private TestKit kit;
+    private ActorSystem system;
+    private Wallet ada;
+
+    private static Config config() {
+        return new Config().set("log.level", "off").register(Reset.class);
+    }
+
+    private Props props() {
+        return Props.of(Wallet.class, WalletEntity::new);
+    }
+
+    private Wallet wallet(String key) {
+        return system.entity(Wallet.class, key, LONG);
+    }
+
+    private void start(Kind kind) {
+        system = ActorSystem.start(kind == Kind.REMOTE ? config().set("cluster.url", "sqlite:test.db") : config());
+        if (kind == Kind.PLAIN) {
+            ada = system.spawn(Wallet.class, WalletEntity::new, "ada");
+            return;
+        }
+        system.host(
+                kind == Kind.IN_MEMORY
+                        ? props().notDurable()
+                        : Props.durable(props(), Durable.of().attempts(2)),
+                Entities.of().partitions(2).passivateAfter(Duration.ofHours(1)));
+        if (kind == Kind.REMOTE) {
+            system = ActorSystem.start(config().set("cluster.url", "sqlite:test.db"));
+        }
+        ada = wallet("ada");
+    }
+
+    private void inKit(Kind kind, Runnable test) throws Exception {
+        TestKit.run(1, made -> {
+            kit = made;
+            start(kind);
+            test.run();
+        });
+    }
+
+    private void crashAndStart() {
+        kit.crash(1);
+        start(Kind.DURABLE);
+    }
+
+    private void run(Script given) {
+        script = given;
+        ada.run();
+    }
+
+    private List<String> storedKeys() {
+        return system.storedKeys("wallets", new ListKeys("", "", 10), LONG)
+                .join()
+                .keys();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aRefusalUndoesTheStoredFieldsAndKeepsTheInstance(Kind kind) throws Exception {
+        inKit(kind, () -> {
+            assertEquals(
+                    "only 0 left",
+                    assertThrows(NoFunds.class, () -> ada.withdraw(1)).getMessage());
+            assertEquals(70, ada.deposit(70));
+            assertEquals(
+                    "NoFunds: only 70 left",
+                    assertThrows(NoFunds.class, () -> ada.withdraw(71)).toString());
+            assertEquals(70, ada.getBalance());
+            assertEquals(List.of(), ada.getNotes());
+            Refusal unknown = assertThrows(
+                    Refusal.class,
+                    () -> run(wallet -> {
+                        wallet.balance = wallet.withdrawals;
+                        throw wallet.withdrawals == 2 ? new Undeclared() : new IllegalStateException();
+                    }));
+            assertEquals(
+                    List.of(Refusal.class, "Undeclared", ""),
+                    List.of(unknown.getClass(), unknown.name(), unknown.getMessage()));
+            assertEquals(70, ada.getBalance());
+            assertEquals(1, starts.get());
+        });
+    }
+
+    @Test
+    void aBugRestartsTheInstanceAndLeavesItsKeyUnused() throws Exception {
+        inKit(Kind.DURABLE, () -> {
+            ada.deposit(5);
+            script = wallet -> {
+                wallet.balance = 6;
+                wallet.notes = null; // It cannot be stored.
+            };
+            assertTells(Invocation.ofVoid(ada, Wallet::run).withIdempotencyKey("k")::call, Code.FAILED, "");
+            assertTells(ada::run, Code.INVALID, "the fields cannot be stored: wallets.notes: null is not allowed");
+            assertEquals(5, ada.getBalance());
+            assertEquals(3, starts.get());
+            Invocation<Long> deposit = Invocation.of(ada, a -> a.deposit(1)).withIdempotencyKey("k");
+            assertEquals(List.of(6L, 6L), List.of(deposit.call(), deposit.ask().join()));
+            Invocation<Long> refused = Invocation.of(ada, a -> a.withdraw(7)).withIdempotencyKey("w");
+            assertThrows(NoFunds.class, refused::call);
+            ada.deposit(1);
+            assertEquals(
+                    "only 6 left", assertThrows(NoFunds.class, refused::call).getMessage());
+        });
+    }
+
+    @Test
+    void readsWriteNothingAndChangesSurviveACrash() throws Exception {
+        inKit(Kind.DURABLE, () -> {
+            assertEquals(0, ada.getBalance());
+            assertEquals(List.of(), storedKeys());
+            ada.deposit(3);
+            ada.note("first");
+            crashAndStart();
+            assertEquals(List.of("first"), ada.getNotes());
+            kit.storeAway(true);
+            assertEquals(
+                    3,
+                    Invocation.of(ada, Wallet::getBalance)
+                            .withTimeout(Duration.ofMillis(100))
+                            .call());
+        });
+    }
+
+    @Test
+    void aStepThatIsDroppedAfterItsMethodLeavesNoTrace() throws Exception {
+        inKit(Kind.DURABLE, () -> {
+            Script dropped = wallet -> {
+                wallet.balance = 500;
+                Step.of(Scope.current()).abort("dropped");
+            };
+            assertThrows(MotetException.class, () -> run(dropped));
+            assertEquals(1, ada.deposit(1));
+            assertThrows(MotetException.class, () -> run(dropped));
+            assertEquals(2, ada.deposit(1));
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DURABLE", "IN_MEMORY"})
+    void deleteStateResetsTheFieldsUnlessTheMethodRefuses(Kind kind) throws Exception {
+        inKit(kind, () -> {
+            ada.deposit(3);
+            assertThrows(
+                    Refusal.class,
+                    () -> run(wallet -> {
+                        wallet.context().deleteState();
+                        wallet.withdraw(1);
+                    }));
+            assertEquals(3, ada.getBalance());
+            run(wallet -> {
+                wallet.context().deleteState();
+                wallet.balance += 3; // The same as before, but the deletion has made that a change.
+            });
+            assertEquals(3, ada.getBalance());
+            run(wallet -> wallet.context().deleteState());
+            assertEquals(0, ada.getBalance());
+            if (kind == Kind.DURABLE) {
+                assertEquals(List.of(), storedKeys());
+            }
+        });
+    }
+
+    @Test
+    void theChangesOfHooksAndOfReceiveAreSaved() throws Exception {
+        atStart = wallet -> wallet.note("start " + wallet.context().key() + " " + wallet.balance);
+        atStop = wallet -> wallet.note("stop");
+        inKit(Kind.DURABLE, () -> {
+            ActorRef.of(ada).tell(new Reset(9));
+            assertEquals(
+                    Code.UNHANDLED,
+                    ActorTest.failure(ActorRef.of(ada).ask(new Message("wallets.new", null), LONG))
+                            .code());
+            kit.advance(Duration.ofHours(2));
+            assertEquals(List.of("start ada 0", "stop", "start ada 9"), ada.getNotes());
+        });
+    }
+
+    @Test
+    void eachPostedCallHasOneOutcome() throws Exception {
+        inKit(Kind.DURABLE, () -> {
+            Wallet bob = wallet("bob");
+            bob.deposit(10);
+            run(wallet -> {
+                EntityContext<Wallet> context = wallet.context();
+                context.post(bob, other -> other.withdraw(4))
+                        .done(Wallet::noteOutcome)
+                        .failed(self -> self.note("wrong"));
+                context.post(bob, other -> other.withdraw(7))
+                        .done(self -> self.note("wrong"))
+                        .failed(Wallet::noteOutcome);
+                context.post(bob, other -> other.deposit(2));
+                context.actor().post(ActorRef.of(bob), new Reset(1)); // It must stay behind the others.
+                context.post(bob, Wallet::noteOutcome).failed(Wallet::noteOutcome); // There it has none, so it fails.
+                context.post(context.self(), self -> self.deposit(1));
+                context.remind("later", self -> self.deposit(10), Schedule.after(Duration.ofMinutes(1)));
+            });
+            assertThrows(
+                    NoFunds.class,
+                    () -> run(wallet -> {
+                        wallet.context().post(bob, other -> other.deposit(100));
+                        wallet.withdraw(100);
+                    }));
+            crashAndStart();
+            kit.advance(LONG);
+            assertEquals(List.of("left 6", "NoFunds", "Failed"), ada.getNotes());
+            assertEquals(
+                    List.of(11L, 1L), List.of(ada.getBalance(), wallet("bob").getBalance()));
+        });
+    }
+
+    @Test
+    void aPostThatCannotBeStoredWithItsOutcomeFailsLoudly() throws Exception {
+        inKit(Kind.DURABLE, () -> {
+            List<PostedCall<Wallet>> kept = new ArrayList<>();
+            run(wallet -> kept.add(wallet.context().post(ada, self -> self.deposit(1))));
+            assertTells(() -> kept.get(0).done(Wallet::noteOutcome), Code.INVALID_STATE, "directly follow");
+            Wallet plain = system.spawn(Wallet.class, WalletEntity::new, "plain");
+            script = wallet -> wallet.context().post(plain, other -> other.deposit(1));
+            assertThrows(MotetException.class, ada::run);
+            assertTells(plain::run, Code.INVALID_STATE, "durable");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aStreamSavesAtItsEndUnlessItRefusesOrFails(Kind kind) throws Exception {
+        inKit(kind, () -> {
+            assertEquals(List.of(1L, 2L, 3L), ada.count(3).toList());
+            script = wallet -> wallet.withdraw(100);
+            List<Long> read = new ArrayList<>();
+            assertEquals(
+                    "only 6 left",
+                    assertThrows(NoFunds.class, () -> ada.count(3).forEach(read::add))
+                            .getMessage());
+            assertEquals(List.of(1L, 2L), read);
+            script = wallet -> wallet.notes.get(0);
+            assertTells(() -> ada.count(3).toList(), Code.FAILED, "IndexOutOfBounds");
+            script = wallet -> wallet.notes = null;
+            assertThrows(MotetException.class, () -> ada.count(3).toList());
+            assertEquals(3, ada.getBalance());
+            CompletableFuture<Long> behind;
+            try (Stream<Long> endless = ada.count(Long.MAX_VALUE)) {
+                assertEquals(1, endless.iterator().next());
+                behind = Invocation.of(ada, Wallet::getBalance).ask();
+                kit.advance(Duration.ofSeconds(1));
+                assertFalse(behind.isDone());
+            }
+            assertTrue(behind.join() > 3);
+            assertEquals(behind.join(), ada.getBalance());
+            Message count = new Message("wallets.count", Map.of("up_to", 1));
+            assertEquals(
+                    Code.INVALID_STATE,
+                    ActorTest.failure(ActorRef.of(ada).ask(count, LONG)).code());
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DURABLE", "PLAIN"})
+    void aStreamThatIsNotReadDoesNotHoldUpTheClose(Kind kind) throws Exception {
+        inKit(kind, () -> {
+            ActorRef.of(ada)
+                    .as(Wallet.class, Duration.ofDays(1))
+                    .count(Long.MAX_VALUE)
+                    .iterator()
+                    .next();
+            system.close();
+            assertTrue(kit.now().toSeconds() < 60, kit.now()::toString);
+        });
+    }
+
+    @Test
+    void aPublisherIsAStreamTooAndAReferenceIsAValue() throws Exception {
+        inKit(Kind.DURABLE, () -> {
+            Stream<Object> items = BlockingItems.of(ada.relay(wallet("bob"))::subscribe, ActorRef.of(ada));
+            assertEquals(List.of(1L, 2L), items.toList());
+            assertEquals(
+                    List.of(1L, 2L), List.of(ada.getBalance(), wallet("bob").getBalance()));
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aToldCallGetsNoReplyAndMakesNoDeadLetter(Kind kind) throws Exception {
+        inKit(kind, () -> {
+            Probe probe = new Probe(system);
+            system.events().subscribe(probe.ref(), DeadLetter.class);
+            assertEquals(Code.OK, Invocation.of(ada, a -> a.deposit(2)).tell());
+            assertEquals(2, ada.getBalance());
+            ActorRef.of(ada).tell(new Message("wallets.deposit", Map.of("amount", 1)), probe.ref());
+            probe.expect(new Message("wallets.deposit.reply", Map.of("value", 3L)));
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DURABLE", "IN_MEMORY"})
+    void aNestedRefusalIsThatOfTheCallerAndAnEntityCannotWaitForItself(Kind kind) throws Exception {
+        inKit(kind, () -> {
+            assertThrows(
+                    NoFunds.class,
+                    () -> run(wallet -> {
+                        wallet.deposit(wallet("bob").deposit(1));
+                        Invocation.of(wallet("bob"), bob -> bob.withdraw(2))
+                                .ask()
+                                .join();
+                    }));
+            assertEquals(0, ada.getBalance());
+            assertTells(() -> run(wallet -> wallet("ada").deposit(1)), Code.INVALID_STATE, "its own Wallet.deposit");
+            assertEquals(0, ada.getBalance());
+        });
+    }
+
+    @Test
+    void aClassTakesOverTheStateOfAHandlerAndRefusesAnyOther() throws Exception {
+        TestKit.run(1, made -> {
+            kit = made;
+            system = ActorSystem.start(config().register(Balance.class));
+            Actor saver = (context, state) -> {
+                context.save(state);
+                context.reply(state);
+            };
+            system.host(
+                    "wallets",
+                    Props.durable(Props.of(() -> saver), Durable.of()),
+                    Entities.of().partitions(2));
+            system.entity("wallets", "ada").ask(new Balance(7), LONG).join();
+            system.entity("wallets", "bob").ask(new Reset(7), LONG).join();
+            system.entity("wallets", "eve")
+                    .ask(new Message("wallets", Map.of("balance", "7")), LONG)
+                    .join();
+            crashAndStart();
+            assertEquals(8, ada.deposit(1));
+            assertEquals(List.of(), ada.getNotes());
+            for (int i = 0; i < 2; i++) {
+                assertTells(() -> wallet("bob").deposit(1), Code.TYPE_MISMATCH, "test.Reset");
+                assertTells(() -> wallet("eve").deposit(1), Code.TYPE_MISMATCH, "balance");
+            }
+            assertEquals(1, starts.get());
+        });
+    }
+
+    @Test
+    void aSaveKeepsTheFieldsOfANewerRelease() throws Exception {
+        class Newer extends WalletEntity {
+            long points = 1;
+        }
+        inKit(Kind.DURABLE, () -> {
+            ada.deposit(1);
+            Runnable upgrade = () -> {
+                kit.crash(1);
+                system = ActorSystem.start(config());
+                system.host(Props.of(Wallet.class, Newer::new), Entities.of().partitions(2));
+                ada = wallet("ada");
+            };
+            upgrade.run();
+            run(wallet -> ((Newer) wallet).points += 4);
+            crashAndStart();
+            ada.deposit(1);
+            upgrade.run();
+            run(wallet -> wallet.deposit(((Newer) wallet).points));
+            assertEquals(7, ada.getBalance());
+        });
+    }
+
+    @Test
+    void aSingletonHasMethodsAndAHandlerCanPostAndRefuse() throws Exception {
+        inKit(Kind.DURABLE, () -> {
+            Wallet till = system.spawn(Props.singleton(Props.durable(props(), Durable.of()), Singleton.of()), "till")
+                    .as(Wallet.class, LONG);
+            Actor clerk = (context, message) -> {
+                context.post(Invocation.of(till, t -> t.deposit(((Reset) message).balance())));
+                if (((Reset) message).balance() > 5) {
+                    throw new NoFunds("5");
+                }
+                context.reply(message);
+            };
+            ActorRef handler = system.spawn(Props.durable(Props.of(() -> clerk), Durable.of()), "clerk");
+            assertInstanceOf(NoFunds.class, ActorTest.failure(handler.ask(new Reset(6), LONG)));
+            handler.ask(new Reset(2), LONG).join();
+            kit.advance(LONG);
+            assertEquals(2, till.getBalance());
+        });
+    }
+
+    @Test
+    void aDirectCallSharesWhatCannotChangeAndCopiesTheRest() {
+        try (ActorSystem local = ActorSystem.start(ContractTest.local())) {
+            Wallet plain = local.spawn(props()).as(Wallet.class, LONG);
+            String text = "the same object";
+            plain.note(text);
+            assertSame(text, plain.getNotes().get(0));
+            plain.getNotes().clear();
+            assertEquals(List.of(text), plain.getNotes());
+            assertThrows(NoFunds.class, () -> plain.withdraw(1));
+            assertEquals(List.of(text), plain.getNotes());
+            assertNull(Invocation.ofVoid(plain, Wallet::run).ask().join());
+            assertEquals(
+                    LongStream.rangeClosed(1, 500).boxed().toList(),
+                    plain.count(500).toList());
+            assertEquals(500, plain.getBalance());
+        }
+    }
+
+    @Test
+    void aMethodThatReturnsAfterItsCallerHasGivenUpIsStored(@TempDir Path folder) {
+        try (ActorSystem local =
+                ActorSystem.start(ContractTest.local().set("store.url", "sqlite:" + folder.resolve("motet.db")))) {
+            Wallet durable =
+                    local.spawn(Props.durable(props(), Durable.of()), "ada").as(Wallet.class, LONG);
+            for (boolean throwsCancel : new boolean[] {false, true}) {
+                Semaphore begun = new Semaphore(0);
+                script = wallet -> {
+                    wallet.deposit(1);
+                    begun.release();
+                    Await.until(wallet.context().call()::isCanceled, LONG);
+                    if (throwsCancel) {
+                        wallet.context().call().throwIfCanceled();
+                    }
+                };
+                CompletableFuture<Void> call =
+                        Invocation.ofVoid(durable, Wallet::run).ask();
+                begun.acquireUninterruptibly();
+                call.cancel(false);
+                assertEquals(1, durable.getBalance());
+            }
+        }
+    }
+
+    @Test
+    void methodsThatWaitForOthersDoNotTakeAllThreads() throws Exception {
+        int count = Pool.MOST + 20;
+        try (ActorSystem local = ActorSystem.start(ContractTest.local())) {
+            List<ActorRef> callers = new ArrayList<>();
+            // It replies only when all wait, for which it needs a thread too.
+            Actor gate = (context, message) -> {
+                callers.add(context.sender());
+                if (callers.size() == count) {
+                    callers.forEach(caller -> caller.tell(new Message("wallets.run.reply", Map.of())));
+                }
+            };
+            Wallet other = local.spawn(Props.of(() -> gate)).as(Wallet.class, Duration.ofSeconds(60));
+            script = wallet -> other.run();
+            Props props = props();
+            IntStream.range(0, count)
+                    .mapToObj(i -> Invocation.ofVoid(local.spawn(props).as(Wallet.class, LONG), Wallet::run)
+                            .ask())
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+    }
+}
