@@ -25,6 +25,7 @@ final class ActorRunner {
     private final ActorSystem system;
     private final Executor executor;
     private final Executor answers; // Completes futures.
+    private final Executor blocking = Threads.blockingForCaller();
     private final long dispatcher;
     private final Thread thread; // None in a test kit, where a waiting thread runs all actors.
     private final Batch batch; // For the thread that polls, as are both lists.
@@ -96,13 +97,17 @@ final class ActorRunner {
         String dispatcher = props.settings.getOrDefault("dispatcher", "default");
         return switch (dispatcher) {
             case "default" -> executor;
-            case "blocking", "pinned" -> thread == null ? executor : Threads.BLOCKING;
+            case "blocking", "pinned" -> thread == null ? executor : blocking;
             default ->
                 throw MotetException.of(
                         Code.BAD_VALUE,
                         "dispatcher \"" + dispatcher
                                 + "\": there are default, blocking and pinned for an actor in Java");
         };
+    }
+
+    boolean isBlocking(Executor ofActor) {
+        return ofActor == blocking;
     }
 
     ActorRef spawn(Props props, String name, ActorRef parent) {

@@ -53,7 +53,7 @@ final class Meters {
                 return own;
             }
         }
-        return borrow(executor == Threads.BLOCKING);
+        return borrow(runner.isBlocking(executor));
     }
 
     /** Ends the use of the result of {@link #take}. */

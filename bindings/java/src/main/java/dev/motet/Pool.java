@@ -54,6 +54,7 @@ final class Pool implements Executor {
 
     private final String name;
     private final int processors = Math.max(LEAST, Runtime.getRuntime().availableProcessors());
+    private final ClassLoader loader = Thread.currentThread().getContextClassLoader(); // Any thread can start a worker.
     private final Thread monitor;
     private final ThreadFactory virtual; // Null before FIRST_VIRTUAL_JDK.
     private volatile boolean monitored; // Written under this.
@@ -189,6 +190,7 @@ final class Pool implements Executor {
             super(null, null, name, 0, false); // It does not inherit the thread-local values of its creator.
             this.pool = pool;
             setDaemon(true);
+            setContextClassLoader(pool.loader);
         }
 
         /** Queued tasks wait for at most one tick of the monitor behind tasks that follow each other. */

@@ -54,11 +54,24 @@ final class Threads {
         }
     }
 
-    /** Creates a daemon that does not inherit the thread-local values of the caller, such as its request. */
+    /**
+     * Creates a daemon that does not inherit the thread-local values of the caller, such as its request. Newer versions of Java
+     * then also withhold its context class loader, through which libraries find the classes and resources of the program.
+     */
     static Thread daemon(Runnable work, String name) {
         Thread thread = new Thread(null, work, name, 0, false);
         thread.setDaemon(true);
+        thread.setContextClassLoader(Thread.currentThread().getContextClassLoader());
         return thread;
+    }
+
+    /** Returns {@link #BLOCKING} for one system. All systems share its threads, so each task gets the caller's context class loader. */
+    static Executor blockingForCaller() {
+        ClassLoader loader = Thread.currentThread().getContextClassLoader();
+        return task -> BLOCKING.execute(() -> {
+            Thread.currentThread().setContextClassLoader(loader);
+            task.run();
+        });
     }
 
     private static Executor newBlocking() {
