@@ -1,4 +1,4 @@
-// Data classes of Kotlin as messages. The program fails if a value does not arrive as it should.
+// Data classes of Kotlin as messages, and its classes as entities. The program fails if a value does not arrive as it should.
 import com.fasterxml.jackson.annotation.JsonAlias
 import com.fasterxml.jackson.annotation.JsonProperty
 import dev.motet.*
@@ -43,6 +43,51 @@ object Ping
 @MessageType("kotlin.Plain")
 data class Plain(val text: String)
 
+@JvmInline
+value class Sku(val text: String)
+
+@MessageType("kotlin.Hold")
+@JvmRecord
+data class Hold(val sku: Sku, val holdFor: kotlin.time.Duration)
+
+@JvmRecord
+data class Upload(val byteCount: UInt)
+
+@MessageType("kotlin.Uploads")
+@JvmRecord
+data class Uploads(val uploads: List<Upload>)
+
+@MessageType("kotlin.Sizes")
+@JvmRecord
+data class Sizes(val sizes: List<ULong>)
+
+class SoldOut(message: String) : Refusal(message)
+
+@EntityName("shelves")
+interface Shelf {
+    @Throws(SoldOut::class)
+    fun take(count: Int): Int
+}
+
+open class ShelfEntity : Entity<Shelf>(), Shelf {
+    var left = 3
+    var buyer: String? = null
+
+    override fun take(count: Int): Int {
+        left -= count
+        return if (left >= 0) left else throw SoldOut("too many")
+    }
+}
+
+class TimedShelf : ShelfEntity() {
+    var keepFor = kotlin.time.Duration.ZERO
+}
+
+@EntityName("clocks")
+interface Clock {
+    fun elapsed(): kotlin.time.Duration
+}
+
 fun expectEqual(expected: Any?, found: Any?) = check(expected == found) { "$expected is expected, not $found" }
 
 fun expectFailure(words: String, call: () -> Any?) {
@@ -68,5 +113,15 @@ fun main() {
         val echo = system.register(Ping::class.java).spawn(Props.of { Actor { context, message -> context.reply(message) } })
         expectEqual(Ping, echo.ask(Message("kotlin.Ping", mapOf<String, Any>()), timeout).join())
         expectFailure("@JvmRecord") { system.register(Plain::class.java) }
+
+        expectFailure("Hold.holdFor: a value class") { system.register(Hold::class.java) }
+        expectFailure("Upload.byteCount: a value class") { system.register(Uploads::class.java) }
+        expectFailure("cannot have a kotlin.ULong") { system.register(Sizes::class.java) }
+        expectFailure("Clock.elapsed: a value class") { system.register(Clock::class.java) }
+        expectFailure("TimedShelf.keepFor: a value class") { Props.of(Shelf::class.java, ::TimedShelf) }
+
+        val shelf = system.spawn(Props.of(Shelf::class.java, ::ShelfEntity)).`as`(Shelf::class.java, timeout)
+        check(runCatching { shelf.take(4) }.exceptionOrNull() is SoldOut)
+        expectEqual(1, Invocation.of(shelf) { it.take(2) }.call())
     }
 }

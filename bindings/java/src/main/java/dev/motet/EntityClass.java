@@ -66,6 +66,7 @@ final class EntityClass implements Supplier<Actor> {
             } catch (InaccessibleObjectException closed) {
                 throw Shape.notOpen(owner);
             }
+            Kotlin.checkProperty(owner, field.getName(), field.getType(), 0);
             Annotations annotations = new Annotations(field);
             boolean isNullable = annotations.isNullable() || nullable.contains(field.getName());
             stored.add(field);

@@ -180,6 +180,9 @@ final class Forms {
     }
 
     private static String cure(Class<?> type) {
+        if (type.getName().matches("kotlin\\.(time\\.Duration|U[A-Z].*)")) {
+            return "use java.time.Duration, or a number with a sign";
+        }
         return Set.class.isAssignableFrom(type)
                 ? "use a Set"
                 : Iterable.class.isAssignableFrom(type) && type.getPackageName().matches("java\\.(util|lang).*")

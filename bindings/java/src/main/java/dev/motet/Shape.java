@@ -65,6 +65,7 @@ sealed class Shape permits Layout {
                     .asType(MethodType.methodType(Object.class, Object[].class));
             for (int i = 0; i < parts.length; i++) {
                 String name = components[i].getName();
+                Kotlin.checkProperty(type, name, raw[i], i + 1);
                 Annotations annotations =
                         Annotations.of(components[i], canonical.getParameters()[i]);
                 boolean isNullable = annotations.isNullable() || nullableFields.contains(name);

@@ -35,6 +35,7 @@ final class Signature {
 
     /** Fails with INVALID if the method cannot be called with a message. */
     Signature(Class<?> owner, String entityName, Method method) {
+        Kotlin.checkMethod(method);
         title = owner.getSimpleName() + "." + method.getName();
         returns = method.getReturnType();
         isStream = returns == Stream.class || returns == Flow.Publisher.class;
