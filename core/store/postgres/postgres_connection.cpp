@@ -2,6 +2,7 @@
 
 #include <dlfcn.h>
 #include <libpq-fe.h>
+#include <link.h>
 #include <poll.h>
 #include <sys/eventfd.h>
 
@@ -65,6 +66,16 @@ struct Libpq {
 const Libpq &libpq() {
     static const Libpq *const loaded = new Libpq;  // never destroyed: a store can run while the process exits
     return *loaded;
+}
+
+// dlopen() can succeed in a static program. But it loads a second libc, with which libpq crashes in any other thread.
+bool program_is_static() {
+    const auto has_interpreter = [](dl_phdr_info *program, size_t, void *) {
+        const bool found = std::any_of(program->dlpi_phdr, program->dlpi_phdr + program->dlpi_phnum,
+                                       [](const auto &segment) { return segment.p_type == PT_INTERP; });
+        return found ? 1 : -1;  // Both end the search, whose first object is the program.
+    };
+    return dl_iterate_phdr(has_interpreter, nullptr) < 0;
 }
 
 std::string_view pg_error_field(const PGresult *result, int field) {
@@ -139,6 +150,11 @@ std::vector<std::map<std::string, std::string>> pg_options_by_host(PGconn *conne
 }  // namespace
 
 Result<std::string> postgres_name_of(const std::string &setting, const std::string &url) {
+    if (program_is_static()) {
+        return Status(Code::BAD_VALUE, setting +
+                                           ": a statically linked program cannot use PostgreSQL, because it cannot "
+                                           "load libpq: link it without -static, or use SQLite");
+    }
     const Libpq &pq = libpq();
     if (!pq.error.empty()) {
         return Status(Code::BAD_VALUE, setting + ": PostgreSQL needs the package libpq5 or libpq: " + pq.error);
