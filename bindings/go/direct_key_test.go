@@ -93,7 +93,7 @@ func TestRefForOneRequestKeepsNoHandle(t *testing.T) {
 	if err := once.Tell(ctx, parcel{}); !errors.Is(err, ErrClosed) {
 		t.Fatal(err)
 	}
-	for _, key := range []string{"", strings.Repeat("/", 86)} {
+	for _, key := range []string{"", strings.Repeat("/", 513)} {
 		if _, err := system.Entity("orders", key); err == nil {
 			t.Fatalf("the key %q was accepted", key)
 		}

@@ -117,9 +117,5 @@ func (s *durableStep) dropIfInterrupted(ctx *Context) {
 		s.drop("its node has lost the quorum lease, or the handler has outlasted the grace period of a move")
 	case s.watched.Load() && s.life.Err() != nil:
 		s.drop("the system has canceled the context of the handler, because it closes")
-	case ctx.called.Load() != nil && s.producer == nil: // A stream ends when its reader leaves, and keeps what it has saved.
-		if code, _ := ctx.call.status(); code.isGivenUp() {
-			s.drop("its caller has given up")
-		}
 	}
 }

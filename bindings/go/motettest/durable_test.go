@@ -242,11 +242,6 @@ func TestIncompleteStepHasNoEffect(t *testing.T) {
 		"exit":         func(*motet.Context) error { runtime.Goexit(); return nil },
 		"timeout":      func(*motet.Context) error { kit.Advance(time.Minute); return context.DeadlineExceeded },
 		"bad schedule": func(ctx *motet.Context) error { _ = ctx.Remind("r", custom{}, motet.Schedule{}); return nil },
-		"hidden timeout": func(ctx *motet.Context) error {
-			call := ctx.Call()
-			kit.Await(func() bool { return call.Err() != nil }, time.Hour)
-			return nil
-		},
 		"stream": func(ctx *motet.Context) error {
 			return ctx.ReplyStream(func(context.Context, func(any) error) error { return nil })
 		},
@@ -264,6 +259,25 @@ func TestIncompleteStepHasNoEffect(t *testing.T) {
 			f.expect(add{}, 1)
 		})
 	}
+}
+
+func TestHandlerThatHasSeenItsCallerGiveUpIsStored(t *testing.T) {
+	durably(t, "timeout", 1, func(f *fixture) {
+		props := counter(func(ctx *motet.Context) error {
+			call := ctx.Call()
+			f.kit.Await(func() bool { return call.Err() != nil }, time.Hour)
+			_ = ctx.Save(total{Amount: 100})
+			return ctx.Reply(total{})
+		})
+		f.start(props)
+		f.expect(add{}, 0)
+		if _, err := motet.Ask[any](context.Background(), f.ref, custom{}); !errors.Is(err, motet.ErrTimeout) {
+			f.Fatal(err)
+		}
+		f.expect(add{}, 100)
+		f.start(props)
+		f.expect(add{}, 100)
+	})
 }
 
 func TestCanceledHandlerIsNotStored(t *testing.T) {
