@@ -13,7 +13,8 @@ import (
 // goroutines, so a handler may block: it delays only its own actor.
 //
 // If Receive returns an error or panics, the actor fails, and its supervisor decides what happens. ErrUnhandled is
-// different: the actor does not handle messages of this type, and the message becomes a dead letter.
+// different: the actor does not handle messages of this type, and the message becomes a dead letter. A Refusal is not a
+// failure either: it undoes the step, and is the error of the caller.
 type Actor interface {
 	Receive(ctx *Context, message any) error
 }
@@ -132,6 +133,9 @@ func actorOf(ctx context.Context) *cell {
 // Self returns the actor itself.
 func (c *Context) Self() *Ref { return &c.cell.self }
 
+// Key returns the key of an entity. For any other actor, it returns its name.
+func (c *Context) Key() string { return c.Self().Name() }
+
 // Parent returns the parent of the actor, which supervises it.
 func (c *Context) Parent() *Ref {
 	var handle uintptr
@@ -202,7 +206,7 @@ func (c *Context) replyTo(sender uintptr, message any) error {
 	}
 	defer data.free()
 	code := raw.Ref_reply(c.cell.self.handle, sender, number, data.Bytes(), data.trace(c.trace))
-	return codeError(code, func() string { return fmt.Sprintf("replying with %T", message) })
+	return codeError(code, func() string { return fmt.Sprintf("replying with %s", nameOf(message)) })
 }
 
 // Forward passes the current message to another actor. The sender stays the same, so replies go to the first
@@ -262,6 +266,9 @@ func (c *Context) Become(receive func(ctx *Context, message any) error) error {
 	if receive == nil {
 		return errNilFunction("Become")
 	}
+	if c.object() != nil {
+		return &Error{Code: CodeInvalidState, Message: "Become would hide the methods of this actor: keep its mode in a field"}
+	}
 	extras := c.cell.extra()
 	if len(extras.become) == maxBecome {
 		return &Error{Code: CodeInvalidState, Message: fmt.Sprintf("Become: %d functions are stacked: Unbecome first", maxBecome)}
@@ -312,7 +319,8 @@ func (c *Context) Stop() error {
 }
 
 // Timer starts a timer, which sends this actor a message after a delay. A new timer with the same key replaces the old
-// one. Timers end when the actor restarts or stops. Call it only inside a handler.
+// one. Timers end when the actor restarts or stops. The message can be the Call of one of its own methods. Call
+// Timer only inside a handler.
 func (c *Context) Timer(key int64, delay time.Duration, message any) error {
 	return c.startTimer(key, delay, 0, false, message)
 }

@@ -150,7 +150,7 @@ func replyAs[Reply any](target *Ref, value any) (Reply, error) {
 		}
 		return none, &Error{Code: CodeTypeMismatch, Message: fmt.Sprintf("%s replied %q, wanted was %T", target.publicPath(), loose.Type, none)}
 	}
-	return none, &Error{Code: CodeTypeMismatch, Message: fmt.Sprintf("%s replied %T, wanted was %T", target.publicPath(), value, none)}
+	return none, &Error{Code: CodeTypeMismatch, Message: fmt.Sprintf("%s replied %s, wanted was %T", target.publicPath(), nameOf(value), none)}
 }
 
 func (r *Ref) request(ctx context.Context, message any) (any, error) {
@@ -175,7 +175,7 @@ func (r *Ref) request(ctx context.Context, message any) (any, error) {
 	return r.question(ctx, message, l, func(q question, correlation uint64) error {
 		waiting.isFor(correlation)
 		code := raw.Dispatcher_ask(r.system.dispatcher, q.target, correlation, q.number, q.data, q.timeout, q.within, q.trace)
-		return codeError(code, func() string { return fmt.Sprintf("asking %s with %T", r.publicPath(), message) })
+		return codeError(code, func() string { return fmt.Sprintf("asking %s with %s", r.publicPath(), nameOf(message)) })
 	})
 }
 
@@ -194,7 +194,7 @@ func (r *Ref) GracefulStop(ctx context.Context, message any) error {
 		})
 	}
 	if errors.Is(err, ErrTimeout) {
-		return &Error{Code: CodeTimeout, Message: fmt.Sprintf("%s had not stopped in time after %T", r.publicPath(), message)}
+		return &Error{Code: CodeTimeout, Message: fmt.Sprintf("%s had not stopped in time after %s", r.publicPath(), nameOf(message))}
 	}
 	return err
 }
@@ -219,8 +219,8 @@ func (r *Ref) checkQuestion(ctx context.Context, message any) error {
 	}
 	if actor := actorOf(ctx); actor != nil && actor.executor.Load() != nil && r.Equal(&actor.self) {
 		return &Error{Code: CodeInvalidState, Message: fmt.Sprintf(
-			"%s asks itself with %T while it handles a message: it takes the question only after that. "+
-				"Tell it, or call the function that answers", r, message)}
+			"%s asks itself with %s while it handles a message: it takes the question only after that. "+
+				"Tell it, or call the function that answers", r, nameOf(message))}
 	}
 	return nil
 }
@@ -358,9 +358,9 @@ func causeOf(ctx context.Context) Code {
 // gaveUp returns the error of an ask whose caller has given up.
 func (r *Ref) gaveUp(cause Code, message any) error {
 	if cause == CodeTimeout {
-		return &Error{Code: cause, Message: fmt.Sprintf("%s did not reply to %T in time", r.publicPath(), message)}
+		return &Error{Code: cause, Message: fmt.Sprintf("%s did not reply to %s in time", r.publicPath(), nameOf(message))}
 	}
-	return &Error{Code: cause, Message: fmt.Sprintf("asking %s with %T: %v", r.publicPath(), message, context.Canceled)}
+	return &Error{Code: cause, Message: fmt.Sprintf("asking %s with %s: %v", r.publicPath(), nameOf(message), context.Canceled)}
 }
 
 // milliseconds converts a duration for the C interface. It rounds up, and returns at least 1.

@@ -91,24 +91,29 @@ func (s *System) decodePayload(data []byte, target reflect.Value) error {
 var noValue = []byte{0xc0}
 
 // decodeMessagePack decodes into the value to which target points. entry is its registered type, or nil.
-func (s *System) decodeMessagePack(data []byte, target reflect.Value, entry *messageType) (err error) {
+func (s *System) decodeMessagePack(data []byte, target reflect.Value, entry *messageType) error {
+	return entry.read(data, func(data []byte) error { return value.Decode(data, target.Elem(), (*resolver)(s)) })
+}
+
+// read decodes a payload of this type, which may be nil, and explains a failure.
+func (t *messageType) read(data []byte, decode func([]byte) error) (err error) {
 	if len(data) == 0 {
 		data = noValue
 	}
 	defer func() {
 		if reason := recover(); reason != nil { // in a method by which a type of the program decodes itself
-			err = entry.mismatch(fmt.Errorf("%v", reason))
+			err = t.mismatch(fmt.Errorf("%v", reason))
 		}
 	}()
-	if err = value.Decode(data, target.Elem(), (*resolver)(s)); err == nil {
+	if err = decode(data); err == nil {
 		return nil
 	}
-	if entry != nil { // The engine explains a type mismatch in the same words in all languages.
-		if explained := takeError(raw.Schema_check(entry.draft, data)); explained != nil {
+	if t != nil { // The engine explains a type mismatch in the same words in all languages.
+		if explained := takeError(raw.Schema_check(t.schema, data)); explained != nil {
 			return explained
 		}
 	}
-	return entry.mismatch(err)
+	return t.mismatch(err)
 }
 
 // mismatch returns the error for a payload that cannot be read as this type, which may be nil.

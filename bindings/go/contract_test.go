@@ -157,7 +157,7 @@ func TestReaderAndEngineAgreeOnChangedVectors(t *testing.T) {
 				if own == nil && err != nil && (strings.Contains(err.Error(), "UTF-8") || strings.Contains(err.Error(), "twice")) {
 					continue // The reader does not look into the fields that it skips.
 				}
-				if engine := takeError(raw.Schema_check(entry.draft, payload)); (own == nil) != (engine == nil) {
+				if engine := takeError(raw.Schema_check(entry.schema, payload)); (own == nil) != (engine == nil) {
 					t.Fatalf("%s %x: the reader returns %v, the engine %v", row[0], payload, own, engine)
 				}
 			}
@@ -201,12 +201,12 @@ func schemaOf(t *testing.T, system *System, name string) map[string]any {
 
 func TestLaterTypesAreDeclaredWithRunningSystems(t *testing.T) {
 	type answer struct{}
-	type question struct{ Request[struct{}, *answer] }
+	type question struct{}
 	system := local(t)
 	Register[question]("later.Question", Was("later.Query"), ReceiveOnly())
 	Register[answer]("later.Answer+json")
 	schema := schemaOf(t, system, "later.Question")
-	if schema["reply"] != "later.Answer+json" || schema["receive-only"] != true || schema["language"] != "go" ||
+	if schema["receive-only"] != true || schema["language"] != "go" ||
 		!reflect.DeepEqual(schema["was"], []any{"later.Query"}) {
 		t.Error(schema)
 	}
@@ -231,7 +231,6 @@ func TestSchemasNameTheTypesOfGo(t *testing.T) {
 		schema string
 	}{
 		{typeFor[[]*Ref](), `{"list":"ref"}`},
-		{typeFor[*TypedRef[int]](), `{"optional":"ref"}`},
 		{typeFor[map[uint][2]int](), `{"map":["u64",{"list":"i64"}]}`},
 		{typeFor[**vectorID](), `{"optional":"text"}`},
 		{typeFor[[4]byte](), `"bytes"`},

@@ -20,6 +20,9 @@ import (
 // After any other error of them or of Reply, the step is dropped, even if the handler returns nil. So no step is stored in part.
 func State[T any](ctx *Context) (state T, err error) {
 	err = ctx.step.use("State", func(actor uintptr, step int64) error {
+		if ctx.step.hasFields {
+			return errHasFields("State")
+		}
 		number := raw.Step_state_type(actor, step)
 		if number == 0 {
 			return nil
@@ -55,18 +58,33 @@ func State[T any](ctx *Context) (state T, err error) {
 // DurableOptions.RetiredFields. See State for their effect.
 func (c *Context) Save(state any) error {
 	return c.step.store("Save", state, func(actor uintptr, step int64, number int, data *payload) error {
+		if c.step.hasFields {
+			return errHasFields("Save")
+		}
 		return takeError(raw.Step_save(actor, step, number, data.Bytes()))
 	})
 }
 
+func errHasFields(call string) error {
+	return &Error{Code: CodeInvalidState, Message: call + " in a struct with methods: its exported fields are its state, so use these"}
+}
+
 // DeleteState deletes the state of a durable actor, and its reminders. Its posts stay. It returns ErrTypeMismatch if the stored state
-// cannot be read.
+// cannot be read. In a method, it also resets the exported fields to their initial values, even if the entity is not durable.
 func (c *Context) DeleteState() error {
-	return c.step.use("DeleteState", func(actor uintptr, step int64) error { return takeError(raw.Step_delete_state(actor, step)) })
+	if c.step == nil && c.object() != nil {
+		return c.object().reset(c)
+	}
+	return c.step.use("DeleteState", func(actor uintptr, step int64) error {
+		if err := takeError(raw.Step_delete_state(actor, step)); err != nil || !c.step.hasFields {
+			return err
+		}
+		return c.object().reset(c)
+	})
 }
 
 // Post stores a message with this step. It counts once at its receiver, in the order of this sender. It has no sender there.
-// Its reply comes to this actor as a post, and a PostFailed comes if it is parked.
+// Its reply comes to this actor as a post, and a PostFailed comes if it is parked. For the call of a method, use PostCall.
 //
 // target is the actor itself, or a durable actor, singleton, partitions or work queue that this node has spawned. Any other
 // is ErrNotFound. A message with a Ref, or without the key that partitions need, is ErrInvalid.
@@ -82,11 +100,15 @@ func (c *Context) Post(target *Ref, message any) error {
 }
 
 // Remind stores a message that this durable actor gets later, also if all nodes were down at that time. Several missed times
-// cause one message.
+// cause one message. The message can be the Call of one of its own methods.
 //
 // It replaces a reminder with the same name, of 1 to 256 bytes. If both repeat by the same schedule, the next time stays as it
 // was. An invalid schedule is ErrBadValue.
 func (c *Context) Remind(name string, message any, schedule Schedule) error {
+	message, foreign := c.ownMessage("a reminder", message)
+	if foreign != nil {
+		return c.step.use("Remind", func(uintptr, int64) error { return foreign })
+	}
 	return c.step.store("Remind", message, func(actor uintptr, step int64, number int, data *payload) error {
 		if schedule.text == "" {
 			return &Error{Code: CodeBadValue, Message: "the schedule is empty: use After, At, Every, Cron or OnStart"}
@@ -132,11 +154,6 @@ func (r *Ref) Post(ctx context.Context, message any, id string) error {
 	return err
 }
 
-// Post is Ref.Post for a message of the protocol.
-func (r TypedRef[P]) Post(ctx context.Context, message MessageOf[P], id string) error {
-	return r.Ref.Post(ctx, message, id)
-}
-
 // StoredKeys returns a page of the keys of durable entities that have a state, on any member. The time limit and the errors
 // are those of Ask, with ErrInvalidState if the entities are not durable.
 func (s *System) StoredKeys(ctx context.Context, name string, request ListKeys) (KeyPage, error) {
@@ -155,11 +172,6 @@ func (s *System) StoredKeys(ctx context.Context, name string, request ListKeys) 
 // call again with the same id.
 func PostForReply[Reply any](ctx context.Context, target *Ref, message any, id string) (Reply, error) {
 	return requestOf[Reply](ctx, target, Post{Id: id, Message: message, WantsReply: true})
-}
-
-// PostForReplyTyped is PostForReply for a request of the protocol.
-func PostForReplyTyped[R, P any, M RequestOf[P, R]](ctx context.Context, target TypedRef[P], request M, id string) (R, error) {
-	return PostForReply[R](ctx, target.Ref, request, id)
 }
 
 // decodePostFailed reads the message inside as the value of an Entry, which survives a class that no longer fits.

@@ -20,10 +20,13 @@ type Error struct {
 func (e *Error) Error() string { return e.Code.String() + ": " + e.Message }
 
 // Is makes errors with the same code equal for errors.Is. A timeout is also a context.DeadlineExceeded, and a
-// cancellation is also a context.Canceled.
+// cancellation is also a context.Canceled. An error with CodeRefusal is also the Refusal with its name.
 func (e *Error) Is(target error) bool {
 	if other, ok := target.(*Error); ok {
 		return other.Code == e.Code
+	}
+	if refusal := e.refusal(); refusal != nil {
+		return refusal.Is(target)
 	}
 	return e.Code == CodeTimeout && target == context.DeadlineExceeded || e.Code == CodeCanceled && target == context.Canceled
 }
@@ -63,6 +66,9 @@ func codeError(code int, doing func() string) error {
 func failureOf(err error) (Code, string) {
 	if err == nil {
 		return CodeOk, ""
+	}
+	if refusal := refusalIn(err); refusal != nil {
+		return CodeRefusal, refusal.Error()
 	}
 	var ours *Error
 	if errors.As(err, &ours) && ours.Code < 0 && ours.Code != CodeUnhandled && ours.Code != CodeTypeMismatch {

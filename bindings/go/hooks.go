@@ -20,7 +20,7 @@ var checkedActors sync.Map
 
 // checkHooks returns an error if an actor has a method with the name of a hook that would never be called. The compiler
 // cannot report this, because the hooks are optional interfaces.
-func checkHooks(actor Actor) error {
+func checkHooks(actor any) error {
 	if _, isFunction := actor.(ActorFunc); isFunction || actor == nil {
 		return nil
 	}
@@ -46,4 +46,13 @@ func checkHooks(actor Actor) error {
 	}
 	checkedActors.Store(goType, true)
 	return nil
+}
+
+func isHook(name string) bool {
+	for _, hook := range hooks {
+		if hook.Method(0).Name == name {
+			return true
+		}
+	}
+	return false
 }

@@ -23,6 +23,7 @@ type types struct {
 	names   sync.Map // number (int) -> name (string)
 	codecs  sync.Map // number (int) -> codec (string), "" for MessagePack
 	known   sync.Map // number (int) -> *messageType, of those that are registered
+	states  sync.Map // *layout -> number (int), of those that are declared
 }
 
 // typeNumber returns the number of a type in this system.
@@ -125,7 +126,7 @@ func (s *System) encode(message any) (int, *payload, error) {
 		data, err = encodeWith(codec, value)
 	}
 	if err != nil {
-		return 0, nil, &Error{Code: CodeInvalid, Message: fmt.Sprintf("a message of Go type %T cannot be encoded: %v", message, err)}
+		return 0, nil, &Error{Code: CodeInvalid, Message: fmt.Sprintf("a message of Go type %s cannot be encoded: %v", nameOf(message), err)}
 	}
 	return number, data, nil
 }
@@ -140,6 +141,10 @@ func (s *System) open(message any) (number int, value any, err error) {
 		return number, message.Value, err
 	case *Error:
 		return raw.TYPE_FAILURE, failure{Code: message.Code, Message: message.Message}, nil
+	case *Refusal:
+		return s.open(message.asError())
+	case Callable:
+		return 0, nil, &Error{Code: CodeInvalid, Message: "a Call has its own target: use its methods, or Context.PostCall"}
 	case Identify:
 		return raw.TYPE_IDENTIFY, message.Correlation, nil
 	}
@@ -154,6 +159,14 @@ func (s *System) open(message any) (number int, value any, err error) {
 		return s.open(pointer.Elem().Interface())
 	}
 	return number, message, err
+}
+
+// nameOf names the type of a message for an error.
+func nameOf(message any) string {
+	if goType := reflect.TypeOf(message); goType != nil && wrappedName(goType) != "" {
+		return wrappedName(goType)
+	}
+	return fmt.Sprintf("%T", message)
 }
 
 // convert returns a T as a *T, or a *T as a T, if that is the wanted type. It returns any other value as it is.

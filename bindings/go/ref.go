@@ -204,7 +204,7 @@ func (r *Ref) TellAs(ctx context.Context, sender *Ref, message any) error {
 
 // finishTell returns the result of a direct message, or gives the message to the engine if it was not direct. step may be nil.
 func (r *Ref) finishTell(ctx context.Context, step *durableStep, code Code, sender *Ref, message any) error {
-	doing := func() string { return fmt.Sprintf("telling %T to %s", message, r.publicPath()) }
+	doing := func() string { return fmt.Sprintf("telling %s to %s", nameOf(message), r.publicPath()) }
 	if code != notDirect {
 		return codeError(int(code), doing)
 	}
@@ -265,7 +265,7 @@ func (r *Ref) WaitWritable(ctx context.Context, message any) error {
 	if Code(code) == CodeTimeout && ctx.Err() != nil {
 		return ctx.Err()
 	}
-	return codeError(code, func() string { return fmt.Sprintf("waiting until %s accepts a %T", r.publicPath(), message) })
+	return codeError(code, func() string { return fmt.Sprintf("waiting until %s accepts a %s", r.publicPath(), nameOf(message)) })
 }
 
 // NotifyWritable sends a Writable to an actor of this node as soon as WaitWritable would return.

@@ -18,9 +18,9 @@ type messageType struct {
 	content reflect.Type
 	// form is nil if the codec is not MessagePack or JSON.
 	form *value.Form
-	// draft is the schema without the name of the reply, which can be registered later.
-	draft string
-	// schema is set when a system first needs it. The mutex of the registry guards it.
+	// method is set for the call of a method, and record for its reply too: see class.go.
+	method *method
+	record string
 	schema string
 }
 
@@ -38,11 +38,13 @@ var registry = struct {
 	all    []*messageType
 	byName map[string]*messageType       // also by former names
 	byType map[reflect.Type]*messageType // by content
+	// classes are those whose messages are not registered yet.
+	classes []*class
 	// systems are those that run. They get the schemas of later types.
 	systems map[*System]bool
 }{byName: map[string]*messageType{}, byType: map[reflect.Type]*messageType{}, systems: map[*System]bool{}}
 
-// TypeOption is an option of Register.
+// TypeOption is an option of Register and NewEntity.
 type TypeOption func(*registration)
 
 // Was lists former names of a message type. Messages with these names are still received, but never sent.
@@ -75,7 +77,7 @@ func Register[T any](name string, options ...TypeOption) {
 	}
 	registry.Lock()
 	defer registry.Unlock()
-	if err := addType(wanted); err != nil {
+	if err := addType(&messageType{registration: wanted}); err != nil {
 		panic(fmt.Sprintf("motet.Register: %s cannot be %q: %v", wanted.goType, name, err))
 	}
 }
@@ -89,10 +91,11 @@ func withoutPointer(goType reflect.Type) reflect.Type {
 	return goType
 }
 
-func addType(wanted registration) error {
-	entry := &messageType{registration: wanted, content: withoutPointer(wanted.goType)}
+// addType registers a type, and declares it with all running systems. The caller holds the mutex of the registry.
+func addType(entry *messageType) error {
+	entry.content = withoutPointer(entry.goType)
 	if other := registry.byType[entry.content]; other != nil {
-		if reflect.DeepEqual(other.registration, wanted) {
+		if reflect.DeepEqual(other.registration, entry.registration) {
 			return nil
 		}
 		return fmt.Errorf("%s is registered as %q: register a type once, and list former names with motet.Was", other.goType, other.name)
@@ -113,10 +116,12 @@ func addType(wanted registration) error {
 	for _, name := range names {
 		registry.byName[name] = entry
 	}
-	if len(registry.systems) == 0 {
-		return nil
+	for system := range registry.systems {
+		if err := takeError(raw.System_declare(system.handle, entry.schema)); err != nil && !isClosed(err) {
+			return err
+		}
 	}
-	return finishSchemas(false)
+	return nil
 }
 
 // checkCodec returns why the type cannot be read from messages with this name.
@@ -132,7 +137,7 @@ func (t *messageType) checkCodec(name string) error {
 	return nil
 }
 
-// describe checks the type, and makes the draft of its schema.
+// describe checks the type, and makes its schema.
 func (t *messageType) describe() (err error) {
 	tag, _, _ := strings.Cut(t.name, "+")
 	if err := value.SetName(t.content, tag); err != nil {
@@ -146,16 +151,14 @@ func (t *messageType) describe() (err error) {
 			return fmt.Errorf("JSON has no bytes for a motet.Array: remove +json from the name, or use a slice")
 		}
 	}
-	t.draft = t.schemaWith(nil)
-	return takeError(raw.Schema_verify(t.draft))
+	return t.makeSchema()
 }
 
-// schemaWith returns the schema of the type as JSON. reply may be nil.
-func (t *messageType) schemaWith(reply *messageType) string {
+func (t *messageType) makeSchema() error {
 	schema := value.Object{"name": t.name, "language": "go", "type": "opaque"}
 	switch codec := codecOf(t.name); {
 	case t.form != nil:
-		described := t.form.Schema()
+		described := t.form.SchemaAs(t.record)
 		schema["type"], schema["records"] = described.Type, described.Records
 	case codec == "utf8":
 		schema["type"] = "text"
@@ -168,58 +171,22 @@ func (t *messageType) schemaWith(reply *messageType) string {
 	if t.receiveOnly {
 		schema["receive-only"] = true
 	}
-	if reply != nil {
-		schema["reply"] = reply.name
-	}
-	typed, ok := reflect.New(t.content).Interface().(interface{ protocolType() reflect.Type })
-	if ok && typed.protocolType().Name() != "" {
-		schema["protocol"] = typed.protocolType().Name()
+	if m := t.method; m != nil {
+		schema["reply"], schema["method"] = m.reply.name, m.title
+		if m.send != nil {
+			schema["stream"] = true
+		}
 	}
 	text, _ := json.Marshal(schema)
-	return string(text)
-}
-
-// reply returns the registered reply of a Request, or nil. awaited is true if the program is likely to register it later.
-func (t *messageType) reply() (reply *messageType, awaited bool) {
-	request, ok := reflect.New(t.content).Interface().(interface{ replyType() reflect.Type })
-	if !ok {
-		return nil, false
-	}
-	goType := withoutPointer(request.replyType())
-	reply = registry.byType[goType]
-	awaited = reply == nil && goType.Kind() != reflect.Interface && goType.PkgPath() != "" && !isBuiltIn(goType)
-	for _, ofEngine := range received {
-		awaited = awaited && goType != ofEngine
-	}
-	return reply, awaited
-}
-
-// finishSchemas declares the new types with all running systems. Without all, a request waits for the registration of its reply.
-// The caller holds the mutex of the registry.
-func finishSchemas(all bool) error {
-	for _, entry := range registry.all {
-		if entry.schema != "" {
-			continue
-		}
-		reply, awaited := entry.reply()
-		if awaited && !all {
-			continue
-		}
-		entry.schema = entry.schemaWith(reply)
-		for system := range registry.systems {
-			if err := takeError(raw.System_declare(system.handle, entry.schema)); err != nil && !isClosed(err) {
-				return err
-			}
-		}
-	}
-	return nil
+	t.schema = string(text)
+	return takeError(raw.Schema_verify(t.schema))
 }
 
 // declareTypes declares all registered types with a configuration, and returns their number.
 func declareTypes(config uintptr) (int, error) {
 	registry.Lock()
 	defer registry.Unlock()
-	err := finishSchemas(true)
+	err := addClasses()
 	for i := 0; err == nil && i < len(registry.all); i++ {
 		err = takeError(raw.Config_declare(config, registry.all[i].schema))
 	}
@@ -230,16 +197,12 @@ func declareTypes(config uintptr) (int, error) {
 func (s *System) followTypes(declared int) error {
 	registry.Lock()
 	defer registry.Unlock()
-	for _, entry := range registry.all[declared:] {
-		if entry.schema == "" {
-			continue
-		}
-		if err := takeError(raw.System_declare(s.handle, entry.schema)); err != nil {
-			return err
-		}
+	err := addClasses()
+	for i := declared; err == nil && i < len(registry.all); i++ {
+		err = takeError(raw.System_declare(s.handle, registry.all[i].schema))
 	}
 	registry.systems[s] = true
-	return finishSchemas(false)
+	return err
 }
 
 func (s *System) ignoreTypes() {
@@ -248,14 +211,9 @@ func (s *System) ignoreTypes() {
 	delete(registry.systems, s)
 }
 
-// Schemas returns the schemas of all registered types as JSON. This is the file for `motet types --check` (docs/contracts.md). A
-// system of the test kit returns it without a network. A closed system returns ErrClosed.
+// Schemas returns the schemas of all registered types, methods and hosted states as JSON. This is the file for `motet types --check`
+// (docs/contracts.md). A system of the test kit returns it without a network. A closed system returns ErrClosed.
 func (s *System) Schemas() (text string, err error) {
-	registry.Lock()
-	defer registry.Unlock()
-	if err = finishSchemas(true); err != nil {
-		return "", err
-	}
 	return madeText(func(out *uintptr) uintptr { return raw.System_schemas(s.handle, out) })
 }
 

@@ -24,6 +24,8 @@ type durableStep struct {
 	life *lifetime
 	// producer is set by ReplyStream.
 	producer *producer
+	// hasFields is true if the fields of an object are the state.
+	hasFields bool
 }
 
 // beginStep makes the handler of a context a step.
@@ -89,7 +91,7 @@ func (s *durableStep) store(name string, message any, call func(actor uintptr, s
 func (s *durableStep) reply(ctx *Context, message any) error {
 	return s.store("Reply", message, func(actor uintptr, step int64, number int, data *payload) error {
 		code := raw.Step_reply(actor, step, ctx.senderHandle(), number, data.Bytes(), data.trace(ctx.trace))
-		return codeError(code, func() string { return fmt.Sprintf("replying with %T", message) })
+		return codeError(code, func() string { return fmt.Sprintf("replying with %s", nameOf(message)) })
 	})
 }
 

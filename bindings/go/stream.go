@@ -40,11 +40,17 @@ type StreamOptions struct {
 // handler's call as Ask does. It is canceled when ctx ends. After a deadline, the items that have arrived can still be
 // read. Stream does not wait, so Items.Err reports most errors.
 func Stream[Item any](ctx context.Context, target *Ref, message any, options StreamOptions) (*Items[Item], error) {
+	return streamOf(ctx, target, message, options, replyAs[Item])
+}
+
+func streamOf[Item any](
+	ctx context.Context, target *Ref, message any, options StreamOptions, read func(*Ref, any) (Item, error),
+) (*Items[Item], error) {
 	opened, err := target.openStream(ctx, message, options)
 	if err != nil {
 		return nil, err
 	}
-	items := &Items[Item]{reader: opened}
+	items := &Items[Item]{reader: opened, read: read}
 	if target.system.world == nil { // A finalizer would run outside of the turns of a test kit.
 		runtime.SetFinalizer(items, (*Items[Item]).Close)
 	}
@@ -54,6 +60,7 @@ func Stream[Item any](ctx context.Context, target *Ref, message any, options Str
 // Items is a stream of replies. Use it in one goroutine at a time; only Close may be called from any.
 type Items[Item any] struct {
 	reader *reader
+	read   func(target *Ref, reply any) (Item, error)
 	value  Item
 	err    error
 	ended  bool
@@ -68,7 +75,7 @@ func (i *Items[Item]) Next() bool {
 	var none Item
 	value, err := i.reader.next()
 	if i.value = none; err == nil && value != nil {
-		i.value, err = replyAs[Item](i.reader.target, value)
+		i.value, err = i.read(i.reader.target, value)
 	}
 	if i.ended, i.err = err != nil || value == nil, err; i.ended {
 		i.Close()
@@ -129,7 +136,7 @@ func (r *Ref) openStream(ctx context.Context, message any, options StreamOptions
 	}
 	if err = r.send(ctx, message, l, func(q question) error {
 		code := raw.Dispatcher_stream(s.dispatcher, q.target, opened.correlation, q.number, q.data, q.timeout, window, silence, q.within, q.trace)
-		return codeError(code, func() string { return fmt.Sprintf("asking %s with %T for a stream", r.publicPath(), message) })
+		return codeError(code, func() string { return fmt.Sprintf("asking %s with %s for a stream", r.publicPath(), nameOf(message)) })
 	}); err != nil {
 		s.asks.follower(opened.correlation, true)
 		return nil, err
@@ -189,7 +196,7 @@ func (r *reader) next() (any, error) {
 		case got.kind == int32(raw.DELIVERY_REPLY):
 			return nil, nil
 		case left == CodeTimeout:
-			return nil, &Error{Code: left, Message: fmt.Sprintf("the stream of %s for %T has not ended in time", r.target.publicPath(), r.message)}
+			return nil, &Error{Code: left, Message: fmt.Sprintf("the stream of %s for %s has not ended in time", r.target.publicPath(), nameOf(r.message))}
 		case left != CodeOk:
 			return nil, r.target.gaveUp(left, r.message)
 		}
@@ -235,22 +242,13 @@ func wake(channel chan struct{}) {
 // If the caller expects a single reply, its ask fails with ErrInvalidState. If the message is not an ask, ReplyStream
 // returns ErrUnhandled. produce is called only if the result is nil.
 func (c *Context) ReplyStream(produce func(ctx context.Context, send func(item any) error) error) error {
-	switch {
-	case produce == nil:
+	if produce == nil {
 		return errNilFunction("ReplyStream")
-	case c.envelope == nil:
-		return &Error{Code: CodeInvalidState, Message: "ReplyStream after the handler has returned"}
-	case c.call == nil:
-		return ErrUnhandled
-	case c.streams:
-		return &Error{Code: CodeInvalidState, Message: "ReplyStream was already called for this message"}
 	}
-	isStream := !c.direct && c.record.flags&uint8(raw.DELIVERY_IS_STREAM) != 0
-	if !isStream {
-		raw.Call_finish(c.senderHandle()) // It fails the ask.
-		c.step.drop("its handler has replied with a stream")
+	isStream, err := c.beginStream()
+	if err != nil {
+		return err
 	}
-	c.streams = true
 	p := &producer{origin: c, sender: c.call.ref(), produce: produce, ctx: context.WithValue(c.Call(), actorKey{}, nil)}
 	if c.step != nil && isStream {
 		p.ctx, c.step.producer = c.Call(), p
@@ -259,6 +257,25 @@ func (c *Context) ReplyStream(produce func(ctx context.Context, send func(item a
 	extras := c.cell.extra()
 	extras.producers = append(extras.producers, p)
 	return nil
+}
+
+// beginStream returns whether the caller reads a stream. If it expects a single reply, its ask fails.
+func (c *Context) beginStream() (isStream bool, err error) {
+	switch {
+	case c.envelope == nil:
+		return false, &Error{Code: CodeInvalidState, Message: "ReplyStream after the handler has returned"}
+	case c.call == nil:
+		return false, ErrUnhandled
+	case c.streams:
+		return false, &Error{Code: CodeInvalidState, Message: "ReplyStream was already called for this message"}
+	}
+	c.streams = true
+	isStream = !c.direct && c.record.flags&uint8(raw.DELIVERY_IS_STREAM) != 0
+	if !isStream {
+		raw.Call_finish(c.senderHandle()) // It fails the ask.
+		c.step.drop("its handler has replied with a stream")
+	}
+	return isStream, nil
 }
 
 // producer sends the items of a stream.
@@ -318,11 +335,13 @@ func (p *producer) send(item any) error {
 	for {
 		code := raw.Call_send(handle, p.origin.cell.self.handle, number, data.Bytes(), data.trace(p.origin.trace))
 		if Code(code) != CodeQueueFull {
-			return codeError(code, func() string { return fmt.Sprintf("sending %T as an item of a stream", item) })
+			return codeError(code, func() string { return fmt.Sprintf("sending %s as an item of a stream", nameOf(item)) })
 		}
 		changed := make(chan struct{})
 		s.waitFor(p.sender, raw.CALL_WRITABLE, func(Code) { close(changed) })
-		if s.awaitSignal(p.ctx, changed); p.ctx.Err() != nil {
+		waiting := beginWait(p.ctx)
+		s.awaitSignal(p.ctx, changed)
+		if waiting.end(); p.ctx.Err() != nil {
 			return p.ctx.Err()
 		}
 	}
@@ -340,8 +359,10 @@ func (p *producer) end(failure *Error) {
 	}
 	if failure == nil {
 		raw.Call_finish(handle)
-	} else if p.origin.step != nil {
+	} else if p.origin.step != nil && failure.Code != CodeRefusal { // The engine undoes the step of a refusal.
 		p.origin.step.drop(failure.Message)
+	} else if p.origin.step != nil {
+		_ = p.origin.step.reply(p.origin, failure)
 	} else {
 		p.origin.failCall(handle, failure)
 	}

@@ -57,6 +57,10 @@ func (c *Context) startTimer(key int64, delay, interval time.Duration, fixedRate
 	if message == nil {
 		return &Error{Code: CodeInvalid, Message: "nil is not a message for a timer"}
 	}
+	message, err := c.ownMessage("a timer", message)
+	if err != nil {
+		return err
+	}
 	s, actor := c.System(), c.cell.number
 	number, err := s.tickType(message)
 	if err != nil {

@@ -4,28 +4,17 @@ import (
 	"context"
 	"fmt"
 	"log"
-	"time"
 
 	"motet.dev/motet"
 )
 
-// Greeter is the protocol of the actor.
+var Greeters = motet.NewEntity[*Greeter]("greeter")
+
 type Greeter struct{}
+type Person struct{ Name string }
 
-type Greet struct {
-	motet.Request[Greeter, Greeting]
-	Name string `json:"name"`
-}
-
-type Greeting struct {
-	Text string `json:"text"`
-}
-
-func greet(ctx *motet.Context, message any) error {
-	if greet, ok := message.(Greet); ok {
-		return greet.Reply(ctx, Greeting{Text: "Hello, " + greet.Name + "!"})
-	}
-	return motet.ErrUnhandled
+func (*Greeter) Greet(_ *motet.Context, person Person) (string, error) {
+	return "Hello, " + person.Name + "!", nil
 }
 
 func hello(ctx context.Context) error {
@@ -34,23 +23,19 @@ func hello(ctx context.Context) error {
 		return err
 	}
 	defer system.Close(ctx)
-	greeter, err := system.Spawn(motet.Func(greet), "greeter")
+	greeter, err := system.Spawn(Greeters.Props(nil), "greeter")
 	if err != nil {
 		return err
 	}
-	greeting, err := motet.AskTyped[Greeting](ctx, motet.Typed[Greeter](greeter), Greet{Name: "world"})
+	greeting, err := motet.Call(Greeters.At(greeter), (*Greeter).Greet, Person{"world"}).Ask(ctx)
 	if err == nil {
-		fmt.Println(greeting.Text)
+		fmt.Println(greeting)
 	}
 	return err
 }
 
 func main() {
-	motet.Register[Greet]("hello.Greet")
-	motet.Register[Greeting]("hello.Greeting")
-	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
-	defer cancel()
-	if err := hello(ctx); err != nil {
+	if err := hello(context.Background()); err != nil {
 		log.Fatal(err)
 	}
 }

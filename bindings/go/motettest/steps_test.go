@@ -158,6 +158,11 @@ func (s *stepScenario) run(command, words string) string {
 	return strings.Join(append(s.log, outcome...), " | ")
 }
 
+// matches compares a text with a pattern, in which * stands for any text without a |.
+func matches(pattern, text string) bool {
+	return regexp.MustCompile("^" + strings.ReplaceAll(regexp.QuoteMeta(pattern), `\*`, "[^|]*") + "$").MatchString(text)
+}
+
 func TestSharedScenariosOfSteps(t *testing.T) {
 	file, err := os.ReadFile("../../../tests/vectors/durable-steps.tsv")
 	if err != nil {
@@ -171,8 +176,7 @@ func TestSharedScenariosOfSteps(t *testing.T) {
 				s.run("crash", "")
 				for _, line := range lines[1:] {
 					columns := strings.Split(line+"\t\t", "\t")
-					pattern := strings.ReplaceAll(regexp.QuoteMeta(columns[2]), `\*`, "[^|]*")
-					if log := s.run(columns[0], columns[1]); !regexp.MustCompile("^" + pattern + "$").MatchString(log) {
+					if log := s.run(columns[0], columns[1]); !matches(columns[2], log) {
 						f.Errorf("%s: the log is %q", line, log)
 					}
 				}

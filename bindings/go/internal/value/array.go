@@ -107,7 +107,7 @@ func (a array) check(dtype *dtype, rank int) error {
 	return nil
 }
 
-func (t *Form) encodeArray(to []byte, value reflect.Value, depth int) ([]byte, error) {
+func (t *Form) encodeArray(to []byte, value reflect.Value, at level) ([]byte, error) {
 	a := array{dtype: t.dtype}
 	if t.dtype == nil {
 		if value.IsNil() {
@@ -122,7 +122,7 @@ func (t *Form) encodeArray(to []byte, value reflect.Value, depth int) ([]byte, e
 	if err := a.check(nil, t.rank); err != nil {
 		return nil, err
 	}
-	if depth+1 >= MaxDepth {
+	if at.depth+1 >= MaxDepth {
 		return nil, refuse(errTooDeep)
 	}
 	entries, isLarge := 4, len(a.data) >= largeArray

@@ -22,15 +22,18 @@ func Decode(data []byte, into reflect.Value, refs Refs) error {
 	if err != nil {
 		return err
 	}
-	if len(data) == 1 && data[0] == 0xc0 && t.class == classRecord {
-		data = noFields
+	return (&reader{data: data, refs: refs}).readAll(t, into)
+}
+
+func (r *reader) readAll(t *Form, into reflect.Value) error {
+	if len(r.data) == 1 && r.data[0] == 0xc0 && t.class == classRecord {
+		r.data = noFields
 	}
-	r := &reader{data: data, refs: refs}
 	if err := r.read(t, into, 0); err != nil {
 		return err
 	}
-	if r.at != len(data) {
-		return refuse("%d bytes stand behind the value", len(data)-r.at)
+	if r.at != len(r.data) {
+		return refuse("%d bytes stand behind the value", len(r.data)-r.at)
 	}
 	return nil
 }
@@ -80,10 +83,6 @@ func (t *Form) decoder() decoder {
 		return decodeBig
 	case classRef:
 		return decodeRef
-	case classTypedRef:
-		return func(r *reader, h head, into reflect.Value, depth int) error {
-			return decodeRef(r, h, into.Field(0), depth)
-		}
 	case classEnum:
 		return t.enum.decode
 	case classUnion:

@@ -10,14 +10,24 @@ import (
 	"github.com/vmihailenco/msgpack/v5"
 )
 
-// encoder appends a value of one Go type. depth is how many lists, maps and structs enclose it.
-type encoder func(to []byte, value reflect.Value, depth int) ([]byte, error)
+// encoder appends a value of one Go type.
+type encoder func(to []byte, value reflect.Value, at level) ([]byte, error)
+
+// level is where a value is encoded.
+type level struct {
+	// depth is how many lists, maps and structs enclose it.
+	depth int
+	// sorted is true inside a state, where equal values must have equal bytes. A message saves that time.
+	sorted bool
+}
+
+func (l level) inner() level { return level{l.depth + 1, l.sorted} }
 
 // Append appends the MessagePack of a value.
-func Append(to []byte, value any) ([]byte, error) { return appendAny(to, value, 0) }
+func Append(to []byte, value any) ([]byte, error) { return appendAny(to, value, level{}) }
 
 // appendAny knows what untyped values are mostly made of without asking for their type.
-func appendAny(to []byte, value any, depth int) ([]byte, error) {
+func appendAny(to []byte, value any, at level) ([]byte, error) {
 	switch value := value.(type) {
 	case nil:
 		return append(to, 0xc0), nil
@@ -35,33 +45,35 @@ func appendAny(to []byte, value any, depth int) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return t.encode(to, reflect.ValueOf(value), depth)
+	return t.encode(to, reflect.ValueOf(value), at)
 }
 
 func (t *Form) encoder() encoder {
 	switch t.class {
 	case classBool:
-		return func(to []byte, value reflect.Value, _ int) ([]byte, error) {
+		return func(to []byte, value reflect.Value, _ level) ([]byte, error) {
 			if value.Bool() {
 				return append(to, 0xc3), nil
 			}
 			return append(to, 0xc2), nil
 		}
 	case classInt:
-		return func(to []byte, value reflect.Value, _ int) ([]byte, error) { return appendInt(to, value.Int()), nil }
+		return func(to []byte, value reflect.Value, _ level) ([]byte, error) { return appendInt(to, value.Int()), nil }
 	case classUint:
-		return func(to []byte, value reflect.Value, _ int) ([]byte, error) { return appendUint(to, value.Uint()), nil }
+		return func(to []byte, value reflect.Value, _ level) ([]byte, error) {
+			return appendUint(to, value.Uint()), nil
+		}
 	case classFloat:
-		return func(to []byte, value reflect.Value, _ int) ([]byte, error) {
+		return func(to []byte, value reflect.Value, _ level) ([]byte, error) {
 			return appendFloat(to, value.Float()), nil
 		}
 	case classText:
-		return func(to []byte, value reflect.Value, _ int) ([]byte, error) { return appendString(to, value.String()) }
+		return func(to []byte, value reflect.Value, _ level) ([]byte, error) { return appendString(to, value.String()) }
 	case classBytes:
 		return encodeBytes
 	case classAny:
-		return func(to []byte, value reflect.Value, depth int) ([]byte, error) {
-			return appendAny(to, value.Interface(), depth)
+		return func(to []byte, value reflect.Value, at level) ([]byte, error) {
+			return appendAny(to, value.Interface(), at)
 		}
 	case classPointer:
 		return encodePointer(t.item)
@@ -72,8 +84,8 @@ func (t *Form) encoder() encoder {
 	case classMap:
 		return encodeMap(t.key, t.item)
 	case classRecord:
-		return func(to []byte, value reflect.Value, depth int) ([]byte, error) {
-			return t.encodeRecord(to, value, depth, nil)
+		return func(to []byte, value reflect.Value, at level) ([]byte, error) {
+			return t.encodeRecord(to, value, at, nil)
 		}
 	case classTime:
 		return encodeTime
@@ -81,10 +93,6 @@ func (t *Form) encoder() encoder {
 		return encodeBig
 	case classRef:
 		return encodeRef
-	case classTypedRef:
-		return func(to []byte, value reflect.Value, depth int) ([]byte, error) {
-			return encodeRef(to, value.Field(0), depth)
-		}
 	case classEnum:
 		return t.enum.encode
 	case classUnion:
@@ -99,7 +107,7 @@ func notNil(goType reflect.Type) error {
 	return refuse("a %s is expected, not nil; a field with the tag `msgpack:\",nullable\"` can be nil", goType)
 }
 
-func encodeRef(to []byte, value reflect.Value, _ int) ([]byte, error) {
+func encodeRef(to []byte, value reflect.Value, _ level) ([]byte, error) {
 	if value.IsNil() {
 		return nil, notNil(host.Ref)
 	}
@@ -107,7 +115,7 @@ func encodeRef(to []byte, value reflect.Value, _ int) ([]byte, error) {
 	return append(appendExtension(to, extensionRef, len(path)), path...), err
 }
 
-func encodeTime(to []byte, value reflect.Value, _ int) ([]byte, error) {
+func encodeTime(to []byte, value reflect.Value, _ level) ([]byte, error) {
 	moment := value.Interface().(time.Time)
 	seconds, nanoseconds := uint64(moment.Unix()), uint64(moment.Nanosecond())
 	if seconds>>34 != 0 {
@@ -120,7 +128,7 @@ func encodeTime(to []byte, value reflect.Value, _ int) ([]byte, error) {
 	return binary.BigEndian.AppendUint32(appendExtension(to, extensionTimestamp, 4), uint32(seconds)), nil
 }
 
-func encodeBig(to []byte, value reflect.Value, _ int) ([]byte, error) {
+func encodeBig(to []byte, value reflect.Value, _ level) ([]byte, error) {
 	number := addressable(value).Addr().Interface().(*big.Int)
 	if number.IsInt64() {
 		return appendInt(to, number.Int64()), nil
@@ -142,7 +150,7 @@ func addressable(value reflect.Value) reflect.Value {
 }
 
 // encodeByMethod encodes types that encode themselves: by the interfaces of vmihailenco/msgpack, as text, as bytes.
-func encodeByMethod(to []byte, value reflect.Value, _ int) ([]byte, error) {
+func encodeByMethod(to []byte, value reflect.Value, _ level) ([]byte, error) {
 	switch value := addressable(value).Addr().Interface().(type) {
 	case msgpack.CustomEncoder, msgpack.Marshaler:
 		encoded, err := msgpack.Marshal(value)
@@ -161,12 +169,12 @@ func encodeByMethod(to []byte, value reflect.Value, _ int) ([]byte, error) {
 
 // Nil behind a pointer would be read as a pointer that is nil.
 func encodePointer(item *Form) encoder {
-	return func(to []byte, value reflect.Value, depth int) ([]byte, error) {
+	return func(to []byte, value reflect.Value, at level) ([]byte, error) {
 		if value.IsNil() {
 			return append(to, 0xc0), nil
 		}
 		begin := len(to)
-		to, err := item.encode(to, value.Elem(), depth)
+		to, err := item.encode(to, value.Elem(), at)
 		if err == nil && to[begin] == 0xc0 {
 			return nil, refuse("a pointer to an empty value would arrive as nil")
 		}
@@ -175,15 +183,15 @@ func encodePointer(item *Form) encoder {
 }
 
 func encodeNullable(item *Form) encoder {
-	return func(to []byte, value reflect.Value, depth int) ([]byte, error) {
+	return func(to []byte, value reflect.Value, at level) ([]byte, error) {
 		if value.IsZero() {
 			return append(to, 0xc0), nil
 		}
-		return item.encode(to, value, depth)
+		return item.encode(to, value, at)
 	}
 }
 
-func encodeBytes(to []byte, value reflect.Value, _ int) ([]byte, error) {
+func encodeBytes(to []byte, value reflect.Value, _ level) ([]byte, error) {
 	if value.Kind() == reflect.Array {
 		value = addressable(value).Slice(0, value.Len())
 	}
@@ -192,15 +200,15 @@ func encodeBytes(to []byte, value reflect.Value, _ int) ([]byte, error) {
 
 // A slice or a map that is nil is an empty one, as everywhere in Go.
 func encodeList(item *Form) encoder {
-	return func(to []byte, value reflect.Value, depth int) ([]byte, error) {
-		if depth == MaxDepth {
+	return func(to []byte, value reflect.Value, at level) ([]byte, error) {
+		if at.depth == MaxDepth {
 			return nil, refuse(errTooDeep)
 		}
 		size := value.Len()
 		to = appendLength(to, array16, size)
 		for i := 0; i < size; i++ {
 			var err error
-			if to, err = item.encode(to, value.Index(i), depth+1); err != nil {
+			if to, err = item.encode(to, value.Index(i), at.inner()); err != nil {
 				return nil, withinItem(i, err)
 			}
 		}
@@ -211,12 +219,12 @@ func encodeList(item *Form) encoder {
 func encodeMap(key, item *Form) encoder {
 	// Of other types two keys may be encoded the same.
 	distinct := key.class >= classBool && key.class <= classText || key.class == classEnum
-	return func(to []byte, value reflect.Value, depth int) ([]byte, error) {
-		if depth == MaxDepth {
+	return func(to []byte, value reflect.Value, at level) ([]byte, error) {
+		if at.depth == MaxDepth {
 			return nil, refuse(errTooDeep)
 		}
 		to = appendLength(to, map16, value.Len())
-		if texts, ok := textMap(value); ok {
+		if texts, ok := textMap(value); ok && !at.sorted {
 			return appendTexts(to, texts)
 		}
 		if value.Len() == 0 {
@@ -227,12 +235,13 @@ func encodeMap(key, item *Form) encoder {
 			seen = make(map[string]bool, value.Len())
 		}
 		var err error
+		var entries []span
 		eachKey, eachItem := newEntry(value.Type())
 		for items := value.MapRange(); items.Next(); {
 			begin := len(to)
 			eachKey.SetIterKey(items)
 			eachItem.SetIterValue(items)
-			to, err = key.encode(to, eachKey, depth+1)
+			to, err = key.encode(to, eachKey, at.inner())
 			if err == nil && !distinct {
 				if encoded := string(to[begin:]); seen[encoded] {
 					err = refuse("another key of the map is encoded the same")
@@ -241,12 +250,16 @@ func encodeMap(key, item *Form) encoder {
 				}
 			}
 			if err == nil {
-				to, err = item.encode(to, eachItem, depth+1)
+				to, err = item.encode(to, eachItem, at.inner())
 			}
 			if err != nil {
 				return nil, withinKey(eachKey, err)
 			}
+			if at.sorted {
+				entries = append(entries, span{begin, len(to)})
+			}
 		}
+		sortEntries(to, entries)
 		return to, nil
 	}
 }

@@ -1,6 +1,10 @@
 package value
 
-import "reflect"
+import (
+	"bytes"
+	"reflect"
+	"sort"
+)
 
 var textMapType = reflect.TypeOf(map[string]string(nil))
 
@@ -17,4 +21,22 @@ func textMap(value reflect.Value) (map[string]string, bool) {
 // would allocate for each entry.
 func newEntry(mapType reflect.Type) (key, item reflect.Value) {
 	return reflect.New(mapType.Key()).Elem(), reflect.New(mapType.Elem()).Elem()
+}
+
+// span is the place of an encoded key with its item.
+type span struct{ begin, end int }
+
+// sortEntries orders the adjacent entries of a map by their bytes. No encoded key is the beginning of another, so the keys decide.
+func sortEntries(data []byte, entries []span) {
+	if len(entries) < 2 {
+		return
+	}
+	first := entries[0].begin
+	unsorted := append([]byte(nil), data[first:]...)
+	of := func(i int) []byte { return unsorted[entries[i].begin-first : entries[i].end-first] }
+	sort.Slice(entries, func(i, j int) bool { return bytes.Compare(of(i), of(j)) < 0 })
+	data = data[first:]
+	for i := range entries {
+		data = data[copy(data, of(i)):]
+	}
 }

@@ -164,7 +164,7 @@ func (e *enum) unknown(value reflect.Value) error {
 
 func quote(text string) string { return fmt.Sprintf("%.40q", text) }
 
-func (e *enum) encode(to []byte, value reflect.Value, _ int) ([]byte, error) {
+func (e *enum) encode(to []byte, value reflect.Value, _ level) ([]byte, error) {
 	index, ok := e.indexOf(value)
 	if !ok {
 		return nil, e.unknown(value)

@@ -36,6 +36,8 @@ type field struct {
 	presetJSON string
 	// omitted is the encoded value that is not sent; nil if all are sent.
 	omitted []byte
+	// stored is true for a field of a State, whose default is its initial value.
+	stored bool
 }
 
 // fold appends a name in the spelling in which names are compared.
@@ -49,6 +51,9 @@ func fold[Text string | []byte](to []byte, name Text) []byte {
 	}
 	return to
 }
+
+// Fold returns a name in the spelling in which names are compared.
+func Fold(name string) string { return string(fold(nil, name)) }
 
 // lookUp finds a name as it is, or else folded.
 func lookUp[T any](byName map[string]T, name []byte) (T, bool) {
@@ -242,7 +247,7 @@ func (f *field) checkDefault(omitEmpty bool) (err error) {
 	if f.isRequired() || !value.IsZero() && !(f.class == classMap && value.Len() == 0) {
 		return errOmitEmpty
 	}
-	f.omitted, err = f.encode(nil, value, 0)
+	f.omitted, err = f.encode(nil, value, level{})
 	return err
 }
 

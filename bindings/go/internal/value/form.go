@@ -30,7 +30,6 @@ const (
 	classTime
 	classBig
 	classRef
-	classTypedRef
 	classSelf // the type has methods that encode it
 	classEnum
 	classUnion
@@ -64,10 +63,15 @@ func Of(goType reflect.Type) (*Form, error) {
 	if known, ok := forms.Load(goType); ok {
 		return known.(*Form), nil
 	}
+	return build(func(b *builder) (*Form, error) { return b.of(goType) })
+}
+
+// build makes a form, and keeps those of its parts.
+func build(makeForm func(*builder) (*Form, error)) (*Form, error) {
 	building.Lock()
 	defer building.Unlock()
-	b := builder{made: map[reflect.Type]*Form{}}
-	t, err := b.of(goType)
+	b := &builder{made: map[reflect.Type]*Form{}}
+	t, err := makeForm(b)
 	for i := 0; err == nil && i < len(b.checks); i++ {
 		err = b.checks[i]()
 	}
@@ -157,8 +161,6 @@ func classOf(goType reflect.Type) class {
 		return classUnion
 	case goType == host.AnyArray || isMarked(goType, "array"):
 		return classArray
-	case isMarked(goType, "ref"):
-		return classTypedRef
 	case methodsOf(goType) != nil:
 		return classSelf
 	case isHalf(goType):
@@ -254,6 +256,9 @@ func checkMethods(goType reflect.Type) error {
 	}
 	return nil
 }
+
+// IsRecord returns whether values are sent as their fields.
+func (t *Form) IsRecord() bool { return t.class == classRecord }
 
 // isOptional returns whether a field of this type may be missing.
 func (t *Form) isOptional() bool { return t.class == classPointer || t.class == classNullable }

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"math"
+	"reflect"
 )
 
 // kind is a format of MessagePack; formats that differ only in size are one.
@@ -50,6 +51,8 @@ type reader struct {
 	at    int
 	begin int // of the value whose head was read last
 	refs  Refs
+	// initial is the struct that has the values of the fields which a state lacks.
+	initial reflect.Value
 }
 
 func (r *reader) take(size uint64) ([]byte, error) {

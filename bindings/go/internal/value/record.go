@@ -7,8 +7,8 @@ import (
 )
 
 // encodeRecord appends a struct. tag is the encoded first entry of a member of a union, or nil.
-func (t *Form) encodeRecord(to []byte, value reflect.Value, depth int, tag []byte) ([]byte, error) {
-	if depth == MaxDepth {
+func (t *Form) encodeRecord(to []byte, value reflect.Value, at level, tag []byte) ([]byte, error) {
+	if at.depth == MaxDepth {
 		return nil, refuse(errTooDeep)
 	}
 	fields, begin := t.record.fields, len(to)
@@ -18,7 +18,7 @@ func (t *Form) encodeRecord(to []byte, value reflect.Value, depth int, tag []byt
 		to = append(appendLength(to, map16, len(fields)+1), tag...)
 	}
 	for i := range fields {
-		f, at := &fields[i], len(to)
+		f, entry := &fields[i], len(to)
 		of := value.Field(f.index[0])
 		if len(f.index) > 1 {
 			if of = f.find(value, false); !of.IsValid() {
@@ -26,11 +26,11 @@ func (t *Form) encodeRecord(to []byte, value reflect.Value, depth int, tag []byt
 			}
 		}
 		var err error
-		if to, err = f.encode(append(to, f.key...), of, depth+1); err != nil {
+		if to, err = f.encode(append(to, f.key...), of, at.inner()); err != nil {
 			return nil, within("."+f.name, err)
 		}
-		if f.omitted != nil && bytes.Equal(to[at+len(f.key):], f.omitted) {
-			to = to[:at]
+		if f.omitted != nil && bytes.Equal(to[entry+len(f.key):], f.omitted) {
+			to = to[:entry]
 			countOneLess(to[begin:])
 		}
 	}
@@ -114,6 +114,9 @@ func (f *field) complete(r *reader, former int, record reflect.Value, depth int)
 	switch {
 	case former != 0:
 		return (&reader{data: r.data, at: former, refs: r.refs}).read(f.Form, into, depth)
+	case f.stored:
+		into.Set(f.find(r.initial, true))
+		return nil
 	case f.preset != nil:
 		return (&reader{data: f.preset, refs: r.refs}).read(f.Form, into, depth)
 	case f.isOptional():

@@ -17,17 +17,21 @@ type Schema struct {
 	// names has the keys of Records. open has the other types whose description is not finished.
 	names map[*Form]string
 	open  map[*Form]bool
+	outer string
 }
 
 // Schema describes the type.
-func (t *Form) Schema() *Schema {
-	s := &Schema{Records: map[string][]Object{}, names: map[*Form]string{}, open: map[*Form]bool{}}
+func (t *Form) Schema() *Schema { return t.SchemaAs("") }
+
+// SchemaAs is Schema with a name for the type, if that is a struct without one.
+func (t *Form) SchemaAs(name string) *Schema {
+	s := &Schema{Records: map[string][]Object{}, names: map[*Form]string{}, open: map[*Form]bool{}, outer: name}
 	s.Type = s.of(t)
 	return s
 }
 
 var schemaWords = map[class]string{classText: "text", classBytes: "bytes", classAny: "any", classTime: "time", classBig: "int",
-	classRef: "ref", classTypedRef: "ref"}
+	classRef: "ref"}
 
 func (s *Schema) of(t *Form) any {
 	switch {
@@ -72,6 +76,9 @@ func (s *Schema) record(t *Form) string {
 		return name
 	}
 	name := t.goType.Name()
+	if name == "" && len(s.Records) == 0 {
+		name = s.outer
+	}
 	if name == "" || s.Records[name] != nil {
 		name += "#" + strconv.Itoa(len(s.Records))
 	}
@@ -84,7 +91,7 @@ func (s *Schema) record(t *Form) string {
 		}
 		if f.presetJSON != "" {
 			fields[i]["default"] = json.RawMessage(f.presetJSON)
-		} else if f.preset != nil {
+		} else if f.preset != nil || f.stored && !f.isOptional() {
 			fields[i]["computed-default"] = true
 		}
 	}

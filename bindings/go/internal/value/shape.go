@@ -116,9 +116,6 @@ func (known shapes) fill(s *Shape, t *Form) rule {
 		return ruleEnum
 	case classRef:
 		return ruleRef
-	case classTypedRef:
-		s.members = []member{{&field{index: []int{0}}, &Shape{rule: ruleRef}}}
-		return ruleStruct
 	case classTime:
 		return ruleTime
 	case classAny:

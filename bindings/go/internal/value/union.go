@@ -146,7 +146,7 @@ func (u *union) check(member *unionMember) error {
 	return nil
 }
 
-func (u *union) encode(to []byte, value reflect.Value, depth int) ([]byte, error) {
+func (u *union) encode(to []byte, value reflect.Value, at level) ([]byte, error) {
 	if value.IsNil() {
 		return nil, notNil(value.Type())
 	}
@@ -162,7 +162,7 @@ func (u *union) encode(to []byte, value reflect.Value, depth int) ([]byte, error
 	if value = reflect.Indirect(value); !value.IsValid() {
 		return nil, refuse("the %s is nil", member.goType)
 	}
-	return member.record.encodeRecord(to, value, depth, member.entry)
+	return member.record.encodeRecord(to, value, at, member.entry)
 }
 
 func (u *union) decode(r *reader, h head, into reflect.Value, depth int) error {

@@ -1,0 +1,132 @@
+package motet
+
+import (
+	"fmt"
+	"reflect"
+)
+
+// Entity is a name of entities, with their methods. NewEntity returns it.
+type Entity[T any] struct{ class *class }
+
+// NewEntity declares the methods of the entities with a name, which is the same in every language. T is a pointer to a struct,
+// or an interface, which is all that a caller needs. Call it before Start, usually for a variable of the package:
+//
+//	var Accounts = motet.NewEntity[*Account]("accounts")
+//
+// Callers can call each exported method whose first parameter is a *Context. It has one of these forms, where P is a struct
+// with the parameters. None stands for no parameters, or no result. P, R and Item need no registration.
+//
+//	func (a *Account) Deposit(ctx *motet.Context, p P) (R, error)
+//	func (a *Account) History(ctx *motet.Context, p P, send func(Item) error) error // a stream
+//
+// The exported fields of the struct are the state, and have the tags of a message (see Register). They are saved if a method has
+// changed them, and restored if it returns an error. Unexported fields are neither stored nor restored. The struct can also have
+// the hooks of an Actor, and Receive for other messages. Their changes are saved in the same way.
+//
+// The option Was lists former names of the type of the state. NewEntity panics if a method has another form. If a message
+// cannot contain a parameter or a result, Start returns ErrInvalid; while a system runs, NewEntity panics.
+func NewEntity[T any](name string, options ...TypeOption) *Entity[T] {
+	wanted := registration{name: name, goType: typeFor[T]()}
+	for _, option := range options {
+		option(&wanted)
+	}
+	c, err := newClass(wanted)
+	if err == nil {
+		err = c.register()
+	}
+	if err != nil {
+		panic(fmt.Sprintf("motet.NewEntity: %s cannot be %q: %v", wanted.goType, name, err))
+	}
+	return &Entity[T]{c}
+}
+
+// None is the parameter of a method without parameters, and the result of one without a result.
+type None struct{}
+
+// HostOption is an option of Entity.Host: EntityOptions, DurableOptions or NotDurable.
+type HostOption interface{ applyTo(*hosting) }
+
+// NotDurable keeps the fields of entities only in memory. They are lost when an instance ends.
+type NotDurable struct{}
+
+type hosting struct {
+	entities   EntityOptions
+	durable    DurableOptions
+	notDurable bool
+}
+
+func (o EntityOptions) applyTo(h *hosting)  { h.entities = o }
+func (o DurableOptions) applyTo(h *hosting) { h.durable = o }
+func (NotDurable) applyTo(h *hosting)       { h.notDurable = true }
+
+// Host makes this node a host of the entities, as System.Host does. They are durable, unless an option is NotDurable. create is
+// as for Props. If T is an interface, Host calls it once more, to learn the fields.
+//
+// It returns ErrInvalid if a state cannot contain an exported field, and the errors of System.Host.
+func (e *Entity[T]) Host(system *System, create func() T, options ...HostOption) error {
+	var h hosting
+	for _, option := range options {
+		option.applyTo(&h)
+	}
+	props := e.Props(create)
+	if props.invalid != nil {
+		return props.invalid
+	}
+	if !h.notDurable {
+		props = Durable(props, h.durable)
+		goType := e.class.goType
+		if goType.Kind() == reflect.Interface {
+			goType = reflect.TypeOf(create())
+		}
+		layout, err := e.class.layoutOf(goType)
+		if err == nil {
+			_, err = system.declareState(layout)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	_, err := system.Host(e.class.name, props, h.entities)
+	return err
+}
+
+// Props describes an actor with these methods, for Spawn, Singleton, Durable and all other uses of props. At gives its
+// reference the methods.
+//
+// create makes each instance, with its connections and the initial values of its fields. A field keeps that value if the stored
+// state lacks it. If T is a pointer, create can be nil, which stands for the zero struct.
+func (e *Entity[T]) Props(create func() T) Props {
+	c := e.class
+	props := Props{New: func() Actor { return &object{class: c, instance: create()} }, Settings: map[string]string{}}
+	if c.goType.Kind() == reflect.Pointer {
+		_, props.invalid = c.layoutOf(c.goType)
+		if create == nil {
+			create = func() T { return reflect.New(c.goType.Elem()).Interface().(T) }
+		}
+	} else if create == nil {
+		props.invalid = errNilFunction("an entity whose type is an interface")
+	}
+	return props
+}
+
+// Get returns the entity with a key, as System.Entity does. If that fails, each call of the result returns its error.
+func (e *Entity[T]) Get(system *System, key string) EntityRef[T] {
+	ref, err := system.Entity(e.class.name, key)
+	return EntityRef[T]{e.class, ref, err}
+}
+
+// At declares that an actor has these methods, such as one that was spawned with Props. It does not ask the actor.
+func (e *Entity[T]) At(ref *Ref) EntityRef[T] { return EntityRef[T]{class: e.class, ref: ref} }
+
+// Self returns the entity whose method has this context, for its reminders and the outcomes of its posts.
+func (e *Entity[T]) Self(ctx *Context) EntityRef[T] { return e.At(ctx.Self()) }
+
+// EntityRef is a reference to an entity or actor with the methods of T. Pass it to Call. Any goroutine can use it.
+type EntityRef[T any] struct {
+	class *class
+	ref   *Ref
+	err   error
+}
+
+// Ref returns the reference for all other uses, such as a field of a message; nil if Entity.Get has failed.
+func (r EntityRef[T]) Ref() *Ref { return r.ref }

@@ -1,0 +1,51 @@
+package value
+
+import "reflect"
+
+// State converts the exported fields of a struct that is an entity. It leaves the other fields as they are.
+type State struct{ *Form }
+
+// StateOf returns the state of a struct. Unlike a message, it can have no exported field, and all of them have a default.
+func StateOf(goType reflect.Type) (State, error) {
+	t, err := build(func(b *builder) (*Form, error) {
+		fields := &record{byName: map[string]fieldName{}}
+		err := b.addFields(fields, goType, nil, 0)
+		return variant(Form{goType: goType, class: classRecord, record: fields}), err
+	})
+	for i := 0; err == nil && i < len(t.record.fields); i++ {
+		f := &t.record.fields[i]
+		f.stored, f.omitted = true, nil // A field that is left out could look like one that was renamed.
+	}
+	return State{t}, err
+}
+
+// Append appends all fields. Equal values have equal bytes.
+func (s State) Append(to []byte, of reflect.Value) ([]byte, error) {
+	return s.encode(to, of, level{sorted: true})
+}
+
+// SetDefaults gives each field with the zero value the default from its tag.
+func (s State) SetDefaults(of reflect.Value) error {
+	for i := range s.record.fields {
+		if f := &s.record.fields[i]; f.preset != nil && f.find(of, true).IsZero() {
+			if err := (&reader{data: f.preset, refs: noRefs{}}).read(f.Form, f.find(of, true), 1); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// Decode sets all fields, or none after an error. Those that data lacks come from initial, which is a result of Append.
+func (s State) Decode(data, initial []byte, into reflect.Value, refs Refs) error {
+	defaults, decoded := reflect.New(s.goType).Elem(), reflect.New(s.goType).Elem()
+	err := (&reader{data: initial, refs: refs}).readAll(s.Form, defaults)
+	if err == nil {
+		err = (&reader{data: data, refs: refs, initial: defaults}).readAll(s.Form, decoded)
+	}
+	for i := 0; err == nil && i < len(s.record.fields); i++ {
+		f := &s.record.fields[i]
+		f.find(into, true).Set(f.find(decoded, true))
+	}
+	return err
+}

@@ -1,0 +1,233 @@
+package motet
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+
+	"motet.dev/motet/internal/raw"
+)
+
+// Call returns the call of a method, and sends nothing. method is a method expression:
+//
+//	balance, err := motet.Call(ada, (*Account).Deposit, Sum{10}).Ask(ctx)
+//
+// The result can be asked, told or posted, also from a method with Context.PostCall, or be the message of a reminder or a timer.
+// If method is any other function, all of these return ErrInvalid. A method calls another one of its own instance as usual in Go.
+func Call[T, P, R any](target EntityRef[T], method func(T, *Context, P) (R, error), parameters P) Invocation[R] {
+	return Invocation[R]{target.invoke(method, parameters)}
+}
+
+// CallStream calls a method that sends a stream, and returns its items. All else is as for Stream.
+//
+// The actor handles nothing else until the method has returned. When the reader leaves, send returns an error. The fields are
+// saved even if the method returns that error.
+func CallStream[T, P, Item any](
+	ctx context.Context, target EntityRef[T], method func(T, *Context, P, func(Item) error) error, parameters P, options StreamOptions,
+) (*Items[Item], error) {
+	call := target.invoke(method, parameters)
+	if call.err != nil {
+		return nil, call.err
+	}
+	return streamOf(ctx, call.target, call.message, options, func(_ *Ref, reply any) (Item, error) { return resultOf[Item](call, reply, nil) })
+}
+
+// invocation is a call without the type of its result.
+type invocation struct {
+	target  *Ref
+	method  *method
+	message any
+	// err is the result of each use.
+	err error
+}
+
+func (r EntityRef[T]) invoke(expression, parameters any) invocation {
+	if r.class == nil {
+		return invocation{err: &Error{Code: CodeInvalid, Message: "the EntityRef is empty: get one from Entity.Get or Entity.At"}}
+	}
+	if r.err != nil {
+		return invocation{err: r.err}
+	}
+	m, err := r.class.methodOf(expression)
+	if err != nil {
+		return invocation{err: err}
+	}
+	return invocation{target: r.ref, method: m, message: wrapped(m.call.goType, reflect.ValueOf(parameters))}
+}
+
+// Invocation is the call of a method with the result R, which Call returns. It can be used more than once.
+type Invocation[R any] struct{ call invocation }
+
+// Callable is an Invocation with any result.
+type Callable interface{ untyped() invocation }
+
+func (i Invocation[R]) untyped() invocation { return i.call }
+
+// Ask runs the method, and returns its result. If the entity is durable, its changes are committed by then. The time limit and the
+// errors are those of the function Ask. If the method has refused, the error is that Refusal for errors.Is and errors.As.
+func (i Invocation[R]) Ask(ctx context.Context) (R, error) {
+	reply, err := any(nil), i.call.err
+	if err == nil {
+		reply, err = i.call.target.request(ctx, i.call.message)
+	}
+	return resultOf[R](i.call, reply, err)
+}
+
+// PostForReply is Ask with an idempotency key, for a durable entity. The method takes effect once, and each call with this id returns
+// the same result or refusal. See the function PostForReply.
+func (i Invocation[R]) PostForReply(ctx context.Context, id string) (R, error) {
+	reply, err := any(nil), i.call.err
+	if err == nil {
+		reply, err = PostForReply[any](ctx, i.call.target, i.call.message, id)
+	}
+	return resultOf[R](i.call, reply, err)
+}
+
+// Post stores the call for a durable entity, which runs it later. id is an idempotency key, or "". See Ref.Post. A method uses
+// Context.PostCall instead, which is a part of its step.
+func (i Invocation[R]) Post(ctx context.Context, id string) error {
+	if i.call.err != nil {
+		return i.call.err
+	}
+	return i.call.target.Post(ctx, i.call.message, id)
+}
+
+// Tell sends the call as Ref.Tell does, but without a sender. So its result is dropped.
+func (i Invocation[R]) Tell(ctx context.Context) error {
+	if i.call.err != nil {
+		return i.call.err
+	}
+	return i.call.target.TellAs(ctx, nil, i.call.message)
+}
+
+// resultOf returns the result in a reply, unless there is an error.
+func resultOf[R any](call invocation, reply any, err error) (result R, _ error) {
+	if err != nil {
+		return result, err
+	}
+	if reflect.TypeOf(reply) == call.method.reply.goType || reply == any(Posted{}) {
+		if result, ok := unwrapped[R](reply); ok {
+			return result, nil
+		}
+	}
+	if untyped, ok := reply.(Message); ok {
+		return result, call.mismatch(untyped.Type)
+	}
+	return result, call.mismatch(nameOf(reply))
+}
+
+func (i invocation) mismatch(found string) error {
+	return &Error{Code: CodeTypeMismatch, Message: fmt.Sprintf("%s replied %s, wanted was %s", i.target.publicPath(), found, i.method.reply.name)}
+}
+
+// unwrapped returns the result in the reply of a method. Posted is the reply of a plain handler that has sent none.
+func unwrapped[R any](reply any) (result R, ok bool) {
+	var content any = None{}
+	if _, isPosted := reply.(Posted); !isPosted {
+		content = reflect.ValueOf(reply).Field(0).Interface()
+	}
+	result, ok = content.(R)
+	return result, ok || content == nil && typeFor[R]().Kind() == reflect.Interface
+}
+
+// PostOption is an option of Context.PostCall.
+type PostOption func(*outcomes)
+
+// outcomes are the calls of which one follows a post; nil for none.
+type outcomes struct{ done, failed Callable }
+
+// Done names the call that follows when the posted method has succeeded.
+func Done(call Callable) PostOption { return func(o *outcomes) { o.done = call } }
+
+// Failed names the call that follows when the posted method has refused, or its post was parked or discarded. The post can never run
+// afterwards. Without this option, the log reports the failure.
+func Failed(call Callable) PostOption { return func(o *outcomes) { o.failed = call } }
+
+// PostCall stores the call of a method with this step. It takes effect once, in the order of this sender. Then either the call
+// of Done or that of Failed comes back as a post, and can read the Outcome:
+//
+//	ctx.PostCall(credit, motet.Failed(motet.Call(Accounts.Self(ctx), (*Account).Deposit, sum)))
+//
+// Both must be calls of this entity, or the result is ErrInvalid. The targets and the other errors are those of Post. Each
+// error drops the step.
+func (c *Context) PostCall(call Callable, options ...PostOption) error {
+	var then outcomes
+	for _, option := range options {
+		option(&then)
+	}
+	return c.step.use("PostCall", func(actor uintptr, step int64) error {
+		posted := call.untyped()
+		if posted.err != nil {
+			return posted.err
+		}
+		target, err := posted.target.use()
+		if err != nil {
+			return err
+		}
+		defer posted.target.release()
+		messages := [...]any{posted.message, then.done, then.failed}
+		var numbers [len(messages)]int
+		var data [len(messages)][]byte
+		for i, message := range messages {
+			if message == nil {
+				continue
+			}
+			var encoded *payload
+			if message, err = c.ownMessage("the outcome of a post", message); err == nil {
+				numbers[i], encoded, err = c.System().encode(message)
+			}
+			if err != nil {
+				return err
+			}
+			defer encoded.free()
+			data[i] = encoded.Bytes()
+		}
+		return takeError(raw.Step_post_call(actor, step, target, numbers[0], data[0], numbers[1], data[1], numbers[2], data[2], c.trace.bytes()))
+	})
+}
+
+// ownMessage returns the message of a call, which must be one of this actor. It returns any other message as it is.
+func (c *Context) ownMessage(use string, message any) (any, error) {
+	callable, ok := message.(Callable)
+	if !ok {
+		return message, nil
+	}
+	call := callable.untyped()
+	if call.err == nil && !c.Self().Equal(call.target) {
+		return nil, &Error{Code: CodeInvalid, Message: fmt.Sprintf(
+			"%s must be a call of %s itself, not of %s: use Entity.Self", use, c.Self().publicPath(), call.target.publicPath())}
+	}
+	return call.message, call.err
+}
+
+// Outcome returns how the post has ended for which this method was named in Done or Failed: the result of the posted method, or
+// its refusal or failure. R is the type of that result, or any.
+//
+// It returns ErrTypeMismatch for a result of another type, and ErrInvalidState if the method was called in another way.
+func Outcome[R any](ctx *Context) (result R, err error) {
+	number := 0
+	if ctx.step != nil {
+		number = raw.Step_outcome_type(ctx.step.actor.handle, ctx.step.number)
+	}
+	if number <= 0 {
+		return result, &Error{Code: CodeInvalidState, Message: "there is no outcome: only the running call of Done or Failed has one"}
+	}
+	var stored uintptr
+	if err = takeError(raw.Step_outcome(ctx.step.actor.handle, ctx.step.number, &stored)); err != nil {
+		return result, err
+	}
+	var reply any
+	if takeBytes(stored, func(data []byte) { reply, err = ctx.System().decode(number, noSender{}, data) }); err != nil {
+		return result, err
+	}
+	if failure, ok := reply.(*Error); ok {
+		return result, failure
+	}
+	if reply == any(Posted{}) || wrappedName(reflect.TypeOf(reply)) != "" {
+		if result, ok := unwrapped[R](reply); ok {
+			return result, nil
+		}
+	}
+	return result, &Error{Code: CodeTypeMismatch, Message: fmt.Sprintf(
+		"the outcome is a %s, which has no result of type %s", ctx.System().typeName(number), typeFor[R]())}
+}

@@ -1,0 +1,414 @@
+package motettest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"motet.dev/motet"
+)
+
+var (
+	wallets    = motet.NewEntity[*wallet]("wallets", motet.Was("wallets.Old"))
+	errNoFunds = motet.NewRefusal("NoFunds")
+)
+
+type (
+	wallet struct {
+		Balance int `was:"cents"`
+		Limit   int `default:"50"`
+		Notes   []string
+		Tags    map[string]int
+		// calls is not stored. custom is the body of Do, and of the hooks.
+		calls  int
+		custom script
+	}
+	script = func(w *wallet, ctx *motet.Context, name string) error
+	sum    struct{ Amount int }
+	action struct{ Name string }
+	none   = motet.None
+)
+
+func (w *wallet) Add(_ *motet.Context, s sum) (int, error) {
+	w.calls++
+	if w.Balance += s.Amount; w.Balance < 0 {
+		return 0, fmt.Errorf("%w: only %d left", errNoFunds, w.Balance-s.Amount)
+	}
+	return w.Balance, nil
+}
+
+func (w *wallet) Show(*motet.Context, none) (string, error) {
+	return fmt.Sprint(w.Balance, w.Limit, w.Notes, w.calls), nil
+}
+
+func (w *wallet) Do(ctx *motet.Context, a action) (none, error) { return none{}, w.do(ctx, a.Name) }
+func (w *wallet) PreStart(ctx *motet.Context) error             { return w.do(ctx, "start") }
+func (w *wallet) PostStop(ctx *motet.Context) error             { return w.do(ctx, "stop") }
+
+func (w *wallet) do(ctx *motet.Context, name string) error {
+	if w.custom == nil {
+		return nil
+	}
+	return w.custom(w, ctx, name)
+}
+
+func (w *wallet) Note(ctx *motet.Context, a action) (none, error) {
+	result, err := motet.Outcome[int](ctx)
+	w.Notes = append(w.Notes, fmt.Sprint(a.Name, " ", result, " ", err))
+	return none{}, nil
+}
+
+func (w *wallet) Count(ctx *motet.Context, a action, send func(int) error) error {
+	for w.Balance < 3 {
+		w.Balance++
+		if err := send(w.Balance); err != nil {
+			return err
+		}
+	}
+	return w.do(ctx, a.Name)
+}
+
+func (w *wallet) Receive(_ *motet.Context, message any) error {
+	if note, ok := message.(remark); ok {
+		w.Notes = append(w.Notes, note.Text)
+	}
+	return nil
+}
+
+// bank is a node with wallets.
+type bank struct {
+	*fixture
+	ada motet.EntityRef[*wallet]
+}
+
+// restart starts the node, after a crash if it runs.
+func (b *bank) restart() {
+	if b.system != nil {
+		b.kit.Crash(1)
+		b.kit.Await(func() bool { return isDone(b.system) }, time.Minute)
+	}
+	b.system = startMember(b, b.ctx)
+	b.ada = wallets.Get(b.system, "ada")
+}
+
+func (b *bank) host(custom script, options ...motet.HostOption) {
+	b.restart()
+	options = append([]motet.HostOption{motet.EntityOptions{Partitions: 4}}, options...)
+	b.must(wallets.Host(b.system, func() *wallet { return &wallet{custom: custom} }, options...))
+}
+
+func (b *bank) add(amount int) motet.Invocation[int] {
+	return motet.Call(b.ada, (*wallet).Add, sum{amount})
+}
+
+func (b *bank) do(name string) error {
+	_, err := motet.Call(b.ada, (*wallet).Do, action{name}).Ask(b.ctx)
+	return err
+}
+
+// shows checks the balance, the limit, the notes, and how often this instance has run Add.
+func (b *bank) shows(wanted string) {
+	b.Helper()
+	if shown, err := motet.Call(b.ada, (*wallet).Show, none{}).Ask(b.ctx); shown != wanted || err != nil {
+		b.Fatalf("the wallet shows %q (%v), not %q", shown, err, wanted)
+	}
+}
+
+func (b *bank) fails(err, wanted error, text string) {
+	b.Helper()
+	if !errors.Is(err, wanted) || !strings.Contains(err.Error(), text) {
+		b.Fatalf("%v, not %v with %q", err, wanted, text)
+	}
+}
+
+func (b *bank) stores(keys string) {
+	b.Helper()
+	if page, err := b.system.StoredKeys(b.ctx, "wallets", motet.ListKeys{}); err != nil || fmt.Sprint(page.Keys) != keys {
+		b.Fatal("the stored keys are", page.Keys, err)
+	}
+}
+
+func banking(t *testing.T, name string, story func(b *bank)) {
+	durably(t, name, 1, func(f *fixture) { story(&bank{fixture: f}) })
+}
+
+// bothWays runs a story with durable entities, and with others.
+func bothWays(t *testing.T, story func(b *bank, option motet.HostOption)) {
+	banking(t, "durable", func(b *bank) { story(b, motet.DurableOptions{}) })
+	banking(t, "in memory", func(b *bank) { story(b, motet.NotDurable{}) })
+}
+
+func errorOf[T any](_ T, err error) error { return err }
+
+func TestFieldsSurviveACrashAndReadsWriteNothing(t *testing.T) {
+	banking(t, "crash", func(b *bank) {
+		b.host(func(w *wallet, _ *motet.Context, name string) error {
+			if name == "tag" {
+				w.Tags = map[string]int{"a": 1, "b": 2, "c": 3, "d": 4, "e": 5, "f": 6, "g": 7, "h": 8, "i": 9}
+			}
+			return nil
+		})
+		b.shows("0 50 [] 0")
+		b.stores("[]")
+		b.must(errorOf(b.add(10).Ask(b.ctx)))
+		b.must(b.do("tag"))
+		b.must(b.ada.Ref().Tell(b.ctx, remark{"other"}))
+		b.shows("10 50 [other] 1")
+		b.host(nil)
+		b.shows("10 50 [other] 0")
+		b.kit.StoreAway(true) // A reply now proves that its step has written nothing.
+		for i := 0; i < 5; i++ {
+			b.shows("10 50 [other] 0")
+		}
+	})
+}
+
+func TestRefusalUndoesTheStepAndKeepsTheInstance(t *testing.T) {
+	bothWays(t, func(b *bank, option motet.HostOption) {
+		b.host(nil, option)
+		for _, caller := range []*motet.System{b.system, startMember(b, b.ctx)} {
+			b.ada = wallets.Get(caller, caller.Address())
+			b.fails(errorOf(b.add(-1).Ask(b.ctx)), errNoFunds, "only 0 left")
+			b.must(b.add(10).Tell(b.ctx))
+			b.must(b.add(-20).Tell(b.ctx))
+			var refusal *motet.Refusal
+			if _, err := b.add(-30).Ask(b.ctx); !errors.As(err, &refusal) || *refusal != (motet.Refusal{Name: "NoFunds", Text: "only 10 left"}) {
+				b.Fatal(err)
+			}
+			b.shows("10 50 [] 4")
+		}
+	})
+}
+
+func TestIdempotencyKeyKeepsResultsAndRefusalsButNoBugs(t *testing.T) {
+	banking(t, "keys", func(b *bank) {
+		b.host(func(w *wallet, _ *motet.Context, name string) error {
+			if name == "bug" {
+				w.Balance = 999
+				panic("planted")
+			}
+			return nil
+		})
+		for range [2]int{} {
+			b.fails(errorOf(b.add(-5).PostForReply(b.ctx, "early")), errNoFunds, "only 0 left")
+			if balance, err := b.add(10).PostForReply(b.ctx, "first"); balance != 10 || err != nil {
+				b.Fatal(balance, err)
+			}
+		}
+		b.shows("10 50 [] 2")
+		b.fails(errorOf(motet.Call(b.ada, (*wallet).Do, action{"bug"}).PostForReply(b.ctx, "free")), motet.ErrFailed, "planted")
+		b.must(b.add(1).Post(b.ctx, "free"))
+		b.shows("11 50 [] 1")
+	})
+}
+
+func TestFieldsFollowAStepThatIsDropped(t *testing.T) {
+	for name, spoil := range map[string]func(w *wallet, ctx *motet.Context){
+		"the schedule is empty": func(_ *wallet, ctx *motet.Context) { _ = ctx.Remind("r", custom{}, motet.Schedule{}) },
+		"is not UTF-8":          func(w *wallet, _ *motet.Context) { w.Notes = []string{"\xff"} },
+		"fields are its state":  func(_ *wallet, ctx *motet.Context) { _ = ctx.Save(total{}) },
+		"use Entity.Self": func(_ *wallet, ctx *motet.Context) {
+			other := motet.Call(wallets.Get(ctx.System(), "bob"), (*wallet).Add, sum{1})
+			_ = ctx.DeleteState()
+			_ = ctx.PostCall(other, motet.Done(other))
+		},
+	} {
+		banking(t, name, func(b *bank) {
+			b.host(func(w *wallet, ctx *motet.Context, name string) error {
+				if name == "spoil" {
+					w.Balance = 500
+					spoil(w, ctx)
+				}
+				return nil
+			})
+			b.must(errorOf(b.add(1).Ask(b.ctx)))
+			b.fails(b.do("spoil"), motet.ErrFailed, name)
+			b.shows("1 50 [] 1")
+		})
+	}
+}
+
+func TestStepIsStoredAfterItsCallerHasGivenUpUnlessItFails(t *testing.T) {
+	for name, shown := range map[string]string{"return": "7 50 [] 0", "fail": "0 50 [] 0"} {
+		banking(t, name, func(b *bank) {
+			b.host(func(w *wallet, ctx *motet.Context, name string) error {
+				if name == "start" || name == "stop" {
+					return nil
+				}
+				call := ctx.Call()
+				b.kit.Await(func() bool { return call.Err() != nil }, time.Hour)
+				if w.Balance = 7; name == "fail" {
+					return call.Err()
+				}
+				return nil
+			})
+			b.shows("0 50 [] 0")
+			b.fails(errorOf(motet.Call(b.ada, (*wallet).Do, action{name}).Ask(context.Background())), motet.ErrTimeout, "wallets")
+			b.shows(shown)
+			b.host(nil)
+			b.shows(shown)
+		})
+	}
+}
+
+func TestPostedCallHasOneOutcome(t *testing.T) {
+	banking(t, "outcomes", func(b *bank) {
+		b.host(func(_ *wallet, ctx *motet.Context, name string) error {
+			if name == "bug" {
+				return errors.New("planted")
+			} else if name != "post" {
+				return nil
+			}
+			self, bob := wallets.Get(ctx.System(), ctx.Key()), wallets.Get(ctx.System(), "bob")
+			done, failed := motet.Done(motet.Call(self, (*wallet).Note, action{"done"})), motet.Failed(motet.Call(self, (*wallet).Note, action{"failed"}))
+			_ = ctx.PostCall(motet.Call(bob, (*wallet).Add, sum{1}), failed)
+			_ = ctx.PostCall(motet.Call(bob, (*wallet).Add, sum{4}), done, failed)
+			_ = ctx.PostCall(motet.Call(bob, (*wallet).Add, sum{-9}), done, failed)
+			_ = ctx.PostCall(motet.Call(bob, (*wallet).Do, action{}), done)
+			return ctx.PostCall(motet.Call(bob, (*wallet).Do, action{"bug"}), done, failed)
+		}, motet.DurableOptions{Attempts: 2})
+		b.must(b.do("post"))
+		b.kit.Advance(time.Minute)
+		b.must(errorOf(motet.Call(b.ada, (*wallet).Note, action{"asked"}).Ask(b.ctx)))
+		shown, _ := motet.Call(b.ada, (*wallet).Show, none{}).Ask(b.ctx)
+		if !matches("0 50 [done 5 <nil> failed 0 REFUSAL: NoFunds: only 5 left done 0 TYPE_MISMATCH: * failed 0 FAILED: *planted* "+
+			"asked 0 INVALID_STATE: *] 0", shown) {
+			b.Fatal(shown)
+		}
+	})
+}
+
+func TestCallsAreRemindersAndTimersWithoutDeadLetters(t *testing.T) {
+	banking(t, "later", func(b *bank) {
+		b.host(func(_ *wallet, ctx *motet.Context, name string) error {
+			if name != "later" {
+				return nil
+			}
+			add := func(amount int) motet.Callable { return motet.Call(wallets.Self(ctx), (*wallet).Add, sum{amount}) }
+			_ = ctx.Remind("refused", add(-500), motet.After(time.Second))
+			_ = ctx.Remind("later", add(1), motet.After(time.Second))
+			_ = motet.Call(wallets.Self(ctx), (*wallet).Add, sum{100}).Tell(ctx)
+			return ctx.Timer(1, time.Second, add(10))
+		})
+		b.shows("0 50 [] 0")
+		letters := NewProbe(b, b.system, "")
+		b.must(motet.SubscribeTo[motet.DeadLetter](letters.Ref()))
+		b.must(b.do("later"))
+		letters.ExpectNone(time.Minute)
+		b.shows("111 50 [] 4")
+	})
+}
+
+func TestStreamOfAMethodSavesUnlessItFails(t *testing.T) {
+	for end, wanted := range map[string]string{"complete": "[1 2 3] 3", "leave": "[] 2", "refuse": "[1 2 3] 0", "bug": "[1 2 3] 0"} {
+		t.Run(end, func(t *testing.T) {
+			bothWays(t, func(b *bank, option motet.HostOption) {
+				failures := map[string]error{"refuse": errNoFunds, "leave": motet.ErrCanceled, "bug": motet.ErrFailed}
+				b.host(func(_ *wallet, _ *motet.Context, name string) error { return failures[name] }, option)
+				b.shows("0 50 [] 0")
+				items, err := motet.CallStream(b.ctx, b.ada, (*wallet).Count, action{end}, motet.StreamOptions{Window: 1})
+				b.must(err)
+				if b.kit.Advance(time.Second); end == "leave" {
+					items.Close()
+				}
+				var read []int
+				for items.Next() {
+					read = append(read, items.Value())
+				}
+				balance, _ := b.add(0).Ask(b.ctx)
+				if got := fmt.Sprint(read, " ", balance); got != wanted || !errors.Is(items.Err(), failures[end]) {
+					b.Fatal(got, items.Err())
+				}
+			})
+		})
+	}
+}
+
+func TestRefusalOfAProducerKeepsItsCode(t *testing.T) {
+	durably(t, "handler", 1, func(f *fixture) {
+		f.start(counter(func(ctx *motet.Context) error {
+			return ctx.ReplyStream(func(context.Context, func(any) error) error {
+				_ = ctx.Save(total{Amount: 100})
+				return errNoFunds
+			})
+		}))
+		items, err := motet.Stream[total](f.ctx, f.ref, custom{}, motet.StreamOptions{})
+		if f.must(err); items.Next() || !errors.Is(items.Err(), errNoFunds) {
+			f.Fatal(items.Err())
+		}
+		f.expect(add{}, 0)
+	})
+}
+
+func TestDeleteStateResetsTheFields(t *testing.T) {
+	bothWays(t, func(b *bank, option motet.HostOption) {
+		b.host(func(_ *wallet, ctx *motet.Context, name string) (err error) {
+			if strings.HasPrefix(name, "delete") {
+				err = ctx.DeleteState()
+			}
+			if name == "delete in vain" {
+				err = errNoFunds
+			}
+			return err
+		}, option)
+		b.must(errorOf(b.add(5).Ask(b.ctx)))
+		b.fails(b.do("delete in vain"), errNoFunds, "")
+		b.shows("5 50 [] 1")
+		b.must(b.do("delete"))
+		b.shows("0 50 [] 1")
+		if _, isDurable := option.(motet.DurableOptions); isDurable {
+			b.stores("[]")
+		}
+	})
+}
+
+func TestHooksSaveTheirChangesAcrossAPassivation(t *testing.T) {
+	banking(t, "passivation", func(b *bank) {
+		b.host(func(w *wallet, _ *motet.Context, name string) error {
+			if w.Notes = append(w.Notes, name); name == "refuse" {
+				return errNoFunds
+			}
+			return nil
+		}, motet.EntityOptions{Partitions: 4, PassivateAfter: motet.Ptr(10 * time.Second)})
+		b.fails(b.do("refuse"), errNoFunds, "")
+		b.kit.Advance(time.Minute)
+		b.shows("0 50 [start stop start] 0")
+	})
+}
+
+func TestStateOfAHandlerIsTakenOverOrLeftAlone(t *testing.T) {
+	for _, row := range []struct {
+		stored  motet.Message
+		problem string
+	}{
+		{motet.Message{Type: "wallets.Old", Value: map[string]any{"cents": 5}}, ""},
+		{motet.Message{Type: "wallets", Value: map[string]any{"balance": "five"}}, "Balance"},
+		{motet.Message{Type: "wallets", Value: map[string]any{"amount": 5}}, "amount"},
+		{motet.Message{Type: "wallets.Other", Value: map[string]any{"balance": 5}}, "motet.Was"},
+	} {
+		banking(t, row.problem, func(b *bank) {
+			b.restart()
+			b.must(errorOf(b.system.Host("wallets", saves(row.stored), motet.EntityOptions{Partitions: 4})))
+			b.must(errorOf(motet.Ask[any](b.ctx, b.ada.Ref(), custom{})))
+			b.host(nil)
+			if row.problem == "" {
+				b.must(errorOf(b.add(1).Ask(b.ctx)))
+				b.shows("6 50 [] 1")
+				return
+			}
+			for range [2]int{} {
+				b.fails(errorOf(b.add(1).Ask(b.ctx)), motet.ErrTypeMismatch, row.problem)
+			}
+		})
+	}
+}
+
+func TestUnknownMethodIsUnhandledDespiteReceive(t *testing.T) {
+	banking(t, "newer caller", func(b *bank) {
+		b.host(nil)
+		b.fails(errorOf(motet.Ask[any](b.ctx, b.ada.Ref(), motet.Message{Type: "wallets.close"})), motet.ErrUnhandled, "")
+	})
+}

@@ -1,0 +1,286 @@
+package motet
+
+import (
+	"bytes"
+	"fmt"
+	"reflect"
+	"strings"
+
+	"motet.dev/motet/internal/raw"
+)
+
+// object is the Actor around an instance of a class. It calls its methods, and keeps its exported fields equal to the state.
+type object struct {
+	class    *class
+	instance any
+	// layout is nil until the instance has started. fields is the struct, and number the type of a durable state.
+	layout *layout
+	fields reflect.Value
+	number int
+	// initial are the encoded fields of a new instance, and saved those after the last method that has succeeded. Both are own
+	// encodings: the stored bytes of another release can differ although the values are equal, and then a read would write.
+	initial, saved []byte
+	// origin is the step that has made the state in saved: see motet_step_state_origin. It is negative before the first load.
+	origin int64
+	// dirty is true from the start of a method until its changes are saved.
+	dirty bool
+}
+
+// object returns nil unless the context is that of a running method, hook or Receive of a class.
+func (c *Context) object() *object {
+	if c.envelope == nil {
+		return nil
+	}
+	found, _ := c.cell.instance.(*object)
+	return found
+}
+
+func (o *object) Receive(ctx *Context, message any) error {
+	m := o.class.byCall[reflect.TypeOf(message)]
+	if m == nil {
+		receiver, ok := o.instance.(Actor)
+		if !ok || o.isUnknownCall(message) {
+			return ErrUnhandled
+		}
+		return o.run(ctx, func() error { return receiver.Receive(ctx, message) }, nil)
+	}
+	arguments := [...]reflect.Value{reflect.ValueOf(o.instance), reflect.ValueOf(ctx), reflect.ValueOf(message).Field(0), {}}
+	if m.send != nil {
+		return o.stream(ctx, m, arguments)
+	}
+	var result reflect.Value
+	return o.run(ctx, func() error {
+		results := o.layout.functions[m.index].Call(arguments[:3])
+		result = results[0]
+		return errorIn(results[1])
+	}, func() error {
+		if !ctx.wantsReply() {
+			return nil
+		}
+		return ctx.Reply(wrapped(m.reply.goType, result))
+	})
+}
+
+func errorIn(result reflect.Value) error {
+	err, _ := result.Interface().(error)
+	return err
+}
+
+// isUnknownCall recognizes a method that only a newer caller has. A Receive that ignores it would let that caller wait.
+func (o *object) isUnknownCall(message any) bool {
+	if untyped, ok := message.(Message); ok {
+		return strings.HasPrefix(untyped.Type, o.class.name+".")
+	}
+	return wrappedName(reflect.TypeOf(message)) != ""
+}
+
+// wantsReply returns false for a timer, and for a tell without a sender.
+func (c *Context) wantsReply() bool {
+	return c.call != nil || c.Attempt() != 0 || c.sender != nil || c.envelope.message == nil && c.senderHandle() != 0
+}
+
+// stream runs a method that sends items. It uses the fields, so the actor handles nothing else meanwhile.
+func (o *object) stream(ctx *Context, m *method, arguments [4]reflect.Value) error {
+	if isStream, err := ctx.beginStream(); !isStream {
+		return err
+	}
+	p := &producer{origin: ctx, sender: ctx.call.ref(), ctx: ctx.Call()}
+	arguments[3] = reflect.MakeFunc(m.send, func(item []reflect.Value) []reflect.Value {
+		err := p.send(wrapped(m.reply.goType, item[0]))
+		return []reflect.Value{reflect.ValueOf(&err).Elem()}
+	})
+	ctx.cell.beforeBlocking()
+	return o.run(ctx, func() error {
+		if err := errorIn(o.layout.functions[m.index].Call(arguments[:])[0]); err != nil && !ctx.isExcused(err) {
+			return err
+		}
+		return nil
+	}, func() error {
+		p.end(nil)
+		return nil
+	})
+}
+
+func (o *object) PreStart(ctx *Context) error { return o.PostRestart(ctx, nil) }
+
+func (o *object) PostRestart(ctx *Context, reason *Error) error {
+	if err := o.start(ctx); err != nil {
+		return err
+	}
+	if hook, ok := o.instance.(PostRestarter); ok && reason != nil {
+		return o.run(ctx, func() error { return hook.PostRestart(ctx, reason) }, nil)
+	}
+	if hook, ok := o.instance.(PreStarter); ok {
+		return o.run(ctx, func() error { return hook.PreStart(ctx) }, nil)
+	}
+	return nil
+}
+
+func (o *object) PreRestart(ctx *Context, reason *Error) error {
+	if hook, ok := o.instance.(PreRestarter); ok && o.layout != nil {
+		return o.run(ctx, func() error { return hook.PreRestart(ctx, reason) }, nil)
+	}
+	return ctx.cell.postStop(ctx)
+}
+
+func (o *object) PostStop(ctx *Context) error {
+	if hook, ok := o.instance.(PostStopper); ok && o.layout != nil {
+		return o.run(ctx, func() error { return hook.PostStop(ctx) }, nil)
+	}
+	return nil
+}
+
+// start notes the initial values of the fields.
+func (o *object) start(ctx *Context) error {
+	l, err := o.class.layoutOf(reflect.TypeOf(o.instance))
+	if err == nil && ctx.step != nil {
+		o.number, err = ctx.System().declareState(l)
+	}
+	if err != nil {
+		return err
+	}
+	if o.fields = reflect.ValueOf(o.instance).Elem(); !o.fields.IsValid() {
+		return &Error{Code: CodeInvalid, Message: fmt.Sprintf("the function that creates a %T has returned nil", o.instance)}
+	}
+	if err = l.fields.SetDefaults(o.fields); err == nil {
+		o.initial, err = l.fields.Append(nil, o.fields)
+	}
+	if err != nil {
+		return o.unfit(err)
+	}
+	o.layout, o.saved, o.origin = l, append([]byte(nil), o.initial...), -1
+	return nil
+}
+
+func (o *object) unfit(reason error) error {
+	return &Error{Code: CodeInvalid, Message: fmt.Sprintf("the exported fields of %T cannot be encoded: %v", o.instance, reason)}
+}
+
+// run runs code of the instance with the fields of the present state, and saves them if it succeeds. answer may be nil.
+//
+// If the state of a durable actor cannot be loaded or saved, its step is dropped, which tells the caller. A restart would not help.
+func (o *object) run(ctx *Context, code, answer func() error) error {
+	if ctx.step != nil {
+		ctx.step.hasFields = true
+	}
+	err := o.load(ctx)
+	if err == nil {
+		o.dirty = true
+		if failure := code(); failure != nil {
+			return failure
+		}
+		err = o.save(ctx, answer)
+	}
+	if err != nil && ctx.step != nil {
+		ctx.step.drop(err.Error())
+		return nil
+	}
+	return err
+}
+
+// load undoes what an earlier method has changed in vain. The engine can also drop a step after its method has succeeded.
+func (o *object) load(ctx *Context) error {
+	if step := ctx.step; step != nil {
+		if origin := raw.Step_state_origin(step.actor.handle, step.number); origin != o.origin || origin < 0 {
+			return o.loadStored(ctx, origin)
+		}
+	}
+	if !o.dirty {
+		return nil
+	}
+	// Most refusals come before any change. Then pointers from the unexported fields into the others stay valid.
+	if data, err := o.encode(); err == nil {
+		defer data.free()
+		if bytes.Equal(data.Bytes(), o.saved) {
+			return nil
+		}
+	}
+	return o.decode(ctx, o.saved)
+}
+
+func (o *object) loadStored(ctx *Context, origin int64) (err error) {
+	actor, step := ctx.step.actor.handle, ctx.step.number
+	o.origin = -1
+	if number := raw.Step_state_type(actor, step); number == 0 {
+		err = o.decode(ctx, o.initial)
+	} else {
+		var stored uintptr
+		if err := takeError(raw.Step_state(actor, step, &stored)); err != nil {
+			return err
+		}
+		takeBytes(stored, func(data []byte) { err = o.decodeStored(ctx, number, data) })
+	}
+	if err == nil {
+		o.saved, err = o.layout.fields.Append(o.saved[:0], o.fields)
+	}
+	if err == nil {
+		o.origin = origin
+	}
+	return err
+}
+
+func (o *object) decodeStored(ctx *Context, number int, data []byte) error {
+	isOwn := number == o.number
+	for _, former := range o.class.was {
+		isOwn = isOwn || former == ctx.System().typeName(number)
+	}
+	reason := fmt.Sprintf("%q is expected; to take this type over, pass its name to NewEntity with motet.Was", o.class.name)
+	if isOwn {
+		err := o.decode(ctx, data)
+		if err == nil {
+			return nil
+		}
+		reason = err.(*Error).Message
+	}
+	return takeError(raw.Step_reject_state(ctx.step.actor.handle, ctx.step.number, escapeNul(reason)))
+}
+
+// save stores the fields if they have changed, and answers the caller.
+func (o *object) save(ctx *Context, answer func() error) error {
+	data, err := o.encode()
+	if err != nil {
+		return err
+	}
+	defer data.free()
+	changed, origin := !bytes.Equal(data.Bytes(), o.saved), o.origin
+	if step := ctx.step; changed && step != nil {
+		origin, err = step.number, takeError(raw.Step_save(step.actor.handle, step.number, o.number, data.Bytes()))
+	}
+	if err == nil && answer != nil {
+		err = answer()
+	}
+	if err != nil {
+		return err
+	}
+	if changed {
+		o.saved = append(o.saved[:0], data.Bytes()...)
+	}
+	o.origin, o.dirty = origin, false
+	return nil
+}
+
+// reset gives the fields their initial values, after the state was deleted.
+func (o *object) reset(ctx *Context) error {
+	if ctx.step != nil {
+		o.saved, o.origin = append(o.saved[:0], o.initial...), ctx.step.number
+	}
+	return o.decode(ctx, o.initial)
+}
+
+func (o *object) encode() (*payload, error) {
+	p := makePayload(nil)
+	data, err := o.layout.fields.Append(p.data, o.fields)
+	if err != nil {
+		p.free()
+		return nil, o.unfit(err)
+	}
+	p.data = data
+	return p, nil
+}
+
+// decode sets the exported fields. Its errors are of type *Error.
+func (o *object) decode(ctx *Context, data []byte) error {
+	return o.layout.state.read(data, func(data []byte) error {
+		return o.layout.fields.Decode(data, o.initial, o.fields, (*resolver)(ctx.System()))
+	})
+}
