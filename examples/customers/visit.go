@@ -9,19 +9,18 @@ import (
 	"motet.dev/motet"
 )
 
-type Visit struct{}
-type Visits struct{ Count int }
+type Customer interface {
+	Visit(*motet.Context, motet.None) (int, error)
+}
 
 func main() {
-	motet.Register[Visit]("shop.Visit")
-	motet.Register[Visits]("shop.Visits")
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	settings := map[string]string{"cluster.url": "sqlite:shop.db", "log.level": "error"}
 	system := must(motet.Start(ctx, motet.Config{Settings: settings}))
 	defer system.Close(ctx)
-	customer := must(system.Entity("customers", os.Args[1]))
-	fmt.Println("visit", must(motet.Ask[Visits](ctx, customer, Visit{})).Count)
+	customer := motet.NewEntity[Customer]("customers").Get(system, os.Args[1])
+	fmt.Println("visit", must(motet.Call(customer, Customer.Visit, motet.None{}).Ask(ctx)))
 }
 
 func must[T any](value T, err error) T {

@@ -8,31 +8,33 @@ import (
 	"motet.dev/motet"
 )
 
-type Deposit struct{ Amount int64 }
+var Accounts = motet.NewEntity[*Account]("accounts")
+var ErrNoFunds = motet.NewRefusal("NoFunds")
 
-type Balance struct{ Amount int64 }
+type Account struct{ Balance int64 }
+
+type Sum struct{ Amount int64 }
 
 type Receipt struct {
 	Balance  int64
 	ServedBy string
 }
 
-func init() {
-	motet.Register[Deposit]("bank.Deposit")
-	motet.Register[Balance]("bank.Balance")
-	motet.Register[Receipt]("bank.Receipt")
+func (a *Account) Deposit(ctx *motet.Context, sum Sum) (Receipt, error) {
+	a.Balance += sum.Amount
+	return a.receipt(), nil
 }
 
-func account(ctx *motet.Context, deposit any) error {
-	balance, err := motet.State[Balance](ctx)
-	if err != nil {
-		return err
+func (a *Account) Withdraw(ctx *motet.Context, sum Sum) (Receipt, error) {
+	if sum.Amount > a.Balance {
+		return Receipt{}, fmt.Errorf("%w: only %d left", ErrNoFunds, a.Balance)
 	}
-	balance.Amount += deposit.(Deposit).Amount
-	if err := ctx.Save(balance); err != nil {
-		return err
-	}
-	return ctx.Reply(Receipt{balance.Amount, fmt.Sprint("Go, process ", os.Getpid())})
+	a.Balance -= sum.Amount
+	return a.receipt(), nil
+}
+
+func (a *Account) receipt() Receipt {
+	return Receipt{a.Balance, fmt.Sprint("Go, process ", os.Getpid())}
 }
 
 // must keeps the programs of the tutorial short: any error ends them.

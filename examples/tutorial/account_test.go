@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"testing"
 
 	"motet.dev/motet"
@@ -13,16 +14,21 @@ func startNode(ctx context.Context) *motet.System {
 	return must(motet.Start(ctx, motet.Config{Settings: settings}))
 }
 
+func startBank(t *testing.T, ctx context.Context) {
+	if err := Accounts.Host(startNode(ctx), nil); err != nil {
+		t.Fatal(err)
+	}
+}
+
 func TestDepositsSurviveACrash(t *testing.T) {
-	accounts := motet.Durable(motet.Func(account), motet.DurableOptions{})
 	for seed := uint64(0); seed < 10; seed++ {
 		t.Log("seed", seed)
 		motettest.Run(t, seed, func(ctx context.Context, kit *motettest.Kit) {
-			bank, teller := startNode(ctx), startNode(ctx) // nodes 1 and 2
-			must(bank.Host("accounts", accounts, motet.EntityOptions{}))
-			ada := must(teller.Entity("accounts", "ada"))
+			startBank(t, ctx)                          // node 1
+			ada := Accounts.Get(startNode(ctx), "ada") // node 2, the teller
+			deposit := motet.Call(ada, (*Account).Deposit, Sum{10})
 			expectBalance := func(depositID string, expected int64) {
-				receipt := must(motet.PostForReply[Receipt](ctx, ada, Deposit{10}, depositID))
+				receipt := must(deposit.PostForReply(ctx, depositID))
 				if receipt.Balance != expected {
 					t.Fatalf("Ada has %d, not %d", receipt.Balance, expected)
 				}
@@ -32,9 +38,15 @@ func TestDepositsSurviveACrash(t *testing.T) {
 			expectBalance("second", 20)
 
 			kit.Crash(1)
-			must(startNode(ctx).Host("accounts", accounts, motet.EntityOptions{}))
+			startBank(t, ctx)
 			expectBalance("second", 20) // the same id, so it must not count again
 			expectBalance("third", 30)
+
+			withdrawal := motet.Call(ada, (*Account).Withdraw, Sum{1000})
+			if _, err := withdrawal.PostForReply(ctx, "too much"); !errors.Is(err, ErrNoFunds) {
+				t.Fatal("the withdrawal was not refused:", err)
+			}
+			expectBalance("fourth", 40) // the refusal has changed nothing
 		})
 	}
 }

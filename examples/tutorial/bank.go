@@ -9,8 +9,9 @@ import (
 
 func main() {
 	system := must(motet.Start(context.Background(), motet.Config{}))
-	accounts := motet.Durable(motet.Func(account), motet.DurableOptions{})
-	must(system.Host("accounts", accounts, motet.EntityOptions{}))
+	if err := Accounts.Host(system, nil); err != nil {
+		log.Fatal(err)
+	}
 	if err := system.WaitClosed(); err != nil {
 		log.Fatal(err)
 	}

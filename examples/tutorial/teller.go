@@ -12,12 +12,13 @@ import (
 func main() {
 	config := motet.Config{Settings: map[string]string{"log.level": "warning"}}
 	system := must(motet.Start(context.Background(), config))
-	ada := must(system.Entity("accounts", "ada"))
+	ada := Accounts.Get(system, "ada")
+	deposit := motet.Call(ada, (*Account).Deposit, Sum{10})
 	for {
 		id := make([]byte, 16)
 		must(rand.Read(id))
 		ctx, cancel := context.WithTimeout(context.Background(), 10*time.Minute)
-		receipt := must(motet.PostForReply[Receipt](ctx, ada, Deposit{10}, fmt.Sprintf("%x", id)))
+		receipt := must(deposit.PostForReply(ctx, fmt.Sprintf("%x", id)))
 		cancel()
 		fmt.Printf("Ada has %d (%s)\n", receipt.Balance, receipt.ServedBy)
 		time.Sleep(time.Second)
