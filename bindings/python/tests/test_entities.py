@@ -124,7 +124,7 @@ def test_the_longest_key_has_a_state_and_posts_on_any_node():
                 await entity.post(Note(3), str(expected), 60)
                 await asyncio.sleep(5)
                 assert await entity.ask(Note(), 60) == Note(expected, entity)
-                assert (await sender.stored_keys(name)).keys == [key]
+                assert (await sender.stored_keys(name)).keys == (key,)
 
     simulate(story)
 

@@ -303,8 +303,8 @@ def test_actor_knows_its_key():
         _, workers = await start(per_key(lambda context, work: context.reply(Work(context.self.name))))
         for key in "north & south", "д" * 42, "100%", "a/b#1":
             assert (await workers.ask(Work(key), timeout=20)).key == key
-        with pytest.raises(motet.InvalidError, match=r'the key "д+\.\.\." takes 360 characters .* at most 255'):
-            await workers.ask(Work("д" * 60))
+        with pytest.raises(motet.InvalidError, match="has 514 bytes, but at most 512"):
+            await workers.ask(Work("д" * 257))
         with pytest.raises(motet.InvalidError, match="the key is empty"):
             await workers.ask(Work(""))
 
