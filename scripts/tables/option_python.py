@@ -16,6 +16,17 @@ HINTS = {
     "variables": "Mapping[str, str]",
 }
 CONVERSIONS = {"duration": "duration", "list": "items", "numbers": "numbers", "command": "command_line"}
+HOSTED = ["self", "name: type[Entity] | Props[Entity] | str", "actor: Behavior[ActorRef] | None = None"]
+ABOUT_HOSTED = [
+    (
+        "name",
+        "a subclass of motet.Entity, which has a name. For arguments of its constructor, give motet.Props(Account, "
+        "argument), and for options of the store, motet.durable(Account, version=2). A new definition of a hosted "
+        "class replaces it, and restarts its instances",
+    ),
+    ("actor", "for entities that handle plain messages: their class, function or props, after their name as text"),
+    ("durable", "whether their state is stored. Default: on for a subclass of motet.Entity"),
+]
 
 
 def enum(of):
@@ -33,12 +44,13 @@ def entry(option):
 
 def function(of):
     """A function for a kind of actor, else a method."""
-    parameters = ["actor: type[Actor[P]] | Handler[P] | Props[P] | None" if of.is_kind else "self"] * of.has_handler
-    parameters = ["self", "name: str", parameters[0].removesuffix(" | None")] if of.is_hosted else parameters
+    parameters = ["actor: Behavior[R] | None" if of.is_kind else "self"] * of.has_handler
+    parameters = HOSTED[:] if of.is_hosted else parameters
     parameters += [f"{option.name}: {HINTS[option.type]}" for option in of.required]
     parameters += ["*"] * bool(of.options) + [
         f"{option.name}: {HINTS.get(option.type, option.type)} | None = None" for option in of.options
     ]
+    parameters += ["durable: bool | None = None"] * of.is_hosted
     is_method = of.is_hosted or not of.is_kind
     width = 116 if is_method else 120
     first, _, rest = of.meaning.partition(". ")
@@ -47,30 +59,25 @@ def function(of):
         (option.name, option.description + (". A number means seconds" if option.type == "duration" else ""))
         for option in of.required + of.options
     ]
-    if of.is_kind and of.has_handler:
-        described.insert(
-            0,
-            (
-                "actor",
-                "its class, function or props"
-                + ("" if of.name in ("WorkerProcess", "Entity") else ". None: this node only sends messages"),
-            ),
-        )
+    if of.is_hosted:
+        described = [*ABOUT_HOSTED[:2], *described, ABOUT_HOSTED[2]]
+    elif of.is_kind and of.has_handler:
+        only_sends = "" if of.name == "WorkerProcess" else ". None: this node only sends messages"
+        described.insert(0, ("actor", f"its class, function or props{only_sends}"))
     text.append("\n".join(wrap(f"{name}: {meaning}.", "    ", "        ", width) for name, meaning in described))
     entries = [f'"{of.switch}": True'] * bool(of.switch) + list(map(entry, of.required + of.options))
     result, start = (
         ("Self", "self")
         if not of.is_kind
-        else ("Props[P]", "props_of(actor)")
+        else ("Props[R]", "props_of(actor)")
         if of.has_handler
-        else ("Props[Any]", "props_of(None)")
+        else ("Props", "props_of(None)")
     )
-    result = "ActorRef[Any]" if of.is_hosted else result
+    result = "ActorRef" if of.is_hosted else result
     lines = [f"def {of.function}(", *(f"    {parameter}," for parameter in parameters), f") -> {result}:"]
     lines += ["\n\n".join(text), '    """', "    properties = {", *(f"        {line}," for line in entries), "    }"]
-    props = f"{start}._with(properties)"
-    hosts = [f"    host: {result} = self.spawn({props}, name)", "    return host"]
-    lines += hosts if of.is_hosted else [f"    return {props}"]
+    made = "self._hosts.host(name, actor, durable, properties)" if of.is_hosted else f"{start}._with(properties)"
+    lines += [f"    return {made}"]
     indent = "    " if is_method else ""
     return "".join(f"{indent}{line}\n" if line else "\n" for line in "\n".join(lines).split("\n"))
 
@@ -118,12 +125,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from datetime import timedelta
 from os import PathLike
-from typing import Any
 
 from motet._actors import properties as _properties
-from motet._actors.actor import Actor, Handler, Props, props_of
+from motet._actors.actor import Behavior, Props, props_of
 from motet._actors.options import AllocationStrategy
-from motet._base.protocols import P
+from motet._refs.refs import R
 
 
 {gap.join(function(of) for of in features if of.is_kind and not of.is_hosted)}''',
@@ -136,19 +142,19 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from datetime import timedelta
-from typing import Any
 
 from motet._actors import properties as _properties
-from motet._actors.actor import Actor, Handler, Props, props_of
+from motet._actors.actor import Behavior, Props
+from motet._actors.entity import Entity
 from motet._actors.options import AllocationStrategy
-from motet._base.protocols import P
 from motet._refs.refs import ActorRef
+from motet._system.hosts import Hosts
 
 
 class Hosting:
-    """A base of System, which has the method spawn."""
+    """A base of System."""
 
-    spawn: Any
+    _hosts: Hosts
 
 {gap.join(function(of) for of in features if of.is_hosted)}''',
     }

@@ -530,20 +530,13 @@ asyncio.run(main())
 
 
 def test_misuse_of_a_stream_is_reported():
-    class Protocol: ...
-
-    @motet.message("calls.Typed")
-    class Typed(motet.Request[Protocol, Embed]):
-        pass
-
     async def main(system):
         async def numbers(context, message):
             yield object() if isinstance(message, Number) else Number(1)
 
         ref, probe = system.spawn(numbers), Probe(system)
         with pytest.raises(motet.InvalidError, match="1 to 65536"):
-            ref.stream(Typed(), window=0)
-        assert await code_of(values(ref.stream(Typed()))) == Code.TYPE_MISMATCH
+            ref.stream(Embed(1), window=0)
         with pytest.raises(motet.FailedError, match="TypeError"):
             await values(ref.stream(Number(1)))
         system.events.subscribe(probe.ref, motet.DeadLetter)

@@ -282,23 +282,13 @@ def test_an_entry_that_does_not_fit_arrives_without_its_class():
     TestKit().run(main())
 
 
-class Shop:
-    pass
-
-
 @motet.message("contract.Receipt", was=["contract.Bill"], receive_only=True)
 class Receipt:
     total: float = 0
 
 
-@motet.message("contract.Buy")
-class Buy(motet.Request[Shop, Receipt]):
-    pass
-
-
-def test_former_names_replies_and_directions_are_declared(wire):
+def test_former_names_and_directions_are_declared(wire):
     schemas = {each["name"]: each for each in json.loads(wire.system.schemas())["types"]}
-    assert schemas["contract.Buy"]["reply"] == "contract.Receipt"
     assert (schemas["contract.Receipt"]["was"], schemas["contract.Receipt"]["receive-only"]) == (
         ["contract.Bill"],
         True,
@@ -311,25 +301,6 @@ async def test_a_subscriber_gets_events_with_a_former_name(system):
     system.events.subscribe(probe.ref, Receipt)
     system.events.publish(motet.Message("contract.Bill", {}))
     await probe.expect(Receipt())
-
-
-def test_a_request_gets_only_its_reply():
-    async def main(system):
-        assert await system.spawn(lambda context, message: context.reply(Receipt(1.0))).ask(Buy(), PATIENCE) == Receipt(
-            1.0
-        )
-        with pytest.raises(
-            motet.Error, match="the reply to contract.Buy: contract.Receipt is expected, not contract.Buy"
-        ) as caught:
-            await system.spawn(lambda context, message: context.reply(message)).ask(Buy(), PATIENCE)
-        assert caught.value.code is motet.Code.TYPE_MISMATCH
-
-    run_local(main)
-    with pytest.raises(TypeError, match="its reply Item is not a message"):
-
-        @motet.message("contract.Look")
-        class Look(motet.Request[Shop, Item]):
-            pass
 
 
 def test_a_class_has_one_name():

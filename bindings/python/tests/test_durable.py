@@ -193,10 +193,14 @@ async def polls_its_caller(context):
         await asyncio.sleep(0.1)
 
 
-async def hides_cancel(context):
-    asyncio.current_task().cancel()
-    with contextlib.suppress(asyncio.CancelledError):
-        await asyncio.sleep(100)
+async def hides_failed_task(context):
+    async def fail():
+        raise RuntimeError("broken")
+
+    with contextlib.suppress(ExceptionGroup):  # before Python 3.13, this leaves the task marked as canceled
+        async with asyncio.TaskGroup() as group:
+            group.create_task(fail())
+    await asyncio.sleep(2)
 
 
 def hides_bad_schedule(context):
@@ -214,9 +218,6 @@ async def streams(context):
         raises_mismatch,
         raises_later,
         times_out,
-        hides_interruption,
-        polls_its_caller,
-        hides_cancel,
         hides_bad_schedule,
         streams,
     ],
@@ -259,9 +260,10 @@ def test_late_replies_after_the_stop_of_their_actor():
     simulate(story)
 
 
-def test_a_handler_that_ignores_its_caller_is_stored():
+@pytest.mark.parametrize("wait", [lambda _: asyncio.sleep(2), hides_interruption, polls_its_caller, hides_failed_task])
+def test_a_handler_that_returns_after_its_caller_has_given_up_is_stored(wait):
     async def run(context):
-        await asyncio.sleep(2)
+        await wait(context)
         context.save(Total(1))
 
     async def story(kit, system, _):

@@ -232,9 +232,8 @@ def test_a_dataclass_of_pydantic_keeps_a_field_that_its_constructor_does_not_tak
     assert wire.send(counted).count == 5
 
 
-@pytest.mark.parametrize("hint", [motet.ActorRef, motet.ActorRef[Cat]])
-def test_a_model_of_pydantic_can_have_a_reference(wire, hint):
-    cls, ref = model(hint), wire.system.spawn(lambda context, message: None)
+def test_a_model_of_pydantic_can_have_a_reference(wire):
+    cls, ref = model(motet.ActorRef), wire.system.spawn(lambda context, message: None)
     assert wire.send(cls(value=ref)).value == ref
     with pytest.raises(pydantic.ValidationError):
         cls(value="/user/a")

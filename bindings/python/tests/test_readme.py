@@ -12,10 +12,10 @@ PAIRS = re.findall(r"```python\n(.*?)```\n\nprints\n\n```text\n(.*?)```", TEXT, 
 
 
 def test_every_program_says_what_it_prints():
-    assert len(PAIRS) == TEXT.count("\n```python") == 6
+    assert len(PAIRS) == TEXT.count("\n```python") == 5
 
 
-@pytest.mark.parametrize(("program", "printed"), PAIRS, ids=["actor", "typed", "calls", "durable", "script", "cluster"])
-def test_program(program, printed):
-    done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, timeout=60)
+@pytest.mark.parametrize(("program", "printed"), PAIRS, ids=["entity", "actor", "calls", "script", "cluster"])
+def test_program(program, printed, tmp_path):
+    done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, timeout=60, cwd=tmp_path)
     assert (done.returncode, done.stdout) == (0, printed), done.stderr

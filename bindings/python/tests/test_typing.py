@@ -1,4 +1,4 @@
-"""Type checkers accept right programs with typed references, and reject wrong ones."""
+"""Type checkers accept right programs that call methods, and reject wrong ones."""
 
 import importlib
 import inspect
@@ -56,7 +56,7 @@ def test_the_hints_of_public_functions_can_be_evaluated():
     hints = {
         each: typing.get_type_hints(each) for each in functions if inspect.isfunction(each) or inspect.ismethod(each)
     }
-    assert typing.get_origin(hints[motet.System.spawn]["return"]) is motet.ActorRef
+    assert hints[motet.System.ref]["return"] is motet.ActorRef
 
 
 def test_the_right_program_runs():

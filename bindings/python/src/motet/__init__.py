@@ -1,9 +1,16 @@
 """Motet: actors that form a cluster, in Python as in C, C++, Java and Go.
 
+    class Counter(motet.Entity, name="counters"):
+        total: int = 0
+
+        async def add(self, amount: int) -> int:
+            self.total += amount
+            return self.total
+
     async def main():
         async with motet.System() as system:
-            echo = system.spawn(lambda context, message: context.reply(message))
-            print(await echo.ask(motet.Message("demo.Text", "hello")))
+            system.host(Counter)
+            print(await system.entity(Counter, "visits").add(1))
 
     asyncio.run(main())
 
@@ -12,20 +19,23 @@ The messages of a feature are in its module, such as motet.cluster.MemberUp and 
 All times are in seconds. Failed calls raise motet.Error, which has a code.
 """
 
-from motet import _load  # noqa: F401 - first, because it explains what is wrong with an installation
+# These run for their effects, so they are not statements, which Python can make lazy. The first explains what is wrong
+# with an installation, and the second gives the engine the classes of errors.
+__import__("motet._load")
+__import__("motet._base.errors")
 
-# isort: split
+# ruff: noqa: E402
 from motet import _native, cluster, load, partition, remoting, router, routing, signals, store, ticket, topic
 from motet import map as map
 from motet._actors.actor import Actor, Props, group, handles, pool
 from motet._actors.context import Context
+from motet._actors.entity import Entity, blocking
 from motet._actors.kinds import durable, partitions, singleton, work_queue, worker_process
 from motet._actors.options import AllocationStrategy, Directive, Overflow, SupervisionStrategy
 from motet._actors.results import UNHANDLED
 from motet._base.codes import Code
 from motet._base.config import settings_of
-from motet._base.errors import ClosedError, Error, FailedError, InvalidError, TimeoutError
-from motet._base.protocols import Command, Request
+from motet._base.errors import ClosedError, Error, FailedError, InvalidError, Refusal, TimeoutError
 from motet._features.discovery import Discovery
 from motet._features.events import Events
 from motet._features.keys import create_keys
@@ -50,6 +60,7 @@ from motet._messages.fields import (
     field,
 )
 from motet._messages.messages import Message, message, register_message
+from motet._refs.methods import call, post, stream, tell, typed, untyped
 from motet._refs.refs import ActorRef
 from motet._refs.streams import Stream, detached
 from motet._system.system import Peer, System
@@ -69,10 +80,10 @@ __all__ = [
     "Cluster",
     "Code",
     "Codec",
-    "Command",
     "Context",
     "Directive",
     "Discovery",
+    "Entity",
     "Error",
     "Events",
     "FailedError",
@@ -89,7 +100,7 @@ __all__ = [
     "Peer",
     "Props",
     "QuorumLease",
-    "Request",
+    "Refusal",
     "Shutdown",
     "ShutdownReason",
     "ShutdownTask",
@@ -106,6 +117,8 @@ __all__ = [
     "UInt64",
     "UInt8",
     "UNHANDLED",
+    "blocking",
+    "call",
     "cluster",
     "create_keys",
     "current_traceparent",
@@ -119,6 +132,7 @@ __all__ = [
     "partition",
     "partitions",
     "pool",
+    "post",
     "register_codec",
     "register_message",
     "remoting",
@@ -127,8 +141,12 @@ __all__ = [
     "settings_of",
     "singleton",
     "store",
+    "stream",
+    "tell",
     "ticket",
     "topic",
+    "typed",
+    "untyped",
     "work_queue",
     "worker_process",
 ]

@@ -1,128 +1,119 @@
 """A program for type checkers. They must reject exactly the lines that end with "wrong"."""
 
 import dataclasses
+from collections.abc import AsyncIterator, Iterator
 from typing import Annotated, Any, assert_type
 
 import motet
 
 
-class Greeter: ...
-
-
-class Admin(Greeter): ...
-
-
-class Till: ...
-
-
 @motet.message("typed.Greeting")
 class Greeting:
-    text: str
-
-
-@motet.message("typed.Greet")
-class Greet(motet.Request[Greeter, Greeting]):
     name: Annotated[str, motet.field(was="who")]
     times: motet.Int32 = 1
 
 
-@motet.message("typed.Wave")
-class Wave(motet.Command[Greeter]):
-    pass
-
-
-@motet.message("typed.Reset")
-class Reset(motet.Command[Admin]):
-    pass
-
-
-@motet.message("typed.Pay")
-class Pay(motet.Request[Till, Greeting]):
-    back: motet.ActorRef[Greeter]
-
-
 @motet.register_message("typed.Count")
 @dataclasses.dataclass
-class Count(motet.Command[Greeter]):
+class Count:
     number: int
 
 
-class Host(motet.Actor[Greeter]):
-    @motet.handles(Greet)
-    def greet(self, context: motet.Context[Greeter], message: Greet) -> None:
-        assert_type(context.self, motet.ActorRef[Greeter])
-        assert_type(context.spawn(Boss), motet.ActorRef[Admin])
-        context.reply(Greeting(message.name))
+class NoFunds(motet.Refusal): ...
 
 
-class Boss(motet.Actor[Admin]):
-    pass
+class Account(motet.Entity, name="typed-accounts"):
+    balance: int = 0
+
+    def __init__(self, bank: str = "") -> None:
+        self._bank = bank
+
+    async def pre_start(self) -> None:
+        assert_type(self.context.key, str)
+
+    async def deposit(self, amount: int) -> int:
+        self.balance += amount
+        return self.balance
+
+    async def count(self, up_to: int) -> AsyncIterator[int]:
+        yield up_to
+
+    @motet.blocking
+    def report(self, title: str) -> str:
+        return title
+
+    @motet.blocking
+    def lines(self) -> Iterator[str]:
+        yield "line"
+
+    async def transfer(self, to: str, amount: int) -> None:
+        other = self.context.entity(Account, to)
+        self.context.post(other.deposit(amount), failed=self.deposit(amount))
+        self.context.remind("again", self.deposit(1), after=5)
+        self.context.post(self.context.self, Greeting("any"))
+        assert_type(self.context.spawn(Account), Account)
+        assert_type(self.context.spawn(Plain), motet.ActorRef)
+        self.context.post(other.deposit(to))  # wrong
+        self.context.post(other.deposit(1), failed=self.deposit)  # wrong
+        self.context.post(other.count(1))  # wrong
+        raise NoFunds("no")
 
 
 class Plain(motet.Actor):
     pass
 
 
-def till(context: motet.Context[Till], message: Pay) -> None:
-    context.reply(Greeting("thanks"))
-
-
-def tell_anything(untyped: motet.ActorRef) -> None:
-    untyped.tell(Greeting("any"))
+def echo(context: motet.Context, message: Any) -> None:
+    context.reply(message)
 
 
 async def right(system: motet.System) -> None:
-    host = system.spawn(Host)
-    assert_type(host, motet.ActorRef[Greeter])
-    assert_type(system.spawn(till), motet.ActorRef[Till])
-    assert_type(system.spawn(motet.Props(Host)), motet.ActorRef[Greeter])
-    assert_type(system.spawn(motet.pool(Host, motet.routing.RoundRobin(), 2)), motet.ActorRef[Greeter])
-    assert_type(motet.singleton(motet.Props(Host).with_mailbox(capacity=5)), motet.Props[Greeter])
-    assert_type(motet.partitions(till, 8), motet.Props[Till])
-    assert_type(await host.ask(Greet("Ada")), Greeting)
-    assert_type([item async for item in host.stream(Greet("Ada"))], list[Greeting])
-    host.tell(Wave())
-    host.tell(Greet("Ada"))
+    account = system.spawn(Account)
+    assert_type(account, Account)
+    assert_type(system.spawn(motet.Props(Account, "bank")), Account)
+    assert_type(system.spawn(motet.pool(Account, motet.routing.RoundRobin(), 2)), Account)
+    assert_type(motet.singleton(motet.durable(Account).with_mailbox(capacity=5)), motet.Props[Account])
+    assert_type(await account.deposit(1), int)
+    assert_type(await motet.call(account.deposit(amount=1), timeout=60), int)
+    assert_type(await account.report("title"), str)
+    assert_type([line async for line in account.lines()], list[str])
+    assert_type([number async for number in motet.stream(account.count(3), timeout=60)], list[int])
+    assert_type(motet.typed(Account, motet.untyped(account)), Account)
+    motet.tell(account.deposit(1))
+
+    assert_type(system.spawn(Plain), motet.ActorRef)
+    assert_type(system.spawn(motet.Props(Plain)), motet.ActorRef)
+    assert_type(system.spawn(motet.pool(echo, motet.routing.RoundRobin(), 2)), motet.ActorRef)
+    assert_type(system.spawn(lambda context, message: None), motet.ActorRef)
     count = Count(1)
     count.number += 1
-    host.tell(count)
-
-    boss = system.spawn(Boss)
-    boss.tell(Reset())
-    boss.tell(Wave())
-    assert_type(await system.spawn(till).ask(Pay(boss)), Greeting)
-    boss.tell(motet.PoisonPill())
-
-    found: motet.ActorRef[Greeter] = system.ref("/user/host")
-    tell_anything(found)
-    system.spawn(Plain).tell(Greeting("any"))
-    echo = system.spawn(lambda context, message: context.reply(message))
-    assert_type(await echo.ask(motet.Message("typed.Any", 1)), Any)
+    assert_type(await system.spawn(echo).ask(count), Any)
 
 
-async def stored(context: motet.Context, host: motet.ActorRef[Greeter], untyped: motet.ActorRef) -> None:
-    assert_type(motet.partitions(motet.durable(Host), 8), motet.Props[Greeter])
+async def hosted(system: motet.System, context: motet.Context) -> None:
+    system.host(Account, durable=False)
+    system.host(motet.durable(motet.Props(Account, "bank"), version=2), passivate_after=60)
+    system.host("plain", motet.durable(Plain))
+    assert_type(system.entity(Account, "ada"), Account)
+    assert_type(system.entity("plain", "ada"), motet.ActorRef)
     assert_type(context.state_as(Greeting), Greeting | None)
-    context.post(host, Wave())
-    context.post(untyped, Greeting("any"))
-    context.post(host, Pay(host))  # wrong
-    await host.post(Wave(), id="first")
-    await untyped.post(Greeting("any"))
-    await host.post(Reset())  # wrong
+    await motet.post(system.entity(Account, "ada").deposit(1), idempotency_key="first")
 
 
-async def wrong(system: motet.System, host: motet.ActorRef[Greeter]) -> None:
-    host.tell(Pay(host))  # wrong
-    await host.ask(Pay(host))  # wrong
-    await host.ask(Wave())  # wrong
-    host.stream(Wave())  # wrong
-    await host.ask(42)  # wrong
-    host.tell(Reset())  # wrong
-    host.tell(Greeting("no protocol"))  # wrong
-    host.tell(motet.Message("typed.Wave"))  # wrong
-    number: int = await host.ask(Greet("Ada"))  # wrong
-    boss: motet.ActorRef[Admin] = host  # wrong
-    system.spawn(till).tell(Wave())  # wrong
-    Pay(system.spawn(till))  # wrong
-    Greet(5)  # wrong
-    print(number, boss)
+async def wrong(system: motet.System, ada: Account) -> None:
+    await ada.deposit("ten")  # wrong
+    await ada.deposit()  # wrong
+    await ada.depositt(10)  # wrong
+    await ada.report(5)  # wrong
+    ada.deposit(10)  # wrong
+    ada.report("title")  # wrong
+    text: str = await ada.deposit(10)  # wrong
+    other: str = await motet.call(ada.deposit(10))  # wrong
+    await ada.count(3)  # wrong
+    motet.stream(ada.deposit(10))  # wrong
+    await motet.post(await ada.deposit(10))  # wrong
+    ada.balanec = 1  # wrong
+    await system.spawn(Plain).deposit(10)  # wrong
+    system.host(Plain)  # wrong
+    Greeting(5)  # wrong
+    print(text, other)

@@ -4,17 +4,18 @@ from __future__ import annotations
 
 import copy
 from collections.abc import Awaitable, Callable, Iterable, Mapping
-from typing import Any, ClassVar, Generic, TypeVar
+from typing import Any, ClassVar, Generic, TypeAlias, TypeVar
 
 from motet._actors.context import Context
 from motet._actors.context import Handler as Handler
+from motet._actors.entity import Entity
 from motet._actors.options import PropsOptions
 from motet._actors.results import UNHANDLED, Batch
 from motet._actors.routing import Logic, Resizer
 from motet._base.codes import Code
 from motet._base.errors import make_error
-from motet._base.protocols import P, P_co
 from motet._messages.messages import Message
+from motet._refs.refs import R, R_co
 from motet.signals import PostRestart, PreRestart
 
 _Function = TypeVar("_Function", bound=Callable[..., Any])
@@ -51,7 +52,7 @@ def handles(*types: type | str, batch: int | None = None) -> Callable[[_Function
 _HOOKS = {name.replace("_", ""): name for name in ("pre_start", "post_stop", "pre_restart", "post_restart")}
 
 
-class Actor(Generic[P_co]):
+class Actor:
     """The base class of actors. Methods can be plain or `async def`. All run on the event loop of the system.
 
         class Counter(motet.Actor):
@@ -68,8 +69,6 @@ class Actor(Generic[P_co]):
 
     A message that a method returns is the reply. A method with `yield` replies with a stream (`ActorRef.stream`), and
     runs beside the later messages of the actor. If it is not async, it runs in a thread of its own, and may block.
-
-    `class Counter(motet.Actor[Counting])` has a protocol (motet.Request), and `spawn` returns a typed reference to it.
     """
 
     _handlers: ClassVar[Mapping[type | str, str]] = {}
@@ -123,23 +122,27 @@ class FunctionActor(Actor):
         self.receive = function  # type: ignore[assignment, method-assign]
 
 
-class Props(PropsOptions, Generic[P_co]):
+class Props(PropsOptions, Generic[R_co]):
     """Describes an actor: its class and the arguments of the constructor, or its function; and its properties.
 
     behavior can be None for a singleton or partitions that never run on this node. The node then only sends messages to
     them.
+
+    For type checkers, `Props[Account]` describes an actor whose references have the methods of that class.
     """
 
     __slots__ = ("_behavior", "_args", "_kwargs", "_type_name")
 
-    def __init__(self, behavior: type[Actor[P_co]] | Handler[P_co] | None, *args: Any, **kwargs: Any) -> None:
+    def __init__(self, behavior: type[R_co] | type[Actor] | Handler | None, *args: Any, **kwargs: Any) -> None:
         if behavior is not None and not (
-            issubclass(behavior, Actor) if isinstance(behavior, type) else callable(behavior)
+            issubclass(behavior, Actor | Entity) if isinstance(behavior, type) else callable(behavior)
         ):
-            raise TypeError(f"{behavior!r} is not a behavior: give a subclass of motet.Actor or a function")
+            raise TypeError(
+                f"{behavior!r} is not a behavior: give a subclass of motet.Entity or motet.Actor, or a function"
+            )
         if not isinstance(behavior, type) and (args or kwargs):
             raise TypeError(f"{behavior!r} is a function: arguments are for classes; use functools.partial")
-        self._behavior: type[Actor] | Handler | None = behavior
+        self._behavior: Any = behavior
         self._args = args
         self._kwargs = kwargs
         size = getattr(behavior, "_batch_size", 1)
@@ -157,11 +160,11 @@ class Props(PropsOptions, Generic[P_co]):
             raise TypeError(
                 "an actor of a type is made with positional arguments or with arguments by name, not with both"
             )
-        made = cls.__new__(cls)
+        made: Props[Any] = cls.__new__(cls)
         made._behavior, made._args, made._kwargs, made.settings, made._type_name = None, args, kwargs, {}, type_name
         return made
 
-    def _with_arguments(self, arguments: Any) -> Props:
+    def _with_arguments(self, arguments: Any) -> Props[R_co]:
         """Returns a copy with the arguments with which an actor of a type was created: a list, or a map with names."""
         made = copy.copy(self)
         if isinstance(arguments, dict):
@@ -172,7 +175,12 @@ class Props(PropsOptions, Generic[P_co]):
             made._args = (*self._args, arguments)
         return made
 
-    def _make(self) -> Actor:
+    @property
+    def _entity(self) -> type[Entity] | None:
+        """Its class, if that has methods."""
+        return self._behavior if isinstance(self._behavior, type) and issubclass(self._behavior, Entity) else None
+
+    def _make(self) -> Any:
         """Creates a new instance."""
         if self._behavior is None:
             raise TypeError(f"actors of type {self._type_name!r} are made where that is registered")
@@ -180,15 +188,18 @@ class Props(PropsOptions, Generic[P_co]):
             if self._args or self._kwargs:
                 raise TypeError(f"{self._behavior!r} is a function: actors of it are made without arguments")
             return FunctionActor(self._behavior)
-        instance: Actor = self._behavior(*self._args, **self._kwargs)
-        return instance
+        return self._behavior(*self._args, **self._kwargs)
 
 
-def props_of(actor: type[Actor[P]] | Handler[P] | Props[P] | None) -> Props[P]:
+#: All that can describe an actor.
+Behavior: TypeAlias = type[R] | type[Actor] | Handler | Props[R]
+
+
+def props_of(actor: Behavior[R] | None) -> Props[R]:
     return actor if isinstance(actor, Props) else Props(actor)
 
 
-def pool(routee: type[Actor[P]] | Handler[P] | Props[P], logic: Logic, size: int | Resizer) -> Props[P]:
+def pool(routee: Behavior[R], logic: Logic, size: int | Resizer) -> Props[R]:
     """Describes a pool: a router that creates its routees and supervises them.
 
         system.spawn(motet.pool(Worker, motet.routing.RoundRobin(), 5), "workers")
@@ -216,5 +227,5 @@ def group(logic: Logic, paths: Iterable[str]) -> Props:
     return _router(Props.of_type(""), f"{logic.name}-group", logic, {"router.paths": ",".join(paths)})
 
 
-def _router(props: Props, kind: str, logic: Logic, settings: Mapping[str, object]) -> Props:
+def _router(props: Props[R], kind: str, logic: Logic, settings: Mapping[str, object]) -> Props[R]:
     return props._with({"router": kind, **logic.settings(), **settings})

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 from motet import _native
 from motet._actors import calls
 from motet._actors.context import Context
-from motet._base.errors import code_of, describe, sayable
+from motet._base.errors import code_of, describe, refusal_in, sayable
 from motet.signals import Failure
 
 if TYPE_CHECKING:
@@ -52,11 +52,12 @@ def run(begun: Outcome, deliveries: Sequence[Delivery], index: int) -> tuple[Out
             return (last, variables, _finish(result, members, last, start), None), index
         _reply(members, result)
     except BaseException as error:
-        _fail(last, start)
-        return (last, None, None, error), index
+        if not _refuse(members, error):
+            _fail(last, start)
+            return (last, None, None, error), index
     finally:
         cell.end_handler(result)
-    return (last, variables, None, None), index
+    return (last, None, None, None), index
 
 
 def _context(cell: Cell, sender: Any, trace: bytes | None) -> Context:
@@ -69,9 +70,17 @@ def _context(cell: Cell, sender: Any, trace: bytes | None) -> Context:
 async def _finish(result: Awaitable[Any], members: list[Context], last: Context, start: int | None) -> None:
     try:
         _reply(members, await result)
-    except BaseException:
-        _fail(last, start)
-        raise
+    except BaseException as error:
+        if not _refuse(members, error):
+            _fail(last, start)
+            raise
+
+
+def _refuse(members: list[Context], error: BaseException) -> bool:
+    """Returns whether the error is a refusal, which is then the reply to each message."""
+    if (refusal := refusal_in(error)) is not None:
+        _reply(members, [refusal] * len(members))
+    return refusal is not None
 
 
 def _reply(members: list[Context], replies: Any) -> None:

@@ -15,8 +15,9 @@ from typing import TYPE_CHECKING, Any
 
 from motet import _native
 from motet._base.codes import RETRIABLE, Code
-from motet._base.errors import Error, code_of, describe, make_error
+from motet._base.errors import Error, code_of, describe, make_error, refusal_in, sayable
 from motet._messages.messages import Message, is_registered
+from motet._refs.methods import Reference
 from motet._refs.refs import ActorRef
 from motet._refs.streams import Stream
 from motet.signals import Failure, Signal
@@ -30,7 +31,7 @@ _LONGEST_RUN = 0.001
 #: How deep the groups and causes of an exception are searched. Causes can form a cycle.
 _MOST_CAUSES = 16
 #: A lambda returns the result of its last call. These are the results of calls that send, spawn, or start later work.
-_NO_REPLIES = (type(None), Code, ActorRef, asyncio.Handle, Future)
+_NO_REPLIES = (type(None), Code, ActorRef, Reference, asyncio.Handle, Future)
 
 
 def is_excused(context: Context, error: BaseException) -> bool:
@@ -54,12 +55,6 @@ def _reports_giving_up(error: BaseException | None, depth: int) -> bool:
 def _is_task_canceled() -> bool:
     task = asyncio.current_task()
     return task is not None and task.cancelling() > 0
-
-
-def note_given_up(context: Context) -> None:
-    """The handler now knows that its caller has given up. So it may return with only a part of its step."""
-    if context._step is not None and not context._step.is_producing:
-        context._step.drop("its caller has given up")
 
 
 def failure_of(error: BaseException) -> Failure:
@@ -109,7 +104,6 @@ def interruptible(context: Context) -> Iterator[None]:
     if task is None:
         raise make_error(Code.INVALID_STATE, "interruptible() cancels a task: use it in an async handler")
     if (status := _native.call_status(call)) in GIVEN_UP:
-        note_given_up(context)
         raise make_error(status)
     if status != Code.OK:
         yield
@@ -136,18 +130,20 @@ def interruptible(context: Context) -> Iterator[None]:
         inside = False
         asks.cancel(ended)
         if reason is not None:
-            note_given_up(context)
             task.uncancel()
 
 
-async def produce(context: Context, items: Any) -> None:
-    """Sends the items of a stream, and then its end. An error fails the stream, and not the actor."""
+async def produce(context: Context, items: Any, wrap: Callable[[Any], Any] | None = None) -> bool:
+    """Sends the items of a stream, and then its end. An error fails the stream, and not the actor.
+
+    wrap: returns the message for an item. Returns whether the producer has succeeded, as it has if its reader has left.
+    """
     if not hasattr(items, "__anext__"):
         items = in_thread(items, context._cell.scheduler.simulated)
     try:
         try:
             with interruptible(context):
-                await _send_items(context, items)
+                await _send_items(context, items, wrap)
         finally:
             if close := getattr(items, "aclose", None):
                 await close()
@@ -156,30 +152,39 @@ async def produce(context: Context, items: Any) -> None:
         # does not show that the instance of the actor has ended, which fails the call.
         if isinstance(error, asyncio.CancelledError) and _is_task_canceled():
             raise
-        node = context._cell.node
-        if not node.closed and not is_excused(context, error):
-            if isinstance(items, Stream) and isinstance(
-                error, Error
-            ):  # this actor only relays the failure of another one
-                text = error.message
-            elif _native.log_admit_stack_trace(node.any_handle, text := describe(error)):
-                node.actor_log.error("a stream of %s failed: %s", context.self._public_path, text, exc_info=error)
-            if context._step is not None:
-                context._step.drop(text)
-            elif _native.call_status(context._call) == Code.OK:
-                failure = node.codec.encode(Failure(code_of(error), text))
-                _native.ref_reply(context._cell, context._call, *failure, context._trace)
+        refusal = refusal_in(error)
+        if refusal is not None and context._step is not None:
+            raise
+        has_failed = context._cell.node.closed or not is_excused(context, error)
+        if has_failed and not context._cell.node.closed:
+            _fail_stream(context, refusal or error, is_relayed=isinstance(items, Stream))
         if isinstance(error, SystemExit):  # only now, or the close would wait for this stream
             raise
+        return not has_failed
+    return True
 
 
-async def _send_items(context: Context, items: AsyncIterator[Any]) -> None:
+def _fail_stream(context: Context, error: BaseException, is_relayed: bool) -> None:
+    """is_relayed: the items are those of another actor, which has logged its own failure."""
+    node = context._cell.node
+    if isinstance(error, Error) and (is_relayed or error.code is Code.REFUSAL):
+        text = sayable(error.message)
+    elif _native.log_admit_stack_trace(node.any_handle, text := describe(error)):
+        node.actor_log.error("a stream of %s failed: %s", context.self._public_path, text, exc_info=error)
+    if context._step is not None:
+        context._step.drop(text)
+    elif _native.call_status(context._call) == Code.OK:
+        failure = node.codec.encode(Failure(code_of(error), text))
+        _native.ref_reply(context._cell, context._call, *failure, context._trace)
+
+
+async def _send_items(context: Context, items: AsyncIterator[Any], wrap: Callable[[Any], Any] | None) -> None:
     cell, call = context._cell, context._call
     encode, now = cell.node.codec.encode, cell.node.loop.time
     next_item, pause_at = _first_item(items), now() + _LONGEST_RUN
     while True:
         try:
-            number, data = encode(await next_item)
+            number, data = encode(await next_item if wrap is None else wrap(await next_item))
         except StopAsyncIteration:
             _native.call_finish(call)
             return

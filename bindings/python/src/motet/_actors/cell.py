@@ -15,13 +15,14 @@ from typing import TYPE_CHECKING, Any
 
 from motet import _native
 from motet._actors import batches, calls, release
-from motet._actors.actor import Actor, FunctionActor, Handler, Props
+from motet._actors.actor import Actor, Behavior, FunctionActor, Handler, props_of
 from motet._actors.context import Context, StepContext
+from motet._actors.instances import Instance
 from motet._actors.results import UNHANDLED, Batch, is_stream
 from motet._actors.step import Step
 from motet._actors.timers import Timers
 from motet._base.codes import Code
-from motet._base.errors import Error, code_of, describe, make_error, sayable
+from motet._base.errors import Error, code_of, describe, make_error, refusal_in, sayable
 from motet._refs.refs import ActorRef
 from motet._refs.scope import HandlerScope, current
 from motet.signals import PostRestart, Terminated
@@ -48,7 +49,7 @@ class _Extras:
         #: What `receive` was before each `become`.
         self.earlier_handlers: list[Any] = []
         #: The tasks that send the items of its streams.
-        self.producers: set[asyncio.Task[None]] = set()
+        self.producers: set[asyncio.Task[Any]] = set()
 
 
 class _Unreadable(str):
@@ -60,7 +61,7 @@ class Cell(_native.CellBase):
 
     __slots__ = ("node", "behavior", "_extras")
 
-    def __init__(self, node: Node, number: int, behavior: type[Actor] | Handler | Props) -> None:
+    def __init__(self, node: Node, number: int, behavior: Behavior[Any]) -> None:
         self.node = node
         self.number = number
         self.behavior: Any = behavior
@@ -295,17 +296,20 @@ class Cell(_native.CellBase):
             task.cancel()
 
     def _fail(self, context: Context, error: BaseException, index: int, direct: bool) -> None:
-        """Reports the failure to the supervisor. The traceback goes to the log of this process."""
+        """Reports a refusal to the engine, and a failure to the supervisor, whose traceback goes to the log."""
         node = self.node
         if node.closed:
             return  # cut off
+        error = refusal_in(error) or error
         code = code_of(error)
         # These two codes tell the engine that the actor has declined its message. A handler that raises one has failed,
         # usually because another actor has declined an ask.
         if code is Code.TYPE_MISMATCH or (code is Code.UNHANDLED and not isinstance(context._message, Terminated)):
             code = Code.FAILED
+        if code is Code.REFUSAL and context._message is None:  # a hook has no caller to refuse
+            code = Code.FAILED
         text = describe(error)
-        if _native.log_admit_stack_trace(node.any_handle, text):
+        if code is not Code.REFUSAL and _native.log_admit_stack_trace(node.any_handle, text):
             node.actor_log.error("%s failed: %s", ActorRef(node, self)._public_path, text, exc_info=error)
         if direct:
             self._end_turn()
@@ -354,12 +358,15 @@ class Cell(_native.CellBase):
             raise make_error(Code.INVALID_STATE, "unbecome without a become before")
         self.receive = self.extras.earlier_handlers.pop()
 
-    def _renew(self) -> Actor:
+    def _renew(self, context: Context) -> Actor:
+        if type(self.instance) is Instance:
+            self.instance = self.instance.entity
         failed = None if self.instance is None or self.instance is _WITHOUT_HOOKS else weakref.ref(self.instance)
         self.instance = self.receive = self._extras = None
         if failed is not None:
             release.collect(failed, self.node.actor_log.release_records)
-        instance = (self.behavior if isinstance(self.behavior, Props) else Props(self.behavior))._make()
+        props = props_of(self.behavior)
+        instance = props._make() if props._entity is None else Instance(props._make, context)
         receive = instance.receive
         if type(instance) is FunctionActor:
             instance = _WITHOUT_HOOKS
@@ -368,19 +375,19 @@ class Cell(_native.CellBase):
         return instance
 
     def _pre_start(self, context: Context, data: bytes) -> Any:
-        return self._renew().pre_start(context)
+        return self._renew(context).pre_start(context)
 
     def _post_restart(self, context: Context, data: bytes) -> Any:
         reason = self.node.codec.decode(_native.TYPE_POST_RESTART, data, None)
         if self._extras is not None and self._extras.producers:
             return self._restart_after_streams(context, reason)
-        return self._renew().post_restart(context, reason)
+        return self._renew(context).post_restart(context, reason)
 
     async def _restart_after_streams(self, context: Context, reason: PostRestart) -> None:
         """The producers refer to the failed instance until they have noticed their cancel."""
         if self.extras.producers:  # they can have ended before this task has begun
             await asyncio.wait(self.extras.producers, timeout=_PRODUCERS_END)
-        if isawaitable(result := self._renew().post_restart(context, reason)):
+        if isawaitable(result := self._renew(context).post_restart(context, reason)):
             await result
 
     def _pre_restart(self, context: Context, data: bytes) -> Any:

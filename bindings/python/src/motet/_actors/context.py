@@ -5,35 +5,36 @@ It stays valid after the handler, in tasks that the handler started.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Coroutine
 from contextlib import AbstractContextManager
 from datetime import datetime, timedelta
-from typing import TYPE_CHECKING, Any, Generic, TypeAlias, TypeVar, overload
+from typing import Any, TypeAlias, TypeVar, overload
 from zoneinfo import ZoneInfo
 
 import motet  # only for annotations: typing.get_type_hints() must find System, Actor and Props
 from motet import _native
 from motet._actors import calls
+from motet._actors.entity import handled
 from motet._actors.step import Step, schedule
 from motet._base.codes import Code
 from motet._base.errors import Error, make_error
-from motet._base.protocols import Command, NoProtocol, P, P_co
 from motet._messages.messages import Message
-from motet._refs.refs import ActorRef, outcome, refusal
+from motet._refs.methods import Invocation, invocation_of, own_message
+from motet._refs.refs import ActorRef, R, outcome, refusal
 from motet._refs.scope import current
-
-if TYPE_CHECKING:
-    from motet.router import ConsistentHashableEnvelope
+from motet.signals import Failure
 
 _T = TypeVar("_T")
+_E = TypeVar("_E", bound="motet.Entity")
+_Call: TypeAlias = Coroutine[Any, Any, object]
 
 _OK = Code.OK  # a lookup in an enum is slow
 
 
-class Context(_native.ContextBase, Generic[P_co]):
+class Context(_native.ContextBase):
     """What an actor can do while it handles a message. It stays valid in tasks that the handler has started.
 
-    A function whose first parameter is a `Context[Greeter]` is an actor with this protocol.
+    In the methods of a `motet.Entity` it is `self.context`.
 
     The state, posts and reminders need a `motet.durable` actor whose handler still runs. Otherwise they raise
     motet.Error with Code.INVALID_STATE.
@@ -44,9 +45,18 @@ class Context(_native.ContextBase, Generic[P_co]):
     _step: Step | None = None
 
     @property
-    def self(self) -> ActorRef[P_co]:
+    def self(self) -> ActorRef:
         """The actor itself."""
         return ActorRef(self._cell.node, self._cell)
+
+    @property
+    def key(self) -> str:
+        """The key of the entity; for any other actor, its name."""
+        return _native.ref_name(self._cell)
+
+    def entity(self, cls: type[_E], key: str | bytes | int) -> _E:
+        """Returns the reference of another entity, as `System.entity` does."""
+        return self.system.entity(cls, key)
 
     @property
     def parent(self) -> ActorRef:
@@ -82,9 +92,7 @@ class Context(_native.ContextBase, Generic[P_co]):
 
         Any thread can read it, such as a function in `asyncio.to_thread`.
         """
-        if is_canceled := _native.call_status(self._call) in calls.GIVEN_UP:
-            calls.note_given_up(self)
-        return is_canceled
+        return _native.call_status(self._call) in calls.GIVEN_UP
 
     def interruptible(self) -> AbstractContextManager[None]:
         """Returns a `with` block that ends when the caller gives up. Other code of a handler is never interrupted.
@@ -123,6 +131,7 @@ class Context(_native.ContextBase, Generic[P_co]):
 
         Stashed messages survive a restart. They become dead letters when the actor stops.
         """
+        self._without_methods("stash", "keep the work in a field, or refuse it")
         cell = self._cell
         number, data = self._encoded or cell.node.codec.encode(self._message)
         if self._is_direct:
@@ -140,11 +149,10 @@ class Context(_native.ContextBase, Generic[P_co]):
             self._cell.wake()  # a task can call this after its handler has ended
         return count
 
-    def spawn(
-        self, behavior: type[motet.Actor[P]] | Handler[P] | motet.Props[P], name: str | None = None
-    ) -> ActorRef[P]:
+    def spawn(self, behavior: type[R] | type[motet.Actor] | Handler | motet.Props[R], name: str | None = None) -> R:
         """Creates a child of this actor, which supervises it. behavior: as for `System.spawn`."""
-        return self._cell.node.runner.spawn(behavior, name, parent=self._cell)
+        child: R = self._cell.node.runner.spawn(behavior, name, parent=self._cell)
+        return child
 
     def child(self, name: str) -> ActorRef | None:
         """The child with this name; None if there is none."""
@@ -164,6 +172,7 @@ class Context(_native.ContextBase, Generic[P_co]):
 
         Up to 1,000 handlers can be stacked. Then it raises motet.Error with Code.INVALID_STATE.
         """
+        self._without_methods("become", "keep the mode in a field")
         self._cell.become(handler)
 
     def unbecome(self) -> None:
@@ -196,7 +205,7 @@ class Context(_native.ContextBase, Generic[P_co]):
         self.system.events.subscribe(self.self, events)
 
     def timer(self, key: object, delay: float, message: Any) -> None:
-        """Starts a timer, which sends this actor a message after delay seconds.
+        """Starts a timer, which sends this actor a message, or a call of its own method, after delay seconds.
 
         A new timer with the same key replaces the old one. All timers end with the instance of the actor.
         """
@@ -215,6 +224,8 @@ class Context(_native.ContextBase, Generic[P_co]):
             raise make_error(Code.INVALID, f"the delay of timer {key!r} is {delay}; it must not be negative")
         if interval is not None and interval <= 0:
             raise make_error(Code.INVALID, f"the interval of timer {key!r} is {interval}; it must be above 0")
+        if isinstance(message, Invocation):
+            message = own_message(message, self._cell, f"timer {key!r}")
         trace = self._cell.node.trace() or self._trace
         self._cell.extras.timers.start(key, delay, message, interval, fixed_rate, trace)
 
@@ -239,17 +250,32 @@ class Context(_native.ContextBase, Generic[P_co]):
         return self._step
 
     @property
+    def _instance(self) -> Any:
+        """The Instance whose method or hook runs; None in any other actor."""
+        instance, context = handled.get((None, self))
+        return instance if context._cell is self._cell else None
+
+    def _without_methods(self, what: str, advice: str) -> None:
+        if self._instance is not None:
+            raise make_error(Code.INVALID_STATE, f"{what} is not for a class with methods: {advice}")
+
+    @property
+    def _with_state(self) -> Step:
+        self._without_methods("context.state or save", "read and change its fields")
+        return self._durable
+
+    @property
     def state(self) -> Any:
         """A copy of the last saved state of a durable actor, also if this step has saved it. None if there is none.
 
         Raises motet.Error with Code.TYPE_MISMATCH if the state does not fit its class, has no registered class, or has
         a higher version. The actor then cannot overwrite or delete it.
         """
-        return self._durable.state(object)
+        return self._with_state.state(object)
 
     def state_as(self, cls: type[_T]) -> _T | None:
         """Returns `state` with its type. A state of another class is a type mismatch too."""
-        state: _T | None = self._durable.state(cls)
+        state: _T | None = self._with_state.state(cls)
         return state
 
     def save(self, state: object) -> None:
@@ -262,7 +288,7 @@ class Context(_native.ContextBase, Generic[P_co]):
         state cannot be read, has another type and was never read, or has a field that its class lacks and that is not
         one of the `retired_fields` of `motet.durable`.
         """
-        with self._durable as step:
+        with self._with_state as step:
             if type(state) is Message:
                 raise TypeError(f"the state {state.type_name} has no class: register one with motet.message")
             step.call(_native.step_save, *self._cell.node.codec.encode(state))
@@ -270,26 +296,61 @@ class Context(_native.ContextBase, Generic[P_co]):
     def delete_state(self) -> None:
         """Deletes the state and all reminders that were set before. Posts stay.
 
-        Raises motet.Error with Code.TYPE_MISMATCH if it cannot be read.
+        The fields of a `motet.Entity` get their first values again, also if it is not durable.
+
+        Raises motet.Error with Code.TYPE_MISMATCH if the state cannot be read.
         """
-        self._durable.call(_native.step_delete_state)
+        if (instance := self._instance) is not None:
+            instance.delete_state(self)
+        else:
+            self._durable.call(_native.step_delete_state)
 
     @overload
-    def post(self, target: ActorRef[P], message: Command[P] | ConsistentHashableEnvelope) -> None: ...
+    def post(self, call: _Call, /, *, done: _Call | None = None, failed: _Call | None = None) -> None: ...
     @overload
-    def post(self, target: ActorRef[NoProtocol], message: object) -> None: ...
-    def post(self, target: ActorRef, message: Any) -> None:
-        """Stores a message with this step. It counts once at its receiver, in the order of this sender.
+    def post(self, target: ActorRef, message: object) -> None: ...
+    def post(self, target: Any, message: Any = None, *, done: Any = None, failed: Any = None) -> None:
+        """Stores a call or a message with this step. It takes effect once, in the order of this sender.
 
-        Its reply comes to this actor as a post, and a motet.store.PostFailed comes if it is parked.
+            self.context.post(bank.charge(10), done=self.paid(order), failed=self.cancel(order))
 
-        target: the actor itself, or a durable actor, singleton, partitions or work queue that this node has spawned.
-        Raises motet.Error with Code.NOT_FOUND for any other, and a ValueError for a message with a reference, or
-        without the key that partitions need.
+        done, failed: calls of this actor's own methods. Exactly one of them is posted back, and can read `outcome`.
+        `failed` follows a refusal, or a post that was parked or discarded. Without it, the failure is logged.
+
+        The reply to a message comes to this actor as a post, and a motet.store.PostFailed comes if it is parked.
+
+        The receiver is the actor itself, a durable entity, or a durable actor, singleton, partitions or work queue that
+        this node has spawned. Raises motet.Error with Code.NOT_FOUND for any other, and a ValueError for a message with
+        a reference, or without the key that partitions need.
         """
         node = self._cell.node
+        encode, trace = node.codec.encode, node.trace() or self._trace
         with self._durable as step:
-            step.call(_native.step_post, target._handle, *node.codec.encode(message), node.trace() or self._trace)
+            if isinstance(target, ActorRef):
+                if done is not None or failed is not None:
+                    raise TypeError("done and failed need a call, as in post(account.deposit(10), done=...)")
+                step.call(_native.step_post, target._handle, *encode(message), trace)
+                return
+            receiver, message = invocation_of(target).take()
+            on_done = (0, None) if done is None else encode(own_message(done, self._cell, "done"))
+            on_failed = (0, None) if failed is None else encode(own_message(failed, self._cell, "failed"))
+            step.call(_native.step_post_call, receiver._handle, *encode(message), *on_done, *on_failed, trace)
+
+    @property
+    def outcome(self) -> Any:
+        """In the method that `post` has named as done, the result of the posted call. None in any other method.
+
+        In the one that it has named as failed, the `motet.Refusal` or other motet.Error, which is not raised.
+        """
+        step = self._step
+        number = 0 if step is None else step.call(_native.step_outcome_type)
+        if step is None or number in (0, _native.TYPE_POSTED):
+            return None
+        reply = self._cell.node.asks.decode(number, None, step.call(_native.step_outcome))
+        if isinstance(reply, Failure):
+            return make_error(reply.code, reply.error)
+        is_result = self._cell.node.codec.name(number).endswith(".reply")
+        return reply if not is_result else reply.value.get("value") if type(reply) is Message else reply.value
 
     def remind(
         self,
@@ -303,7 +364,9 @@ class Context(_native.ContextBase, Generic[P_co]):
         zone: str | ZoneInfo | None = None,
         on_start: bool = False,
     ) -> None:
-        """Stores a message that this durable actor gets later, also if all nodes were down at that time.
+        """Stores a call of its own method, or a message, that this durable actor gets later, also after a crash.
+
+            self.context.remind("interest", self.add_interest(), every=86400)
 
         It replaces a reminder with the same name, of 1 to 256 bytes. If both repeat by the same schedule, the next time
         stays as it was. Several missed times cause one message. Give one schedule:
@@ -317,6 +380,8 @@ class Context(_native.ContextBase, Generic[P_co]):
         Raises motet.InvalidError for an invalid name or schedule.
         """
         with self._durable as step:
+            if isinstance(message, Invocation):
+                message = own_message(message, self._cell, f"reminder {name!r}")
             when = schedule(after, at, every, cron, zone, on_start)
             step.call(_native.step_remind, name, when, *self._cell.node.codec.encode(message))
 
@@ -341,7 +406,7 @@ class Context(_native.ContextBase, Generic[P_co]):
 
 
 #: An actor without a class: a plain or async function f(context, message).
-Handler: TypeAlias = Callable[[Context[P], Any], Any]
+Handler: TypeAlias = Callable[[Context, Any], Any]
 
 
 class StepContext(Context):

@@ -8,16 +8,15 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from datetime import timedelta
 from os import PathLike
-from typing import Any
 
 from motet._actors import properties as _properties
-from motet._actors.actor import Actor, Handler, Props, props_of
+from motet._actors.actor import Behavior, Props, props_of
 from motet._actors.options import AllocationStrategy
-from motet._base.protocols import P
+from motet._refs.refs import R
 
 
 def partitions(
-    actor: type[Actor[P]] | Handler[P] | Props[P] | None,
+    actor: Behavior[R] | None,
     count: int,
     *,
     key: str | None = None,
@@ -26,7 +25,7 @@ def partitions(
     family: Iterable[str] | None = None,
     weight: int | None = None,
     preferred: Iterable[int] | None = None,
-) -> Props[P]:
+) -> Props[R]:
     """Describes partitions: the cluster has a fixed number of such actors, distributed over its members.
 
     Each node spawns them under the same name, and forwards each message to the actor that is responsible for its key
@@ -55,14 +54,14 @@ def partitions(
 
 
 def durable(
-    actor: type[Actor[P]] | Handler[P] | Props[P] | None,
+    actor: Behavior[R] | None,
     *,
     version: int | None = None,
     retired_fields: Iterable[str] | None = None,
     attempts: int | None = None,
     remember_ids: float | timedelta | None = None,
     max_backlog: str | None = None,
-) -> Props[P]:
+) -> Props[R]:
     """Describes a durable actor: its state, posts and reminders are in the store, and outlive its process.
 
     It can be an entity, a singleton, or a plain actor with a name (docs/durable-actors.md).
@@ -96,7 +95,7 @@ def work_queue(
     *,
     jobs_per_worker: int | None = None,
     timeout: float | timedelta | None = None,
-) -> Props[Any]:
+) -> Props:
     """Describes a work queue: it stores its posts as jobs, and asks one worker with each, until that has replied.
 
     In a cluster, make it a singleton (docs/work-queues.md).
@@ -116,10 +115,10 @@ def work_queue(
 
 
 def singleton(
-    actor: type[Actor[P]] | Handler[P] | Props[P] | None,
+    actor: Behavior[R] | None,
     *,
     role: str | None = None,
-) -> Props[P]:
+) -> Props[R]:
     """Describes a singleton: the cluster has one such actor, on its oldest member.
 
     Each node spawns it under the same name, and forwards messages to it (docs/singleton.md).
@@ -135,7 +134,7 @@ def singleton(
 
 
 def worker_process(
-    actor: type[Actor[P]] | Handler[P] | Props[P] | None,
+    actor: Behavior[R] | None,
     command: Iterable[str | PathLike[str]],
     *,
     directory: str | None = None,
@@ -150,7 +149,7 @@ def worker_process(
     max_messages: int | None = None,
     max_memory: str | None = None,
     affects_readiness: bool | None = None,
-) -> Props[P]:
+) -> Props[R]:
     """Describes an actor that runs in a new process.
 
     The props name a type that this process registers (docs/worker-processes.md).

@@ -1,12 +1,11 @@
 """Step ties the calls of one handler of a durable actor to its step, by the number of that step.
 
 The engine decides what a late or refused call does (docs/durable-actors.md). This module adds only what the engine
-cannot see: a task that was canceled, and a value that cannot be encoded or decoded.
+cannot see: a value that cannot be encoded or decoded.
 """
 
 from __future__ import annotations
 
-import asyncio
 import math
 from collections.abc import Callable
 from datetime import datetime, timedelta
@@ -32,15 +31,13 @@ _T = TypeVar("_T")
 class Step:
     """It can be used from any thread."""
 
-    __slots__ = ("message_id", "attempt", "is_producing", "_cell", "_number")
+    __slots__ = ("message_id", "attempt", "_cell", "_number")
 
     def __init__(self, cell: Cell) -> None:
         self._cell = cell
         self._number = _native.step_number(cell)
         self.attempt = self.call(_native.step_attempt)
         self.message_id = self.call(_native.step_message_id) if self.attempt else ""
-        #: Whether it sends the items of a stream. A reader that leaves then ends the step, and does not drop it.
-        self.is_producing = False
 
     def run(self, handler: Callable[..., Any], context: Context, *arguments: Any) -> Any:
         """Calls the handler. The step ends with it, or with the awaitable that this returns. It includes a stream."""
@@ -53,11 +50,8 @@ class Step:
         if isawaitable(result):
             result = await result
         if is_stream(result) and _native.call_is_stream(context._call):
-            self.is_producing = True
             await calls.produce(context, result)
             result = None
-        if (task := asyncio.current_task()) is not None and task.cancelling():
-            self.drop("its handler was canceled")
         return self._end(result)
 
     def _end(self, result: Any) -> Any:

@@ -1,1 +1,1 @@
-"""What all other subpackages use: status codes, errors, settings, and the protocols for type checkers."""
+"""What all other subpackages use: status codes, errors and settings."""

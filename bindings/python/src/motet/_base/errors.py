@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import builtins
+from typing import Any
 
 from motet import _native
 from motet._base.codes import RETRIABLE, Code
@@ -40,8 +41,69 @@ class FailedError(Error):
     """The handler of the actor that was asked has failed. The text is that of its error, in any language."""
 
 
+class Refusal(Error):
+    """The base of the errors with which a method or handler says no, such as `class NoFunds(motet.Refusal): ...`.
+
+    Raising one undoes the step and the fields. Unlike any other exception, it restarts nothing and is not retried.
+
+    Only its `name`, which is that of its class, and its `text` reach the caller. The caller gets its own class with
+    that name, without a call of the constructor. If it has none, it gets this class.
+    """
+
+    name = "Refusal"
+    code, retriable = Code.REFUSAL, False
+
+    def __init__(self, text: str = "") -> None:
+        Exception.__init__(self, text)
+
+    def __init_subclass__(cls, **kwargs: Any) -> None:
+        super().__init_subclass__(**kwargs)
+        cls.name = cls.__name__
+        _refusals.setdefault(cls.name, {})[cls.__module__, cls.__qualname__] = cls
+
+    @property
+    def text(self) -> str:
+        """The reason; it can be empty."""
+        return super().__str__() if type(self) is Refusal else str(self)
+
+    @property
+    def message(self) -> str:  # type: ignore[override]
+        """The name and the text, as in "NoFunds: only 70 left"."""
+        return f"{self.name}: {text}" if (text := self.text) else self.name
+
+    def __str__(self) -> str:
+        is_unknown = type(self) is Refusal and self.name != Refusal.name
+        return self.message if is_unknown else super().__str__()
+
+    def __reduce__(self) -> tuple[object, ...]:
+        return _refusal, (self.message,)
+
+
+#: The classes with each name, by their modules and qualified names.
+_refusals: dict[str, dict[tuple[str, str], type[Refusal]]] = {}
+
+
+def _refusal(message: str) -> Refusal:
+    name, _, text = message.partition(": ")
+    classes = list(_refusals.get(name, {}).values()) or [Refusal]
+    if len(classes) > 1:  # two modules use the name, and the caller may catch either class
+        own = [cls for cls in classes if not any(other is not cls and issubclass(other, cls) for other in classes)]
+        classes = own if len(own) == 1 else [type(name, tuple(own), {"__module__": "motet"})]
+    made = Exception.__new__(classes[0], text)
+    made.name = name
+    return made
+
+
+def refusal_in(error: BaseException) -> Refusal | None:
+    """Returns the refusal that an error is, also in a group with nothing else, as a TaskGroup raises it."""
+    if isinstance(error, BaseExceptionGroup):
+        found = [refusal_in(each) for each in error.exceptions]
+        return None if None in found else found[0]
+    return error if isinstance(error, Refusal) else None
+
+
 # A traceback shows the module of an exception, which must be the name under which a program catches it.
-for _class in (Error, InvalidError, TimeoutError, ClosedError, FailedError):
+for _class in (Error, InvalidError, TimeoutError, ClosedError, FailedError, Refusal):
     _class.__module__ = "motet"
 
 _CLASSES: dict[Code, type[Error]] = {
@@ -60,6 +122,8 @@ _CLASSES: dict[Code, type[Error]] = {
 
 def make_error(code: int, message: str | None = None, retriable: bool | None = None) -> Error:
     """Returns the exception for a code."""
+    if code == Code.REFUSAL:
+        return _refusal(message or Refusal.name)
     known = Code(code) if code in Code._value2member_map_ else Code.INTERNAL
     return _CLASSES.get(known, Error)(known, message or _native.code_text(code), retriable)
 
@@ -77,7 +141,7 @@ def sayable(text: str) -> str:
 def describe(error: BaseException) -> str:
     """The text of an exception for the engine, even if the exception cannot be converted to text."""
     try:
-        return sayable(f"{type(error).__name__}: {error}")
+        return sayable(error.message if isinstance(error, Refusal) else f"{type(error).__name__}: {error}")
     except Exception as worse:
         return f"{type(error).__name__}, whose text cannot be had: {type(worse).__name__}"
 

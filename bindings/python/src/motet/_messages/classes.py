@@ -42,8 +42,8 @@ def is_record(cls: type) -> bool:
     return dataclasses.is_dataclass(cls) or is_of_library(cls) or is_typed_dict(cls)
 
 
-def own_annotations(cls: type) -> Mapping[str, Any]:
-    """Those of the class without its bases. A name that is not defined yet stays a forward reference."""
+def own_annotations(cls: Any) -> Mapping[str, Any]:
+    """Those of a function, or of a class without its bases. A name that is not defined yet is a forward reference."""
     if sys.version_info >= (3, 14):
         import annotationlib
 

@@ -56,6 +56,7 @@ from motet._messages.values import (
     within_key,
 )
 from motet._native import has_entries, have_types, is_plain
+from motet._refs.methods import Reference
 from motet._refs.refs import ActorRef
 
 Shape = dict[type, Any]
@@ -162,6 +163,24 @@ class Simple(Form):
 class _Ref(Simple):
     def shape(self) -> Shape:
         return {ActorRef: ...}
+
+
+class TypedReference(Form):
+    """A reference with methods. make: returns it for an ActorRef."""
+
+    word, what = "ref", "a reference to an actor"
+    encodings = frozenset({ActorRef})
+
+    def __init__(self, make: Callable[[ActorRef], Reference]) -> None:
+        self._make = make
+
+    def read(self, value: Any) -> Any:
+        return self._make(WORDS["ref"].read(value))
+
+    def write(self, value: Any) -> Any:
+        if not isinstance(value, Reference):
+            raise expected("a reference with methods", value)
+        return value._ref
 
 
 class Integer(Form):

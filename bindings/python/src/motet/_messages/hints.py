@@ -162,7 +162,9 @@ class Hints:
                 hint = each.hint
                 if hint is ANNOTATED:
                     owner = next(base for base in cls.__mro__ if each.attribute in own_annotations(base))
-                    hint = substitute(self.resolve(own_annotations(owner)[each.attribute], owner), bound[owner])
+                    # The class of a call or a state has the hints of other classes.
+                    source = vars(owner).get("_motet_sources", {}).get(each.attribute, owner)
+                    hint = substitute(self.resolve(own_annotations(owner)[each.attribute], source), bound[owner])
                 fields.append(self._field(each, hint))
         present = {fold(field.name) for field in fields}
         return [
@@ -176,6 +178,8 @@ class Hints:
         if isinstance(declared.default, Names):
             raise TypeError("motet.field() belongs into the hint: Annotated[int, motet.field(...)]")
         hint, marks = unwrap(hint)
+        if Part.ITEM in marks:
+            hint, marks = unwrap((*typing.get_args(hint), Any)[0])
         names = next((mark for mark in marks if isinstance(mark, Names)), Names(None, ()))
         default = COMPUTED if _Key.NOT_REQUIRED in marks else REQUIRED if _Key.REQUIRED in marks else declared.default
         form = self._marked(hint, [mark for mark in marks if mark is not names], 0)
@@ -244,6 +248,8 @@ class Hints:
 
     def _of_class(self, cls: Any, arguments: tuple[Any, ...], depth: int) -> Form:
         package = cls.__module__.partition(".")[0]
+        if hasattr(cls, "_motet_form"):
+            return typing.cast(Form, cls._motet_form())
         if cls is Array:
             return Arrays(None, None, None)
         if package == "torch" and cls is sys.modules["torch"].Tensor:  # a copy, because no tensor is read-only
@@ -346,6 +352,12 @@ class Hints:
             if tagged and record.cls is mark.member:
                 return Tagged(tagged.members, tag)
         raise TypeError(f"{mark} must name a member of the enum, or a class of the union")
+
+
+class Part(enum.Enum):
+    """A mark for the hint of an iterator, which makes it stand for one of its items."""
+
+    ITEM = "item"
 
 
 class _Key(enum.Enum):

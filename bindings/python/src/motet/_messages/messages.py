@@ -17,12 +17,11 @@ from typing import Any, Protocol, TypeVar
 
 from motet import _native
 from motet._base.errors import InvalidError
-from motet._base.protocols import Command, Request
 from motet._messages.classes import is_of_library, is_typed_dict
 from motet._messages.codecs import BUILT_IN, codec_of
 from motet._messages.fields import names_of
 from motet._messages.forms import Layout, Records
-from motet._messages.hints import UNIONS, Hints, bound_variables, unwrap
+from motet._messages.hints import Hints
 from motet._messages.records import Record
 
 _Class = TypeVar("_Class", bound=type)
@@ -53,18 +52,19 @@ class MessageType:
     layout: Layout | None = None
     #: No payload of it is nested deeper than this.
     most_levels = 0.0
-    #: The classes that its reply can have.
-    replies: tuple[type, ...] = (object,)
     #: Its schema for the engine; empty while it is incomplete.
     schema = ""
+    #: Whether it may replace another schema in a running system, because its entity class was defined again.
+    replaces = False
     #: Whether it has raised an error. Like one at the registration, that stops only one start of a system.
     has_failed = False
 
-    def __init__(self, cls: type, name: str, was: tuple[str, ...], receive_only: bool, frame: FrameType | None) -> None:
+    def __init__(self, cls: type, name: str, was: tuple[str, ...] = (), extras: dict[str, Any] | None = None) -> None:
+        """extras: more keys for its schema."""
         self.cls, self.name, self.was, self.codec = cls, name, was, codec_of(name)
-        self._receive_only = receive_only
+        self._extras = {"was": was, **(extras or {})}
         #: Of the function that defines the class. Its hints can name the variables.
-        self._frame = frame
+        self._frame = _defining_frame(cls)
 
     def complete(self) -> None:
         """Raises NameError if the type stays incomplete, and TypeError if messages cannot have one of its hints."""
@@ -84,12 +84,7 @@ class MessageType:
             # The native codec would convert a large array, and only then find that it cannot place its elements.
             if self.codec == "msgpack" and record.parts() is not None and not hints.has_arrays:
                 self.layout = record.layout()
-        if issubclass(self.cls, Request):
-            self.replies = self._replies(hints)
-        reply = self.name if self.replies == (self.cls,) else getattr(_types.get(self.replies[0]), "name", None)
-        extras = {"was": self.was, "receive-only": self._receive_only, "reply": len(self.replies) == 1 and reply}
-        extras["protocol"] = issubclass(self.cls, Command) and self._protocol()
-        schema = json.dumps(described | {key: value for key, value in extras.items() if value})
+        schema = json.dumps(described | {key: value for key, value in self._extras.items() if value})
         try:
             _native.schema_verify(schema)
         except InvalidError as error:
@@ -98,26 +93,6 @@ class MessageType:
 
     def _tag_of(self, cls: type) -> str:
         return self.name.partition("+")[0] if cls is self.cls else _tag_of(cls)
-
-    def _protocol(self) -> str:
-        """Returns the name of its protocol, which need not be defined yet; empty if it belongs to all."""
-        hint, *_ = bound_variables(self.cls, ())[Command].values() or [Any]
-        if isinstance(hint, typing.ForwardRef):
-            return hint.__forward_arg__
-        return hint.__name__ if isinstance(hint, type) and hint not in (Any, object) else ""
-
-    def _replies(self, hints: Hints) -> tuple[type, ...]:
-        *_, hint = bound_variables(self.cls, ())[Request].values() or [Any]
-        hint, _ = unwrap(hints.resolve(hint, self.cls))
-        replies = typing.get_args(hint) if typing.get_origin(hint) in UNIONS else (object if hint is Any else hint,)
-        for reply in replies:
-            if reply not in (object, self.cls, *_types) and not (
-                isinstance(reply, type) and reply.__module__.startswith("motet.")
-            ):
-                raise TypeError(
-                    f"its reply {getattr(reply, '__name__', reply)} is not a message: register that class first"
-                )
-        return replies
 
 
 class Listener(Protocol):
@@ -170,22 +145,32 @@ def register_message(
     class Job(pydantic.BaseModel):
         id: int
     """
-    names = (name, *names_of(was))
-    for each in names:
-        if not 1 <= len(each) <= 255 or not each.isascii() or not each.isprintable() or each.startswith("motet."):
-            raise ValueError(f"message type {each!r}: 1 to 255 printable ASCII characters, not starting with 'motet.'")
-        if codec_of(each) != codec_of(name):
-            raise ValueError(f"message type {name!r}: its former name {each!r} must have the same codec")
+    former = names_of(was)
+    check_names(name, former)
 
     def register(cls: _Class) -> _Class:
         if codec_of(name) in BUILT_IN and not _has_fields(cls):
             raise TypeError(
                 f"{cls.__qualname__} is not a dataclass: use @motet.message, or put @dataclass below this decorator"
             )
-        _add(MessageType(cls, name, names[1:], receive_only, _defining_frame(cls)))
+        add_type(MessageType(cls, name, former, {"receive-only": receive_only}))
         return cls
 
     return register
+
+
+def check_names(name: str, was: tuple[str, ...]) -> None:
+    """Raises ValueError for a name that a type cannot have."""
+    for each in (name, *was):
+        if not 1 <= len(each) <= 255 or not each.isascii() or not each.isprintable() or each.startswith("motet."):
+            raise ValueError(f"message type {each!r}: 1 to 255 printable ASCII characters, not starting with 'motet.'")
+        if codec_of(each) != codec_of(name):
+            raise ValueError(f"message type {name!r}: its former name {each!r} must have the same codec")
+
+
+def is_same_class(first: type, second: type) -> bool:
+    """Whether two classes are equal, or two definitions of one class, as a notebook makes them."""
+    return (first.__module__, first.__qualname__) == (second.__module__, second.__qualname__)
 
 
 def _defining_frame(cls: type) -> FrameType | None:
@@ -215,7 +200,7 @@ def _with_fields(cls: type) -> Any:
     return dataclasses.dataclass(frozen=of_base is None or of_base.frozen, slots=not has_methods)(cls)
 
 
-def _add(new: MessageType) -> None:
+def add_type(new: MessageType) -> None:
     cls = new.cls
     with _lock:
         if cls in _types:
@@ -224,10 +209,7 @@ def _add(new: MessageType) -> None:
             )
         for name in (new.name, *new.was):
             other = _by_name[name].cls if name in _by_name else cls
-            if (other.__module__, other.__qualname__) != (
-                cls.__module__,
-                cls.__qualname__,
-            ):  # a notebook defines it again
+            if not is_same_class(other, cls):
                 raise ValueError(f"message type {name!r} is already the class {other.__module__}.{other.__qualname__}")
         with contextlib.suppress(NameError):
             _complete(new)
@@ -235,25 +217,27 @@ def _add(new: MessageType) -> None:
         _by_name.update(dict.fromkeys((new.name, *new.was), new))
 
 
-def _complete(known: MessageType) -> None:
+def _complete(known: MessageType, declare: bool = True) -> None:
     try:
-        known.complete()
+        if not known.schema:
+            known.complete()
     except TypeError as error:
         raise TypeError(f"message type {known.name!r}: {error}") from None
     try:
-        for listener in list(_listeners):
+        for listener in list(_listeners) if declare else ():
             listener.declare(known)
     except BaseException:
         known.schema = ""
         raise
 
 
-def _completed(known: MessageType) -> MessageType:
+def completed(known: MessageType, *, declare: bool = True) -> MessageType:
+    """Raises TypeError if a hint is still not defined. declare: also tells all systems, if it was incomplete."""
     with _lock:
         try:
             if not known.schema:
                 known.has_failed = True
-                _complete(known)
+                _complete(known, declare)
                 known.has_failed = False
         except NameError as error:
             raise TypeError(
@@ -266,7 +250,7 @@ def all_types() -> list[MessageType]:
     """The types of this process. Raises TypeError if one is still incomplete."""
     with _lock:
         return [
-            _completed(known) for name, known in list(_by_name.items()) if name == known.name and not known.has_failed
+            completed(known) for name, known in list(_by_name.items()) if name == known.name and not known.has_failed
         ]
 
 
@@ -290,13 +274,13 @@ def type_of(cls: type) -> MessageType:
             "register the class with @motet.message(name), or send a motet.Message(type_name, value)"
         )
     known = _types[cls]
-    return known if known.schema else _completed(known)
+    return known if known.schema else completed(known)
 
 
 def type_named(name: str) -> MessageType | None:
     """The type with this present or former name; None if this process has none."""
     known = _by_name.get(name)
-    return known if known is None or known.schema else _completed(known)
+    return known if known is None or known.schema else completed(known)
 
 
 def _tag_of(cls: type) -> str:

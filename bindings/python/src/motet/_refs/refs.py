@@ -3,20 +3,24 @@
 from __future__ import annotations
 
 import asyncio
-from typing import TYPE_CHECKING, Any, Generic, NoReturn, TypeVar, overload
+from typing import TYPE_CHECKING, Any, NoReturn, TypeVar
 
 from motet import _native
 from motet._base.codes import Code
 from motet._base.errors import ClosedError, make_error
-from motet._base.protocols import Command, NoProtocol, P_co, Request
 from motet._refs.streams import Stream
 
 if TYPE_CHECKING:
-    from motet._runtime.node import Node
-    from motet.router import ConsistentHashableEnvelope
-    from motet.signals import Signal
+    import typing_extensions  # `typing` has defaults only from Python 3.13 on
 
-_R = TypeVar("_R")
+    from motet._actors.entity import Entity
+    from motet._runtime.node import Node
+
+    #: The type of the references to an actor: its class if that has methods, and otherwise ActorRef.
+    R = typing_extensions.TypeVar("R", bound="Entity | ActorRef", default="ActorRef")
+    R_co = typing_extensions.TypeVar("R_co", bound="Entity | ActorRef", default="ActorRef", covariant=True)
+else:
+    R, R_co = TypeVar("R"), TypeVar("R_co", covariant=True)
 
 _OK = Code.OK
 #: How often, in seconds, a coroutine looks at what the engine does not tell the event loop.
@@ -25,13 +29,10 @@ LOOK = 0.002
 _RAISED = frozenset({Code.INVALID, Code.FORKED})
 
 
-class ActorRef(_native.RefBase, Generic[P_co]):
+class ActorRef(_native.RefBase):
     """A reference to an actor on any node. It can be compared, hashed, and sent in messages.
 
     It stays valid after the actor has stopped. Messages then become dead letters.
-
-    For type checkers, an `ActorRef[Greeter]` takes only the messages of this protocol (motet.Request) and those of the
-    engine. A plain `ActorRef` takes all messages, and converts to and from every typed one.
     """
 
     __slots__ = ("_path",)
@@ -77,54 +78,23 @@ class ActorRef(_native.RefBase, Generic[P_co]):
             return refusal(error.code)
         return outcome(_native.ref_tell(self._handle, sender, number, data, trace))
 
-    if TYPE_CHECKING:
-
-        @overload
-        def tell(self, message: Command[P_co] | Signal, sender: ActorRef | None = None) -> Code: ...
-        @overload
-        def tell(self: ActorRef[NoProtocol], message: object, sender: ActorRef | None = None) -> Code: ...
-        def tell(self, message: Any, sender: ActorRef | None = None) -> Code:
-            return super().tell(message, sender)
-
-    @overload
-    async def ask(self, message: Request[P_co, _R], timeout: float = 5.0) -> _R: ...
-    @overload
-    async def ask(self, message: Signal, timeout: float = 5.0) -> Any: ...
-    @overload
-    async def ask(self: ActorRef[NoProtocol], message: object, timeout: float = 5.0) -> Any: ...
     async def ask(self, message: Any, timeout: float = 5.0) -> Any:
         """Sends a message, and returns the first reply. Waits at most timeout seconds.
 
         Raises motet.TimeoutError if there is no reply in this time; the message names the target and the type. Raises
         motet.Error with the code of the failure if the actor failed, or if the message was not delivered; with
-        Code.TYPE_MISMATCH also if the reply does not fit its class, or is not the one that a motet.Request declares.
+        Code.TYPE_MISMATCH also if the reply does not fit its class.
 
         Canceling the task cancels the ask, on any node. In a handler, the ask inherits the deadline and the
         cancellation of the ask that is handled, unless it is `motet.detached`.
         """
         future = self._ask(message, timeout)
         try:
-            reply = await future
+            return await future
         except asyncio.CancelledError:
             self._node.asks.cancel(future)
             raise
-        if isinstance(message, Request):
-            self._node.codec.check_reply(message, reply)
-        return reply
 
-    @overload
-    def stream(
-        self, message: Request[P_co, _R], timeout: float = ..., *, window: int = ..., silence: float | None = ...
-    ) -> Stream[_R]: ...
-    @overload
-    def stream(
-        self: ActorRef[NoProtocol],
-        message: object,
-        timeout: float = ...,
-        *,
-        window: int = ...,
-        silence: float | None = ...,
-    ) -> Stream[Any]: ...
     def stream(
         self, message: Any, timeout: float = 60.0, *, window: int = _native.STREAM_WINDOW, silence: float | None = None
     ) -> Stream[Any]:
@@ -140,16 +110,8 @@ class ActorRef(_native.RefBase, Generic[P_co]):
         """
         if not 1 <= window <= _native.STREAM_MAX_WINDOW:
             raise make_error(Code.INVALID, f"window: {window} is not allowed; use 1 to {_native.STREAM_MAX_WINDOW}")
-        return Stream(self._node, message, *self._node.asks.stream(self._handle, message, timeout, window, silence))
+        return Stream(self._node, *self._node.asks.stream(self._handle, message, timeout, window, silence))
 
-    @overload
-    async def post(
-        self, message: Command[P_co] | ConsistentHashableEnvelope, id: str | None = None, timeout: float = 30.0
-    ) -> None: ...
-    @overload
-    async def post(
-        self: ActorRef[NoProtocol], message: object, id: str | None = None, timeout: float = 30.0
-    ) -> None: ...
     async def post(self, message: Any, id: str | None = None, timeout: float = 30.0) -> None:
         """Stores a message for a durable actor or a work queue, and waits until it is in the store.
 
@@ -161,10 +123,6 @@ class ActorRef(_native.RefBase, Generic[P_co]):
         """
         await self._node.post(self, message, "" if id is None else id, timeout, wants_reply=False)
 
-    @overload
-    async def post_for_reply(self, message: Request[P_co, _R], id: str, timeout: float = 30.0) -> _R: ...
-    @overload
-    async def post_for_reply(self: ActorRef[NoProtocol], message: object, id: str, timeout: float = 30.0) -> Any: ...
     async def post_for_reply(self, message: Any, id: str, timeout: float = 30.0) -> Any:
         """Posts a message, and returns the reply of its handler; motet.store.Posted if that sends none.
 
@@ -172,10 +130,7 @@ class ActorRef(_native.RefBase, Generic[P_co]):
         reply. If the host of the receiver is lost, Motet repeats the post until the timeout. After motet.TimeoutError,
         the message may still take effect: call again with the same id.
         """
-        reply = await self._node.post(self, message, id, timeout, wants_reply=True)
-        if isinstance(message, Request):
-            self._node.codec.check_reply(message, reply)
-        return reply
+        return await self._node.post(self, message, id, timeout, wants_reply=True)
 
     async def wait_writable(self, message: Any, timeout: float = 5.0) -> Code:
         """Waits until the actor can accept this message, at most timeout seconds.

@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import TYPE_CHECKING, Any, Generic, Self, TypeVar
 
 from motet import _native
 from motet._base.codes import Code
 from motet._base.errors import make_error
-from motet._base.protocols import Request
 from motet._refs.scope import SpanScope, current
 
 if TYPE_CHECKING:
@@ -20,7 +19,7 @@ _R_co = TypeVar("_R_co", covariant=True)
 
 
 class Stream(Generic[_R_co]):
-    """The replies to `ActorRef.stream`, as an async iterator. Read it in one task at a time, on any event loop.
+    """The items of a stream, as an async iterator. Read it in one task at a time, on any event loop.
 
     If the stream fails, the items that have arrived come first. Then it raises motet.Error, as `ask` does.
 
@@ -28,11 +27,11 @@ class Stream(Generic[_R_co]):
     canceled, and when the object is dropped. Reading it afterwards raises motet.Error with Code.CANCELED.
     """
 
-    __slots__ = ("_node", "_request", "_correlation", "_inbox", "_canceled")
+    __slots__ = ("_node", "_convert", "_correlation", "_inbox", "_canceled")
 
-    def __init__(self, node: Node, request: Any, correlation: int, inbox: Inbox) -> None:
+    def __init__(self, node: Node, correlation: int, inbox: Inbox) -> None:
         self._node = node
-        self._request = request if isinstance(request, Request) else None
+        self._convert: Callable[[Any], Any] | None = None
         self._correlation = correlation
         self._inbox = inbox
         self._canceled = False
@@ -49,8 +48,8 @@ class Stream(Generic[_R_co]):
                 raise make_error(Code.CANCELED, "the reader has canceled the stream")
             if isinstance(entry := entries[0], tuple):
                 item: _R_co = node.asks.decode(*entry)
-                if self._request is not None:
-                    node.codec.check_reply(self._request, item)
+                if self._convert is not None:
+                    item = self._convert(item)
                 entries.popleft()
                 _native.dispatcher_read(node.dispatcher, self._correlation, 1)
                 return item

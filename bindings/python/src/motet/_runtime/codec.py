@@ -7,7 +7,9 @@ Must never know actors, and how bytes are sent.
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import functools
+import json
 import math
 import threading
 from collections import deque
@@ -24,8 +26,19 @@ from motet._messages.arrays import borrow, is_array, is_packed_array, number_of,
 from motet._messages.classes import is_record
 from motet._messages.codecs import BUILT_IN, codec_of, registered
 from motet._messages.forms import ANY, Unreadable
-from motet._messages.messages import PLAIN, Message, MessageType, is_registered, record_of, type_named, type_of
+from motet._messages.messages import (
+    PLAIN,
+    Message,
+    MessageType,
+    completed,
+    is_registered,
+    is_same_class,
+    record_of,
+    type_named,
+    type_of,
+)
 from motet._messages.values import TypeMismatch, plain, shown, within
+from motet._refs.methods import Reference
 from motet._refs.refs import ActorRef
 from motet._signals.convert import TOPICS, read_signal, signal_types, write_signal
 from motet.signals import Signal
@@ -59,6 +72,7 @@ class Codec:
         self._names: dict[int, str] = {}
         self._encoders: dict[type | str, tuple[int, Callable[[Any], bytes]]] = {}
         self._decoders: dict[int, Callable[[bytes], Any]] = {}
+        self._states: dict[MessageType, StateCodec] = {}
         self._local = threading.local()  # a packer must not be shared between threads
 
     def encode(self, message: Any) -> tuple[int, bytes]:
@@ -100,10 +114,20 @@ class Codec:
         return lambda: message
 
     def declare(self, known: MessageType) -> None:
-        """Tells the engine of a type that was registered after the start."""
+        """Tells the engine of a type that was registered after the start, or defined again."""
+        for name in known.name, *known.was:
+            self._decoders.pop(self._numbers.get(name, 0), None)
         if not self._node.forked:
             with contextlib.suppress(ClosedError):
-                _native.system_declare(self._node.any_handle, known.schema)
+                self._declare(known.schema, known.replaces)
+
+    def _declare(self, schema: str, may_replace: bool) -> None:
+        try:
+            _native.system_declare(self._node.any_handle, schema)
+        except Error as error:
+            if error.code is not Code.ALREADY_EXISTS or not may_replace:
+                raise
+            self._declare(json.dumps(json.loads(schema) | {"replaces": True}), False)
 
     def field_shapes(self, cls: type) -> list[Any] | None:
         """Returns the shapes of the fields of a message class; None if its messages must always be encoded."""
@@ -118,13 +142,14 @@ class Codec:
         """Returns the type number of a message class."""
         return self.number(type_of(cls).name)
 
-    def check_reply(self, request: Any, reply: Any) -> None:
-        """Raises an error if a reply does not have the type that the class of its request declares."""
-        known = type_of(type(request))
-        if not isinstance(reply, known.replies):
-            wanted = " or ".join(_name_of(cls) for cls in known.replies)
-            found = reply.type_name if type(reply) is Message else _name_of(type(reply))
-            raise make_error(Code.TYPE_MISMATCH, f"the reply to {known.name}: {wanted} is expected, not {found}")
+    def for_state(self, known: MessageType, cls: type) -> StateCodec:
+        """Returns the codec for the stored fields of a class. The first call declares their type."""
+        found = self._states.get(known)
+        if found is None:
+            may_replace = any(is_same_class(other.cls, known.cls) for other in list(self._states))
+            self._declare(completed(known, declare=False).schema, may_replace)
+            found = self._states[known] = StateCodec(self, known, cls)
+        return found
 
     def _wrapped(self, message: Any) -> dict[str, Any]:
         number, data = self.encode(message)
@@ -163,7 +188,7 @@ class Codec:
                 raise TypeMismatch(str(error)) from None
             if known is None:  # it can be registered later
                 return self._untyped_decoder(name)(data)
-            decoder = self._decoders[self.number(name)] = self._typed_decoder(known)
+            decoder = self._decoders[self.number(name)] = self.typed_decoder(known)
         return decoder(data)
 
     def number(self, name: str) -> int:
@@ -233,7 +258,7 @@ class Codec:
             return lambda data: Message(name, data if codec == "raw" else data.decode())
         return lambda data: Message(name, self.unpack(_from_json(data) if codec == "json" else data))
 
-    def _typed_decoder(self, known: MessageType) -> Callable[[bytes], Any]:
+    def typed_decoder(self, known: MessageType) -> Callable[[bytes], Any]:
         if known.record is None:
             decode = registered(known.codec).decode
             return lambda data: _decoded(decode, data, known.cls)
@@ -325,6 +350,32 @@ class Codec:
             return Unreadable(str(error))
 
 
+class StateCodec:
+    """Encodes and restores the stored fields of the objects of an Entity class."""
+
+    def __init__(self, codec: Codec, known: MessageType, cls: type) -> None:
+        self._type, self.number = known, codec.number(known.name)
+        self._codec, self._numbers = codec, {0, self.number, *map(codec.number, known.was)}
+        self._encode, self._decode = codec._typed_encoder(known), codec.typed_decoder(known)
+        self._fields = [field.name for field in dataclasses.fields(known.cls)]
+        # The native codec reads the same attributes from the entity itself.
+        self._layout = known.layout and ([cls, *known.layout[0][1:]], *known.layout[1:])
+
+    def encode(self, entity: object) -> bytes:
+        if self._layout and (packed := _native.pack_message(entity, self._layout, _as_extension)) is not None:
+            return packed
+        return bytes(self._encode(self._type.cls(**{name: getattr(entity, name) for name in self._fields})))
+
+    def restore(self, entity: object, data: bytes, number: int = 0) -> None:
+        """number: the type of a stored state. Raises ValueError if that does not fit."""
+        if number not in self._numbers:
+            found = self._codec.name(number)
+            raise ValueError(f'{self._type.name} is expected; to take this state over, give the class was="{found}"')
+        state = self._decode(data)
+        for name in self._fields:
+            object.__setattr__(entity, name, getattr(state, name))
+
+
 def _new_packer() -> tuple[Any, list[Any]]:
     """Returns a packer, and the list in which it collects the elements of large arrays."""
     arrays = []
@@ -336,10 +387,6 @@ def _new_packer() -> tuple[Any, list[Any]]:
         return payloads.MARK
 
     return msgpack.Packer(default=convert), arrays
-
-
-def _name_of(cls: type) -> str:
-    return type_of(cls).name if is_registered(cls) else cls.__name__
 
 
 def _explained(known: MessageType, data: bytes, error: ValueError) -> TypeMismatch:
@@ -388,6 +435,8 @@ def _as_extension(value: Any) -> tuple[int, bytes] | None:
 
 def _plain(value: Any) -> Any:
     """Converts a value that MessagePack lacks: a reference, or any value in a field without a type."""
+    if isinstance(value, Reference):
+        value = value._ref
     if isinstance(value, ActorRef):
         return msgpack.ExtType(_REF, value.path.encode())
     if isinstance(value, (set, frozenset, deque)):

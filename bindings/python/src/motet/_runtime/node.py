@@ -74,7 +74,7 @@ class Node:
         self.scheduler = Scheduler(self)
         self.runner = ActorRunner(self)
         self._endings: set[Callable[[], None]] = set()
-        self._running: set[asyncio.Task[None]] = set()
+        self._running: set[asyncio.Task[Any]] = set()
         self._lock = threading.Lock()
         self._awaited: set[object] = set()  # one for each wait of another thread for the loop; under _lock
         self._loop_over = False  # the loop takes no more work of other threads; under _lock
@@ -216,9 +216,7 @@ class Node:
             once()
         return once
 
-    def start_task(
-        self, work: Coroutine[Any, Any, None], context: contextvars.Context | None = None
-    ) -> asyncio.Task[None]:
+    def start_task(self, work: Coroutine[Any, Any, _T], context: contextvars.Context | None = None) -> asyncio.Task[_T]:
         """Runs an awaitable without a waiter as a task, which the loop alone would not keep alive.
 
         asyncio.run() cancels the tasks that it finds, before it closes the system. It is not to find these: a handler

@@ -9,9 +9,10 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from motet import _native
-from motet._actors.actor import Actor, Handler, Props
+from motet._actors.actor import Behavior, Props, props_of
 from motet._actors.cell import Cell
 from motet._base.codes import Code
+from motet._refs.methods import typed
 from motet._refs.refs import ActorRef
 
 if TYPE_CHECKING:
@@ -33,9 +34,9 @@ class ActorRunner:
         #: The last pre-start of such an actor, encoded and decoded. All entities of a name have the same.
         self._last_start: tuple[bytes | None, dict[str, Any]] = None, {}
 
-    def spawn(self, behavior: type[Actor] | Handler | Props, name: str | None, parent: Any = None) -> ActorRef:
-        """Creates an actor below /user, or below a parent."""
-        props = behavior if isinstance(behavior, Props) else Props(behavior)
+    def spawn(self, behavior: Behavior[Any], name: str | None, parent: Any = None) -> Any:
+        """Creates an actor below /user, or below a parent. Its reference has the methods of its class, if any."""
+        props = self._declared(behavior)
         if props._behavior is None:
             arguments = self._node.codec.pack(props._args or props._kwargs) if props._args or props._kwargs else None
             return ActorRef(
@@ -49,7 +50,23 @@ class ActorRunner:
         except BaseException:
             self._cells.pop(cell.number, None)
             raise
-        return ActorRef(self._node, cell)
+        ref = ActorRef(self._node, cell)
+        return ref if props._entity is None else typed(props._entity, ref)
+
+    def _declared(self, behavior: Behavior[Any]) -> Props[Any]:
+        """Declares the type of the state of a class, which only the nodes that run it know."""
+        props = props_of(behavior)
+        if (cls := props._entity) is not None:
+            self._node.codec.for_state(cls._motet_interface().state, cls)
+        return props
+
+    def replace(self, running: Props[Any], by: Props[Any]) -> None:
+        """Gives hosted entities another class and arguments. Their instances stop, and start again when needed."""
+        self._declared(by)
+        running._behavior, running._args, running._kwargs = by._behavior, by._args, by._kwargs
+        for cell in list(self._cells.values()):
+            if cell.behavior is running and cell.instance is not None:
+                _native.ref_stop(cell, None)
 
     def _create(self, described: Any, props: Props, name: str | None, parent: Any) -> Any:
         for key, value in props.settings.items():
@@ -58,9 +75,9 @@ class ActorRunner:
             return _native.system_spawn(self._node.handle, described, name, self._node.trace())
         return _native.ref_spawn(parent, described, name, self._node.trace())
 
-    def register_actor(self, type_name: str, behavior: type[Actor] | Handler | Props) -> None:
+    def register_actor(self, type_name: str, behavior: Behavior[Any]) -> None:
         """Registers a type of actors by its name, so that this node and others can create them."""
-        props = behavior if isinstance(behavior, Props) else Props(behavior)
+        props = self._declared(behavior)
         described = _native.props_new_polled(self._node.dispatcher, 0)
         for key, value in props.settings.items():
             _native.props_set(described, key, value)

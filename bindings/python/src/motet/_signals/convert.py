@@ -12,7 +12,7 @@ from motet._signals.cluster_messages import ClusterEvent, Member, MemberEvent
 from motet._signals.map_messages import Entries, Entry
 from motet._signals.table import INNER, RECEIVED, SENT
 from motet.remoting import RemotingEvent
-from motet.signals import ActorIdentity, Identify, Signal
+from motet.signals import ActorIdentity, Failure, Identify, Signal
 from motet.store import PostFailed
 
 #: Classes that stand for all events of a topic.
@@ -86,6 +86,11 @@ def write_signal(message: Any, wrapped: Callable[[Any], dict[str, Any]]) -> tupl
         return None
     if isinstance(message, Identify):
         return number, message.correlation
+    if isinstance(message, Failure) and not isinstance(message.code, int):
+        raise TypeError(
+            f"motet.Failure takes a motet.Code and then a text, not {message.code!r}: "
+            "to refuse a request, raise a motet.Refusal"
+        )
     payload = fields_of(message)
     inner = payload.pop(INNER[type(message)]) if type(message) in INNER else None
     return number, {**payload, **({} if inner is None else wrapped(inner))} or None

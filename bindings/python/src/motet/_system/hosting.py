@@ -7,24 +7,24 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from datetime import timedelta
-from typing import Any
 
 from motet._actors import properties as _properties
-from motet._actors.actor import Actor, Handler, Props, props_of
+from motet._actors.actor import Behavior, Props
+from motet._actors.entity import Entity
 from motet._actors.options import AllocationStrategy
-from motet._base.protocols import P
 from motet._refs.refs import ActorRef
+from motet._system.hosts import Hosts
 
 
 class Hosting:
-    """A base of System, which has the method spawn."""
+    """A base of System."""
 
-    spawn: Any
+    _hosts: Hosts
 
     def host(
         self,
-        name: str,
-        actor: type[Actor[P]] | Handler[P] | Props[P],
+        name: type[Entity] | Props[Entity] | str,
+        actor: Behavior[ActorRef] | None = None,
         *,
         passivate_after: float | timedelta | None = None,
         open_to_clients: Iterable[str] | None = None,
@@ -34,14 +34,18 @@ class Hosting:
         family: Iterable[str] | None = None,
         weight: int | None = None,
         preferred: Iterable[int] | None = None,
-    ) -> ActorRef[Any]:
+        durable: bool | None = None,
+    ) -> ActorRef:
         """Makes this node a host of the entities with a name: each key has an actor of its own, which its first message
         creates on one of the hosts.
 
         A node that was not told to join a cluster starts one of its own. The result stands for the share of this node,
         and is rarely needed (docs/entities.md).
 
-        actor: its class, function or props.
+        name: a subclass of motet.Entity, which has a name. For arguments of its constructor, give motet.Props(Account,
+            argument), and for options of the store, motet.durable(Account, version=2). A new definition of a hosted
+            class replaces it, and restarts its instances.
+        actor: for entities that handle plain messages: their class, function or props, after their name as text.
         passivate_after: an entity stops when it has handled no message for this time, apart from its timers and
             reminders. 0s: never. Without it, durable entities stop after 15 minutes, and others never. A number means
             seconds.
@@ -56,6 +60,7 @@ class Hosting:
             the paths is its own.
         weight: this node gets partitions in proportion to its weight. Accepted: 0 to 10000. Default: 100.
         preferred: this node gets these partitions, in addition to those by its weight.
+        durable: whether their state is stored. Default: on for a subclass of motet.Entity.
         """
         properties = {
             "entities": True,
@@ -68,5 +73,4 @@ class Hosting:
             "entities.weight": weight,
             "entities.preferred": _properties.numbers(preferred),
         }
-        host: ActorRef[Any] = self.spawn(props_of(actor)._with(properties), name)
-        return host
+        return self._hosts.host(name, actor, durable, properties)

@@ -17,25 +17,27 @@ import weakref
 from collections.abc import Coroutine, Mapping
 from dataclasses import dataclass
 from types import TracebackType
-from typing import Any, TypeVar
+from typing import Any, TypeVar, overload
 
 from motet import _native
-from motet._actors.actor import Actor, Handler, Props
+from motet._actors.actor import Behavior, Props
+from motet._actors.entity import Entity
 from motet._base.codes import Code
 from motet._base.config import make_config
 from motet._base.errors import Error, make_error
-from motet._base.protocols import P
 from motet._features.changes import TIMEOUT
 from motet._features.events import Events
 from motet._features.shutdown import Shutdown, ShutdownReason
 from motet._features.trace import Span, TraceBridge
 from motet._messages.messages import all_types, read
-from motet._refs.refs import LOOK, ActorRef
+from motet._refs.methods import typed
+from motet._refs.refs import LOOK, ActorRef, R
 from motet._refs.scope import outside_spans, running_loop
 from motet._runtime.log import LogReader
 from motet._runtime.node import Node
 from motet._system import process
 from motet._system.hosting import Hosting
+from motet._system.hosts import Hosts
 from motet._system.watchdog import LAST_HANDLER, WATCH, Watchdog
 from motet.cluster import Cluster
 from motet.map import ReplicatedMap
@@ -44,6 +46,7 @@ from motet.store import KeyPage, ListKeys
 from motet.topic import Service, Topic
 
 _T = TypeVar("_T")
+_E = TypeVar("_E", bound=Entity)
 
 #: The seconds that a system has to close when the program has left it open.
 LAST_CLOSE = 5.0
@@ -62,6 +65,14 @@ class Peer:
     phi: float
     #: The number of bytes that wait to be sent to it.
     queued: int
+
+
+def _name_of(entities: type[Entity] | str) -> str:
+    if isinstance(entities, str):
+        return entities
+    if not isinstance(entities, type) or not issubclass(entities, Entity):
+        raise TypeError(f"a subclass of motet.Entity or a name is expected, not {entities!r}")
+    return entities._motet_interface().name
 
 
 class System(Hosting):
@@ -118,6 +129,7 @@ class System(Hosting):
             self._log.close()
             raise
         self._node.attach()
+        self._hosts = Hosts(self._node)
         self.cluster = Cluster(self._node)
         self.events = Events(self._node)
         self.shutdown = Shutdown(self)
@@ -173,16 +185,28 @@ class System(Hosting):
     def closed(self) -> bool:
         return self._node.closed
 
-    def spawn(self, behavior: type[Actor[P]] | Handler[P] | Props[P], name: str | None = None) -> ActorRef[P]:
-        """Creates an actor below /user. behavior: an Actor class, a function f(context, message), or Props."""
-        return self._node.runner.spawn(behavior, name)
+    def spawn(self, behavior: Behavior[R], name: str | None = None) -> R:
+        """Creates an actor below /user. behavior: an Entity or Actor class, a function f(context, message), or Props.
 
-    def entity(self, name: str, key: str | bytes | int) -> ActorRef:
+        For an Entity class, the reference has its methods. The actor is durable only with `motet.durable`.
+        """
+        ref: R = self._node.runner.spawn(behavior, name)
+        return ref
+
+    @overload
+    def entity(self, name: type[_E], key: str | bytes | int) -> _E: ...
+    @overload
+    def entity(self, name: str, key: str | bytes | int) -> ActorRef: ...
+    def entity(self, name: type[Entity] | str, key: str | bytes | int) -> Entity | ActorRef:
         """Returns the lasting reference of the entity with a key, on any member or client.
+
+        name: its class, whose methods the reference then has; or the name under which it is hosted.
 
         It sends nothing: messages wait until a member hosts the name. A number stands for its decimal digits. Raises
         motet.Error with Code.BAD_NAME for an empty or too long key.
         """
+        if not isinstance(name, str):
+            return typed(name, self.entity(_name_of(name), key))
         if isinstance(key, str):
             key = key.encode()
         elif isinstance(key, int) and not isinstance(key, bool):
@@ -192,17 +216,17 @@ class System(Hosting):
         return ActorRef(self._node, _native.system_entity(self._node.handle, name, key))
 
     async def stored_keys(
-        self, name: str, prefix: str = "", page_token: str = "", limit: int = 1000, timeout: float = 5.0
+        self, name: type[Entity] | str, prefix: str = "", page_token: str = "", limit: int = 1000, timeout: float = 5.0
     ) -> KeyPage:
         """Returns a page of the keys of durable entities that have a state and begin with the prefix, on any member.
 
         page_token: the next_page_token of the previous page, which is empty after the last one. Raises the errors of
         `ActorRef.ask`, with Code.INVALID_STATE if the entities are not durable.
         """
-        page: KeyPage = await self.entity(name, "keys").ask(ListKeys(prefix, page_token, limit), timeout)
+        page: KeyPage = await self.entity(_name_of(name), "keys").ask(ListKeys(prefix, page_token, limit), timeout)
         return page
 
-    def register_actor(self, type_name: str, behavior: type[Actor] | Handler | Props) -> None:
+    def register_actor(self, type_name: str, behavior: Behavior[Any]) -> None:
         """Registers a type of actors by name.
 
         Then `Props.of_type` can create such actors, on this node and from other nodes.

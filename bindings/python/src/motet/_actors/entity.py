@@ -1,0 +1,327 @@
+"""Entity: the base of classes whose fields are their state, and whose methods are what callers can ask.
+
+Knows what such a class may contain. Must never know steps and replies: instances.py runs its methods.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import contextvars
+import dataclasses
+import dis
+import functools
+import inspect
+import weakref
+from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Generator, Iterable, Iterator
+from typing import TYPE_CHECKING, Any, ClassVar, Concatenate, ParamSpec, TypeVar, overload
+
+import motet  # only for annotations: typing.get_type_hints() must find Context
+from motet._actors import calls
+from motet._actors.results import UNHANDLED
+from motet._base.codes import Code
+from motet._base.errors import make_error
+from motet._messages import methods
+from motet._messages.classes import own_annotations
+from motet._messages.fields import names_of
+from motet._messages.forms import TypedReference
+from motet._messages.messages import check_names
+from motet._messages.methods import Method
+from motet._messages.values import fold
+from motet._refs.methods import Call, Invocation, Reference, StreamCall
+from motet._refs.refs import ActorRef
+
+_P = ParamSpec("_P")
+_S = TypeVar("_S")
+_T = TypeVar("_T")
+
+#: The running method or hook: its Instance and context. Its tasks inherit them, so none acts in a later step.
+handled: contextvars.ContextVar[tuple[Any, motet.Context]] = contextvars.ContextVar("motet context")
+
+_HOOKS = ("pre_start", "post_stop", "receive")
+_YIELD = dis.opmap["YIELD_VALUE"]
+
+
+class Entity:
+    """The base class of entities, and of other actors with methods. Its references have the same methods.
+
+        class Account(motet.Entity, name="accounts"):
+            balance: int = 0
+
+            async def deposit(self, amount: int) -> int:
+                self.balance += amount
+                return self.balance
+
+        system.host(Account)
+        await system.entity(Account, "ada").deposit(10)
+
+    name: the same in all languages; it names the hosted entities and their message types. A derived class inherits it.
+    was: former names of the type of the state, such as that of a message which a plain handler has saved.
+
+    The attributes with hints are the state, and need defaults. After each method they are saved if they have changed,
+    and only then does the caller get the result. If the method raises a `motet.Refusal`, they are restored. Any other
+    exception restarts the instance. An attribute whose name begins with `_` is neither saved nor restored.
+
+    Each public method is `async def`, or has the decorator `motet.blocking`. One with `yield` replies with a stream.
+    An instance runs one method at a time. `await self.other()` runs another method as a part of the same step.
+
+    A caller needs only the signatures, so its class can have `...` for each body. There, a stream is a plain `def`
+    that returns an `AsyncIterator`.
+    """
+
+    _motet_description: ClassVar[Description | None] = None
+
+    def __init_subclass__(cls, *, name: str | None = None, was: str | Iterable[str] = (), **kwargs: Any) -> None:
+        super().__init_subclass__(**kwargs)
+        base = cls._motet_description
+        if name is not None or base is not None:  # a base class for several entities has no name
+            cls._motet_description = Description(cls, name, names_of(was), base)
+            cls._motet_description.publish()
+
+    @classmethod
+    def _motet_interface(cls) -> Description:
+        if cls._motet_description is None:
+            raise TypeError(f'{cls.__name__} has no name: write class {cls.__name__}(motet.Entity, name="...")')
+        return cls._motet_description
+
+    @classmethod
+    def _motet_form(cls) -> TypedReference:
+        """As a hint, the class stands for its references."""
+        return TypedReference(lambda ref: cls._motet_interface().reference(ref))
+
+    if not TYPE_CHECKING:  # which would accept every attribute
+
+        def __new__(cls, *args, **kwargs):
+            made = super().__new__(cls)
+            for name, declared in cls._motet_interface().defaults:
+                is_constant = declared.default is not dataclasses.MISSING
+                object.__setattr__(made, name, declared.default if is_constant else declared.default_factory())
+            return made
+
+        def __setattr__(self, name, value):
+            if name not in self._motet_description.settable and name[0] != "_":
+                raise AttributeError(
+                    f"{type(self).__name__} has no field {name!r}, so it would never be stored: declare it in the "
+                    f"class with a hint and a default, or name it _{name}"
+                )
+            object.__setattr__(self, name, value)
+
+    @property
+    def context(self) -> motet.Context:
+        """The context of the running method or hook. Its tasks and `asyncio.to_thread` have it too."""
+        try:
+            return handled.get()[1]
+        except LookupError:
+            raise make_error(
+                Code.INVALID_STATE,
+                f"this {type(self).__name__} has no context here: only its constructor, hooks and methods have one, "
+                "when a system calls them",
+            ) from None
+
+    def pre_start(self) -> Awaitable[None] | None:
+        """Called before the first method of each instance, after its fields were loaded. Its changes are saved."""
+
+    def post_stop(self) -> Awaitable[None] | None:
+        """Called when the instance ends. Its changes are saved, unless a method has failed or was interrupted."""
+
+    def receive(self, message: Any) -> Any:
+        """Handles a message that is not a call, such as one of a topic. Its changes are saved.
+
+        It can be `async def`. A message that it returns is the reply.
+        """
+        return UNHANDLED
+
+
+class Description:
+    """What a class with a name declares."""
+
+    def __init__(self, cls: type[Entity], name: str | None, was: tuple[str, ...], base: Description | None) -> None:
+        inherited = base if base is not None and name in (None, base.name) else None
+        self.cls = cls
+        self.name: str = inherited.name if inherited else name  # type: ignore[assignment]
+        self.was: tuple[str, ...] = was or (inherited.was if inherited else ())
+        check_names(self.name, self.was)
+        classes = [each for each in reversed(cls.__mro__[:-1]) if each is not Entity]
+        sources = {key: each for each in classes for key in vars(each)}
+        members = {key: vars(source)[key] for key, source in sources.items()}
+        hints = {key: (hint, each) for each in classes for key, hint in own_annotations(each).items()}
+        fields = self._fields(members, hints)
+        self.defaults = [(each.name, each.declared) for each in fields]
+        stored = [each for each in fields if each.name[0] != "_"]
+        self.settable = {
+            *(each.name for each in stored),
+            *(key for key, value in members.items() if inspect.isdatadescriptor(value)),
+        }
+        self.state = methods.state_type(cls, self.name, self.was, stored)
+        self.methods: dict[str, Method] = {}
+        #: For the class of each call: its method, the function, and whether that can wait.
+        self.handlers: dict[type, tuple[Method, Callable[..., Any], bool]] = {}
+        self._new_methods: list[Method] = []
+        for key, value in members.items():
+            if key[0] != "_" and key not in hints and key not in _HOOKS and self._is_method(key, value):
+                self._add(key, value, sources[key], inherited)
+        self.reference = Reference._derive(cls, list(self.methods.values()))
+
+    def _fields(self, members: dict[str, Any], hints: dict[str, Any]) -> list[methods.Field]:
+        """Returns the stored fields, and the others that need a default of their own in each object."""
+        fields = []
+        for key, (hint, source) in hints.items():
+            default, place = members.get(key, dataclasses.MISSING), f"{self.cls.__name__}.{key}"
+            if "ClassVar" in str(hint):
+                continue
+            if key[0] == "_":
+                if not methods.is_mutable(default) and not isinstance(default, dataclasses.Field):
+                    continue
+            elif inspect.isfunction(default) or key in vars(Entity):
+                raise TypeError(
+                    f"{place} is a field, but also the name of a method or of the context: rename the field"
+                )
+            elif default is dataclasses.MISSING:
+                raise TypeError(f"{place} has no default: give it the value that a new entity has")
+            fields.append(methods.Field(key, hint, source, methods.declaration(default, kw_only=True)))
+        return fields
+
+    def _is_method(self, key: str, value: Any) -> bool:
+        """Raises TypeError for a public member without a hint that is neither a method nor a constant."""
+        place = f"{self.cls.__name__}.{key}"
+        if key == "context":
+            raise TypeError(f"{place} would hide the context of the entity: rename it")
+        if not (key.isupper() or isinstance(value, type) or hasattr(type(value), "__get__")):
+            raise TypeError(f"{place} has no hint, so it would never be stored: give it one, or ClassVar to share it")
+        return inspect.isfunction(value)
+
+    def _add(self, key: str, value: Any, source: type, inherited: Description | None) -> None:
+        place, function = f"{self.cls.__name__}.{key}", _function_of(value)
+        if not inspect.iscoroutinefunction(function) and not methods.is_stream(function):
+            raise TypeError(
+                f"{place} is a plain function: make it `async def`, mark it with @motet.blocking if it blocks, "
+                f"or name it _{key} if it is not for callers"
+            )
+        if fold(key) in map(fold, _HOOKS[:2]):
+            raise TypeError(f"{place} would never be called as a hook: name it pre_start or post_stop")
+        method = self.methods.get(fold(key))
+        if method is not None:
+            raise TypeError(f"{place} and {method.title} have the same name in calls: rename one of them")
+        method = inherited.methods.get(fold(key)) if inherited else None
+        if method is None:
+            self._new_methods.append(method := Method(self.cls, source, self.name, key, function))
+        elif (method.attribute, method.is_stream, list(own_annotations(method.call))) != (
+            key,
+            methods.is_stream(function),
+            [each.name for each in methods.parameters_of(function)],
+        ):
+            raise TypeError(f"{place} differs from {method.title}, which callers use: give it the same parameters")
+        self.methods[fold(key)] = method
+        self.handlers[method.call] = method, _with_arguments(function, method), _can_wait(function)
+        if function is value or method in self._new_methods:
+            setattr(self.cls, key, _own_method(method, function))
+
+    def publish(self) -> None:
+        """Registers the calls and replies. Hosts of an earlier definition of the class go on with this one."""
+        for method in self._new_methods:
+            method.register()
+        if "<locals>" not in self.cls.__qualname__:  # a function can define a class for each of its systems
+            for host in list(hosts):
+                host.redefine(self.cls)
+
+
+#: The systems that host a class. Each has the method `redefine`.
+hosts: weakref.WeakSet[Any] = weakref.WeakSet()
+
+
+def _can_wait(function: Callable[..., Any]) -> bool:
+    """Whether a coroutine function has an `await`, also in `async for` or `async with`. Only then it needs a task."""
+    code = function.__code__
+    return not code.co_flags & inspect.CO_COROUTINE or _YIELD in code.co_code[::2]
+
+
+def _with_arguments(function: Callable[..., Any], method: Method) -> Callable[[Any, Any], Any]:
+    """Returns a function that calls a method of an entity with the fields of a call."""
+    arguments = "".join(
+        f", {each.name}=call.{each.name}" if each.kw_only else f", call.{each.name}"
+        for each in dataclasses.fields(method.call)
+    )
+    made: Callable[[Any, Any], Any] = eval(f"lambda entity, call: function(entity{arguments})", {"function": function})
+    return made
+
+
+class _Own(Invocation):
+    """A call of an entity on itself. It runs at once if it is awaited, and becomes a message only if it is sent."""
+
+    __slots__ = ()
+
+    def take(self) -> tuple[ActorRef, Any]:
+        self.is_used = True
+        _, (entity, *args), kwargs = self.message
+        return entity.context.self, self.method.call(*args, **kwargs)
+
+    def _run(self) -> Any:
+        self.is_used = True
+        function, args, kwargs = self.message
+        return function(*args, **kwargs)
+
+
+class _OwnCall(_Own, Call):
+    __slots__ = ()
+
+    def __await__(self) -> Generator[Any, Any, Any]:
+        return self._run().__await__()  # type: ignore[no-any-return]
+
+
+class _OwnStreamCall(_Own, StreamCall):
+    __slots__ = ()
+
+    def _open(self) -> Any:
+        return self._run()
+
+
+def _own_method(method: Method, function: Callable[..., Any]) -> Callable[..., Invocation]:
+    kind: Any = _OwnStreamCall if method.is_stream else _OwnCall
+
+    @functools.wraps(function)
+    def own(*args: Any, **kwargs: Any) -> Any:
+        return kind(None, method, (function, args, kwargs))
+
+    return own
+
+
+def _function_of(member: Any) -> Any:
+    """Returns the function that the program wrote, for a member that _own_method() may have replaced."""
+    return member.__wrapped__ if member.__code__.co_qualname == "_own_method.<locals>.own" else member
+
+
+@overload
+def blocking(  # type: ignore[overload-overlap]
+    function: Callable[Concatenate[_S, _P], Iterator[_T]],
+) -> Callable[Concatenate[_S, _P], AsyncIterator[_T]]: ...
+@overload
+def blocking(function: Callable[Concatenate[_S, _P], _T]) -> Callable[Concatenate[_S, _P], Coroutine[Any, Any, _T]]: ...
+def blocking(function: Callable[..., Any]) -> Callable[..., Any]:
+    """Makes a plain method or hook of an Entity run in a thread, so that it may block, as the ORM of Django does.
+
+    It can use the fields and the context, and callers await it like any other method. To wait for a call, it uses
+    `self.context.system.run(call)`. The threads are those of `asyncio.to_thread`; a method with `yield` gets its own.
+
+    A thread cannot be interrupted, so its entity takes nothing else until the function has returned.
+    """
+    if inspect.iscoroutinefunction(function) or inspect.isasyncgenfunction(function):
+        raise TypeError(f"{function.__qualname__} is async, so it must not block: remove `async` or @motet.blocking")
+
+    @functools.wraps(function)
+    async def in_thread(*args: Any, **kwargs: Any) -> Any:
+        work = functools.partial(contextvars.copy_context().run, function, *args, **kwargs)
+        running = asyncio.get_running_loop().run_in_executor(None, work)
+        try:
+            return await asyncio.shield(running)
+        finally:
+            if not running.done():  # after a cancel, the thread would change the fields beside the next method
+                await asyncio.wait([running])
+
+    @functools.wraps(function)
+    async def items_in_thread(self: Entity, /, *args: Any, **kwargs: Any) -> AsyncIterator[Any]:
+        items: Any = calls.in_thread(function(self, *args, **kwargs), self.context._cell.scheduler.simulated)
+        async with contextlib.aclosing(items):
+            async for item in items:
+                yield item
+
+    return items_in_thread if inspect.isgeneratorfunction(function) else in_thread

@@ -1,0 +1,158 @@
+"""Methods: derives the message types of a method from its signature, and that of a state from the fields of a class.
+
+Knows the names and payloads that all languages use for them. Must never know systems, or how a method runs.
+"""
+
+from __future__ import annotations
+
+import collections
+import contextlib
+import copy
+import dataclasses
+import functools
+import inspect
+import re
+import sys
+from collections.abc import Callable
+from typing import Annotated, Any, NamedTuple
+
+from motet._base.codes import Code
+from motet._base.errors import make_error
+from motet._messages.classes import own_annotations
+from motet._messages.hints import Part
+from motet._messages.messages import Message, MessageType, add_type, check_names, is_registered, type_of
+from motet._messages.values import fold
+
+_MUTABLE = (list, dict, set, bytearray, collections.deque)
+_STREAM = re.compile(r"""['"]?(ForwardRef\(')?[\w.]*Async(Iterator|Iterable|Generator)\b""")
+
+
+class Field(NamedTuple):
+    """A field of a call, a reply or a state."""
+
+    name: str
+    hint: Any
+    #: The class in which the hint stands.
+    source: type
+    declared: Any
+
+
+class Method:
+    """The call and the reply of a method. source: the class that defines the function."""
+
+    def __init__(
+        self, owner: type, source: type, entity_name: str, attribute: str, function: Callable[..., Any]
+    ) -> None:
+        self.attribute, self.title = attribute, f"{owner.__name__}.{attribute}"
+        self.name = f"{entity_name}.{fold(attribute)}"
+        hints = own_annotations(inspect.unwrap(function))
+        result = hints.get("return", Any)
+        self.is_stream = is_stream(function)
+        self.has_result = result not in (None, type(None), "None")
+        if self.is_stream:
+            self.has_result, result = True, Annotated[result, Part.ITEM]
+        parameters = [
+            Field(each.name, hints.get(each.name, Any), source, self._declaration(each))
+            for each in parameters_of(function)
+        ]
+        value = Field("value", result, source, declaration(None if result is Any else dataclasses.MISSING))
+        self.call = _record(owner, attribute, parameters)
+        self.reply = _record(owner, f"{attribute}.reply", [value] if self.has_result else [])
+        if not self.has_result:
+            self.reply.value = None
+        extras = {"reply": f"{self.name}.reply", "method": self.title, "stream": self.is_stream}
+        self.types = MessageType(self.call, self.name, extras=extras), MessageType(self.reply, f"{self.name}.reply")
+        for known in self.types:
+            check_names(known.name, ())
+            _verify(known, self.title)
+
+    def register(self) -> None:
+        for known in self.types:
+            known.replaces = True  # add_type() refuses any other class with the name
+            add_type(known)
+
+    def _declaration(self, parameter: inspect.Parameter) -> Any:
+        if parameter.kind in (parameter.VAR_POSITIONAL, parameter.VAR_KEYWORD):
+            raise TypeError(f"{self.title} takes {parameter}, but a call has named parameters: take a list or a dict")
+        default = dataclasses.MISSING if parameter.default is parameter.empty else parameter.default
+        return declaration(default, kw_only=parameter.kind is parameter.KEYWORD_ONLY)
+
+    def result_of(self, reply: Any) -> Any:
+        """Returns the value in a reply. Raises an error with Code.TYPE_MISMATCH for any other message."""
+        cls = type(reply)
+        if cls is not self.reply:  # which can be that of a later definition of the class
+            found = reply.type_name if cls is Message else type_of(cls).name if is_registered(cls) else cls.__name__
+            if found == "Posted" and not self.has_result:
+                return None
+            if found != f"{self.name}.reply":
+                raise make_error(
+                    Code.TYPE_MISMATCH, f"the reply to {self.name}: {self.name}.reply is expected, not {found}"
+                )
+        return reply.value
+
+
+def is_stream(function: Callable[..., Any]) -> bool:
+    """Whether a method yields. The class of a caller says so with the hint of a plain function."""
+    inner = inspect.unwrap(function)
+    if inspect.isasyncgenfunction(function) or inspect.isasyncgenfunction(inner):
+        return True
+    return not inspect.iscoroutinefunction(function) and bool(_STREAM.match(str(own_annotations(inner).get("return"))))
+
+
+def parameters_of(function: Callable[..., Any]) -> list[inspect.Parameter]:
+    """Those of a method, without self."""
+    options: dict[str, Any] = {}
+    if sys.version_info >= (3, 14):
+        import annotationlib
+
+        options["annotation_format"] = annotationlib.Format.FORWARDREF
+    return list(inspect.signature(function, **options).parameters.values())[1:]
+
+
+def is_mutable(value: object) -> bool:
+    return isinstance(value, _MUTABLE)
+
+
+def declaration(default: Any, *, kw_only: bool = False) -> Any:
+    """Returns the field of a dataclass with this default. Each object gets its own copy of one that can change."""
+    factory: Any = dataclasses.MISSING
+    if isinstance(default, dataclasses.Field):
+        default, factory = default.default, default.default_factory
+    if type(default) in (list, dict, set) and not default:
+        default, factory = dataclasses.MISSING, type(default)
+    elif default is not dataclasses.MISSING and _can_change(default):
+        default, factory = dataclasses.MISSING, functools.partial(copy.deepcopy, default)
+    return dataclasses.field(default=default, default_factory=factory, kw_only=kw_only)
+
+
+def _can_change(value: object) -> bool:
+    return type(value).__module__ not in ("datetime", "uuid") and copy.deepcopy(value) is not value
+
+
+def state_type(owner: type, name: str, was: tuple[str, ...], fields: list[Field]) -> MessageType:
+    """Returns the type of the stored fields of a class. It is not registered, because only a host declares it."""
+    known = MessageType(_record(owner, "", fields), name, was)
+    _verify(known, owner.__name__)
+    return known
+
+
+def _verify(known: MessageType, title: str) -> None:
+    """Reports a wrong hint where its class is defined, unless it names a class that comes later."""
+    try:
+        with contextlib.suppress(NameError):
+            known.complete()
+    except TypeError as error:
+        raise TypeError(str(error) if str(error).startswith(title) else f"{title}: {error}") from None
+
+
+def _record(owner: type, member: str, fields: list[Field]) -> Any:
+    """Returns the dataclass for a member of a class, or for the class itself."""
+    suffix = f".{member}" if member else ""
+    members = {
+        "__module__": owner.__module__,
+        "__qualname__": owner.__qualname__ + suffix,
+        "__annotations__": {each.name: each.hint for each in fields},
+        "_motet_sources": {each.name: each.source for each in fields},
+        **{each.name: each.declared for each in fields},
+    }
+    return dataclasses.dataclass(frozen=True, eq=False)(type(owner.__name__ + suffix, (), members))

@@ -1,0 +1,265 @@
+"""Calls of methods as values, and the references that make them.
+
+Knows how a call is sent. Must never know how a class is described, or how its methods run.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import warnings
+from collections.abc import AsyncIterator, Callable, Coroutine, Generator
+from typing import TYPE_CHECKING, Any, ClassVar, NoReturn, TypeVar
+
+import motet  # only for annotations: typing.get_type_hints() must find Entity
+from motet import _native
+from motet._base.codes import Code
+from motet._base.errors import make_error
+from motet._refs.refs import ActorRef
+from motet._refs.scope import current
+from motet._refs.streams import Stream
+
+if TYPE_CHECKING:
+    from motet._messages.methods import Method
+
+_T = TypeVar("_T")
+_E = TypeVar("_E", bound="motet.Entity")
+
+#: The default timeouts in seconds, as those of ActorRef.
+_ASK, _POST, _STREAM = 5.0, 30.0, 60.0
+
+
+class Invocation:
+    """A method with its arguments and its receiver. It does nothing until it is used, and can be used repeatedly."""
+
+    __slots__ = ("target", "method", "message", "is_used", "_running")
+
+    def __init__(self, target: ActorRef, method: Method, message: Any) -> None:
+        self.target = target
+        self.method = method
+        self.message = message
+        self.is_used = False
+        self._running: Any = None
+
+    def take(self) -> tuple[ActorRef, Any]:
+        """Returns the receiver and the message, for a function that sends it."""
+        self.is_used = True
+        return self.target, self.message
+
+    def __del__(self) -> None:
+        if not self.is_used:
+            warnings.warn(
+                f"a call of {self.method.title} was never awaited, posted or told", RuntimeWarning, stacklevel=2
+            )
+
+    def __repr__(self) -> str:
+        return f"<call of {self.method.title}>"
+
+
+class Call(Invocation):
+    """The call of a method with one result. asyncio takes it for a coroutine, as type checkers do."""
+
+    __slots__ = ()
+
+    def __await__(self) -> Generator[Any, Any, Any]:
+        self.is_used = True
+        future = self.target._ask(self.message, _ASK)
+        try:
+            reply = yield from future
+        except asyncio.CancelledError:
+            self.target._node.asks.cancel(future)
+            raise
+        return reply.value if type(reply) is self.method.reply else self.method.result_of(reply)
+
+    def _coroutine(self) -> Any:
+        if self._running is None:
+            self.is_used, self._running = True, self.__await__()
+        return self._running
+
+    def send(self, value: Any) -> Any:
+        try:
+            return self._coroutine().send(value)
+        except BaseException:
+            self._running = None
+            raise
+
+    def throw(self, *error: Any) -> Any:
+        try:
+            return self._coroutine().throw(*error)
+        except BaseException:
+            self._running = None
+            raise
+
+    def close(self) -> None:
+        self._coroutine().close()
+        self._running = None
+
+
+class StreamCall(Invocation):
+    """The call of a method that yields. Each `async for` opens a stream."""
+
+    __slots__ = ()
+
+    def _open(self) -> Any:
+        return stream(self)
+
+    def __aiter__(self) -> Any:
+        self.is_used = True
+        return self._open() if self._running is None else self._running
+
+    def __anext__(self) -> Any:
+        self._running = self.__aiter__()
+        return anext(self._running)
+
+    async def aclose(self) -> None:
+        self.is_used = True
+        if self._running is not None:
+            await self._running.aclose()
+
+
+class Reference:
+    """The base of the references with methods. Each public name belongs to the application."""
+
+    __slots__ = ("_ref",)
+
+    _class: ClassVar[type]
+
+    def __init__(self, ref: ActorRef) -> None:
+        self._ref = ref
+
+    @staticmethod
+    def _derive(cls: type, methods: list[Method]) -> type[Reference]:
+        """Returns the class of the references to the objects of a class."""
+        members = {method.attribute: _stub(method) for method in methods}
+        return type(f"reference to {cls.__name__}", (Reference,), {"__slots__": (), "_class": cls, **members})
+
+    def __getattr__(self, name: str) -> NoReturn:
+        if name.startswith("_"):
+            raise AttributeError(name)
+        methods = ", ".join(each for each in vars(type(self)) if not each.startswith("_"))
+        advice = (
+            f"for ActorRef.{name}, use motet.untyped(reference)"
+            if hasattr(ActorRef, name)
+            else "a field stays with its entity, so add a method that returns or changes it"
+        )
+        raise AttributeError(f"{self!r} has no {name!r}, but only the methods {methods}: {advice}")
+
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, Reference) and self._ref == other._ref
+
+    def __hash__(self) -> int:
+        return hash(self._ref)
+
+    def __repr__(self) -> str:
+        return f"<{type(self).__name__} {self._ref._public_path}>"
+
+
+def _stub(method: Method) -> Callable[..., Invocation]:
+    kind, make = StreamCall if method.is_stream else Call, method.call
+
+    def stub(self: Reference, /, *args: Any, **kwargs: Any) -> Invocation:
+        return kind(self._ref, method, make(*args, **kwargs))
+
+    return stub
+
+
+def invocation_of(call: object, kind: type[Invocation] = Call) -> Invocation:
+    """Raises TypeError unless the argument is a call of this kind."""
+    if isinstance(call, kind):
+        return call
+    if isinstance(call, Invocation):
+        call.is_used = True
+        use = "read it with `async for` or motet.stream" if kind is Call else "await it"
+        raise TypeError(f"{call.method.title} {'is' if kind is Call else 'is not'} a stream: {use}")
+    raise TypeError(f"the call of a method is expected, such as account.deposit(10) without await, not {call!r}")
+
+
+def typed(cls: type[_E], ref: ActorRef) -> _E:
+    """Returns a reference with the methods of a class, for an actor that was found by its path or in a message.
+
+    It does not check the actor. One that lacks a method fails its calls with Code.UNHANDLED.
+    """
+    if not isinstance(ref, ActorRef):
+        raise TypeError(f"a motet.ActorRef is expected, not {ref!r}")
+    reference: _E = cls._motet_interface().reference(ref)  # type: ignore[assignment]
+    return reference
+
+
+def untyped(reference: motet.Entity) -> ActorRef:
+    """Returns the ActorRef behind a reference with methods, to stop or watch its actor, or to send it a message."""
+    if not isinstance(reference, Reference):
+        raise TypeError(f"a reference with methods is expected, as System.entity returns it, not {reference!r}")
+    return reference._ref
+
+
+async def call(
+    call: Coroutine[Any, Any, _T], /, *, idempotency_key: str | None = None, timeout: float | None = None
+) -> _T:
+    """Does the same as `await call`, with options. Raises the method's Refusal, and the errors of `ActorRef.ask`.
+
+        await motet.call(account.deposit(10), idempotency_key=request_id, timeout=60)
+
+    idempotency_key: makes the call take effect once, however often it is repeated with this key. Each repetition gets
+    the same result or refusal, as with `ActorRef.post_for_reply`. The receiver must be durable.
+    timeout: in seconds. Default: 5, or 30 with an idempotency key.
+    """
+    invocation = invocation_of(call)
+    target, message = invocation.take()
+    if idempotency_key is None:
+        reply = await target.ask(message, _ASK if timeout is None else timeout)
+    else:
+        reply = await target.post_for_reply(message, idempotency_key, _POST if timeout is None else timeout)
+    result: _T = invocation.method.result_of(reply)
+    return result
+
+
+async def post(
+    call: Coroutine[Any, Any, object], /, *, idempotency_key: str | None = None, timeout: float = _POST
+) -> None:
+    """Stores a call for a durable entity, and waits until it is in the store. Its method runs later.
+
+    After an error, repeat it with the same idempotency key, as `ActorRef.post` describes. A method of a durable entity
+    uses `Context.post` instead.
+    """
+    target, message = invocation_of(call).take()
+    await target.post(message, idempotency_key, timeout)
+
+
+def tell(call: Coroutine[Any, Any, object], /) -> Code:
+    """Sends a call at most once, and does not wait. Its result is dropped. Returns what `ActorRef.tell` returns."""
+    target, message = invocation_of(call).take()
+    node, scope = target._node, current.get()
+    trace = node.trace()
+    # ActorRef.tell would name the running actor as the sender, which would then get the reply.
+    if scope is not None and scope.step is not None:
+        return scope.step._tell_encoded(target, message, None, trace)
+    code = node.scheduler.send(target._handle, message, None, trace)
+    return target._tell_encoded(message, None, trace) if code is None else code
+
+
+def stream(
+    call: AsyncIterator[_T],
+    /,
+    *,
+    timeout: float = _STREAM,
+    window: int = _native.STREAM_WINDOW,
+    silence: float | None = None,
+) -> Stream[_T]:
+    """Opens the stream of a method that yields, as `async for` does, but with the options of `ActorRef.stream`."""
+    invocation = invocation_of(call, StreamCall)
+    target, message = invocation.take()
+    opened = target.stream(message, timeout, window=window, silence=silence)
+    opened._convert = invocation.method.result_of
+    return opened
+
+
+def own_message(call: object, actor: Any, use: str) -> Any:
+    """Returns the message of a call that an actor must get itself. actor: its handle."""
+    invocation = invocation_of(call)
+    target, message = invocation.take()
+    if _native.ref_equal(target._handle, actor) != 1:
+        raise make_error(
+            Code.INVALID,
+            f"{use} is a call on {target._public_path}, but must be one on this actor: "
+            f"write self.{invocation.method.attribute}(...)",
+        )
+    return message

@@ -1,0 +1,76 @@
+"""Hosts: the entities that a system hosts, and their replacement when a notebook defines their class again.
+
+Knows the props of each name. Must never know the options, which hosting.py turns into properties.
+"""
+
+from __future__ import annotations
+
+import copy
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from motet._actors import entity
+from motet._actors.actor import Behavior, Props, props_of
+from motet._messages.messages import is_same_class
+from motet._refs.methods import untyped
+from motet._refs.refs import ActorRef
+
+if TYPE_CHECKING:
+    from motet._runtime.node import Node
+
+
+class _Hosted(NamedTuple):
+    ref: ActorRef
+    #: Those of all its entities. Their class follows each new definition.
+    props: Props[Any]
+    #: The class of the last call of `host`.
+    given: type
+
+
+class Hosts:
+    def __init__(self, node: Node) -> None:
+        self._node = node
+        self._classes: dict[str, _Hosted] = {}
+        entity.hosts.add(self)
+
+    def host(
+        self, first: Any, actor: Behavior[Any] | None, durable: bool | None, properties: Mapping[str, object]
+    ) -> ActorRef:
+        """See `System.host`."""
+        is_named = isinstance(first, str)
+        props = props_of(actor if is_named else first)._with(properties)
+        cls = props._entity
+        if is_named == (cls is not None) or (not is_named and actor is not None):
+            raise TypeError(
+                "host takes a subclass of motet.Entity, which has its own name: host(Account); "
+                'or a name and a plain actor: host("rooms", Room)'
+            )
+        if durable is False and "durable" in props.settings:
+            raise TypeError("host got durable=False for props that are durable: remove one of the two")
+        if durable or (durable is None and cls is not None):
+            props = props._with({"durable": True})
+        if cls is None:
+            ref: ActorRef = self._node.runner.spawn(props, first)
+            return ref
+        name = cls._motet_interface().name
+        hosted = self._running(name)
+        if hosted is None or hosted.given is cls or not is_same_class(hosted.given, cls):
+            hosted = _Hosted(untyped(self._node.runner.spawn(props, name)), props, cls)
+        elif props.settings != hosted.props.settings:
+            raise ValueError(f"{name} is hosted with other options: to change them, close the system and start another")
+        else:
+            self._node.runner.replace(hosted.props, props)
+        self._classes[name] = hosted._replace(given=cls)
+        return hosted.ref
+
+    def redefine(self, cls: type[entity.Entity]) -> None:
+        """Called for each new class. It replaces an earlier definition that is hosted, and keeps its arguments."""
+        hosted = self._running(cls._motet_interface().name)
+        if hosted is not None and is_same_class(hosted.given, cls):
+            props = copy.copy(hosted.props)
+            props._behavior = cls
+            self._node.runner.replace(hosted.props, props)
+
+    def _running(self, name: str) -> _Hosted | None:
+        hosted = None if self._node.closed or self._node.forked else self._classes.get(name)
+        return hosted if hosted is not None and hosted.ref._handle.behavior is not None else None  # type: ignore[attr-defined]

@@ -1,0 +1,677 @@
+"""Entities as classes with methods: their fields, each use of a call, refusals, and the traps of Python."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import dataclasses
+import json
+import logging
+import pickle
+import threading
+from collections.abc import AsyncIterator, Iterator
+from typing import Annotated, ClassVar
+
+import pytest
+from conftest import LOCAL, PATIENCE, script
+
+import motet
+from motet import Code, _native
+from motet.testkit import Probe, TestKit, await_until
+
+MEMBER = {"cluster.url": "sqlite:kit.db", "log.level": "off"}
+
+
+class NoFunds(motet.Refusal):
+    def __init__(self, left):
+        super().__init__(f"only {left} left")
+
+
+@motet.message("methods.Bonus")
+class Bonus:
+    amount: int
+
+
+class Teller(motet.Entity, name="accounts"):
+    """All that a caller knows."""
+
+    async def deposit(self, amount: int, *, note: Annotated[str, motet.field(was="memo")] = "") -> int: ...
+    def count(self, up_to: int) -> AsyncIterator[int]: ...
+
+
+class Account(Teller, was="methods.Balance"):
+    balance: int = 0
+    notes: list[str] = []
+    friend: Account | None = None
+    _seen: list[str] = []
+
+    async def deposit(self, amount: int, *, note: str = "") -> int:
+        self.balance += amount
+        self.notes += [note] if note else []
+        return self.balance
+
+    async def withdraw(self, amount: int) -> int:
+        self._seen.append("withdraw")
+        self.notes.append("withdraw")
+        self.balance -= amount
+        if self.balance < 0:
+            raise NoFunds(self.balance + amount)
+        return self.balance
+
+    async def look(self) -> Statement:
+        return Statement(self.balance, self.notes, self._seen)
+
+    async def count(self, up_to: int) -> AsyncIterator[int]:
+        for number in range(up_to):
+            self.balance += 1
+            yield number
+            await asyncio.sleep(1)
+        if up_to == 2:
+            raise NoFunds(0)
+        if up_to == 1:
+            raise RuntimeError("broken")
+
+    async def run(self, action: str) -> None:
+        self._seen.append("run")
+        await ACTIONS[action](self)
+
+    async def settle(self, label: str) -> None:
+        self.notes.append(f"{label}: {self.context.outcome!r}")
+
+    async def befriend(self, friend: Account) -> None:
+        self.friend = friend
+
+    async def give(self, amount: int) -> int:
+        return await self.friend.deposit(amount)
+
+    async def receive(self, message):
+        if not isinstance(message, Bonus):
+            return None
+        return Bonus(await self.deposit(message.amount))
+
+
+@dataclasses.dataclass
+class Statement:
+    balance: int
+    notes: list[str]
+    seen: list[str]
+
+
+ACTIONS = {}
+
+
+async def run(account, action, **options):
+    """Runs a coroutine function as a method of an account."""
+    ACTIONS[action.__name__] = action
+    await motet.call(account.run(action.__name__), **options)
+
+
+def simulate(story, settings=MEMBER, log=None):
+    kit = TestKit(1)
+
+    async def whole():
+        async with motet.System(settings, log=log) as system:
+            await story(kit, system)
+
+    kit.run(whole())
+
+
+async def hosted(system, cls=Account, **options):
+    system.host(cls, **options)
+    await system.cluster.wait_up()
+    await asyncio.sleep(10)
+    return system.entity(cls, "ada")
+
+
+@contextlib.asynccontextmanager
+async def account_of(kind, system):
+    if kind == "plain":
+        yield system.spawn(Account)
+    elif kind == "singleton":
+        account = system.spawn(motet.singleton(motet.durable(Account)), "account")
+        await motet.call(account.look(), timeout=60)
+        yield account
+    elif kind == "remote":
+        await hosted(system)
+        async with motet.System(MEMBER) as caller:
+            await motet.call(caller.entity(Account, "ada").look(), timeout=60)
+            yield caller.entity(Account, "ada")
+    else:
+        yield await hosted(system, durable=kind == "durable")
+
+
+every_kind = pytest.mark.parametrize("kind", ["durable", "remote", "singleton", "in memory", "plain"])
+
+
+@every_kind
+def test_a_refusal_undoes_the_stored_fields_and_keeps_the_instance(kind, caplog):
+    async def nested(self):
+        self.balance += 1
+        async with asyncio.TaskGroup() as group:
+            group.create_task(self.withdraw(50))
+
+    async def story(kit, system):
+        async with account_of(kind, system) as ada:
+            with pytest.raises(NoFunds):
+                await ada.withdraw(1)
+            assert await ada.deposit(10, note="first") == 10
+            with pytest.raises(NoFunds, match="^only 10 left$") as caught:
+                await ada.withdraw(11)
+            assert (caught.value.code, caught.value.name) == (Code.REFUSAL, "NoFunds")
+            with pytest.raises(NoFunds, match="only 11 left"):
+                await run(ada, nested)
+            assert await ada.look() == Statement(10, ["first"], ["withdraw", "withdraw", "run", "withdraw"])
+
+    simulate(story, MEMBER | {"log.level": "error"})
+    assert not [record for record in caplog.records if record.levelno >= logging.ERROR]
+
+
+@pytest.mark.parametrize("mistake", ["exception", "typo", "wrong type", "save", "stash"])
+def test_a_bug_leaves_no_trace_and_does_not_use_its_key(mistake):
+    async def fail(self):
+        self.balance += 1
+        if mistake == "typo":
+            self.balanec = 1
+        elif mistake == "wrong type":
+            self.notes.append(5)
+        elif mistake == "save":
+            self.context.save(Bonus(1))
+        elif mistake == "stash":
+            self.context.stash()
+        else:
+            raise RuntimeError("broken")
+
+    async def story(kit, system):
+        ada = await hosted(system)
+        await ada.deposit(10)
+        text = {"exception": "broken", "typo": "no field 'balanec'", "wrong type": r"notes\[0\]", "save": "its fields"}
+        with pytest.raises(motet.Error, match=text.get(mistake, mistake)):
+            await run(ada, fail, idempotency_key="k", timeout=2)
+        assert await ada.look() == Statement(10, [], [])
+        assert [await motet.call(ada.deposit(1), idempotency_key="k") for _ in range(2)] == [11, 11]
+
+    simulate(story)
+
+
+def test_fields_survive_a_crash_and_reads_write_nothing(monkeypatch):
+    saves, save = [], _native.step_save
+    monkeypatch.setattr(_native, "step_save", lambda *arguments: saves.append(arguments) or save(*arguments))
+
+    async def story(kit, system):
+        early = asyncio.create_task(motet.call(system.entity(Teller, "ada").deposit(0), timeout=60))
+        ada, bob = await hosted(system), system.entity(Account, "bob")
+        assert (await early, saves, (await system.stored_keys(Account)).keys) == (0, [], ())
+        await ada.deposit(5, note="own list")
+        await ada.befriend(bob)
+        kit.crash(1)
+        async with motet.System(MEMBER) as second:
+            second.host(Account)
+            ada, bob = second.entity(Account, "ada"), second.entity(Account, "bob")
+            assert await motet.call(ada.look(), timeout=600) == Statement(5, ["own list"], [])
+            assert len(saves) == 2
+            assert await ada.give(3) == 3
+            assert await bob.look() == Statement(3, [], [])
+
+    simulate(story)
+
+
+def test_fields_follow_the_engine_if_it_drops_a_step_after_its_method():
+    async def hide_error(self):
+        self.balance += 500
+        with contextlib.suppress(motet.Error):
+            self.context.remind("", self.deposit(1), after=1)
+
+    async def too_large(self):
+        self.notes.append("x" * 17_000_000)
+
+    async def story(kit, system):
+        ada = await hosted(system)
+        await ada.deposit(1)
+        for action in hide_error, too_large:
+            with pytest.raises(motet.Error):
+                await run(ada, action)
+        assert await ada.look() == Statement(1, [], ["run", "run"])
+
+    simulate(story)
+
+
+@every_kind
+def test_a_method_whose_caller_has_given_up_is_stored_unless_it_fails(kind):
+    async def look_and_return(self):
+        self.balance += 1
+        while not self.context.canceled:
+            await asyncio.sleep(0.1)
+
+    async def interrupted(self):
+        self.balance += 100
+        with self.context.interruptible():
+            await asyncio.sleep(1000)
+
+    async def story(kit, system):
+        async with account_of(kind, system) as ada:
+            for action in look_and_return, interrupted:
+                with pytest.raises(TimeoutError):
+                    await run(ada, action, timeout=1)
+            assert await ada.look() == Statement(1, [], ["run", "run"])
+
+    simulate(story)
+
+
+@every_kind
+def test_a_stream_saves_at_its_end_unless_it_fails(kind):
+    async def story(kit, system):
+        async with account_of(kind, system) as ada:
+            assert [number async for number in ada.count(3)] == [0, 1, 2]
+            for up_to, error in (2, NoFunds), (1, motet.FailedError):
+                with pytest.raises(error):
+                    [number async for number in ada.count(up_to)]
+                assert (await ada.look()).balance == 3
+            async for _ in ada.count(100):
+                break
+            assert (await ada.look()).balance == 4
+            with pytest.raises(motet.Error, match="stream"):
+                await motet.untyped(ada).ask(motet.Message("accounts.count", {"up_to": 3}))
+            assert (await ada.look()).balance == 4
+
+    simulate(story)
+
+
+def test_a_post_brings_exactly_one_outcome_and_a_refusal_takes_it_back():
+    async def post(self):
+        bob = self.context.entity(Account, "bob")
+        for call in bob.deposit(5), bob.withdraw(9), bob.settle("plain"):
+            self.context.post(call, done=self.settle("done"), failed=self.settle("failed"))
+        self.context.remind("later", self.deposit(7), after=60)
+
+    async def post_and_refuse(self):
+        await post(self)
+        motet.tell(self.context.entity(Account, "bob").deposit(1000))
+        raise NoFunds(0)
+
+    async def wrong_receiver(self):
+        bob = self.context.entity(Account, "bob")
+        self.context.post(bob.deposit(1), done=bob.deposit(1))
+
+    async def story(kit, system):
+        ada, bob = await hosted(system), system.entity(Account, "bob")
+        with pytest.raises(NoFunds):
+            await run(ada, post_and_refuse)
+        with pytest.raises(motet.Error, match="done is a call on accounts/bob, but must be one on this actor"):
+            await run(ada, wrong_receiver)
+        await run(ada, post)
+        await asyncio.sleep(120)
+        assert await ada.look() == Statement(7, ["done: 5", "failed: NoFunds('only 5 left')", "done: None"], ["run"])
+        await motet.post(bob.deposit(1))
+        assert await bob.look() == Statement(6, ["plain: None"], ["withdraw"])
+
+    simulate(story)
+
+
+@pytest.mark.parametrize("kind", ["durable", "plain"])
+def test_told_calls_timers_and_other_messages_make_no_dead_letters(kind):
+    async def tell_itself(self):
+        motet.tell(self.deposit(10))
+        self.context.timer("timer", 1, self.deposit(100))
+
+    async def story(kit, system):
+        async with account_of(kind, system) as ada:
+            probe = Probe(system)
+            system.events.subscribe(probe.ref, motet.DeadLetter)
+            motet.tell(ada.deposit(1))
+            await run(ada, tell_itself)
+            await asyncio.sleep(5)
+            assert await motet.untyped(ada).ask(Bonus(1000)) == Bonus(1111)
+            with pytest.raises(NoFunds, match="only 1111 left"):
+                await ada.withdraw(5000)
+            motet.untyped(ada).tell(motet.Message("accounts.unknown"))
+            assert "accounts.unknown" in repr(await probe.expect(motet.DeadLetter))
+
+    simulate(story)
+
+
+@pytest.mark.parametrize("kind", ["durable", "plain"])
+def test_deleting_the_state_resets_the_fields(kind):
+    async def delete(self):
+        self.context.delete_state()
+
+    async def delete_and_refuse(self):
+        self.context.delete_state()
+        await self.withdraw(1)
+
+    async def story(kit, system):
+        async with account_of(kind, system) as ada:
+            await ada.deposit(5, note="a")
+            with pytest.raises(NoFunds, match="only 0 left"):
+                await run(ada, delete_and_refuse)
+            assert await ada.deposit(0) == 5
+            await run(ada, delete)
+            assert await ada.look() == Statement(0, [], ["run", "withdraw", "run"])
+            assert kind == "plain" or (await system.stored_keys(Account)).keys == ()
+
+    simulate(story)
+
+
+def test_a_task_that_outlives_its_method_cannot_act_in_a_later_one():
+    tasks = []
+
+    async def start(self):
+        async def late():
+            await asyncio.sleep(1)
+            self.context.post(self.deposit(1))
+
+        tasks.append(asyncio.create_task(late()))
+
+    async def wait(self):
+        await asyncio.sleep(2)
+
+    async def story(kit, system):
+        ada = await hosted(system)
+        await run(ada, start)
+        await run(ada, wait)
+        assert tasks[0].exception().code is Code.INVALID_STATE
+
+    simulate(story)
+
+
+class Room(motet.Entity, name="rooms"):
+    events: list[str] = dataclasses.field(default_factory=lambda: ["made"])
+    LIMIT = 5
+    shared: ClassVar[list[str]] = []
+
+    def __init__(self, prefix):
+        self._name = f"{prefix} {self.context.key}"
+
+    async def pre_start(self):
+        self.events.append(f"start {self._name}")
+
+    def post_stop(self):
+        if self.context.key == "closed":
+            self.context.delete_state()
+        self.events.append("stop")
+
+    async def fail(self) -> None:
+        self.events.append("failed")
+        raise RuntimeError("broken")
+
+    async def look(self) -> list[str]:
+        return self.events
+
+
+def test_hooks_save_their_changes_unless_a_method_has_failed():
+    async def story(kit, system):
+        system.host(motet.Props(Room, "room"), passivate_after=10)
+        room, closed = system.entity(Room, 1), system.entity(Room, "closed")
+        await asyncio.gather(*(motet.call(each.look(), timeout=60) for each in (room, closed)))
+        await asyncio.sleep(60)
+        assert await closed.look() == ["made", "stop", "start room closed"]
+        with pytest.raises(motet.FailedError):
+            await room.fail()
+        assert await room.look() == ["made", "start room 1", "stop", "start room 1", "start room 1"]
+
+    simulate(story)
+
+
+def test_calls_take_effect_once_while_keys_move_and_the_store_fails():
+    async def deposits(account):
+        return [await motet.call(account.deposit(1), idempotency_key=str(number), timeout=600) for number in range(20)]
+
+    async def story(kit, first):
+        await hosted(first)
+        kit.store_faults(0.2)
+        async with motet.System(MEMBER) as second:
+            calls = asyncio.gather(*(deposits(second.entity(Teller, key)) for key in range(4)))
+            await motet.call(second.entity(Teller, 0).deposit(0), idempotency_key="begun", timeout=600)
+            second.host(Account)
+            await first.close()
+            assert await calls == [list(range(1, 21))] * 4
+
+    simulate(story)
+
+
+def test_a_client_reaches_only_the_open_methods():
+    async def story(kit, system):
+        await hosted(system, open_to_clients=["deposit"])
+        async with motet.System(MEMBER | {"cluster.client.enabled": True}) as client:
+            ada = client.entity(Account, "ada")
+            assert await motet.call(ada.deposit(5), timeout=60) == 5
+            with pytest.raises(motet.Error, match="not open to clients"):
+                await ada.withdraw(1)
+            assert await ada.deposit(0) == 5
+
+    simulate(story)
+
+
+def test_a_class_takes_over_a_state_only_under_a_former_name():
+    @motet.message("methods.Balance")
+    class Balance:
+        balance: int
+
+    def saver(context, message):
+        context.save(Balance(5) if context.key == "ada" else Bonus(5))
+        return Bonus(0)
+
+    async def story(kit, system):
+        for name, key in ("accounts", "ada"), ("accounts", "bob"), ("rooms", "a"):
+            with contextlib.suppress(motet.Error):
+                system.host(name, motet.durable(saver))
+            await system.entity(name, key).ask(Bonus(0), 60)
+        await system.close()
+        async with motet.System(MEMBER) as second:
+            second.host(motet.Props(Room, "room"))
+            assert await (await hosted(second)).deposit(1) == 6
+            for call in [second.entity(Account, "bob").deposit(1), second.entity(Room, "a").look()] * 2:
+                with pytest.raises(motet.Error, match='was="methods.Bonus"') as caught:
+                    await call
+                assert caught.value.code is Code.TYPE_MISMATCH
+
+    simulate(story)
+
+
+async def test_calls_are_ordinary_messages_with_schemas(system):
+    def declared():
+        return {each["name"]: each for each in json.loads(system.schemas())["types"]}
+
+    assert "accounts" not in declared()
+    raw = motet.untyped(system.spawn(Account))
+    reply = await raw.ask(motet.Message("accounts.deposit", {"amount": 2, "memo": "old"}))
+    assert system._node.codec.encode(reply)[1] == b"\x81\xa5value\x02"
+    deposit, count, state = (declared()[name] for name in ("accounts.deposit", "accounts.count", "accounts"))
+    assert (deposit["method"], deposit["reply"]) == ("Teller.deposit", "accounts.deposit.reply")
+    assert (deposit.get("stream"), count["stream"], state["was"]) == (None, True, ["methods.Balance"])
+    assert [field["name"] for field in state["records"]["Account"]] == ["balance", "notes", "friend"]
+    echo = motet.typed(Account, system.spawn(lambda context, message: context.reply(message)))
+    with pytest.raises(motet.Error, match="accounts.look.reply is expected, not accounts.look"):
+        await echo.look()
+
+
+async def test_misuse_of_a_reference_or_call_says_what_to_do(system):
+    ada = system.spawn(Account)
+    with pytest.raises(AttributeError, match="has no 'balance', but only the methods deposit, .*add a method"):
+        _ = ada.balance
+    with pytest.raises(AttributeError):
+        ada.balance = 5
+    with pytest.raises(AttributeError, match=r"motet.untyped\(reference\)"):
+        ada.stop()
+    with pytest.raises(TypeError, match="amount"):
+        ada.deposit()
+    with pytest.raises(motet.InvalidError, match="accounts.deposit.amount: an integer is expected"):
+        await ada.deposit("ten")
+    with pytest.raises(TypeError, match="Teller.count is a stream"):
+        await motet.call(ada.count(1))
+    with pytest.raises(TypeError, match="without await, not 0"):
+        await motet.call(await ada.deposit(0))
+    with pytest.warns(RuntimeWarning, match="Teller.deposit was never awaited"):
+        ada.deposit(1)
+    with pytest.raises(TypeError, match="has its own name"):
+        system.host("other", Account)
+    with pytest.raises(motet.Error, match="raise a motet.Refusal"):
+        await system.spawn(lambda context, message: context.reply(motet.Failure("no"))).ask(Bonus(1))
+
+
+@pytest.mark.parametrize(
+    ("body", "advice"),
+    [
+        (
+            "def get(self) -> int: ...",
+            "Wrong.get is a plain function: make it `async def`, mark it with @motet.blocking",
+        ),
+        ("size: int = 0\n async def size(self): ...", "Wrong.size is a field, but also the name of a method"),
+        ("notes = []", "Wrong.notes has no hint"),
+        ("size: int", "Wrong.size has no default"),
+        ("size: complex = 0j", "Wrong.size: complex cannot be part of a message"),
+        ("async def get(self, size: complex): ...", "Wrong.get.size: complex cannot be part of a message"),
+        ("async def get(self, *sizes: int): ...", "Wrong.get takes \\*sizes"),
+        ("async def get_a(self): ...\n async def geta(self): ...", "the same name in calls"),
+        ("async def context(self): ...", "would hide the context"),
+        ("async def preStart(self): ...", "name it pre_start"),
+        ("async def deposit(self, sum: int): ...", "Wrong.deposit differs from Teller.deposit"),
+    ],
+)
+def test_a_wrong_class_is_refused_where_it_is_defined(body, advice):
+    with pytest.raises(TypeError, match=advice):
+        exec(f"class Wrong(Teller):\n {body}", {"Teller": Teller, "__name__": __name__})
+
+
+async def test_an_object_works_without_a_system_and_only_a_method_that_waits_has_a_task(system):
+    class Watcher(motet.Entity, name="watchers"):
+        async def at_once(self) -> bool:
+            return asyncio.current_task() is not None
+
+        async def waiting(self) -> bool:
+            async with asyncio.timeout(PATIENCE):
+                return await self.at_once()
+
+    watcher = system.spawn(Watcher)
+    assert await asyncio.gather(watcher.at_once(), watcher.waiting()) == [False, True]
+    assert (await Account().deposit(1, note="a"), Account().notes) == (1, [])
+
+
+async def test_direct_calls_and_batches_can_be_refused(system):
+    class Batcher(motet.Actor):
+        count = 0
+
+        @motet.handles(Bonus, batch=8)
+        def add(self, context, bonuses):
+            self.count += 1
+            if bonuses[0].amount:
+                raise NoFunds(1)
+            return [Bonus(self.count)] * len(bonuses)
+
+    ada, batcher = system.spawn(Account), system.spawn(Batcher)
+    await ada.deposit(1)  # it has started, so later calls are direct
+    calls = ada.withdraw(5), ada.deposit(1), *(batcher.ask(Bonus(1), PATIENCE) for _ in range(3))
+    results = await asyncio.gather(*calls, return_exceptions=True)
+    assert list(map(type, results)) == [NoFunds, int, NoFunds, NoFunds, NoFunds]
+    assert await ada.look() == Statement(2, [], ["withdraw"])
+    assert (await batcher.ask(Bonus(0))).amount > 1
+
+
+def test_a_refusal_arrives_as_each_class_with_its_name():
+    others = [type("Closed", (motet.Refusal,), {"__module__": module}) for module in ("shop", "bank")]
+
+    async def story(kit, system):
+        ref = system.spawn(lambda context, message: context.reply(motet.Failure(Code.REFUSAL, message.value)))
+        with pytest.raises(motet.Refusal) as caught:
+            await ref.ask(motet.Message("methods.Text", "Unknown: a: b"))
+        unknown = pickle.loads(pickle.dumps(caught.value))
+        assert (type(unknown), unknown.name, unknown.text, str(unknown)) == (
+            motet.Refusal,
+            "Unknown",
+            "a: b",
+            "Unknown: a: b",
+        )
+        for cls in others:
+            with pytest.raises(cls, match="^$"):
+                await ref.ask(motet.Message("methods.Text", "Closed"))
+
+    simulate(story, LOCAL)
+
+
+class Report(motet.Entity, name="reports"):
+    lines: list[str] = []
+
+    def __init__(self, entered, released):
+        self._entered, self._released = entered, released
+
+    @motet.blocking
+    def write(self, line: str) -> str:
+        self._entered.set()
+        assert self._released.wait(PATIENCE)
+        self.lines.append(line)
+        if not line:
+            raise NoFunds(0)
+        self.context.post(self.append(f"posted by {self.context.key}"))
+        self.context.system.run(self.append("own"))
+        return threading.current_thread().name
+
+    @motet.blocking
+    def read(self) -> Iterator[str]:
+        yield from self.lines
+
+    async def append(self, line: str) -> None:
+        self.lines.append(line)
+
+    async def give_up(self) -> list[str]:
+        with contextlib.suppress(TimeoutError):
+            async with asyncio.timeout(0):
+                asyncio.get_running_loop().call_later(0.05, self._released.set)
+                await self.write("late")
+        return self.lines[-2:]
+
+
+def test_a_blocking_method_has_its_context_and_does_not_block_the_loop(tmp_path):
+    async def lines_of(report):
+        return [line async for line in report.read()]
+
+    async def main():
+        entered, released = threading.Event(), threading.Event()
+        async with motet.System(LOCAL | {"store.url": f"sqlite:{tmp_path}/store.db"}) as system:
+            report = system.spawn(motet.durable(motet.Props(Report, entered, released)), "report")
+            writing = asyncio.create_task(motet.call(report.write("first"), timeout=PATIENCE))
+            await await_until(entered.is_set)
+            assert await system.spawn(Account).deposit(1) == 1
+            released.set()
+            assert await writing != threading.current_thread().name
+            with pytest.raises(NoFunds):
+                await motet.call(report.write(""), timeout=PATIENCE)
+            await await_until(lambda: has_three(report))
+            assert await lines_of(report) == ["first", "own", "posted by report"]
+            released.clear()
+            assert await motet.call(report.give_up(), timeout=PATIENCE) == ["late", "own"]
+
+    async def has_three(report):
+        return len(await lines_of(report)) == 3
+
+    asyncio.run(main())
+
+
+def test_a_cell_that_runs_again_replaces_its_class():
+    result = script('''
+from motet.testkit import TestKit
+
+CELL = """
+class Cart(motet.Entity, name="carts"):
+    count: int = 0
+    {field}
+    def __init__(self, shop):
+        self._shop = shop
+    async def add(self{parameter}) -> str:
+        self.count += 1
+        return f"{code}, {{self._shop}}, {{self.count}}"
+"""
+
+async def story():
+    async with motet.System({"log.level": "error"}) as system:
+        exec(CELL.format(field="", parameter="", code="old"), globals())
+        system.host(motet.Props(Cart, "north"))
+        old = system.entity(Cart, "a")
+        print(await motet.call(old.add(), timeout=60))
+        exec(CELL.format(field="", parameter="", code="new"), globals())
+        print(await old.add())
+        exec(CELL.format(field="size: int = 7", parameter=", more: int = 0", code="{self.size + more}"), globals())
+        system.host(motet.Props(Cart, "south"))
+        print(await system.entity(Cart, "a").add(1), await old.add(), sep="\\n")
+
+TestKit().run(story())
+''')
+    assert (result.stdout, result.stderr) == ("old, north, 1\nnew, north, 2\n8, south, 3\n7, south, 4\n", "")
