@@ -1,14 +1,18 @@
-"""The systems of this process: handles forks, the end of the program, and pools of processes.
+"""The systems of this process: handles forks, the end of the program, reloaders, and pools of processes.
 
-Knows multiprocessing and gevent, where the program uses them. Must never know how a system closes.
+Knows multiprocessing, gevent and the reloaders of web frameworks, where the program uses them.
+Must never know how a system closes.
 """
 
 from __future__ import annotations
 
 import asyncio
 import atexit
+import contextvars
 import os
 import sys
+import threading
+import traceback
 import weakref
 from typing import TYPE_CHECKING
 
@@ -16,6 +20,15 @@ if TYPE_CHECKING:
     from motet._system.system import System
 
 _living: weakref.WeakSet[System] = weakref.WeakSet()
+
+#: The functions in which a process runs the program in child processes, and starts a new one when a file has changed.
+_RELOADERS = {
+    "django.utils.autoreload": "restart_with_reloader",
+    "werkzeug._reloader": "restart_with_reloader",
+    "uvicorn.supervisors.basereload": "run",
+}
+#: The seconds between two looks for a reloader. They grow from the first to the last, which comes after two minutes.
+_FIRST_LOOK, _LAST_LOOK = 0.05, 12.0
 
 
 def check() -> None:
@@ -65,6 +78,34 @@ def add(system: System) -> None:
     process, util = sys.modules.get("multiprocessing.process"), sys.modules.get("multiprocessing.util")
     if process is not None and util is not None and process.parent_process() is not None:
         util.Finalize(None, _at_exit, exitpriority=0)
+
+
+def leave_if_reloader(system: System, pause: float = _FIRST_LOOK) -> None:
+    """Closes a system with a loop of its own, if its process turns out to be the reloader of a development server.
+
+    That process is never reloaded, so it would run its share of the keys with the old code. It often starts its system
+    before it becomes a reloader, as with `app.run(debug=True)` in Flask, so nothing shows this in advance.
+    """
+
+    def look() -> None:
+        if system.closed:
+            return
+        if reloader := _running_reloader():
+            system._node.log.info("this process only watches files for %s, so its system closes", reloader)
+            system._node.submit(system._close_at_end())
+        elif pause < _LAST_LOOK:
+            leave_if_reloader(system, pause * 1.1)
+
+    system._node.loop.call_later(pause, look, context=contextvars.Context())
+
+
+def _running_reloader() -> str | None:
+    if any(module in sys.modules for module in _RELOADERS):
+        innermost = sys._current_frames().get(threading.main_thread().ident or 0)
+        for frame, _ in traceback.walk_stack(innermost) if innermost is not None else ():
+            if _RELOADERS.get(module := frame.f_globals.get("__name__", "")) == frame.f_code.co_name:
+                return str(module)
+    return None
 
 
 def _at_exit() -> None:

@@ -137,6 +137,7 @@ class System(Hosting):
         if self._thread is None:
             self._node.close_with_loop()
             return
+        process.leave_if_reloader(self)
         try:
             self._thread.start()
         except BaseException:  # no thread can be started, or Ctrl-C came
