@@ -3,16 +3,14 @@ import asyncio
 import motet
 
 
-@motet.message("shop.Visits")
-class Visits:
-    count: int
+class Customer(motet.Entity, name="customers"):
+    visits: int = 0
 
-
-def customer(context, visit):
-    context.save(Visits(context.state.count + 1 if context.state else 1))
-    context.reply(context.state)  # sent only after the new state is committed
+    async def visit(self) -> int:
+        self.visits += 1
+        return self.visits  # sent only after the new count is committed
 
 
 with motet.System({"cluster.url": "sqlite:shop.db", "log.level": "error"}) as system:
-    system.host("customers", motet.durable(customer))
+    system.host(Customer)
     asyncio.run(system.run_until_terminated())

@@ -1,23 +1,11 @@
 import motet
 
 
-@motet.message("hello.Greet")
-class Greet:
-    name: str
-
-
-@motet.message("hello.Greeting")
-class Greeting:
-    text: str
-
-
-async def greet(context, message):
-    if not isinstance(message, Greet):
-        return motet.UNHANDLED
-    context.reply(Greeting(f"Hello, {message.name}!"))
+class Greeter(motet.Entity, name="greeter"):
+    async def greet(self, name: str) -> str:
+        return f"Hello, {name}!"
 
 
 with motet.System() as system:
-    greeter = system.spawn(greet, "greeter")
-    greeting = system.run(greeter.ask(Greet("world"), timeout=5))
-    print(greeting.text)
+    greeter = system.spawn(Greeter, "greeter")
+    print(system.run(greeter.greet("world")))

@@ -1,26 +1,30 @@
 import os
+from dataclasses import dataclass
 
 import motet
 
 
-@motet.message("bank.Deposit")
-class Deposit:
-    amount: int
+class NoFunds(motet.Refusal): ...
 
 
-@motet.message("bank.Balance")
-class Balance:
-    amount: int
-
-
-@motet.message("bank.Receipt")
+@dataclass
 class Receipt:
     balance: int
     served_by: str
 
 
-def account(context, deposit):
-    before = context.state or Balance(0)
-    balance = Balance(before.amount + deposit.amount)
-    context.save(balance)
-    context.reply(Receipt(balance.amount, f"Python, process {os.getpid()}"))
+class Account(motet.Entity, name="accounts"):
+    balance: int = 0
+
+    async def deposit(self, amount: int) -> Receipt:
+        self.balance += amount
+        return self._receipt()
+
+    async def withdraw(self, amount: int) -> Receipt:
+        if amount > self.balance:
+            raise NoFunds(f"only {self.balance} left")
+        self.balance -= amount
+        return self._receipt()
+
+    def _receipt(self) -> Receipt:
+        return Receipt(self.balance, f"Python, process {os.getpid()}")

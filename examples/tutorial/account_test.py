@@ -1,4 +1,4 @@
-from account import Deposit, account
+from account import Account, NoFunds
 
 import motet
 from motet.testkit import TestKit
@@ -8,23 +8,32 @@ def start_node():
     return motet.System({"cluster.url": "sqlite:test.db", "log.level": "off"})
 
 
-async def expect_balance(ada, deposit_id, expected):
-    receipt = await ada.post_for_reply(Deposit(10), id=deposit_id, timeout=600)
+async def expect_balance(ada, key, expected):
+    receipt = await motet.call(ada.deposit(10), idempotency_key=key, timeout=600)
     assert receipt.balance == expected, f"Ada has {receipt.balance}, not {expected}"
+
+
+async def expect_refusal(ada):
+    try:
+        await motet.call(ada.withdraw(1000), idempotency_key="too much", timeout=600)
+    except NoFunds:
+        return
+    raise AssertionError("Ada has overdrawn her account")
 
 
 async def deposits_survive_a_crash(kit):
     async with start_node() as bank, start_node() as teller:  # nodes 1 and 2
-        bank.host("accounts", motet.durable(account))
-        ada = teller.entity("accounts", "ada")
+        bank.host(Account)
+        ada = teller.entity(Account, "ada")
         kit.store_faults(0.1)
         await expect_balance(ada, "first", 10)
         await expect_balance(ada, "second", 20)
 
         kit.crash(1)
         async with start_node() as next_bank:
-            next_bank.host("accounts", motet.durable(account))
-            await expect_balance(ada, "second", 20)  # the same id, so it must not count again
+            next_bank.host(Account)
+            await expect_balance(ada, "second", 20)  # the same key, so it must not count again
+            await expect_refusal(ada)  # which must change nothing
             await expect_balance(ada, "third", 30)
 
 

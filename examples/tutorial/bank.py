@@ -1,13 +1,13 @@
 import asyncio
 
-from account import account
+from account import Account
 
 import motet
 
 
 async def main():
     async with motet.System() as system:
-        system.host("accounts", motet.durable(account))
+        system.host(Account)
         await system.run_until_terminated()
 
 

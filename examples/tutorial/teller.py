@@ -2,16 +2,18 @@ import asyncio
 import contextlib
 import uuid
 
-from account import Deposit
+from account import Account
 
 import motet
 
 
 async def main():
     async with motet.System({"log.level": "warning"}) as system:
-        ada = system.entity("accounts", "ada")
+        ada = system.entity(Account, "ada")
         while True:
-            receipt = await ada.post_for_reply(Deposit(10), id=str(uuid.uuid4()), timeout=600)
+            receipt = await motet.call(
+                ada.deposit(10), idempotency_key=str(uuid.uuid4()), timeout=600
+            )
             print(f"Ada has {receipt.balance} ({receipt.served_by})", flush=True)
             await asyncio.sleep(1)
 
