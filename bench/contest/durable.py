@@ -114,6 +114,21 @@ def keys(build, *_):
     yield f"figure durable.keys {last / 2**20:.0f} MiB ratio {last / first:.2f} of the-first-million"
 
 
+def methods(name, program, build, turns, seconds, _other):
+    """Yields the calls per second of an entity with methods, against a handler that reads, saves and replies itself."""
+    command = program(build)
+
+    def rate(kind, size):
+        with sqlite() as urls:
+            settings = [f"MOTET_CLUSTER__URL={urls[0]}", "MOTET_LOG__LEVEL=off"]
+            return float(programs.execute("env", *settings, *command, kind, size, str(max(round(seconds), 2))))
+
+    for suffix, size in ("", "100"), (".large", "10000"):
+        sides = (functools.partial(rate, kind, size) for kind in ("method", "handler"))
+        value, ratio = console.in_turns(*sides, turns or 5)
+        yield f"figure {name}{suffix} {value:.0f} calls/s ratio {ratio:.2f} of a-handler"
+
+
 def beside_itself(scenario, name, yardstick):
     return contests.Contest(scenario, "motet", motet_cpp, name, motet_cpp, yardstick)
 
@@ -152,4 +167,13 @@ FIGURES |= {
     "durable.age": (age, {"motet_python"}),
     "durable.idle-hour": (idle_hour, {"motet_python"}),
     "durable.keys": (keys, {"motet"}),
+}
+FIGURES |= {
+    name: (functools.partial(methods, name, functools.partial(program, path=f"methods/{source}")), {target})
+    for name, program, source, target in [
+        ("durable.method.cpp", programs.motet_cpp, "bench.cpp", "motet"),
+        ("durable.method.python", programs.motet_python, "bench.py", "motet_python"),
+        ("durable.method.java", programs.motet_java, "Bench.java", "motet_jar"),
+        ("durable.method.go", programs.motet_go, "bench.go", "motet"),
+    ]
 }

@@ -78,17 +78,17 @@ def newest_go():
 
 
 def build_go(folder, source, requirements, *environment):
-    for name in ("rounds.go", source.name):
-        shutil.copy(source.parent / name, folder)
+    for each in *source.parent.glob("rounds.go"), source:
+        shutil.copy(each, folder)
     (folder / "go.mod").write_text(f"module contest\ngo 1.19\n{requirements}\n")
     execute("env", *environment, newest_go(), "build", "-mod=mod", "-buildvcs=false", "-o", "program", where=folder)
     return [folder / "program"]
 
 
 def build_java(folder, source, jars):
-    name, sources = source.stem, [source.parent / "Rounds.java", source]
+    name, sources = source.stem, [*source.parent.glob("Rounds.java"), source]
     if outdated(folder / f"{name}.class", *sources, *jars.glob("*.jar")):
-        execute("javac", "--release", "17", "-cp", f"{jars}/*", "-d", folder, *sources)
+        execute("javac", "--release", "17", "-parameters", "-cp", f"{jars}/*", "-d", folder, *sources)
     return ["java", "--enable-native-access=ALL-UNNAMED", "-cp", f"{jars}/*:{folder}", name]
 
 
