@@ -46,7 +46,8 @@ TEST(Trust, AdmitsClientsOnlyToTheEntitiesThatTheHostHasOpened) {
     TypeTable types;
     const TypeId word = types.intern("test.Word").value();
     const Trust host(
-        Config(), types, [](const Address &) { return true; }, [](std::string_view name) { return name == "rooms"; });
+        Config(), types, [](const Address &) { return true; },
+        [](std::string_view name, std::string_view type) { return name == "rooms" && type != "test.Closed"; });
     const Address client = Address::tcp("S", "client", 1);
     EXPECT_TRUE(host.admits(word, "/entities/rooms/a") && host.may_name(client, "rooms/a"));
     EXPECT_TRUE(host.admits(types::client_question, "/system/receptionist"));
@@ -59,6 +60,11 @@ TEST(Trust, AdmitsClientsOnlyToTheEntitiesThatTheHostHasOpened) {
         EXPECT_FALSE(host.may_name(client, path)) << path;
     }
     EXPECT_FALSE(host.admits(word, "/system/receptionist"));
+    const TypeId closed = types.intern("test.Closed").value();
+    for (const char *path : {"/entities/rooms/a", "//entities/rooms/a"}) {
+        EXPECT_EQ(host.why_refused(client, word, {}, path, true), "");
+        EXPECT_NE(host.why_refused(client, closed, {}, path, true).find("entities.open-to-clients"), std::string::npos);
+    }
 }
 
 TEST(Trust, LetsClientsNameOnlyTheirOwnActorsAndOpenOnes) {
