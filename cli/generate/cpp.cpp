@@ -68,9 +68,6 @@ class CppWriter {
     explicit CppWriter(const Model &model) : model_(model) {}
 
     std::string write(const std::string &space) {
-        for (const std::string &protocol : model_.protocols) {
-            out_ += "\n// A protocol, for motet::TypedRef.\nstruct " + protocol + " {};\n";
-        }
         for (const Choice &choice : model_.choices) {
             out_ += choice.records.empty() ? enumeration(choice) : "";
         }
@@ -86,13 +83,17 @@ class CppWriter {
                             (of.was.empty() ? ");\n" : ", .was = {" + joined(literals(of.was)) + "});\n");
             }
         }
+        for (const Class &each : model_.classes) {
+            const std::string definition = entity(each);
+            out_ += definition;
+        }
         std::string head = "// " + std::string(kNotice) + '\n' + comment(model_.left_out, "// ") +
                            "#pragma once\n\n#include <motet/motet.hpp>\n\n";
         for (const std::string &header : headers_) {
             head += "#include <" + header + ">\n";
         }
         return head + "\nnamespace " + space + " {\n" + (uses_any_ ? kAnyValue : "") + out_ + "\n}  // namespace " +
-               space + "\n\n" + messages;
+               space + (messages.empty() ? "\n" : "\n\n") + messages;
     }
 
   private:
@@ -119,25 +120,14 @@ class CppWriter {
     std::string record(const Record &of) {
         Texts notes = of.notes;
         Texts lines;
-        if (of.protocol) {
-            lines.push_back("using Protocol = " + model_.protocols[*of.protocol] + ';');
-        }
-        if (of.reply) {
-            lines.push_back("using Reply = " + type({"record", {}, *of.reply}) + ';');
-        }
         const Texts names = identifiers(of, Style::snake, kCppWords);
         Texts defaults;
         Texts macros;
         for (size_t index = 0; index < names.size(); ++index) {
             const Field &field = of.fields[index];
             lines.push_back(member(field, names[index], defaults, notes));
-            Texts options =
-                folded(names[index]) == folded(field.name) ? Texts() : Texts{".name = " + literal(field.name)};
-            if (!field.was.empty()) {
-                options.push_back(".was = {" + joined(literals(field.was)) + '}');
-            }
-            if (!options.empty()) {
-                macros.push_back("MOTET_NAMES(" + names[index] + ", " + joined(options) + ')');
+            if (const std::string options = other_names(field, names[index]); !options.empty()) {
+                macros.push_back("MOTET_NAMES(" + names[index] + ", " + options + ')');
             }
         }
         const auto add_if = [&](bool is_needed, const std::string &line) {
@@ -152,6 +142,55 @@ class CppWriter {
         add_if(of.is_fallback, "MOTET_FALLBACK()");
         return '\n' + comment(notes, "// ") + "struct " + of.name +
                (lines.empty() ? " {};\n" : " {\n    " + joined(lines, "\n    ") + "\n};\n");
+    }
+
+    static std::string other_names(const Field &field, const std::string &identifier) {
+        Texts options = folded(identifier) == folded(field.name) ? Texts() : Texts{".name = " + literal(field.name)};
+        if (!field.was.empty()) {
+            options.push_back(".was = {" + joined(literals(field.was)) + '}');
+        }
+        return joined(options);
+    }
+
+    std::string entity(const Class &of) {
+        const Texts names = identifiers(of, Style::snake, std::string(kCppWords) + " context receive");
+        std::string declarations, entries, macros;
+        for (size_t index = 0; index < names.size(); ++index) {
+            const Method &method = of.methods[index];
+            Texts notes = method.parameters.notes;
+            Texts entry{names[index]}, parameters;
+            for (const std::string &name : identifiers(method.parameters, Style::snake, kCppWords)) {
+                const Field &field = method.parameters.fields[parameters.size()];
+                parameters.push_back(is_small(field.type) ? type(field.type) + ' ' + name
+                                                          : "const " + type(field.type) + " &" + name);
+                entry.push_back(name);
+                macros += parameter_macros(field, names[index], name, notes);
+            }
+            const std::string result = !method.result     ? "void"
+                                       : method.is_stream ? "motet::Generator<" + type(*method.result) + '>'
+                                                          : type(*method.result);
+            declarations +=
+                comment(notes, "    // ") + "    " + result + ' ' + names[index] + '(' + joined(parameters) + ");\n";
+            entries += ",\n                  (" + joined(entry) + ')';
+        }
+        return "\nstruct " + of.name + " : motet::Entity {\n" + declarations + "\n    MOTET_METHODS(" + of.name + ", " +
+               literal(of.hosted_as) + entries + ")\n" + macros + "};\n";
+    }
+
+    std::string parameter_macros(const Field &field, const std::string &method, const std::string &name, Texts &notes) {
+        const std::string begin = '(' + method + ", " + name + ", ", options = other_names(field, name);
+        std::string macros = options.empty() ? "" : "    MOTET_PARAMETER_NAMES" + begin + options + ")\n";
+        try {
+            macros +=
+                field.preset ? "    MOTET_PARAMETER_DEFAULT" + begin + value(field.type, *field.preset) + ")\n" : "";
+        } catch (const NoLiteral &) {
+            notes.push_back(note_on_default(field.name));
+        }
+        return macros;
+    }
+
+    static bool is_small(const Type &of) {
+        return has_word("bool i8 i16 i32 i64 u8 u16 u32 u64 f32 f64 duration enum", of.kind);
     }
 
     std::string member(const Field &field, const std::string &name, Texts &defaults, Texts &notes) {
@@ -170,8 +209,7 @@ class CppWriter {
         } catch (const NoLiteral &) {
             notes.push_back(note_on_default(field.name));
         }
-        return declared +
-               (has_word("bool i8 i16 i32 i64 u8 u16 u32 u64 f32 f64 duration enum", field.type.kind) ? "{};" : ";");
+        return declared + (is_small(field.type) ? "{};" : ";");
     }
 
     // Whether all structs that a value contains in its own memory are defined by now.
@@ -304,7 +342,7 @@ std::string write_cpp(const Model &model, const std::string &name) {
 
 }  // namespace
 
-// Inside a struct, Protocol and Reply are the names of its members.
-const Language kCpp{nearest_in_cpp, "AnyValue MotetUse Protocol Reply", write_cpp};
+// Inside a struct, all but the first are the names of its members or of its base.
+const Language kCpp{nearest_in_cpp, "AnyValue Entity Messages MotetMethods MotetSelf MotetUse", write_cpp};
 
 }  // namespace motet::cli::generate

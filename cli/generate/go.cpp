@@ -1,4 +1,4 @@
-// Writes structs for Go, in the form that gofmt gives them.
+// Writes structs, interfaces and clients for Go, in the form that gofmt gives them.
 #include <algorithm>
 #include <map>
 #include <stdexcept>
@@ -8,6 +8,11 @@
 
 namespace motet::cli::generate {
 namespace {
+
+// The keywords, and the names that the methods of a client use.
+constexpr std::string_view kGoWords =
+    "break case chan const continue default defer else fallthrough for func go goto if import interface map package "
+    "range return select struct switch type var client ctx err motet";
 
 Json nearest_in_go(const Json &type) {
     const std::string kind = kind_of(type);
@@ -28,22 +33,25 @@ class GoWriter {
     explicit GoWriter(const Model &model) : model_(model), used_(model.used) {}
 
     std::string write(const std::string &package) {
-        for (const std::string &protocol : model_.protocols) {
-            out_ += "\n// " + protocol + " is a protocol, for motet.Typed.\ntype " + protocol + " struct{}\n";
-        }
         for (const Choice &choice : model_.choices) {
             choice.records.empty() ? write_enum(choice) : write_union(choice);
         }
         for (const size_t index : model_.order) {
             write_record(model_.records[index]);
         }
+        for (const Class &each : model_.classes) {
+            write_class(each);
+        }
         std::string head = "// " + std::string(kNotice) + "\n\n" + comment(model_.left_out, "// ");
         head += (model_.left_out.empty() ? "package " : "\npackage ") + package + '\n';
-        if (calls_.empty()) {
+        if (out_.empty()) {
             return head;
         }
-        head += uses_time_ ? "\nimport (\n\t\"time\"\n\n\t\"motet.dev/motet\"\n)\n" : "\nimport \"motet.dev/motet\"\n";
-        return head + out_ + "\nfunc init() {\n" + calls_ + "}\n";
+        const std::string standard =
+            std::string(model_.classes.empty() ? "" : "\t\"context\"\n") + (uses_time_ ? "\t\"time\"\n" : "");
+        head += standard.empty() ? "\nimport \"motet.dev/motet\"\n"
+                                 : "\nimport (\n" + standard + "\n\t\"motet.dev/motet\"\n)\n";
+        return head + out_ + (calls_.empty() ? "" : "\nfunc init() {\n" + calls_ + "}\n");
     }
 
   private:
@@ -107,22 +115,71 @@ class GoWriter {
                       (record.was.empty() ? ")\n" : ", motet.Was(" + joined(literals(record.was)) + "))\n");
         }
         if (record.is_plain) {
-            out_ += record.protocol || record.reply ? "// Only a struct can name a protocol and a reply.\n" : "";
             out_ += "type " + record.name + ' ' + type(record.fields[0].type) + '\n';
             return;
         }
         std::vector<Texts> rows;
-        const std::string protocol = record.protocol ? model_.protocols[*record.protocol] : "any";
-        if (record.reply) {
-            rows.push_back({"motet.Request[" + protocol + ", " + model_.records[*record.reply].name + ']'});
-        } else if (record.protocol) {
-            rows.push_back({"motet.Command[" + protocol + ']'});
-        }
-        const Texts names = identifiers(record, Style::go, record.reply ? "Request" : record.protocol ? "Command" : "");
+        const Texts names = identifiers(record, Style::go, "");
         for (size_t index = 0; index < names.size(); ++index) {
             rows.push_back(row(record, record.fields[index], names[index]));
         }
         out_ += "type " + record.name + (rows.empty() ? " struct{}\n" : " struct {\n" + aligned(rows) + "}\n");
+    }
+
+    // The interface is for motet.Call, which makes every kind of call. The client is a shorter way to ask.
+    void write_class(const Class &of) {
+        const std::string plural = styled(of.hosted_as, Style::go);
+        const std::string entity = claim(used_.contains(plural) ? of.name + "Entity" : plural, used_);
+        const std::string client = claim(of.name + "Client", used_), get = claim("Get" + of.name, used_);
+        const Texts names = identifiers(of, Style::go, "EntityRef");
+        std::string signatures, functions;
+        for (size_t index = 0; index < names.size(); ++index) {
+            const Method &method = of.methods[index];
+            Record parameters = method.parameters;
+            parameters.notes.clear();
+            parameters.name = parameters.fields.empty() ? "motet.None" : claim(of.name + names[index], used_);
+            if (!parameters.fields.empty()) {
+                write_record(parameters);
+            }
+            const std::string result = method.result ? type(*method.result) : "motet.None";
+            signatures += comment(notes_on(method), "\t// ") + '\t' + names[index] + "(*motet.Context, " +
+                          parameters.name +
+                          (method.is_stream ? ", func(" + result + ") error) error\n" : ") (" + result + ", error)\n");
+            functions += "\nfunc (client " + client + ") " + names[index] +
+                         function(of.name + '.' + names[index], method, parameters);
+        }
+        out_ += "\ntype " + of.name + " interface {\n" + signatures + "}\n\nvar " + entity + " = motet.NewEntity[" +
+                of.name + "](" + literal(of.hosted_as) + ")\n\n// " + client +
+                " asks, and waits for the result. For other kinds of calls, give its EntityRef to motet.Call.\ntype " +
+                client + " struct{ motet.EntityRef[" + of.name + "] }\n\nfunc " + get +
+                "(system *motet.System, key string) " + client + " {\n\treturn " + client + '{' + entity +
+                ".Get(system, key)}\n}\n" + functions;
+    }
+
+    static Texts notes_on(const Method &method) {
+        Texts notes = method.parameters.notes;
+        if (method.result && innermost(*method.result).rank >= 0) {
+            notes.push_back("In the schema, the result has a rank, which Go can declare only for a field.");
+        }
+        return notes;
+    }
+
+    // Returns a method of the client, from its parameters on.
+    std::string function(const std::string &expression, const Method &method, const Record &parameters) {
+        const Texts names = identifiers(parameters, Style::camel, kGoWords);
+        Texts declared{"ctx context.Context"};
+        for (size_t index = 0; index < names.size(); ++index) {
+            declared.push_back(names[index] + ' ' + type_of(parameters.fields[index]));
+        }
+        const std::string head = '(' + joined(declared) + ") ";
+        const std::string call = "client.EntityRef, " + expression + ", " + parameters.name + '{' + joined(names) + '}';
+        if (!method.result) {
+            return head + "error {\n\t_, err := motet.Call(" + call + ").Ask(ctx)\n\treturn err\n}\n";
+        }
+        const std::string result = type(*method.result);
+        return head + (method.is_stream ? "(*motet.Items[" + result + "], error) {\n\treturn motet.CallStream(ctx, " +
+                                              call + ", motet.StreamOptions{})\n}\n"
+                                        : '(' + result + ", error) {\n\treturn motet.Call(" + call + ").Ask(ctx)\n}\n");
     }
 
     Texts row(const Record &record, const Field &field, const std::string &name) {
@@ -132,8 +189,7 @@ class GoWriter {
             throw std::runtime_error("a tag in Go cannot express the names of the field " + literal(field.name) +
                                      " of " + record.name + "; use names without commas and spaces");
         }
-        // These types have a nil of their own, so a pointer to them would only be in the way.
-        const bool is_nullable = field.type.kind == "optional" && has_nil(field.type.parts[0]);
+        const bool is_nullable = has_own_nil(field.type);
         Texts tags;
         if (is_renamed || is_nullable) {
             tags.push_back("msgpack:" + literal((is_renamed ? field.name : "") + (is_nullable ? ",nullable" : "")));
@@ -144,21 +200,23 @@ class GoWriter {
         if (field.preset) {
             tags.push_back("default:" + literal(field.preset->dump()));
         }
-        for (const Type *inner = &field.type; inner; inner = inner->parts.empty() ? nullptr : &inner->parts.back()) {
-            if (inner->rank >= 0) {
-                tags.push_back("rank:" + literal(std::to_string(inner->rank)));
-            }
+        if (const int rank = innermost(field.type).rank; rank >= 0) {
+            tags.push_back("rank:" + literal(std::to_string(rank)));
         }
-        Texts cells{name, type(is_nullable ? field.type.parts[0] : field.type)};
+        Texts cells{name, type_of(field)};
         if (const std::string all = joined(tags, " "); !all.empty()) {
             cells.push_back(all.find('`') == std::string::npos ? '`' + all + '`' : literal(all));
         }
         return cells;
     }
 
-    static bool has_nil(const Type &of) {
-        return has_word("ref union any", of.kind) || (of.kind == "array" && of.dtype.empty());
+    // Whether a type is optional, and its value has a nil already. A pointer to that would only be in the way.
+    static bool has_own_nil(const Type &of) {
+        return of.kind == "optional" && (has_word("ref union any", of.parts[0].kind) ||
+                                         (of.parts[0].kind == "array" && of.parts[0].dtype.empty()));
     }
+
+    std::string type_of(const Field &field) { return type(has_own_nil(field.type) ? field.type.parts[0] : field.type); }
 
     std::string type(const Type &of) {
         static const std::map<std::string, std::string> kNames = {{"bool", "bool"},

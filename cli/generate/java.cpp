@@ -1,4 +1,4 @@
-// Writes records for Java, all inside one class.
+// Writes records and interfaces for Java, all inside one class.
 #include <algorithm>
 #include <map>
 #include <stdexcept>
@@ -41,9 +41,6 @@ class JavaWriter {
                                      ", so the class around them needs another one; give it with --name");
         }
         std::string body;
-        for (const std::string &protocol : model_.protocols) {
-            body += "\n    /** A protocol, for {@code ref.as}. */\n    public interface " + protocol + " {}\n";
-        }
         for (const Choice &choice : model_.choices) {
             body +=
                 choice.records.empty() ? enumeration(choice) : "\n    public sealed interface " + choice.name + " {}\n";
@@ -55,6 +52,10 @@ class JavaWriter {
                 messages.push_back("\n                " + model_.records[index].name + ".class");
             }
         }
+        for (const Class &each : model_.classes) {
+            body += interface(each);
+            messages.push_back("\n                " + each.name + ".class");
+        }
         const std::string config = imported("dev.motet.Config");
         std::string head = "// " + std::string(kNotice) + '\n' + comment(model_.left_out, "// ");
         head += package_.empty() ? "\n" : "\npackage " + package_ + ";\n\n";
@@ -62,7 +63,7 @@ class JavaWriter {
             head += "import " + each + ";\n";
         }
         return head + "\npublic final class " + class_ + " {\n    private " + class_ + "() {}\n" + body +
-               "\n    /** Registers all message types, and returns the configuration. */\n    public static " + config +
+               "\n    /** Registers all types, and returns the configuration. */\n    public static " + config +
                " register(" + config + " config) {\n        return config.register(" + joined(messages, ",") +
                ");\n    }\n}\n";
     }
@@ -113,24 +114,44 @@ class JavaWriter {
         for (size_t at = 0; at < components.size(); ++at) {
             components[at] = component(of.fields[at], components[at]);
         }
-        const std::string begin = "    public record " + of.name + '(';
-        const std::string end = ')' + parents(index) + " {}\n";
-        const bool is_short = (begin + joined(components) + end).size() <= 120;
-        const std::string indent = "\n            ";
-        return '\n' + comment(of.notes, "    // ") +
-               (marks.empty() ? "" : "    " + marks.substr(0, marks.size() - 1) + '\n') + begin +
-               (is_short ? joined(components) : indent + joined(components, ',' + indent)) + end;
+        return '\n' + comment(of.notes, "    // ") + on_own_line(marks, "    ") +
+               with_list("    public record " + of.name, components, parents(index) + " {}\n");
+    }
+
+    static std::string on_own_line(const std::string &marks, const std::string &indent) {
+        return marks.empty() ? "" : indent + marks.substr(0, marks.size() - 1) + '\n';
+    }
+
+    // Puts the items in parentheses, and each on its own line if they do not fit on one.
+    static std::string with_list(const std::string &begin, const Texts &items, const std::string &end) {
+        const std::string line = begin + '(' + joined(items) + ')' + end;
+        const std::string indent = '\n' + std::string(begin.find_first_not_of(' ') + 8, ' ');
+        return line.size() <= 120 ? line : begin + '(' + indent + joined(items, ',' + indent) + ')' + end;
+    }
+
+    std::string interface(const Class &of) {
+        const Texts names = identifiers(of, Style::camel, std::string(kJavaWords) + " equals context receive");
+        Texts methods;
+        for (const Method &method : of.methods) {
+            Texts parameters = identifiers(method.parameters, Style::camel, kJavaWords);
+            for (size_t at = 0; at < parameters.size(); ++at) {
+                // Without `javac -parameters`, a class file has no other names for them.
+                parameters[at] = component(method.parameters.fields[at], parameters[at], true);
+            }
+            const std::string result = !method.result ? "void"
+                                       : method.is_stream
+                                           ? imported("java.util.stream.Stream") + '<' + type(*method.result) + '>'
+                                           : unboxed(*method.result);
+            methods.push_back(comment(method.parameters.notes, "        // ") +
+                              on_own_line(method.result ? array_of(*method.result) : "", "        ") +
+                              with_list("        " + result + ' ' + names[methods.size()], parameters, ";\n"));
+        }
+        return '\n' + on_own_line(annotation("EntityName", {literal(of.hosted_as, true)}), "    ") +
+               "    public interface " + of.name + " {\n" + joined(methods, "\n") + "    }\n";
     }
 
     std::string parents(size_t index) {
-        const Record &of = model_.records[index];
-        const std::string protocol = of.protocol ? model_.protocols[*of.protocol] : imported("java.lang.Object");
         Texts all;
-        if (of.reply) {
-            all.push_back(imported("dev.motet.Request") + '<' + protocol + ", " + model_.records[*of.reply].name + '>');
-        } else if (of.protocol) {
-            all.push_back(imported("dev.motet.Command") + '<' + protocol + '>');
-        }
         for (const Choice &choice : model_.choices) {
             if (std::count(choice.records.begin(), choice.records.end(), index) > 0) {
                 all.push_back(choice.name);
@@ -141,9 +162,9 @@ class JavaWriter {
 
     static std::string former_names(const Texts &was) { return "was = {" + joined(literals(was, true)) + '}'; }
 
-    std::string component(const Field &field, const std::string &name) {
+    std::string component(const Field &field, const std::string &name, bool needs_name = false) {
         Texts options;
-        if (folded(name) != folded(field.name)) {
+        if (needs_name || folded(name) != folded(field.name)) {
             options.push_back("name = " + literal(field.name, true));
         }
         if (!field.was.empty()) {
@@ -152,24 +173,27 @@ class JavaWriter {
         if (field.preset) {
             options.push_back("orElse = " + literal(field.preset->dump(), true));
         }
-        const Type *inner = &field.type;
-        while (!inner->parts.empty()) {
-            inner = &inner->parts.back();
-        }
+        return (options.empty() ? "" : annotation("Field", options)) + array_of(field.type) + unboxed(field.type) +
+               ' ' + name;
+    }
+
+    std::string array_of(const Type &of) {
+        const Type &inner = innermost(of);
         Texts array;
-        if (!inner->dtype.empty()) {
-            array.push_back("dtype = " + imported("dev.motet.DType") + '.' + styled(inner->dtype, Style::upper_snake));
+        if (!inner.dtype.empty()) {
+            array.push_back("dtype = " + imported("dev.motet.DType") + '.' + styled(inner.dtype, Style::upper_snake));
         }
-        if (inner->rank >= 0) {
-            array.push_back("rank = " + std::to_string(inner->rank));
+        if (inner.rank >= 0) {
+            array.push_back("rank = " + std::to_string(inner.rank));
         }
+        return array.empty() ? "" : annotation("ArrayOf", array);
+    }
+
+    std::string unboxed(const Type &of) {
         static const std::map<std::string, std::string> kPrimitives = {
             {"bool", "boolean"}, {"i8", "byte"},   {"i16", "short"}, {"i32", "int"},
             {"i64", "long"},     {"f32", "float"}, {"f64", "double"}};
-        return (options.empty() ? "" : annotation("Field", options)) +
-               (array.empty() ? "" : annotation("ArrayOf", array)) +
-               (kPrimitives.contains(field.type.kind) ? kPrimitives.at(field.type.kind) : type(field.type)) + ' ' +
-               name;
+        return kPrimitives.contains(of.kind) ? kPrimitives.at(of.kind) : type(of);
     }
 
     std::string type(const Type &of) {

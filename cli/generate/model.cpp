@@ -12,6 +12,12 @@ Texts former_names(const Json &described) { return described.value("was", Texts(
 
 std::string without_codec(const std::string &message) { return message.substr(0, message.find('+')); }
 
+// Returns the fields of a message type; nullptr if it is not a record.
+const Json *fields_of(const Json &schema) {
+    const Json &type = schema["type"];
+    return kind_of(type) == "record" ? &schema["records"][type["record"].get<std::string>()] : nullptr;
+}
+
 // Returns the name of a class from the key of its record, which the bindings make in different ways:
 // "shop.Shop$Page<shop.Item>" and "Page[main.Item]#2" both become "PageItem". Empty if the key has no name.
 std::string class_name(const std::string &key) {
@@ -91,9 +97,6 @@ std::vector<size_t> sorted_by_use(const Model &model, const std::vector<size_t> 
         for (const Field &field : record.fields) {
             collect_records(field.type, only_needed && (!field.preset || field.preset->empty()), used);
         }
-        if (record.reply && !only_needed) {
-            used.push_back(*record.reply);
-        }
         for (const size_t other : used) {
             again(again, other);
         }
@@ -110,23 +113,26 @@ class ModelMaker {
     explicit ModelMaker(const Language &language) : language_(language) {}
 
     Model make(const std::vector<Json> &schemas) {
-        std::map<std::string, size_t> messages;
+        std::map<std::string, const Json *> by_name;
+        std::set<std::string> of_classes;  // the calls, replies and states
+        for (const Json &schema : schemas) {
+            const std::string name = schema["name"];
+            by_name[name] = &schema;
+            if (schema.contains("method")) {
+                of_classes.insert({name, schema.value("reply", ""), before_last_dot(name)});
+            }
+        }
         for (const Json &schema : schemas) {  // first, so that a message inside another one finds its class
-            if (add_message(schema)) {
-                messages[schema["name"]] = model_.records.size() - 1;
+            if (!of_classes.contains(schema["name"])) {
+                add_message(schema);
             }
         }
         std::vector<size_t> all;
-        for (size_t index = 0; index < model_.records.size(); ++index) {  // the fields add further records
-            add_fields(index);
-            all.push_back(index);
-        }
-        for (const auto &[name, index] : messages) {
-            const std::string reply = sources_[index].schema->value("reply", "");
-            if (messages.contains(reply)) {
-                model_.records[index].reply = messages[reply];
-            } else if (!reply.empty()) {
-                model_.records[index].notes.push_back("Its reply " + reply + " has no class here.");
+        add_fields_of_new_records(all);
+        for (const Json &schema : schemas) {
+            if (schema.contains("method")) {
+                add_method(schema, by_name[schema.value("reply", "")]);
+                add_fields_of_new_records(all);
             }
         }
         choose_names();
@@ -140,13 +146,20 @@ class ModelMaker {
         std::string key;
     };
 
+    // The record or method to which a type belongs.
+    struct Owner {
+        const Json *schema;
+        std::optional<size_t> record;
+        std::string name;  // if it is not a record, whose name is chosen later
+    };
+
     // A name that a class would like to have, and the one that it takes if that is ambiguous.
     struct Wish {
         std::string *name;
         std::string longer;
     };
 
-    bool add_message(const Json &schema) {
+    void add_message(const Json &schema) {
         const std::string name = schema["name"];
         const std::string codec = name.substr(without_codec(name).size());
         const std::string kind = kind_of(schema["type"]);
@@ -158,22 +171,60 @@ class ModelMaker {
             add_record(schema, schema["type"]["record"]);
         } else {
             model_.left_out.push_back(name + " has no class, because its schema has no fields.");
-            return false;
+            return;
         }
         Record &record = model_.records.back();
         record.name = record.name.empty() ? class_name(without_codec(name)) : record.name;
         record.message = name;
         record.was = former_names(schema);
         record.is_plain = is_plain;
-        if (schema.contains("protocol")) {
-            Texts &all = model_.protocols;
-            const std::string protocol = class_name(schema["protocol"]);
-            record.protocol = static_cast<size_t>(std::find(all.begin(), all.end(), protocol) - all.begin());
-            if (record.protocol == all.size()) {
-                all.push_back(protocol);
-            }
+    }
+
+    void add_method(const Json &call, const Json *reply) {
+        const std::string type = call["name"], hosted_as = before_last_dot(type), spelled = call["method"];
+        const std::string name =
+            folded(after_last_dot(spelled)) == after_last_dot(type) ? after_last_dot(spelled) : after_last_dot(type);
+        if (const char *obstacle = obstacle_to_method(call, reply, name)) {
+            return model_.left_out.push_back(type + " has no method, because " + obstacle + '.');
         }
-        return true;
+        std::vector<Class> &classes = model_.classes;
+        auto of = std::find_if(classes.begin(), classes.end(),
+                               [&](const Class &each) { return each.hosted_as == hosted_as; });
+        if (of == classes.end()) {
+            of = classes.insert(
+                of,
+                {class_name(spelled.find('.') == spelled.npos ? hosted_as : before_last_dot(spelled)), hosted_as, {}});
+        }
+        Method method{name, {}, {}, call.value("stream", false)};
+        method.parameters.name = of->name + styled(name, Style::pascal);
+        const Owner owner{&call, {}, method.parameters.name};
+        for (const Json &described : *fields_of(call)) {
+            add_field(method.parameters, described, owner);
+        }
+        for (const Json &value : *fields_of(*reply)) {
+            method.result = resolve(nearest_with_note(value["type"], "the result", method.parameters.notes),
+                                    {reply, {}, of->name}, name + "_result");
+        }
+        of->methods.push_back(std::move(method));
+    }
+
+    // A program in C writes its schemas by hand, and some languages allow any letter in the name of a method.
+    static const char *obstacle_to_method(const Json &call, const Json *reply, const std::string &name) {
+        const std::string type = call["name"], identifier = styled(name, Style::pascal);
+        if (type.find('.') == type.npos || folded(identifier) != after_last_dot(type)) {
+            return "its name is not an identifier in all languages";
+        }
+        if (has_word("prestart poststop prerestart postrestart", after_last_dot(type))) {
+            return "its name is that of a hook";
+        }
+        if (reply == nullptr || (*reply)["name"] != type + ".reply") {
+            return "the schema of its reply is missing";
+        }
+        const Json *values = fields_of(*reply);
+        const bool has_value =
+            values && values->size() == 1 && folded((*values)[0]["name"].get<std::string>()) == "value";
+        const bool has_none = values && values->empty() && !call.value("stream", false);
+        return fields_of(call) && (has_value || has_none) ? nullptr : "its call or reply has another form";
     }
 
     size_t add_record(const Json &schema, const std::string &key) {
@@ -200,29 +251,40 @@ class ModelMaker {
         return index;
     }
 
-    void add_fields(size_t index) {
-        if (model_.records[index].is_plain) {
-            return;
-        }
-        const Source source = sources_[index];
-        for (const Json &described : (*source.schema)["records"][source.key]) {
-            const std::string name = described["name"];
-            const Json near = nearest(described["type"]);
-            Field field{name, former_names(described), resolve(near, index, name), {}};
-            Record &record = model_.records[index];
-            if (near != described["type"]) {
-                record.notes.push_back("In the schema, " + name + " has the type " + described["type"].dump() + '.');
-            }
-            if (described.contains("default") && !(field.type.kind == "optional" && described["default"].is_null())) {
-                field.preset = described["default"];
-            } else if (described.value("computed-default", false)) {
-                record.notes.push_back(note_on_default(name));
-                if (record.is_fallback && field.type.kind != "optional") {
-                    continue;  // a fallback cannot require a field
+    // done: the records that have their fields already. These can add further records.
+    void add_fields_of_new_records(std::vector<size_t> &done) {
+        for (size_t index = done.size(); index < model_.records.size(); ++index) {
+            done.push_back(index);
+            const Source source = sources_[index];
+            if (!model_.records[index].is_plain) {
+                for (const Json &described : (*source.schema)["records"][source.key]) {
+                    add_field(model_.records[index], described, {source.schema, index, ""});
                 }
             }
-            record.fields.push_back(std::move(field));
         }
+    }
+
+    void add_field(Record &record, const Json &described, const Owner &owner) {
+        const std::string name = described["name"];
+        const Json near = nearest_with_note(described["type"], name, record.notes);
+        Field field{name, former_names(described), resolve(near, owner, name), {}};
+        if (described.contains("default") && !(field.type.kind == "optional" && described["default"].is_null())) {
+            field.preset = described["default"];
+        } else if (described.value("computed-default", false)) {
+            record.notes.push_back(note_on_default(name));
+            if (record.is_fallback && field.type.kind != "optional") {
+                return;  // a fallback cannot require a field
+            }
+        }
+        record.fields.push_back(std::move(field));
+    }
+
+    Json nearest_with_note(const Json &type, const std::string &subject, Texts &notes) const {
+        const Json near = nearest(type);
+        if (near != type) {
+            notes.push_back("In the schema, " + subject + " has the type " + type.dump() + '.');
+        }
+        return near;
     }
 
     Json nearest(Json type) const {
@@ -243,8 +305,8 @@ class ModelMaker {
         return kind == "optional" && kind_of(type[kind]) == kind ? type[kind] : language_.nearest(type);
     }
 
-    Type resolve(const Json &described, size_t owner, const std::string &field) {
-        const Json &schema = *sources_[owner].schema;
+    Type resolve(const Json &described, const Owner &owner, const std::string &field) {
+        const Json &schema = *owner.schema;
         Type type{kind_of(described)};
         if (type.kind == "record") {
             type.index = find_record(schema, described["record"]);
@@ -275,7 +337,7 @@ class ModelMaker {
     }
 
     // A schema has no names for enums and unions. Equal ones are one type, which is named after its first field.
-    size_t find_choice(Choice choice, size_t owner) {
+    size_t find_choice(Choice choice, const Owner &owner) {
         const auto found = std::find_if(model_.choices.begin(), model_.choices.end(), [&](const Choice &known) {
             return known.members == choice.members && known.records == choice.records &&
                    known.fallback == choice.fallback;
@@ -290,7 +352,7 @@ class ModelMaker {
 
     // The names that the program has chosen come before those that are invented here.
     void choose_names() {
-        std::vector<Wish> messages, protocols, parts, choices;
+        std::vector<Wish> classes, messages, parts, choices;
         for (size_t index = 0; index < model_.records.size(); ++index) {
             Record &record = model_.records[index];
             const std::string outer = without_codec((*sources_[index].schema)["name"]);
@@ -300,15 +362,16 @@ class ModelMaker {
                 messages.push_back({&record.name, styled(outer, Style::pascal)});
             }
         }
-        for (std::string &protocol : model_.protocols) {
-            protocols.push_back({&protocol, protocol + "Protocol"});
+        for (Class &each : model_.classes) {
+            classes.push_back({&each.name, styled(each.hosted_as, Style::pascal)});
         }
-        for (const std::vector<Wish> *wishes : {&messages, &protocols, &parts}) {
+        for (const std::vector<Wish> *wishes : {&classes, &messages, &parts}) {
             grant(*wishes);
         }
         for (size_t index = 0; index < model_.choices.size(); ++index) {
             std::string &name = model_.choices[index].name;
-            choices.push_back({&name, model_.records[owners_[index]].name + name});
+            const Owner &owner = owners_[index];
+            choices.push_back({&name, (owner.record ? model_.records[*owner.record].name : owner.name) + name});
         }
         grant(choices);
     }
@@ -339,7 +402,7 @@ class ModelMaker {
     const Language &language_;
     Model model_;
     std::vector<Source> sources_;  // of the records
-    std::vector<size_t> owners_;   // of the choices: the first record with a field of that type
+    std::vector<Owner> owners_;    // of the choices: the first one that uses each
     std::map<std::string, std::vector<size_t>> by_signature_;
 };
 
@@ -364,6 +427,8 @@ std::string kind_of(const Json &type) {
 bool is_scalar(const Json &type) {
     return type.is_string() ? !has_word("any bytes ref", kind_of(type)) : kind_of(type) == "enum";
 }
+
+const Type &innermost(const Type &type) { return type.parts.empty() ? type : innermost(type.parts.back()); }
 
 std::string note_on_default(const std::string &field) {
     return "The default of " + field + " is missing here, because the schema has no constant for it in this language.";

@@ -1,9 +1,10 @@
 // The classes that `motet types --generate` writes, independent of a language: which there are, their names and their
 // order. A schema describes one message with all records inside it, so the model merges the records and enums that
-// several schemas share, and invents the names that schemas lack.
+// several schemas share, and invents the names that schemas lack. The calls and replies of methods become signatures.
 #pragma once
 
 #include <cstddef>
+#include <deque>
 #include <optional>
 #include <set>
 #include <string>
@@ -41,9 +42,21 @@ struct Record {
 
     std::string message;  // the name of its message type; empty: it is only a part of messages
     Texts was;
-    bool is_plain = false;           // the value of its only field is the payload
-    std::optional<size_t> protocol;  // in Model::protocols
-    std::optional<size_t> reply;     // in Model::records
+    bool is_plain = false;  // the value of its only field is the payload
+};
+
+struct Method {
+    std::string name;            // in any style
+    Record parameters;           // its notes are those of the whole method
+    std::optional<Type> result;  // of a stream: its item
+    bool is_stream = false;
+};
+
+// The signatures of an entity class or an actor class, as a caller declares them.
+struct Class {
+    std::string name;
+    std::string hosted_as;  // its declared name, with which the names of its message types begin
+    std::vector<Method> methods;
 };
 
 // An enum or a union.
@@ -55,9 +68,9 @@ struct Choice {
 };
 
 struct Model {
-    std::vector<Record> records;
+    std::deque<Record> records;  // a deque, because the fields of a record add further ones
     std::vector<Choice> choices;
-    Texts protocols;
+    std::vector<Class> classes;
     // The records, each after those that it contains by value or has in a default, unless they form a cycle.
     std::vector<size_t> order;
     Texts left_out;              // sentences on the message types without a class
@@ -79,6 +92,9 @@ Model make_model(const std::vector<Json> &schemas, const Language &language);
 // For Language::nearest, about a type of a schema.
 std::string kind_of(const Json &type);
 bool is_scalar(const Json &type);  // whether its values can be keys and be ordered in all languages
+
+// Returns the type of the values in nested collections and optionals, or else the type itself.
+const Type &innermost(const Type &type);
 
 // Thrown for a default that a language cannot write as a constant. The field is then required.
 struct NoLiteral {};

@@ -1,4 +1,4 @@
-// Writes dataclasses for Python.
+// Writes dataclasses and entity classes for Python.
 #include <map>
 #include <utility>
 
@@ -28,15 +28,15 @@ class PythonWriter {
 
     std::string write() {
         std::string body;
-        for (const std::string &protocol : model_.protocols) {
-            body += "\n\nclass " + protocol + ":\n    \"\"\"A protocol, for motet.ActorRef[" + protocol + "].\"\"\"\n";
-        }
         for (const Choice &choice : model_.choices) {
             body += choice.records.empty() ? enumeration(choice) : "";
         }
         for (const size_t index : model_.order) {
             body += record(model_.records[index]);
             defined_.insert(index);
+        }
+        for (const Class &each : model_.classes) {
+            body += entity(each);
         }
         std::string imports;
         for (const std::string &module : modules_) {
@@ -46,6 +46,7 @@ class PythonWriter {
             imports += "from " + module + " import " + joined({names.begin(), names.end()}) + '\n';
         }
         return "# " + std::string(kNotice) + '\n' + comment(model_.left_out, "# ") +
+               (model_.classes.empty() ? "" : "# mypy: disable-error-code=\"empty-body\"\n") +
                "\nfrom __future__ import annotations\n\n" + imports + (imports.empty() ? "" : "\n") + "import motet\n" +
                body;
     }
@@ -97,17 +98,47 @@ class PythonWriter {
                                           ? in_module("dataclasses", "dataclass(frozen=True, slots=True)")
                                           : "motet.message(" + literal(of.message) +
                                                 (of.was.empty() ? ")" : ", was=[" + joined(literals(of.was)) + "])");
-        return "\n\n" + comment(notes, "# ") + '@' + decorator + "\nclass " + of.name + base_of(of) + ":\n" +
+        return "\n\n" + comment(notes, "# ") + '@' + decorator + "\nclass " + of.name + ":\n" +
                (fields.empty() ? "    pass\n" : fields);
     }
 
-    std::string base_of(const Record &of) {
-        if (!of.reply) {
-            return of.protocol ? "(motet.Command[" + model_.protocols[*of.protocol] + "])" : "";
+    std::string entity(const Class &of) {
+        const Texts names = identifiers(of, Style::snake, std::string(kPythonWords) + " context receive");
+        Texts methods;
+        for (const Method &each : of.methods) {
+            methods.push_back(method(each, names[methods.size()]));
         }
-        const std::string &reply = model_.records[*of.reply].name;
-        return "(motet.Request[" + (of.protocol ? model_.protocols[*of.protocol] : imported("typing", "Any")) + ", " +
-               (defined_.contains(*of.reply) ? reply : literal(reply)) + "])";
+        return "\n\nclass " + of.name + "(motet.Entity, name=" + literal(of.hosted_as) + "):\n" + joined(methods, "\n");
+    }
+
+    // A parameter can have a mutable default. The binding copies it for each call, and declares it as computed.
+    std::string method(const Method &of, const std::string &name) {
+        Texts notes = of.parameters.notes;
+        Texts parameters{"self"};
+        bool has_default = false;
+        bool only_keywords = false;
+        const Texts names = identifiers(of.parameters, Style::snake, std::string(kPythonWords) + " self");
+        for (size_t index = 0; index < names.size(); ++index) {
+            const Field &field = of.parameters.fields[index];
+            const std::string preset = constant_default(field, notes);
+            if (!preset.empty() && field.preset && field.preset->is_structured() && preset != "[]" && preset != "{}") {
+                notes.push_back(note_on_constant(field));
+            }
+            if (has_default && preset.empty() && !std::exchange(only_keywords, true)) {
+                parameters.push_back("*");
+            }
+            has_default = has_default || !preset.empty();
+            parameters.push_back(names[index] + ": " + with_names(type(field.type), field, names[index]) +
+                                 (preset.empty() ? "" : " = ") + preset);
+        }
+        const std::string result = of.result ? type(*of.result) : "None";
+        const std::string begin = (of.is_stream ? "    def " : "    async def ") + name + '(';
+        const std::string end =
+            ") -> " + (of.is_stream ? imported("collections.abc", "AsyncIterator") + '[' + result + ']' : result) +
+            ": ...\n";
+        const std::string line = begin + joined(parameters) + end;
+        return comment(notes, "    # ") +
+               (line.size() <= 120 ? line : begin + "\n        " + joined(parameters, ",\n        ") + ",\n    " + end);
     }
 
     static bool has_items(const Field &field) {
@@ -118,6 +149,10 @@ class PythonWriter {
         const std::string hint = field.type.kind == "list" && has_items(field)
                                      ? imported("collections.abc", "Sequence") + '[' + type(field.type.parts[0]) + ']'
                                      : type(field.type);
+        return with_names(hint, field, name);
+    }
+
+    std::string with_names(const std::string &hint, const Field &field, const std::string &name) {
         Texts options;
         if (folded(name) != folded(field.name)) {
             options.push_back("name=" + literal(field.name));
@@ -128,28 +163,36 @@ class PythonWriter {
         return options.empty() ? hint : annotated(hint, "field(" + joined(options) + ')');
     }
 
-    // A dataclass refuses a mutable default. A list with items becomes a tuple, and the others need a function.
-    std::string default_of(const Field &field, Texts &notes) {
+    static std::string note_on_constant(const Field &field) {
+        return "In the schema, the default of " + field.name + " is a constant.";
+    }
+
+    // Returns an empty text if the field has no default.
+    std::string constant_default(const Field &field, Texts &notes) {
         try {
-            if (!field.preset) {
-                return field.type.kind == "optional" ? "None" : "";
+            if (field.preset) {
+                return value(field.type, *field.preset);
             }
-            const std::string made = value(field.type, *field.preset);
-            if (field.type.kind == "list" && has_items(field)) {
-                return '(' + made.substr(1, made.size() - 2) + (field.preset->size() == 1 ? ",)" : ")");
-            }
-            if (made[0] != '[' && made[0] != '{') {
-                return made;
-            }
-            const std::string factory = made == "[]" ? "list" : made == "{}" ? "dict" : "lambda: " + made;
-            if (!field.preset->empty()) {
-                notes.push_back("In the schema, the default of " + field.name + " is a constant.");
-            }
-            return in_module("dataclasses", "field(default_factory=" + factory + ')');
         } catch (const NoLiteral &) {
             notes.push_back(note_on_default(field.name));
-            return field.type.kind == "optional" ? "None" : "";
         }
+        return field.type.kind == "optional" ? "None" : "";
+    }
+
+    // A dataclass refuses a mutable default. A list with items becomes a tuple, and the others need a function.
+    std::string default_of(const Field &field, Texts &notes) {
+        const std::string made = constant_default(field, notes);
+        if (!made.starts_with('[') && !made.starts_with('{')) {
+            return made;
+        }
+        if (field.type.kind == "list" && has_items(field)) {
+            return '(' + made.substr(1, made.size() - 2) + (field.preset->size() == 1 ? ",)" : ")");
+        }
+        const std::string factory = made == "[]" ? "list" : made == "{}" ? "dict" : "lambda: " + made;
+        if (!field.preset->empty()) {
+            notes.push_back(note_on_constant(field));
+        }
+        return in_module("dataclasses", "field(default_factory=" + factory + ')');
     }
 
     std::string value(const Type &of, const Json &given) {
@@ -264,6 +307,7 @@ std::string write_python(const Model &model, const std::string &) { return Pytho
 
 }  // namespace
 
-const Language kPython{nearest_in_python, "None True False Annotated Any Decimal Sequence UUID", write_python};
+const Language kPython{nearest_in_python, "None True False Annotated Any AsyncIterator Decimal Sequence UUID",
+                       write_python};
 
 }  // namespace motet::cli::generate

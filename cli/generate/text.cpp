@@ -79,6 +79,14 @@ Texts identifiers(const Choice &choice, Style style, std::string_view reserved) 
     return claim_all(names, style, reserved);
 }
 
+Texts identifiers(const Class &of, Style style, std::string_view reserved) {
+    Texts names;
+    for (const Method &method : of.methods) {
+        names.push_back(method.name);
+    }
+    return claim_all(names, style, reserved);
+}
+
 bool has_word(std::string_view words, std::string_view word) {
     return (' ' + std::string(words) + ' ').find(' ' + std::string(word) + ' ') != std::string::npos;
 }
@@ -92,6 +100,10 @@ std::string folded(std::string_view name) {
     }
     return made;
 }
+
+std::string before_last_dot(const std::string &name) { return name.substr(0, name.rfind('.')); }
+
+std::string after_last_dot(const std::string &name) { return name.substr(name.rfind('.') + 1); }
 
 std::string literal(const std::string &text, bool is_ascii) { return Json(text).dump(-1, ' ', is_ascii); }
 

@@ -22,15 +22,20 @@ std::string styled(std::string_view name, Style style);
 // ignore the _, so `class_` is still the field `class`.
 std::string claim(std::string name, std::set<std::string> &used, std::string_view reserved = {});
 
-// Returns an identifier for each field, or for each member of an enum.
+// Returns an identifier for each field, each member of an enum, or each method.
 Texts identifiers(const Record &record, Style style, std::string_view reserved);
 Texts identifiers(const Choice &choice, Style style, std::string_view reserved);
+Texts identifiers(const Class &of, Style style, std::string_view reserved);
 
 // Whether a list with spaces between its words has this one.
 bool has_word(std::string_view words, std::string_view word);
 
 // Returns a name as readers compare it: in lower case, without _ and -.
 std::string folded(std::string_view name);
+
+// Each returns the whole name if it has no dot.
+std::string before_last_dot(const std::string &name);
+std::string after_last_dot(const std::string &name);
 
 // Returns a string literal, which is the same in all four languages. Java needs ASCII, since javac 17 reads a file in
 // the encoding of the locale. The others have no surrogate pairs.

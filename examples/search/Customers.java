@@ -10,13 +10,7 @@ public class Customers implements Actor {
     static final int MAX_TEXT = 2000; // characters
     static final int PAGE = 16; // documents
 
-    // The other programs get these protocols and messages from `make types`.
-    interface Customer {}
-
-    interface Indexer {}
-
-    interface Embedder {}
-
+    // The other programs get these messages from `make types`.
     record Document(String id, String text) {}
 
     /** The stored state. Documents are only appended, so their number is the version that an index must have. */
@@ -24,34 +18,34 @@ public class Customers implements Actor {
     record Account(List<Document> documents, long cents) {}
 
     @MessageType("search.Upload")
-    record Upload(String id, String text) implements Request<Customer, Bill> {}
+    record Upload(String id, String text) {}
 
     @MessageType("search.GetBill")
-    record GetBill() implements Request<Customer, Bill> {}
+    record GetBill() {}
 
     @MessageType("search.Bill")
     record Bill(long documents, long quota, long cents) {}
 
     @MessageType("search.Query")
-    record Query(String text) implements Request<Customer, Hit> {}
+    record Query(String text) {}
 
     @MessageType("search.Find")
-    record Find(String text, long documents) implements Request<Indexer, Hit> {}
+    record Find(String text, long documents) {}
 
     @MessageType("search.Hit")
     record Hit(String id, String text, double score) {}
 
     @MessageType("search.Changed")
-    record Changed() implements Command<Indexer> {}
+    record Changed() {}
 
     @MessageType("search.Read")
-    record Read(long start) implements Request<Customer, Page> {}
+    record Read(long start) {}
 
     @MessageType("search.Page")
     record Page(List<Document> documents) {}
 
     @MessageType("search.Embed")
-    record Embed(String text) implements Request<Embedder, Vector> {}
+    record Embed(String text) {}
 
     @MessageType("search.Vector")
     record Vector(List<Float> values) {}
@@ -110,8 +104,8 @@ public class Customers implements Actor {
 
     public static void main(String[] arguments) {
         ActorSystem system = ActorSystem.start(new Config()
-                .register(Account.class, Upload.class, GetBill.class, Query.class, Read.class)
-                .register(Find.class, Changed.class, Embed.class));
+                .register(Account.class, Upload.class, GetBill.class, Bill.class, Query.class, Hit.class)
+                .register(Read.class, Page.class, Find.class, Changed.class, Embed.class, Vector.class));
         if (List.of(arguments).contains("--types")) {
             System.out.print(system.schemas());
             System.exit(0);

@@ -4,15 +4,6 @@ package main
 
 import "motet.dev/motet"
 
-// Indexer is a protocol, for motet.Typed.
-type Indexer struct{}
-
-// Embedder is a protocol, for motet.Typed.
-type Embedder struct{}
-
-// Customer is a protocol, for motet.Typed.
-type Customer struct{}
-
 type Document struct {
 	ID   string
 	Text string
@@ -29,18 +20,18 @@ type Bill struct {
 	Cents     int64
 }
 
-type Changed struct {
-	motet.Command[Indexer]
-}
-
-type Vector struct {
-	Values []float32
-}
+type Changed struct{}
 
 type Embed struct {
-	motet.Request[Embedder, Vector]
 	Text string
 }
+
+type Find struct {
+	Text      string
+	Documents int64
+}
+
+type GetBill struct{}
 
 type Hit struct {
 	ID    string
@@ -48,47 +39,38 @@ type Hit struct {
 	Score float64
 }
 
-type Find struct {
-	motet.Request[Indexer, Hit]
-	Text      string
-	Documents int64
-}
-
-type GetBill struct {
-	motet.Request[Customer, Bill]
-}
-
 type Page struct {
 	Documents []Document
 }
 
 type Query struct {
-	motet.Request[Customer, Hit]
 	Text string
 }
 
 type Read struct {
-	motet.Request[Customer, Page]
 	Start int64
 }
 
 type Upload struct {
-	motet.Request[Customer, Bill]
 	ID   string
 	Text string
+}
+
+type Vector struct {
+	Values []float32
 }
 
 func init() {
 	motet.Register[Account]("search.Account")
 	motet.Register[Bill]("search.Bill")
 	motet.Register[Changed]("search.Changed")
-	motet.Register[Vector]("search.Vector")
 	motet.Register[Embed]("search.Embed")
-	motet.Register[Hit]("search.Hit")
 	motet.Register[Find]("search.Find")
 	motet.Register[GetBill]("search.GetBill")
+	motet.Register[Hit]("search.Hit")
 	motet.Register[Page]("search.Page")
 	motet.Register[Query]("search.Query")
 	motet.Register[Read]("search.Read")
 	motet.Register[Upload]("search.Upload")
+	motet.Register[Vector]("search.Vector")
 }

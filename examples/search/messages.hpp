@@ -9,15 +9,6 @@
 
 namespace messages {
 
-// A protocol, for motet::TypedRef.
-struct Indexer {};
-
-// A protocol, for motet::TypedRef.
-struct Embedder {};
-
-// A protocol, for motet::TypedRef.
-struct Customer {};
-
 struct Document {
     std::string id;
     std::string text;
@@ -37,21 +28,20 @@ struct Bill {
     MOTET_FIELDS(documents, quota, cents)
 };
 
-struct Changed {
-    using Protocol = Indexer;
-};
-
-struct Vector {
-    std::vector<float> values;
-    MOTET_FIELDS(values)
-};
+struct Changed {};
 
 struct Embed {
-    using Protocol = Embedder;
-    using Reply = Vector;
     std::string text;
     MOTET_FIELDS(text)
 };
+
+struct Find {
+    std::string text;
+    std::int64_t documents{};
+    MOTET_FIELDS(text, documents)
+};
+
+struct GetBill {};
 
 struct Hit {
     std::string id;
@@ -60,44 +50,30 @@ struct Hit {
     MOTET_FIELDS(id, text, score)
 };
 
-struct Find {
-    using Protocol = Indexer;
-    using Reply = Hit;
-    std::string text;
-    std::int64_t documents{};
-    MOTET_FIELDS(text, documents)
-};
-
-struct GetBill {
-    using Protocol = Customer;
-    using Reply = Bill;
-};
-
 struct Page {
     std::vector<Document> documents;
     MOTET_FIELDS(documents)
 };
 
 struct Query {
-    using Protocol = Customer;
-    using Reply = Hit;
     std::string text;
     MOTET_FIELDS(text)
 };
 
 struct Read {
-    using Protocol = Customer;
-    using Reply = Page;
     std::int64_t start{};
     MOTET_FIELDS(start)
 };
 
 struct Upload {
-    using Protocol = Customer;
-    using Reply = Bill;
     std::string id;
     std::string text;
     MOTET_FIELDS(id, text)
+};
+
+struct Vector {
+    std::vector<float> values;
+    MOTET_FIELDS(values)
 };
 
 }  // namespace messages
@@ -105,12 +81,12 @@ struct Upload {
 MOTET_MESSAGE(::messages::Account, "search.Account");
 MOTET_MESSAGE(::messages::Bill, "search.Bill");
 MOTET_MESSAGE(::messages::Changed, "search.Changed");
-MOTET_MESSAGE(::messages::Vector, "search.Vector");
 MOTET_MESSAGE(::messages::Embed, "search.Embed");
-MOTET_MESSAGE(::messages::Hit, "search.Hit");
 MOTET_MESSAGE(::messages::Find, "search.Find");
 MOTET_MESSAGE(::messages::GetBill, "search.GetBill");
+MOTET_MESSAGE(::messages::Hit, "search.Hit");
 MOTET_MESSAGE(::messages::Page, "search.Page");
 MOTET_MESSAGE(::messages::Query, "search.Query");
 MOTET_MESSAGE(::messages::Read, "search.Read");
 MOTET_MESSAGE(::messages::Upload, "search.Upload");
+MOTET_MESSAGE(::messages::Vector, "search.Vector");

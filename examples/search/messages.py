@@ -7,18 +7,6 @@ import dataclasses
 import motet
 
 
-class Indexer:
-    """A protocol, for motet.ActorRef[Indexer]."""
-
-
-class Embedder:
-    """A protocol, for motet.ActorRef[Embedder]."""
-
-
-class Customer:
-    """A protocol, for motet.ActorRef[Customer]."""
-
-
 @dataclasses.dataclass(frozen=True, slots=True)
 class Document:
     id: str
@@ -39,18 +27,24 @@ class Bill:
 
 
 @motet.message("search.Changed")
-class Changed(motet.Command[Indexer]):
+class Changed:
     pass
 
 
-@motet.message("search.Vector")
-class Vector:
-    values: list[motet.Float32]
-
-
 @motet.message("search.Embed")
-class Embed(motet.Request[Embedder, Vector]):
+class Embed:
     text: str
+
+
+@motet.message("search.Find")
+class Find:
+    text: str
+    documents: motet.Int64
+
+
+@motet.message("search.GetBill")
+class GetBill:
+    pass
 
 
 @motet.message("search.Hit")
@@ -60,33 +54,27 @@ class Hit:
     score: float
 
 
-@motet.message("search.Find")
-class Find(motet.Request[Indexer, Hit]):
-    text: str
-    documents: motet.Int64
-
-
-@motet.message("search.GetBill")
-class GetBill(motet.Request[Customer, Bill]):
-    pass
-
-
 @motet.message("search.Page")
 class Page:
     documents: list[Document]
 
 
 @motet.message("search.Query")
-class Query(motet.Request[Customer, Hit]):
+class Query:
     text: str
 
 
 @motet.message("search.Read")
-class Read(motet.Request[Customer, Page]):
+class Read:
     start: motet.Int64
 
 
 @motet.message("search.Upload")
-class Upload(motet.Request[Customer, Bill]):
+class Upload:
     id: str
     text: str
+
+
+@motet.message("search.Vector")
+class Vector:
+    values: list[motet.Float32]

@@ -7,6 +7,7 @@ import ctypes
 import json
 import os
 import pathlib
+import re
 import subprocess
 import sys
 import tempfile
@@ -30,6 +31,15 @@ def schema(name, fields, records=None, **more):
     return {"name": name, "type": {"record": own}, "records": records, **more}
 
 
+def method(name, spelled, parameters, result=None, records=None, **more):
+    """Returns the schemas of the call and the reply of a method of the class with this name."""
+    call = f"{name}.{spelled.rpartition('.')[2].lower().replace('_', '')}"
+    return [
+        schema(call, parameters, records, method=spelled, reply=f"{call}.reply", **more),
+        schema(f"{call}.reply", {"value": result} if result else {}, records),
+    ]
+
+
 def default(of, value):
     return [of, {"default": value}]
 
@@ -43,7 +53,7 @@ def union(*names, **more):
 
 
 WORDS = """class def func type import package default new int long string None self wait toString hashCode errno unix
-    list str datetime motet std java Request Reply Command Protocol motet_tag lambda namespace record range""".split()
+    list str datetime motet std java motet_tag lambda namespace record range""".split()
 POINT = {"Point": {"x": "i32", "y": default("f64", 0.5)}}
 SHAPES = {"Circle": {"radius": "f32"}, "Blank": {}}
 
@@ -53,17 +63,15 @@ EXACT = [
     schema(
         "a.Scalars", {kind: kind for kind in "bool i8 i16 i32 i64 f32 f64 text bytes time duration ref any".split()}
     ),
-    schema("a.Words", dict.fromkeys(WORDS, default("text", "")) | {"last": {"list": "text"}}, reply="a.Empty"),
+    schema("a.Words", dict.fromkeys(WORDS, default("text", "")) | {"last": {"list": "text"}}),
     schema("a.Members", {"word": {"enum": WORDS, "fallback": "class"}, "size": {"enum": ["2d", "X-LARGE"]}}),
     schema(
         "a.Spellings",
         {"2nd": "i32", "a.b": "i32", "a b": "i32", "größe": "i32", "大": "i32", "userID": "i32", 'q"`\\': "i32"},
     ),
-    schema("a.Empty", {}, was=["a.Void", "a.Nothing"], protocol="Shop"),
-    schema("a.Buy+json", {"at": record("Point"), "command": "text"}, POINT, reply="a.Scalars", protocol="Shop"),
-    schema("a.Ping", {}, reply="a.Pong", protocol="Ping"),
-    schema("a.Pong", {}, reply="a.Ping"),
-    schema("a.Echo", {}, reply="a.Echo"),
+    schema("a.Empty", {}, was=["a.Void", "a.Nothing"]),
+    schema("a.Buy+json", {"at": record("Point"), "command": "text"}, POINT),
+    schema("a.Echo", {}),
     {"name": "a.Line+utf8", "type": "text"},
     {"name": "a.Blob+raw", "type": "bytes"},
     # Names that collide with each other, and with those of the languages and bindings.
@@ -73,7 +81,7 @@ EXACT = [
     schema("b.Colors", {"color": {"enum": ["blue"]}, "other": {"enum": ["red", "green"]}, "point": {"enum": ["a"]}}),
     *(
         schema(f"c.{name}", {"names": {"list": "text"}})
-        for name in "String List Request Config Reply None Any EOF ColorRed".split()
+        for name in "String List Config None Any EOF ColorRed Entity Stream Account AccountClient AsyncIterator".split()
     ),
     schema("c.Tag", {"one": {"union": {"in": record("Deposit")}}}, {"Deposit": {}}),
     schema(
@@ -135,6 +143,48 @@ EXACT = [
     ),
 ]
 
+# Each kind of field is a parameter too.
+FIELDS = {each["name"]: each["records"][each["type"]["record"]] for each in EXACT if "records" in each}
+MUTABLE = "names", "at", "shape"
+
+
+def parameters_like(name, but=()):
+    return {each["name"]: [each["type"], each] for each in FIELDS[name] if each["name"] not in but}
+
+
+CALL_WITH_MUTABLE_DEFAULTS, ITS_REPLY = method(
+    "f.kinds", "Kinds.mutable", parameters_like("d.Defaults"), None, POINT | SHAPES
+)
+EXACT += [
+    ITS_REPLY,
+    *method("accounts", "Account.deposit", {"amount": ["i64", {"was": ["cents"]}], "note": default("text", "")}, "i64"),
+    *method("accounts", "Account.get_balance", {}, "i64"),
+    *method("accounts", "Account.moveTo", {"at": record("Point"), "echo": record("Echo")}, None, POINT | {"Echo": {}}),
+    *method("accounts", "Account.History", {"limit": "i32"}, "text", stream=True),
+    *method("accounts", "Account.shapes", {}, union("Circle", "Blank"), SHAPES, stream=True),
+    *method("accounts", "Account.status", {}, {"enum": ["open", "frozen"]}),
+    *method("accounts", "Account.find", {}, {"optional": record("Found")}, {"Found": {"when": "time"}}),
+    *method("accounts", "Account.owner", {}, {"optional": "ref"}),
+    *method("accounts", "Account.image", {}, {"array": "f32"})[:1],  # its reply is in SIMILAR
+    *method("f.kinds", "Kinds.scalars", parameters_like("a.Scalars"), "any"),
+    *method("f.kinds", "Kinds.spellings", parameters_like("a.Spellings"), "bytes"),
+    *method("f.kinds", "Kinds.optionals", parameters_like("d.Optionals"), None, POINT | SHAPES),
+    *method("f.kinds", "Kinds.defaults", parameters_like("d.Defaults", but=MUTABLE), "duration"),
+    *method("f.kinds", "Kinds.words", dict.fromkeys("self ctx client err motet class func time error".split(), "time")),
+    *(
+        each
+        for name in "delete wait equals list import context receive entity_ref ref words".split()
+        for each in method("words", f"main.Words.{name}", {"words": {"list": "text"}}, "bool")
+    ),
+]
+# These get no class: a state, and methods that not all languages can declare.
+LEFT_OUT = [
+    schema("accounts", {"secret": record("Hidden")}, {"Hidden": {}}),
+    *method("accounts", "Account.2nd", {}),
+    *method("accounts", "Account.no_reply", {})[:1],
+    *method("accounts", "Account.post_stop", {}),
+]
+
 # Some languages have only a similar type for these. The fingerprints differ in the languages that are listed.
 SIMILAR = {
     "cpp go java": [schema("e.Int", {"n": "int"}), schema("e.Octets", {"list": {"list": "u8"}})],
@@ -157,7 +207,10 @@ SIMILAR = {
             SHAPES,
         ),
     ],
-    "go": [schema("e.Set", {"tags": default({"set": "text"}, ["a"])})],
+    "go": [
+        schema("e.Set", {"tags": default({"set": "text"}, ["a"])}),
+        schema("accounts.image.reply", {"value": {"array": "f32", "rank": 2}}),
+    ],
     "cpp go python": [
         schema("e.Keys", {"set": {"set": record("Point")}, "map": {"map": [record("Point"), "i32"]}}, POINT)
     ],
@@ -166,7 +219,10 @@ SIMILAR = {
         schema("e.Rank", {"values": {"array": "any", "rank": 2}}),
         schema("e.Sum", {"left": union("Sum", "Leaf")}, {"Leaf": {}}),
     ],
-    "python": [schema("e.Prices", {"prices": default({"map": ["text", "f64"]}, {"tea": 1.5})})],
+    "python": [
+        schema("e.Prices", {"prices": default({"map": ["text", "f64"]}, {"tea": 1.5})}),
+        CALL_WITH_MUTABLE_DEFAULTS,
+    ],
     "cpp go java python": [
         schema("e.Computed", {"id": ["text", {"computed-default": True}]}),
         schema(
@@ -184,13 +240,13 @@ SIMILAR = {
 ALL = EXACT + [each for some in SIMILAR.values() for each in some]
 
 # For each language: the generated file, a program that prints its schemas, and the commands that build and run it. Each
-# program also has a typed ask, which compiles only if the request has its protocol and its reply.
+# program also calls methods, which compiles only if they have the right signatures.
 PROGRAMS = {
     "python": (
         "messages.py",
         "main.py",
-        """import motet, messages
-assert motet.Request[messages.Shop, messages.Scalars] in messages.Buy.__orig_bases__
+        """import inspect, motet, messages
+assert list(inspect.signature(messages.Account.deposit).parameters) == ["self", "amount", "note"]
 with motet.System({"remote.enabled": False, "log.level": "off"}) as system:
     print(system.schemas())
 """,
@@ -208,8 +264,10 @@ import (
 	"motet.dev/motet"
 )
 
-func buy(shop motet.TypedRef[Shop]) (Scalars, error) {
-	return motet.AskTyped[Scalars](context.Background(), shop, Buy{})
+func use(ctx context.Context, ada AccountClient_) (int64, error) {
+	var _ func(context.Context, int32) (*motet.Items[string], error) = ada.History
+	var _ func(context.Context, BuyPoint, Echo) error = ada.MoveTo
+	return ada.Deposit(ctx, 10, "rent")
 }
 
 func main() {
@@ -229,12 +287,12 @@ func main() {
         "Types.java",
         "Main.java",
         """import dev.motet.*;
-import java.time.Duration;
 import shop.Types;
 
 class Main {
-    static Types.Scalars buy(Ref<Types.Shop> shop, Types.Buy request) {
-        return shop.ask(request, Duration.ofSeconds(1)).join();
+    static long use(Types.Account ada) {
+        ada.history(3).forEach(String::strip);
+        return ada.deposit(10, "rent") + ada.getBalance();
     }
 
     public static void main(String[] arguments) {
@@ -255,8 +313,10 @@ class Main {
 
 #include <iostream>
 
-static_assert(motet::Answers<motet::TypedRef<messages::Shop>, messages::Buy, messages::Scalars>);
-static_assert(!motet::Takes<motet::TypedRef<messages::Shop>, messages::Ping>);
+std::int64_t use(motet::RefTo<messages::Account> ada) {
+    const std::optional<std::string> line = ada.call<&messages::Account::history>(3).stream().next().get();
+    return ada.call<&messages::Account::deposit>(10).ask().get();
+}
 
 template <class T> void send_and_receive(motet::System &system) {
     motet::detail::encode_message(T{}, [&](motet::Bytes payload) {
@@ -298,8 +358,14 @@ class Generated(unittest.TestCase):
         generated, program, source, command = PROGRAMS[LANGUAGE]
         option = {"go": "--name main", "java": "--name shop.Types"}.get(LANGUAGE, "")
         (self.folder / "old.json").write_text(json.dumps({"types": ALL}))
+        (self.folder / "more.json").write_text(json.dumps({"types": LEFT_OUT}))
         (self.folder / program).write_text(source)
-        self.run_in_folder(f"motet types --generate {LANGUAGE} old.json {option} >{generated}")
+        self.run_in_folder(f"motet types --generate {LANGUAGE} old.json more.json {option} >{generated}")
+        text = (self.folder / generated).read_text()
+        self.assertEqual(
+            re.findall(r"(\S+) has no method", text), ["accounts.2nd", "accounts.noreply", "accounts.poststop"]
+        )
+        self.assertNotIn("Hidden", text)
         self.run_in_folder(f"{command} >new.json")
         made = {each["name"]: each for each in json.loads((self.folder / "new.json").read_bytes())["types"]}
         self.assertEqual(sorted(made), sorted(each["name"] for each in ALL))
@@ -307,11 +373,14 @@ class Generated(unittest.TestCase):
             {each["name"] for each in ALL if not have_one_fingerprint(each, made[each["name"]])},
             {each["name"] for languages, some in SIMILAR.items() if LANGUAGE in languages.split() for each in some},
         )
-        self.assertEqual(
-            {name: each["protocol"] for name, each in made.items() if "protocol" in each},
-            {"a.Empty": "Shop", "a.Buy+json": "Shop", "a.Ping": "PingProtocol"},
-        )
+        for each in filter(lambda each: "method" in each, ALL):  # the fingerprint has neither
+            self.assertEqual(form_of_call(made[each["name"]]), form_of_call(each))
         self.run_in_folder("motet types --strict --check old.json new.json")
+
+
+def form_of_call(call):
+    parameters = call["records"][call["type"]["record"]]
+    return call.get("stream", False), [re.sub("[_-]", "", each["name"].lower()) for each in parameters]
 
 
 def have_one_fingerprint(first, second):
