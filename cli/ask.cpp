@@ -1,4 +1,4 @@
-// `motet ask`: starts a client of a cluster, and sends one request.
+// `motet ask`: starts a client of a cluster, and calls one method or sends one request.
 #include <motet/motet.h>
 
 #include <algorithm>
@@ -8,11 +8,11 @@
 #include <memory>
 #include <mutex>
 #include <optional>
-#include <set>
 
 #include "commands.h"
 #include "generate/text.h"
 #include "json_payload.h"
+#include "methods.h"
 
 namespace motet::cli {
 namespace {
@@ -77,14 +77,25 @@ class Asker {
     void run() {
         const std::string address = address_in(options_.target);
         const generate::Texts nodes = address.empty() ? members() : generate::Texts{address};
-        const std::string json = options_.value == "-" ? read_file("/dev/stdin") : options_.value;
-        const std::string payload =
-            payload_from_json(options_.type, options_.unchecked ? nullptr : find_schema(nodes), json);
-        if (!options_.target.starts_with('/')) {
-            return ask(options_.target, payload);
+        const nlohmann::json schema = options_.unchecked ? nlohmann::json() : find_schema(nodes);
+        const std::string type = schema.is_null() ? options_.name : schema["name"].get<std::string>();
+        const std::string payload = payload_from_json(type, schema, json_from_arguments(schema, options_.values));
+        if (type_id(type) <= 0) {
+            throw UsageError(quote_argument(type) + " is not the name of a message type, such as shop.Order");
         }
-        const auto has_target = [this](const std::string &node) { return exists(node + options_.target); };
-        ask(*std::find_if(nodes.begin(), nodes.end() - 1, has_target) + options_.target, payload);
+        is_method_ = schema.contains("method");
+        const bool is_stream = is_method_ && schema.value("stream", false);
+        if (is_stream && !options_.key.empty()) {
+            throw UsageError("--key: " + type + " is a stream, and only a call with one reply can have a key");
+        }
+        const Owned<motet_ref_t> receiver = find_receiver(nodes);
+        if (is_stream) {
+            read_stream(receiver.get(), type_id(type), payload);
+        } else if (options_.key.empty()) {
+            ask(receiver.get(), type_id(type), payload);
+        } else {
+            ask(receiver.get(), MOTET_TYPE_POST, post_for_reply(options_.key, type, payload));
+        }
     }
 
   private:
@@ -94,7 +105,20 @@ class Asker {
         return std::max<int64_t>(1, std::chrono::ceil<std::chrono::milliseconds>(deadline_ - Clock::now()).count());
     }
 
+    motet_type_t type_id(const std::string &name) { return motet_system_type(system_.get(), name.c_str()); }
+
     // The error of an ask does not always tell whether its handler has run, so only one member is asked.
+    Owned<motet_ref_t> find_receiver(const generate::Texts &nodes) {
+        std::string target = options_.target;
+        if (target.starts_with('/')) {
+            const auto has_target = [this](const std::string &node) { return exists(node + options_.target); };
+            target = *std::find_if(nodes.begin(), nodes.end() - 1, has_target) + target;
+        }
+        motet_ref_t *named = nullptr;
+        throw_if(motet_system_ref(system_.get(), target.c_str(), &named));
+        return {named, motet_ref_free};
+    }
+
     bool exists(const std::string &path) {
         motet_ref_t *found = nullptr;
         motet_error_free(motet_system_resolve(system_.get(), path.c_str(), (left_ms() + 2) / 3, &found));
@@ -129,18 +153,20 @@ class Asker {
         throw_if(motet_system_subscribe(system_.get(), spawned, "cluster"));
         std::unique_lock lock(mutex_);
         if (!changed_.wait_until(lock, deadline_, [this] { return !members_.empty(); })) {
-            throw Failure(MOTET_E_UNREACHABLE,
-                          "no member of the system \"" + name_ + "\" has answered within " +
-                              std::to_string(options_.timeout) +
-                              " s. Check system.name. A member answers a client only if it opens entities to clients, "
-                              "or has /system/receptionist in remote.trusted-selection-paths");
+            throw Failure(
+                MOTET_E_UNREACHABLE,
+                "no member of the system \"" + name_ + "\" has answered within " + std::to_string(options_.timeout) +
+                    " s. Check system.name. A member answers a client only if it lists a method or a type in "
+                    "entities.open-to-clients, or has /system/receptionist in remote.trusted-selection-paths");
         }
         return members_;
     }
 
     // One member that is lost or hides its schemas must not use up the time of the others.
     nlohmann::json find_schema(const generate::Texts &nodes) {
-        std::set<std::string> declared;
+        const std::string &target = options_.target;
+        const std::string entities = address_in(target).empty() ? target.substr(0, target.find('/')) : "";
+        Schemas declared;
         std::optional<Failure> failed;
         for (const std::string &node : nodes) {
             try {
@@ -150,9 +176,10 @@ class Asker {
                          "cannot read the schemas of " + node + ": ");
                 const nlohmann::json all = nlohmann::json::parse(take_bytes(file));
                 for (const nlohmann::json &schema : all["types"]) {
-                    if (*declared.insert(schema["name"].get<std::string>()).first == options_.type) {
-                        return schema;
-                    }
+                    declared.emplace(schema["name"], schema);
+                }
+                if (const nlohmann::json *schema = find_named(declared, entities, options_.name)) {
+                    return *schema;
                 }
             } catch (const Failure &failure) {
                 failed = failure;
@@ -161,36 +188,51 @@ class Asker {
         if (failed) {
             throw *failed;
         }
-        throw Failure(MOTET_E_NOT_FOUND,
-                      "no node declares the type " + options_.type + "; their types are: " +
-                          (declared.empty() ? "none" : generate::joined({declared.begin(), declared.end()})) +
-                          ". To send it nevertheless, add --unchecked");
+        return find_in_any_class(declared, entities, options_.name);
     }
 
-    void ask(const std::string &target, const std::string &payload) {
-        motet_ref_t *named = nullptr;
-        throw_if(motet_system_ref(system_.get(), target.c_str(), &named));
-        const Owned<motet_ref_t> receiver(named, motet_ref_free);
-        const motet_type_t type = motet_system_type(system_.get(), options_.type.c_str());
-        if (type <= 0) {
-            throw UsageError(quote_argument(options_.type) + " is not the name of a message type, such as shop.Order");
-        }
+    void ask(const motet_ref_t *receiver, motet_type_t type, const std::string &payload) {
         motet_future_t *asked = nullptr;
-        throw_if(motet_ref_ask(named, type, reinterpret_cast<const uint8_t *>(payload.data()), payload.size(),
+        throw_if(motet_ref_ask(receiver, type, reinterpret_cast<const uint8_t *>(payload.data()), payload.size(),
                                left_ms(), nullptr, 0, &asked));
-        const Owned<motet_future_t> future(asked, motet_future_free);
-        throw_if(motet_future_wait(asked));
-        const motet_message_t *reply = motet_future_reply(asked);
+        print_when_complete({asked, motet_future_free});
+    }
+
+    void read_stream(const motet_ref_t *receiver, motet_type_t type, const std::string &payload) {
+        motet_stream_t *opened = nullptr;
+        throw_if(motet_ref_stream(receiver, type, reinterpret_cast<const uint8_t *>(payload.data()), payload.size(),
+                                  left_ms(), MOTET_STREAM_WINDOW, 0, nullptr, 0, &opened));
+        const Owned<motet_stream_t> stream(opened, motet_stream_free);
+        motet_future_t *next = nullptr;
+        do {
+            throw_if(motet_stream_next(opened, &next));
+        } while (print_when_complete({next, motet_future_free}) && std::cout.flush());
+    }
+
+    // Returns false at the end of a stream.
+    bool print_when_complete(Owned<motet_future_t> future) {
+        throw_if(motet_future_wait(future.get()));
+        const motet_message_t *reply = motet_future_reply(future.get());
+        if (reply == nullptr) {
+            return false;
+        }
         const std::string name = motet_system_type_name(system_.get(), motet_message_type(reply));
-        const std::string value = json_from_payload(
-            name, {reinterpret_cast<const char *>(motet_message_data(reply)), motet_message_size(reply)});
-        std::cout << (options_.node.json ? R"({"type":)" + json_string(name) + R"(,"value":)" + value + '}' : value)
-                  << '\n';
+        const std::string_view payload(reinterpret_cast<const char *>(motet_message_data(reply)),
+                                       motet_message_size(reply));
+        const std::optional<std::string> value =
+            is_method_ ? json_from_result(payload) : json_from_payload(name, payload);
+        if (options_.node.json) {
+            std::cout << R"({"type":)" << json_string(name) << R"(,"value":)" << value.value_or("null") << "}\n";
+        } else if (value) {
+            std::cout << *value << '\n';
+        }
+        return true;
     }
 
     const AskOptions &options_;
     const Clock::time_point deadline_ = Clock::now() + std::chrono::seconds(options_.timeout);
     std::string name_;  // of the system
+    bool is_method_ = false;
     std::mutex mutex_;
     std::condition_variable changed_;
     generate::Texts members_;

@@ -40,14 +40,15 @@ motet_error_t *set_all(const std::vector<std::string> &settings, motet_config_t 
 
 struct AskOptions {
     std::string target;
-    std::string type;
-    std::string value = "{}";  // JSON; "-": standard input
-    std::string cluster;       // a URL, or addresses of members
-    NodeOptions node;          // of the client
-    int timeout = 10;          // seconds
-    bool unchecked = false;    // the type needs no schema
+    std::string name;                 // of a method or a message type
+    std::vector<std::string> values;  // none; one JSON, where "-" is standard input; or several NAME=VALUE
+    std::string key;                  // for idempotency
+    std::string cluster;              // a URL, or addresses of members
+    NodeOptions node;                 // of the client
+    int timeout = 10;                 // seconds
+    bool unchecked = false;           // the type needs no schema
 };
-// Sends a request as a client of a cluster, and prints the reply.
+// Calls a method or sends a request as a client of a cluster, and prints the reply.
 ExitCode ask_actor(const AskOptions &options);
 
 struct ControlOptions {

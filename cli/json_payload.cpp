@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <set>
 
 #include <msgpack.hpp>
 
@@ -53,6 +54,27 @@ template <class Convert> std::string converted(Convert *convert, std::string_vie
 
 std::string codec_of(const std::string &type) {
     return type.find('+') == std::string::npos ? "msgpack" : type.substr(type.find('+') + 1);
+}
+
+const Json *find_field(const Json &fields, const std::string &key) {
+    for (const Json &field : fields) {
+        generate::Texts accepted = field.value("was", generate::Texts());
+        accepted.push_back(field["name"]);
+        for (const std::string &name : accepted) {
+            if (generate::folded(name) == generate::folded(key)) {
+                return &field;
+            }
+        }
+    }
+    return nullptr;
+}
+
+// Whether JSON writes each value of a type as a string. Then `zip=10115` means text, although it looks like a number.
+bool is_written_as_text(const Json &type) {
+    const std::string kind = generate::kind_of(type);
+    return kind == "optional" ? is_written_as_text(type[kind])
+           : kind == "enum"   ? type[kind][0].is_string()
+                            : generate::has_word("text bytes time date localtime localdatetime uuid decimal ref", kind);
 }
 
 // A value that does not fit its type is written as it is, so that the engine's check reports it in the usual words.
@@ -140,15 +162,13 @@ class PayloadWriter {
     // A receiver skips an unknown field, since a newer program may have sent it. From a shell, it is a typing error,
     // and the receiver would silently use the default.
     Json type_of_field(const std::string &record, const std::string &key, const std::string &place) const {
+        const Json &fields = schema_["records"][record];
+        if (const Json *field = find_field(fields, key)) {
+            return (*field)["type"];
+        }
         generate::Texts names;
-        for (const Json &field : schema_["records"][record]) {
-            generate::Texts accepted = field.value("was", generate::Texts());
-            accepted.push_back(names.emplace_back(field["name"].get<std::string>()));
-            for (const std::string &name : accepted) {
-                if (generate::folded(name) == generate::folded(key)) {
-                    return field["type"];
-                }
-            }
+        for (const Json &field : fields) {
+            names.push_back(field["name"]);
         }
         throw Failure(MOTET_E_TYPE_MISMATCH,
                       place + '.' + key + ": there is no such field; " +
@@ -190,7 +210,40 @@ std::string json_of(const msgpack::object &value) {
     return converted(motet_json_from_msgpack, {packed.data(), packed.size()}, "the reply");
 }
 
+msgpack::object_handle unpacked_reply(std::string_view packed) {
+    throw_if(motet_msgpack_check(reinterpret_cast<const uint8_t *>(packed.data()), packed.size()), "the reply: ");
+    return msgpack::unpack(packed.data(), packed.size());
+}
+
 }  // namespace
+
+std::string json_from_arguments(const Json &schema, const generate::Texts &arguments) {
+    const auto is_pair = [](const std::string &argument) {  // JSON has a = only inside quotes
+        return argument.find('=') < argument.find('"');
+    };
+    if (arguments.size() == 1 && !is_pair(arguments[0])) {
+        return arguments[0] == "-" ? read_file("/dev/stdin") : arguments[0];
+    }
+    const bool is_record = !schema.is_null() && schema["type"].contains("record");
+    const Json fields = is_record ? schema["records"][schema["type"]["record"].get<std::string>()] : Json();
+    std::set<std::string> given;
+    generate::Texts entries;
+    for (const std::string &argument : arguments) {
+        if (!is_pair(argument)) {
+            throw UsageError(quote_argument(argument) +
+                             ": expected NAME=VALUE for each parameter, or one JSON for all");
+        }
+        const std::string name = argument.substr(0, argument.find('='));
+        const std::string value = argument.substr(name.size() + 1);
+        const Json *field = find_field(fields, name);
+        if (!given.insert(field ? (*field)["name"].get<std::string>() : name).second) {
+            throw UsageError(name + " is given twice");
+        }
+        const bool is_text = (field && is_written_as_text((*field)["type"])) || !Json::accept(value);
+        entries.push_back(json_string(name) + ':' + (is_text ? json_string(value) : value));
+    }
+    return '{' + generate::joined(entries, ",") + '}';
+}
 
 std::string payload_from_json(const std::string &type, const Json &schema, const std::string &json) {
     const std::string codec = codec_of(type);
@@ -221,8 +274,31 @@ std::string json_from_payload(const std::string &type, std::string_view payload)
         return "{}";
     }
     const std::string packed(codec == "json" ? converted(motet_json_to_msgpack, payload, "the reply") : payload);
-    throw_if(motet_msgpack_check(reinterpret_cast<const uint8_t *>(packed.data()), packed.size()), "the reply: ");
-    return json_of(msgpack::unpack(packed.data(), packed.size()).get());
+    return json_of(unpacked_reply(packed).get());
+}
+
+std::optional<std::string> json_from_result(std::string_view payload) {
+    if (payload.empty()) {
+        return std::nullopt;
+    }
+    const msgpack::object_handle reply = unpacked_reply(payload);
+    if (reply->type != msgpack::type::MAP) {
+        throw Failure(MOTET_E_TYPE_MISMATCH, "the reply: a record is expected, not " + json_of(*reply).substr(0, 60));
+    }
+    for (const msgpack::object_kv &entry : reply->via.map) {
+        if (generate::folded(json_of(entry.key)) == R"("value")") {
+            return json_of(entry.val);
+        }
+    }
+    return std::nullopt;
+}
+
+std::string post_for_reply(const std::string &key, const std::string &type, std::string_view payload) {
+    msgpack::sbuffer buffer;
+    msgpack::packer<msgpack::sbuffer> out(buffer);
+    out.pack_map(4).pack("id").pack(key).pack("type").pack(type).pack("wants_reply").pack(true).pack("payload");
+    out.pack(msgpack::type::raw_ref(payload.data(), static_cast<uint32_t>(payload.size())));
+    return {buffer.data(), buffer.size()};
 }
 
 }  // namespace motet::cli

@@ -70,12 +70,16 @@ void add_timeout(CLI::App *command, int &seconds) {
 
 void add_ask(CLI::App &program, AskOptions &options) {
     CLI::App *command =
-        program.add_subcommand("ask", "send a request to an entity or an actor, and print its reply as JSON");
+        program.add_subcommand("ask", "call a method of an entity or an actor, or send it a request; prints JSON");
     add_option(command, "TARGET", "", options.target,
                "an entity such as customers/ada, a path such as /user/till, or an address with a path")
         ->required();
-    add_option(command, "TYPE", "", options.type, "the name of the message type, such as shop.Order")->required();
-    add_option(command, "JSON", "", options.value, "the message; - reads it from standard input; default: {}");
+    add_option(command, "METHOD", "", options.name, "a method such as deposit, or a message type such as shop.Order")
+        ->required();
+    add_option(command, "VALUES", "", options.values,
+               "the parameters or fields, each as NAME=VALUE; or all as one JSON, which - reads from\nstandard input");
+    add_option(command, "--key", "KEY", options.key,
+               "an idempotency key: a durable actor runs the call once, however often you repeat it");
     add_option(command, "--cluster", "URL", options.cluster,
                "the cluster.url of the members, or the addresses of some");
     add_settings(command, options.node);

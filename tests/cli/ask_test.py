@@ -1,4 +1,4 @@
-"""`motet ask` sends JSON to the entities and actors of real nodes, which run in this process.
+"""`motet ask` calls methods and sends messages. Its targets are on real nodes, which run in this process.
 
 ask_test.py BUILD
 """
@@ -9,6 +9,7 @@ import json
 import pathlib
 import sys
 import unittest
+from collections.abc import AsyncIterator
 
 from nodes import Scratch
 
@@ -51,6 +52,40 @@ class Line:
     text: str
 
 
+class NoFunds(motet.Refusal):
+    pass
+
+
+class Account(motet.Entity, name="accounts"):
+    balance: int = 0
+
+    async def deposit(self, amount: int) -> int:
+        self.balance += amount
+        if self.balance < 0:
+            raise NoFunds(f"only {self.balance - amount} left")
+        return self.balance
+
+    async def clear(self) -> None:
+        self.balance = 0
+
+    async def get_label(self, zip_code: str, tags: list[str] | None = None, seal: bytes = b"") -> list[str]:
+        return [zip_code, *(tags or []), seal.decode()]
+
+    async def count(self, up_to: int) -> AsyncIterator[int]:
+        for number in range(1, min(up_to, 300) + 1):
+            yield number
+        if up_to > 300:
+            raise NoFunds
+
+
+class Door(motet.Entity, name="doors"):
+    async def status(self) -> str:  # also the name of a command
+        return "shut"
+
+    async def clear(self) -> None:
+        pass
+
+
 def echo(context, message):
     context.reply(message)
 
@@ -88,7 +123,8 @@ class Ask(Scratch):
             self.reply(target, "shop.Note+json", '{"text": "a"}', "--json"),
             {"type": "shop.Note+json", "value": {"text": "a"}},
         )
-        self.assertEqual(self.reply(target, "shop.Line+utf8", '"a\\nb"'), "a\nb")
+        self.assertEqual(self.reply(target, "shop.Note+json", "text=5"), {"text": "5"})
+        self.assertEqual(self.reply(target, "shop.Line+utf8", '"a=\\nb"'), "a=\nb")
         self.assertEqual(self.reply(target, "other.Type", '{"a": [1]}', "--unchecked"), {"a": [1]})
 
     def test_errors_name_what_is_wrong(self):
@@ -112,6 +148,56 @@ class Ask(Scratch):
         self.assertEqual(json.loads(done.stdout)["error"]["name"], "TYPE_MISMATCH")
         done = self.run_motet("ask", address + "/user/closed", "shop.Line+utf8", '"a"', "--timeout", "1")
         self.assertEqual((done.returncode in (1, 4), done.stdout), (True, ""))
+
+    def host_accounts(self, open_to_clients=("deposit", "clear", "get_label", "count")):
+        """Returns the arguments of `motet ask` up to the method."""
+        url = f"sqlite:{self.folder}/shop.db"
+        system = self.enterContext(motet.System({"log.level": "off", "cluster.url": url}))
+        system.host(Account, open_to_clients=open_to_clients)
+        return "--cluster", url, "accounts/ada"
+
+    def test_a_method_takes_json_or_pairs_and_prints_its_result(self):
+        ada = self.host_accounts()
+        self.assertEqual(self.reply(*ada, "deposit", '{"amount": 10}'), 10)
+        self.assertEqual([self.reply(*ada, "Deposit", "amount=5", "--key", "k") for _ in range(2)], [15, 15])
+        self.assertEqual(self.refusal(1, *ada, "deposit", "amount=-20"), "motet: NoFunds: only 15 left\n")
+        label = self.reply(*ada, "get-label", "zipCode=10115", 'tags=["a=b"]', "seal=YQ==")
+        self.assertEqual(label, ["10115", "a=b", "a"])
+        done = self.run_motet("ask", *ada, "clear")
+        self.assertEqual((done.returncode, done.stdout, done.stderr), (0, "", ""))
+        described = self.reply(*ada, "accounts.deposit", "amount=1", "--json")
+        self.assertEqual(described, {"type": "accounts.deposit.reply", "value": 1})
+
+    def test_a_stream_prints_its_items_and_then_its_error(self):
+        ada = self.host_accounts()
+        done = self.run_motet("ask", *ada, "count", "up_to=2")
+        self.assertEqual((done.returncode, done.stdout, done.stderr), (0, "1\n2\n", ""))
+        done = self.run_motet("ask", *ada, "count", "up_to=301")  # more than the window of a stream
+        self.assertEqual((done.returncode, done.stderr), (1, "motet: NoFunds\n"))
+        self.assertEqual(done.stdout.split(), [str(number) for number in range(1, 301)])
+        self.assertIn("is a stream", self.refusal(2, *ada, "count", "up_to=2", "--key", "k"))
+
+    def test_a_wrong_call_says_what_is_accepted(self):
+        ada = self.host_accounts(open_to_clients=["get_label"])
+        self.assertIn(
+            "accounts has no method status; the methods are clear(), count(up_to), deposit(amount), get_label(",
+            self.refusal(1, *ada, "status"),
+        )
+        self.assertIn("the methods are clear(),", self.refusal(1, *ada, "accounts.status"))
+        self.assertIn("amout: there is no such field", self.refusal(1, *ada, "deposit", "amout=1"))
+        self.assertIn('amount: an integer is expected, not "ten"', self.refusal(1, *ada, "deposit", "amount=ten"))
+        self.assertIn("expected NAME=VALUE", self.refusal(2, *ada, "deposit", "amount", "1"))
+        self.assertIn("Amount is given twice", self.refusal(2, *ada, "deposit", "amount=1", "Amount=2"))
+        for call in ["deposit", "amount=1"], ["deposit", "amount=1", "--key", "k"], ["count", "up_to=1"]:
+            self.assertIn("open-to-clients", self.refusal(1, *ada, *call))
+
+    def test_the_class_of_a_plain_actor_is_needed_only_if_several_have_the_method(self):
+        system = self.start(**{"remote.trusted-selection-paths": "/user/door"})
+        system.spawn(Door, "door")
+        door = system.address + "/user/door"
+        self.assertEqual(self.reply(door, "status"), "shut")
+        self.assertIn("write one of accounts.clear, doors.clear", self.refusal(1, door, "clear"))
+        self.assertEqual(self.reply(door, "doors.Clear", "--json"), {"type": "doors.clear.reply", "value": None})
 
     def test_members_are_found_by_an_address(self):
         settings = {"system.name": "shop", "messages.contracts": "off", "control.socket": str(self.folder / "first")}

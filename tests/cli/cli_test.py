@@ -45,7 +45,7 @@ class Usage(Scratch):
             (["types", "--generate", "rust", "f"], "cpp, go, java or python"),
             (["types", "--generate", "go"], "a FILE"),
             (["types", "f"], "--generate"),
-            (["ask", "rooms/a"], "TYPE is required"),
+            (["ask", "rooms/a"], "METHOD is required"),
         ):
             done = self.run_motet(*wrong)
             self.assertEqual((done.returncode, done.stdout), (2, ""), wrong)
