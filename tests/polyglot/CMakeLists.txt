@@ -12,6 +12,21 @@ if(MOTET_BINDINGS)
     set_tests_properties(examples/cluster PROPERTIES TIMEOUT 600 COST 20 LABELS extended)
 endif()
 
+# Entity classes with methods.
+add_executable(methods_c methods/peer.c c/payload.c ${shared}/program.c)
+target_include_directories(methods_c PRIVATE c ${shared})
+target_link_libraries(methods_c PRIVATE motet motet_warnings motet_msgpack_c)
+add_executable(methods_cpp methods/peer.cpp)
+target_link_libraries(methods_cpp PRIVATE motet_cpp motet_warnings)
+if(MOTET_BINDINGS)
+    foreach(mode ring pairs)
+        add_test(NAME polyglot/methods/${mode}
+            COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/methods_test.py ${PROJECT_BINARY_DIR} ${mode})
+        set_tests_properties(polyglot/methods/${mode} PROPERTIES TIMEOUT 600 COST 30)
+    endforeach()
+    set_tests_properties(polyglot/methods/pairs PROPERTIES LABELS extended)
+endif()
+
 # Parents of worker processes.
 add_executable(parent_c c/parent.c ${shared}/program.c)
 target_include_directories(parent_c PRIVATE ${shared})
