@@ -141,8 +141,8 @@ class SchemaParser {
     Schema parse(std::string_view text) {
         check_size(text);
         const Json root = parse_json(text);
-        check_keys(root, {"name", "was", "reply", "method", "stream", "protocol", "language", "receive-only",
-                          "replaces", "type", "records"});
+        check_keys(root, {"name", "was", "reply", "method", "stream", "language", "receive-only", "replaces", "type",
+                          "records"});
         schema_.name = type_name(required(root, "name"));
         place_ = schema_.name;
         for (const Json &former : list(root, "was")) {
@@ -150,9 +150,6 @@ class SchemaParser {
         }
         std::sort(schema_.was.begin(), schema_.was.end());
         schema_.reply = root.contains("reply") ? name(root["reply"]) : "";
-        if (root.contains("protocol")) {
-            name(root["protocol"]);  // only generated classes use it
-        }
         schema_.is_method = root.contains("method") && !name(root["method"]).empty();
         schema_.is_stream = flag(root, "stream");
         schema_.language = root.contains("language") ? name(root["language"]) : "";
