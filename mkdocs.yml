@@ -47,6 +47,7 @@ nav:
           - source/examples/search/README.md
   - Concepts:
       - Keys and state:
+          - methods.md
           - entities.md
           - durable-actors.md
           - promises.md

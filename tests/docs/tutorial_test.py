@@ -142,11 +142,11 @@ class Tutorial(unittest.TestCase):
             self.terminal += USE_POSTGRES.replace("localhost", f"localhost:{server.port}")
             self.survive_kills()
 
-    def test_the_unit_test_passes_and_fails_without_the_save(self):
+    def test_the_unit_test_passes_and_fails_if_the_account_forgets(self):
         self.assertRegex(self.execute(lines_for(FIRST, UNIT_TEST)), r"(?s)seed 9\n.*PASS\n")
         self.assertEqual(list(self.folder.glob("*.db*")), [])
         account = self.folder / programs(PAGE, EXAMPLE.search(TEXT))[FIRST].name
-        account.write_text(re.sub(r"context\.save.*|if err := ctx\.Save[^}]*}", "", account.read_text()))
+        account.write_text(account.read_text().replace("+=", "="))
         self.assertIn(re.search("reports `(.*?)`", TEXT)[1], self.execute(lines_for(FIRST, UNIT_TEST), fails=True))
 
 
