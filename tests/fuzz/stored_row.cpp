@@ -3,6 +3,7 @@
 #include "core/entity/step/erased_fields.h"
 #include "core/entity/step/origin.h"
 #include "core/entity/step/stored_message.h"
+#include "core/local/message/fields.h"
 #include "core/store/postgres/postgres_values.h"
 #include "core/store/rules.h"
 #include "tests/fuzz/fuzz.h"
@@ -19,12 +20,15 @@ void use_as_post(const store::Message &post) {
                   "an operator can name each row");
 
     store::Batch outcomes;
-    add_success(outcomes, post, nullptr);
-    add_success(outcomes, post, &post);
+    add_outcome(outcomes, post, nullptr);
+    add_outcome(outcomes, post, &post);
     add_parking(outcomes, post, "failed");
+    (void)parking_of(post, 1, "failed");
     for (const store::Post &outcome : outcomes.posts) {
         fuzz::require(outcome.message.count > 0, "the store can find the partition of an outcome");
-        fuzz::require(Origin::of(outcome.message).kind == Origin::Kind::reply, "an outcome has no outcome itself");
+        const Origin::Kind kind = Origin::of(outcome.message).kind;
+        fuzz::require(kind == Origin::Kind::reply || kind == Origin::Kind::outcome, "an outcome has no outcome itself");
+        make_envelope(outcome.message)->destroy();
     }
 }
 
@@ -33,6 +37,12 @@ void use_as_state(const store::State &state) {
         "type": {"record": "Account"}, "records": {"Entry": [{"name": "amount", "type": "i64"}],
         "Account": [{"name": "owner", "type": "text"}, {"name": "entries", "type": {"list": {"record": "Entry"}}}]}})");
     (void)describe_erased_fields(&schema.value(), state, {"bank.Account", 0, "\x80"}, {"note"});
+    if (const auto kept = find_kept_fields(&schema.value(), state, {"note"}); kept.ok() && kept.value()) {
+        store::State next{"bank.Account", 0, "\x80"};
+        kept.value()->add_to(next);
+        fuzz::require(entries_of_map(view_of(next.data)).value().size() == kept.value()->entries.size(),
+                      "a save has all fields that are kept");
+    }
     fuzz::require(describe_erased_fields(nullptr, state, state, {}).empty(), "saving the same state erases nothing");
 }
 

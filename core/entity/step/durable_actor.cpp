@@ -30,6 +30,33 @@ Status repeat_reminder(Step &step, store::Millis now) {
     return std::move(due.status());
 }
 
+// Decides what becomes of the stored message of a failed step. A refusal is its outcome. So is a failure while its
+// caller still waits, because that caller has been promised nothing yet, and can decide for itself whether to try
+// again.
+//
+// Any other message is repeated. Its failed attempt is written, so that the count survives a crash.
+void fail_stored(HeldStep &held, const Status &failure, const Layout &layout, store::Millis now) {
+    constexpr size_t kMaxError = 1000;
+    Step &step = *held.step;
+    const store::Message &message = *step.handled;
+    const Code code = failure.code();
+    const Origin origin = Origin::of(message);
+    step.ignores_reply = !step.starts_instance && code == Code::UNHANDLED && origin.kind == Origin::Kind::reply;
+    step.frees_id = origin.is_awaited() && code != Code::REFUSAL && !step.is_excused &&
+                    !layout.settings.is_work_queue();  // the failure of a job can be that of its worker
+    if (code == Code::REFUSAL || step.frees_id) {
+        const Code told = is_declined(code) ? code : held.has_unfit_state ? Code::TYPE_MISMATCH : Code::FAILED;
+        step.reply = std::make_unique<store::Message>(make_failure(told, failure.message()));
+    } else if (!step.ignores_reply) {
+        step.error = printable(std::string_view(failure.message()).substr(0, kMaxError));
+        step.parks = !step.is_excused && message.attempts + 1 >= layout.settings.attempts;
+        step.bytes += message.data.size();  // its batch can have a copy
+    }
+    if ((step.parks || !step.error) && !message.schedule.empty()) {  // only this time is given up
+        (void)repeat_reminder(step, now);
+    }
+}
+
 void abandon(Cell &actor, HeldSteps open) {
     for (HeldStep &held : open) {
         held.fail(actor, Code::NOT_STORED, "the actor was stopped or restarted before its handler had ended");
@@ -295,10 +322,10 @@ void DurableActor::conclude(HeldStep &held) {
     if (failure_.ok()) {
         if (step.save) {
             state_ = *step.save;
-            state_origin_ = step.number;
+            of_state_.origin = step.number;
             of_state_.is_checked = true;
-            if (kept_fields_ && step.has_deleted()) {
-                kept_fields_ = nullptr;
+            if (of_state_.kept && step.has_deleted()) {
+                of_state_.kept = nullptr;
             }
         }
         apply_reminders(step, stored_);
@@ -313,45 +340,18 @@ void DurableActor::conclude(HeldStep &held) {
             step.handled = std::make_unique<store::Message>(stored_.front());
         }
         if (step.handled) {
-            fail_stored(held);
+            fail_stored(held, failure_, *partition->layout, wall_time(cell_.system()));
+        }
+        if (step.error) {
+            posts_.set_paused(!step.parks);
+            stored_.clear();  // they must not overtake it, so the writer reads them again after a pause
+        } else if (step.handled && step.starts_instance) {
+            stored_.pop_front();
         }
     }
     held.bytes += step.bytes;
     if (!step.changes_store()) {
         held.step = nullptr;
-    }
-}
-
-// Decides what becomes of the stored message of a failed step. A refusal is its outcome. So is a failure while its
-// caller still waits, because that caller has been promised nothing yet, and can decide for itself whether to try
-// again.
-//
-// Any other message is repeated. Its failed attempt is written, so that the count survives a crash. The later stored
-// messages are then forgotten, because they must not overtake it.
-void DurableActor::fail_stored(HeldStep &held) {
-    constexpr size_t kMaxError = 1000;
-    Step &step = *held.step;
-    const store::Message &message = *step.handled;
-    const Code code = failure_.code();
-    const Origin origin = Origin::of(message);
-    step.ignores_reply = !step.starts_instance && code == Code::UNHANDLED && origin.kind == Origin::Kind::reply;
-    step.frees_id = origin.is_awaited() && code != Code::REFUSAL && !step.is_excused &&
-                    !partition->layout->settings.is_work_queue();  // the failure of a job can be that of its worker
-    if (code == Code::REFUSAL || step.frees_id) {
-        const Code told = is_declined(code) ? code : held.has_unfit_state ? Code::TYPE_MISMATCH : Code::FAILED;
-        step.reply = std::make_unique<store::Message>(make_failure(told, failure_.message()));
-        if (step.starts_instance) {
-            stored_.pop_front();
-        }
-    } else if (!step.ignores_reply) {
-        step.error = printable(std::string_view(failure_.message()).substr(0, kMaxError));
-        step.parks = !step.is_excused && message.attempts + 1 >= partition->layout->settings.attempts;
-        step.bytes += message.data.size();  // its batch can have a copy
-        posts_.set_paused(!step.parks);
-        stored_.clear();  // the writer reads them again after a pause
-    }
-    if ((step.parks || !step.error) && !message.schedule.empty()) {  // only this time is given up
-        (void)repeat_reminder(step, wall_time(cell_.system()));
     }
 }
 
@@ -542,8 +542,6 @@ void DurableActor::loaded(std::shared_ptr<const store::State> state) {
         MOTET_ASSERT(phase_ == Phase::loading && output_.unconfirmed().empty());  // invariant 1
         phase_ = Phase::loaded;
         state_ = std::move(state);
-        state_origin_ = 0;
-        kept_fields_ = nullptr;
         of_state_ = {};
     }
     cell_.wake();
@@ -656,15 +654,6 @@ Code DurableActor::send_outside(const ActorRef *target, OwnedEnvelope &message) 
     return Code::OK;
 }
 
-// A caller takes a refusal to mean that nothing has happened, also if the handler has sent it as a reply.
-void DurableActor::note_refusal(TypeId reply, Bytes payload) {
-    if (reply == types::failure && failure_.ok()) {
-        if (Status failure = decode_failure(payload); failure.code() == Code::REFUSAL) {
-            failure_ = std::move(failure);
-        }
-    }
-}
-
 // A message joins the open step only if it comes from the handler of that step. A late one, from a handler that has
 // ended, waits behind the steps that have ended. If its own step was dropped it is refused, because it would report
 // something that has not happened. end() moves the step under the same lock, so no message overtakes its own step.
@@ -682,8 +671,8 @@ Code DurableActor::send_in(StepNumber step, const ActorRef *target, Envelope *en
         if (held.bytes >= Output::kMaxBytes && !held.sends.empty()) {
             return Code::QUEUE_FULL;
         }
-        if (held.cause && target == held.cause->sender()) {
-            note_refusal(message->type(), message->payload());
+        if (held.cause && target == held.cause->sender() && failure_.ok()) {
+            failure_ = refusal_in(message->type(), message->payload());
         }
         held.add(target, std::move(message));
         return Code::OK;

@@ -98,8 +98,6 @@ class DurableActor final : public InputGate, public OutputGate {
     // Sends a message after the ended steps. Errors: QUEUE_FULL, with which the caller keeps it.
     Code send_outside(const ActorRef *target, OwnedEnvelope &message) MOTET_OUTWARD;
     void conclude(HeldStep &held) MOTET_REQUIRES(mutex_);
-    void fail_stored(HeldStep &held) MOTET_REQUIRES(mutex_);
-    void note_refusal(TypeId reply, Bytes payload) MOTET_REQUIRES(mutex_);
     HeldSteps drop_open_step();
     void note_dropped(const HeldSteps &steps) MOTET_REQUIRES(mutex_);
 
@@ -132,12 +130,12 @@ class DurableActor final : public InputGate, public OutputGate {
     enum class Phase : uint8_t { loading, loaded, started };
     Phase phase_ MOTET_GUARDED_BY(mutex_) = Phase::loading;
     std::shared_ptr<const store::State> state_ MOTET_GUARDED_BY(mutex_);  // after the last step that has ended
-    StepNumber state_origin_ MOTET_GUARDED_BY(mutex_) = 0;  // the step that has saved it; 0: it was loaded
-    std::shared_ptr<const KeptFields> kept_fields_ MOTET_GUARDED_BY(mutex_);  // each save gets them; none: nullptr
     bool is_cut_off_ MOTET_GUARDED_BY(mutex_) = false;
     struct {
+        StepNumber origin = 0;                   // the step that has saved it; 0: it was loaded
+        std::shared_ptr<const KeptFields> kept;  // each save gets them; nullptr: none
         bool was_read = false;
-        bool is_surveyed = false;  // kept_fields_ is set, and no field seems to be renamed
+        bool is_surveyed = false;  // `kept` is set, and no field seems to be renamed
         bool is_checked = false;   // a save may replace it
     } of_state_ MOTET_GUARDED_BY(mutex_);
     Status rejection_ MOTET_GUARDED_BY(mutex_);

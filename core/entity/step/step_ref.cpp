@@ -68,7 +68,7 @@ Status StepRef::check_readable() const {
 // Also checks that the state is readable. The search takes time, so it runs without the lock, once after each load.
 Status StepRef::survey_fields(std::unique_lock<std::mutex> &lock) const {
     if (Status readable = check_readable();
-        !readable.ok() || !actor_.state_ || actor_.state_origin_ != 0 || actor_.of_state_.is_surveyed) {
+        !readable.ok() || !actor_.state_ || actor_.of_state_.origin != 0 || actor_.of_state_.is_surveyed) {
         return readable;
     }
     const std::shared_ptr<const store::State> loaded = actor_.state_;
@@ -79,7 +79,7 @@ Status StepRef::survey_fields(std::unique_lock<std::mutex> &lock) const {
     if (actor_.state_ == loaded && !kept.ok()) {
         actor_.rejection_ = unreadable_state(actor_.id, *loaded, kept.status().message());
     } else if (actor_.state_ == loaded) {
-        actor_.kept_fields_ = std::move(kept.value());
+        actor_.of_state_.kept = std::move(kept.value());
         actor_.of_state_.is_surveyed = true;
     }
     return check_readable();
@@ -91,7 +91,7 @@ Result<StepNumber> StepRef::state_origin() const {
         return step_has_ended(actor_.id);
     }
     const Step *step = open_step();
-    return step && step->save ? step->number : actor_.state_origin_;
+    return step && step->save ? step->number : actor_.of_state_.origin;
 }
 
 Result<std::shared_ptr<const store::State>> StepRef::state() const {
@@ -153,8 +153,8 @@ Status StepRef::save(std::optional<TypeId> type, Bytes payload) const {
         return readable;
     }
     const Step *open = open_step();
-    if (next && actor_.kept_fields_ && !(open && open->has_deleted())) {
-        actor_.kept_fields_->add_to(*next);
+    if (next && actor_.of_state_.kept && !(open && open->has_deleted())) {
+        actor_.of_state_.kept->add_to(*next);
     }
     if (actor_.state_ && !actor_.of_state_.is_checked && (actor_.open_.empty() || !actor_.open_.front().step->save)) {
         const std::shared_ptr<const store::State> loaded = actor_.state_;
@@ -352,7 +352,9 @@ Code StepRef::reply(const ActorRef *asker, TypeId type, Bytes payload, const Tra
         lock.unlock();
         return Context::answer(actor_.cell_, nullptr, type, payload, trace);
     }
-    actor_.note_refusal(type, payload);
+    if (actor_.failure_.ok()) {
+        actor_.failure_ = refusal_in(type, payload);
+    }
     Result<store::Message> row = step->reply ? store::Message() : make_reply(*step->handled, type, payload, trace);
     if (!row.ok()) {
         lock.unlock();

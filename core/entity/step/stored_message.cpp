@@ -23,6 +23,11 @@ TypeId learn_type(std::string_view name) {
     return type.ok() ? type.value() : 0;
 }
 
+Status refusal_in(TypeId reply, Bytes payload) {
+    Status failure = reply == types::failure ? decode_failure(payload) : Status();
+    return failure.code() == Code::REFUSAL ? std::move(failure) : Status();
+}
+
 std::string stored_trace(const TraceContext &trace) {
     std::string bytes(trace.none() ? 0 : TraceContext::kSize, '\0');
     if (!trace.none()) {

@@ -40,6 +40,10 @@ struct OpenedPost {
 Result<OpenedPost> open_post(System &system, const Layout &layout, const std::string &key, const Envelope &post,
                              uint64_t seed);
 
+// Returns the refusal if a reply is one, and otherwise no error. A caller takes a refusal to mean that nothing has
+// happened, so it must undo its step also if the handler has sent it as a reply.
+Status refusal_in(TypeId reply, Bytes payload);
+
 std::string stored_trace(const TraceContext &trace);
 
 // Returns the number of a type; 0 if this process can learn no further names.
