@@ -129,6 +129,21 @@ def test_the_longest_key_has_a_state_and_posts_on_any_node():
     simulate(story)
 
 
+def test_the_first_post_to_entities_without_a_store_fails_its_step():
+    def post(context, note):
+        context.post(context.system.entity("rooms", "a"), note)
+        context.reply(note)
+
+    async def story(kit):
+        sender, host = motet.System(MEMBER), motet.System(MEMBER)
+        sender.host("posters", motet.durable(post))
+        host.host("rooms", echo)
+        await asyncio.sleep(30)
+        assert "is not hosted as one" in str(await failure(sender.entity("posters", "a").ask(Note(), 60)))
+
+    simulate(story)
+
+
 def test_a_node_refuses_a_client_for_a_name_that_it_has_not_opened():
     async def story(kit):
         host = motet.System({**QUIET, "remote.untrusted-mode": True})

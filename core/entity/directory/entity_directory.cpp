@@ -8,6 +8,7 @@
 #include "core/entity/durable/properties.h"
 #include "core/entity/handover/remote_proxy.h"
 #include "core/entity/partition/partition_host.h"
+#include "core/entity/placement/store_agreement.h"
 #include "core/features/router/router.h"
 #include "core/local/actor/path.h"
 #include "core/local/actor/system.h"
@@ -98,6 +99,19 @@ bool EntityDirectory::is_open_to_clients(std::string_view name, std::string_view
     const std::lock_guard lock(mutex_);
     const auto found = entries_.find(name);
     return name.empty() ? std::ranges::any_of(entries_, is_open) : found != entries_.end() && is_open(*found);
+}
+
+// A member publishes that it takes part together with the record of its store. One that only sends publishes neither.
+bool EntityDirectory::lacks_store(const std::string &name) const {
+    PartitionHost *const host = shared_.system->extensions().find<PartitionHost>();
+    const Ptr<Cluster> cluster = host ? host->cluster() : nullptr;
+    const Participation any = Participation::in(host_path(name), 0);
+    return cluster && cluster->inspect([&any](const Membership &machine, Now) {
+        return any.oldest_participant(machine.state()) &&
+               std::ranges::none_of(machine.state().members(), [&any](const MemberRef &member) {
+                   return StoreRecord::of(*member, any.path).is_durable();
+               });
+    });
 }
 
 void EntityDirectory::wake() {

@@ -215,7 +215,8 @@ Status StepRef::post(ActorRef &target, TypeId type, Bytes payload, const TraceCo
         const std::string path = host_path(entity->group().name());
         key = unescape_name(entity->escaped_key());
         layout = actor_.queue_.find_layout(path);
-        if (!layout && !entity->group().next_receiver(entity->escaped_key())) {
+        if (!layout && !entity->group().next_receiver(entity->escaped_key()) &&
+            !system().extensions().entities()->lacks_store(entity->group().name())) {
             entity->group().look_up();
             layout = std::make_shared<const Layout>(Layout{.path = path, .settings = {}, .is_keyed = true});
         }

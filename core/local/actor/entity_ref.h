@@ -55,6 +55,9 @@ class EntityProvider : public Extension {
     // type: of a message of the program, which must be open too. Empty: any type.
     virtual bool is_open_to_clients(std::string_view name, std::string_view type) const = 0;
 
+    // Returns whether members host a name, and none of them with a store.
+    virtual bool lacks_store(const std::string &name) const = 0;
+
     // Returns whether a name means the same entities here and on another node.
     virtual bool shares_entities(const Address &node) const = 0;
 };
