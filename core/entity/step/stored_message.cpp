@@ -99,8 +99,8 @@ Result<OpenedPost> open_post(System &system, const Layout &layout, const std::st
                              uint64_t seed) {
     const std::optional<PostFields> fields = decode<PostFields>(post.payload());
     if (!fields || fields->id.size() > kMaxStoredNameSize) {
-        return Status(Code::MALFORMED,
-                      "a Post needs a message, and an id of at most " + std::to_string(kMaxStoredNameSize) + " bytes");
+        return Status(Code::MALFORMED, "a post needs a message, and an id (an idempotency key) of at most " +
+                                           std::to_string(kMaxStoredNameSize) + " bytes");
     }
     const Call *call = fields->wants_reply ? Call::of(post.sender()) : nullptr;
     if (call && (fields->id.empty() || call->is_stream())) {

@@ -4,6 +4,7 @@
 #include <bit>
 
 #include "core/base/hash.h"
+#include "core/base/json.h"
 #include "core/base/random.h"
 #include "core/base/text.h"
 #include "core/local/message/scanner.h"
@@ -12,6 +13,26 @@
 namespace motet::contract {
 
 namespace {
+
+// A release that adds such a field sends its default when it repeats a post of the release before.
+bool has_plain_default(const Field &field) {
+    const Kind kind = field.type.kind;
+    return (kind == Kind::boolean || kind == Kind::text || range_of(kind)) && !field.preset.empty() &&
+           field.preset != "0" && field.preset != "false" && field.preset != "\"\"";
+}
+
+std::string json_of(const motet::Field &value) {
+    using Form = motet::Field::Kind;
+    std::string json;
+    if (value.is(Form::text)) {
+        put_json_text(json, value.bytes);
+    } else if (value.is(Form::integer)) {
+        json = value.negative ? std::to_string(static_cast<int64_t>(value.integer)) : std::to_string(value.integer);
+    } else if (value.is(Form::boolean)) {
+        json = value.integer != 0 ? "true" : "false";
+    }
+    return json;
+}
 
 class ContentHash {
   public:
@@ -85,6 +106,11 @@ class ContentHash {
         const std::string key = folded(name.bytes);
         const auto field = std::ranges::find(record.fields, key, &contract::Field::key);
         const uint64_t of_name = name.is(Item::Kind::text) ? stable_hash(key) : of(name, nullptr, depth);
+        if (field != record.fields.end() && has_plain_default(*field)) {
+            const bool is_default = json_of(Scanner(scanner_).next()) == field->preset;
+            const uint64_t value = next(&field->type, depth);
+            return is_default ? 0 : joined(of_name, value);
+        }
         const uint64_t value = next(field == record.fields.end() ? &kUnknown : &field->type, depth);
         return value == 0 ? 0 : joined(of_name, value);
     }
