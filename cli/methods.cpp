@@ -40,13 +40,16 @@ const Json *find_named(const Schemas &schemas, const std::string &entities, cons
 }
 
 const Json &find_in_any_class(const Schemas &schemas, const std::string &entities, const std::string &name) {
-    Texts types, methods, matches;
+    Texts types, classes, methods, matches;
     bool is_method = name.find('.') == std::string::npos;
     for (const auto &[type, schema] : schemas) {
         const std::string of_class = before_last_dot(type);
         const bool is_reply = schemas.contains(of_class) && schemas.at(of_class).contains("method");
         if (!schema.contains("method") && !is_reply) {
             types.push_back(type);
+        }
+        if (schema.contains("method") && (classes.empty() || classes.back() != of_class)) {
+            classes.push_back(of_class);
         }
         if (schema.contains("method") && (entities.empty() || entities == of_class)) {
             methods.push_back((entities.empty() ? of_class + '.' : "") + signature(schema));
@@ -66,6 +69,10 @@ const Json &find_in_any_class(const Schemas &schemas, const std::string &entitie
         throw Failure(MOTET_E_NOT_FOUND,
                       (entities.empty() ? "no class has the method " : entities + " has no method ") + name +
                           "; the methods are " + joined(methods));
+    }
+    if (is_method && !entities.empty() && !classes.empty()) {
+        throw Failure(MOTET_E_NOT_FOUND,
+                      "no node declares a class with the name " + entities + "; there are: " + joined(classes));
     }
     throw Failure(MOTET_E_NOT_FOUND, "no node declares the type " + name +
                                          "; their types are: " + (types.empty() ? "none" : joined(types)) +
