@@ -36,6 +36,53 @@ static void check_ask_fails(motet_future_t *future, int32_t code, const char *te
 typedef void (*script_fn)(const world_t *world, const motet_ref_t *self);
 static script_fn script;
 
+/* An empty Word posts the calls "yes" and "no" to the actor itself. Their outcomes go to the probe. */
+static int32_t calling(motet_context_t *context, const motet_message_t *message, void *state) {
+    const world_t *world = state;
+    const motet_ref_t *self = motet_context_self(context);
+    const motet_type_t type = motet_message_type(message);
+    motet_bytes_t *outcome = NULL;
+    if (type == world->other) {
+        const bool is_done = motet_message_size(message) == strlen("done");
+        CHECK_CODE(is_done ? world->word : MOTET_TYPE_FAILURE, motet_step_outcome_type(self, NOW));
+        CHECK_OK(motet_step_outcome(self, NOW, &outcome));
+        CHECK(motet_bytes_size(outcome) > 0);
+        motet_bytes_free(outcome);
+        check_state(self, "yes");
+        CHECK(motet_step_state_origin(self, NOW) > 0 && motet_step_state_origin(self, NOW) < motet_step_number(self));
+        return motet_context_forward(context, motet_probe_ref(world->probe));
+    }
+    if (type != world->word) {
+        return MOTET_E_UNHANDLED;
+    }
+    CHECK_CODE(0, motet_step_outcome_type(self, NOW));
+    CHECK_ERROR(MOTET_E_NOT_FOUND, "no outcome", motet_step_outcome(self, NOW, &outcome));
+    const size_t size = motet_message_size(message);
+    for (int i = 0; size == 0 && i < 2; ++i) {
+        CHECK_CODE(0, motet_step_state_origin(self, NOW));
+        CHECK_OK(motet_step_post_call(self, NOW, self, world->word, TEXT(i == 0 ? "yes" : "no"), world->other,
+                                      TEXT("done"), world->other, TEXT("failed"), NULL, 0));
+    }
+    if (size > 0) {
+        CHECK_OK(motet_step_save(self, NOW, world->word, motet_message_data(message), size));
+        CHECK_CODE(motet_step_number(self), motet_step_state_origin(self, NOW));
+    }
+    return size == strlen("no") ? motet_context_fail(context, MOTET_E_REFUSAL, "No: never")
+                                : motet_context_reply(context, world->word, TEXT("fine"));
+}
+
+static void calling_back(const world_t *world) {
+    motet_ref_t *actor = spawn_durable(world, motet_props_new(calling, (void *)world), "0");
+    motet_future_t *future = ask_for(actor, world->word, NULL);
+    CHECK_OK(motet_future_wait(future));
+    motet_future_free(future);
+    expect(world, world->other, "done");
+    expect(world, world->other, "failed");
+    motet_ref_free(actor);
+}
+
+static void posted_call_gets_one_of_its_callbacks(void) { in_kit(calling_back, NULL); }
+
 /* Runs the script for a Word. Passes a stored message to the probe, in its second attempt. */
 static int32_t scripted(motet_context_t *context, const motet_message_t *message, void *state) {
     static char failed_id[37];
@@ -480,6 +527,7 @@ int main(int argc, char **argv) {
         TEST(field_without_a_schema_is_not_erased),
         TEST(stored_messages_count_once_in_order),
         TEST(repeated_post_gets_its_stored_reply),
+        TEST(posted_call_gets_one_of_its_callbacks),
         TEST(aborted_step_has_no_effect),
         TEST(bad_input_changes_nothing),
         TEST(polled_messages_wait_for_the_store),

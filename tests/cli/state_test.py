@@ -178,7 +178,9 @@ class OfEachStore:
         self.is_broken = False
         self.assertIn("the id of a message", await self.output("state", "discard", "1x", code=1))
         self.assertEqual(await self.output("state", "discard", parked[1]["id"]), "1\n")
-        self.assertIn("no parked message has the id", await self.output("state", "retry", parked[1]["id"], code=1))
+        self.assertIn(
+            "no parked message that may run again", await self.output("state", "retry", parked[1]["id"], code=1)
+        )
         self.assertEqual(await self.rows("retry", "all", "--json"), [{"messages": 2}])
         await self.expect("amount=101", lambda: counter.ask(Add("", 0), PATIENCE))
         await self.expect("\nmotet_store_messages_parked 0\n", system.metrics)

@@ -811,7 +811,7 @@ TEST(Partitions, RefuseKeysThatCanHaveNoEntity) {
         system.spawner()
             .create(*system.user_guardian(), partition_of_bank(system, teller), ActorName::of("17"))
             .value();
-    for (const std::string &key : {std::string(256, 'a'), std::string(), std::string("%61"), std::string("$a")}) {
+    for (const std::string &key : {std::string(513, 'a'), std::string(), std::string("%61"), std::string("$a")}) {
         EXPECT_EQ(partition->deliver(payment_to(payment, key)), Code::OK);
     }
     simulation.scheduler.run_for(kSecond);

@@ -434,7 +434,7 @@ TEST_F(LifeTest, BadNamesAndUnknownDispatchersAreRefused) {
     EXPECT_EQ(spawn_named("$a", props(recorder())), Code::BAD_NAME);
     EXPECT_EQ(spawn_named(std::string(300, 'a'), props(recorder())), Code::BAD_NAME);
     Ptr<Cell> deep = system->user_guardian();
-    for (int i = 0; i < 7; ++i) {
+    for (int i = 0; i < 16; ++i) {
         deep = system->spawn(*deep, props(recorder()), std::string(220, 'a')).value();
     }
     EXPECT_EQ(system->spawn(*deep, props(recorder()), std::string(220, 'a')).status().code(), Code::BAD_NAME);
