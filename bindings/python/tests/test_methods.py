@@ -373,6 +373,27 @@ def test_a_task_that_outlives_its_method_cannot_act_in_a_later_one():
     simulate(story)
 
 
+@pytest.mark.parametrize("kind", ["durable", "plain"])
+@pytest.mark.parametrize("balance", [1, 2, "not a number"])
+def test_a_refusal_keeps_the_objects_of_unchanged_fields(kind, balance):
+    async def refuse(self):
+        self._cache, self.balance = self.notes, balance
+        raise NoFunds(0)
+
+    async def use_cache(self):
+        self._cache.append("cached")
+
+    async def story(kit, system):
+        async with account_of(kind, system) as ada:
+            await ada.deposit(1, note="first")
+            with pytest.raises(NoFunds):
+                await run(ada, refuse)
+            await run(ada, use_cache)
+            assert await ada.look() == Statement(1, ["first", "cached"], ["run", "run"])
+
+    simulate(story)
+
+
 class Room(motet.Entity, name="rooms"):
     events: list[str] = dataclasses.field(default_factory=lambda: ["made"])
     LIMIT = 5

@@ -46,6 +46,7 @@ class Instance(Actor):
         self._saved = self._initial
         #: The result of motet_step_state_origin() for the state that the fields hold; 0 if it is not durable.
         self._origin = _UNKNOWN if context._step is not None else 0
+        self._is_loaded = False
 
     def receive(self, context: Context, message: Any) -> Any:
         found = self._calls.get(type(message))
@@ -127,7 +128,7 @@ class Instance(Actor):
         if origin != self._origin or origin < 0:
             self._origin = _UNKNOWN
             if step is None:
-                self._codec.restore(self.entity, self._saved)
+                self._codec.restore(self.entity, self._saved, only_changed=True)
             elif not self._load(step):
                 return None
         self._origin = _UNKNOWN
@@ -142,12 +143,13 @@ class Instance(Actor):
                 raise
             return False
         try:
-            self._codec.restore(self.entity, data, number)
+            self._codec.restore(self.entity, data, number, only_changed=self._is_loaded)
             self._saved = self._codec.encode(self.entity) if number else data
         except Exception as error:
             with contextlib.suppress(Error):
                 step.call(_native.step_reject_state, sayable(str(error)) or describe(error))
             return False
+        self._is_loaded = True
         return True
 
     def _end(self, context: Context, origin: int, method: Method | None = None, result: Any = None) -> None:

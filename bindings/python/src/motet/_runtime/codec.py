@@ -358,6 +358,7 @@ class StateCodec:
         self._codec, self._numbers = codec, {0, self.number, *map(codec.number, known.was)}
         self._encode, self._decode = codec._typed_encoder(known), codec.typed_decoder(known)
         self._fields = [field.name for field in dataclasses.fields(known.cls)]
+        self._writers = {field.attribute: field.form.write for field in known.record.fields}  # type: ignore[union-attr]
         # The native codec reads the same attributes from the entity itself.
         self._layout = known.layout and ([cls, *known.layout[0][1:]], *known.layout[1:])
 
@@ -366,14 +367,28 @@ class StateCodec:
             return packed
         return bytes(self._encode(self._type.cls(**{name: getattr(entity, name) for name in self._fields})))
 
-    def restore(self, entity: object, data: bytes, number: int = 0) -> None:
-        """number: the type of a stored state. Raises ValueError if that does not fit."""
+    def restore(self, entity: object, data: bytes, number: int = 0, *, only_changed: bool = False) -> None:
+        """number: the type of a stored state. Raises ValueError if that does not fit.
+
+        only_changed: the other fields keep their objects, to which a cache of the entity may refer.
+        """
         if number not in self._numbers:
             found = self._codec.name(number)
             raise ValueError(f'{self._type.name} is expected; to take this state over, give the class was="{found}"')
+        with contextlib.suppress(Exception):  # a method can leave any value in a field
+            if only_changed and self.encode(entity) == data:
+                return
         state = self._decode(data)
         for name in self._fields:
-            object.__setattr__(entity, name, getattr(state, name))
+            if not (only_changed and self._has_same(name, entity, state)):
+                object.__setattr__(entity, name, getattr(state, name))
+
+    def _has_same(self, name: str, entity: object, state: object) -> bool:
+        write, pack = self._writers[name], self._codec.pack
+        try:
+            return bytes(pack(write(getattr(entity, name)))) == bytes(pack(write(getattr(state, name))))
+        except Exception:
+            return False
 
 
 def _new_packer() -> tuple[Any, list[Any]]:
