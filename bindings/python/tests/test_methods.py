@@ -75,6 +75,10 @@ class Account(Teller, was="methods.Balance"):
         self._seen.append("run")
         await ACTIONS[action](self)
 
+    async def run_in_stream(self, action: str) -> AsyncIterator[int]:
+        yield 0
+        await ACTIONS[action](self)
+
     async def settle(self, label: str) -> None:
         self.notes.append(f"{label}: {self.context.outcome!r}")
 
@@ -104,6 +108,11 @@ async def run(account, action, **options):
     """Runs a coroutine function as a method of an account."""
     ACTIONS[action.__name__] = action
     await motet.call(account.run(action.__name__), **options)
+
+
+async def run_in_stream(account, action):
+    ACTIONS[action.__name__] = action
+    return [item async for item in account.run_in_stream(action.__name__)]
 
 
 def simulate(story, settings=MEMBER, log=None):
@@ -390,6 +399,31 @@ def test_a_refusal_keeps_the_objects_of_unchanged_fields(kind, balance):
                 await run(ada, refuse)
             await run(ada, use_cache)
             assert await ada.look() == Statement(1, ["first", "cached"], ["run", "run"])
+
+    simulate(story)
+
+
+@pytest.mark.parametrize("kind", ["durable", "remote", "plain"])
+def test_an_error_of_motet_in_a_method_reaches_the_caller_as_failed(kind):
+    async def time_out(self):
+        await self.context.spawn(lambda context, message: None).ask(Bonus(1), 1)
+
+    async def bad_name(self):
+        self.context.spawn(Account, "a/b")
+
+    async def bad_reminder(self):
+        self.context.remind("", self.deposit(1), after=1)
+
+    async def with_key(account, action):
+        await run(account, action, idempotency_key=None if kind == "plain" else "k")
+
+    async def story(kit, system):
+        async with account_of(kind, system) as ada:
+            for action in time_out, bad_name, bad_reminder:
+                for way in run, with_key, run_in_stream:
+                    with pytest.raises(motet.FailedError):
+                        await way(ada, action)
+                    await motet.call(ada.look(), timeout=60)
 
     simulate(story)
 

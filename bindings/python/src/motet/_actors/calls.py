@@ -174,7 +174,8 @@ def _fail_stream(context: Context, error: BaseException, is_relayed: bool) -> No
     if context._step is not None:
         context._step.drop(text)
     elif _native.call_status(context._call) == Code.OK:
-        failure = node.codec.encode(Failure(code_of(error), text))
+        code = code_of(error) if context._instance is None or refusal_in(error) else Code.FAILED
+        failure = node.codec.encode(Failure(code, text))
         _native.ref_reply(context._cell, context._call, *failure, context._trace)
 
 

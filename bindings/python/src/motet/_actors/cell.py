@@ -35,6 +35,7 @@ _MOST_HANDLERS = 1000
 #: For how many seconds a restart waits for the canceled producers of the failed instance.
 _PRODUCERS_END = 5.0
 _DURABLE = _native.DELIVERY_IS_DURABLE
+_KEPT_CODES = (Code.REFUSAL, Code.UNHANDLED)
 #: The instance of all actors that are functions.
 _WITHOUT_HOOKS = Actor()
 
@@ -305,6 +306,9 @@ class Cell(_native.CellBase):
         # These two codes tell the engine that the actor has declined its message. A handler that raises one has failed,
         # usually because another actor has declined an ask.
         if code is Code.TYPE_MISMATCH or (code is Code.UNHANDLED and not isinstance(context._message, Terminated)):
+            code = Code.FAILED
+        # The code of a nested error, such as TIMEOUT, would mislead the caller of a method.
+        if type(self.instance) is Instance and context._message is not None and code not in _KEPT_CODES:
             code = Code.FAILED
         if code is Code.REFUSAL and context._message is None:  # a hook has no caller to refuse
             code = Code.FAILED
