@@ -485,7 +485,9 @@ def test_calls_take_effect_once_while_keys_move_and_the_store_fails():
 
 def test_a_client_reaches_only_the_open_methods():
     async def story(kit, system):
-        await hosted(system, open_to_clients=["deposit"])
+        with pytest.raises(motet.InvalidError, match="no method 'depositt'.*: deposit, count, withdraw"):
+            system.host(Account, open_to_clients=["look", "depositt"])
+        await hosted(system, open_to_clients=["deposit", "runInStream", "methods.Bonus"])
         async with motet.System(MEMBER | {"cluster.client.enabled": True}) as client:
             ada = client.entity(Account, "ada")
             assert await motet.call(ada.deposit(5), timeout=60) == 5

@@ -11,7 +11,10 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from motet._actors import entity
 from motet._actors.actor import Behavior, Props, props_of
+from motet._base.codes import Code
+from motet._base.errors import make_error
 from motet._messages.messages import is_same_class
+from motet._messages.values import fold
 from motet._refs.methods import untyped
 from motet._refs.refs import ActorRef
 
@@ -25,6 +28,17 @@ class _Hosted(NamedTuple):
     props: Props[Any]
     #: The class of the last call of `host`.
     given: type
+
+
+def _check_open(description: entity.Description, entries: Any) -> None:
+    for entry in map(str, entries or ()):
+        if "." not in entry and fold(entry) not in description.methods:
+            methods = ", ".join(method.attribute for method in description.methods.values())
+            raise make_error(
+                Code.BAD_VALUE,
+                f"open_to_clients: {description.cls.__name__} has no method {entry!r}; "
+                f"give the full type of a message, or one of its methods: {methods}",
+            )
 
 
 class Hosts:
@@ -52,6 +66,7 @@ class Hosts:
         if cls is None:
             ref: ActorRef = self._node.runner.spawn(props, first)
             return ref
+        _check_open(cls._motet_interface(), properties["entities.open-to-clients"])
         name = cls._motet_interface().name
         hosted = self._running(name)
         if hosted is None or hosted.given is cls or not is_same_class(hosted.given, cls):
