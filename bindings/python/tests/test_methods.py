@@ -428,6 +428,19 @@ def test_an_error_of_motet_in_a_method_reaches_the_caller_as_failed(kind):
     simulate(story)
 
 
+async def test_a_default_that_json_can_show_is_declared_and_still_copied(system):
+    class Tagger(motet.Entity, name="taggers"):
+        async def tag(self, tags: list[str] = ["a"], seals: list[bytes] = [b"a"]) -> list[str]:  # noqa: B006
+            tags.append("b")
+            return tags
+
+    tagger = system.spawn(Tagger)
+    assert [await tagger.tag(), await tagger.tag()] == [["a", "b"]] * 2
+    schema = next(each for each in json.loads(system.schemas())["types"] if each["name"] == "taggers.tag")
+    [(tags, seals)] = schema["records"].values()
+    assert (tags.get("default"), seals.get("computed-default")) == (["a"], True)
+
+
 class Room(motet.Entity, name="rooms"):
     events: list[str] = dataclasses.field(default_factory=lambda: ["made"])
     LIMIT = 5

@@ -5,6 +5,7 @@ Knows how each library declares a field. Must never import one of them, nor know
 
 from __future__ import annotations
 
+import copy
 import dataclasses
 import inspect
 import sys
@@ -14,6 +15,15 @@ from typing import Annotated, Any, NamedTuple
 
 #: In place of a default: there is none; a function makes it. In place of a hint: the annotations have it.
 REQUIRED, COMPUTED, ANNOTATED = object(), object(), object()
+
+
+class Copies(NamedTuple):
+    """The factory of a default that is a constant, but of which each object needs its own copy."""
+
+    value: Any
+
+    def __call__(self) -> Any:
+        return copy.deepcopy(self.value)
 
 
 class Declared(NamedTuple):
@@ -111,6 +121,8 @@ def _of_dataclass(cls: Any) -> Iterator[Declared]:
             default = REQUIRED if field.init and field.default_factory is dataclasses.MISSING else COMPUTED
         if field.default_factory in (list, dict, set):  # the only way to write this constant in a dataclass
             default = field.default_factory()
+        elif isinstance(field.default_factory, Copies):
+            default = field.default_factory.value
         yield Declared(field.name, field.name, field.name if field.init else None, default)
 
 

@@ -9,7 +9,6 @@ import collections
 import contextlib
 import copy
 import dataclasses
-import functools
 import inspect
 import re
 import sys
@@ -18,7 +17,7 @@ from typing import Annotated, Any, NamedTuple
 
 from motet._base.codes import Code
 from motet._base.errors import make_error
-from motet._messages.classes import own_annotations
+from motet._messages.classes import Copies, own_annotations
 from motet._messages.hints import Part
 from motet._messages.messages import Message, MessageType, add_type, check_names, is_registered, type_of
 from motet._messages.values import fold
@@ -121,7 +120,7 @@ def declaration(default: Any, *, kw_only: bool = False) -> Any:
     if type(default) in (list, dict, set) and not default:
         default, factory = dataclasses.MISSING, type(default)
     elif default is not dataclasses.MISSING and _can_change(default):
-        default, factory = dataclasses.MISSING, functools.partial(copy.deepcopy, default)
+        default, factory = dataclasses.MISSING, Copies(default)
     return dataclasses.field(default=default, default_factory=factory, kw_only=kw_only)
 
 
