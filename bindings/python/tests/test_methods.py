@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import contextvars
 import dataclasses
 import json
 import logging
@@ -412,7 +413,7 @@ def test_an_error_of_motet_in_a_method_reaches_the_caller_as_failed(kind):
         self.context.spawn(Account, "a/b")
 
     async def bad_reminder(self):
-        self.context.remind("", self.deposit(1), after=1)
+        self.context.remind("", Bonus(1), after=1)
 
     async def with_key(account, action):
         await run(account, action, idempotency_key=None if kind == "plain" else "k")
@@ -439,6 +440,111 @@ async def test_a_default_that_json_can_show_is_declared_and_still_copied(system)
     schema = next(each for each in json.loads(system.schemas())["types"] if each["name"] == "taggers.tag")
     [(tags, seals)] = schema["records"].values()
     assert (tags.get("default"), seals.get("computed-default")) == (["a"], True)
+
+
+@pytest.mark.parametrize("kind", ["durable", "plain"])
+@pytest.mark.parametrize("ending", ["returns", "refuses"])
+def test_a_task_that_outlives_its_method_cannot_set_a_field(kind, ending):
+    tasks = []
+
+    async def start(self):
+        async def late(delay):
+            await asyncio.sleep(delay)
+            self._free = True
+            self.balance += 1000
+
+        tasks.extend(asyncio.create_task(late(delay)) for delay in (1, 3))
+        if ending == "refuses":
+            raise NoFunds(0)
+
+    async def wait(self):
+        await asyncio.sleep(2)
+        contextvars.Context().run(setattr, self, "balance", 1)  # as a thread of an executor does
+
+    async def story(kit, system):
+        async with account_of(kind, system) as ada:
+            with contextlib.suppress(NoFunds):
+                await run(ada, start)
+            await asyncio.sleep(2)
+            assert await ada.deposit(0) == 0
+            await run(ada, wait)
+            assert await ada.deposit(0) == 1
+            for task in tasks:
+                assert task.exception().code is Code.INVALID_STATE
+                assert "Account.balance is set outside" in str(task.exception())
+
+    simulate(story)
+
+
+def test_a_durable_method_cannot_post_outside_its_step_without_a_key():
+    async def pay(self):
+        await motet.post(self.context.entity(Account, "bob").deposit(1))
+
+    async def pay_once(self):
+        await motet.post(self.context.entity(Account, "bob").deposit(10), idempotency_key="k")
+
+    async def story(kit, system):
+        ada = await hosted(system)
+        with pytest.raises(motet.FailedError, match=r"self\.context\.post"):
+            await run(ada, pay)
+        await run(ada, pay_once)
+        await run(system.spawn(Account), pay)
+        assert await system.entity(Account, "bob").deposit(0) == 11
+
+    simulate(story)
+
+
+@pytest.mark.filterwarnings("ignore:coroutine '_send_call' was never awaited")
+@pytest.mark.parametrize("kind", ["durable", "plain"])
+def test_a_forgotten_call_fails_its_step(kind):
+    class Hasty(Account):
+        async def withdraw(self, amount: int) -> int:
+            self.balance += 1
+            self.deposit(-amount)
+            return 0
+
+        async def settle(self, label: str) -> None:
+            self.balance += 1
+            return self.deposit(1)
+
+        def receive(self, message):
+            self.deposit(1)
+
+    async def other(self):
+        self.balance += 1
+        _call = self.context.entity(Account, "bob").deposit(1)
+
+    async def with_options(self):
+        self.balance += 1
+        motet.call(self.context.entity(Account, "bob").deposit(1), timeout=1)
+
+    async def story(kit, system):
+        ada = await hosted(system, Hasty) if kind == "durable" else system.spawn(Hasty)
+        ways = [way(ada, action) for way in (run, run_in_stream) for action in (other, with_options)]
+        for work in ada.withdraw(1), ada.settle(""), motet.untyped(ada).ask(Bonus(1)), *ways:
+            with pytest.raises(motet.FailedError, match="a call of Teller.deposit was never used"):
+                await work
+            assert await motet.call(ada.deposit(0), timeout=60) == 0
+
+    simulate(story)
+
+
+def test_a_call_that_a_task_has_is_not_forgotten():
+    async def use(self):
+        bob = self.context.entity(Account, "bob")
+        await asyncio.gather(self.deposit(1), bob.deposit(1), motet.call(bob.deposit(1)))
+        for call in bob.deposit(100), motet.call(bob.deposit(100)):
+            asyncio.create_task(call).cancel()
+        await asyncio.sleep(1)
+        self._tasks = asyncio.create_task(bob.deposit(1)), asyncio.create_task(motet.post(bob.deposit(1)))
+
+    async def story(kit, system):
+        ada = await hosted(system)
+        await run(ada, use)
+        await asyncio.sleep(5)
+        assert (await ada.deposit(0), await system.entity(Account, "bob").deposit(0)) == (1, 4)
+
+    simulate(story)
 
 
 class Room(motet.Entity, name="rooms"):

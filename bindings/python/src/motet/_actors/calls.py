@@ -133,17 +133,20 @@ def interruptible(context: Context) -> Iterator[None]:
             task.uncancel()
 
 
-async def produce(context: Context, items: Any, wrap: Callable[[Any], Any] | None = None) -> bool:
+async def produce(
+    context: Context, items: Any, wrap: Callable[[Any], Any] | None = None, check: Callable[[], None] | None = None
+) -> bool:
     """Sends the items of a stream, and then its end. An error fails the stream, and not the actor.
 
-    wrap: returns the message for an item. Returns whether the producer has succeeded, as it has if its reader has left.
+    wrap: returns the message for an item. check: called before each item and the end, and can fail the stream.
+    Returns whether the producer has succeeded, as it has if its reader has left.
     """
     if not hasattr(items, "__anext__"):
         items = in_thread(items, context._cell.scheduler.simulated)
     try:
         try:
             with interruptible(context):
-                await _send_items(context, items, wrap)
+                await _send_items(context, items, wrap, check)
         finally:
             if close := getattr(items, "aclose", None):
                 await close()
@@ -179,7 +182,9 @@ def _fail_stream(context: Context, error: BaseException, is_relayed: bool) -> No
         _native.ref_reply(context._cell, context._call, *failure, context._trace)
 
 
-async def _send_items(context: Context, items: AsyncIterator[Any], wrap: Callable[[Any], Any] | None) -> None:
+async def _send_items(
+    context: Context, items: AsyncIterator[Any], wrap: Callable[[Any], Any] | None, check: Callable[[], None] | None
+) -> None:
     cell, call = context._cell, context._call
     encode, now = cell.node.codec.encode, cell.node.loop.time
     next_item, pause_at = _first_item(items), now() + _LONGEST_RUN
@@ -187,8 +192,9 @@ async def _send_items(context: Context, items: AsyncIterator[Any], wrap: Callabl
         try:
             number, data = encode(await next_item if wrap is None else wrap(await next_item))
         except StopAsyncIteration:
-            _native.call_finish(call)
-            return
+            break
+        if check is not None:
+            check()
         while code := _native.call_send(call, cell, number, data, context._trace):
             if code != Code.QUEUE_FULL:
                 return
@@ -200,6 +206,9 @@ async def _send_items(context: Context, items: AsyncIterator[Any], wrap: Callabl
             await asyncio.sleep(0)
             pause_at = now() + _LONGEST_RUN
         next_item = anext(items)
+    if check is not None:
+        check()
+    _native.call_finish(call)
 
 
 def _first_item(items: AsyncIterator[Any]) -> Awaitable[Any]:

@@ -14,12 +14,11 @@ from zoneinfo import ZoneInfo
 import motet  # only for annotations: typing.get_type_hints() must find System, Actor and Props
 from motet import _native
 from motet._actors import calls
-from motet._actors.entity import handled
 from motet._actors.step import Step, schedule
 from motet._base.codes import Code
 from motet._base.errors import Error, make_error
 from motet._messages.messages import Message
-from motet._refs.methods import Invocation, invocation_of, own_message
+from motet._refs.methods import Invocation, handled, invocation_of, own_message
 from motet._refs.refs import ActorRef, R, outcome, refusal
 from motet._refs.scope import current
 from motet.signals import Failure

@@ -28,17 +28,15 @@ from motet._messages.forms import TypedReference
 from motet._messages.messages import check_names
 from motet._messages.methods import Method
 from motet._messages.values import fold
-from motet._refs.methods import Call, Invocation, Reference, StreamCall
+from motet._refs.methods import Activity, Call, Invocation, Reference, StreamCall, handled
 from motet._refs.refs import ActorRef
 
 _P = ParamSpec("_P")
 _S = TypeVar("_S")
 _T = TypeVar("_T")
 
-#: The running method or hook: its Instance and context. Its tasks inherit them, so none acts in a later step.
-handled: contextvars.ContextVar[tuple[Any, motet.Context]] = contextvars.ContextVar("motet context")
-
 _HOOKS = ("pre_start", "post_stop", "receive")
+_NOT_HANDLED = (None, None)
 _YIELD = dis.opmap["YIELD_VALUE"]
 
 
@@ -61,15 +59,19 @@ class Entity:
     The attributes with hints are the state, and need defaults. After each method they are saved if they have changed,
     and only then does the caller get the result. If the method raises a `motet.Refusal`, they are restored. Any other
     exception restarts the instance. An attribute whose name begins with `_` is neither saved nor restored.
+    A task that sets a field after its method has ended gets a motet.Error with Code.INVALID_STATE.
 
     Each public method is `async def`, or has the decorator `motet.blocking`. One with `yield` replies with a stream.
     An instance runs one method at a time. `await self.other()` runs another method as a part of the same step.
+    A method fails if it drops a call without using it, as after a forgotten `await`.
 
     A caller needs only the signatures, so its class can have `...` for each body. There, a stream is a plain `def`
     that returns an `AsyncIterator`.
     """
 
     _motet_description: ClassVar[Description | None] = None
+    #: None in the constructor, and in an object that no system runs.
+    _motet_activity: Activity | None = None
 
     def __init_subclass__(cls, *, name: str | None = None, was: str | Iterable[str] = (), **kwargs: Any) -> None:
         super().__init_subclass__(**kwargs)
@@ -104,6 +106,9 @@ class Entity:
                     f"{type(self).__name__} has no field {name!r}, so it would never be stored: declare it in the "
                     f"class with a hint and a default, or name it _{name}"
                 )
+            activity = self._motet_activity
+            if activity is not None and handled.get(_NOT_HANDLED) is not activity.running:
+                _check_late(self, name, activity)
             object.__setattr__(self, name, value)
 
     @property
@@ -132,6 +137,18 @@ class Entity:
         return UNHANDLED
 
 
+def _check_late(entity: Entity, name: str, activity: Activity) -> None:
+    """A thread without any context may work for the running method, but a task of an earlier method does not."""
+    instance = handled.get(_NOT_HANDLED)[0]
+    is_late = activity.running is None or (instance is not None and instance.activity is activity)
+    if is_late and name in entity._motet_interface().stored:
+        raise make_error(
+            Code.INVALID_STATE,
+            f"{type(entity).__name__}.{name} is set outside a running method or hook, so no step would store it: "
+            "await the task in its method, or let it call a method with motet.tell",
+        )
+
+
 class Description:
     """What a class with a name declares."""
 
@@ -148,10 +165,8 @@ class Description:
         fields = self._fields(members, hints)
         self.defaults = [(each.name, each.declared) for each in fields]
         stored = [each for each in fields if each.name[0] != "_"]
-        self.settable = {
-            *(each.name for each in stored),
-            *(key for key, value in members.items() if inspect.isdatadescriptor(value)),
-        }
+        self.stored = {each.name for each in stored}
+        self.settable = self.stored | {key for key, value in members.items() if inspect.isdatadescriptor(value)}
         self.state = methods.state_type(cls, self.name, self.was, stored)
         self.methods: dict[str, Method] = {}
         #: For the class of each call: its method, the function, and whether that can wait.

@@ -15,12 +15,13 @@ from typing import TYPE_CHECKING, Any
 from motet import _native
 from motet._actors import calls
 from motet._actors.actor import Actor
-from motet._actors.entity import Entity, handled
+from motet._actors.entity import Entity
 from motet._actors.results import UNHANDLED
 from motet._base.codes import Code
 from motet._base.errors import Error, describe, make_error, sayable
 from motet._messages.messages import Message, is_registered, type_of
 from motet._messages.values import fold
+from motet._refs.methods import Activity, Invocation, handled
 
 if TYPE_CHECKING:
     from motet._actors.context import Context
@@ -37,7 +38,9 @@ class Instance(Actor):
 
     def __init__(self, make: Callable[[], Entity], context: Context) -> None:
         handled.set((self, context))
+        self.activity = Activity()
         self.entity = make()
+        object.__setattr__(self.entity, "_motet_activity", self.activity)
         description = self.entity._motet_interface()
         self._calls = description.handlers
         self._codec = context._cell.node.codec.for_state(description.state, description.cls)
@@ -64,22 +67,37 @@ class Instance(Actor):
             function(self.entity, message).send(None)
         except StopIteration as end:
             result = end.value
+        finally:
+            self.activity.running = None
         return self._end(context, origin, method, result)
 
     async def _await(
         self, context: Context, origin: int, method: Method, function: Callable[..., Any], message: Any
     ) -> None:
-        self._end(context, origin, method, await function(self.entity, message))
+        try:
+            result = await function(self.entity, message)
+        finally:
+            self.activity.running = None
+        self._end(context, origin, method, result)
 
     def _stream(self, context: Context, method: Method, function: Callable[..., Any], message: Any) -> Any:
         if not _native.call_is_stream(context._call):
             return iter(())  # the cell refuses a stream for any other message
         origin = self._begin(context)
-        return None if origin is None else self._produce(context, origin, method, function(self.entity, message))
+        return None if origin is None else self._produce(context, origin, method, function, message)
 
-    async def _produce(self, context: Context, origin: int, method: Method, items: Any) -> None:
+    async def _produce(
+        self, context: Context, origin: int, method: Method, function: Callable[..., Any], message: Any
+    ) -> None:
         """Unlike the producer of a plain handler, it never runs beside later messages, which share the fields."""
-        if await calls.produce(context, items, method.reply):
+        activity = self.activity
+        try:
+            has_succeeded = await calls.produce(
+                context, function(self.entity, message), method.reply, activity.check_calls
+            )
+        finally:
+            activity.running = activity.forgotten = None  # a reader that leaves can keep it from using its calls
+        if has_succeeded:
             self._end(context, origin)
 
     def _receive_other(self, context: Context, message: Any) -> Any:
@@ -103,12 +121,24 @@ class Instance(Actor):
         if origin is None:
             return None
         finish = functools.partial(self._end_hook, context, origin if saves else None)
-        result = hook(self.entity, *arguments)
-        return _then(result, finish) if isawaitable(result) else finish(result)
+        result = None
+        try:
+            result = hook(self.entity, *arguments)
+        finally:
+            if not isawaitable(result):
+                self.activity.running = None
+        return self._await_hook(result, finish) if isawaitable(result) else finish(result)
+
+    async def _await_hook(self, work: Awaitable[Any], finish: Callable[[Any], Any]) -> Any:
+        try:
+            result = await work
+        finally:
+            self.activity.running = None
+        return finish(result)
 
     def _end_hook(self, context: Context, origin: int | None, result: Any) -> Any:
         if origin is not None and result is not UNHANDLED:
-            self._end(context, origin)
+            self._end(context, origin, result=result)
         return result
 
     def pre_start(self, context: Context) -> Any:
@@ -122,7 +152,7 @@ class Instance(Actor):
 
     def _begin(self, context: Context) -> int | None:
         """Makes the fields hold the state. Returns its origin; None if it cannot be read, which has failed the step."""
-        handled.set((self, context))
+        handled.set(running := (self, context))
         step = context._step
         origin = 0 if step is None else _native.step_state_origin(step._cell, step._number)
         if origin != self._origin or origin < 0:
@@ -132,6 +162,7 @@ class Instance(Actor):
             elif not self._load(step):
                 return None
         self._origin = _UNKNOWN
+        self.activity.running, self.activity.forgotten = running, None
         return origin
 
     def _load(self, step: Step) -> bool:
@@ -154,6 +185,10 @@ class Instance(Actor):
 
     def _end(self, context: Context, origin: int, method: Method | None = None, result: Any = None) -> None:
         """Saves the fields if they have changed, and sends the result of a method."""
+        if isinstance(result, Invocation) and not result.is_used:
+            result.is_used, self.activity.forgotten = True, result.method.title
+        if self.activity.forgotten is not None:
+            self.activity.check_calls()
         data, step = self._codec.encode(self.entity), context._step
         if step is not None and data != self._saved:
             try:
@@ -172,10 +207,6 @@ class Instance(Actor):
         if context._step is not None:
             context._step.call(_native.step_delete_state)
             self._saved = self._initial
-        elif self._origin != _UNKNOWN:
+        elif self.activity.running is not handled.get():
             raise make_error(Code.INVALID_STATE, "delete_state: the method of this context has ended")
         self._codec.restore(self.entity, self._initial)
-
-
-async def _then(result: Awaitable[Any], finish: Callable[[Any], Any]) -> Any:
-    return finish(await result)

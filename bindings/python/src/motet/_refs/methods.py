@@ -6,6 +6,7 @@ Knows how a call is sent. Must never know how a class is described, or how its m
 from __future__ import annotations
 
 import asyncio
+import contextvars
 import warnings
 from collections.abc import AsyncIterator, Callable, Coroutine, Generator
 from typing import TYPE_CHECKING, Any, ClassVar, NoReturn, TypeVar
@@ -27,11 +28,35 @@ _E = TypeVar("_E", bound="motet.Entity")
 #: The default timeouts in seconds, as those of ActorRef.
 _ASK, _POST, _STREAM = 5.0, 30.0, 60.0
 
+#: The method or hook to which the present code belongs: its Instance and context. Its tasks inherit them, so none acts
+#: in a later step.
+handled: contextvars.ContextVar[tuple[Any, motet.Context]] = contextvars.ContextVar("motet context")
+
+
+class Activity:
+    """What one object of an Entity class does now."""
+
+    __slots__ = ("running", "forgotten")
+
+    def __init__(self) -> None:
+        #: The value of `handled` for the method or hook that runs; None between them.
+        self.running: object = None
+        #: The title of a call that it has made, and has dropped without using it.
+        self.forgotten: str | None = None
+
+    def check_calls(self) -> None:
+        if self.forgotten is not None:
+            raise make_error(
+                Code.INVALID_STATE,
+                f"a call of {self.forgotten} was never used, so it has not run: "
+                "await it, or pass it to self.context.post or motet.tell",
+            )
+
 
 class Invocation:
     """A method with its arguments and its receiver. It does nothing until it is used, and can be used repeatedly."""
 
-    __slots__ = ("target", "method", "message", "is_used", "_running")
+    __slots__ = ("target", "method", "message", "is_used", "_running", "_maker")
 
     def __init__(self, target: ActorRef, method: Method, message: Any) -> None:
         self.target = target
@@ -39,6 +64,7 @@ class Invocation:
         self.message = message
         self.is_used = False
         self._running: Any = None
+        self._maker = handled.get(None)
 
     def take(self) -> tuple[ActorRef, Any]:
         """Returns the receiver and the message, for a function that sends it."""
@@ -46,7 +72,13 @@ class Invocation:
         return self.target, self.message
 
     def __del__(self) -> None:
-        if not self.is_used:
+        """Only now it is certain that the call is forgotten: a task that holds it may not have begun."""
+        if self.is_used:
+            return
+        maker = self._maker
+        if maker is not None and maker[0].activity.running is maker:
+            maker[0].activity.forgotten = self.method.title
+        else:
             warnings.warn(
                 f"a call of {self.method.title} was never awaited, posted or told", RuntimeWarning, stacklevel=2
             )
@@ -92,6 +124,22 @@ class Call(Invocation):
     def close(self) -> None:
         self._coroutine().close()
         self._running = None
+
+
+class _Sending(Call):
+    """The coroutine that sends a call, in a method. Unlike a plain one, it counts as used if its task is canceled."""
+
+    __slots__ = ()
+
+    def __await__(self) -> Generator[Any, Any, Any]:
+        self.is_used = True
+        return self.message.__await__()  # type: ignore[no-any-return]
+
+
+def _in_place_of(call: Invocation, work: Coroutine[Any, Any, _T]) -> Coroutine[Any, Any, _T]:
+    """Returns the coroutine that sends a call, which must now be used in its place."""
+    call.is_used = True
+    return work if call._maker is None else _Sending(call.target, call.method, work)
 
 
 class StreamCall(Invocation):
@@ -164,6 +212,8 @@ def _stub(method: Method) -> Callable[..., Invocation]:
 
 def invocation_of(call: object, kind: type[Invocation] = Call) -> Invocation:
     """Raises TypeError unless the argument is a call of this kind."""
+    if type(call) is _Sending:
+        raise TypeError(f"the call of {call.method.title} itself is expected: remove motet.call or motet.post")
     if isinstance(call, kind):
         return call
     if isinstance(call, Invocation):
@@ -191,9 +241,9 @@ def untyped(reference: motet.Entity) -> ActorRef:
     return reference._ref
 
 
-async def call(
+def call(
     call: Coroutine[Any, Any, _T], /, *, idempotency_key: str | None = None, timeout: float | None = None
-) -> _T:
+) -> Coroutine[Any, Any, _T]:
     """Does the same as `await call`, with options. Raises the method's Refusal, and the errors of `ActorRef.ask`.
 
         await motet.call(account.deposit(10), idempotency_key=request_id, timeout=60)
@@ -203,24 +253,39 @@ async def call(
     timeout: in seconds. Default: 5, or 30 with an idempotency key.
     """
     invocation = invocation_of(call)
+    return _in_place_of(invocation, _send_call(invocation, idempotency_key, timeout))
+
+
+async def _send_call(invocation: Invocation, idempotency_key: str | None, timeout: float | None) -> Any:
     target, message = invocation.take()
     if idempotency_key is None:
         reply = await target.ask(message, _ASK if timeout is None else timeout)
     else:
         reply = await target.post_for_reply(message, idempotency_key, _POST if timeout is None else timeout)
-    result: _T = invocation.method.result_of(reply)
-    return result
+    return invocation.method.result_of(reply)
 
 
-async def post(
+def post(
     call: Coroutine[Any, Any, object], /, *, idempotency_key: str | None = None, timeout: float = _POST
-) -> None:
+) -> Coroutine[Any, Any, None]:
     """Stores a call for a durable entity, and waits until it is in the store. Its method runs later.
 
     After an error, repeat it with the same idempotency key, as `ActorRef.post` describes. A method of a durable entity
-    uses `Context.post` instead.
+    uses `Context.post` instead. There, this raises motet.Error with Code.INVALID_STATE unless it has a key.
     """
-    target, message = invocation_of(call).take()
+    invocation = invocation_of(call)
+    return _in_place_of(invocation, _send_post(invocation, idempotency_key, timeout))
+
+
+async def _send_post(invocation: Invocation, idempotency_key: str | None, timeout: float) -> None:
+    target, message = invocation.take()
+    caller = None if idempotency_key else handled.get(None)
+    if caller is not None and caller[1]._step is not None and caller[0].activity.running is caller:
+        raise make_error(
+            Code.INVALID_STATE,
+            "motet.post is not undone with this method, so each attempt would post again: "
+            "use self.context.post(call), or give an idempotency_key",
+        )
     await target.post(message, idempotency_key, timeout)
 
 
