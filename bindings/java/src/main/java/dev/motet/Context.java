@@ -182,6 +182,7 @@ public final class Context {
      */
     public void stash() {
         Incoming message = current();
+        refuseInEntity("stash would run a method twice: keep what must wait in a field");
         Types types = cell.runner().types();
         cell.runner()
                 .stash(
@@ -252,11 +253,16 @@ public final class Context {
      */
     public void become(Actor behavior) {
         current();
+        refuseInEntity("become would hide the methods of this actor: keep its mode in a field");
         behaviors = behaviors == null ? new ArrayDeque<>() : behaviors;
         if (behaviors.size() == MAX_HANDLERS) {
             throw MotetException.of(Code.INVALID_STATE, "become: " + MAX_HANDLERS + " are stacked: unbecome first");
         }
         behaviors.push(Objects.requireNonNull(behavior, "behavior"));
+    }
+
+    private void refuseInEntity(String reason) {
+        if (instance instanceof EntityActor) throw MotetException.of(Code.INVALID_STATE, reason);
     }
 
     /** Returns to the handler before the last {@link #become}. Fails with INVALID_STATE if there is none. */

@@ -30,6 +30,7 @@ final class EntityActor implements Actor {
     private long origin = UNKNOWN; // What motet_step_state_origin() returns as long as the engine has that state.
     private boolean mayDiffer; // Whether code has run that has changed the fields without a save, or may have.
     private boolean hasStarted;
+    private boolean runsMethod; // Whether the code that has begun last is a method.
 
     EntityActor(EntityClass type, Entity<?> entity, byte[] initial) {
         this.type = type;
@@ -86,6 +87,7 @@ final class EntityActor implements Actor {
             return;
         }
         begin();
+        runsMethod = method != null;
         try {
             if (!hasStarted) {
                 start();
@@ -129,7 +131,7 @@ final class EntityActor implements Actor {
     /** The code of the items uses the fields, so the actor handles nothing else until the stream has ended. */
     private void stream(Signature method, Object items) {
         StreamWriter writer = context.newWriter(true);
-        writer.wrapItems(method::replyWith);
+        writer.serve(method);
         if (items instanceof Stream<?> elements) {
             // Without a step, the end of the stream leaves before the save, so fields that do not fit must fail it
             // here.
@@ -158,6 +160,7 @@ final class EntityActor implements Actor {
      */
     private boolean begin() {
         Incoming message = context.current();
+        runsMethod = false;
         asker = message.asker();
         step = message.step();
         long present =
@@ -168,7 +171,7 @@ final class EntityActor implements Actor {
             }
             origin = present;
         } else if (mayDiffer) {
-            restore(saved);
+            undoTo(saved);
         }
         mayDiffer = true;
         if (step != null) {
@@ -183,7 +186,7 @@ final class EntityActor implements Actor {
         origin = UNKNOWN;
         if (stored == 0) {
             if (hasStarted) {
-                restore(initial);
+                undoTo(initial);
             }
             saved = initial;
             return true;
@@ -206,6 +209,18 @@ final class EntityActor implements Actor {
         }
         saved = type.encode(entity);
         return true;
+    }
+
+    /** Most refusals come before any change. Then a transient field that refers to a stored one must stay connected to it. */
+    private void undoTo(byte[] earlier) {
+        try {
+            if (Arrays.equals(type.encode(entity), earlier)) {
+                return;
+            }
+        } catch (MotetException unfit) {
+            // A field has a value that cannot be encoded, so it differs.
+        }
+        restore(earlier);
     }
 
     private void restore(byte[] payload) {
@@ -243,6 +258,10 @@ final class EntityActor implements Actor {
             origin = UNKNOWN; // If the step is dropped, the engine has the old state again.
         }
         restore(initial);
+    }
+
+    boolean runsMethod() {
+        return runsMethod;
     }
 
     Methods methods() {

@@ -89,9 +89,23 @@ final class EntityClass implements Supplier<Actor> {
 
     /** Declares the methods, and the state if the actors store it. */
     void declare(ActorSystem system, Props props) {
+        checkOpen(props.settings.getOrDefault("entities.open-to-clients", ""));
         system.types().expect(methods.type);
         if (!props.settings.getOrDefault("durable", "off").equals("off")) {
             Motet.system_declare(system.handle(), state.schema);
+        }
+    }
+
+    /** An entry with a dot is the type of a message. */
+    private void checkOpen(String list) {
+        for (String entry : list.split(",")) {
+            String call = methods.name + "." + Names.fold(entry.strip());
+            if (!entry.isBlank()
+                    && !entry.contains(".")
+                    && methods.all().stream().noneMatch(method -> method.call.name.equals(call))) {
+                throw invalid("has no method \"" + entry + "\" to open to clients; its methods are "
+                        + methods.all().stream().map(method -> method.title).toList());
+            }
         }
     }
 

@@ -115,7 +115,9 @@ final class Handler {
         } catch (Throwable worse) {
             // The supervisor must still decide.
         }
-        return new Failed(message, codeOf(thrown), text);
+        // The code of another call would mislead the caller of a method: TIMEOUT says that the outcome is unknown.
+        boolean isBug = refusal == null && context.instance() instanceof EntityActor entity && entity.runsMethod();
+        return new Failed(message, isBug ? Code.FAILED : codeOf(thrown), text);
     }
 
     /** Returns the code for an exception. Exceptions of Motet keep their code, also inside a CompletionException. */

@@ -118,9 +118,18 @@ public final class Invocation<R> {
     /**
      * Stores the call for a durable entity, which runs it later. The future completes when the call is in the store, as that of
      * {@link ActorRef#post(Object, String)} does. A method uses {@link EntityContext#post} instead.
+     *
+     * @throws MotetException with {@link Code#INVALID_STATE} in a durable entity, unless the call has an idempotency key
      */
     public CompletableFuture<Void> post() {
         refuseStream("a post");
+        Step step = Step.of(Scope.current());
+        if (key.isEmpty() && step != null && step.holdsPosts()) {
+            throw MotetException.of(
+                    Code.INVALID_STATE,
+                    method.title + ": post() is not a part of this step, so it would take effect with each attempt."
+                            + " Use context().post, or an idempotency key");
+        }
         return target.post(message, key, timeoutOr(ActorRef.POST_TIMEOUT));
     }
 

@@ -45,6 +45,11 @@ final class Step {
         return actor;
     }
 
+    /** Returns whether code of an {@link Entity} runs in this step. */
+    synchronized boolean holdsPosts() {
+        return posts != null;
+    }
+
     /** Holds the posted calls back from now on, so that the method of an entity can say which calls get their outcomes. */
     synchronized void holdPosts() {
         posts = new ArrayList<>();

@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Sends the items of a publisher to the caller of a stream. It requests the next item when the engine has taken one. */
@@ -20,7 +19,7 @@ final class StreamWriter implements Flow.Subscriber<Object> {
     private final CompletableFuture<Void> ended = new CompletableFuture<>(); // No further item is sent.
     private final CompletableFuture<Void> hasStarted = new CompletableFuture<>();
     private CompletableFuture<Void> over = ended; // The code of the program has ended too. Only the handler changes it.
-    private UnaryOperator<Object> wrap = UnaryOperator.identity(); // Only the handler changes it.
+    private Signature method; // Null for the stream of a handler.
     private volatile Flow.Subscription subscription;
     private volatile boolean canceled;
     private volatile boolean hasFailed;
@@ -40,9 +39,9 @@ final class StreamWriter implements Flow.Subscriber<Object> {
         this.executor = executor;
     }
 
-    /** Sets the function that makes the message for each item. */
-    void wrapItems(UnaryOperator<Object> wrapper) {
-        wrap = wrapper;
+    /** Makes this the stream of a method. Its items are sent as replies, and each error but a refusal as FAILED. */
+    void serve(Signature served) {
+        method = served;
     }
 
     /** Sends the elements of a stream. The step waits until that is closed, because the code of the program runs until then. */
@@ -122,7 +121,7 @@ final class StreamWriter implements Flow.Subscriber<Object> {
             if (item instanceof Failure failure) {
                 throw MotetException.of(failure.code(), failure.error());
             }
-            send(self.system().types().outgoing(wrap.apply(item)));
+            send(self.system().types().outgoing(method == null ? item : method.replyWith(item)));
         });
     }
 
@@ -235,7 +234,7 @@ final class StreamWriter implements Flow.Subscriber<Object> {
         ended.complete(null);
     }
 
-    /** The failure of another call is not a fault of the publisher, so it passes on unchanged and is not logged. */
+    /** The failure of another call is not a fault of the publisher, so a handler passes it on unchanged and unlogged. */
     private void fail(Throwable thrown) {
         dropStep(thrown);
         if (Refusal.in(thrown) != null) {
@@ -243,11 +242,12 @@ final class StreamWriter implements Flow.Subscriber<Object> {
             return;
         }
         Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
-        if (cause instanceof MotetException inner && inner.endedCall) {
+        boolean isBug = method != null && !Call.isEndOf(asker, thrown);
+        if (!isBug && cause instanceof MotetException inner && inner.endedCall) {
             endWithFailure(new Failure(Handler.codeOf(inner), inner.getMessage()));
             return;
         }
-        Failure failure = new Failure(Handler.codeOf(thrown), Handler.describe(thrown));
+        Failure failure = new Failure(isBug ? Code.FAILED : Handler.codeOf(thrown), Handler.describe(thrown));
         if (!Call.isEndOf(asker, thrown)) {
             self.system()
                     .actorLog()

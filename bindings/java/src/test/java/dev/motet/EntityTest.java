@@ -280,6 +280,64 @@ class EntityTest {
         });
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"DURABLE", "IN_MEMORY"})
+    void aRefusalThatChangesNothingKeepsTheObjectsOfTheFields(Kind kind) throws Exception {
+        inKit(kind, () -> {
+            List<List<String>> cache = new ArrayList<>();
+            run(wallet -> cache.add(wallet.notes));
+            script = wallet -> {
+                throw new NoFunds("0");
+            };
+            assertThrows(NoFunds.class, ada::run);
+            run(wallet -> cache.get(0).add("cached"));
+            assertEquals(List.of("cached"), ada.getNotes());
+        });
+    }
+
+    @Test
+    void aDurableMethodPostsOutsideOfItsStepOnlyWithAKey() throws Exception {
+        inKit(Kind.DURABLE, () -> {
+            Invocation<Long> pay = Invocation.of(wallet("bob"), bob -> bob.deposit(1));
+            run(wallet -> assertTells(pay::post, Code.INVALID_STATE, "context().post"));
+            run(wallet -> pay.withIdempotencyKey("once").post().join());
+            pay.post().join();
+            assertEquals(2, wallet("bob").getBalance());
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DURABLE", "IN_MEMORY"})
+    void anErrorOfMotetInAMethodIsABug(Kind kind) throws Exception {
+        inKit(kind, () -> {
+            ActorRef silent = new Probe(system).ref();
+            script = wallet -> silent.ask(new Reset(1), Duration.ofSeconds(1)).join();
+            assertTells(ada::run, Code.FAILED, "");
+            assertTells(() -> ada.count(1).toList(), Code.FAILED, "");
+        });
+    }
+
+    @Test
+    void onlyMethodsAndTypesCanBeOpenToClients() throws Exception {
+        TestKit.run(1, made -> {
+            system = ActorSystem.start(config());
+            assertTells(
+                    () -> system.host(props(), Entities.of().openToClients("depost")), Code.INVALID, "Wallet.deposit");
+            system.host(props(), Entities.of().partitions(2).openToClients("get_balance", "test.Reset"));
+        });
+    }
+
+    @Test
+    void aMethodCannotStashOrBecome() throws Exception {
+        inKit(
+                Kind.IN_MEMORY,
+                () -> run(wallet -> {
+                    Context actor = wallet.context().actor();
+                    assertTells(actor::stash, Code.INVALID_STATE, "twice");
+                    assertTells(() -> actor.become((context, message) -> {}), Code.INVALID_STATE, "hide the methods");
+                }));
+    }
+
     @Test
     void aBugRestartsTheInstanceAndLeavesItsKeyUnused() throws Exception {
         inKit(Kind.DURABLE, () -> {
@@ -289,7 +347,7 @@ class EntityTest {
                 wallet.notes = null; // It cannot be stored.
             };
             assertTells(Invocation.ofVoid(ada, Wallet::run).withIdempotencyKey("k")::call, Code.FAILED, "");
-            assertTells(ada::run, Code.INVALID, "the fields cannot be stored: wallets.notes: null is not allowed");
+            assertTells(ada::run, Code.FAILED, "the fields cannot be stored: wallets.notes: null is not allowed");
             assertEquals(5, ada.getBalance());
             assertEquals(3, starts.get());
             Invocation<Long> deposit = Invocation.of(ada, a -> a.deposit(1)).withIdempotencyKey("k");
@@ -416,7 +474,7 @@ class EntityTest {
             Wallet plain = system.spawn(Wallet.class, WalletEntity::new, "plain");
             script = wallet -> wallet.context().post(plain, other -> other.deposit(1));
             assertThrows(MotetException.class, ada::run);
-            assertTells(plain::run, Code.INVALID_STATE, "durable");
+            assertTells(plain::run, Code.FAILED, "durable");
         });
     }
 
@@ -503,7 +561,7 @@ class EntityTest {
                                 .join();
                     }));
             assertEquals(0, ada.getBalance());
-            assertTells(() -> run(wallet -> wallet("ada").deposit(1)), Code.INVALID_STATE, "its own Wallet.deposit");
+            assertTells(() -> run(wallet -> wallet("ada").deposit(1)), Code.FAILED, "its own Wallet.deposit");
             assertEquals(0, ada.getBalance());
         });
     }
