@@ -196,6 +196,22 @@ func (c *class) methodOf(expression any) (*method, error) {
 		"%q is not an exported method of %s: pass a method expression, such as (%[2]s).Name", name, c.goType)}
 }
 
+// checkOpen checks the list of EntityOptions.OpenToClients. An entry with a dot is the type of a message.
+func (c *class) checkOpen(entries []string) error {
+	var names []string
+	known := map[string]bool{}
+	for _, m := range c.methods {
+		names, known[value.Fold(m.name)] = append(names, m.name), true
+	}
+	for _, entry := range entries {
+		if !strings.Contains(entry, ".") && !known[value.Fold(entry)] {
+			return &Error{Code: CodeInvalid, Message: fmt.Sprintf(
+				"%v has no method %q to open to clients; its methods are %s", c.goType, entry, strings.Join(names, ", "))}
+		}
+	}
+	return nil
+}
+
 // layout describes the struct that implements a class.
 type layout struct {
 	fields value.State

@@ -62,7 +62,8 @@ func (NotDurable) applyTo(h *hosting)       { h.notDurable = true }
 // Host makes this node a host of the entities, as System.Host does. They are durable, unless an option is NotDurable. create is
 // as for Props. If T is an interface, Host calls it once more, to learn the fields.
 //
-// It returns ErrInvalid if a state cannot contain an exported field, and the errors of System.Host.
+// It returns ErrInvalid if a state cannot contain an exported field, or if OpenToClients names an unknown method. Its other
+// errors are those of System.Host.
 func (e *Entity[T]) Host(system *System, create func() T, options ...HostOption) error {
 	var h hosting
 	for _, option := range options {
@@ -71,6 +72,9 @@ func (e *Entity[T]) Host(system *System, create func() T, options ...HostOption)
 	props := e.Props(create)
 	if props.invalid != nil {
 		return props.invalid
+	}
+	if err := e.class.checkOpen(h.entities.OpenToClients); err != nil {
+		return err
 	}
 	if !h.notDurable {
 		props = Durable(props, h.durable)

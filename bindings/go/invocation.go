@@ -84,10 +84,14 @@ func (i Invocation[R]) PostForReply(ctx context.Context, id string) (R, error) {
 }
 
 // Post stores the call for a durable entity, which runs it later. id is an idempotency key, or "". See Ref.Post. A method uses
-// Context.PostCall instead, which is a part of its step.
+// Context.PostCall instead, which is a part of its step. With the context of a durable one, an empty id is ErrInvalidState.
 func (i Invocation[R]) Post(ctx context.Context, id string) error {
 	if i.call.err != nil {
 		return i.call.err
+	}
+	if step := stepOf(ctx, actorOf(ctx)); id == "" && step != nil && step.hasFields {
+		return &Error{Code: CodeInvalidState, Message: i.call.method.title +
+			": Post is not a part of this step, so it would take effect with each attempt: use Context.PostCall, or an idempotency key"}
 	}
 	return i.call.target.Post(ctx, i.call.message, id)
 }

@@ -2,6 +2,7 @@ package motet
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"reflect"
 	"strings"
@@ -46,10 +47,10 @@ func (o *object) Receive(ctx *Context, message any) error {
 	}
 	arguments := [...]reflect.Value{reflect.ValueOf(o.instance), reflect.ValueOf(ctx), reflect.ValueOf(message).Field(0), {}}
 	if m.send != nil {
-		return o.stream(ctx, m, arguments)
+		return ctx.asBug(o.stream(ctx, m, arguments))
 	}
 	var result reflect.Value
-	return o.run(ctx, func() error {
+	return ctx.asBug(o.run(ctx, func() error {
 		results := o.layout.functions[m.index].Call(arguments[:3])
 		result = results[0]
 		return errorIn(results[1])
@@ -58,7 +59,19 @@ func (o *object) Receive(ctx *Context, message any) error {
 			return nil
 		}
 		return ctx.Reply(wrapped(m.reply.goType, result))
-	})
+	}))
+}
+
+// asBug hides the code of an error that ends a method. That of another call would mislead the caller: a timeout says that the
+// outcome is unknown.
+func (c *Context) asBug(err error) error {
+	if err == nil || c.isExcused(err) || refusalIn(err) != nil {
+		return err
+	}
+	if ours := (*Error)(nil); !errors.As(err, &ours) || ours.Code == CodeFailed {
+		return err
+	}
+	return &Error{Code: CodeFailed, Message: err.Error()}
 }
 
 func errorIn(result reflect.Value) error {

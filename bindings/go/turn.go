@@ -263,6 +263,9 @@ func (c *cell) interruption(reason any) (Code, string) {
 	}
 	c.self.system.logPanic("actor", c.self.publicPath(), reason)
 	if err, ok := reason.(error); ok {
+		if _, hasMethods := c.instance.(*object); hasMethods && refusalIn(err) == nil {
+			return CodeFailed, fmt.Sprintf("%T: %v", err, err)
+		}
 		return failureOf(err)
 	}
 	return CodeFailed, fmt.Sprintf("panic: %v", reason)

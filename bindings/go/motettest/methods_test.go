@@ -183,6 +183,74 @@ func TestRefusalUndoesTheStepAndKeepsTheInstance(t *testing.T) {
 	})
 }
 
+func TestRefusalThatChangesNothingKeepsTheMemoryOfTheFields(t *testing.T) {
+	bothWays(t, func(b *bank, option motet.HostOption) {
+		var cache *string
+		b.host(func(w *wallet, _ *motet.Context, name string) error {
+			switch name {
+			case "cache":
+				w.Notes = []string{"old"}
+				cache = &w.Notes[0]
+			case "refuse":
+				return errNoFunds
+			case "change":
+				*cache = "new"
+			}
+			return nil
+		}, option)
+		b.must(b.do("cache"))
+		b.fails(b.do("refuse"), errNoFunds, "")
+		b.must(b.do("change"))
+		b.shows("0 50 [new] 0")
+	})
+}
+
+func TestMethodCannotStashOrPostOutsideOfItsStepWithoutAKey(t *testing.T) {
+	banking(t, "misuse", func(b *bank) {
+		b.host(func(_ *wallet, ctx *motet.Context, name string) error {
+			pay := motet.Call(wallets.Get(ctx.System(), "bob"), (*wallet).Add, sum{1})
+			switch name {
+			case "stash":
+				return ctx.Stash()
+			case "", "key":
+				return pay.Post(ctx.Call(), name)
+			}
+			return nil
+		})
+		b.fails(b.do("stash"), motet.ErrFailed, "INVALID_STATE: Stash would run a method twice")
+		b.fails(b.do(""), motet.ErrFailed, "use Context.PostCall")
+		b.must(b.do("key"))
+		b.ada = wallets.Get(b.system, "bob")
+		b.shows("1 50 [] 1")
+	})
+}
+
+func TestErrorOfMotetInAMethodIsABug(t *testing.T) {
+	bothWays(t, func(b *bank, option motet.HostOption) {
+		nested := &motet.Error{Code: motet.CodeTimeout, Message: "nested"}
+		b.host(func(_ *wallet, _ *motet.Context, name string) error {
+			if name == "panic" {
+				panic(nested)
+			}
+			return map[string]error{"return": nested}[name]
+		}, option)
+		b.fails(b.do("return"), motet.ErrFailed, "TIMEOUT: nested")
+		b.fails(b.do("panic"), motet.ErrFailed, "TIMEOUT: nested")
+		items, err := motet.CallStream(b.ctx, b.ada, (*wallet).Count, action{"return"}, motet.StreamOptions{})
+		for b.must(err); items.Next(); {
+		}
+		b.fails(items.Err(), motet.ErrFailed, "TIMEOUT: nested")
+	})
+}
+
+func TestOnlyMethodsAndTypesCanBeOpenToClients(t *testing.T) {
+	banking(t, "typo", func(b *bank) {
+		b.restart()
+		b.fails(wallets.Host(b.system, nil, motet.EntityOptions{OpenToClients: []string{"ad"}}), motet.ErrInvalid, "Add, Count")
+		b.must(wallets.Host(b.system, nil, motet.EntityOptions{Partitions: 4, OpenToClients: []string{"add", "test.Remark"}}))
+	})
+}
+
 func TestIdempotencyKeyKeepsResultsAndRefusalsButNoBugs(t *testing.T) {
 	banking(t, "keys", func(b *bank) {
 		b.host(func(w *wallet, _ *motet.Context, name string) error {
