@@ -229,6 +229,43 @@ TEST_F(CppMethods, RefusalIsUndoneAndKeepsTheInstanceButABugRestartsIt) {
     EXPECT_EQ(script.instances, 2);
 }
 
+TEST_F(CppMethods, RefusalThatChangesNothingKeepsTheMemoryOfTheFields) {
+    host();
+    run([](Hosted &account, Context &) {
+        std::string note = "first";
+        note.reserve(1000);  // a decoded copy would have less room
+        account.notes.insert(std::move(note));
+    });
+    EXPECT_EQ(refusal_of([&] { run([](Hosted &, Context &) { throw NoFunds(); }); }), "");
+    run([](Hosted &account, Context &) { EXPECT_GE(account.notes.begin()->capacity(), 1000u); });
+}
+
+TEST_F(CppMethods, MethodCannotStashBecomeOrPostOutsideOfItsStepWithoutAKey) {
+    host();
+    const auto pay = system->entity<Account>("bob").call<&Account::add>(1);
+    run([&](Hosted &, Context &context) {
+        EXPECT_TRUE(error_of([&] { return context.stash(); }).starts_with("INVALID_STATE"));
+        EXPECT_TRUE(contains(error_of([&] { return context.become([](Context &, const Ping &) {}); }), "hide"));
+        EXPECT_TRUE(contains(error_of([&] { return pay.post(); }), "context().post()"));
+        EXPECT_EQ(error_of([&] { return pay.post({.idempotency_key = "once"}); }), "no error");
+    });
+}
+
+TEST_F(CppMethods, ErrorOfMotetInAMethodIsABug) {
+    host({.durable = false});
+    const auto time_out = [](Hosted &, Context &) { throw motet::Error(motet::Code::timeout, "nested"); };
+    EXPECT_EQ(error_of([&] { run(time_out); }), "FAILED: motet::Error: TIMEOUT: nested");
+    EXPECT_TRUE(error_of([&] { sum_of_stream(1); }).starts_with("FAILED"));
+    const motet::Ref failing = system->spawn(
+        motet::actor([](Context &, const Ping &) { throw motet::Error(motet::Code::already_exists, "nested"); }));
+    EXPECT_TRUE(error_of([&] { ada.call<&Account::run_after>(failing).ask(patience).get(); }).starts_with("FAILED"));
+}
+
+TEST_F(CppMethods, OnlyMethodsAndTypesCanBeOpenToClients) {
+    EXPECT_TRUE(contains(error_of([&] { host({.entities = {.open_to_clients = {"ad"}}}); }), "add, get_Balance, run"));
+    system->host(motet::actor<Hosted>(&script), {.entities = {.open_to_clients = {"getBalance", "test.Number"}}});
+}
+
 TEST_F(CppMethods, StepThatIsDroppedAfterTheReturnLeavesNoTrace) {
     host();
     add(4);

@@ -134,6 +134,9 @@ template <class... Handlers> struct Becoming {
 }  // namespace detail
 
 template <class... Handlers> Code Context::become(Handlers... handlers) {
+    if (fields_ != nullptr) {
+        throw Error(Code::invalid_state, "become() would hide the methods of this actor; keep its mode in a field");
+    }
     if constexpr (detail::check_handlers<detail::NoState, Handlers...>()) {
         using Becoming = detail::Becoming<Handlers...>;
         // Shared, because a coroutine of these handlers can continue after other handlers have replaced them.

@@ -164,9 +164,31 @@ void end_handler(Context &context, [[maybe_unused]] motet_context_t *raw, [[mayb
     }
 }
 
+// Runs code of a method. The code of another call would mislead its caller: a timeout says that the outcome is unknown.
+template <class Run> auto run_method(motet_context_t *context, Run run) {
+    try {
+        return run();
+    } catch (const Error &error) {
+        const Code code = error.code();
+        if (code == Code::refusal || code == Code::failed ||
+            ((code == Code::canceled || code == Code::timeout) && Call(context).given_up())) {
+            throw;
+        }
+        throw Error(Code::failed, std::string(error.name()) + ": " + error.what());
+    } catch (const std::bad_alloc &error) {
+        throw Error(Code::failed, error.what());
+    }
+}
+
 // Runs a handler, or a part of a coroutine.
-template <class M, class Run> void run_handler(const M &, Run run) { run(); }
-template <class M, class Run> void run_handler(const Batch<M> &, Run run) { within({}, run); }
+template <class M, class Run> void run_handler([[maybe_unused]] motet_context_t *context, const M &, Run run) {
+    if constexpr (is_call<M>) {
+        run_method(context, run);
+    } else {
+        run();
+    }
+}
+template <class M, class Run> void run_handler(motet_context_t *, const Batch<M> &, Run run) { within({}, run); }
 
 // A message that a coroutine handles. Context and message live as long as the coroutine, so it can take them by
 // reference.
@@ -193,7 +215,8 @@ template <class Object, class M> class HandlingOf final : public Handling {
     // This is a turn too, because a plain function can change fields before it returns the task of another one.
     ResultOf<Object, M> create(Object &object) {
         ThisTurn turn(fields_, context_, context_.context_);
-        auto task = call_handler(object, context_, message_);
+        const auto call = [&] { return call_handler(object, context_, message_); };
+        auto task = is_call<M> ? run_method(context_.context_, call) : call();
         turn.pause();
         return task;
     }
@@ -214,7 +237,7 @@ template <class Object, class M> class HandlingOf final : public Handling {
 
     void resume(motet_context_t *context, std::coroutine_handle<> point) override {
         const ContextScope scope(context);
-        run_handler(message_, [&] {
+        run_handler(context, message_, [&] {
             ThisTurn turn(fields_, context_, context);
             context_.context_ = context;
             point.resume();
@@ -222,7 +245,7 @@ template <class Object, class M> class HandlingOf final : public Handling {
             if (!task_.has_ended()) {
                 turn.pause();
             } else if constexpr (is_generator<ResultOf<Object, M>>) {
-                task_.result([&] { turn.finish(may_change<M>); });
+                task_.result([&] { turn.finish(may_change<M>); }, is_call<M>);
             } else {
                 Context last(context);
                 end_handler(last, context, message_, turn, [&] { return task_.result(); });
@@ -364,7 +387,7 @@ template <class Class, class... M> class Instance<Class, Messages<M...>> {
                 ->begin(raw);
         } else {
             T entry = read_entry<T>(raw, message);
-            run_handler(entry, [&] {
+            run_handler(raw, entry, [&] {
                 Turn<is_entity<Class>> turn(fields_, context, raw);
                 end_handler(context, raw, entry, turn, [&] { return call_handler(object_, context, entry); });
             });

@@ -193,12 +193,4 @@ template <class Function> decltype(auto) within(const Call &call, Function &&fun
     return std::forward<Function>(function)();
 }
 
-namespace detail {
-
-// Makes the present exception the failure of a call.
-template <class = void> void fail_with_current_exception(const Call &call) {
-    call.fail(static_cast<Code>(current_exception_code()), current_exception_text());
-}
-
-}  // namespace detail
 }  // namespace motet

@@ -95,8 +95,14 @@ class Context {
     // Passes the current message to another actor. The sender stays the same, so replies go to the first sender.
     Code forward(const Ref &target) { return static_cast<Code>(motet_context_forward(context_, target.get())); }
 
-    // Keeps the current message for later. Returns Code::mailbox_full if the stash is full.
-    Code stash() { return static_cast<Code>(motet_context_stash(context_)); }
+    // Keeps the current message for later. Returns Code::mailbox_full if the stash is full. Throws
+    // Code::invalid_state in a motet::Entity, as become() does.
+    Code stash() {
+        if (fields_ != nullptr) {
+            throw Error(Code::invalid_state, "stash() would run a method twice; keep what must wait in a field");
+        }
+        return static_cast<Code>(motet_context_stash(context_));
+    }
 
     // Puts all stashed messages back in front of the waiting ones. Returns their number.
     std::int64_t unstash_all() { return motet_context_unstash_all(context_); }

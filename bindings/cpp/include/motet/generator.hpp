@@ -55,8 +55,8 @@ template <class Item> class TaskPromiseOf<Yields<Item>> : public TaskPromise {
         TaskPromise::begin(handling);
     }
 
-    // Ends the stream. Calls finish() before that, unless the step is undone.
-    template <class Finish> void result(Finish finish) const {
+    // Ends the stream. Calls finish() before that, unless the step is undone. A method fails only with Code::failed.
+    template <class Finish> void result(Finish finish, bool is_method) const {
         try {
             check_unless_reader_left();
             finish();
@@ -65,7 +65,8 @@ template <class Item> class TaskPromiseOf<Yields<Item>> : public TaskPromise {
                 throw;  // so the engine undoes the step even if the reader has left
             }
             motet_step_abort(call_->self_.get(), MOTET_STEP_CURRENT, current_exception_text().c_str());
-            fail_with_current_exception(*call_);
+            call_->fail(is_method ? Code::failed : static_cast<Code>(current_exception_code()),
+                        current_exception_text());
             return;
         }
         if (const Code code = call_->finish(); code != Code::ok) {

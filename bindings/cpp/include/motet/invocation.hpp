@@ -12,6 +12,7 @@
 #pragma once
 
 #include <motet/durable.hpp>
+#include <motet/entity.hpp>
 #include <motet/methods.hpp>
 #include <motet/send.hpp>
 
@@ -51,6 +52,13 @@ struct EncodedCall {
     }
 
     template <class = void> [[nodiscard]] motet_future_t *post(const CallOptions &options, bool wants_reply) const {
+        if (options.idempotency_key.empty() && method_context != nullptr && current_context != nullptr &&
+            motet_step_number(motet_context_self(current_context)) != 0) {
+            throw Error(Code::invalid_state,
+                        std::string(name) +
+                            ": post() is not a part of this step, so it would "
+                            "take effect with each attempt; use context().post(), or an idempotency key");
+        }
         store::Post message;
         message.id = options.idempotency_key;
         message.type = name;
@@ -152,7 +160,8 @@ template <class Result, bool has_temporary = false> class [[nodiscard]] Invocati
     [[nodiscard]] auto ask(Duration timeout) const { return ask({.timeout = timeout}); }
 
     // Stores the call for a durable receiver, which runs it later. The future completes when it is in the store. A
-    // durable method uses Context::post() instead, which belongs to its step.
+    // durable method uses Context::post() instead, which belongs to its step. There, this throws Code::invalid_state
+    // unless it has an idempotency key.
     [[nodiscard]] auto post(const CallOptions &options = {}) const {
         using Asked =
             std::conditional_t<has_temporary, detail::FutureOfTemporary<store::Posted>, Future<store::Posted>>;

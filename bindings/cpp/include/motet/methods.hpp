@@ -9,6 +9,7 @@
 #include <array>
 #include <cstddef>
 #include <span>
+#include <string>
 #include <string_view>
 #include <tuple>
 #include <type_traits>
@@ -111,6 +112,20 @@ constexpr bool methods_differ(Signatures signatures) {
         }
     }
     return true;
+}
+
+// Checks an entry of EntityOptions::open_to_clients. One with a dot is the type of a message.
+template <class = void> void check_open(Signatures signatures, const std::string &entry) {
+    bool is_known = entry.find('.') != std::string::npos;
+    std::string names;
+    for (std::size_t index = 0; index + 1 < signatures.size(); ++index) {
+        is_known = is_known || same_name(method_name(signatures, index), entry);
+        names.append(index == 0 ? "" : ", ").append(method_name(signatures, index));
+    }
+    if (!is_known) {
+        throw Error(Code::invalid, std::string(signatures[0]) + " has no method \"" + entry +
+                                       "\" to open to clients; its methods are " + names);
+    }
 }
 
 template <class Class, std::size_t index> constexpr bool check_method() {

@@ -33,8 +33,11 @@ class StoredFields {
         } else if (is_durable_) {
             // The engine can drop a step after its handler has finished.
             const std::int64_t origin = motet_step_state_origin(motet_context_self(context), MOTET_STEP_CURRENT);
-            if (is_open_ || origin < 0 || origin != origin_) {
+            if (origin < 0 || origin != origin_) {
                 reload(context, origin);
+            } else if (is_open_) {
+                restore(context, kept_);
+                encode(kept_);  // a container without an order can now have another one
             }
         } else if (paused_ != nullptr) {
             encode(kept_);  // handlers interleave, and a refusal of this one must not undo the work of the other
@@ -50,6 +53,7 @@ class StoredFields {
     void finish(motet_context_t *context, bool may_have_changed) {
         const bool was_erased = std::exchange(was_erased_, false);
         if ((may_have_changed || was_erased) && encode(kept_) && is_durable_) {
+            origin_ = -1;  // the engine does not have kept_ yet
             if (motet_message_type(motet_context_message(context)) == MOTET_TYPE_PRE_RESTART) {
                 return;  // that step can only read
             }
@@ -93,7 +97,7 @@ class StoredFields {
     virtual void load(motet_context_t *context) = 0;
 
     void reload(motet_context_t *context, std::int64_t origin) {
-        is_open_ = true;
+        origin_ = -1;
         restore(context, initial_);
         try {
             load(context);
@@ -107,7 +111,7 @@ class StoredFields {
         origin_ = origin;
     }
 
-    // Leaves equal fields alone, because a paused stream may be iterating over one of them.
+    // Leaves equal fields alone, because a cache or a paused stream may point into one of them.
     void restore(motet_context_t *context, const std::string &bytes) {
         try {
             if (std::string now = bytes; !encode(now)) {

@@ -142,6 +142,9 @@ class SystemView {
         Props stored = motet::durable<Props>(std::move(props), options.store);
         stored.set("durable", options.durable ? "on" : "off");
         if constexpr (detail::check_methods<Class>()) {
+            for (const std::string &entry : options.entities.open_to_clients) {
+                detail::check_open(Class::motet_signatures, entry);
+            }
             detail::check(motet_system_declare(system_, detail::schema_of<detail::State<Class>>().c_str()));
             return host(std::string(Class::motet_name), std::move(stored), options.entities);
         } else {
