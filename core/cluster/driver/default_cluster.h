@@ -6,6 +6,7 @@
 #include <optional>
 #include <vector>
 
+#include "core/base/byte_buffer.h"
 #include "core/cluster/membership/membership.h"
 
 namespace motet {
