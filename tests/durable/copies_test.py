@@ -139,7 +139,7 @@ class Copies(unittest.IsolatedAsyncioTestCase):
 
         async def has_caught_up():
             is_copied = await run(*psql, "SELECT bool_and(srsubstate = 'r') FROM pg_subscription_rel") == "t\n"
-            return is_copied and await run(*psql, "SELECT motet_version FROM motet.store_formats") == "last\n"
+            return is_copied and await run(*psql, "SELECT DISTINCT motet_version FROM motet.store_formats") == "last\n"
 
         await await_until(has_caught_up, PATIENCE)
         await run(*psql, "ALTER SUBSCRIPTION move DISABLE")
