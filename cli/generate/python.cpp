@@ -111,7 +111,7 @@ class PythonWriter {
         return "\n\nclass " + of.name + "(motet.Entity, name=" + literal(of.hosted_as) + "):\n" + joined(methods, "\n");
     }
 
-    // A parameter can have a mutable default. The binding copies it for each call, and declares it as computed.
+    // A parameter can have a mutable default. The binding copies it for each call.
     std::string method(const Method &of, const std::string &name) {
         Texts notes = of.parameters.notes;
         Texts parameters{"self"};

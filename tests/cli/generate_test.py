@@ -156,6 +156,7 @@ CALL_WITH_MUTABLE_DEFAULTS, ITS_REPLY = method(
     "f.kinds", "Kinds.mutable", parameters_like("d.Defaults"), None, POINT | SHAPES
 )
 EXACT += [
+    CALL_WITH_MUTABLE_DEFAULTS,
     ITS_REPLY,
     *method("accounts", "Account.deposit", {"amount": ["i64", {"was": ["cents"]}], "note": default("text", "")}, "i64"),
     *method("accounts", "Account.get_balance", {}, "i64"),
@@ -221,7 +222,6 @@ SIMILAR = {
     ],
     "python": [
         schema("e.Prices", {"prices": default({"map": ["text", "f64"]}, {"tea": 1.5})}),
-        CALL_WITH_MUTABLE_DEFAULTS,
     ],
     "cpp go java python": [
         schema("e.Computed", {"id": ["text", {"computed-default": True}]}),
