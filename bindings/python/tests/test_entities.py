@@ -1,6 +1,7 @@
 """The references of entities, on hosts, on members that only send, and on clients. All in simulated time."""
 
 import asyncio
+import functools
 import re
 
 import pytest
@@ -115,6 +116,9 @@ def test_the_longest_key_has_a_state_and_posts_on_any_node():
         if context.sender:
             context.reply(Note(context.state.number, context.self))
 
+    async def has_counted(entity, expected):
+        return await entity.ask(Note(), 60) == Note(expected, entity)
+
     async def story(kit):
         sender = motet.System(MEMBER)
         entity = sender.entity(name, key)
@@ -122,8 +126,7 @@ def test_the_longest_key_has_a_state_and_posts_on_any_node():
             async with motet.System(MEMBER) as host:
                 host.host(name, motet.durable(count))
                 await entity.post(Note(3), str(expected), 60)
-                await asyncio.sleep(5)
-                assert await entity.ask(Note(), 60) == Note(expected, entity)
+                await await_until(functools.partial(has_counted, entity, expected), 60)
                 assert (await sender.stored_keys(name)).keys == (key,)
 
     simulate(story)
@@ -138,7 +141,7 @@ def test_the_first_post_to_entities_without_a_store_fails_its_step():
         sender, host = motet.System(MEMBER), motet.System(MEMBER)
         sender.host("posters", motet.durable(post))
         host.host("rooms", echo)
-        await asyncio.sleep(30)
+        await asyncio.sleep(30)  # for the gossip; an ask would find the route, which this post must not have yet
         assert "is not hosted as one" in str(await failure(sender.entity("posters", "a").ask(Note(), 60)))
 
     simulate(story)
