@@ -85,7 +85,7 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_save(const motet_
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_delete_state(const motet_ref_t *actor, int64_t step);
 
 /* Stores a message for a durable actor or a work queue. It counts once there, in the order of this sender. Its
- * reply comes to this actor as a post, and a MOTET_TYPE_POST_FAILED comes if it is parked.
+ * reply comes to this actor as a post, and a MOTET_TYPE_POST_FAILED comes if it is refused, parked or discarded.
  *
  * target: the actor itself, a durable entity, or a durable actor, singleton or work queue that this node has spawned.
  * trace: MOTET_TRACE_SIZE bytes, or none.

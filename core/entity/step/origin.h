@@ -62,7 +62,8 @@ constexpr store::Millis marked_expiry(store::Millis expires, bool is_awaited) {
 }
 inline bool is_awaited(const store::Receipt &pending) { return pending.expires % 2 != 0; }
 
-// A post that its receiver gets at once, without a row. Its step stores only its receipt, or the post if it fails.
+// A post that its receiver gets at once, without a row. Its step stores only its receipt, or the post if its
+// handler was interrupted.
 inline bool is_unstored(const store::Message &message) { return message.id == 0; }
 
 // A digest tells whether a post repeats another. It has two halves, because a host may not have declared the type yet:
