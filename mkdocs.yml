@@ -48,6 +48,9 @@ nav:
   - Concepts:
       - Keys and state:
           - methods.md
+          - rows.md
+          - follow.md
+          - tasks.md
           - entities.md
           - durable-actors.md
           - promises.md

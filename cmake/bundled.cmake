@@ -126,7 +126,7 @@ add_library(PkgConfig::libmicrohttpd ALIAS microhttpd)
 add_library(sqlite STATIC ${sqlite_SOURCE_DIR}/sqlite3/sqlite3.c)
 target_include_directories(sqlite SYSTEM PUBLIC ${sqlite_SOURCE_DIR}/sqlite3)
 target_compile_definitions(sqlite PRIVATE SQLITE_THREADSAFE=2 SQLITE_DEFAULT_MEMSTATUS=0 SQLITE_DQS=0 SQLITE_OMIT_LOAD_EXTENSION
-    SQLITE_OMIT_DEPRECATED SQLITE_OMIT_SHARED_CACHE SQLITE_OMIT_JSON HAVE_FDATASYNC=1)
+    SQLITE_OMIT_DEPRECATED SQLITE_OMIT_SHARED_CACHE HAVE_FDATASYNC=1)
 target_link_libraries(sqlite PUBLIC Threads::Threads)
 add_library(PkgConfig::sqlite3 ALIAS sqlite)
 

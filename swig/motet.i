@@ -86,6 +86,8 @@
 %include <motet/actor.h>
 %include <motet/entity.h>
 %include <motet/durable.h>
+%include <motet/rows.h>
+%include <motet/task.h>
 %include <motet/router.h>
 %include <motet/map.h>
 %include <motet/topic.h>

@@ -157,6 +157,17 @@ type DurableOptions struct {
 	// MaxBacklog: posts from outside are refused when the stored messages that wait for one actor or work queue have
 	// this size, such as 1GiB. Each counts with its payload and 256 bytes. Default: 256MiB.
 	MaxBacklog string
+	// RowLists: its collections of rows that are appended, and get numbers. A class with methods sets this from its
+	// fields (docs/rows.md).
+	RowLists []string
+	// RowMaps: its collections of rows with ids of text. A class with methods sets this from its fields.
+	RowMaps []string
+	// PublishState: on: each state is also a row of a table that you can query with SQL. The states that exist are
+	// added in the background. Default: off.
+	PublishState bool
+	// Followed: what callers may follow: names of its lists of rows, state, and progress for that of its tasks
+	// (docs/follow.md).
+	Followed []string
 }
 
 // Durable describes a durable actor: its state, posts and reminders are in the store, and outlive its process. It can
@@ -167,7 +178,25 @@ func Durable(props Props, options DurableOptions) Props {
 		Put("durable.retired-fields", options.RetiredFields).
 		Put("durable.attempts", options.Attempts).
 		Put("durable.remember-ids", options.RememberIds).
-		Put("durable.max-backlog", options.MaxBacklog))
+		Put("durable.max-backlog", options.MaxBacklog).
+		Put("durable.row-lists", options.RowLists).
+		Put("durable.row-maps", options.RowMaps).
+		Put("durable.publish-state", options.PublishState).
+		Put("durable.followed", options.Followed))
+}
+
+// TasksOptions are the options of Tasks. A field with the zero value leaves its property unchanged.
+type TasksOptions struct {
+	// AttemptTimeout: the time after which an attempt without a result has failed. The loss of a node or worker is
+	// noticed without it. Default: 1h.
+	AttemptTimeout *time.Duration
+}
+
+// Tasks makes actors of these props serve the tasks whose kind is the name under which they are spawned
+// (docs/tasks.md). limit is how many tasks run at once on this node. Accepted: 1 to 1000000.
+func Tasks(props Props, limit int, options TasksOptions) Props {
+	return props.with(property.Set{"tasks": property.Text(limit)}.
+		Put("tasks.attempt-timeout", options.AttemptTimeout))
 }
 
 // WorkQueueOptions are the options of WorkQueue. A field with the zero value leaves its property unchanged.

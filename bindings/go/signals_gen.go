@@ -708,6 +708,18 @@ type PostFailed struct {
 	Message any `msgpack:"-"`
 }
 
+// Follow follows a durable entity. Open a stream with it, which has the appended rows, the latest state, or the
+// progress of a task. The stream continues when the entity moves.
+type Follow struct {
+	// What is the name of a list of rows, or state, or progress. The host must list it in durable.followed.
+	What string `msgpack:"what"`
+	// After is for rows, the number of the last one that the caller has. 0: all that exist; -20: the last 20 numbers,
+	// and all later ones.
+	After int64 `msgpack:"after"`
+	// Task is for progress, the name of the task.
+	Task string `msgpack:"task"`
+}
+
 // ContractMismatch reports that this node and another one declare a message type in ways that do not match. Subscribers
 // of "contracts" receive this event. Later subscribers first receive the mismatches that still exist.
 type ContractMismatch struct {
@@ -837,4 +849,5 @@ var sent = map[reflect.Type]int{
 	reflect.TypeOf(Posted{}):                     raw.TYPE_POSTED,
 	reflect.TypeOf(ListKeys{}):                   raw.TYPE_LIST_KEYS,
 	reflect.TypeOf(KeyPage{}):                    raw.TYPE_KEY_PAGE,
+	reflect.TypeOf(Follow{}):                     raw.TYPE_FOLLOW,
 }

@@ -13,6 +13,7 @@
 
 #include "core/base/clock.h"
 #include "core/base/status.h"
+#include "core/store/rows.h"
 
 namespace motet::store {
 
@@ -202,6 +203,7 @@ struct Batch {
     std::vector<Receipt> receipts;    // each replaces the stored one, unless that expires later
     std::vector<Post> posts;          // ids rise in this order. Several can have the same `once`
     std::vector<Gather> gathers;
+    RowChanges rows;
     Millis now = 0;     // the store may forget what has expired before
     int64_t nonce = 0;  // random, and new for each request
     LastCommit last = {};
@@ -211,6 +213,13 @@ struct Load {
     std::vector<Claim> claims;  // of the partitions of these actors
     std::vector<ActorId> actors;
     int64_t most_bytes = 1;  // no further state is added when the data of all has reached this size
+    LastCommit last = {};
+};
+
+struct Scan {
+    std::vector<Claim> claims;  // as in Load
+    std::vector<RowRange> ranges;
+    int64_t most_bytes = 4 << 20;  // no further range is read when the data of all has reached this size
     LastCommit last = {};
 };
 
@@ -388,6 +397,9 @@ class Store {
 
     // Returns true when the batch is durable. Returns false, and changes nothing, if an owner or the last commit
     // differs. has_repeats: is set if a post was left out because of its `once`.
+    //
+    // Users can add constraints to the tables of rows. Two errors say that these have rejected the batch, so it has had
+    // no effect and the store is still open: REFUSAL if a value is to blame, and INVALID if the table is.
     virtual Result<bool> commit(const Batch &batch, bool &has_repeats) = 0;
     Result<bool> commit(const Batch &batch) {
         bool ignored = false;
@@ -396,6 +408,23 @@ class Store {
 
     // Answers the first ids, at least one. Like load(), it returns nothing if an owner or the last commit differs.
     virtual Result<std::vector<Recalled>> recall(const Recall &recall) = 0;
+
+    // Creates the tables that are missing, and notes them for their paths. A new table of a state has no Published.
+    // Error that leaves the store open: INVALID if a name is in use for another kind, path or collection.
+    virtual Status create_tables(std::span<const TableRef> tables) = 0;
+
+    // Reads the first ranges, at least one. Like load(), it returns nothing if an owner or the last commit differs.
+    virtual Result<std::vector<FoundRows>> scan(const Scan &scan) = 0;
+
+    // Returns the clears that no commit has finished, each for one table. They are rare, so it returns all of them.
+    virtual Result<std::vector<Clear>> list_clears() = 0;
+
+    virtual Result<std::vector<Published>> list_published(const std::string &path) = 0;
+
+    // Returns the next keys in the table of a state, in any fixed order. after: the last one of the previous page.
+    // Error that leaves the store open: INVALID if the table cannot be read.
+    virtual Result<std::vector<std::string>> list_row_keys(const Table &table, const std::optional<std::string> &after,
+                                                           int32_t most) = 0;
 
     // Returns a further connection for upload(), which is not open yet; nullptr if the store writes one thing at a
     // time. Any thread can call it.

@@ -156,6 +156,16 @@ def features():
             True,
         ),
         Feature(
+            "tasks",
+            "Tasks",
+            "Makes actors of these props serve the tasks whose kind is the name under which they are spawned "
+            "(docs/tasks.md).",
+            None,
+            required("tasks", "limit", "how many tasks run at once on this node"),
+            below("tasks"),
+            True,
+        ),
+        Feature(
             "work_queue",
             "WorkQueue",
             "Describes a work queue: it stores its posts as jobs, and asks one worker with each, until that has "

@@ -14,7 +14,7 @@ else()
 endif()
 target_sources(motet_fuzz PRIVATE ${sources})
 motet_unity(motet_fuzz)
-target_link_libraries(motet_fuzz PRIVATE motet_core motet_warnings)
+target_link_libraries(motet_fuzz PRIVATE motet_core motet_warnings nlohmann_json::nlohmann_json)
 
 set(fuzz ${launcher} $<TARGET_FILE:motet_fuzz>)
 foreach(decoder ${decoders})

@@ -1,7 +1,10 @@
 // A schema, a zero byte, and a payload or a second schema: the parser, the check of payloads, and the verdicts.
+#include <nlohmann/json.hpp>
+
 #include "core/base/json.h"
 #include "core/features/contract/mismatch.h"
 #include "core/features/contract/payload_check.h"
+#include "core/features/contract/sql_json.h"
 #include "tests/fuzz/fuzz.h"
 
 MOTET_FUZZER(schema, data, size) {
@@ -22,6 +25,8 @@ MOTET_FUZZER(schema, data, size) {
     const Status checked = check_payload(first.value(), {data + rest, size - rest});
     require(checked.ok() || (checked.code() == Code::TYPE_MISMATCH && is_utf8(checked.message())),
             "a mismatch has a reason");
+    const Result<std::string> json = sql_json(&first.value(), {data + rest, size - rest});
+    require(!json.ok() || (is_utf8(json.value()) && nlohmann::json::accept(json.value())), "SQL gets valid JSON");
 
     Catalog own;
     Catalog theirs;

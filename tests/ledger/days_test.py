@@ -8,7 +8,8 @@ hosts join and close, and the database stalls. These rules must hold:
 
   once      each tell and post is in the state of its entity once, and the tells are in order
   order     so are the tells to entities in memory, which move one by one
-  one run   no handler has run twice
+  one run   no handler or task has run twice
+  rows      a follower gets each row of a journal once and in order, and so one outcome of each task
   calls     no ask fails, and no stream is cut
   alive     no process has ended unless it was told to
 
@@ -82,6 +83,27 @@ class Keeper(motet.Actor):
         context.save(Book(self.numbers))
 
 
+class Clerk(motet.Entity, name="clerks"):
+    def __init__(self, note_run):
+        self._note_run = note_run
+
+    async def check(self, number: int, seconds: float) -> int:
+        self._note_run(number)
+        await asyncio.sleep(seconds)
+        return -number
+
+
+class Journal(motet.Entity, name="journals"):
+    lines: motet.RowList[int]
+
+    async def write(self, number: int, seconds: float) -> None:
+        self.lines.append(number)
+        self.context.start(str(number), motet.task(Clerk).check(number, seconds), done=self.checked())
+
+    async def checked(self) -> None:
+        self.lines.append(self.context.outcome)
+
+
 async def host(settings, note_run):
     async def room(context, entry):
         note_run(entry.number)
@@ -90,6 +112,8 @@ async def host(settings, note_run):
     system = motet.System(settings)
     system.host("rooms", room, partitions=4)
     system.host("books", motet.durable(motet.Props(Keeper, note_run)), partitions=4)
+    system.host(motet.durable(Journal, followed=["lines"]), partitions=4)
+    system.serve(motet.Props(Clerk, note_run), limit=20)
     await system.cluster.wait_up(PATIENCE)
     return system
 
@@ -169,8 +193,13 @@ async def day(world, chance):
     sender = motet.System(world.settings)
     books = [sender.entity("books", key) for key in range(KEYS)]
     await asyncio.gather(*(book.ask(Entry(), PATIENCE) for book in books))
-    told, posted, visits = (collections.defaultdict(list) for _ in range(3))
+    journals = [sender.entity(Journal, str(key)) for key in range(KEYS)]
+    told, posted, visits, written, followed = (collections.defaultdict(list) for _ in range(5))
     calls = []
+
+    async def follow(key):
+        async for row in motet.follow(journals[key].lines):
+            followed[key].append(row)
 
     async def read(book, count):
         assert len([word async for word in book.stream(Words(count), PATIENCE)]) == count, "calls: a stream was cut"
@@ -183,6 +212,9 @@ async def day(world, chance):
                 calls.append(book.post(Entry(number, 7 * chance.random(), True), id=str(number), timeout=PATIENCE))
             elif what < 0.02:
                 calls.append(read(book, chance.randrange(14)))
+            elif what < 0.08:
+                written[key].append(number)
+                calls.append(motet.call(journals[key].write(number, 6 * chance.random()), timeout=PATIENCE))
             elif what < 0.2:
                 calls.append(book.ask(Entry(), PATIENCE))
             elif what < 0.5:
@@ -194,6 +226,7 @@ async def day(world, chance):
             calls[-1:] = map(asyncio.ensure_future, calls[-1:])
             await asyncio.sleep(0.03)
 
+    followers = [asyncio.ensure_future(follow(key)) for key in range(KEYS)]
     sending = asyncio.ensure_future(traffic())
     for _ in range(2):
         hosts.append(await world.start())
@@ -211,6 +244,11 @@ async def day(world, chance):
     for key, numbers in visits.items():
         handled = [number for number in world.runs if number in numbers]
         assert handled == numbers, f"order: room {key} has handled {handled}"
+    await await_until(lambda: all(len(followed[key]) >= 2 * len(written[key]) for key in written), PATIENCE)
+    for key, follower in enumerate(followers):
+        assert follower.cancel(), f"rows: the follower of {key} has ended with {follower.exception()}"
+        assert [row.id for row in followed[key]] == list(range(1, 2 * len(written[key]) + 1)), f"rows: {followed[key]}"
+        assert {row.value for row in followed[key]} == {each * sign for each in written[key] for sign in (1, -1)}
     assert not (twice := [number for number, runs in collections.Counter(world.runs).items() if runs > 1]), (
         f"one run: {twice}"
     )

@@ -52,6 +52,7 @@ struct Turn {
     Context &context;
     DurableActor &actor;
     std::string text;  // of its message; "start" for PreStart
+    bool replies_later = false;
 
     StepRef step() { return StepRef(actor); }
     Ref ref(const char *path) { return context.system().resolve(path).value(); }
@@ -181,7 +182,8 @@ class Notes final : public TroubledCluster {
         if (!code && !starts && !turn.text.empty()) {
             turn.append(turn.text);
         }
-        if (envelope.sender() && envelope.sender() != &context.self() && turn.step().state().ok()) {
+        if (envelope.sender() && envelope.sender() != &context.self() && !turn.replies_later &&
+            turn.step().state().ok()) {
             turn.send(envelope.sender(), {"", turn.state()});
         }
         return code.value_or(Code::OK);
@@ -198,6 +200,9 @@ class Notes final : public TroubledCluster {
     static constexpr Nanos kTimeout = 60 * kSecond;
 
     void furnish(uint8_t number, System &system) override {
+        if (!nodes.contains(number)) {  // a client
+            return;
+        }
         spawn(system, "notes", properties, std::bind_front(&Notes::receive, this));
         spawn(system, "silent", {}, [](Context &, const Envelope &) { return Code::OK; });
         if (more_actors) {

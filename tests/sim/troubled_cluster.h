@@ -29,6 +29,7 @@ class TroubledCluster {
 
     // Starts a node that uses the cluster but is not a member.
     void start_client(uint8_t number);
+    System &client() { return client_->system(); }
 
     // Restarts nodes that have ended because they were declared down. Returns false if there are none.
     bool restart_the_closed();

@@ -13,8 +13,7 @@
  * follows a failure or an interrupted handler. Then it can only read, as PreRestart does.
  * A step includes its continuations (motet_context_then()), and the actor handles nothing else meanwhile.
  *
- * The handler of a stream is a step too. Its items leave at once, but the end of motet_call_finish() leaves after the
- * commit. To store what it has produced after the reader has left, the handler saves and returns MOTET_OK.
+ * The handler of a stream can only read, because its items leave at once. Each change fails with INVALID_STATE.
  *
  * Any program can post from outside: it asks the actor with a MOTET_TYPE_POST. With its field wants_reply, the ask gets
  * the reply of the handler, which is stored with the id. The engine repeats such an ask until its deadline.
@@ -80,8 +79,8 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_save(const motet_
                                                                     motet_type_t type,
                                                                     MOTET_NULLABLE const uint8_t *data, size_t size);
 
-/* Deletes the state, and the reminders that were set before. Posts stay. Errors: TYPE_MISMATCH if the stored state
- * cannot be read. Since 0.1. */
+/* Deletes the state, the rows, and the reminders and tasks from before. Posts stay. Errors: TYPE_MISMATCH if the stored
+ * state cannot be read. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_delete_state(const motet_ref_t *actor, int64_t step);
 
 /* Stores a message for a durable actor or a work queue. It counts once there, in the order of this sender. Its

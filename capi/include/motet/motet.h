@@ -31,7 +31,7 @@
  *   the basics                   system.h, actor.h, message.h, types.h, ref.h, ask.h, config.h, error.h, contract.h
  *   clusters                     cluster.h, quorum_lease.h, discovery.h, map.h, topic.h, load.h
  *   distribution of work         router.h, call.h
- *   state in a store             durable.h
+ *   state in a store             durable.h, rows.h, task.h
  *   operation                    shutdown.h, log.h, trace.h, dead_letters.h, remoting.h, control.h, keys.h
  *   embedding, and tools         event_loop.h, dispatcher.h, codec.h, wire.h, version.h
  *   tests                        testkit.h
@@ -67,8 +67,10 @@
 #include <motet/ref.h>
 #include <motet/remoting.h>
 #include <motet/router.h>
+#include <motet/rows.h>
 #include <motet/shutdown.h>
 #include <motet/system.h>
+#include <motet/task.h>
 #include <motet/topic.h>
 #include <motet/trace.h>
 #include <motet/types.h>

@@ -585,6 +585,16 @@
  */
 #define MOTET_TYPE_POST_FAILED 84
 
+/* Follows a durable entity. Open a stream with it, which has the appended rows, the latest state, or the progress of a
+ * task. The stream continues when the entity moves.
+ *
+ *   what   text: the name of a list of rows, or state, or progress. The host must list it in durable.followed
+ *   after  integer: for rows, the number of the last one that the caller has. 0: all that exist; -20: the last 20
+ *          numbers, and all later ones
+ *   task   text: for progress, the name of the task
+ */
+#define MOTET_TYPE_FOLLOW 87
+
 /* Partitions. Programs and partitions exchange these messages. */
 
 /* Changes which partitions a node gets. The receiver is the actor that was spawned with the property partitions on that

@@ -106,6 +106,24 @@ void Deliveries::closed(const DurableActor &actor) {
     }
 }
 
+void Deliveries::dropped(const std::string &key, const Step *failed, Nanos now) {
+    Busy *busy = find_busy(key);
+    if (!busy || busy->stage != Busy::Stage::offered) {
+        return;
+    }
+    busy->needs_read = true;
+    if (!failed || !failed->error) {
+        expected_[key] = {now + kPatience};
+        set_expected(key, true);
+    }
+    if (!failed || !failed->handled) {  // otherwise its commit frees the key
+        if (busy->unrecorded) {
+            attempts_.push_back(*busy->unrecorded);
+        }
+        release(key);
+    }
+}
+
 void Deliveries::confirmed(const DurableActor &actor, const Step &step, Now now) {
     constexpr store::Millis kSoon = 10'000;
     for (const store::Reminder &reminder : step.reminders) {

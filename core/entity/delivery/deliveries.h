@@ -35,6 +35,9 @@ class Deliveries {
     void opened(DurableActor &actor);
     void closed(const DurableActor &actor);
 
+    // Notes that an actor has dropped its stored messages, which must be read again. failed: its only unconfirmed step.
+    void dropped(const std::string &key, const Step *failed, Nanos now);
+
     // Notes a step that is stored.
     void confirmed(const DurableActor &actor, const Step &step, Now now);
 

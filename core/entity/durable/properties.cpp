@@ -22,8 +22,8 @@ class DurableStrategy final : public SpawnStrategy {
             return prepared;
         }
         System &system = parent.system();
-        const auto layout =
-            std::make_shared<const Layout>(Layout{parent.tree().local_path() + "/" + name.text(), settings});
+        const auto layout = std::make_shared<Layout>(Layout{parent.tree().local_path() + "/" + name.text(), settings});
+        layout->tables = tables_of(layout->path, settings).value();
         Result<Ptr<Cell>> made = system.spawner().create(
             parent, props_for(system, props, std::make_shared<ClaimGroup>(layout, 0)), std::move(name));
         if (made.ok()) {
@@ -37,8 +37,11 @@ class DurableStrategy final : public SpawnStrategy {
 
 Durability &durability_of(Props &props) { return own_strategy<DurableStrategy>(props, SpawnStage::storage).settings; }
 
+TaskSettings &task_settings_of(Props &props) { return durability_of(props).tasks; }
+
 constexpr Property kDurableProperties[] = {
 #include "core/entity/durable/properties.def"
+#include "core/entity/step/step_rows.h"
 };
 
 // The path names the state, so it must be the same after each restart and on each node.
@@ -100,6 +103,9 @@ Status prepare_spawn(const Cell &parent, const Props &props, const ActorName &na
         return {Code::BAD_VALUE, actor + conflict};
     }
     const Durability &settings = *find_durability(props);
+    if (const auto tables = tables_of(parent.tree().local_path() + "/" + name.text(), settings); !tables.ok()) {
+        return {Code::BAD_VALUE, actor + tables.status().message()};
+    }
     if (settings.is_work_queue()) {
         if (const Result<Ref> service = system.resolve(path_of_service(settings.workers)); !service.ok()) {
             return {service.status().code(), actor + "work-queue: " + service.status().message()};

@@ -5,6 +5,7 @@
 
 #include "core/base/assertion.h"
 #include "core/base/flat_map.h"
+#include "core/base/hash.h"
 #include "core/entity/durable/durables.h"
 #include "core/entity/durable/key_listing.h"
 #include "core/entity/handover/transfer_order.h"
@@ -78,6 +79,7 @@ class EntityParent final : public Behavior {
     void take_released();
     void start(Context &context, const std::string &key);
     void route(Context &context, const Envelope &envelope);
+    void ask_writer(Context &context, const std::string &key);
     void route_by_key(Context &context, const Envelope &envelope, const std::string &name);
     Entity *find_ready(std::string_view name);
     bool must_wait(const std::string &name, FlatMap<Entity>::Iterator found);
@@ -229,12 +231,38 @@ void EntityParent::route(Context &context, const Envelope &envelope) {
         return context.stash_or_drop();  // for the next owner of the partition
     }
     if (const std::string_view key = addressed_key(envelope, name_); !key.empty()) {
-        route_by_key(context, envelope, std::string(key));
+        envelope.type() == types::follow || envelope.type() == types::task_progress
+            ? ask_writer(context, unescape_name(key))
+            : route_by_key(context, envelope, std::string(key));
     } else if (envelope.type() == types::broadcast) {
         broadcast(context, envelope);
     } else {
         context.drop(Code::INVALID, kNeedsEntity);
     }
+}
+
+// The writer serves the followers of a key, so they start no entity. Without a key, it learns that they must leave.
+void EntityParent::ask_writer(Context &context, const std::string &key) {
+    const Envelope *message = key.empty() ? nullptr : context.envelope();
+    if (!entity_->make_gates) {
+        return message ? context.drop(Code::INVALID_STATE, "only durable entities can be followed") : void();
+    }
+    if (message && (!message->sender() || !message->sender()->is_ask() || key.size() > kMaxKeySize ||
+                    stable_hash(key) % static_cast<size_t>(settings_.count) != partition_->number)) {
+        return context.drop(Code::INVALID, "it must be asked, with the key of an entity of this partition");
+    }
+    const auto question = std::make_shared<durable::Question>(
+        durable::Question{durable::OwnedEnvelope(message ? message->copy() : nullptr),
+                          {partition_->allocator->path(), static_cast<int32_t>(partition_->number)},
+                          key});
+    if (question->message) {
+        hold_ask(*question->message);
+    } else if (message) {
+        return context.drop(Code::NO_MEMORY);
+    }
+    durable::Durables::of(context.system())
+        .queue()
+        .push({.kind = durable::Request::Kind::question, .cell = Ptr<Cell>(&context.self()), .question = question});
 }
 
 // name: the key, as it is in the path of the entity.
@@ -406,6 +434,7 @@ void EntityParent::end(Entity &entity, StopAfter what) {
 void EntityParent::end_all(Context &context) {
     ends_since_ = context.system().clock().mono();
     partition_->begin_to_end();
+    ask_writer(context, {});
     waiting_.give_up(context.self());
     const StopAfter what = partition_->has_successor.load() ? StopAfter::open_calls : StopAfter::all_calls;
     for (auto &[name, entity] : entities_) {

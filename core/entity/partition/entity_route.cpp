@@ -1,12 +1,14 @@
 #include "core/entity/partition/entity_route.h"
 
 #include "core/base/assertion.h"
+#include "core/entity/follow/follower.h"
 #include "core/entity/handover/remote_proxy.h"
 #include "core/entity/placement/partition_settings.h"
 #include "core/local/actor/ask/call.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/path.h"
 #include "core/local/actor/system.h"
+#include "core/local/message/follow.h"
 #include "core/local/message/wrapper.h"
 
 namespace motet {
@@ -21,6 +23,11 @@ static Ref through_gateway(Peer &gateway, const std::string &name, std::string_v
 
 Code EntityRoute::deliver(Envelope *envelope, uint64_t hash) {
     System &system = *shared_.system;
+    if (envelope->type() == types::follow && is_stream(envelope->sender())) [[unlikely]] {
+        const std::string_view key = addressed_key(*envelope, name());
+        durable::follow(make_counted<EntityRef>(system, Ptr<EntityGroup>(this), key), envelope);
+        return Code::OK;
+    }
     for (;;) {
         bool is_broken = false;
         if (const Snapshot<Way>::Reading way = way_.read(); is_open_.load()) [[likely]] {
@@ -79,6 +86,9 @@ void EntityRoute::count(int64_t bytes) {
 // A host without keys cannot tell a client from a member. The client then finds its own mistake, as it will in
 // production.
 static bool is_closed_to_clients(const EntityRoute::Way &way, const std::string &name, const Envelope &message) {
+    if (const auto follow = message.type() == types::follow ? decode<FollowFields>(message.payload()) : std::nullopt) {
+        return !way.open.empty() && !opens_type(way.open, name, follow->as_call_of(name));
+    }
     const std::optional<WrappedMessage> content =
         message.type() == types::post ? content_of_wrapper(message.payload()) : std::nullopt;
     const char *type = message.type() >= types::first_user ? TypeTable::of_process().name(message.type()) : nullptr;

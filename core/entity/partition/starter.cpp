@@ -4,6 +4,7 @@
 #include "core/entity/durable/durables.h"
 #include "core/entity/durable/properties.h"
 #include "core/entity/instance/entity_parent.h"
+#include "core/entity/step/step_rows.h"
 
 namespace motet {
 
@@ -41,6 +42,7 @@ std::shared_ptr<const Starter> make_starter(System &system, const PartitionSetti
         layout = std::make_shared<durable::Layout>(durable::Layout{allocator->path(), *durability,
                                                                    std::max(settings.count, 1), settings.entities,
                                                                    settings.can_run, settings.passivate_after > 0});
+        layout->tables = durable::tables_of(layout->path, *durability).value();  // prepare_spawn() has checked them
         layout->owner_of = [allocator](int32_t number) {
             const Assignment now = allocator->assignment_of(static_cast<size_t>(number));
             return now.owner && now.reachable ? std::optional(now.owner->address) : std::nullopt;

@@ -88,6 +88,21 @@ void restart(Cell &actor, Code code, const std::string &why) {
     actor.deliver_system(new SystemMessage{.kind = SystemKind::restart, .subject = {}, .code = code, .text = why});
 }
 
+// Replaces a step that the store has rejected by one that has failed, as if its handler had.
+std::shared_ptr<Step> reject(Cell &actor, HeldStep &held, const Status &failure, const Layout &layout) {
+    const std::shared_ptr<const Step> rejected = std::exchange(held.step, std::make_shared<Step>());
+    Step &step = *held.step;
+    step.number = rejected->number;
+    step.starts_instance = rejected->starts_instance;
+    step.is_rejection = true;
+    held.fail(actor, failure.code(), failure.message());
+    if (rejected->handled) {
+        step.handled = std::make_unique<store::Message>(*rejected->handled);
+        fail_stored(held, failure, layout, wall_time(actor.system()));
+    }
+    return held.step;
+}
+
 constexpr Nanos kLastStepTime = 5 * kSecond;
 
 // The key must not wait for a hook that hangs. That hook can go on, but nothing that it does through its step counts.
@@ -100,24 +115,6 @@ void abandon_last_step(RefCounted &object, int64_t, uint64_t) {
 }
 
 }  // namespace
-
-// Takes the end of a stream in place of its reader, and makes it a message of the step that has produced the items.
-class DurableActor::EndTarget final : public ActorRef {
-  public:
-    EndTarget(Cell &producer, StepNumber step, const ActorRef &reader)
-        : producer_(&producer), step_(step), reader_(reader) {}
-
-    Code deliver(Envelope *end) override { return DurableActor::of(producer_.get())->send_in(step_, &reader_, end); }
-    void deliver_system(SystemMessage *message) override { delete message; }
-    System &system() const override { return producer_->system(); }
-    std::string path() const override { return reader_.path(); }
-    uint64_t incarnation() const override { return reader_.incarnation(); }
-
-  private:
-    const Ptr<Cell> producer_;
-    const StepNumber step_;
-    const ActorRef &reader_;  // owns this object
-};
 
 DurableActor::DurableActor(Cell &cell, WriterQueue &queue, std::shared_ptr<ClaimGroup> of, std::string key)
     : partition(std::move(of)), id{partition->id.first, std::move(key)}, cell_(cell),
@@ -165,7 +162,7 @@ bool DurableActor::is_ready() {
         }
         return false;
     }
-    return turns_.has_stream ? output_.await_empty() : output_.await_capacity();
+    return turns_.has_stream || turns_.has_cleared ? output_.await_empty() : output_.await_capacity();
 }
 
 // Without its state, the actor may have no claim, and never get one. Its posts then go where its messages go.
@@ -282,7 +279,7 @@ void DurableActor::begin(const Envelope *message) {
     HeldStep &held = open.front();
     held.step = std::allocate_shared<Step>(PoolAllocator<Step>());
     held.bytes = sizeof(HeldStep) + sizeof(Step) + (message ? message->payload().size() : 0);
-    std::unique_lock lock(mutex_);
+    const std::lock_guard lock(mutex_);
     MOTET_ASSERT(open_.empty());                             // steps never overlap
     MOTET_ASSERT(message || output_.unconfirmed().empty());  // invariant 1
     if (!message && phase_ != Phase::loading) {
@@ -305,20 +302,14 @@ void DurableActor::begin(const Envelope *message) {
     if (step.handled && !step.handled->schedule.empty()) {
         failure_ = repeat_reminder(step, wall_time(cell_.system()));
     }
-    const StepNumber number = step.number;
-    const bool holds_end = held.holds_end = held.cause && is_stream(held.cause->sender());
     open_.swap(open);
-    lock.unlock();
-    if (holds_end) {
-        Call::of(message->sender())->divert_end(Ref::adopt(new EndTarget(cell_, number, *message->sender())));
-    }
 }
 
 // A step that has succeeded changes the state in memory at once, so that the next handler does not wait for the store.
 // A step that has failed or was refused loses all its changes and messages.
 void DurableActor::conclude(HeldStep &held) {
     Step &step = *held.step;
-    MOTET_ASSERT(phase_ == Phase::started && !is_void(step));  // invariant 2
+    MOTET_ASSERT(phase_ == Phase::started && !is_void(step.load));  // invariant 2
     if (failure_.ok()) {
         if (step.save) {
             state_ = *step.save;
@@ -328,11 +319,17 @@ void DurableActor::conclude(HeldStep &held) {
                 of_state_.kept = nullptr;
             }
         }
+        if (step.rows) {
+            for (const auto &[table, counter] : step.rows->counters) {
+                of_state_.counters[table] = counter;
+            }
+        }
         apply_reminders(step, stored_);
     } else {
         note_dropped(open_);
         held.fail(cell_, failure_.code(), failure_.message());
         step.save.reset();
+        step.rows.reset();
         step.posts.clear();
         step.reminders.clear();
         step.reply.reset();
@@ -350,6 +347,7 @@ void DurableActor::conclude(HeldStep &held) {
         }
     }
     held.bytes += step.bytes;
+    turns_.has_cleared = step.rows && step.rows->has_long_clear;
     if (!step.changes_store()) {
         held.step = nullptr;
     }
@@ -376,7 +374,7 @@ void DurableActor::end(Code code, std::string_view text) {
         if (open_.empty()) {
             return;
         }
-        if (is_void(*open_.front().step)) {
+        if (is_void(open_.front().step->load)) {
             note_dropped(open_);
             lost.swap(open_);
         } else {
@@ -414,7 +412,8 @@ void DurableActor::end(Code code, std::string_view text) {
 // of them anew.
 HeldSteps DurableActor::drop_open_step() {
     const std::lock_guard lock(mutex_);
-    if (Step *step = open_.empty() ? nullptr : open_.front().step.get(); step && step->handled && !is_void(*step)) {
+    if (Step *step = open_.empty() ? nullptr : open_.front().step.get();
+        step && step->handled && !is_void(step->load)) {
         stored_.push_front(*step->handled);
     }
     history_.end();
@@ -536,13 +535,14 @@ std::string DurableActor::describe_wait(bool in_detail) const {
            (report.error.empty() ? "" : ": " + report.error);
 }
 
-void DurableActor::loaded(std::shared_ptr<const store::State> state) {
+void DurableActor::loaded(std::shared_ptr<const store::State> state, std::unique_ptr<store::Counter[]> counters) {
     {
         const std::lock_guard lock(mutex_);
         MOTET_ASSERT(phase_ == Phase::loading && output_.unconfirmed().empty());  // invariant 1
         phase_ = Phase::loaded;
         state_ = std::move(state);
         of_state_ = {};
+        of_state_.counters = std::move(counters);
     }
     cell_.wake();
 }
@@ -550,10 +550,12 @@ void DurableActor::loaded(std::shared_ptr<const store::State> state) {
 // Another writer may have changed the state since the claim was lost. So the state, the unconfirmed steps and the
 // stored messages in memory are all dropped, and the new value of load_ makes each step void that is still open or
 // queued. The actor restarts, because its own fields can reflect the lost steps too.
-void DurableActor::lose(Code code, const std::string &why) {
+std::shared_ptr<const Step> DurableActor::lose(Code code, const std::string &why, const Status &rejection) {
     const std::string text = cell_.public_path() + ": " + why;
     HeldSteps lost;
     bool has_started = false;
+    std::shared_ptr<Step> failed;
+    bool is_unreported = false;
     {
         const std::lock_guard lock(mutex_);
         has_started = std::exchange(phase_, Phase::loading) != Phase::loading;
@@ -561,15 +563,29 @@ void DurableActor::lose(Code code, const std::string &why) {
         stored_.clear();
         lost = output_.take_unconfirmed();
         note_dropped(lost);
+        if (!rejection.ok() && !lost.empty()) {
+            HeldSteps first;
+            first.splice(first.end(), lost, lost.begin());
+            failed = reject(cell_, first.front(), rejection, *partition->layout);
+            failed->load = load_.load();
+            is_unreported = !is_reported(first.front());
+            output_.append(first);
+        }
     }
     for (HeldStep &held : lost) {
         held.lose(cell_, code, text);
     }
     output_.flush();  // an actor that stops has waited for these steps, or for its posts
     cell_.wake();
-    if (has_started) {
+    if (is_unreported) {
+        warn_of_dropped_step(cell_, rejection.message());
+    }
+    if (failed && failed->starts_instance) {  // each restart would fail in the same way
+        cell_.deliver_system(new SystemMessage{.kind = SystemKind::stop, .subject = {}, .code = code, .text = why});
+    } else if (has_started) {
         restart(cell_, code, why);
     }
+    return failed;
 }
 
 // The store has not seen the unconfirmed steps yet, so their changes of reminders are applied to what was read.
@@ -589,7 +605,8 @@ void DurableActor::offer(std::list<store::Message> messages) {
 
 bool DurableActor::has_stored() const {
     const std::lock_guard lock(mutex_);
-    return !stored_.empty() || next_ || (!open_.empty() && open_.front().step->handled) || output_.has_handled();
+    const Step *open = open_.empty() ? nullptr : open_.front().step.get();
+    return !stored_.empty() || next_ || (open && open->handled && !is_void(open->load)) || output_.has_handled();
 }
 
 std::optional<store::Message> DurableActor::first_stored() const {

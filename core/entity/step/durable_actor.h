@@ -61,13 +61,16 @@ class DurableActor final : public InputGate, public OutputGate {
 
     // ---- For the writer
 
-    void loaded(std::shared_ptr<const store::State> state) MOTET_OUTWARD;
+    // counters: of its lists, if it has any.
+    void loaded(std::shared_ptr<const store::State> state, std::unique_ptr<store::Counter[]> counters) MOTET_OUTWARD;
     Output &output() { return output_; }
     IncomingPosts &posts() { return posts_; }
 
     // Drops the state and the unconfirmed steps, and restarts the actor. Their asks fail with the code.
-    void lose(Code code, const std::string &why) MOTET_OUTWARD;
-    bool is_void(const Step &step) const { return step.load != load_.load(); }
+    // rejection: unless it is OK, the store has rejected the first of them, which fails with this instead. The result
+    // then takes the place of that step, and must be stored before the state is loaded again.
+    std::shared_ptr<const Step> lose(Code code, const std::string &why, const Status &rejection = {}) MOTET_OUTWARD;
+    bool is_void(uint32_t load) const { return load != load_.load(); }  // see Step::load
 
     // Takes stored messages, as the store has them after all confirmed steps. REQUIRES: !has_stored().
     void offer(std::list<store::Message> messages) MOTET_OUTWARD;
@@ -83,9 +86,9 @@ class DurableActor final : public InputGate, public OutputGate {
     Wait wait() const;
 
   private:
+    friend class RowsRef;
     friend class StepRef;
     class AskTarget;
-    class EndTarget;
 
     bool is_ready();
     Inbox::Popped take_own(bool yields);
@@ -120,6 +123,7 @@ class DurableActor final : public InputGate, public OutputGate {
         bool has_asked_for_load = false;
         bool is_mailbox_next = false;  // stored messages and others take turns
         bool has_stream = false;       // which waits until all steps are stored
+        bool has_cleared = false;      // no step may follow before the rows are gone
         bool has_failed = false;  // its last handler has, or was cut short, so its fields may hold a dropped change
         std::unique_ptr<Timer> last_step_limit;  // the handler sets it, so it is used under the lock
 
@@ -132,8 +136,9 @@ class DurableActor final : public InputGate, public OutputGate {
     std::shared_ptr<const store::State> state_ MOTET_GUARDED_BY(mutex_);  // after the last step that has ended
     bool is_cut_off_ MOTET_GUARDED_BY(mutex_) = false;
     struct {
-        StepNumber origin = 0;                   // the step that has saved it; 0: it was loaded
-        std::shared_ptr<const KeptFields> kept;  // each save gets them; nullptr: none
+        StepNumber origin = 0;                       // the step that has saved it; 0: it was loaded
+        std::shared_ptr<const KeptFields> kept;      // each save gets them; nullptr: none
+        std::unique_ptr<store::Counter[]> counters;  // of its lists
         bool was_read = false;
         bool is_surveyed = false;  // `kept` is set, and no field seems to be renamed
         bool is_checked = false;   // a save may replace it

@@ -1,8 +1,15 @@
 #include "core/entity/step/layout.h"
 
+#include "core/base/text.h"
 #include "core/entity/step/queue_workers.h"
 
+#include <algorithm>
+
 namespace motet::durable {
+
+bool Layout::can_be_followed(std::string_view what) const {
+    return std::ranges::any_of(settings.followed, [what](const std::string &each) { return equal_folded(each, what); });
+}
 
 ClaimGroup::ClaimGroup(std::shared_ptr<const Layout> of, int32_t number)
     : layout(std::move(of)), id(layout->path, number),

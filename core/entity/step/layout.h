@@ -12,10 +12,17 @@
 #include "core/base/clock.h"
 #include "core/base/status.h"
 #include "core/local/message/address.h"
+#include "core/store/rows.h"
 
 namespace motet::durable {
 
 class QueueWorkers;
+
+// See properties.def.
+struct TaskSettings {
+    int32_t limit = 0;
+    Nanos attempt_timeout = 3600 * kSecond;
+};
 
 // See properties.def.
 struct Durability {
@@ -25,6 +32,11 @@ struct Durability {
     int32_t attempts = 20;
     Nanos remember_ids = 168 * 3600 * kSecond;
     int64_t max_backlog = int64_t{256} << 20;
+    std::vector<std::string> row_lists;
+    std::vector<std::string> row_maps;
+    bool publishes_state = false;
+    std::vector<std::string> followed;
+    TaskSettings tasks;
 
     std::string workers;  // empty unless it is a work queue
     int32_t jobs_per_worker = 1;
@@ -47,9 +59,12 @@ struct Layout {
     std::function<int32_t()> cluster = {};  // returns its number for store::make_owner(), which is above 0
     // Returns INCOMPATIBLE if the members that run the actors do not read the store of this node.
     std::function<Status()> check_post = {};
+    std::vector<store::TableRef> tables = {};  // see tables_of()
 
     bool has_entities() const { return is_keyed; }
     bool is_plain() const { return !may_claim; }
+    bool has_collections() const { return !settings.row_lists.empty() || !settings.row_maps.empty(); }
+    bool can_be_followed(std::string_view what) const;
 };
 
 using PartitionId = std::pair<std::string, int32_t>;  // path and number

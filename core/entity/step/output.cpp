@@ -26,7 +26,6 @@ void HeldStep::add(const ActorRef *target, OwnedEnvelope message) {
 void HeldStep::fail(const Cell &actor, Code code, std::string_view text) {
     const Code told = code == Code::FAILED && has_unfit_state ? Code::TYPE_MISMATCH : code;
     const ActorRef *asker = cause ? cause->sender() : nullptr;
-    holds_end = false;  // for ever, so that the reader gets no regular end before the failure
     decltype(sends) failures;
     const auto notify = [&](const ActorRef *ask, const Envelope &about) {
         if (ask && ask->is_ask()) {
@@ -65,9 +64,6 @@ void HeldStep::lose(Cell &actor, Code code, const std::string &text) {
 }
 
 void HeldStep::release(System &system) {
-    if (std::exchange(holds_end, false)) {  // the message may go on to an actor that produces the stream
-        Call::of(cause->sender())->divert_end(nullptr);
-    }
     for (Send &send : std::exchange(sends, {})) {
         const Envelope &message = *send.message;
         if (send.target) {
@@ -108,10 +104,10 @@ void Output::confirm(const Step &step) {
 
 void Output::flush() {
     std::unique_lock lock(mutex_);
-    if (std::exchange(is_flushing_, true)) {
+    if (is_paused_ || std::exchange(is_flushing_, true)) {
         return;
     }
-    while (!held_.empty() && !held_.front().step) {
+    while (!is_paused_ && !held_.empty() && !held_.front().step) {
         HeldSteps ready;
         ready.splice(ready.end(), held_, held_.begin(), first_unconfirmed());
         count(ready, -1);
@@ -129,11 +125,17 @@ void Output::flush() {
     }
 }
 
+void Output::set_paused(bool is_paused) {
+    const std::lock_guard lock(mutex_);
+    is_paused_ = is_paused;
+}
+
 HeldSteps Output::take_unconfirmed() {
     HeldSteps taken;
     const std::lock_guard lock(mutex_);
     taken.splice(taken.end(), held_, first_unconfirmed(), held_.end());
     count(taken, -1);
+    is_paused_ = false;
     return taken;
 }
 

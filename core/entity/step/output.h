@@ -10,11 +10,6 @@
 
 namespace motet::durable {
 
-struct DestroyEnvelope {
-    void operator()(Envelope *envelope) const { envelope->destroy(); }
-};
-using OwnedEnvelope = std::unique_ptr<Envelope, DestroyEnvelope>;
-
 // One step with its messages.
 struct HeldStep {
     struct Send {
@@ -27,7 +22,6 @@ struct HeldStep {
     std::vector<Send, PoolAllocator<Send>> sends;
     size_t bytes = 0;              // of all these
     bool has_unfit_state = false;  // the program cannot read the stored state, or would erase a field of it
-    bool holds_end = false;        // of the stream that its cause has asked for
 
     void add(const ActorRef *target, OwnedEnvelope message);
 
@@ -61,6 +55,9 @@ class Output {
     // Sends the messages that wait for no step.
     void flush() MOTET_OUTWARD;
 
+    // While it is paused, nothing leaves. The caller then calls flush(). take_unconfirmed() ends a pause too.
+    void set_paused(bool is_paused);
+
     // Removes the unconfirmed steps, and all behind them.
     HeldSteps take_unconfirmed();
 
@@ -87,6 +84,7 @@ class Output {
     size_t bytes_ MOTET_GUARDED_BY(mutex_) = 0;
     bool is_flushing_ MOTET_GUARDED_BY(mutex_) = false;  // one thread at a time, for the order
     bool is_awaited_ MOTET_GUARDED_BY(mutex_) = false;
+    bool is_paused_ MOTET_GUARDED_BY(mutex_) = false;
 };
 
 }  // namespace motet::durable

@@ -9,6 +9,7 @@
 #include "core/base/pool_allocator.h"
 #include "core/entity/step/layout.h"
 #include "core/entity/step/step_history.h"
+#include "core/entity/step/step_rows.h"
 #include "core/store/store.h"
 
 namespace motet::durable {
@@ -20,6 +21,7 @@ struct Step {
     uint32_t load = 0;                                        // how often its actor had lost its state before
     std::optional<std::shared_ptr<const store::State>> save;  // nullptr deletes the state
     std::vector<store::Post> posts;
+    std::unique_ptr<StepRows> rows;           // nullptr: it changes none
     std::vector<store::Reminder> reminders;   // in their order
     std::unique_ptr<store::Message> handled;  // the stored message that caused it
     std::unique_ptr<store::Message> reply;    // to that message; see make_reply()
@@ -30,11 +32,13 @@ struct Step {
     bool parks = false;
     bool ignores_reply = false;  // its message is the reply to a post, and the actor does not handle that
     bool starts_instance = false;
-    bool is_last = false;  // it is that of PostStop
+    bool is_rejection = false;  // it stands for a step that the store has rejected; see DurableActor::lose()
+    bool is_last = false;       // it is that of PostStop
     size_t bytes = 0;
 
+    StepRows &changed_rows() { return *(rows ? rows : rows = std::make_unique<StepRows>()); }
     bool has_deleted() const { return std::ranges::any_of(reminders, &store::Reminder::cancels_all); }
-    bool changes_store() const { return save || handled || !posts.empty() || !reminders.empty(); }
+    bool changes_store() const { return save || handled || rows || !posts.empty() || !reminders.empty(); }
 };
 
 // Gives a reminder the content of a change that keeps its time. Returns false if the change ends it instead.
@@ -55,12 +59,18 @@ class BatchBuilder {
 
     // REQUIRES: each actor has one ActorId, which outlives the builder.
     void add(const store::ActorId &actor, int32_t partition, const Step &step, int64_t upload = 0);
+    void add_rows(const store::ActorId &actor, const Layout &layout, const Step &step) {
+        if (step.rows || step.has_deleted()) {
+            rows_.add(batch_.rows, actor, layout, step.rows.get(), step.has_deleted());
+        }
+    }
 
   private:
     void add_handled(const store::ActorId &actor, int32_t partition, const Step &step);
     void add_reminder(const store::ActorId &actor, const store::Reminder &change);
 
     store::Batch batch_;
+    RowBatcher rows_;
     PooledMap<size_t> saves_;  // their positions in the batch, by the address of the ActorId
     std::map<std::pair<const store::ActorId *, std::string>, size_t> reminders_;
 };

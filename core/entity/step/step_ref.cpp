@@ -8,6 +8,7 @@
 #include "core/entity/step/schedule.h"
 #include "core/entity/step/stored_message.h"
 #include "core/features/contract/contracts.h"
+#include "core/local/actor/ask/call.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/entity_ref.h"
 #include "core/local/actor/path.h"
@@ -23,15 +24,15 @@ static Status unreadable_state(const store::ActorId &id, const store::State &sta
             describe_state(id, state) + " cannot be read, and stays as it is: " + std::string(reason)};
 }
 
-static Status step_has_ended(const store::ActorId &id) {
+Status StepRef::has_ended() const {
     return {Code::INVALID_STATE,
-            name_in_text(id) + ": this step has ended with its handler; tell the actor a message instead"};
+            name_in_text(actor_.id) + ": this step has ended with its handler; tell the actor a message instead"};
 }
 
 // Returns the open step, and adds to its size.
 Result<Step *> StepRef::writable(size_t more) const {
     if (!actor_.history_.is_current(number_)) {
-        return step_has_ended(actor_.id);
+        return has_ended();
     }
     if (actor_.open_.empty()) {
         return Status(Code::INVALID_STATE,
@@ -40,6 +41,11 @@ Result<Step *> StepRef::writable(size_t more) const {
                           "interrupted handler can only read, because the actor may know dropped changes");
     }
     HeldStep &held = actor_.open_.front();
+    if (held.cause && is_stream(held.cause->sender())) {
+        return Status(Code::INVALID_STATE, name_in_text(actor_.id) +
+                                               " can only read while it produces a stream, whose items leave before "
+                                               "any commit; start a task, and let the caller follow its progress");
+    }
     if (held.step->bytes + more > Step::kMaxBytes) {
         return Status(Code::TOO_LARGE, name_in_text(actor_.id) + ": this step would store " +
                                            std::to_string(held.step->bytes + more) +
@@ -52,7 +58,7 @@ Result<Step *> StepRef::writable(size_t more) const {
 Status StepRef::check_readable() const {
     const int32_t version = actor_.partition->layout->settings.version;
     if (!actor_.history_.is_current(number_)) {
-        return step_has_ended(actor_.id);
+        return has_ended();
     }
     if (actor_.phase_ != DurableActor::Phase::started && actor_.load_.load() == 0) {
         return {Code::INVALID_STATE, name_in_text(actor_.id) + " has not loaded its state"};
@@ -88,7 +94,7 @@ Status StepRef::survey_fields(std::unique_lock<std::mutex> &lock) const {
 Result<StepNumber> StepRef::state_origin() const {
     const std::lock_guard lock(actor_.mutex_);
     if (!actor_.history_.is_current(number_)) {
-        return step_has_ended(actor_.id);
+        return has_ended();
     }
     const Step *step = open_step();
     return step && step->save ? step->number : actor_.of_state_.origin;
@@ -135,6 +141,24 @@ Status StepRef::check_replacement(const store::State &loaded, bool was_read, con
                         : Status(Code::TYPE_MISMATCH, describe_state(actor_.id, loaded) + " stays as it is: " + loss);
 }
 
+// The numbers of a list that can be followed go on, or a follower that returns would take new rows for ones that it
+// has.
+void StepRef::delete_rows(Step &step) const {
+    const Layout &layout = *actor_.partition->layout;
+    for (size_t table = 0; table < layout.tables.size(); ++table) {
+        StepRows &rows = step.changed_rows();
+        rows.clear(table, INT64_MAX);
+        rows.has_long_clear = layout.has_collections();
+        if (table < layout.settings.row_lists.size()) {
+            const store::Counter stored =
+                actor_.of_state_.counters ? actor_.of_state_.counters[table] : store::Counter();
+            store::Counter &counter = rows.counters.emplace(table, stored).first->second;
+            const int64_t last = layout.can_be_followed(layout.tables[table]->collection) ? counter.last : 0;
+            counter = {last, last};
+        }
+    }
+}
+
 // Only the state from the store is checked. This program has written all later ones, so they cost nothing.
 Status StepRef::save(std::optional<TypeId> type, Bytes payload) const {
     std::shared_ptr<store::State> next;
@@ -148,6 +172,8 @@ Status StepRef::save(std::optional<TypeId> type, Bytes payload) const {
                                                                actor_.partition->layout->settings.version,
                                                                std::move(row.value().data)});
     }
+    const Layout &layout = *actor_.partition->layout;
+    const auto published = next && layout.settings.publishes_state ? published_row(system(), *next) : nullptr;
     std::unique_lock lock(actor_.mutex_);
     if (Status readable = next ? survey_fields(lock) : check_readable(); !readable.ok()) {
         return readable;
@@ -174,6 +200,10 @@ Status StepRef::save(std::optional<TypeId> type, Bytes payload) const {
         store::Reminder all{store::Reminder::Change::cancel, {}};
         all.message.actor = actor_.id;
         step.value()->reminders.push_back(std::move(all));
+        delete_rows(*step.value());
+    }
+    if (step.ok() && published) {
+        step.value()->changed_rows().changes[{layout.tables.size() - 1, 0}] = published;
     }
     if (step.ok()) {
         step.value()->save = std::move(next);

@@ -62,6 +62,10 @@ class StepRef {
     void drop(std::string_view reason, bool has_unfit_state = false) const;
 
   private:
+    friend class RowsRef;
+
+    Status has_ended() const;
+    void delete_rows(Step &step) const MOTET_REQUIRES(actor_.mutex_);
     Result<Step *> writable(size_t more) const MOTET_REQUIRES(actor_.mutex_);
     Step *open_step() const MOTET_REQUIRES(actor_.mutex_);  // nullptr: it has ended
     Status check_readable() const MOTET_REQUIRES(actor_.mutex_);

@@ -51,6 +51,9 @@ void StoreReport::add_problems(Nanos now, std::vector<Problem> &problems) const 
     if (lag >= kLateReminder) {
         problems.push_back({ProblemKind::backlog, "reminders are up to " + std::to_string(lag / kSecond) + " s late"});
     }
+    if (!tables.empty()) {
+        problems.push_back({ProblemKind::store, tables});
+    }
     if (!unhosted.empty()) {
         problems.push_back({ProblemKind::unhosted, unhosted});
     }

@@ -33,6 +33,7 @@ struct StoreReport {
     std::string error;     // of the last request; empty: it has succeeded
     std::string unhosted;  // a sentence about the paths that no node hosts; empty: there are none
     std::string rival;     // a sentence about another cluster that runs a path of this node; empty: there is none
+    std::string tables;    // a sentence about work on the tables of rows that the store rejects; empty: there is none
     Nanos failing_since = 0;
     std::optional<Nanos> busy_since;  // of the requests that run now
     int64_t unconfirmed_bytes = 0;

@@ -13,6 +13,28 @@
 
 namespace motet::durable {
 
+struct DestroyEnvelope {
+    void operator()(Envelope *envelope) const { envelope->destroy(); }
+};
+using OwnedEnvelope = std::unique_ptr<Envelope, DestroyEnvelope>;
+
+// What a step reads: rows, or the progress of a task.
+struct RowRead {
+    store::RowRange range;
+    int32_t limit = 0;
+    std::map<store::RowId, std::shared_ptr<const store::Row>> own = {};  // these replace the stored ones
+    uint32_t load = 0;                                                   // of its step
+    std::string task = {};
+};
+
+// An ask that the writer answers: a read of an actor, or a message for the Followers of a partition.
+struct Question {
+    OwnedEnvelope message;  // nullptr: the partition leaves this node
+    PartitionId partition;
+    std::string key;
+    std::shared_ptr<const RowRead> read = nullptr;
+};
+
 struct Request {
     enum class Kind : uint8_t {
         host,  // the cell creates the actors of the partition, when it gets a DurableStart
@@ -21,12 +43,14 @@ struct Request {
         uploaded,  // a step that comes back from Uploads
         posts,     // the actor has IncomingPosts
         close,
+        question,  // the cell is the actor that reads, or the parent of the partition
     };
     Kind kind;
     Ptr<Cell> cell;
     std::shared_ptr<const Step> step = nullptr;
     std::shared_ptr<ClaimGroup> partition = nullptr;  // for host
     int64_t upload = 0;                               // see store::Save
+    std::shared_ptr<Question> question = nullptr;
 };
 
 class WriterQueue {

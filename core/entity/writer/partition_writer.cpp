@@ -73,6 +73,8 @@ void PartitionWriter::claimed(System &system, store::Claim stored) {
     MOTET_ASSERT(!claim && !deliveries);
     deliveries.emplace(system, *partition, actors_, parent, wall_time(system), std::exchange(unrecorded_, {}));
     claim = std::move(stored);
+    followers.claimed(system.clock().mono());
+    may_have_mark = !partition->layout->settings.publishes_state;
 }
 
 void PartitionWriter::lose(Code code, const std::string &why, bool ends) {
@@ -83,7 +85,7 @@ void PartitionWriter::lose(Code code, const std::string &why, bool ends) {
     deliveries.reset();
     ids_.clear();
     unloaded.clear();
-    replies.fail_all(why);
+    fail_asks(why);
     put_back_unstored();
     if (code == Code::OUTCOME_UNKNOWN) {
         unsettled_.splice(unsettled_.end(), posts_);
@@ -99,6 +101,28 @@ void PartitionWriter::lose(Code code, const std::string &why, bool ends) {
         DurableActor::of(cell.get())->lose(code, why);
         unloaded.push_back(cell);
     }
+}
+
+void PartitionWriter::fail_asks(const std::string &why) {
+    replies.fail_all(why);
+    followers.fail_all(why);
+}
+
+// A value that a constraint rejects is a refusal, since a repetition would meet the same constraint.
+std::shared_ptr<const Step> PartitionWriter::reject(Cell &cell, const Status &why, Nanos now) {
+    DurableActor &actor = *DurableActor::of(&cell);
+    const Status failure =
+        why.code() == Code::REFUSAL
+            ? Status(Code::REFUSAL, "ConstraintViolation: " + why.message())
+            : Status(Code::FAILED, "a table of " + actor.id.path + " rejects all rows: " + why.message());
+    const std::string later = "the store has rejected an earlier step, on which this one has built";
+    std::shared_ptr<const Step> step = actor.lose(Code::NOT_STORED, later, failure);
+    if (const store::Receipt *unstored = deliveries->find_unstored(actor.id.key);
+        unstored && !(step && step->handled)) {
+        replies.fail(unstored->once, later);
+    }
+    deliveries->dropped(actor.id.key, step.get(), now);
+    return step;
 }
 
 void PartitionWriter::release_unloaded() {
@@ -313,6 +337,9 @@ void PartitionWriter::undo_changes() {
 }
 
 void PartitionWriter::confirmed(Cell &cell, const Step &step, Now now) {
+    if (step.is_rejection) {
+        unloaded.emplace_back(&cell);
+    }
     if (step.parks) {
         report_parked(cell, step);
     } else if (step.error) {

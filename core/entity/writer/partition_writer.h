@@ -5,6 +5,7 @@
 
 #include "core/entity/delivery/awaited_replies.h"
 #include "core/entity/delivery/deliveries.h"
+#include "core/entity/follow/followers.h"
 #include "core/entity/writer/known_ids.h"
 
 namespace motet::durable {
@@ -12,14 +13,16 @@ namespace motet::durable {
 class PartitionWriter {
   public:
     // known_ids: see KnownIds.
-    PartitionWriter(std::shared_ptr<ClaimGroup> of, WriterQueue &queue, int64_t &known_ids)
-        : partition(std::move(of)), replies(queue), ids_(known_ids) {}
+    PartitionWriter(std::shared_ptr<ClaimGroup> of, WriterQueue &queue, int64_t &known_ids, FollowLoad &load)
+        : partition(std::move(of)), replies(queue), followers(*partition->layout, load), ids_(known_ids) {}
     PartitionWriter(const PartitionWriter &) = delete;
 
     const std::shared_ptr<ClaimGroup> partition;
     std::optional<store::Claim> claim;
     std::optional<Deliveries> deliveries;  // while it has the claim
     AwaitedReplies replies;
+    Followers followers;
+    bool may_have_mark = false;      // that its states are published, although this node does not publish them
     Nanos claim_at = 0;              // the earliest time for the next one
     Ptr<Cell> parent;                // see Request::Kind::host
     std::deque<Ptr<Cell>> unloaded;  // actors that wait for their states
@@ -39,6 +42,12 @@ class PartitionWriter {
 
     // Gives up the claim; see DurableActor::lose(). ends: the actors stop, and do not restart.
     void lose(Code code, const std::string &why, bool ends);
+
+    // Fails the asks that wait here, so that their callers ask again.
+    void fail_asks(const std::string &why);
+
+    // Fails the oldest unconfirmed step of an actor, and drops its later ones. Returns the step that replaces it.
+    std::shared_ptr<const Step> reject(Cell &actor, const Status &why, Nanos now);
 
     // Stops the actors that must move to another node, but would first wait for their states.
     void release_unloaded();
@@ -99,5 +108,7 @@ class PartitionWriter {
     std::list<Taken> posts_;                  // of the open batch
     std::list<Taken> unsettled_;
 };
+
+using Hosted = std::map<PartitionId, PartitionWriter>;
 
 }  // namespace motet::durable

@@ -39,17 +39,23 @@ Nanos Writer::run() {
     try {
         status = make_requests();
     } catch (const std::bad_alloc &) {  // states can be large. It may have stopped anywhere, so all begins again
-        batch_.reset();
-        last_ = {};
-        for (auto &entry : hosted_) {
-            entry.second.lose(Code::OUTCOME_UNKNOWN, code_text(Code::NO_MEMORY), false);
-        }
+        begin_anew(code_text(Code::NO_MEMORY));
     }
     note_result(status);
     partitions_at_ = now_ < partitions_at_ && status.ok() ? partitions_at_ : partitions_due();
-    const Nanos next =
-        std::min(steps_.empty() && link_.is_open ? tick_at_ : std::max(now_, awaited_.until), partitions_at_);
+    const Nanos next = std::min({steps_.empty() && link_.is_open ? tick_at_ : std::max(now_, awaited_.until),
+                                 partitions_at_, readers_.has_more() ? now_ : std::max(now_, upkeep_.next_time())});
     return std::max(next, std::min(link_.retry_at, tick_at_));
+}
+
+// New claims fence a request that is still on its way.
+void Writer::begin_anew(const std::string &why) {
+    batch_.reset();
+    last_ = {};
+    partitions_at_ = 0;
+    for (auto &entry : hosted_) {
+        entry.second.lose(Code::OUTCOME_UNKNOWN, why, false);
+    }
 }
 
 void Writer::finish() {
@@ -91,7 +97,7 @@ void Writer::take_requests() {
 }
 
 void Writer::take(Request &request) {
-    partitions_at_ = request.step ? partitions_at_ : 0;
+    partitions_at_ = request.step || request.question ? partitions_at_ : 0;
     switch (request.kind) {
     case Request::Kind::host:
         host(request.partition).parent = request.cell;
@@ -112,6 +118,9 @@ void Writer::take(Request &request) {
             host(DurableActor::of(request.cell.get())->partition).posting.push_back(request.cell);
         }
         break;
+    case Request::Kind::question:
+        readers_.take(request, hosted_, now_);
+        break;
     case Request::Kind::close:
         if (PartitionWriter *hosted = find(*request.cell)) {
             hosted->close(*request.cell);
@@ -124,10 +133,10 @@ void Writer::take(Request &request) {
 PartitionWriter &Writer::host(const std::shared_ptr<ClaimGroup> &partition) {
     if (const auto old = hosted_.find(partition->id); old != hosted_.end() && old->second.partition != partition) {
         MOTET_ASSERT(!old->second.has_running_actor());
-        old->second.replies.fail_all(kHasLeft);
+        old->second.fail_asks(kHasLeft);
         hosted_.erase(old);
     }
-    return hosted_.try_emplace(partition->id, partition, queue_, known_ids_).first->second;
+    return hosted_.try_emplace(partition->id, partition, queue_, known_ids_, readers_.load).first->second;
 }
 
 PartitionWriter *Writer::find(const Cell &actor) {
@@ -140,17 +149,19 @@ void Writer::tick() {
     for (auto each = hosted_.begin(); each != hosted_.end();) {
         PartitionWriter &hosted = each->second;
         if (hosted.is_over()) {
-            hosted.replies.fail_all(kHasLeft);
+            hosted.fail_asks(kHasLeft);
             each = hosted_.erase(each);
             continue;
         }
         hosted.replies.sweep();
+        readers_.tick(hosted, now_);
         if (link_.failures > 0) {
             hosted.release_unloaded();
         }
         ++each;
     }
     queue_.residents().review();
+    report_.tables = upkeep_.problem();
     report_.lag = now_ < lag_until_ ? report_.lag : 0;
     tick_at_ = now_ + kSecond;
     poll_.is_due = true;
@@ -195,7 +206,7 @@ Status Writer::make_requests() {
     report_.busy_since = now_;
     queue_.set_report(report_);
     for (const auto request : {&Writer::open, &Writer::commit, &Writer::recall, &Writer::watch_paths, &Writer::poll,
-                               &Writer::serve_partitions, &Writer::survey}) {
+                               &Writer::serve_partitions, &Writer::serve_tables, &Writer::survey}) {
         if (Status status = (this->*request)(); !status.ok()) {
             return status;
         }
@@ -216,6 +227,25 @@ Status Writer::serve_partitions() {
     }
     suspects_.advance(hosted_, system_, now_);
     return {};
+}
+
+Status Writer::serve_tables() {
+    Round round{hosted_, store_, last_.commit, now_};
+    Status status = readers_.serve(round);
+    if (status.ok() && round.doubted.empty() && now_ >= upkeep_.next_time()) {
+        partitions_at_ = 0;  // for the actors that have waited for a clear
+        status = upkeep_.list_clears(round);
+        auto batch = status.ok() ? upkeep_.next_batch(round) : std::move(status);
+        if (batch.ok() && batch.value()) {
+            batch_ = std::move(batch.value());
+            batch_->now = wall_time(system_);
+            batch_->last = last_.commit;
+            of_batch_ = {.is_upkeep = true, .suspects = of_batch_.suspects};
+            return commit();
+        }
+        status = std::move(batch.status());
+    }
+    return status.ok() && !round.doubted.empty() ? recheck(round.doubted) : std::move(status);
 }
 
 void Writer::note_result(const Status &status) {
@@ -328,6 +358,9 @@ Status Writer::claim() {
         if (may_claim.value() && cluster != 0 && (claims.empty() || claims.back().path != id.first)) {
             may_claim = paths_.admits(id.first, cluster);
         }
+        if (may_claim.ok() && may_claim.value() && (claims.empty() || claims.back().path != id.first)) {
+            may_claim = upkeep_.create_tables(store_, layout);
+        }
         if (!may_claim.ok()) {
             return std::move(may_claim.status());
         }
@@ -349,6 +382,7 @@ Status Writer::claim() {
     for (size_t i = 0; claimed.ok() && i < claims.size(); ++i) {
         PartitionWriter &hosted = hosted_.at({claims[i].path, claims[i].partition});
         hosted.claimed(system_, std::move(claims[i]));
+        upkeep_.claimed(*hosted.partition->layout);
         hosted.claim_at = now_ + kAgain;
         if (hosted.partition->workers) {  // the limit of a work queue needs its size
             survey_ = {0, survey_.not_before};
@@ -375,6 +409,10 @@ Status Writer::send_claims(std::span<const store::Claim> claims) {
 
 // The store can return only the first states. So the partitions take turns in the request, and any can be the first.
 Status Writer::load() {
+    Round round{hosted_, store_, last_.commit, now_};
+    if (Status listed = upkeep_.list_clears(round); !listed.ok()) {
+        return listed;
+    }
     std::vector<PartitionWriter *> waiting;
     for (auto &[id, hosted] : hosted_) {
         if (hosted.is_over()) {  // another node may have its claim by now
@@ -413,11 +451,15 @@ Status Writer::load() {
         return {states.status().code(), states.status().message() + which};
     }
     load_limit_.succeeded(begin);
-    for (size_t i = 0; i < std::min(states.value().size(), owners.size()); ++i) {
-        DurableActor::of(owners[i]->unloaded.front().get())->loaded(std::move(states.value()[i]));
+    owners.resize(std::min(states.value().size(), owners.size()));
+    auto counters = Readers::read_counters(round, request, owners);
+    for (size_t i = 0; counters.ok() && round.doubted.empty() && i < owners.size(); ++i) {
+        if (const Ptr<Cell> &cell = owners[i]->unloaded.front(); !upkeep_.delays_load(cell)) {
+            DurableActor::of(cell.get())->loaded(std::move(states.value()[i]), std::move(counters.value()[i]));
+        }
         owners[i]->unloaded.pop_front();
     }
-    return states.value().empty() ? recheck(request.claims) : Status();
+    return owners.empty() || !round.doubted.empty() ? recheck(request.claims) : std::move(counters.status());
 }
 
 // A load or read has found another owner for one of these claims, or another last commit. Either the claim or the
@@ -551,6 +593,9 @@ Status Writer::commit() {
     batch_->nonce = static_cast<int64_t>(system_.secret_number());  // an earlier request may have used the same ids
     bool has_repeats = false;
     Result<bool> stored = store_.commit(*batch_, has_repeats);
+    if (const Code code = stored.status().code(); code == Code::REFUSAL || code == Code::INVALID) {
+        return reject(stored.status());
+    }
     if (!stored.ok()) {
         of_batch_.is_in_doubt = true;
         for (store::Save &save : batch_->saves) {  // their uploads may be gone
@@ -608,7 +653,7 @@ void Writer::build_batch() {
     constexpr size_t kMaxSteps = 4096;
     constexpr size_t kMaxBytes = size_t{4} << 20;
     std::erase_if(steps_, [](const Request &each) {
-        return DurableActor::of(each.cell.get())->is_void(*each.step) || each.cell->stopped();
+        return DurableActor::of(each.cell.get())->is_void(each.step->load) || each.cell->stopped();
     });
     BatchBuilder builder(wall_time(system_));
     std::set<const PartitionWriter *> touched = add_changes(builder.batch(), kMaxBytes);
@@ -617,8 +662,10 @@ void Writer::build_batch() {
     }
     std::set<const ClaimGroup *> partitions;
     size_t bytes = 0;
-    for (of_batch_.steps = 0; of_batch_.steps < std::min(steps_.size(), kMaxSteps) && bytes < kMaxBytes;
-         ++of_batch_.steps) {
+    of_batch_.suspects = std::min(of_batch_.suspects, steps_.size());
+    builder.batch().rows.allows_swaps = of_batch_.suspects == 1;
+    const size_t most = of_batch_.suspects > 0 ? (of_batch_.suspects + 1) / 2 : std::min(steps_.size(), kMaxSteps);
+    for (of_batch_.steps = 0; of_batch_.steps < most && bytes < kMaxBytes; ++of_batch_.steps) {
         const Request &next = steps_[of_batch_.steps];
         const DurableActor &actor = *DurableActor::of(next.cell.get());
         MOTET_ASSERT(!next.step->handled || next.step->handled->actor == actor.id);  // invariant 3 of DurableActor
@@ -626,6 +673,7 @@ void Writer::build_batch() {
             break;
         }
         builder.add(actor.id, actor.partition->id.second, *next.step, next.upload);
+        builder.add_rows(actor.id, *actor.partition->layout, *next.step);
         if (partitions.insert(actor.partition.get()).second) {
             touched.insert(find(*next.cell));
         }
@@ -638,10 +686,43 @@ void Writer::build_batch() {
     for (const PartitionWriter *hosted : touched) {
         MOTET_ASSERT(hosted->claim);  // without one, its steps would be void
         batch_->claims.push_back(*hosted->claim);
+        if (hosted->may_have_mark && !batch_->saves.empty()) {
+            batch_->rows.published.push_back({hosted->claim->path, hosted->claim->partition, ""});
+        }
     }
     std::ranges::sort(batch_->claims, {},
                       [](const store::Claim &claim) { return std::tie(claim.path, claim.partition); });
-    of_batch_.is_in_doubt = false;
+    of_batch_.is_in_doubt = of_batch_.is_upkeep = false;
+}
+
+// A constraint of the user has rejected the batch, and its error names no step. So the next batches have half of the
+// suspects each, until one step fails alone. That keeps the order of all steps, and the first of two rivals wins.
+Status Writer::reject(const Status &why) {
+    if (of_batch_.is_in_doubt) {  // an earlier attempt could still pass
+        begin_anew("the store has rejected a batch whose first attempt has had no answer");
+        return {};
+    }
+    const bool is_alone = batch_->rows.allows_swaps && of_batch_.steps == 1;
+    for (const store::Claim &claim : batch_->claims) {
+        hosted_.at({claim.path, claim.partition}).undo_changes();
+    }
+    batch_.reset();
+    partitions_at_ = 0;
+    if (of_batch_.is_upkeep) {
+        upkeep_.rejected(why, now_);
+    } else if (of_batch_.steps == 0 || (is_alone && steps_.front().step->is_rejection)) {
+        return {Code::IO, why.message()};  // no table of a user is to blame
+    } else if (Request &first = steps_.front(); is_alone) {
+        first.upload = 0;
+        first.step = find(*first.cell)->reject(*first.cell, why, now_);
+        of_batch_.suspects = 0;
+        if (!first.step) {  // the actor has ended meanwhile
+            steps_.pop_front();
+        }
+    } else {
+        of_batch_.suspects = of_batch_.steps;
+    }
+    return {};
 }
 
 // The store has refused the batch. The number of the last commit shows whether an earlier attempt is stored. If none
@@ -671,6 +752,31 @@ Status Writer::settle() {
     return {};
 }
 
+void Writer::confirm_steps(Now now) {
+    of_batch_.suspects -= std::min(of_batch_.suspects, of_batch_.steps);
+    for (; of_batch_.steps > 0; --of_batch_.steps, steps_.pop_front()) {
+        Cell &cell = *steps_.front().cell;
+        const Step &step = *steps_.front().step;
+        Output &output = DurableActor::of(&cell)->output();
+        MOTET_ASSERT(!DurableActor::of(&cell)->is_void(step.load));
+        report_.failed_messages += step.error || step.frees_id ? 1 : 0;
+        const bool clears = step.rows && step.rows->has_long_clear;
+        if (PartitionWriter *hosted = clears || readers_.load.feeds > 0 ? find(cell) : nullptr) {
+            readers_.confirmed(*hosted, DurableActor::of(&cell)->id.key, step);
+            if (clears) {
+                upkeep_.await_clear(steps_.front().cell, *hosted);
+            }
+        }
+        output.confirm(step);
+        output.flush();
+        if (PartitionWriter *hosted =
+                step.handled || step.is_rejection || !step.reminders.empty() ? find(cell) : nullptr) {
+            hosted->confirmed(cell, step, now);
+            partitions_at_ = 0;
+        }
+    }
+}
+
 void Writer::confirm(bool has_repeats) {
     const Now now = system_.clock().now();
     last_ = {{last_.commit.writer, last_.commit.number + 1}, now_, now.mono - now_};
@@ -682,27 +788,17 @@ void Writer::confirm(bool has_repeats) {
     }
     for (const store::Claim &claim : batch_->claims) {
         if (const auto found = hosted_.find({claim.path, claim.partition});
-            found != hosted_.end() && found->second.claim) {
+            found != hosted_.end() && found->second.claim && !of_batch_.is_upkeep) {
+            found->second.may_have_mark = found->second.may_have_mark && batch_->saves.empty();
             MOTET_ASSERT(found->second.claim->owner == claim.owner);
             found->second.confirm_changes(has_repeats, now.mono);
             partitions_at_ = found->second.has_unsettled() ? 0 : partitions_at_;
         }
     }
-    for (; of_batch_.steps > 0; --of_batch_.steps, steps_.pop_front()) {
-        Cell &cell = *steps_.front().cell;
-        const Step &step = *steps_.front().step;
-        Output &output = DurableActor::of(&cell)->output();
-        MOTET_ASSERT(!DurableActor::of(&cell)->is_void(step));
-        report_.failed_messages += step.error || step.frees_id ? 1 : 0;
-        output.confirm(step);
-        output.flush();
-        if (PartitionWriter *hosted = step.handled || !step.reminders.empty() ? find(cell) : nullptr) {
-            hosted->confirmed(cell, step, now);
-            partitions_at_ = 0;
-        }
-    }
+    of_batch_.is_upkeep ? upkeep_.confirmed(now_, now.mono) : confirm_steps(now);
     for (const store::Receipt &receipt : batch_->receipts) {
-        if (const auto found = hosted_.find({receipt.path, receipt.partition}); found != hosted_.end()) {
+        if (const auto found = hosted_.find({receipt.path, receipt.partition});
+            found != hosted_.end() && !upkeep_.delays(receipt)) {
             found->second.replies.answer(receipt);
         }
     }

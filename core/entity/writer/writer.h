@@ -6,6 +6,7 @@
 #include "core/entity/writer/load_limit.h"
 #include "core/entity/writer/path_watch.h"
 #include "core/entity/writer/suspects.h"
+#include "core/entity/writer/table_upkeep.h"
 #include "core/entity/writer/uploads.h"
 
 namespace motet::durable {
@@ -55,13 +56,17 @@ class Writer {
     Status read();
     void note_lag(const store::Message &message, store::Millis now);
     Status survey();
+    Status serve_tables();
 
     Status commit();
     std::set<const PartitionWriter *> add_changes(store::Batch &batch, int64_t bytes);
     bool gathers(bool has_changes);
     void build_batch();
     Status settle();
+    Status reject(const Status &why);
+    void begin_anew(const std::string &why);
     void confirm(bool has_repeats);
+    void confirm_steps(Now now);
     void lose_all(Code code);
     void lose(const store::Claim &own, const store::Claim *found, Code code);
 
@@ -95,7 +100,9 @@ class Writer {
 
     std::deque<Request> requests_;
     int64_t known_ids_ = 0;
-    std::map<PartitionId, PartitionWriter> hosted_;
+    Readers readers_;
+    Hosted hosted_;
+    TableUpkeep upkeep_{system_};
     std::set<PartitionId> posted_;
     Suspects suspects_;
     Uploads uploads_{queue_, store_};
@@ -105,6 +112,8 @@ class Writer {
     struct {
         size_t steps = 0;
         bool is_in_doubt = false;  // an attempt to commit it has had no answer
+        bool is_upkeep = false;
+        size_t suspects = 0;  // the store has rejected one of so many first steps
     } of_batch_;
     struct {
         store::LastCommit commit;

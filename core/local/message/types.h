@@ -96,6 +96,9 @@ constexpr TypeId key_page = 83;                       // motet.KeyPage
 constexpr TypeId post_failed = 84;                    // motet.PostFailed
 constexpr TypeId replace_workers = 85;                // motet.ReplaceWorkers
 constexpr TypeId workers_replaced = 86;               // motet.WorkersReplaced
+constexpr TypeId follow = 87;                         // motet.Follow
+constexpr TypeId follow_page = 88;                    // motet.follow.Page
+constexpr TypeId task_progress = 89;                  // motet.task.Progress
 constexpr TypeId contract_mismatch = 90;              // motet.ContractMismatch
 constexpr TypeId contract_summary = 91;               // motet.contract.Summary
 constexpr TypeId contract_request = 92;               // motet.contract.Request
@@ -224,6 +227,9 @@ constexpr EngineType kEngineTypes[] = {
     {types::post_failed, "motet.PostFailed", TypeGroup::signal, Rights::self, Sender::any},
     {types::replace_workers, "motet.ReplaceWorkers", TypeGroup::request, Rights::self, Sender::any},
     {types::workers_replaced, "motet.WorkersReplaced", TypeGroup::reply, Rights::member, Sender::any},
+    {types::follow, "motet.Follow", TypeGroup::request, Rights::client, Sender::any},
+    {types::follow_page, "motet.follow.Page", TypeGroup::reply, Rights::client, Sender::any},
+    {types::task_progress, "motet.task.Progress", TypeGroup::request, Rights::member, Sender::any},
     {types::contract_mismatch, "motet.ContractMismatch", TypeGroup::event, Rights::self, Sender::any},
     {types::contract_summary, "motet.contract.Summary", TypeGroup::protocol, Rights::client, Sender::peer},
     {types::contract_request, "motet.contract.Request", TypeGroup::protocol, Rights::client, Sender::peer},

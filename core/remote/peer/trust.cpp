@@ -5,6 +5,7 @@
 #include "core/local/actor/path.h"
 #include "core/local/message/codec.h"
 #include "core/local/message/fields.h"
+#include "core/local/message/follow.h"
 #include "core/local/message/wrapper.h"
 
 namespace motet {
@@ -42,6 +43,13 @@ bool Trust::is_closed_method(std::string_view type, std::string_view path) const
            (type.empty() || !opens_entities_(parsed.value().elements[1], type));
 }
 
+bool Trust::may_follow(Bytes request, std::string_view path) const {
+    const Result<ActorPath> parsed = ActorPath::parse(path);
+    const std::optional<FollowFields> follow = decode<FollowFields>(request);
+    return follow && parsed.ok() && parsed.value().is_entity() &&
+           !is_closed_method(follow->as_call_of(parsed.value().elements[1]), path);
+}
+
 std::string_view Trust::why_refused(const Address &client, TypeId type, Bytes payload, std::string_view path,
                                     bool has_open_sender) const {
     if (!admits(type, path)) {
@@ -49,6 +57,9 @@ std::string_view Trust::why_refused(const Address &client, TypeId type, Bytes pa
     }
     if (type >= types::first_user && is_closed_method(types_.name(type), path)) {
         return kClosedMethod;
+    }
+    if (type == types::follow && !may_follow(payload, path)) {
+        return "a client may follow only what the host lists in entities.open-to-clients, such as follow.lines";
     }
     if (!has_open_sender) {
         return "a client sent it in the name of an actor that is not open to clients";

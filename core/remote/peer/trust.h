@@ -63,6 +63,7 @@ class Trust {
   private:
     std::string_view why_content_refused(const Address &client, Bytes wrapper, std::string_view path) const;
     bool is_closed_method(std::string_view type, std::string_view path) const;
+    bool may_follow(Bytes request, std::string_view path) const;
 
     const TypeTable &types_;
     const bool untrusted_;

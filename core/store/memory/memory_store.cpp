@@ -62,6 +62,14 @@ void MemoryDatabase::restore(const Snapshot &snapshot) {
     late_.clear();
 }
 
+int64_t MemoryDatabase::run_sql(const std::string &statement) {
+    const std::lock_guard lock(mutex_);
+    reopen();
+    file_->begin_write();
+    const int64_t value = file_->number(file_->keep(statement));
+    return file_->finish().ok() ? value : -1;
+}
+
 void MemoryDatabase::revoke(const std::string &path, int32_t partition) {
     const std::lock_guard lock(mutex_);
     const Claim claim{path, partition};
@@ -104,6 +112,14 @@ Result<std::vector<Recalled>> MemoryDatabase::recall(Recall recall) {
         recall.last = {};
     }
     return (standby_ ? *standby_ : sql()).recall(recall);
+}
+
+Result<std::vector<FoundRows>> MemoryDatabase::scan(Scan scan) {
+    if (!checks_claims_) {
+        scan.claims.clear();
+        scan.last = {};
+    }
+    return (standby_ ? *standby_ : sql()).scan(scan);
 }
 
 // To ignore claims, each request presents the claims that are stored, even those of another node.
@@ -188,6 +204,32 @@ class MemoryStore final : public Store {
             });
         };
         return request([&](Store &) { return database_->commit(batch, has_repeats); }, unanswered);
+    }
+
+    Status create_tables(std::span<const TableRef> tables) override {
+        const auto unanswered = [&] {
+            write_unanswered([copy = std::vector(tables.begin(), tables.end())](MemoryDatabase &database) {
+                (void)database.sql().create_tables(copy);
+            });
+        };
+        return request([&](Store &sql) { return sql.create_tables(tables); }, unanswered);
+    }
+
+    Result<std::vector<FoundRows>> scan(const Scan &scan) override {
+        return request([&](Store &) { return database_->scan(scan); });
+    }
+
+    Result<std::vector<Clear>> list_clears() override {
+        return request([&](Store &sql) { return sql.list_clears(); });
+    }
+
+    Result<std::vector<Published>> list_published(const std::string &path) override {
+        return request([&](Store &sql) { return sql.list_published(path); });
+    }
+
+    Result<std::vector<std::string>> list_row_keys(const Table &table, const std::optional<std::string> &after,
+                                                   int32_t most) override {
+        return request([&](Store &sql) { return sql.list_row_keys(table, after, most); });
     }
 
     Result<std::vector<StoredState>> list_states(const StateQuery &query) override {

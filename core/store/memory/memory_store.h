@@ -45,6 +45,9 @@ class MemoryDatabase {
     Snapshot snapshot();
     void restore(const Snapshot &snapshot);
 
+    // Runs a statement as a user of the database would, and returns its first value.
+    int64_t run_sql(const std::string &statement);
+
     // Sets the owner of a claim to 0.
     void revoke(const std::string &path, int32_t partition);
 
@@ -61,6 +64,7 @@ class MemoryDatabase {
     void reopen();
     Result<std::vector<std::shared_ptr<const State>>> load(Load load);
     Result<std::vector<Recalled>> recall(Recall recall);
+    Result<std::vector<FoundRows>> scan(Scan scan);
     Result<std::vector<Due>> read(const Read &read);
     Result<bool> commit(const Batch &batch, bool &has_repeats);
 

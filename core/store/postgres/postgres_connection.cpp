@@ -377,22 +377,25 @@ Status PostgresConnection::await_result() {
 
 Status PostgresConnection::receive(const OnRow &on_row) {
     const Libpq &pq = libpq();
-    for (Code code = Code::OK;;) {
+    for (Status rejection;;) {
         if (Status status = await_result(); !status.ok()) {
             return status;
         }
         const std::unique_ptr<PGresult, decltype(pq.clear)> result(pq.getResult(connection_), pq.clear);
         if (!result) {
             return lacks_standby_ ? Status(Code::IO, "the wait for the synchronous standby was canceled")
-                                  : Status(code);
+                                  : std::move(rejection);
         }
         if (const ExecStatusType kind = pq.resultStatus(result.get());
             kind == PGRES_TUPLES_OK || kind == PGRES_COMMAND_OK) {
             if (on_row) {
                 pg_visit_rows(result.get(), on_row);
             }
-        } else if (pg_error_field(result.get(), PG_DIAG_SQLSTATE) == "MT001") {
-            code = Code::REFUSED;
+        } else if (const std::string_view state = pg_error_field(result.get(), PG_DIAG_SQLSTATE); state == "MT001") {
+            rejection = Status(Code::REFUSED);
+        } else if (state == "MT002" || state == "MT003") {
+            rejection = {state == "MT002" ? Code::REFUSAL : Code::INVALID,
+                         pg_error(pg_error_field(result.get(), PG_DIAG_MESSAGE_PRIMARY)).message()};
         } else {
             const std::string_view reason = pg_error_field(result.get(), PG_DIAG_MESSAGE_PRIMARY);
             const bool is_read_only = reason.find(kPgReadOnly) != reason.npos;
@@ -409,7 +412,8 @@ Status PostgresConnection::begin_request() {
 
 Status PostgresConnection::end_request(bool is_sent, const OnRow &on_row) {
     Status status = is_sent ? receive(on_row) : last_error();
-    if (!status.ok() && status.code() != Code::REFUSED) {
+    const Code code = status.code();
+    if (code != Code::OK && code != Code::REFUSED && code != Code::REFUSAL && code != Code::INVALID) {
         close();
     }
     return status;

@@ -28,7 +28,8 @@ Result<std::string> postgres_name_of(const std::string &setting, const std::stri
 // before. A short timeout would not do, because a request can be slow for good reasons. So while the server is silent,
 // the connection looks for another one that accepts writes, and gives up its request only if it finds one.
 //
-// Each error closes the connection. It never cancels a statement: the server would stop waiting for its standby.
+// Each error closes the connection, except those that run() names. It never cancels a statement: the server would stop
+// waiting for its standby.
 class PostgresConnection {
   public:
     using OnRow = std::function<void(const PgRow &)>;
@@ -44,7 +45,9 @@ class PostgresConnection {
     // Returns the hosts that open() would try, without the folders of Unix sockets. It closes the connection.
     std::vector<std::string> hosts();
 
-    // A parameter whose data() is a null pointer is NULL. The SQLSTATE MT001 gives REFUSED, and keeps the connection.
+    // A parameter whose data() is a null pointer is NULL. Three SQLSTATEs keep the connection: MT001 gives REFUSED,
+    // MT002 gives REFUSAL, and MT003 gives INVALID.
+    //
     // A query must begin with SELECT. Then it runs on a server that accepts writes or fails, also behind a pooler.
     Status run(const char *sql, std::initializer_list<std::string_view> parameters, const OnRow &on_row = nullptr);
 

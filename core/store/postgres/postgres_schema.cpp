@@ -3,6 +3,8 @@
 #include <string_view>
 #include <utility>
 
+#include "core/base/assertion.h"
+#include "core/store/postgres/postgres_rows.h"
 #include "core/store/rules.h"
 
 namespace motet::store {
@@ -913,6 +915,7 @@ std::string pg_expand(std::string sql) {
         {"{horizon}", kPgHorizon},
         {"{era}", kPgEra},
         {"{most listed}", std::to_string(Recall::kMaxListed)},
+        {"{most cleared}", std::to_string(Clear::kMaxCleared)},
         {"{upload life}", std::to_string(kUploadLife / 1000)},
         {"{lock alone}", "LOCK motet.store IN EXCLUSIVE MODE;"},
         {"{lock shared}", "LOCK motet.store IN ROW SHARE MODE;"},
@@ -925,20 +928,40 @@ std::string pg_expand(std::string sql) {
     return pg_replace(std::move(sql), parts);
 }
 
+std::string pg_first_format() {
+    return std::string(kPgTables) + kPgClaims + kPgBacklogs + kPgCommit + kPgReads + kPgOperators + kPgPaths;
+}
+
 }  // namespace
 
+std::string pg_amend(std::string_view earlier, const std::string &name,
+                     std::initializer_list<std::pair<std::string_view, std::string_view>> anchors_and_texts) {
+    constexpr std::string_view kEnd = "\nEND $$;\n";
+    size_t begin = earlier.rfind("PROCEDURE motet." + name + "(");
+    begin = begin != earlier.npos ? begin : earlier.rfind("FUNCTION motet." + name + "(");
+    const size_t end = earlier.find(kEnd, begin);
+    MOTET_ASSERT(end != earlier.npos);
+    std::string sql(earlier.substr(begin, end + kEnd.size() - begin));
+    for (const auto &[anchor, text] : anchors_and_texts) {
+        const size_t at = sql.find(anchor);
+        MOTET_ASSERT(at != sql.npos && at == sql.rfind(anchor));
+        sql.insert(at, text);
+    }
+    return "CREATE OR REPLACE " + sql;
+}
+
 Formats postgres_store_formats() {
+    const std::string format7 = pg_rows_migration(pg_first_format() + kPgFormat6);
     return {.subject = "the store",
             .table = "motet.store_formats",
             .lock = "motet.store",
             .first = kFirstStoreFormat,
-            .migrations = {{pg_expand(kPgFormat5)}, {pg_expand(kPgFormat6)}}};
+            .migrations = {{pg_expand(kPgFormat5)}, {pg_expand(kPgFormat6)}, {pg_expand(format7)}}};
 }
 
 std::string postgres_schema(const std::string &id, const std::string &system) {
     const PgParts parts = {
-        {"{contents}",
-         std::string(kPgTables) + kPgClaims + kPgBacklogs + kPgCommit + kPgReads + kPgOperators + kPgPaths},
+        {"{contents}", pg_first_format()},
         {"{migrations}", postgres_migrations(postgres_store_formats())},
         {"{format}", std::to_string(kFirstStoreFormat)},
         {"{id}", pg_literal(id)},

@@ -2,7 +2,10 @@
 // Knows: SQL. Must never know: connections.
 #pragma once
 
+#include <initializer_list>
 #include <string>
+#include <string_view>
+#include <utility>
 
 #include "core/store/migrations.h"
 
@@ -23,5 +26,10 @@ enum PgFinding {
 std::string postgres_schema(const std::string &id, const std::string &system);
 
 Formats postgres_store_formats();
+
+// Lets a migration change a procedure without a copy of its text. Returns CREATE OR REPLACE with the last definition of
+// motet.NAME in `earlier`, in which each text is inserted before its anchor. REQUIRES: it has each anchor once.
+std::string pg_amend(std::string_view earlier, const std::string &name,
+                     std::initializer_list<std::pair<std::string_view, std::string_view>> anchors_and_texts);
 
 }  // namespace motet::store

@@ -10,6 +10,7 @@
 #include "core/base/random.h"
 #include "core/store/postgres/postgres_connection.h"
 #include "core/store/postgres/postgres_floors.h"
+#include "core/store/postgres/postgres_rows.h"
 #include "core/store/postgres/postgres_schema.h"
 #include "core/store/rules.h"
 
@@ -34,6 +35,11 @@ constexpr const char *kPgListMessages = R"(
             AND (path, part, backlog, due, id) > ($4, $5::bigint, $6, $7, $8)
         ORDER BY path, part, backlog, due, id LIMIT $9) page
     WHERE bytes < $10 ORDER BY path, part, backlog, due, id)";
+
+constexpr const char *kPgCallCommit = "CALL motet.commit($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, "
+                                      "$15, $16, $17, $18, NULL, NULL, NULL, NULL)";
+constexpr const char *kPgCallCommitRows = "CALL motet.commit_rows($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, "
+                                          "$13, $14, $15, $16, $17, $18, $19, $20, $21, NULL, NULL, NULL, NULL)";
 
 Message pg_message(const PgRow &row, std::string path) {
     return {.actor = {std::move(path), row.bytes(4)},
@@ -328,18 +334,49 @@ class PostgresStore final : public Store {
             has_repeats = row.number(1) != 0;
             floors_.add_horizon(row.view(2), row.number(3), row.number(4));
         };
-        Status status = connection_.run(
-            "CALL motet.commit($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, "
-            "NULL, NULL, NULL, NULL)",
-            {array_of(batch.claims), pg_bigint(batch.last.writer), pg_bigint(batch.last.number), rows.saves,
-             rows.uploads, rows.deletions, rows.handled, rows.attempts, rows.backlogs, rows.reminders, rows.posts,
-             rows.paths, rows.receipts, rows.gathers, pg_bigint(batch.now), pg_bigint(batch.nonce),
-             pg_bigint(purge_limit), pg_bigint(purge_.position())},
-            on_row);
+        const auto call = [&](const char *sql, const auto &...more) {
+            return connection_.run(sql,
+                                   {array_of(batch.claims), pg_bigint(batch.last.writer), pg_bigint(batch.last.number),
+                                    rows.saves, rows.uploads, rows.deletions, rows.handled, rows.attempts,
+                                    rows.backlogs, rows.reminders, rows.posts, rows.paths, rows.receipts, rows.gathers,
+                                    pg_bigint(batch.now), pg_bigint(batch.nonce), pg_bigint(purge_limit), more...,
+                                    pg_bigint(purge_.position())},
+                                   on_row);
+        };
+        Status status;
+        if (batch.rows.is_empty()) {
+            status = call(kPgCallCommit);
+        } else {
+            const PgRowChanges changes(batch.rows);
+            status = call(kPgCallCommitRows, changes.writes, changes.counters, changes.marks);
+        }
         if (status.ok() || status.code() == Code::REFUSED) {
             return status.ok();
         }
         return status;
+    }
+
+    Status create_tables(std::span<const TableRef> tables) override { return rows_.create_tables(tables); }
+
+    Result<std::vector<FoundRows>> scan(const Scan &scan) override {
+        std::vector<FoundRows> all;
+        return result_of(rows_.scan(scan, array_of(scan.claims), all), all);
+    }
+
+    Result<std::vector<Clear>> list_clears() override {
+        std::vector<Clear> clears;
+        return result_of(rows_.list_clears(clears), clears);
+    }
+
+    Result<std::vector<Published>> list_published(const std::string &path) override {
+        std::vector<Published> marks;
+        return result_of(rows_.list_published(path, marks), marks);
+    }
+
+    Result<std::vector<std::string>> list_row_keys(const Table &table, const std::optional<std::string> &after,
+                                                   int32_t most) override {
+        std::vector<std::string> keys;
+        return result_of(rows_.list_keys(table, after, most, keys), keys);
     }
 
     std::unique_ptr<Store> connect_again() const override {
@@ -552,6 +589,7 @@ class PostgresStore final : public Store {
     const std::string url_;
     const Nanos timeout_;
     PostgresConnection connection_;
+    PostgresRows rows_{connection_};
     PgFloors floors_;
     PgPurge purge_;
     bool has_existed_ = false;

@@ -18,6 +18,7 @@
 #include "core/base/assertion.h"
 #include "core/base/descriptor.h"
 #include "core/base/text.h"
+#include "core/store/row_rules.h"
 #include "core/store/rules.h"
 #include "core/store/sqlite/sqlite_vfs.h"
 
@@ -35,6 +36,13 @@ void sql_partition_of(sqlite3_context *context, int, sqlite3_value **values) {
     const auto size = static_cast<size_t>(sqlite3_value_bytes(values[0]));
     if (const int count = sqlite3_value_int(values[1]); count > 0) {
         sqlite3_result_int(context, partition_of_key({key, size}, count));
+    }
+}
+
+void sql_raw_key(sqlite3_context *context, int, sqlite3_value **values) {
+    const auto *text = static_cast<const char *>(sqlite3_value_blob(values[0]));
+    if (const auto key = raw_key({text, static_cast<size_t>(sqlite3_value_bytes(values[0]))})) {
+        sqlite3_result_blob64(context, key->data(), key->size(), SQLITE_TRANSIENT);
     }
 }
 
@@ -63,6 +71,7 @@ bool SqliteFile::Rows::next() {
     }
     const int result = sqlite3_step(statement_);
     file_.note(result);
+    file_.note_rejection(result, statement_);
     return result == SQLITE_ROW;
 }
 
@@ -123,11 +132,10 @@ void SqliteFile::disconnect() {
 
 void SqliteFile::open(bool creates) {
     is_writing_ = false;
+    rejection_ = {};
     if (is_in_memory() && connection_ != nullptr) {  // its rows would end with the connection
         error_ = {};
-        if (sqlite3_get_autocommit(connection_) == 0) {
-            run("ROLLBACK");
-        }
+        roll_back();
         return;
     }
     disconnect();
@@ -152,6 +160,8 @@ void SqliteFile::configure() {
     sqlite3_progress_handler(connection_, 10'000, is_interrupted, this);
     note(sqlite3_create_function(connection_, "partition_of", 2, SQLITE_UTF8 | SQLITE_DETERMINISTIC, nullptr,
                                  sql_partition_of, nullptr, nullptr));
+    note(sqlite3_create_function(connection_, "raw_key", 1, SQLITE_UTF8 | SQLITE_DETERMINISTIC, nullptr, sql_raw_key,
+                                 nullptr, nullptr));
     busy_limit_ = patience_;
     const auto is_busy = [](void *file, int count) -> int {
         return static_cast<SqliteFile *>(file)->waits_again(count);
@@ -251,7 +261,9 @@ sqlite3_stmt *SqliteFile::prepare(const char *sql) {
     }
     sqlite3_stmt *&statement = statements_[sql];
     if (statement == nullptr) {
-        note(sqlite3_prepare_v3(connection_, sql, -1, SQLITE_PREPARE_PERSISTENT, &statement, nullptr));
+        const int result = sqlite3_prepare_v3(connection_, sql, -1, SQLITE_PREPARE_PERSISTENT, &statement, nullptr);
+        note(result);
+        note_rejection(result, nullptr);
     }
     if (error_.ok() && !is_writing_ && !sqlite3_stmt_readonly(statement)) {
         fail({Code::INVALID_STATE, std::string("this statement needs begin_write(): ") + sql});
@@ -279,6 +291,34 @@ void SqliteFile::note(int result) {
     fail(is_stopped ? store_is_interrupted() : Status(Code::IO, std::move(text)));
 }
 
+// A step prepares its statement again after a change of the schema. Only a second try tells whether that has failed.
+void SqliteFile::note_rejection(int result, sqlite3_stmt *running) {
+    if (result != SQLITE_ERROR && result != SQLITE_CONSTRAINT && result != SQLITE_TOOBIG && result != SQLITE_MISMATCH) {
+        return;
+    }
+    std::string text = printable(sqlite3_errmsg(connection_));
+    bool fits = running != nullptr;
+    if (fits && result == SQLITE_ERROR) {
+        sqlite3_stmt *again = nullptr;
+        fits = sqlite3_prepare_v2(connection_, sqlite3_sql(running), -1, &again, nullptr) == SQLITE_OK;
+        sqlite3_finalize(again);
+    }
+    rejection_ = {fits ? Code::REFUSAL : Code::INVALID, std::move(text)};
+}
+
+Status SqliteFile::take_rejection() {
+    if (!rejection_.ok()) {
+        error_ = {};
+    }
+    return std::exchange(rejection_, {});
+}
+
+void SqliteFile::roll_back() {
+    if (error_.ok() && sqlite3_get_autocommit(connection_) == 0) {
+        run("ROLLBACK");
+    }
+}
+
 void SqliteFile::fail(Status status) {
     if (error_.ok()) {
         error_ = std::move(status);
@@ -291,6 +331,7 @@ Status SqliteFile::finish() {
     if (error_.ok() && sqlite3_get_autocommit(connection_) == 0) {
         run("COMMIT");
     }
+    rejection_ = {};
     is_writing_ = false;
     if (error_.ok()) {
         limit_log();

@@ -7,6 +7,8 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <unordered_set>
+#include <utility>
 
 #include "core/base/clock.h"
 #include "core/base/status.h"
@@ -78,7 +80,11 @@ class SqliteFile {
     // need none, or a plain BEGIN. They never wait for a writer.
     void begin_write();
 
-    // sql: a literal, because its address names the prepared statement. It can call partition_of(key, count).
+    // Returns a copy of a statement that lasts as long as this object. Equal ones get the same address.
+    const char *keep(std::string sql) { return kept_.insert(std::move(sql)).first->c_str(); }
+
+    // sql: a literal or a result of keep(), because its address names the prepared statement. It can call
+    // partition_of(key, count) and raw_key(text).
     template <typename... Values> Rows query(const char *sql, const Values &...values) {
         return {*this, sql, values...};
     }
@@ -102,6 +108,15 @@ class SqliteFile {
     Status finish();
 
     void fail(Status status);
+    bool is_ok() const { return error_.ok(); }
+
+    // Forgets the error if a user's change of a table can be its cause, and returns it: REFUSAL if a value is to blame,
+    // and INVALID if the statement no longer fits the table. The transaction may have ended then.
+    Status take_rejection();
+
+    // Ends the transaction without an effect, if one is open.
+    void roll_back();
+
     Status copy_to(const std::string &target);
 
     // Replaces all content by that of another database. REQUIRES: both are open, and in memory.
@@ -129,6 +144,7 @@ class SqliteFile {
     void disconnect();
     sqlite3_stmt *prepare(const char *sql);
     void note(int result);
+    void note_rejection(int result, sqlite3_stmt *running);
     int64_t changes() const;
 
     const std::string path_;
@@ -144,7 +160,9 @@ class SqliteFile {
     Nanos busy_since_ = 0;
     sqlite3 *connection_ = nullptr;
     std::unordered_map<const char *, sqlite3_stmt *> statements_;
+    std::unordered_set<std::string> kept_;
     Status error_;
+    Status rejection_;  // the same error, for take_rejection()
     bool is_writing_ = false;
     std::atomic<bool> is_interrupted_ = false;
 };

@@ -11,6 +11,7 @@
 #include "core/store/sqlite/sqlite_file.h"
 #include "core/store/sqlite/sqlite_members.h"
 #include "core/store/sqlite/sqlite_messages.h"
+#include "core/store/sqlite/sqlite_rows.h"
 
 namespace motet::store {
 
@@ -140,8 +141,45 @@ class SqliteStore final : public Store {
                 erase_state(actor);
             }
         }
+        if (Status rejection = rows_.write(batch.rows); !rejection.ok()) {
+            return reject(std::move(rejection));
+        }
         has_repeats = messages_.write(batch);
         return finish(true);
+    }
+
+    Status create_tables(std::span<const TableRef> tables) override {
+        if (std::ranges::all_of(tables, [&](const TableRef &table) { return rows_.has_table(*table); }) ||
+            !file_.is_ok()) {
+            return file_.finish();
+        }
+        file_.begin_write();
+        for (const TableRef &table : tables) {
+            if (Status rejection = rows_.create_table(*table); !rejection.ok()) {
+                return reject(std::move(rejection));
+            }
+        }
+        return file_.finish();
+    }
+
+    Result<std::vector<FoundRows>> scan(const Scan &scan) override {
+        file_.run("BEGIN");
+        return finish(is_current(scan.last, scan.claims) ? rows_.scan(scan) : std::vector<FoundRows>());
+    }
+
+    Result<std::vector<Clear>> list_clears() override { return finish(rows_.list_clears()); }
+
+    Result<std::vector<Published>> list_published(const std::string &path) override {
+        return finish(rows_.list_published(path));
+    }
+
+    Result<std::vector<std::string>> list_row_keys(const Table &table, const std::optional<std::string> &after,
+                                                   int32_t most) override {
+        std::vector<std::string> keys;
+        if (const Status rejection = rows_.list_keys(table, after, most, keys); !rejection.ok()) {
+            return reject({Code::INVALID, rejection.message()});
+        }
+        return finish(std::move(keys));
     }
 
     Result<std::vector<StoredState>> list_states(const StateQuery &query) override {
@@ -172,7 +210,8 @@ class SqliteStore final : public Store {
     Result<bool> delete_state(const ActorId &actor) override {
         begin_revision();
         const bool had_reminders = messages_.erase_reminders(actor);
-        const bool has_existed = erase_state(actor) || had_reminders;
+        const bool had_rows = rows_.erase(actor);
+        const bool has_existed = erase_state(actor) || had_reminders || had_rows;
         if (has_existed) {
             file_.run("UPDATE claims SET owner = 0 WHERE path = ? AND part = partition_of(?, count)", actor.path,
                       Blob{actor.key});
@@ -292,6 +331,13 @@ class SqliteStore final : public Store {
         return status.ok() ? Result<T>(std::move(value)) : Result<T>(std::move(status));
     }
 
+    // Leaves the store open, unless that fails too.
+    Status reject(Status rejection) {
+        file_.roll_back();
+        Status status = file_.finish();
+        return std::move(status.ok() ? rejection : status);
+    }
+
     void create(const std::string &system) {
         file_.begin_write();
         if (file_.number("PRAGMA application_id") == kSqliteApplication) {  // another process was faster
@@ -329,6 +375,7 @@ class SqliteStore final : public Store {
         const int32_t count =
             messages_.count_of(move.to) > 0 ? messages_.count_of(move.to) : std::max(messages_.count_of(move.from), 1);
         messages_.end_backlogs(move.from);
+        const bool has_moved_rows = rows_.move(move, moved.existing > 0);
         moved.states = file_.run("UPDATE OR IGNORE states SET path = ? WHERE path = ?", move.to, move.from);
         moved.messages = file_.run(
             "UPDATE OR IGNORE messages SET path = ?2, count = ?3, part = partition_of(key, ?3) WHERE path = ?1 "
@@ -337,7 +384,7 @@ class SqliteStore final : public Store {
         file_.run("DELETE FROM messages WHERE path = ?1 AND name <> '' "
                   "AND NOT EXISTS (SELECT 1 FROM states WHERE path = ?1 AND key = messages.key)",
                   move.from);
-        if (moved.states + moved.messages > 0) {
+        if (moved.states + moved.messages > 0 || has_moved_rows) {
             file_.run("INSERT OR IGNORE INTO once (path, value, expires, digest, client, type, data) "
                       "SELECT ?, value, expires, digest, client, type, data FROM once WHERE path = ?",
                       move.to, move.from);
@@ -381,6 +428,7 @@ class SqliteStore final : public Store {
     const std::shared_ptr<SqliteFile> shared_file_;
     SqliteFile &file_;
     SqliteMessages messages_{file_};
+    SqliteRows rows_{file_};
     bool has_existed_ = false;
 };
 
@@ -400,8 +448,10 @@ std::unique_ptr<Store> make_sqlite_store(std::shared_ptr<SqliteFile> file) {
 
 // Format 6 changes only procedures of PostgreSQL.
 Formats sqlite_store_formats() {
-    return {
-        .subject = "the store", .table = "formats", .first = kFirstStoreFormat, .migrations = {{kSqliteFormat5}, {""}}};
+    return {.subject = "the store",
+            .table = "formats",
+            .first = kFirstStoreFormat,
+            .migrations = {{kSqliteFormat5}, {""}, {SqliteRows::kMigration}}};
 }
 
 }  // namespace motet::store

@@ -135,6 +135,16 @@ struct DurableOptions {
     // Posts from outside are refused when the stored messages that wait for one actor or work queue have this size,
     // such as 1GiB. Each counts with its payload and 256 bytes. Default: 256MiB.
     std::string max_backlog = {};
+    // Its collections of rows that are appended, and get numbers. A class with methods sets this from its fields
+    // (docs/rows.md).
+    std::vector<std::string> row_lists = {};
+    // Its collections of rows with ids of text. A class with methods sets this from its fields.
+    std::vector<std::string> row_maps = {};
+    // On: each state is also a row of a table that you can query with SQL. The states that exist are added in the
+    // background. Default: off.
+    std::optional<bool> publish_state = {};
+    // What callers may follow: names of its lists of rows, state, and progress for that of its tasks (docs/follow.md).
+    std::vector<std::string> followed = {};
 };
 
 // Describes a durable actor: its state, posts and reminders are in the store, and outlive its process. It can be an
@@ -147,6 +157,27 @@ template <std::derived_from<Props> P>
     detail::set_if_given(props, "durable.attempts", options.attempts);
     detail::set_if_given(props, "durable.remember-ids", options.remember_ids);
     detail::set_if_given(props, "durable.max-backlog", options.max_backlog);
+    detail::set_if_given(props, "durable.row-lists", options.row_lists);
+    detail::set_if_given(props, "durable.row-maps", options.row_maps);
+    detail::set_if_given(props, "durable.publish-state", options.publish_state);
+    detail::set_if_given(props, "durable.followed", options.followed);
+    return props;
+}
+
+// The options of tasks(). An empty one leaves its property unchanged.
+struct TasksOptions {
+    // The time after which an attempt without a result has failed. The loss of a node or worker is noticed without it.
+    // Default: 1h.
+    std::optional<Duration> attempt_timeout = {};
+};
+
+// Makes actors of these props serve the tasks whose kind is the name under which they are spawned (docs/tasks.md).
+//
+//   limit  how many tasks run at once on this node. Accepted: 1 to 1000000
+template <std::derived_from<Props> P>
+[[nodiscard]] P tasks(P props, int limit, const TasksOptions &options = {}) {
+    props.set("tasks", detail::property_text(limit));
+    detail::set_if_given(props, "tasks.attempt-timeout", options.attempt_timeout);
     return props;
 }
 

@@ -856,6 +856,21 @@ struct KeyPage {
     MOTET_DEFAULTS(keys, next_page_token)
 };
 
+// Follows a durable entity. Open a stream with it, which has the appended rows, the latest state, or the progress of a
+// task. The stream continues when the entity moves.
+//
+//   what   the name of a list of rows, or state, or progress. The host must list it in durable.followed
+//   after  for rows, the number of the last one that the caller has. 0: all that exist; -20: the last 20 numbers, and
+//          all later ones
+//   task   for progress, the name of the task
+struct Follow {
+    std::string what;
+    std::int64_t after = 0;
+    std::string task;
+    MOTET_FIELDS(what, after, task)
+    MOTET_DEFAULTS(what, after, task)
+};
+
 }  // namespace motet::store
 
 MOTET_DETAIL_MESSAGE(motet::PreStart, "motet.PreStart", MOTET_TYPE_PRE_START);
@@ -945,4 +960,5 @@ MOTET_DETAIL_MESSAGE(motet::partition::PartitionShare, "motet.PartitionShare", M
 MOTET_DETAIL_MESSAGE(motet::store::Posted, "motet.Posted", MOTET_TYPE_POSTED);
 MOTET_DETAIL_MESSAGE(motet::store::ListKeys, "motet.ListKeys", MOTET_TYPE_LIST_KEYS);
 MOTET_DETAIL_MESSAGE(motet::store::KeyPage, "motet.KeyPage", MOTET_TYPE_KEY_PAGE);
+MOTET_DETAIL_MESSAGE(motet::store::Follow, "motet.Follow", MOTET_TYPE_FOLLOW);
 MOTET_DETAIL_MESSAGE(motet::ContractMismatch, "motet.ContractMismatch", MOTET_TYPE_CONTRACT_MISMATCH);

@@ -2235,6 +2235,369 @@ motet_error_t *_wrap_step_ask_target_raw(motet_ref_t *_swig_go_0, motet_ref_t *_
 }
 
 
+motet_error_t *_wrap_step_append_row_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, _gostring_ _swig_go_2, intgo _swig_go_3, _goslice_ _swig_go_4) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t arg2 ;
+  char *arg3 = (char *) 0 ;
+  motet_type_t arg4 ;
+  uint8_t *arg5 = (uint8_t *) 0 ;
+  size_t arg6 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  
+  arg3 = (char *)malloc(_swig_go_2.n + 1);
+  memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
+  arg3[_swig_go_2.n] = '\0';
+  
+  arg4 = (motet_type_t)_swig_go_3; 
+  
+  arg5 = (uint8_t *)_swig_go_4.array;
+  arg6 = (size_t)_swig_go_4.len;
+  
+  
+  result = (motet_error_t *)motet_step_append_row((struct motet_ref const *)arg1,arg2,(char const *)arg3,arg4,(unsigned char const *)arg5,arg6);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  free(arg3); 
+  return _swig_go_result;
+}
+
+
+long long _wrap_step_last_row_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, _gostring_ _swig_go_2) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t arg2 ;
+  char *arg3 = (char *) 0 ;
+  int64_t result;
+  long long _swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  
+  arg3 = (char *)malloc(_swig_go_2.n + 1);
+  memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
+  arg3[_swig_go_2.n] = '\0';
+  
+  
+  result = (int64_t)motet_step_last_row((struct motet_ref const *)arg1,arg2,(char const *)arg3);
+  _swig_go_result = result; 
+  free(arg3); 
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_step_put_row_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, _gostring_ _swig_go_2, _gostring_ _swig_go_3, intgo _swig_go_4, _goslice_ _swig_go_5) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t arg2 ;
+  char *arg3 = (char *) 0 ;
+  char *arg4 = (char *) 0 ;
+  motet_type_t arg5 ;
+  uint8_t *arg6 = (uint8_t *) 0 ;
+  size_t arg7 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  
+  arg3 = (char *)malloc(_swig_go_2.n + 1);
+  memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
+  arg3[_swig_go_2.n] = '\0';
+  
+  
+  arg4 = (char *)malloc(_swig_go_3.n + 1);
+  memcpy(arg4, _swig_go_3.p, _swig_go_3.n);
+  arg4[_swig_go_3.n] = '\0';
+  
+  arg5 = (motet_type_t)_swig_go_4; 
+  
+  arg6 = (uint8_t *)_swig_go_5.array;
+  arg7 = (size_t)_swig_go_5.len;
+  
+  
+  result = (motet_error_t *)motet_step_put_row((struct motet_ref const *)arg1,arg2,(char const *)arg3,(char const *)arg4,arg5,(unsigned char const *)arg6,arg7);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  free(arg3); 
+  free(arg4); 
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_step_delete_row_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, _gostring_ _swig_go_2, _gostring_ _swig_go_3) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t arg2 ;
+  char *arg3 = (char *) 0 ;
+  char *arg4 = (char *) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  
+  arg3 = (char *)malloc(_swig_go_2.n + 1);
+  memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
+  arg3[_swig_go_2.n] = '\0';
+  
+  
+  arg4 = (char *)malloc(_swig_go_3.n + 1);
+  memcpy(arg4, _swig_go_3.p, _swig_go_3.n);
+  arg4[_swig_go_3.n] = '\0';
+  
+  
+  result = (motet_error_t *)motet_step_delete_row((struct motet_ref const *)arg1,arg2,(char const *)arg3,(char const *)arg4);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  free(arg3); 
+  free(arg4); 
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_step_clear_rows_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, _gostring_ _swig_go_2, long long _swig_go_3) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t arg2 ;
+  char *arg3 = (char *) 0 ;
+  int64_t arg4 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  
+  arg3 = (char *)malloc(_swig_go_2.n + 1);
+  memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
+  arg3[_swig_go_2.n] = '\0';
+  
+  arg4 = (int64_t)_swig_go_3; 
+  
+  result = (motet_error_t *)motet_step_clear_rows((struct motet_ref const *)arg1,arg2,(char const *)arg3,arg4);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  free(arg3); 
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_step_get_row_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, _gostring_ _swig_go_2, _gostring_ _swig_go_3, motet_ref_t **_swig_go_4) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t arg2 ;
+  char *arg3 = (char *) 0 ;
+  char *arg4 = (char *) 0 ;
+  motet_ref_t **arg5 = (motet_ref_t **) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  
+  arg3 = (char *)malloc(_swig_go_2.n + 1);
+  memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
+  arg3[_swig_go_2.n] = '\0';
+  
+  
+  arg4 = (char *)malloc(_swig_go_3.n + 1);
+  memcpy(arg4, _swig_go_3.p, _swig_go_3.n);
+  arg4[_swig_go_3.n] = '\0';
+  
+  arg5 = *(motet_ref_t ***)&_swig_go_4; 
+  
+  result = (motet_error_t *)motet_step_get_row((struct motet_ref const *)arg1,arg2,(char const *)arg3,(char const *)arg4,arg5);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  free(arg3); 
+  free(arg4); 
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_step_read_rows_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, _gostring_ _swig_go_2, _gostring_ _swig_go_3, _gostring_ _swig_go_4, intgo _swig_go_5, motet_ref_t **_swig_go_6) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t arg2 ;
+  char *arg3 = (char *) 0 ;
+  char *arg4 = (char *) 0 ;
+  char *arg5 = (char *) 0 ;
+  int32_t arg6 ;
+  motet_ref_t **arg7 = (motet_ref_t **) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  
+  arg3 = (char *)malloc(_swig_go_2.n + 1);
+  memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
+  arg3[_swig_go_2.n] = '\0';
+  
+  
+  arg4 = (char *)malloc(_swig_go_3.n + 1);
+  memcpy(arg4, _swig_go_3.p, _swig_go_3.n);
+  arg4[_swig_go_3.n] = '\0';
+  
+  
+  arg5 = (char *)malloc(_swig_go_4.n + 1);
+  memcpy(arg5, _swig_go_4.p, _swig_go_4.n);
+  arg5[_swig_go_4.n] = '\0';
+  
+  arg6 = (int32_t)_swig_go_5; 
+  arg7 = *(motet_ref_t ***)&_swig_go_6; 
+  
+  result = (motet_error_t *)motet_step_read_rows((struct motet_ref const *)arg1,arg2,(char const *)arg3,(char const *)arg4,(char const *)arg5,arg6,arg7);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  free(arg3); 
+  free(arg4); 
+  free(arg5); 
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_step_start_task_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, _gostring_ _swig_go_2, _gostring_ _swig_go_3, _gostring_ _swig_go_4, intgo _swig_go_5, intgo _swig_go_6, long long _swig_go_7, long long _swig_go_8, intgo _swig_go_9, _goslice_ _swig_go_10, intgo _swig_go_11, _goslice_ _swig_go_12, intgo _swig_go_13, _goslice_ _swig_go_14, _goslice_ _swig_go_15) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t arg2 ;
+  char *arg3 = (char *) 0 ;
+  char *arg4 = (char *) 0 ;
+  char *arg5 = (char *) 0 ;
+  int32_t arg6 ;
+  int32_t arg7 ;
+  int64_t arg8 ;
+  int64_t arg9 ;
+  motet_type_t arg10 ;
+  uint8_t *arg11 = (uint8_t *) 0 ;
+  size_t arg12 ;
+  motet_type_t arg13 ;
+  uint8_t *arg14 = (uint8_t *) 0 ;
+  size_t arg15 ;
+  motet_type_t arg16 ;
+  uint8_t *arg17 = (uint8_t *) 0 ;
+  size_t arg18 ;
+  uint8_t *arg19 = (uint8_t *) 0 ;
+  size_t arg20 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  {
+    if (_swig_go_2.n > 0) {
+      arg3 = (char *)malloc(_swig_go_2.n + 1);
+      memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
+      arg3[_swig_go_2.n] = '\0';
+    }
+  }
+  
+  arg4 = (char *)malloc(_swig_go_3.n + 1);
+  memcpy(arg4, _swig_go_3.p, _swig_go_3.n);
+  arg4[_swig_go_3.n] = '\0';
+  
+  
+  arg5 = (char *)malloc(_swig_go_4.n + 1);
+  memcpy(arg5, _swig_go_4.p, _swig_go_4.n);
+  arg5[_swig_go_4.n] = '\0';
+  
+  arg6 = (int32_t)_swig_go_5; 
+  arg7 = (int32_t)_swig_go_6; 
+  arg8 = (int64_t)_swig_go_7; 
+  arg9 = (int64_t)_swig_go_8; 
+  arg10 = (motet_type_t)_swig_go_9; 
+  
+  arg11 = (uint8_t *)_swig_go_10.array;
+  arg12 = (size_t)_swig_go_10.len;
+  
+  arg13 = (motet_type_t)_swig_go_11; 
+  
+  arg14 = (uint8_t *)_swig_go_12.array;
+  arg15 = (size_t)_swig_go_12.len;
+  
+  arg16 = (motet_type_t)_swig_go_13; 
+  
+  arg17 = (uint8_t *)_swig_go_14.array;
+  arg18 = (size_t)_swig_go_14.len;
+  
+  
+  arg19 = (uint8_t *)_swig_go_15.array;
+  arg20 = (size_t)_swig_go_15.len;
+  
+  
+  result = (motet_error_t *)motet_step_start_task((struct motet_ref const *)arg1,arg2,(char const *)arg3,(char const *)arg4,(char const *)arg5,arg6,arg7,arg8,arg9,arg10,(unsigned char const *)arg11,arg12,arg13,(unsigned char const *)arg14,arg15,arg16,(unsigned char const *)arg17,arg18,(unsigned char const *)arg19,arg20);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  free(arg3);
+  free(arg4); 
+  free(arg5); 
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_step_cancel_task_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, _gostring_ _swig_go_2) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t arg2 ;
+  char *arg3 = (char *) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  {
+    if (_swig_go_2.n > 0) {
+      arg3 = (char *)malloc(_swig_go_2.n + 1);
+      memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
+      arg3[_swig_go_2.n] = '\0';
+    }
+  }
+  
+  result = (motet_error_t *)motet_step_cancel_task((struct motet_ref const *)arg1,arg2,(char const *)arg3);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  free(arg3);
+  return _swig_go_result;
+}
+
+
+_gostring_ _wrap_step_task_id_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, _gostring_ _swig_go_2) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t arg2 ;
+  char *arg3 = (char *) 0 ;
+  char *result = 0 ;
+  _gostring_ _swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  {
+    if (_swig_go_2.n > 0) {
+      arg3 = (char *)malloc(_swig_go_2.n + 1);
+      memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
+      arg3[_swig_go_2.n] = '\0';
+    }
+  }
+  
+  result = (char *)motet_step_task_id((struct motet_ref const *)arg1,arg2,(char const *)arg3);
+  _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
+  free(arg3);
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_step_task_progress_raw(motet_ref_t *_swig_go_0, long long _swig_go_1, _gostring_ _swig_go_2, motet_ref_t **_swig_go_3) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t arg2 ;
+  char *arg3 = (char *) 0 ;
+  motet_ref_t **arg4 = (motet_ref_t **) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  {
+    if (_swig_go_2.n > 0) {
+      arg3 = (char *)malloc(_swig_go_2.n + 1);
+      memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
+      arg3[_swig_go_2.n] = '\0';
+    }
+  }
+  arg4 = *(motet_ref_t ***)&_swig_go_3; 
+  
+  result = (motet_error_t *)motet_step_task_progress((struct motet_ref const *)arg1,arg2,(char const *)arg3,arg4);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  free(arg3);
+  return _swig_go_result;
+}
+
+
 motet_error_t *_wrap_system_topic_raw(motet_system_t *_swig_go_0, _gostring_ _swig_go_1, intgo _swig_go_2, motet_ref_t **_swig_go_3) {
   motet_system_t *arg1 = (motet_system_t *) 0 ;
   char *arg2 = (char *) 0 ;

@@ -12,6 +12,7 @@ from motet._base.codes import Code
 from motet.signals import Signal
 
 __all__ = [
+    "Follow",
     "KeyPage",
     "ListKeys",
     "Post",
@@ -86,3 +87,20 @@ class PostFailed(Signal):
     parked: bool
     #: The message that was posted.
     message: Any
+
+
+@dataclass(frozen=True, slots=True)
+class Follow(Signal):
+    """Follows a durable entity.
+
+    Open a stream with it, which has the appended rows, the latest state, or the progress of a task. The stream
+    continues when the entity moves.
+    """
+
+    #: The name of a list of rows, or state, or progress. The host must list it in durable.followed.
+    what: str
+    #: For rows, the number of the last one that the caller has. 0: all that exist; -20: the last 20 numbers, and all
+    #: later ones.
+    after: int = 0
+    #: For progress, the name of the task.
+    task: str = ""

@@ -163,19 +163,8 @@ Code Call::finish() {
     if (!end) {
         return Code::NO_MEMORY;
     }
-    std::unique_lock lock(mutex_);
-    const Ref target = end_target_;
-    lock.unlock();
-    if (target) {
-        return target->deliver(end);
-    }
     (void)ref_.deliver(end);
     return Code::OK;
-}
-
-void Call::divert_end(Ref target) {
-    const std::lock_guard lock(mutex_);
-    std::swap(end_target_, target);  // the earlier one is freed after the lock is released
 }
 
 Call::Progress Call::progress() const {

@@ -76,9 +76,6 @@ class Call {
     Code send(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace) MOTET_OUTWARD;
     Code finish() MOTET_OUTWARD;
 
-    // Makes finish() deliver the end of the stream to this ref, which passes it on later; nullptr: to the caller.
-    void divert_end(Ref target);
-
     struct Progress {
         uint64_t items;    // that were sent
         bool is_writable;  // the producer does not have to wait for the reader
@@ -136,7 +133,6 @@ class Call {
     bool congested_ MOTET_GUARDED_BY(mutex_) = false;
     Credit credit_ MOTET_GUARDED_BY(mutex_);
     Credit sent_ MOTET_GUARDED_BY(mutex_);
-    Ref end_target_ MOTET_GUARDED_BY(mutex_);
     std::map<uint64_t, Waiter> waiters_ MOTET_GUARDED_BY(mutex_);
     LoadShedder *shedder_ MOTET_GUARDED_BY(mutex_) = nullptr;  // of the actor that has begun it after a wait
     LoadShedder::Attempt attempt_ MOTET_GUARDED_BY(mutex_);

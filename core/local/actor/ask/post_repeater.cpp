@@ -12,7 +12,7 @@ namespace motet {
 
 // A full queue is backpressure, which the caller should see. But it would take that error to mean that the post has had
 // no effect, which is certain only at the first try.
-static bool can_pass(Code code, bool is_first_try) {
+bool PostRepeater::can_pass(Code code, bool is_first_try) {
     switch (code) {
     case Code::STOPPED:
     case Code::CLOSED:

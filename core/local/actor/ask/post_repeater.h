@@ -28,6 +28,9 @@ class PostRepeater final : public RefCounted {
     // Returns true if it will send the post again after this error, which the caller then does not see.
     bool overcomes(const Status &error);
 
+    // Returns whether an error only means that the receiver cannot be reached now.
+    static bool can_pass(Code code, bool is_first_try);
+
     // Returns the end of the text of a timeout.
     std::string explain() const;
 

@@ -61,6 +61,10 @@ def durable(
     attempts: int | None = None,
     remember_ids: float | timedelta | None = None,
     max_backlog: str | None = None,
+    row_lists: Iterable[str] | None = None,
+    row_maps: Iterable[str] | None = None,
+    publish_state: bool | None = None,
+    followed: Iterable[str] | None = None,
 ) -> Props[R]:
     """Describes a durable actor: its state, posts and reminders are in the store, and outlive its process.
 
@@ -78,6 +82,13 @@ def durable(
         number means seconds.
     max_backlog: posts from outside are refused when the stored messages that wait for one actor or work queue have this
         size, such as 1GiB. Each counts with its payload and 256 bytes. Default: 256MiB.
+    row_lists: its collections of rows that are appended, and get numbers. A class with methods sets this from its
+        fields (docs/rows.md).
+    row_maps: its collections of rows with ids of text. A class with methods sets this from its fields.
+    publish_state: on: each state is also a row of a table that you can query with SQL. The states that exist are added
+        in the background. Default: off.
+    followed: what callers may follow: names of its lists of rows, state, and progress for that of its tasks
+        (docs/follow.md).
     """
     properties = {
         "durable": True,
@@ -86,6 +97,30 @@ def durable(
         "durable.attempts": attempts,
         "durable.remember-ids": _properties.duration(remember_ids),
         "durable.max-backlog": max_backlog,
+        "durable.row-lists": _properties.items(row_lists),
+        "durable.row-maps": _properties.items(row_maps),
+        "durable.publish-state": publish_state,
+        "durable.followed": _properties.items(followed),
+    }
+    return props_of(actor)._with(properties)
+
+
+def tasks(
+    actor: Behavior[R] | None,
+    limit: int,
+    *,
+    attempt_timeout: float | timedelta | None = None,
+) -> Props[R]:
+    """Makes actors of these props serve the tasks whose kind is the name under which they are spawned (docs/tasks.md).
+
+    actor: its class, function or props. None: this node only sends messages.
+    limit: how many tasks run at once on this node. Accepted: 1 to 1000000.
+    attempt_timeout: the time after which an attempt without a result has failed. The loss of a node or worker is
+        noticed without it. Default: 1h. A number means seconds.
+    """
+    properties = {
+        "tasks": limit,
+        "tasks.attempt-timeout": _properties.duration(attempt_timeout),
     }
     return props_of(actor)._with(properties)
 

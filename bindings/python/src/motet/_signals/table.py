@@ -109,6 +109,7 @@ SENT: dict[type, int] = {
     store.Posted: _native.TYPE_POSTED,
     store.ListKeys: _native.TYPE_LIST_KEYS,
     store.KeyPage: _native.TYPE_KEY_PAGE,
+    store.Follow: _native.TYPE_FOLLOW,
 }
 
 #: The fields of these that are messages.

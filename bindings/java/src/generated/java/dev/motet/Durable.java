@@ -61,4 +61,35 @@ public final class Durable {
     public Durable maxBacklog(String maxBacklog) {
         return new Durable(PropertyText.added(settings, "durable.max-backlog", maxBacklog));
     }
+
+    /**
+     * Sets durable.row-lists: its collections of rows that are appended, and get numbers. A class with methods sets
+     * this from its fields (docs/rows.md).
+     */
+    public Durable rowLists(String... rowLists) {
+        return new Durable(PropertyText.added(settings, "durable.row-lists", rowLists));
+    }
+
+    /**
+     * Sets durable.row-maps: its collections of rows with ids of text. A class with methods sets this from its fields.
+     */
+    public Durable rowMaps(String... rowMaps) {
+        return new Durable(PropertyText.added(settings, "durable.row-maps", rowMaps));
+    }
+
+    /**
+     * Switches on durable.publish-state: on: each state is also a row of a table that you can query with SQL. The
+     * states that exist are added in the background.
+     */
+    public Durable publishState() {
+        return new Durable(PropertyText.added(settings, "durable.publish-state", true));
+    }
+
+    /**
+     * Sets durable.followed: what callers may follow: names of its lists of rows, state, and progress for that of its
+     * tasks (docs/follow.md).
+     */
+    public Durable followed(String... followed) {
+        return new Durable(PropertyText.added(settings, "durable.followed", followed));
+    }
 }

@@ -106,7 +106,8 @@ final class SignalTable {
             Map.entry(dev.motet.store.Post.class, Motet.TYPE_POST),
             Map.entry(dev.motet.store.Posted.class, Motet.TYPE_POSTED),
             Map.entry(dev.motet.store.ListKeys.class, Motet.TYPE_LIST_KEYS),
-            Map.entry(dev.motet.store.KeyPage.class, Motet.TYPE_KEY_PAGE));
+            Map.entry(dev.motet.store.KeyPage.class, Motet.TYPE_KEY_PAGE),
+            Map.entry(dev.motet.store.Follow.class, Motet.TYPE_FOLLOW));
 
     private SignalTable() {}
 

@@ -1,0 +1,200 @@
+#include "core/entity/follow/feed.h"
+
+#include "core/base/hash.h"
+#include "core/base/random.h"
+
+namespace motet::durable {
+
+namespace {
+
+int64_t size_in_memory(const std::string &item) { return std::ssize(item) + int64_t{sizeof item}; }
+
+// Adds the items that fit into one page, and moves the cursor behind them.
+void fill_page(News &news, auto first, auto last) {
+    news.kind = News::Kind::page;
+    for (int64_t bytes = 0; first != last && bytes < kMaxPageBytes && std::ssize(news.items) < kMaxPageItems; ++first) {
+        bytes += std::ssize(news.items.emplace_back(*first));
+        ++news.after;
+    }
+}
+
+}  // namespace
+
+int64_t ListFeed::resolve(const FollowFields &cursor) const {
+    if (cursor.after < 0) {
+        return std::max(counter_->last + cursor.after, counter_->trimmed);
+    }
+    return cursor.after == 0 && !cursor.continues ? counter_->trimmed : cursor.after;
+}
+
+News ListFeed::news(const FollowFields &cursor) const {
+    if (!counter_) {
+        return {News::Kind::needs_store};
+    }
+    const auto [last, trimmed] = *counter_;
+    News news{.after = resolve(cursor), .type = type_};
+    if (news.after > last) {
+        return {.kind = News::Kind::gap,
+                .type = "the last row has the number " + std::to_string(last) + ", but the follower has had " +
+                        std::to_string(news.after) + "; the store may have been restored, so begin again at 0"};
+    }
+    if (news.after < trimmed) {
+        return {.kind = News::Kind::gap,
+                .type = "the rows up to " + std::to_string(trimmed) + " were removed, but the follower has had only " +
+                        std::to_string(news.after) + "; begin again at 0"};
+    }
+    if (last - news.after > std::ssize(items_)) {
+        news.kind = News::Kind::needs_store;
+    } else if (news.after < last) {
+        fill_page(news, items_.end() - (last - news.after), items_.end());
+    }
+    return news;
+}
+
+store::RowRange ListFeed::range(const FollowFields &cursor) const {
+    if (!counter_) {
+        return {};
+    }
+    return {{}, {}, std::min(resolve(cursor), counter_->last) + 1, counter_->last, false, kMaxPageItems, kMaxPageBytes};
+}
+
+News ListFeed::take(const store::RowRange &range, const store::FoundRows &found) {
+    counter_ = counter_.value_or(found.counter);
+    if (range.most == 0) {
+        return {};
+    }
+    News news{.kind = News::Kind::page, .after = std::get<int64_t>(*range.last), .type = type_};
+    int64_t bytes = 0;
+    for (const auto &[id, data] : found.rows) {
+        news.items.push_back(make_item(id, data));
+        bytes += std::ssize(data);
+    }
+    if (std::ssize(found.rows) >= range.most || bytes >= range.most_bytes) {
+        news.after = std::get<int64_t>(found.rows.back().id);
+    }
+    return news;
+}
+
+// Any change but an append empties the memory, so the followers that are behind read the store.
+void ListFeed::confirmed(const StepRows &rows, size_t table) {
+    if (!counter_) {
+        return;
+    }
+    int64_t last = counter_->last;
+    for (auto each = rows.changes.lower_bound({table, 0}); each != rows.changes.end() && each->first.first == table;
+         ++each) {
+        const int64_t number = std::get<int64_t>(each->first.second);
+        if (number != last + 1 || !each->second) {
+            shrink(0);
+        }
+        if (number > last && each->second) {
+            bytes_ += size_in_memory(items_.emplace_back(make_item(number, each->second->data)));
+            last = number;
+        }
+    }
+    if (const auto counter = rows.counters.find(table); counter != rows.counters.end()) {
+        counter_ = counter->second;
+    }
+    if (last != counter_->last) {
+        shrink(0);
+    }
+}
+
+int64_t ListFeed::shrink(int64_t most) {
+    for (; bytes_ > most; items_.pop_front()) {
+        bytes_ -= size_in_memory(items_.front());
+    }
+    return bytes_;
+}
+
+uint64_t StateFeed::mark() {
+    if (mark_ == 0 && state_) {
+        mark_ = stable_hash(state_->data) | 1;
+    }
+    return mark_;
+}
+
+News StateFeed::news(const FollowFields &cursor) {
+    if (mark() != 0 && mark() == cursor.mark) {
+        return {.mark = mark()};
+    }
+    return state_ ? News{News::Kind::page, 0, mark(), state_->type, {state_->data}} : News{News::Kind::needs_store};
+}
+
+void StateFeed::set(std::shared_ptr<const store::State> state) {
+    state_ = state ? std::move(state) : std::make_shared<const store::State>(store::State{type_, 0, "\x80"});
+    mark_ = 0;
+}
+
+int64_t StateFeed::shrink(int64_t most) {
+    if (state_ && std::ssize(state_->data) > most) {
+        mark();
+        state_ = nullptr;
+    }
+    return state_ ? std::ssize(state_->data) : 0;
+}
+
+News ProgressFeed::news(const FollowFields &cursor, bool is_complete) const {
+    const uint64_t mark = Random::mix(serial_ + static_cast<uint64_t>(run_.second)) | 1;
+    News news{.after = cursor.after, .mark = cursor.mark, .type = type_};
+    if (is_live_) {
+        const int64_t position = cursor.mark == mark ? std::max<int64_t>(cursor.after, 0) : 0;
+        if (position < std::ssize(items_)) {
+            news.after = position;
+            news.mark = mark;
+            fill_page(news, items_.begin() + position, items_.end());
+        }
+    } else if (cursor.mark != 0 && (is_known() || is_complete)) {
+        news = {News::Kind::page, 0, 0, type_, {make_item(0, {})}};
+    }
+    return news;
+}
+
+// The items of a run that is withdrawn stay for a while. Its outcome can be on its way, and lose against a cancel.
+ProgressAnswer ProgressFeed::take(const Progress &progress, bool has_room, Nanos now) {
+    const std::pair run(progress.started, progress.run);
+    const bool is_same_task = progress.serial == serial_;
+    if (is_same_task ? has_ended_ : !has_ended_ && is_known() && run.first < run_.first) {
+        return {0, true};
+    }
+    if (!is_same_task || run > run_) {
+        drop_items();
+        serial_ = progress.serial;
+        run_ = run;
+        is_live_ = true;
+        has_ended_ = false;
+        type_ = std::string(progress.type) + ".row";
+    } else if (run < run_) {
+        return {progress.first + progress.items.size(), false};
+    }
+    heard_at_ = now;
+    for (uint64_t next = items_.size(); has_room && bytes_ < int64_t{4} * int64_t{kMaxProgressBytes} &&
+                                        next >= progress.first && next - progress.first < progress.items.size();
+         ++next) {
+        const Bytes item = progress.items[next - progress.first];
+        bytes_ += size_in_memory(items_.emplace_back(
+            make_item(static_cast<int64_t>(next + 1), {reinterpret_cast<const char *>(item.data()), item.size()})));
+    }
+    is_live_ = is_live_ && !progress.is_withdrawn;
+    return {items_.size(), false};
+}
+
+void ProgressFeed::drop_items() {
+    items_ = std::vector<std::string>();
+    bytes_ = 0;
+}
+
+void ProgressFeed::end() {
+    drop_items();
+    is_live_ = false;
+    has_ended_ = true;
+}
+
+bool ProgressFeed::expire(Nanos now) {
+    if (is_known() && now - heard_at_ > 20 * kProgressPause) {
+        *this = {};
+    }
+    return is_known();
+}
+
+}  // namespace motet::durable

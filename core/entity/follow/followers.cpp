@@ -1,0 +1,288 @@
+#include "core/entity/follow/followers.h"
+
+#include <msgpack.hpp>
+
+#include "core/entity/step/stored_message.h"
+#include "core/local/actor/ask/ask.h"
+#include "core/local/actor/ask/open_asks.h"
+#include "core/local/message/body.h"
+#include "core/local/message/decode.h"
+#include "core/remote/peer/remote_ref.h"
+
+namespace motet::durable {
+
+namespace {
+
+constexpr int64_t kMaxFollowersOfNode = 256 << 10;  // a waiter and its feed take about 2 KiB
+constexpr int64_t kMaxCachedOfNode = int64_t{64} << 20;
+constexpr int64_t kMaxProgressOfNode = int64_t{256} << 20;
+
+void pack_items(BodyPacker &packer, const std::vector<std::string> &items) {
+    packer.pack_array(static_cast<uint32_t>(items.size()));
+    for (const std::string &item : items) {
+        pack_value(packer, view_of(item));
+    }
+}
+
+ByteVector encode_page(const News &news) {
+    return encode_body<FollowPage>(
+        news.type, [&](BodyPacker &packer) { pack_items(packer, news.items); }, news.after, news.mark);
+}
+
+bool is_awaited(const Question &question) { return is_open_ask(*question.message) && !is_ended_ask(*question.message); }
+
+}  // namespace
+
+void answer(const Question &question, TypeId type, Bytes payload) {
+    if (is_awaited(question)) {
+        (void)hold(question.message->sender())->tell(type, payload, nullptr, question.message->trace());
+    }
+}
+
+void refuse(const Question &question, Code code, const std::string &why) {
+    if (is_awaited(question)) {
+        Ask::fail(*question.message, code, why, nullptr);
+    }
+}
+
+Followers::~Followers() {
+    for (auto &[name, entry] : entries_) {
+        account(entry, 0);
+        load_.waiters -= std::ssize(entry.waiters);
+    }
+    load_.feeds -= std::ssize(entries_);
+}
+
+void Followers::account(Entry &entry, int64_t bytes) {
+    (std::holds_alternative<ProgressFeed>(entry.feed) ? load_.progress : load_.cached) +=
+        bytes - std::exchange(entry.bytes, bytes);
+}
+
+// REQUIRES: it can be followed.
+Followers::Entry &Followers::entry_of(const Name &name, Nanos now) {
+    auto found = entries_.find(name);
+    if (found == entries_.end()) {
+        const std::string &what = name.second;
+        const std::string entities = layout_.path.substr(layout_.path.rfind('/') + 1);
+        const auto table = std::ranges::find(layout_.tables, what, &store::Table::collection);
+        found =
+            entries_
+                .emplace(name, what[0] == kTaskPrefix   ? Entry{ProgressFeed()}
+                               : what == kFollowedState ? Entry{StateFeed(entities)}
+                                                        : Entry{ListFeed(entities + "." + what + ".row"),
+                                                                static_cast<size_t>(table - layout_.tables.begin())})
+                .first;
+        ++load_.feeds;
+    }
+    found->second.used_at = now;
+    changed_.insert(name);
+    return found->second;
+}
+
+void Followers::add_waiter(const Name &name, Waiter waiter, Nanos now) {
+    entry_of(name, now).waiters.push_back(std::move(waiter));
+    ++load_.waiters;
+}
+
+void Followers::take(std::shared_ptr<Question> question, Nanos now) {
+    if (const RowRead *read = question->read.get()) {
+        return add_waiter({question->key, kTaskPrefix + read->task}, {question, {}, now}, now);
+    }
+    const Status status =
+        question->message->type() == types::follow ? add_follower(question, now) : add_progress(*question, now);
+    if (!status.ok()) {
+        refuse(*question, status.code(), name_in_text({layout_.path, question->key}) + ": " + status.message());
+    }
+}
+
+Status Followers::add_follower(const std::shared_ptr<Question> &question, Nanos now) {
+    std::optional<FollowFields> cursor =
+        decode<FollowFields>(question->message->payload(), {.text = kMaxStoredNameSize});
+    const std::string what = cursor ? folded(cursor->what) : "";
+    if (!cursor || question->message->payload().size() > 1024 || (what == kFollowedProgress) == cursor->task.empty()) {
+        return {Code::INVALID, "a Follow names a list, the state, or the progress with the name of a task"};
+    }
+    if (!layout_.can_be_followed(what)) {
+        const std::vector<std::string> &open = layout_.settings.followed;
+        return {Code::UNTRUSTED, excerpt(cursor->what) + " cannot be followed; its host must list it in " +
+                                     "durable.followed, which has " + (open.empty() ? "nothing" : joined(open))};
+    }
+    // Clients can take only half of the room, so that they cannot lock out the members.
+    const auto *remote = dynamic_cast<const RemoteRef *>(question->message->sender());
+    if (const int64_t limit = kMaxFollowersOfNode / (remote && !remote->peer().is_member ? 2 : 1);
+        std::max(load_.waiters, load_.feeds) >= limit) {
+        return {Code::QUEUE_FULL, "its node already has " + std::to_string(limit) + " followers"};
+    }
+    const Name name{question->key, what == kFollowedProgress ? kTaskPrefix + cursor->task : what};
+    const Nanos until = cursor->continues ? now + kLongestWait : now;
+    add_waiter(name, {question, std::move(*cursor), until}, now);
+    return {};
+}
+
+Status Followers::add_progress(const Question &question, Nanos now) {
+    const std::optional<Progress> progress = decode<Progress>(question.message->payload(), {.text = 1024});
+    if (!progress || progress->serial == 0) {
+        return {Code::MALFORMED, "the progress of a task cannot be read"};
+    }
+    const bool has_room = load_.progress < kMaxProgressOfNode;
+    Entry &entry = entry_of({question.key, kTaskPrefix + std::string(progress->task)}, now);
+    ProgressFeed &feed = std::get<ProgressFeed>(entry.feed);
+    const ProgressAnswer result = feed.take(*progress, has_room, now);
+    account(entry, feed.shrink(0));
+    if (!has_room && !result.has_ended) {
+        return {Code::QUEUE_FULL, "its node already holds 256 MiB of progress"};
+    }
+    answer(question, types::task_progress, encode_fields(result));
+    return {};
+}
+
+void Followers::confirmed(const std::string &key, const Step &step) {
+    for (auto each = entries_.lower_bound({key, ""}); each != entries_.end() && each->first.first == key; ++each) {
+        const std::string &what = each->first.second;
+        auto &feed = each->second.feed;
+        const auto ends_task = [&what](const store::Reminder &change) {
+            return change.cancels_all() || change.message.name == what;
+        };
+        if (auto *list = std::get_if<ListFeed>(&feed); list && step.rows) {
+            list->confirmed(*step.rows, each->second.table);
+        } else if (auto *state = std::get_if<StateFeed>(&feed); state && step.save) {
+            state->set(*step.save);
+        } else if (auto *progress = std::get_if<ProgressFeed>(&feed);
+                   progress && (std::ranges::any_of(step.reminders, ends_task) ||
+                                (step.handled && step.handled->name == what && !step.error))) {
+            progress->end();
+        } else {
+            continue;
+        }
+        changed_.insert(each->first);
+    }
+}
+
+// Progress stays, because an entity that is about to move can still read it.
+void Followers::fail_all(const std::string &why) {
+    for (auto each = entries_.begin(); each != entries_.end();) {
+        Entry &entry = each->second;
+        load_.waiters -= static_cast<int64_t>(entry.waiters.remove_if([&why](const Waiter &waiter) {
+            if (!waiter.question->read) {
+                refuse(*waiter.question, Code::STOPPED, why);
+            }
+            return !waiter.question->read;
+        }));
+        if (std::holds_alternative<ProgressFeed>(entry.feed)) {
+            ++each;
+            continue;
+        }
+        account(entry, 0);
+        --load_.feeds;
+        changed_.erase(each->first);
+        each = entries_.erase(each);
+    }
+}
+
+bool Followers::tick(Nanos now) {
+    constexpr Nanos kIdle = 5 * kSecond;
+    for (auto each = entries_.begin(); each != entries_.end();) {
+        Entry &entry = each->second;
+        auto *progress = std::get_if<ProgressFeed>(&entry.feed);
+        const bool has_task = progress && progress->expire(now);
+        load_.waiters -= static_cast<int64_t>(
+            entry.waiters.remove_if([](const Waiter &waiter) { return !is_awaited(*waiter.question); }));
+        if (entry.waiters.empty() && !has_task && now - entry.used_at >= kIdle) {
+            account(entry, 0);
+            --load_.feeds;
+            changed_.erase(each->first);
+            each = entries_.erase(each);
+            continue;
+        }
+        if (progress || (!entry.waiters.empty() && entry.waiters.front().until <= now)) {
+            changed_.insert(each->first);
+        }
+        ++each;
+    }
+    return has_work();
+}
+
+std::vector<Followers::Need> Followers::serve(Nanos now) {
+    std::vector<Need> needs;
+    for (const Name &name : std::exchange(changed_, {})) {
+        Entry &entry = entries_.at(name);
+        const size_t before = needs.size();
+        serve(name, entry, now, needs);
+        const int64_t most = load_.cached < kMaxCachedOfNode ? kMaxPageBytes : 0;
+        account(entry, std::visit([most](auto &feed) { return feed.shrink(most); }, entry.feed));
+        if (needs.size() > before) {
+            changed_.insert(name);
+        }
+    }
+    return needs;
+}
+
+// Most followers of a feed have the same cursor, and share one page.
+void Followers::serve(const Name &name, Entry &entry, Nanos now, std::vector<Need> &needs) {
+    auto *list = std::get_if<ListFeed>(&entry.feed);
+    auto *progress = std::get_if<ProgressFeed>(&entry.feed);
+    const size_t others = needs.size();
+    std::optional<std::tuple<int64_t, uint64_t, bool>> last;
+    News news;
+    ByteVector page;
+    const auto is_served = [&](const Waiter &waiter) {
+        const auto &[question, cursor, until] = waiter;
+        if (question->read) {
+            const bool is_known = progress->is_known() || now >= complete_at_;
+            if (is_known) {
+                answer(*question, question->message->type(), make_page(progress->items()));
+            }
+            return is_known;
+        }
+        if (const std::tuple own(cursor.after, cursor.mark, cursor.continues); std::exchange(last, own) != own) {
+            news = list       ? list->news(cursor)
+                   : progress ? progress->news(cursor, now >= complete_at_)
+                              : std::get<StateFeed>(entry.feed).news(cursor);
+            page = encode_page(news);
+        }
+        if (news.kind == News::Kind::needs_store && needs.size() == others) {  // that of the oldest waiter
+            needs.push_back({name, list ? std::optional(list->range(cursor)) : std::nullopt});
+        } else if (news.kind == News::Kind::gap) {
+            refuse(*question, Code::NOT_FOUND,
+                   "the " + name.second + " of " + name_in_text({layout_.path, name.first}) +
+                       " have a gap: " + news.type);
+            return true;
+        } else if (news.kind == News::Kind::page || (news.kind == News::Kind::none && now >= until)) {
+            answer(*question, types::follow_page, page);
+            return true;
+        }
+        return false;
+    };
+    if (const size_t served = entry.waiters.remove_if(is_served); served > 0) {
+        load_.waiters -= static_cast<int64_t>(served);
+        entry.used_at = now;
+    }
+    if (list && needs.size() > others) {
+        needs.back().range->table = layout_.tables[entry.table];
+        needs.back().range->key = name.first;
+    }
+}
+
+void Followers::take_rows(const Need &need, const store::FoundRows &found) {
+    Entry &entry = entries_.at(need.feed);
+    ListFeed &list = std::get<ListFeed>(entry.feed);
+    const News news = found.error.empty() ? list.take(*need.range, found) : News();
+    const ByteVector page = encode_page(news);
+    load_.waiters -= static_cast<int64_t>(entry.waiters.remove_if([&](const Waiter &waiter) {
+        if (!found.error.empty()) {
+            refuse(*waiter.question, Code::FAILED, found.error);
+            return true;
+        }
+        const bool is_its = news.kind == News::Kind::page && list.range(waiter.cursor).first == need.range->first;
+        if (is_its) {
+            answer(*waiter.question, types::follow_page, page);
+        }
+        return is_its;
+    }));
+}
+
+void Followers::take_state(const Need &need, std::shared_ptr<const store::State> state) {
+    std::get<StateFeed>(entries_.at(need.feed).feed).set(std::move(state));
+}
+
+}  // namespace motet::durable

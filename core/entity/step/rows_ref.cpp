@@ -1,0 +1,246 @@
+#include "core/entity/step/rows_ref.h"
+
+#include <algorithm>
+
+#include "core/base/config/value.h"
+#include "core/base/json.h"
+#include "core/base/text.h"
+#include "core/entity/step/stored_message.h"
+#include "core/features/contract/contracts.h"
+#include "core/features/contract/sql_json.h"
+#include "core/local/actor/ask/open_asks.h"
+
+namespace motet::durable {
+
+namespace {
+
+// Takes the ask of a read to the writer.
+class RowReader final : public ActorRef {
+  public:
+    RowReader(Cell &actor, WriterQueue &queue, RowRead read)
+        : actor_(&actor), queue_(queue), read_(std::make_shared<const RowRead>(std::move(read))) {}
+
+    Code deliver(Envelope *envelope) override {
+        if (envelope->type() < types::first_user || !envelope->sender() || !envelope->sender()->is_ask()) {
+            return system().dead_letters().take(envelope, Code::INVALID, *this, 0,
+                                                "a reader must be asked, with any message of the program");
+        }
+        hold_ask(*envelope);
+        const auto question = std::make_shared<Question>(Question{OwnedEnvelope(envelope), {}, {}, read_});
+        queue_.push({.kind = Request::Kind::question, .cell = actor_, .question = question});
+        return Code::OK;
+    }
+
+    void deliver_system(SystemMessage *message) override { delete message; }
+    System &system() const override { return actor_->system(); }
+    std::string path() const override { return system().address().text() + "/system/store"; }
+    uint64_t incarnation() const override { return 0; }
+
+  private:
+    const Ptr<Cell> actor_;
+    WriterQueue &queue_;
+    const std::shared_ptr<const RowRead> read_;
+};
+
+}  // namespace
+
+Result<RowsRef> RowsRef::of(const StepRef &step, std::string_view collection) {
+    const std::vector<store::TableRef> &tables = step.actor_.partition->layout->tables;
+    for (size_t index = 0; index < tables.size(); ++index) {
+        if (tables[index]->kind != store::Table::Kind::state && equal_folded(tables[index]->collection, collection)) {
+            return RowsRef(step, index);
+        }
+    }
+    return Status(Code::INVALID, name_in_text(step.actor_.id) + " has no collection " + excerpt(collection) +
+                                     "; list it in durable.row-lists or durable.row-maps");
+}
+
+Status RowsRef::invalid(const std::string &why) const {
+    return {Code::INVALID, "the " + table().collection + " of " + name_in_text(actor_.id) + ": " + why};
+}
+
+// least: the lowest number that a list accepts.
+Result<store::RowId> RowsRef::parse(std::string_view id, int64_t least) const {
+    constexpr size_t kMaxId = 512;
+    if (is_list()) {
+        const std::optional<int64_t> number = parse_integer(id);
+        if (!number || *number < least) {
+            return invalid("the rows of a list have numbers from 1, and not " + excerpt(id));
+        }
+        return store::RowId(*number);
+    }
+    if (id.empty() || id.size() > kMaxId || !is_utf8(id) || id.find('\0') != std::string_view::npos) {
+        return invalid("an id has 1 to 512 bytes of UTF-8 without NUL, and is not " + excerpt(id));
+    }
+    return store::RowId(std::string(id));
+}
+
+store::Counter RowsRef::counter() const {
+    if (const Step *step = step_.open_step(); step && step->rows && step->rows->counters.contains(index_)) {
+        return step->rows->counters.at(index_);
+    }
+    return actor_.of_state_.counters ? actor_.of_state_.counters[index_] : store::Counter();
+}
+
+Result<StepRows *> RowsRef::writable(size_t more) const {
+    constexpr size_t kOfChange = 128;
+    Result<Step *> step = step_.writable(more + kOfChange);
+    if (!step.ok()) {
+        return std::move(step.status());
+    }
+    return &step.value()->changed_rows();
+}
+
+Result<int64_t> RowsRef::last_number() const {
+    if (!is_list()) {
+        return invalid("only the rows of a list have numbers, and this is a map");
+    }
+    const std::lock_guard lock(actor_.mutex_);
+    if (!actor_.history_.is_current(step_.number_)) {
+        return step_.has_ended();
+    }
+    return counter().last;
+}
+
+// The JSON is made here, so that the writer's thread has no such work, and the step learns of a malformed payload.
+Status RowsRef::put(std::optional<std::string_view> id, TypeId type, Bytes payload) const {
+    Result<store::RowId> place = id ? parse(*id, 1)
+                                 : is_list()
+                                     ? Result<store::RowId>(store::RowId())
+                                     : invalid("only a list can append a row, and this is a map; give it an id");
+    Result<store::Message> made = place.ok() ? make_row(type, payload) : std::move(place.status());
+    if (!made.ok()) {
+        return std::move(made.status());
+    }
+    Result<std::string> json =
+        contract::sql_json(Contracts::of(step_.system()).reader_of(made.value().type), payload, "value");
+    if (!json.ok()) {
+        return invalid("a row is the MessagePack map {\"value\": X}, but " + json.status().message());
+    }
+    auto row = std::make_shared<const store::Row>(store::Row{std::move(made.value().data), std::move(json.value())});
+
+    const std::lock_guard lock(actor_.mutex_);
+    Result<StepRows *> rows = writable(row->data.size() + row->json.size());
+    if (!rows.ok()) {
+        return std::move(rows.status());
+    }
+    const store::Counter now = counter();
+    if (!id) {
+        place.value() = now.last + 1;
+        rows.value()->counters[index_] = {now.last + 1, now.trimmed};
+    } else if (const int64_t *number = std::get_if<int64_t>(&place.value());
+               number && (*number <= now.trimmed || *number > now.last)) {
+        return invalid("the row " + std::to_string(*number) +
+                       (*number > now.last ? " was never appended" : " was cleared") +
+                       ", so it cannot be replaced; append a new one");
+    }
+    rows.value()->changes[{index_, std::move(place.value())}] = std::move(row);
+    return {};
+}
+
+Status RowsRef::erase(std::string_view id) const {
+    Result<store::RowId> place = parse(id, 1);
+    const std::lock_guard lock(actor_.mutex_);
+    Result<StepRows *> rows = place.ok() ? writable(id.size()) : std::move(place.status());
+    if (rows.ok()) {
+        rows.value()->changes[{index_, std::move(place.value())}] = nullptr;
+    }
+    return std::move(rows.status());
+}
+
+Status RowsRef::clear(int64_t through) const {
+    if (!is_list() && through != INT64_MAX) {
+        return invalid("only a list can be cleared up to a number, and this is a map");
+    }
+    const std::lock_guard lock(actor_.mutex_);
+    const store::Counter now = counter();
+    through = is_list() ? std::min(through, now.last) : through;
+    if (through <= now.trimmed) {
+        return actor_.history_.is_current(step_.number_) ? Status() : step_.has_ended();
+    }
+    Result<StepRows *> rows = writable(0);
+    if (!rows.ok()) {
+        return std::move(rows.status());
+    }
+    StepRows &own = *rows.value();
+    own.has_long_clear =
+        own.has_long_clear || own.cleared.contains(index_) || through - now.trimmed >= store::Clear::kMaxCleared;
+    own.clear(index_, through);
+    if (is_list()) {
+        own.counters[index_] = {now.last, through};
+    }
+    return {};
+}
+
+Result<Ref> RowsRef::get(std::string_view id) const {
+    Result<store::RowId> place = parse(id, INT64_MIN);
+    if (!place.ok()) {
+        return std::move(place.status());
+    }
+    return make_reader({.range = {.table = {}, .key = {}, .first = place.value(), .last = place.value()}, .limit = 1});
+}
+
+// A text has no predecessor, so a bound is read too, and then left out as if the step had deleted it.
+Result<Ref> RowsRef::read(std::string_view after, std::string_view before, int32_t limit) const {
+    if (limit < -kMaxRead || limit > kMaxRead) {
+        return invalid("one read returns at most 10,000 rows, and not " + std::to_string(std::abs(int64_t{limit})));
+    }
+    RowRead read{.range = {.table = {}, .key = {}, .is_reversed = limit < 0}, .limit = std::abs(limit)};
+    for (const auto &[text, bound] : {std::pair(after, &read.range.first), {before, &read.range.last}}) {
+        if (text.empty()) {
+            continue;
+        }
+        Result<store::RowId> place = parse(text, INT64_MIN);
+        if (!place.ok()) {
+            return std::move(place.status());
+        }
+        *bound = place.value();
+        read.own.emplace(std::move(place.value()), nullptr);
+    }
+    return make_reader(std::move(read));
+}
+
+Result<Ref> RowsRef::make_reader(RowRead read) const {
+    store::RowRange &range = read.range;
+    range.table = actor_.partition->layout->tables[index_];
+    range.key = actor_.id.key;
+    range.most_bytes = Step::kMaxBytes;
+
+    const std::lock_guard lock(actor_.mutex_);
+    if (!actor_.history_.is_current(step_.number_)) {
+        return step_.has_ended();
+    }
+    const Step *step = step_.open_step();
+    read.load = step ? step->load : actor_.load_.load();
+    int64_t cleared = 0;
+    if (const StepRows *rows = step ? step->rows.get() : nullptr) {
+        for (auto each = rows->changes.lower_bound({index_, range.first.value_or(0)});
+             each != rows->changes.end() && each->first.first == index_ &&
+             (!range.last || each->first.second <= *range.last);
+             ++each) {
+            read.own.emplace(each->first.second, each->second);
+        }
+        cleared = rows->cleared.contains(index_) ? rows->cleared.at(index_) : 0;
+    }
+    if (is_list() && cleared < INT64_MAX) {  // this also passes over rows that wait for a vacuum
+        range.first = std::max(range.first.value_or(0), store::RowId(counter().trimmed + 1));
+    }
+    const auto hidden = std::ranges::count_if(read.own, [](const auto &each) { return !each.second; });
+    range.most = cleared == INT64_MAX || read.limit == 0 ? 0 : read.limit + static_cast<int32_t>(hidden);
+    return Ref::adopt(new RowReader(actor_.cell_, actor_.queue_, std::move(read)));
+}
+
+Result<Ref> RowsRef::read_progress(const StepRef &step, std::string_view task) {
+    DurableActor &actor = step.actor_;
+    if (task.empty() || !actor.partition->layout->has_entities()) {
+        return Status(Code::INVALID, "only the tasks of an entity have progress, and each has a name");
+    }
+    const std::lock_guard lock(actor.mutex_);
+    if (!actor.history_.is_current(step.number_)) {
+        return step.has_ended();
+    }
+    return Ref::adopt(
+        new RowReader(actor.cell_, actor.queue_, {.range = {}, .load = actor.load_.load(), .task = std::string(task)}));
+}
+
+}  // namespace motet::durable

@@ -1,0 +1,92 @@
+// TableUpkeep does the work on tables that is too large for one commit, in small batches between those of the steps.
+//
+// It finishes long clears. Their step is stored, and the store remembers what is left. The actor's replies wait
+// meanwhile, so that no query after them finds its rows, and so does the load of an actor that starts again.
+//
+// It also fills the table of a published state. A partition needs that unless it has a mark, which each commit of a
+// host that does not publish deletes. Only the owner writes a row, right after it has read the state, so no older
+// state replaces a newer one.
+//
+// Knows: what is unfinished. Must never know: how a batch is committed.
+#pragma once
+
+#include "core/entity/writer/readers.h"
+
+namespace motet::durable {
+
+class TableUpkeep {
+  public:
+    explicit TableUpkeep(System &system) : system_(system) {}
+
+    // Precedes each claim, so that a restored or dropped table comes back. Returns false if the path must not be
+    // claimed.
+    Result<bool> create_tables(store::Store &store, const Layout &layout);
+    void claimed(const Layout &layout);
+
+    // Pauses the output of an actor whose step with a long clear has just been stored.
+    void await_clear(const Ptr<Cell> &actor, const PartitionWriter &hosted);
+
+    // Return true if they keep a receipt or an actor until its clear has finished.
+    bool delays(const store::Receipt &receipt);
+    bool delays_load(const Ptr<Cell> &actor);
+
+    // Learns which clears are unfinished, if that may have changed. It must come before the loads.
+    Status list_clears(Round &round);
+
+    // Returns the next batch, if it is time. One of the next two functions follows, unless a claim is lost.
+    Result<std::optional<store::Batch>> next_batch(Round &round);
+    void confirmed(Nanos begin, Nanos end);
+    void rejected(const Status &why, Nanos now);
+
+    Nanos next_time() const { return needs_list_ ? 0 : clears_.empty() && fills_.empty() ? INT64_MAX : next_at_; }
+
+    // Returns a sentence while the store rejects this work; otherwise an empty text.
+    std::string problem() const;
+
+  private:
+    struct Stuck {
+        std::string why;
+        Nanos until = 0;
+    };
+
+    struct Clearing {
+        PartitionId partition;
+        int64_t owner = 0;  // of the claim under which the others wait
+        std::vector<store::Clear> left = {};
+        Ptr<Cell> paused = {};
+        Ptr<Cell> unloaded = {};
+        std::vector<store::Receipt> receipts = {};
+        Stuck stuck = {};
+    };
+
+    // One pass over a path. It first deletes the rows without a state, and then writes all states.
+    struct Fill {
+        enum class Stage : uint8_t { marks, rows, states };
+        struct Cursor {
+            Stage stage = Stage::marks;
+            std::optional<std::string> after = {};
+        };
+
+        Cursor cursor;
+        Cursor next;                        // when its batch is stored
+        std::map<int32_t, int64_t> owners;  // of the partitions that it fills
+        Stuck stuck;
+    };
+
+    static void release(const Clearing &clearing, PartitionWriter &hosted);
+    Status begin_fill(Round &round, const std::string &path, Fill &fill);
+    Status add_deletions(Round &round, const Layout &layout, Fill &fill, store::Batch &batch);
+    Status add_states(Round &round, const Layout &layout, Fill &fill, store::Batch &batch);
+    Result<std::optional<store::Batch>> next_of_fill(Round &round, const std::string &path, Fill &fill);
+    std::string form_of(const Layout &layout) const;
+
+    System &system_;
+    std::map<std::string, std::string> conflicts_;  // by path: why its tables cannot be created
+    bool needs_list_ = false;
+    std::map<store::ActorId, Clearing> clears_;
+    std::map<std::string, Fill> fills_;  // by path
+    Nanos next_at_ = 0;
+    std::variant<store::ActorId, std::string> last_;  // whose batch was the last one
+};
+
+}  // namespace motet::durable

@@ -1,0 +1,103 @@
+#include "core/store/row_rules.h"
+
+#include <algorithm>
+#include <charconv>
+#include <map>
+#include <tuple>
+#include <utility>
+
+#include "core/base/json.h"
+#include "core/base/text.h"
+#include "core/features/contract/sql_json.h"
+
+namespace motet::store {
+
+namespace {
+
+constexpr std::string_view kEscapedKey = "\xef\xbf\xbd";
+
+}  // namespace
+
+std::string table_name(std::string_view path, std::string_view collection) {
+    path.remove_prefix(path.starts_with("/user/") ? 6 : path.starts_with('/') ? 1 : 0);
+    std::string name =
+        "rows_" + contract::snake_case(path) + (collection.empty() ? "" : "_") + contract::snake_case(collection);
+    std::ranges::replace_if(
+        name, [](char c) { return (c < 'a' || c > 'z') && (c < '0' || c > '9'); }, '_');
+    return name;
+}
+
+std::string sql_key(std::string_view key) {
+    if (!key.starts_with(kEscapedKey) && key.find('\0') == key.npos && is_utf8(key)) {
+        return std::string(key);
+    }
+    constexpr const char *kDigits = "0123456789abcdef";
+    std::string text(kEscapedKey);
+    for (const unsigned char byte : key) {
+        text += {kDigits[byte >> 4], kDigits[byte & 15]};
+    }
+    return text;
+}
+
+std::optional<std::string> raw_key(std::string_view text) {
+    std::string key(text);
+    if (text.starts_with(kEscapedKey)) {
+        key.clear();
+        for (size_t at = kEscapedKey.size(); at + 2 <= text.size(); at += 2) {
+            uint8_t byte = 0;
+            std::from_chars(text.data() + at, text.data() + at + 2, byte, 16);
+            key += static_cast<char>(byte);
+        }
+    }
+    return sql_key(key) == text ? std::optional(std::move(key)) : std::nullopt;
+}
+
+std::string sql_id(const RowId &id) {
+    const int64_t *const number = std::get_if<int64_t>(&id);
+    return number ? std::to_string(*number) : std::get<std::string>(id);
+}
+
+RowId raw_id(std::string text, Table::Kind kind) {
+    if (kind == Table::Kind::map) {
+        return text;
+    }
+    int64_t number = 0;
+    std::from_chars(text.data(), text.data() + text.size(), number);
+    return number;
+}
+
+std::string spared_json(const Clear &clear) {
+    std::map<std::string_view, std::string> lists;
+    for (const auto &[table, id] : clear.spared) {
+        std::string &list = lists[table];
+        list += list.empty() ? "" : ",";
+        put_json_text(list, sql_id(id));
+    }
+    const auto entry = [](const auto &list) { return '"' + std::string(list.first) + "\":[" + list.second + ']'; };
+    return '{' + joined(lists, ",", entry) + '}';
+}
+
+std::vector<RowWrite> in_order(const RowChanges &changes) {
+    using Action = RowWrite::Action;
+    // The last part keeps clears apart, and in their order.
+    std::map<std::tuple<int32_t, Action, std::string_view, size_t>, RowWrite> sorted;
+    for (const Clear &clear : changes.clears) {
+        sorted[{clear.round, Action::clear, "", sorted.size()}].clear = &clear;
+    }
+    for (const RowChange &change : changes.rows) {
+        const auto add = [&](Action action) {
+            sorted[{change.round, action, change.table->name, 0}].rows.push_back(&change);
+        };
+        add(change.row ? Action::put : Action::erase);
+        if (change.row && changes.allows_swaps) {
+            add(Action::blank);
+        }
+    }
+    std::vector<RowWrite> writes;
+    for (auto &[place, write] : sorted) {
+        writes.emplace_back(std::move(write)).action = std::get<Action>(place);
+    }
+    return writes;
+}
+
+}  // namespace motet::store

@@ -1,0 +1,122 @@
+// The requests of a Store about rows: the collections of entities, and their published states. docs/rows.md describes
+// the tables as users see them.
+// Knows: tables, keys and ids. Must never know: the meaning of a value.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+namespace motet::store {
+
+// A table that users can query. It has the columns key and value, and a collection also has id and data.
+struct Table {
+    enum class Kind : uint8_t {
+        state,  // one row for each key
+        list,   // the id is a number from 1
+        map,    // the id is UTF-8 without NUL, in the order of its bytes
+    };
+
+    std::string path;        // of its entities
+    std::string collection;  // folded; empty for the state
+    std::string name;        // such as rows_chats_lines: lower-case ASCII letters, digits and _, at most 63
+    Kind kind = Kind::state;
+};
+
+using TableRef = std::shared_ptr<const Table>;
+
+// A number in a list, and a text in a map. A row of a state has the number 0.
+using RowId = std::variant<int64_t, std::string>;
+
+struct Row {
+    std::string data;  // what the program has written, and reads again. Empty for a state
+    std::string json;  // the same for SQL
+};
+
+// Users' constraints must see what each step has written, also if a later step of the batch replaces it. So a batch has
+// rounds, and each round changes a row at most once. Within a round, the clears come first, then the deletions, and
+// then the other changes in any order.
+struct RowChange {
+    TableRef table;
+    std::string key;
+    RowId id;
+    std::shared_ptr<const Row> row;  // nullptr deletes it
+    int32_t round = 0;
+};
+
+// Deletes many rows of one key. A commit deletes at most kMaxCleared from each table, so that other actors do not wait
+// for it. If it reaches that limit, the store remembers the clear for that table; otherwise it forgets an earlier one.
+struct Clear {
+    static constexpr int32_t kMaxCleared = 2000;
+
+    std::string path;
+    std::string key;
+    std::string table;            // empty: all that the path has ever had, and also the counters of the key
+    int64_t through = INT64_MAX;  // the last number, in a list
+    // Rows that stay, because the same step has written them afterwards: the name of a table, and an id.
+    std::vector<std::pair<std::string, RowId>> spared = {};
+    int32_t round = 0;
+};
+
+// Of the list of one key. It has a row of its own, so that no number is used again after its row was deleted.
+struct Counter {
+    int64_t last = 0;     // 0: there is none
+    int64_t trimmed = 0;  // the rows up to this number were cleared
+
+    bool operator==(const Counter &) const = default;
+};
+
+struct CounterChange {
+    TableRef table;
+    std::string key;
+    Counter counter;
+};
+
+// Says that the table of the state is complete for one partition.
+struct Published {
+    std::string path;
+    int32_t partition = 0;
+    std::string form;  // stands for the schema and the number of partitions. In a batch, an empty one deletes the mark
+};
+
+// The part of a Batch that concerns rows.
+struct RowChanges {
+    std::vector<Clear> clears;
+    std::vector<RowChange> rows;
+    std::vector<CounterChange> counters;  // after all rounds; each at most once
+    std::vector<Published> published;
+
+    // A unique index is checked row by row, so two rows cannot swap their values. With this flag, the store first sets
+    // the JSON of the rows that a round replaces to null. That costs a second write, so it is only for a second try.
+    bool allows_swaps = false;
+
+    bool is_empty() const { return clears.empty() && rows.empty() && counters.empty() && published.empty(); }
+};
+
+// Selects rows of one key.
+struct RowRange {
+    TableRef table;  // a list or a map
+    std::string key;
+    std::optional<RowId> first = {};  // both are included
+    std::optional<RowId> last = {};
+    bool is_reversed = false;  // it begins at the last one
+    int32_t most = 0;          // with 0, only the counter is read
+    int64_t most_bytes = 1;    // no further row is added when their data has reached this size
+};
+
+struct FoundRows {
+    struct Found {
+        RowId id;
+        std::string data;
+    };
+
+    std::vector<Found> rows = {};  // in the order in which they were read
+    Counter counter = {};          // of a list
+    std::string error = {};        // the table cannot be read, as after a DROP TABLE
+};
+
+}  // namespace motet::store

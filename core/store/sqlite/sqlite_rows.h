@@ -1,0 +1,49 @@
+// SqliteRows has the statements of the SQLite store about rows. rows.h and store.h describe what they do. The caller
+// begins and ends the transaction, and rolls it back after a Status that is not ok.
+// Knows: the public tables, and those that begin with row_. Must never know: claims, messages.
+#pragma once
+
+#include "core/store/sqlite/sqlite_file.h"
+#include "core/store/store.h"
+
+namespace motet::store {
+
+class SqliteRows {
+  public:
+    static const char *const kMigration;  // to format 7
+
+    explicit SqliteRows(SqliteFile &file) : file_(file) {}
+
+    bool has_table(const Table &table);
+    Status create_table(const Table &table);
+
+    Status write(const RowChanges &changes);
+    std::vector<FoundRows> scan(const Scan &scan);
+    std::vector<Clear> list_clears();
+    std::vector<Published> list_published(const std::string &path);
+    Status list_keys(const Table &table, const std::optional<std::string> &after, int32_t most,
+                     std::vector<std::string> &keys);
+
+    // These two also work on an older format, and return whether they have changed something.
+    bool erase(const ActorId &actor);
+
+    // Moves the keys that have no state under the new path, so it must come before the move of the states.
+    bool move(const Move &move, bool leaves_keys);
+
+  private:
+    bool exists(const std::string &name);
+    bool is_noted(const Table &table);
+    std::vector<Table> tables_of(const std::string &path);
+    const char *sql(const std::string &table, const char *text);
+    Status blame(const std::string &table);
+    Status clear(const Clear &clear);
+    int64_t clear_table(const Table &table, const std::string &key, int64_t through, const std::string &spared,
+                        int64_t most);
+    void finish_clears(const std::string &path);
+    int64_t move_table(const Table &from, const Table &to);
+    FoundRows read(const RowRange &range, int64_t &bytes);
+
+    SqliteFile &file_;
+};
+
+}  // namespace motet::store

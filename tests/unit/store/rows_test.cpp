@@ -1,0 +1,410 @@
+// The contract of the stores about rows, also beside the SQL of users.
+#include <sqlite3.h>
+
+#include <thread>
+
+#include "core/base/text.h"
+#include "core/store/postgres/postgres_connection.h"
+#include "core/store/row_rules.h"
+#include "tests/unit/store/fixture.h"
+
+namespace motet::store {
+
+class StoreRows : public StoreFixture, public testing::WithParamInterface<const char *> {
+  protected:
+    static constexpr const char *kTarget = "/user/allUserIDs/v2-HTTPWallets";
+
+    void SetUp() override {
+        create(GetParam());
+        start();
+        must(store->create_tables(std::vector{lines, members, state}));
+    }
+
+    static TableRef table(const std::string &collection, Table::Kind kind, const std::string &path = kPath) {
+        return std::make_shared<Table>(Table{path, folded(collection), table_name(path, collection), kind});
+    }
+
+    static RowChange put(TableRef in, const std::string &key, RowId id, const std::string &data,
+                         const std::string &json = "{}", int32_t round = 0) {
+        return {std::move(in), key, std::move(id), std::make_shared<Row>(Row{data, json}), round};
+    }
+
+    RowChange publish(const std::string &key, const std::string &mail, int32_t round = 0) {
+        return put(state, key, 0, "", "{\"mail\": \"" + mail + "\"}", round);
+    }
+
+    void write(RowChanges changes) { commit({.rows = std::move(changes)}); }
+
+    // Appends the numbers from 1, without data.
+    void fill(const std::string &key, int64_t count) {
+        RowChanges changes{.counters = {{lines, key, {count}}}};
+        for (int64_t number = 1; number <= count; ++number) {
+            changes.rows.push_back(put(lines, key, number, ""));
+        }
+        write(std::move(changes));
+    }
+
+    // Returns the error of a batch that also saves a state, after it has checked that the store is open and unchanged.
+    std::string rejection(RowChanges changes) {
+        const Result<bool> result =
+            store->commit({.claims = claims, .saves = {save("lost", "1")}, .rows = std::move(changes), .last = last});
+        EXPECT_EQ(load("lost"), "none");
+        EXPECT_EQ(check().number, last.number);
+        return code_name(result.status().code()) + (" " + result.status().message());
+    }
+
+    FoundRows find(RowRange range) { return must(store->scan({claims, {std::move(range)}, 1, last})).at(0); }
+
+    std::string found(RowRange range) {
+        return joined(find(std::move(range)).rows, " ", [](const auto &row) { return sql_id(row.id) + row.data; });
+    }
+
+    std::string all(TableRef in, const std::string &key) {
+        return found({.table = std::move(in), .key = key, .most = 100'000, .most_bytes = 1 << 30});
+    }
+
+    Counter counter(const std::string &key) { return find({lines, key}).counter; }
+
+    std::string keys() { return joined(must(store->list_row_keys(*state, {}, 100)), " "); }
+
+    const TableRef lines = table("lines", Table::Kind::list);
+    const TableRef members = table("teamMembers", Table::Kind::map);
+    const TableRef state = table("", Table::Kind::state);
+};
+
+// These need a database that users can reach.
+class StoreTables : public StoreRows {
+  protected:
+    // Returns the values of the result, as psql does.
+    std::string sql(const std::string &statements, const std::string &database = "") {
+        if (is_postgres) {
+            return psql("SET client_min_messages = error; SET search_path = motet; " + statements);
+        }
+        sqlite3 *connection = nullptr;
+        sqlite3_open((database.empty() ? file : database).c_str(), &connection);
+        std::vector<std::string> rows;
+        const auto on_row = [](void *all, int count, char **values, char **) {
+            static_cast<std::vector<std::string> *>(all)->push_back(joined(std::span(values, count), "|"));
+            return 0;
+        };
+        EXPECT_EQ(sqlite3_exec(connection, statements.c_str(), on_row, &rows, nullptr), SQLITE_OK)
+            << sqlite3_errmsg(connection);
+        sqlite3_close(connection);
+        return joined(rows, "\n");
+    }
+
+    void make_mail_unique() { sql("CREATE UNIQUE INDEX one_mail ON rows_accounts ((value->>'mail'))"); }
+    std::string mails() { return sql("SELECT key, value->>'mail' FROM rows_accounts ORDER BY key"); }
+
+    const bool is_postgres = GetParam() == std::string("Postgres");
+};
+
+class RowsInPostgres : public StoreTables {};
+
+INSTANTIATE_TEST_SUITE_P(, StoreRows, testing::Values("Memory", "Sqlite", "Postgres"),
+                         [](const auto &kind) { return std::string(kind.param); });
+INSTANTIATE_TEST_SUITE_P(, StoreTables, testing::Values("Sqlite", "Postgres"),
+                         [](const auto &kind) { return std::string(kind.param); });
+INSTANTIATE_TEST_SUITE_P(, RowsInPostgres, testing::Values("Postgres"));
+
+TEST_P(StoreRows, RangesHaveTheOrderOfTheirIdsAndKeepTheirLimits) {
+    write({.rows = {put(lines, "a", 10, "z"), put(lines, "a", 9, "y"), put(lines, "a", 2, "x"), put(lines, "b", 3, "o"),
+                    put(members, "a", "é", "4"), put(members, "a", "a", "3"), put(members, "a", "9", "2"),
+                    put(members, "a", "010", "1")},
+           .counters = {{lines, "a", {10, 1}}}});
+    EXPECT_EQ(all(lines, "a"), "2x 9y 10z");
+    EXPECT_EQ(all(members, "a"), "0101 92 a3 é4");
+    EXPECT_EQ(found({lines, "a", 9, {}, false, 9, 99}), "9y 10z");
+    EXPECT_EQ(found({lines, "a", {}, 9, true, 9, 99}), "9y 2x");
+    EXPECT_EQ(found({lines, "a", {}, {}, true, 2, 99}), "10z 9y");
+    EXPECT_EQ(found({lines, "a", {}, {}, false, 9, 2}), "2x 9y");
+    EXPECT_EQ(found({members, "a", "9", "a", false, 9, 99}), "92 a3");
+    EXPECT_EQ(find({lines, "a", 9, 9, false, 1}).rows.at(0).id, RowId(9));
+    EXPECT_EQ(find({members, "a", "9", "9", false, 1}).rows.at(0).id, RowId("9"));
+    EXPECT_EQ(found({lines, "a"}), "");
+    EXPECT_EQ(counter("a"), (Counter{10, 1}));
+
+    const RowRange one{lines, "a", {}, {}, false, 1};
+    EXPECT_EQ(must(store->scan({claims, {one, {lines, "b"}, one, one}, 2, last})).size(), 3u);
+    write({.counters = {{lines, "a", {}}}});
+    EXPECT_EQ(counter("a"), Counter());
+}
+
+TEST_P(StoreRows, OldOwnerNeitherWritesNorReads) {
+    const std::vector<Claim> old = claims;
+    start();
+    EXPECT_FALSE(must(store->commit({.claims = old, .rows = {.rows = {put(lines, "a", 1, "x")}}})));
+    EXPECT_TRUE(must(store->scan({old, {{lines, "a"}}})).empty());
+    EXPECT_TRUE(must(store->scan({claims, {{lines, "a"}}, 1, {last.writer, 1}})).empty());
+    EXPECT_EQ(all(lines, "a"), "");
+}
+
+TEST_P(StoreRows, RoundsHaveTheirOrder) {
+    write({.clears = {{kPath, "a", lines->name, 2, {}, 1}},
+           .rows = {put(lines, "a", 3, "new", "{}", 2),
+                    {lines, "a", 4, nullptr, 1},
+                    put(lines, "a", 2, "again", "{}", 1),
+                    put(lines, "a", 1, "x"),
+                    put(lines, "a", 2, "x"),
+                    put(lines, "a", 3, "x"),
+                    put(lines, "a", 4, "x")}});
+    EXPECT_EQ(all(lines, "a"), "2again 3new");
+}
+
+TEST_P(StoreRows, KeysAreAnyBytes) {
+    std::vector<std::string> raw = {"", "plain é", std::string("a\0b", 3), "\xff",
+                                    "\xef\xbf\xbd"
+                                    "ff"};
+    for (const std::string &key : raw) {
+        commit({.saves = {save(key, "1")}, .rows = {.rows = {put(lines, key, 1, key), publish(key, "x")}}});
+    }
+    std::vector<std::string> listed;
+    for (std::optional<std::string> after;; after = listed.back()) {
+        const std::vector<std::string> page = must(store->list_row_keys(*state, after, 1));
+        if (page.empty()) {
+            break;
+        }
+        listed.push_back(page.at(0));
+    }
+    std::ranges::sort(raw);
+    std::ranges::sort(listed);
+    EXPECT_EQ(listed, raw);
+    for (const std::string &key : raw) {
+        EXPECT_EQ(all(lines, key), "1" + key);
+        must(store->delete_state({kPath, key}));
+        start();
+        EXPECT_EQ(all(lines, key), "");
+    }
+}
+
+TEST_P(StoreRows, LargeClearIsRememberedWithItsSparedRows) {
+    constexpr int64_t kLast = Clear::kMaxCleared + 3;
+    fill("a", kLast);
+    fill("b", 1);
+    write({.rows = {put(members, "a", "old", ""), publish("a", "x"), publish("b", "y")}});
+    write({.clears = {{kPath, "a", "", INT64_MAX, {{lines->name, 1}, {lines->name, 2}, {members->name, "\"new"}}}},
+           .rows = {put(lines, "a", 1, "x"), put(lines, "a", 2, "y"), put(members, "a", "\"new", "")}});
+    EXPECT_EQ(all(lines, "a"), "1x 2y " + std::to_string(kLast));
+    EXPECT_EQ(all(members, "a") + keys(), "\"newb");
+    EXPECT_EQ(counter("a").last, 0);
+
+    reopen();
+    const std::vector<Clear> rest = must(store->list_clears());
+    ASSERT_EQ(rest.size(), 1u);
+    EXPECT_EQ(rest[0].spared, (decltype(Clear::spared){{lines->name, 1}, {lines->name, 2}}));
+    write({.clears = rest});
+    EXPECT_EQ(all(lines, "a") + all(lines, "b"), "1x 2y1");
+    EXPECT_EQ(counter("b").last, 1);
+    EXPECT_TRUE(must(store->list_clears()).empty());
+}
+
+TEST_P(StoreRows, TrimGoesOnBelowItsCounter) {
+    constexpr int64_t kLast = Clear::kMaxCleared + 3;
+    fill("a", kLast);
+    write({.clears = {{kPath, "a", lines->name, kLast - 2}}, .counters = {{lines, "a", {kLast, kLast - 2}}}});
+    write({.clears = must(store->list_clears())});
+    EXPECT_EQ(all(lines, "a"), std::to_string(kLast - 1) + " " + std::to_string(kLast));
+    write({.clears = {{kPath, "a", lines->name, kLast - 1}, {"/user/without", "a"}}});
+    EXPECT_EQ(all(lines, "a"), std::to_string(kLast));
+    EXPECT_EQ(counter("a").last, kLast);
+}
+
+TEST_P(StoreRows, MarksAreReplacedAndDeleted) {
+    write({.published = {{kPath, 0, "old"}, {kPath, 1, "old"}, {kTarget, 2, "other"}}});
+    write({.published = {{kPath, 0, ""}, {kPath, 1, "\xffnew"}}});
+    must(store->create_tables({&state, 1}));
+    const std::vector<Published> marks = must(store->list_published(kPath));
+    ASSERT_EQ(marks.size(), 1u);
+    EXPECT_EQ(std::to_string(marks[0].partition) + marks[0].form, "1\xffnew");
+}
+
+TEST_P(StoreRows, NameBelongsToOneCollection) {
+    const TableRef fresh = table("fresh", Table::Kind::list);
+    for (const TableRef &other :
+         {table("lines", Table::Kind::map), table("", Table::Kind::state, "/user/accounts-lines"),
+          table("teammembers", Table::Kind::map), table(std::string(50, 'x'), Table::Kind::map)}) {
+        const Status status = store->create_tables(std::vector{fresh, other});
+        EXPECT_EQ(status.code(), Code::INVALID);
+        EXPECT_TRUE(fails(status, other->name));
+    }
+    EXPECT_NE(find({fresh, "a", {}, {}, false, 1}).error, "");
+}
+
+TEST_P(StoreRows, OperatorDeletesAllRowsOfAKey) {
+    fill("a", Clear::kMaxCleared + 1);
+    fill("b", 1);
+    write({.rows = {put(members, "a", "x", ""), publish("a", "x")}});
+    EXPECT_FALSE(must(store->delete_state({kPath, "c"})));
+    EXPECT_TRUE(must(store->delete_state({kPath, "a"})));
+    EXPECT_EQ(check().claims.at(0).owner, 0);
+    start();
+    EXPECT_EQ(all(lines, "a") + all(members, "a") + keys() + all(lines, "b"), "1");
+    EXPECT_EQ(counter("a").last, 0);
+}
+
+TEST_P(StoreRows, RowsMoveWithTheirStates) {
+    const std::string stays = "\xff stays";
+    fill("deleted", Clear::kMaxCleared + 1);
+    fill("a", 2);
+    fill(stays, 1);
+    commit({.saves = {save("a", "1"), save(stays, "2"), {{kTarget, stays}, save("", "3").state}},
+            .rows = {.clears = {{kPath, "deleted"}},
+                     .rows = {put(members, "a", "x", "y"), publish("a", "x")},
+                     .published = {{kPath, 0, "form"}, {kTarget, 0, "form"}}}});
+    EXPECT_EQ(must(store->move_path({0, kPath, kTarget, true})).states, 1);
+    start();
+    const TableRef moved = table("lines", Table::Kind::list, kTarget);
+    EXPECT_EQ(moved->name, "rows_all_user_ids_v2_http_wallets_lines");
+    EXPECT_EQ(all(moved, "a") + all(table("teamMembers", Table::Kind::map, kTarget), "a"), "1 2xy");
+    EXPECT_EQ(find({moved, "a"}).counter.last, 2);
+    EXPECT_EQ(must(store->list_row_keys(*table("", Table::Kind::state, kTarget), {}, 9)).size(), 1u);
+    EXPECT_EQ(all(moved, stays) + all(moved, "deleted") + all(lines, "deleted") + all(lines, "a") + keys(), "");
+    EXPECT_EQ(all(lines, stays) + std::to_string(counter(stays).last) + std::to_string(counter("a").last), "110");
+    EXPECT_TRUE(must(store->list_clears()).empty());
+    EXPECT_TRUE(must(store->list_published(kPath)).empty() && must(store->list_published(kTarget)).empty());
+    must(store->create_tables({&moved, 1}));
+}
+
+TEST_P(StoreRows, PathThatChangesOnlyItsSpellingKeepsItsTables) {
+    fill("a", 1);
+    must(store->move_path({0, kPath, "/user/Accounts"}));
+    EXPECT_EQ(check().claims.at(0).owner, 0);
+    start();
+    const TableRef moved = table("lines", Table::Kind::list, "/user/Accounts");
+    must(store->create_tables({&moved, 1}));
+    EXPECT_EQ(all(moved, "a"), "1");
+}
+
+TEST_P(StoreTables, UniqueIndexRefusesTheBatchAndSeesEachRound) {
+    make_mail_unique();
+    write({.rows = {publish("a", "secret")}});
+    const std::string error = rejection({.rows = {publish("b", "secret"), publish("b", "other", 1)}});
+    EXPECT_TRUE(error.starts_with("REFUSAL rows_accounts: ") && error.find("one_mail") != error.npos) << error;
+    EXPECT_TRUE(error.find("secret") == error.npos && error.find(folder) == error.npos) << error;
+    EXPECT_EQ(mails(), "a|secret");
+    write({.rows = {publish("b", "secret"), {state, "a", 0}}});
+    EXPECT_EQ(mails(), "b|secret");
+}
+
+TEST_P(StoreTables, RowsSwapUniqueValuesOnlyAtTheSecondTry) {
+    sql("CREATE UNIQUE INDEX one_seat ON rows_accounts_team_members (key, value)");
+    make_mail_unique();
+    write({.rows = {publish("a", "x"), publish("b", "y"), put(members, "a", "p", "", "1"),
+                    put(members, "a", "q", "", "2")}});
+    RowChanges swap{.rows = {publish("a", "y"), publish("b", "x"), put(members, "a", "p", "", "2"),
+                             put(members, "a", "q", "", "1")}};
+    EXPECT_TRUE(rejection(swap).starts_with("REFUSAL"));
+    swap.allows_swaps = true;
+    write(swap);
+    EXPECT_EQ(mails(), "a|y\nb|x");
+    EXPECT_TRUE(rejection({.rows = {publish("a", "x")}, .allows_swaps = true}).starts_with("REFUSAL"));
+}
+
+TEST_P(StoreTables, TriggersAndExpressionsRefuseValues) {
+    sql(is_postgres
+            ? "CREATE INDEX ON rows_accounts_lines (((value->>'n')::int));"
+              "CREATE FUNCTION keep() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN RAISE 'it stays'; END$$;"
+              "CREATE TRIGGER keep BEFORE DELETE ON rows_accounts_lines FOR EACH ROW EXECUTE FUNCTION keep()"
+            : "CREATE INDEX n ON rows_accounts_lines (unixepoch(value->>'n'));"
+              "CREATE TRIGGER keep BEFORE DELETE ON rows_accounts_lines BEGIN SELECT RAISE(ROLLBACK, 'it stays'); END");
+    sql("ALTER TABLE rows_accounts_lines ADD COLUMN text text GENERATED ALWAYS AS (value->>'n') " +
+        std::string(is_postgres ? "STORED" : "VIRTUAL"));
+    fill("a", 1);
+    EXPECT_TRUE(rejection({.rows = {put(lines, "a", 2, "", R"({"n": "now"})")}}).starts_with("REFUSAL"));
+    EXPECT_EQ(rejection({.clears = {{kPath, "a"}}}), "REFUSAL rows_accounts_lines: it stays");
+    EXPECT_EQ(all(lines, "a"), "1");
+}
+
+TEST_P(StoreTables, DroppedTableIsInvalidUntilItIsCreatedAgain) {
+    fill("a", Clear::kMaxCleared + 1);
+    write({.clears = {{kPath, "a", lines->name}}, .rows = {publish("a", "x")}, .published = {{kPath, 0, "form"}}});
+    sql("DROP TABLE rows_accounts_lines; DROP TABLE rows_accounts");
+    EXPECT_TRUE(rejection({.rows = {put(lines, "a", 1, "")}}).starts_with("INVALID rows_accounts_lines: "));
+    EXPECT_EQ(store->list_row_keys(*state, {}, 1).status().code(), Code::INVALID);
+    write({.clears = {{kPath, "a", lines->name}, {kPath, "b"}}, .rows = {put(members, "a", "x", "")}});
+    EXPECT_TRUE(must(store->list_clears()).empty());
+    const auto both = must(store->scan({claims, {{lines, "a", {}, {}, false, 1}, {members, "a", {}, {}, false, 1}}}));
+    EXPECT_TRUE(both.at(0).error.starts_with("rows_accounts_lines: ")) << both.at(0).error;
+    EXPECT_EQ(both.at(1).rows.size(), 1u);
+    EXPECT_EQ(both.at(1).error, "");
+    EXPECT_FALSE(must(store->delete_state({kPath, "b"})));
+
+    must(store->create_tables(std::vector{lines, state}));
+    EXPECT_TRUE(must(store->list_published(kPath)).empty());
+    EXPECT_EQ(counter("a").last, Clear::kMaxCleared + 1);
+    fill("a", 1);
+    sql("DROP TABLE rows_accounts_lines; DROP TABLE rows_accounts");
+    must(store->create_tables(std::vector{table("lines", Table::Kind::map)}));
+    EXPECT_EQ(counter("a").last, 0);
+    must(store->move_path({0, kPath, kTarget}));
+}
+
+TEST_P(StoreTables, SeveralNodesCreateATableAtOnce) {
+    const TableRef fresh = table("fresh", Table::Kind::list);
+    std::vector<std::unique_ptr<Store>> nodes;
+    for (int count = 0; count < 4; ++count) {
+        must(nodes.emplace_back(another())->open("shop"));
+    }
+    for (std::vector<std::jthread> threads; const auto &node : nodes) {
+        threads.emplace_back([&] { EXPECT_NO_THROW(must(node->create_tables(std::vector{lines, fresh}))); });
+    }
+    EXPECT_EQ(sql("SELECT count(*) FROM rows_accounts_fresh"), "0");
+}
+
+TEST_P(RowsInPostgres, DeferredConstraintRefusesTheBatch) {
+    sql("ALTER TABLE rows_accounts ADD CONSTRAINT one_value UNIQUE (value) DEFERRABLE INITIALLY DEFERRED");
+    EXPECT_EQ(rejection({.rows = {publish("a", "x"), publish("b", "x")}}),
+              "REFUSAL rows_accounts: duplicate key value violates unique constraint \"one_value\"");
+}
+
+TEST_P(RowsInPostgres, DeadlockIsAnOrdinaryError) {
+    sql("CREATE FUNCTION stop() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN RAISE deadlock_detected; END$$;"
+        "CREATE TRIGGER stop BEFORE INSERT ON rows_accounts EXECUTE FUNCTION stop()");
+    EXPECT_EQ(store->commit({.rows = {.rows = {publish("a", "x")}}}).status().code(), Code::IO);
+}
+
+TEST_P(RowsInPostgres, ExistingTablesAreNotLocked) {
+    PostgresConnection user(url, 300 * kSecond);
+    must(user.open());
+    must(user.run_script("BEGIN; LOCK motet.rows_accounts_lines"));
+    must(store->create_tables(std::vector{lines, table("fresh", Table::Kind::list)}));
+}
+
+TEST_P(RowsInPostgres, StatisticsOfAnEmptyTableMakeNoRequestReadAllRows) {
+    sql("ALTER TABLE rows_accounts_lines SET (autovacuum_enabled = off)");
+    fill("a", 50);
+    sql("DELETE FROM rows_accounts_lines; VACUUM ANALYZE rows_accounts_lines");
+    fill("a", 3000);
+    sql("CREATE TABLE counts (rows bigint); CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN "
+        "INSERT INTO motet.counts SELECT pg_stat_get_xact_tuples_returned('motet.rows_accounts_lines'::regclass) + "
+        "pg_stat_get_xact_tuples_returned('motet.rows_accounts_lines_pkey'::regclass); RETURN NULL; END$$;"
+        "CREATE TRIGGER note AFTER INSERT ON rows_accounts EXECUTE FUNCTION note()");
+    reopen();  // the counts are those of a session
+    EXPECT_EQ(found({lines, "a", {}, 1000, true, 2, 99}), "1000 999");
+    write({.clears = {{kPath, "a", lines->name, 2}},
+           .rows = {{lines, "a", 10}, {lines, "a", 2900}, put(lines, "a", 2000, ""), publish("a", "x", 1)},
+           .allows_swaps = true});
+    EXPECT_EQ(sql("SELECT rows BETWEEN 5 AND 50 FROM counts"), "t");
+}
+
+class RowsInAFile : public StoreTables {};
+INSTANTIATE_TEST_SUITE_P(, RowsInAFile, testing::Values("Sqlite"));
+
+TEST_P(RowsInAFile, BackupHasAnIndexOnJson) {
+    make_mail_unique();
+    write({.rows = {publish("a", "x")}});
+    must(store->backup(folder + "/copy.db"));
+    EXPECT_EQ(sql("SELECT key FROM rows_accounts INDEXED BY one_mail WHERE value->>'mail' = 'x'", folder + "/copy.db"),
+              "a");
+}
+
+TEST_P(RowsInAFile, VisitorWorksOnTheFormatBefore) {
+    commit({.saves = {save("a", "1"), save("b", "2")}});
+    sql("DELETE FROM formats WHERE format > 6; DROP TABLE row_tables; DROP TABLE row_counters; DROP TABLE row_clears;"
+        "DROP TABLE row_marks");
+    must(store->open(""));
+    EXPECT_TRUE(must(store->delete_state({kPath, "a"})));
+    EXPECT_EQ(must(store->move_path({0, kPath, kTarget})).states, 1);
+}
+
+}  // namespace motet::store
