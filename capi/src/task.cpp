@@ -1,13 +1,40 @@
 #include <motet/task.h>
 
-#pragma GCC diagnostic ignored "-Wunused-parameter"
+#include "capi/src/send.h"
+#include "capi/src/step.h"
+
+using namespace motet::capi;
+
 motet_error_t *motet_step_start_task(const motet_ref_t *actor, int64_t step, const char *name, const char *kind,
                                      const char *retry_of, int32_t is_stream, int32_t attempts, int64_t delay_ms,
                                      int64_t timeout_ms, motet_type_t type, const uint8_t *data, size_t size,
                                      motet_type_t done_type, const uint8_t *done, size_t done_size,
                                      motet_type_t failed_type, const uint8_t *failed, size_t failed_size,
                                      const uint8_t *trace, size_t trace_size) {
-    return {};
+    const char *missing = name == nullptr                     ? "name"
+                          : kind == nullptr                   ? "kind"
+                          : retry_of == nullptr               ? "retry_of"
+                          : missing_data(done, done_size)     ? "done"
+                          : missing_data(failed, failed_size) ? "failed"
+                                                              : missing_data(data, size);
+    return in_step(actor, step, missing, [&](const StepRef &own) {
+        const StepRef::TaskStart start{name, kind, retry_of, is_stream != 0, attempts, delay_ms, timeout_ms};
+        const StepRef::Callbacks callbacks{{done_type, to_bytes(done, done_size)},
+                                           {failed_type, to_bytes(failed, failed_size)}};
+        return is_trace(trace, trace_size)
+                   ? own.start_task(start, type, to_bytes(data, size), callbacks, to_trace(trace, trace_size))
+                   : bad_trace(trace_size);
+    });
 }
-motet_error_t *motet_step_cancel_task(const motet_ref_t *actor, int64_t step, const char *name) { return {}; }
-const char *motet_step_task_id(const motet_ref_t *actor, int64_t step, const char *name) { return {}; }
+
+motet_error_t *motet_step_cancel_task(const motet_ref_t *actor, int64_t step, const char *name) {
+    return in_step(actor, step, name == nullptr ? "name" : nullptr,
+                   [&](const StepRef &own) { return own.cancel_task(name); });
+}
+
+const char *motet_step_task_id(const motet_ref_t *actor, int64_t step, const char *name) {
+    return guard_or("", [&] {
+        const std::optional<StepRef> own = to_step(actor, step);
+        return own && name != nullptr ? own->task_id(name) : "";
+    });
+}

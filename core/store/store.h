@@ -14,6 +14,7 @@
 #include "core/base/clock.h"
 #include "core/base/status.h"
 #include "core/store/rows.h"
+#include "core/store/tasks.h"
 
 namespace motet::store {
 
@@ -74,7 +75,7 @@ struct Message {
     int32_t count = 1;  // as its sender knows it. If the path has claims, their count applies instead
     int64_t id = 0;     // from the store. Later commits get higher ones, but a failover or restore takes them back
     Millis due = kPost;
-    std::string name;      // of a reminder, unique for its actor; empty for a post
+    std::string name;      // of a reminder or the outcome of a task, unique for its actor; else empty
     std::string schedule;  // of a reminder that repeats
     int32_t attempts = 0;  // that have failed
     std::string error;     // of the last one
@@ -196,6 +197,7 @@ struct Reminder {
 struct Batch {
     std::vector<Claim> claims;  // sorted by path and partition
     std::vector<Save> saves;    // each actor at most once
+    std::vector<TaskChange> tasks;  // in their order
     std::vector<MessageId> handled;
     std::vector<Attempt> attempts;
     std::vector<Backlog> backlogs;
@@ -271,6 +273,7 @@ struct Survey {
     int64_t parked = 0;  // in the whole store
     std::vector<Waiting> partitions = {};
     int64_t cost = 0;  // about how many rows it has read
+    std::vector<TasksOfKind> tasks = {};
 };
 
 // The messages that an operator means: those that meet all conditions.
@@ -434,21 +437,25 @@ class Store {
     // fails with an error if an upload is gone, as it is after kUploadLife or a failover.
     virtual Status upload(std::span<const Save>) { return Status(Code::INVALID); }
 
+    // Stores the ends of tasks, and takes further ones. It depends on no claim and no commit.
+    virtual Result<ExchangedTasks> exchange_tasks(const TaskExchange &request) = 0;
+
     // Returns states by path and key.
     virtual Result<std::vector<StoredState>> list_states(const StateQuery &query) = 0;
 
     // Returns the first keys of a path that have a state and are not less than `first`, in the order of their bytes.
     virtual Result<std::vector<std::string>> list_keys(const ActorId &first, int32_t most) = 0;
 
-    // Deletes the state and the reminders of an actor, and revokes the claim of its partition in the same transaction,
-    // so that the owner loads again. Returns false, and changes nothing, if it has neither. Its posts stay.
+    // Deletes the state, reminders and tasks of an actor, and revokes the claim of its partition in the same transaction,
+    // so that the owner loads again. Returns false, and changes nothing, if it has none. Its posts stay.
     virtual Result<bool> delete_state(const ActorId &actor) = 0;
 
     // Returns messages by path, partition, backlog, due and id.
     virtual Result<std::vector<StoredMessage>> list_messages(const MessageQuery &query) = 0;
 
     // Makes the selected messages due if they are parked, and may still run. Each keeps its id, and loses its attempts
-    // and its error. A reminder becomes kOverdue, unless fork() has parked it. Returns their number.
+    // and its error. A reminder becomes kOverdue, unless fork() has parked it. Returns their number, with that of
+    // the tasks that fork() has paused, which a selection without an id resumes.
     virtual Result<int64_t> retry(const Selection &selection) = 0;
 
     // Deletes the selected messages, and returns their number. One that is not parked can be in the memory of its
@@ -475,13 +482,13 @@ class Store {
     // Returns the rival whose heartbeat lasts longest.
     virtual Result<Rival> find_rival(const RivalQuery &query) = 0;
 
-    // Moves the states, messages and receipts of a path that is not hosted, and revokes the claims of both
+    // Moves the states, messages, tasks and receipts of a path that is not hosted, and revokes the claims of both
     // paths in the same transaction. It never replaces a state. Of two reminders with one name, that of Move::to
     // remains.
     virtual Result<Moved> move_path(const Move &move) = 0;
 
     // Gives a copy of a store another id, unless a node uses it. It forgets the claims and members of the original, and
-    // parks all messages, which retry() makes due at their former times.
+    // parks all messages and tasks, which retry() makes due at their former times.
     virtual Result<Fork> fork(Millis now) = 0;
 
     // Makes the running call and all later ones fail soon. Any thread can call it.

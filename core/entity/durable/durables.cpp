@@ -7,6 +7,7 @@
 #include "core/base/text.h"
 #include "core/base/thread.h"
 #include "core/entity/step/stored_message.h"
+#include "core/entity/task/task_runner.h"
 #include "core/entity/writer/writer.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/entity_ref.h"
@@ -20,7 +21,7 @@ namespace {
 
 constexpr const char *kEndpoint = "store";
 
-// The partitions are numbers of 16 bits in big endian.
+// The partitions are numbers of 16 bits in big endian. Without a path, the sender has changed tasks.
 struct WakeFields {
     std::string_view path;
     Bytes partitions;
@@ -50,6 +51,10 @@ class Durables::Endpoint final : public Behavior {
   private:
     Code wake(Bytes payload) {
         const auto wake = decode<WakeFields>(payload);
+        if (wake && wake->path.empty()) {
+            durables_.task_inbox_->post([&own = durables_] { own.tasks_->wake(); });
+            return Code::OK;
+        }
         const auto layout = wake ? durables_.queue_.find_layout(wake->path) : nullptr;
         if (!layout) {
             return Code::UNHANDLED;
@@ -65,7 +70,8 @@ class Durables::Endpoint final : public Behavior {
 };
 
 Durables::Durables(std::unique_ptr<store::Store> store, int64_t cache_size)
-    : queue_([this] { notify(); }, cache_size), store_(std::move(store)) {}
+    : queue_([this] { notify(); }, cache_size), store_(std::move(store)),
+      task_inbox_(std::make_shared<TaskInbox>([this] { notify(); })) {}
 
 Durables::~Durables() = default;
 
@@ -83,6 +89,7 @@ Status Durables::open() {
             return state_ == State::open ? Status() : Status(Code::CLOSED, "the system is closed");
         }
         writer_ = std::make_unique<Writer>(*system_, queue_, *store_);
+        tasks_ = std::make_unique<TaskRunner>(*system_, task_inbox_, writer_->node());
         if (!system_->driver()) {
             Result<std::thread> thread = start_thread("motet-store", [this] { work(); });
             if (!thread.ok()) {
@@ -140,6 +147,29 @@ Status Durables::with_store(std::function<Status(store::Store *)> work) {
     return {};
 }
 
+Result<Ptr<Cell>> Durables::serve_tasks(Cell &parent, const Props &props, ActorName name, const TaskSettings &settings) {
+    if (Status opened = open(); !opened.ok()) {
+        return opened;
+    }
+    const auto on_stop = [inbox = task_inbox_] { inbox->post([] {}); };
+    auto server = TaskServer::spawn(parent, props, std::move(name), settings, on_stop);
+    if (!server.ok()) {
+        return std::move(server.status());
+    }
+    serves_tasks_ = true;
+    task_inbox_->post([this, own = server.value()] { tasks_->serve(own); });
+    return server.value()->actor();
+}
+
+// The last call follows the stop of the actors. A store that is in trouble is not worth waiting for.
+void Durables::drain(std::shared_ptr<void> hold) {
+    if (serves_tasks_ && system_->guardians().closing()) {
+        task_inbox_->post([this, hold = hindrance().empty() ? hold : nullptr] { tasks_->leave(hold); });
+    } else if (serves_tasks_) {
+        task_inbox_->post([this] { tasks_->drain(); });
+    }
+}
+
 std::string Durables::hindrance() const {
     const StoreReport now = report();
     return now.name.empty() ? "" : now.trouble(system_->clock().mono());
@@ -181,6 +211,8 @@ void Durables::work() {
     }
     lock.unlock();
     writer_->finish();
+    task_inbox_->post([this] { tasks_->leave(nullptr); });
+    (void)run_tasks();
     lock.lock();
     has_finished_ = true;
     changed_.notify_all();
@@ -205,7 +237,8 @@ void Durables::simulate() {
 }
 
 Nanos Durables::run() {
-    const Nanos next = writer_->run();
+    const Nanos of_writer = writer_->run();
+    const Nanos next = std::min(of_writer, run_tasks());
     decltype(on_open_) on_open;
     decltype(queued_work_) queued_work;
     {
@@ -226,6 +259,28 @@ Nanos Durables::run() {
     }
     ask_witnesses();
     return next;
+}
+
+Nanos Durables::run_tasks() {
+    tasks_->advance(writer_->report().task_changes);
+    if (tasks_->is_due()) {
+        writer_->with_store([this](store::Store *store) { return tasks_->exchange(store); }, true);
+    }
+    std::set<PartitionId> posted = tasks_->take_posted();
+    std::erase_if(posted, [this](const PartitionId &id) {
+        const std::shared_ptr<const Layout> layout = queue_.find_layout(id.first);
+        const bool is_here = layout && id.second < layout->count &&
+                             (!layout->owner_of || layout->owner_of(id.second) == system_->address());
+        if (is_here) {
+            queue_.wake(id);
+        }
+        return is_here;
+    });
+    send_wakes(posted);
+    for (const std::string &node : tasks_->take_wakes()) {
+        send(node, types::durable_wake, encode_body<WakeFields>(std::string_view(), Bytes()));
+    }
+    return tasks_->next_time();
 }
 
 StoreMatch Durables::compare_store(const UniqueAddress &member, const std::string &caller, std::function<void()> then) {
@@ -333,6 +388,8 @@ void Durables::close(Nanos patience) {
         thread.join();
     }
     witnesses_.close();
+    task_inbox_->close();
+    tasks_.reset();
     writer_.reset();
     store_.reset();
     queue_.close();

@@ -8,10 +8,12 @@
 
 #include "core/entity/durable/witnesses.h"
 #include "core/entity/step/writer_queue.h"
+#include "core/entity/task/task_inbox.h"
 #include "core/local/actor/system.h"
 
 namespace motet::durable {
 
+class TaskRunner;
 class Writer;
 
 class Durables final : public Extension {
@@ -41,6 +43,9 @@ class Durables final : public Extension {
     // (this node uses no store), QUEUE_FULL, CLOSED.
     Status with_store(std::function<Status(store::Store *)> work);
 
+    // Creates an actor that serves tasks. Errors: those of open(), and of TaskServer::spawn().
+    Result<Ptr<Cell>> serve_tasks(Cell &parent, const Props &props, ActorName name, const TaskSettings &settings);
+
     // See Witnesses::compare(). `then` is called between two requests of the writer.
     StoreMatch compare_store(const UniqueAddress &member, const std::string &caller, std::function<void()> then);
 
@@ -50,6 +55,7 @@ class Durables final : public Extension {
     // Extension
     Status start(System &system) override;
     std::string hindrance() const override;
+    void drain(std::shared_ptr<void> hold) override;
     void close(Nanos) override;
 
   private:
@@ -60,6 +66,7 @@ class Durables final : public Extension {
     void simulate();
     void set_timer(Nanos time) MOTET_REQUIRES(mutex_);
     Nanos run();
+    Nanos run_tasks();
     Status spawn_endpoint();
     void send_wakes(const std::set<PartitionId> &posted);
     void send(const std::string &node, TypeId type, Bytes payload);
@@ -72,6 +79,9 @@ class Durables final : public Extension {
     Witnesses witnesses_;
     std::unique_ptr<store::Store> store_;
     std::unique_ptr<Writer> writer_;  // from open() until close()
+    const std::shared_ptr<TaskInbox> task_inbox_;
+    std::unique_ptr<TaskRunner> tasks_;  // the same
+    std::atomic<bool> serves_tasks_{false};
 
     std::mutex mutex_;
     std::condition_variable changed_;

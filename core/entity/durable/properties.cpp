@@ -15,9 +15,12 @@ namespace {
 
 class DurableStrategy final : public SpawnStrategy {
   public:
-    bool applies(const System &) const override { return settings.is_on || settings.is_work_queue(); }
+    bool applies(const System &) const override { return settings.is_on || settings.is_work_queue() || settings.tasks.limit > 0; }
 
     Result<Ptr<Cell>> spawn(Cell &parent, const Props &props, ActorName name) const override {
+        if (settings.tasks.limit > 0) {
+            return serve(parent, props, std::move(name));
+        }
         if (Status prepared = prepare_spawn(parent, props, name, true); !prepared.ok()) {
             return prepared;
         }
@@ -33,6 +36,17 @@ class DurableStrategy final : public SpawnStrategy {
     }
 
     Durability settings;
+
+  private:
+    Result<Ptr<Cell>> serve(Cell &parent, const Props &props, ActorName name) const {
+        if (settings.is_on || name.is_generated()) {
+            return Status(Code::BAD_VALUE,
+                          "actor \"" + name.text() + "\": an actor that serves tasks " +
+                              (settings.is_on ? "is not durable; leave out one of durable and tasks"
+                                              : "needs a name, which is their kind"));
+        }
+        return Durables::of(parent.system()).serve_tasks(parent, props, std::move(name), settings.tasks);
+    }
 };
 
 Durability &durability_of(Props &props) { return own_strategy<DurableStrategy>(props, SpawnStage::storage).settings; }
@@ -94,6 +108,11 @@ Result<Ptr<Extension>> make_durables(Config &config) {
 const Durability *find_durability(const Props &props) {
     const auto *strategy = props.strategies.find<DurableStrategy>(SpawnStage::storage);
     return strategy && (strategy->settings.is_on || strategy->settings.is_work_queue()) ? &strategy->settings : nullptr;
+}
+
+bool serves_tasks(const Props &props) {
+    const auto *strategy = props.strategies.find<DurableStrategy>(SpawnStage::storage);
+    return strategy && strategy->settings.tasks.limit > 0;
 }
 
 Status prepare_spawn(const Cell &parent, const Props &props, const ActorName &name, bool can_run) {

@@ -12,7 +12,9 @@ extern const Module kDurableModule;
 // Returns nullptr unless the props describe a durable actor or a work queue.
 const Durability *find_durability(const Props &props);
 
-// Checks such props and their place, and opens the store if this node can run the actors. Errors: BAD_VALUE, BAD_NAME,
+bool serves_tasks(const Props &props);
+
+// Checks durable props and their place, and opens the store if this node can run the actors. Errors: BAD_VALUE, BAD_NAME,
 // and those of Durables::open().
 Status prepare_spawn(const Cell &parent, const Props &props, const ActorName &name, bool can_run);
 

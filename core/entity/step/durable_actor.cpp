@@ -4,6 +4,7 @@
 #include "core/base/text.h"
 #include "core/entity/step/origin.h"
 #include "core/entity/step/schedule.h"
+#include "core/entity/step/step_tasks.h"
 #include "core/entity/step/stored_message.h"
 #include "core/local/actor/ask/call.h"
 #include "core/local/actor/ask/open_asks.h"
@@ -55,6 +56,7 @@ void fail_stored(HeldStep &held, const Status &failure, const Layout &layout, st
     if ((step.parks || !step.error) && !message.schedule.empty()) {  // only this time is given up
         (void)repeat_reminder(step, now);
     }
+    end_late_task(step);
 }
 
 void abandon(Cell &actor, HeldSteps open) {
@@ -195,7 +197,7 @@ Inbox::Popped DurableActor::take_own(bool yields) {
             return {};
         }
         store::Message &first = stored_.front();
-        is_reminder = !first.name.empty();
+        is_reminder = first.due != store::kPost;
         message = make_envelope(first);
         next_ = std::make_unique<store::Message>(std::move(first));
         stored_.pop_front();
@@ -302,6 +304,7 @@ void DurableActor::begin(const Envelope *message) {
     if (step.handled && !step.handled->schedule.empty()) {
         failure_ = repeat_reminder(step, wall_time(cell_.system()));
     }
+    end_late_task(step);
     open_.swap(open);
 }
 
@@ -332,6 +335,7 @@ void DurableActor::conclude(HeldStep &held) {
         step.rows.reset();
         step.posts.clear();
         step.reminders.clear();
+        step.tasks.clear();
         step.reply.reset();
         if (step.starts_instance && !stored_.empty()) {  // otherwise it would start the actor again without end
             step.handled = std::make_unique<store::Message>(stored_.front());

@@ -38,6 +38,7 @@ void BatchBuilder::add(const store::ActorId &actor, int32_t partition, const Ste
     for (const store::Reminder &change : step.reminders) {
         add_reminder(actor, change);
     }
+    batch_.tasks.insert(batch_.tasks.end(), step.tasks.begin(), step.tasks.end());
     batch_.posts.insert(batch_.posts.end(), step.posts.begin(), step.posts.end());
     if (step.handled) {
         add_handled(actor, partition, step);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <algorithm>
+#include <forward_list>
 #include <list>
 #include <map>
 
@@ -23,6 +24,8 @@ struct Step {
     std::vector<store::Post> posts;
     std::unique_ptr<StepRows> rows;           // nullptr: it changes none
     std::vector<store::Reminder> reminders;   // in their order
+    std::vector<store::TaskChange> tasks;     // in their order; each comes with a reminder or a handled message
+    std::forward_list<std::string> task_ids;  // for which its handler has asked
     std::unique_ptr<store::Message> handled;  // the stored message that caused it
     std::unique_ptr<store::Message> reply;    // to that message; see make_reply()
     std::optional<std::string> error;         // with which that message has failed

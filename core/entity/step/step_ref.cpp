@@ -6,6 +6,7 @@
 #include "core/entity/step/erased_fields.h"
 #include "core/entity/step/origin.h"
 #include "core/entity/step/schedule.h"
+#include "core/entity/step/step_tasks.h"
 #include "core/entity/step/stored_message.h"
 #include "core/features/contract/contracts.h"
 #include "core/local/actor/ask/call.h"
@@ -201,6 +202,7 @@ Status StepRef::save(std::optional<TypeId> type, Bytes payload) const {
         all.message.actor = actor_.id;
         step.value()->reminders.push_back(std::move(all));
         delete_rows(*step.value());
+        cancel_all_tasks(*step.value(), actor_.id);
     }
     if (step.ok() && published) {
         step.value()->changed_rows().changes[{layout.tables.size() - 1, 0}] = published;
@@ -212,7 +214,7 @@ Status StepRef::save(std::optional<TypeId> type, Bytes payload) const {
 }
 
 // The limits of backlogs and reads count only the payload of a row, so what is stored beside it must be small.
-static Status set_callback(Origin::Callback &stored, const StepRef::Callback &given) {
+Status StepRef::set_callback(Origin::Callback &stored, const Callback &given) {
     constexpr size_t kMaxSize = size_t{16} << 10;
     if (given.type == 0) {
         return {};

@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "core/entity/step/durable_actor.h"
+#include "core/entity/step/origin.h"
 
 namespace motet::durable {
 
@@ -42,6 +43,21 @@ class StepRef {
     Status remind(std::string_view name, std::string_view schedule, TypeId type, Bytes payload) const;
     Status cancel_reminder(std::string_view name) const;
 
+    // motet/task.h describes these, and step_tasks.cpp has them.
+    struct TaskStart {
+        std::string_view name;
+        std::string_view kind;
+        std::string_view retry_of = {};
+        bool is_stream = false;
+        int32_t attempts = 0;
+        store::Millis delay = 0;
+        store::Millis timeout = 0;
+    };
+    Status start_task(const TaskStart &start, TypeId type, Bytes payload, const Callbacks &callbacks,
+                      const TraceContext &trace) const;
+    Status cancel_task(std::string_view name) const;
+    const char *task_id(std::string_view name) const;  // valid until the handler ends
+
     struct StoredMessage {
         int32_t attempt = 0;  // 0: the step handles none
         bool has_failed = false;
@@ -71,6 +87,7 @@ class StepRef {
     Status check_readable() const MOTET_REQUIRES(actor_.mutex_);
     Status survey_fields(std::unique_lock<std::mutex> &lock) const MOTET_REQUIRES(actor_.mutex_);
     Status check_replacement(const store::State &loaded, bool was_read, const store::State *next) const;
+    static Status set_callback(Origin::Callback &stored, const Callback &given);
     Status change_reminder(std::string_view name, store::Reminder change) const;
 
     DurableActor &actor_;

@@ -53,9 +53,15 @@ struct StoreReport {
         std::vector<Problem> problems = {};
     } waiting;
 
+    struct Tasks {  // in the whole store, at the last survey
+        int64_t waiting = 0;
+        int64_t running = 0;
+    } tasks;
+
     // Since the start of the node.
     uint64_t commits = 0;
     uint64_t steps = 0;
+    uint64_t task_changes = 0;
     Nanos commit_time = 0;
     uint64_t errors = 0;
     uint64_t lost_claims = 0;

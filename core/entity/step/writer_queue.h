@@ -86,6 +86,13 @@ class WriterQueue {
     // Counts the asks of all AwaitedReplies, and returns their number. Only the writer calls it.
     int64_t add_awaited(int64_t count) { return awaited_ += count; }
 
+    // Returns the serial for a task. They rise from the first random number, so tasks with one time keep their order.
+    int64_t next_serial(uint64_t random) {
+        int64_t unset = 0;
+        serial_.compare_exchange_strong(unset, static_cast<int64_t>(random >> 2));
+        return ++serial_;
+    }
+
     Residents &residents() { return residents_; }
 
     StoreReport report() const;
@@ -95,6 +102,7 @@ class WriterQueue {
     const std::function<void()> notify_;
     std::atomic<int64_t> unconfirmed_{0};
     std::atomic<int64_t> incoming_{0};
+    std::atomic<int64_t> serial_{0};
     int64_t awaited_ = 0;
     Residents residents_;
 

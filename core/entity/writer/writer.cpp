@@ -8,6 +8,7 @@
 #include "core/entity/delivery/waiting_messages.h"
 #include "core/entity/step/origin.h"
 #include "core/entity/step/stored_message.h"
+#include "core/entity/task/task_report.h"
 #include "core/store/rules.h"
 
 namespace motet::durable {
@@ -69,13 +70,15 @@ void Writer::finish() {
     }
 }
 
-void Writer::with_store(const std::function<Status(store::Store *)> &work) {
+void Writer::with_store(const std::function<Status(store::Store *)> &work, bool is_routine) {
     report_.busy_since = system_.clock().mono();
     queue_.set_report(report_);
     if (!work(link_.is_open ? &store_ : nullptr).ok()) {
         link_.is_open = false;
     }
-    survey_ = {std::min(survey_.at, tick_at_), survey_.not_before};
+    if (!is_routine) {
+        survey_ = {std::min(survey_.at, tick_at_), survey_.not_before};
+    }
     report_.busy_since.reset();
     queue_.set_report(report_);
 }
@@ -574,9 +577,10 @@ Status Writer::survey() {
         }
     }
     waiting.write_to(report_);
+    report_tasks(survey.value().tasks, now, report_);
     report_.parked = survey.value().parked;
     survey_.at = now_ + 5 * kSecond;
-    survey_.is_idle = poll_.revision != 0 && report_.waiting.count == 0;
+    survey_.is_idle = poll_.revision != 0 && report_.waiting.count == 0 && report_.tasks.waiting == 0;
     survey_.not_before = now_ + (survey.value().cost + std::ssize(claims)) * kPauseForEachRow;
     return {};
 }
@@ -782,6 +786,7 @@ void Writer::confirm(bool has_repeats) {
     last_ = {{last_.commit.writer, last_.commit.number + 1}, now_, now.mono - now_};
     ++report_.commits;
     report_.steps += of_batch_.steps;
+    report_.task_changes += batch_->tasks.size();
     report_.commit_time += now.mono - now_;
     if (std::ranges::any_of(batch_->attempts, [](auto &each) { return each.then == store::Attempt::Then::parks; })) {
         survey_ = {std::min(survey_.at, tick_at_), survey_.not_before};

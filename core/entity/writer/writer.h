@@ -24,7 +24,8 @@ class Writer {
     void finish();
 
     // Runs work with the store, or with nullptr if that is not open. It returns the error of the store, if any.
-    void with_store(const std::function<Status(store::Store *)> &work);
+    // is_routine: it changes nothing that an operator expects to see at once.
+    void with_store(const std::function<Status(store::Store *)> &work, bool is_routine = false);
 
     // Returns the partitions of other nodes that have got posts since the last call.
     std::set<PartitionId> take_posted() { return std::exchange(posted_, {}); }

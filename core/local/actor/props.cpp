@@ -56,7 +56,9 @@ Ptr<Props> Props::for_maker() const {
 
 Ptr<Props> Props::for_made() const {
     Ptr<Props> made = copy();
-    made->polled_props = std::exchange(made->polled_number, 0);
+    if (polled_number != 0) {  // otherwise their maker was made itself, as a pool that serves tasks is
+        made->polled_props = std::exchange(made->polled_number, 0);
+    }
     return made;
 }
 

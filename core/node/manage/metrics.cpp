@@ -190,6 +190,8 @@ void measure_store(MetricList &list, System &system, MetricNames names) {
         .add(store.failed_messages);
     list.gauge("motet.store.messages.parked", "Parked messages in the whole store.").add(store.parked);
     list.gauge("motet.store.messages.waiting", "Posts and reminders that are due.").add(store.waiting.count);
+    list.gauge("motet.store.tasks.waiting", "Tasks in the whole store that are due.").add(store.tasks.waiting);
+    list.gauge("motet.store.tasks.running", "Tasks that run on any node.").add(store.tasks.running);
     list.gauge("motet.store.backlog", "Size of these messages.", bytes).add(store.waiting.size);
     // While messages move, the oldest has another key each time, and each would be a new series.
     const Metric::Labels oldest = {{"group", store.waiting.oldest.group},

@@ -232,6 +232,13 @@ class MemoryStore final : public Store {
         return request([&](Store &sql) { return sql.list_row_keys(table, after, most); });
     }
 
+    Result<ExchangedTasks> exchange_tasks(const TaskExchange &exchange) override {
+        const auto unanswered = [&] {
+            write_unanswered([exchange](MemoryDatabase &database) { (void)database.sql().exchange_tasks(exchange); });
+        };
+        return request([&](Store &sql) { return sql.exchange_tasks(exchange); }, unanswered);
+    }
+
     Result<std::vector<StoredState>> list_states(const StateQuery &query) override {
         return request([&](Store &sql) { return sql.list_states(query); });
     }

@@ -5,6 +5,7 @@
 
 #include "core/base/assertion.h"
 #include "core/store/postgres/postgres_rows.h"
+#include "core/store/postgres/postgres_tasks.h"
 #include "core/store/rules.h"
 
 namespace motet::store {
@@ -916,6 +917,7 @@ std::string pg_expand(std::string sql) {
         {"{era}", kPgEra},
         {"{most listed}", std::to_string(Recall::kMaxListed)},
         {"{most cleared}", std::to_string(Clear::kMaxCleared)},
+        {"{suspect}", std::to_string(kCrashesOfSuspect)},
         {"{upload life}", std::to_string(kUploadLife / 1000)},
         {"{lock alone}", "LOCK motet.store IN EXCLUSIVE MODE;"},
         {"{lock shared}", "LOCK motet.store IN ROW SHARE MODE;"},
@@ -952,11 +954,12 @@ std::string pg_amend(std::string_view earlier, const std::string &name,
 
 Formats postgres_store_formats() {
     const std::string format7 = pg_rows_migration(pg_first_format() + kPgFormat6);
+    const std::string format8 = pg_tasks_migration(pg_first_format() + kPgFormat6 + format7);
     return {.subject = "the store",
             .table = "motet.store_formats",
             .lock = "motet.store",
             .first = kFirstStoreFormat,
-            .migrations = {{pg_expand(kPgFormat5)}, {pg_expand(kPgFormat6)}, {pg_expand(format7)}}};
+            .migrations = {{pg_expand(kPgFormat5)}, {pg_expand(kPgFormat6)}, {pg_expand(format7)}, {pg_expand(format8)}}};
 }
 
 std::string postgres_schema(const std::string &id, const std::string &system) {

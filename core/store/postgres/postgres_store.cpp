@@ -12,6 +12,7 @@
 #include "core/store/postgres/postgres_floors.h"
 #include "core/store/postgres/postgres_rows.h"
 #include "core/store/postgres/postgres_schema.h"
+#include "core/store/postgres/postgres_tasks.h"
 #include "core/store/rules.h"
 
 namespace motet::store {
@@ -40,6 +41,9 @@ constexpr const char *kPgCallCommit = "CALL motet.commit($1, $2, $3, $4, $5, $6,
                                       "$15, $16, $17, $18, NULL, NULL, NULL, NULL)";
 constexpr const char *kPgCallCommitRows = "CALL motet.commit_rows($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, "
                                           "$13, $14, $15, $16, $17, $18, $19, $20, $21, NULL, NULL, NULL, NULL)";
+constexpr const char *kPgCallCommitTasks =
+    "CALL motet.commit_tasks_and_rows($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, "
+    "$19, $20, $21, $22, $23, NULL, NULL, NULL, NULL)";
 
 Message pg_message(const PgRow &row, std::string path) {
     return {.actor = {std::move(path), row.bytes(4)},
@@ -344,7 +348,12 @@ class PostgresStore final : public Store {
                                    on_row);
         };
         Status status;
-        if (batch.rows.is_empty()) {
+        if (!batch.tasks.empty()) {
+            const PgRowChanges changes(batch.rows);
+            const PgTaskChanges tasks(batch);
+            status =
+                call(kPgCallCommitTasks, changes.writes, changes.counters, changes.marks, tasks.changes, tasks.origins);
+        } else if (batch.rows.is_empty()) {
             status = call(kPgCallCommit);
         } else {
             const PgRowChanges changes(batch.rows);
@@ -390,6 +399,11 @@ class PostgresStore final : public Store {
             data.add(save.state->data);
         }
         return connection_.run("CALL motet.upload($1, $2)", {numbers, data});
+    }
+
+    Result<ExchangedTasks> exchange_tasks(const TaskExchange &request) override {
+        ExchangedTasks result;
+        return result_of(pg_exchange_tasks(connection_, request, result), result);
     }
 
     Result<std::vector<StoredState>> list_states(const StateQuery &query) override {
@@ -485,8 +499,8 @@ class PostgresStore final : public Store {
                 survey.cost += survey.parked;
             }
         };
-        return result_of(
-            connection_.run("SELECT * FROM motet.survey($1, $2)", {wanted, pg_bigint(last_due(now))}, on_row), survey);
+        Status status = connection_.run("SELECT * FROM motet.survey($1, $2)", {wanted, pg_bigint(last_due(now))}, on_row);
+        return result_of(status.ok() ? pg_survey_tasks(connection_, now, survey) : std::move(status), survey);
     }
 
     Status backup(const std::string &) override {

@@ -47,21 +47,21 @@ static_assert(kOverdue == 1 && kAtClaim == 9223372036854775806 && kParked == 922
 
 enum SqliteColumn { kKeyColumn = 1, kIdColumn = 3, kPartColumn = 5, kBacklogColumn = 6, kSizeColumn = 7 };
 
-// Each column costs two calls, so it leaves out those that must be empty.
+// Each column costs two calls, so it leaves out one that must be empty.
 Message sqlite_message(const SqliteFile::Rows &row, ActorId actor) {
     const Millis due = row.number(4);
     return {.actor = std::move(actor),
             .count = row.small(2),
             .id = row.number(kIdColumn),
             .due = due,
-            .name = due == kPost ? "" : row.bytes(12),
+            .name = row.bytes(12),
             .schedule = due == kPost ? "" : row.bytes(13),
             .attempts = row.small(14),
             .error = row.bytes(15),
             .type = row.bytes(16),
             .data = row.bytes(19),
             .trace = row.bytes(17),
-            .origin = due == kPost || due == kParked ? row.bytes(18) : "",
+            .origin = row.bytes(18),
             .nonce = row.number(8),
             .stored = row.number(9),
             .starts = row.small(10),

@@ -12,6 +12,7 @@
 #include "core/store/sqlite/sqlite_members.h"
 #include "core/store/sqlite/sqlite_messages.h"
 #include "core/store/sqlite/sqlite_rows.h"
+#include "core/store/sqlite/sqlite_tasks.h"
 
 namespace motet::store {
 
@@ -144,6 +145,7 @@ class SqliteStore final : public Store {
         if (Status rejection = rows_.write(batch.rows); !rejection.ok()) {
             return reject(std::move(rejection));
         }
+        tasks_.write(batch.tasks);
         has_repeats = messages_.write(batch);
         return finish(true);
     }
@@ -182,6 +184,16 @@ class SqliteStore final : public Store {
         return finish(std::move(keys));
     }
 
+    Result<ExchangedTasks> exchange_tasks(const TaskExchange &request) override {
+        ExchangedTasks result;
+        if (tasks_.has_work(request)) {
+            file_.begin_write();
+            tasks_.change(request, result);
+        }
+        tasks_.list(request, result);
+        return finish(std::move(result));
+    }
+
     Result<std::vector<StoredState>> list_states(const StateQuery &query) override {
         std::vector<StoredState> page;
         const ActorId first = std::max(query.after, ActorId{query.path, ""});
@@ -209,9 +221,10 @@ class SqliteStore final : public Store {
 
     Result<bool> delete_state(const ActorId &actor) override {
         begin_revision();
+        const bool had_tasks = tasks_.cancel_all(actor);
         const bool had_reminders = messages_.erase_reminders(actor);
         const bool had_rows = rows_.erase(actor);
-        const bool has_existed = erase_state(actor) || had_reminders || had_rows;
+        const bool has_existed = erase_state(actor) || had_reminders || had_rows || had_tasks;
         if (has_existed) {
             file_.run("UPDATE claims SET owner = 0 WHERE path = ? AND part = partition_of(?, count)", actor.path,
                       Blob{actor.key});
@@ -230,7 +243,7 @@ class SqliteStore final : public Store {
 
     Result<int64_t> retry(const Selection &selection) override {
         begin_revision();
-        return finish(messages_.retry(selection));
+        return finish(messages_.retry(selection) + tasks_.resume(selection));
     }
 
     Result<int64_t> discard(const Selection &selection) override {
@@ -240,7 +253,9 @@ class SqliteStore final : public Store {
 
     Result<Survey> survey(std::span<const Claim> claims, Millis now) override {
         file_.run("BEGIN");
-        return finish(messages_.survey(claims, now));
+        Survey survey = messages_.survey(claims, now);
+        tasks_.add_to(survey, now);
+        return finish(std::move(survey));
     }
 
     Status backup(const std::string &file) override { return file_.copy_to(file); }
@@ -305,7 +320,7 @@ class SqliteStore final : public Store {
             forked.host = row.bytes(0);
         }
         if (forked.host.empty()) {
-            forked.paused = messages_.pause_all();
+            forked.paused = messages_.pause_all() + tasks_.pause_all();
             file_.run("UPDATE claims SET owner = 0, node = ''");
             file_.run("UPDATE store SET id = ?", store_id_of(random_number()));
             file_.fail(file_.path().empty() ? Status() : forget_sqlite_members(file_.path()));
@@ -384,6 +399,7 @@ class SqliteStore final : public Store {
         file_.run("DELETE FROM messages WHERE path = ?1 AND name <> '' "
                   "AND NOT EXISTS (SELECT 1 FROM states WHERE path = ?1 AND key = messages.key)",
                   move.from);
+        tasks_.move(move, count);
         if (moved.states + moved.messages > 0 || has_moved_rows) {
             file_.run("INSERT OR IGNORE INTO once (path, value, expires, digest, client, type, data) "
                       "SELECT ?, value, expires, digest, client, type, data FROM once WHERE path = ?",
@@ -429,6 +445,7 @@ class SqliteStore final : public Store {
     SqliteFile &file_;
     SqliteMessages messages_{file_};
     SqliteRows rows_{file_};
+    SqliteTasks tasks_{file_, messages_};
     bool has_existed_ = false;
 };
 
@@ -451,7 +468,7 @@ Formats sqlite_store_formats() {
     return {.subject = "the store",
             .table = "formats",
             .first = kFirstStoreFormat,
-            .migrations = {{kSqliteFormat5}, {""}, {SqliteRows::kMigration}}};
+            .migrations = {{kSqliteFormat5}, {""}, {SqliteRows::kMigration}, {kSqliteTaskTables}}};
 }
 
 }  // namespace motet::store

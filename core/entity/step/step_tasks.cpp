@@ -1,0 +1,176 @@
+#include "core/entity/step/step_tasks.h"
+
+#include <msgpack.hpp>
+
+#include "core/base/text.h"
+#include "core/entity/step/step_ref.h"
+#include "core/entity/step/stored_message.h"
+#include "core/local/actor/path.h"
+#include "core/local/message/body.h"
+#include "core/local/message/decode.h"
+#include "core/store/rules.h"
+
+namespace motet::durable {
+
+namespace {
+
+constexpr int64_t kLongestTaskWait = kMaxDelay / kMillisecond;
+
+Status check_task_text(const char *what, std::string_view text) {
+    if (text.empty() || text.size() > kMaxStoredNameSize || printable(text) != text) {
+        return {Code::INVALID, std::string("the ") + what + " of a task has 1 to " + std::to_string(kMaxStoredNameSize) +
+                                   " bytes of printable text, and is not " + excerpt(text)};
+    }
+    return {};
+}
+
+Status check_task(const StepRef::TaskStart &start, const store::Message &call) {
+    for (const auto &[what, text] : {std::pair("name", start.name),
+                                     {"kind", start.kind},
+                                     {"id", start.retry_of.empty() ? start.name : start.retry_of}}) {
+        if (Status valid = check_task_text(what, text); !valid.ok()) {
+            return valid;
+        }
+    }
+    const std::string task = "the task " + excerpt(start.name);
+    if (Status valid = check_actor_name(std::string(start.kind)); !valid.ok()) {
+        return {Code::INVALID, task + " has a kind that no actor can serve: " + valid.message()};
+    }
+    if (start.attempts < 0 || start.delay < 0 || start.timeout < 0) {
+        return {Code::INVALID, task + " has negative attempts, or a negative delay or timeout; 0 or more is accepted"};
+    }
+    if (call.type.find('+') != std::string::npos || !Scanner(view_of(call.data)).next().is(Field::Kind::map)) {
+        return {Code::INVALID, task + " has a " + call.type + ", but the call of a task is a MessagePack map"};
+    }
+    return {};
+}
+
+// Without a kind, it cancels. timeout: a message without a type if there is none.
+void change_task(Step &step, store::Task task, store::Message timeout = {}) {
+    using Change = store::Reminder::Change;
+    timeout.actor = {task.path, task.key};
+    timeout.count = task.count;
+    timeout.name = task.name;
+    const Change change = timeout.type.empty() ? Change::cancel : Change::replace;
+    step.reminders.push_back({change, std::move(timeout)});
+    step.tasks.push_back(std::make_shared<const store::Task>(std::move(task)));
+}
+
+store::Task task_named(const DurableActor &actor, std::string_view name) {
+    return {actor.id.path, actor.id.key, actor.partition->layout->count, kTaskPrefix + std::string(name)};
+}
+
+}  // namespace
+
+TaskTerms TaskTerms::of(const store::Task &task) { return decode<TaskTerms>(view_of(task.terms)).value_or(TaskTerms()); }
+
+std::string TaskTerms::encode() const {
+    const ByteVector bytes = encode_value([&](BodyPacker &packer) {
+        packer.pack_array(7).pack(id).pack(is_stream).pack(is_of_entity).pack(attempts).pack(deadline);
+        packer.pack_array(2).pack(done.type).pack(done.data);
+        packer.pack_array(2).pack(failed.type).pack(failed.data);
+    });
+    return {bytes.begin(), bytes.end()};
+}
+
+std::string TaskTerms::origin_of(const Origin::Callback &call) const {
+    return Origin{.kind = Origin::Kind::outcome, .key = id, .done = call}.encode();
+}
+
+Status task_timeout(const store::Task &task, store::Millis deadline) {
+    return {Code::TIMEOUT, "the task " + excerpt(task.name.substr(1)) + " of the kind " + task.kind +
+                               " has not ended within " + std::to_string(deadline - task.started) + " ms"};
+}
+
+// A parked timeout must stay in the store. If an outcome has replaced it meanwhile, the actor gets that instead.
+void end_late_task(Step &step) {
+    const store::Message *message = step.handled.get();
+    if (!message || message->due == store::kPost || !is_of_task(*message) || (step.error && !step.parks)) {
+        return;
+    }
+    change_task(step, {message->actor.path, message->actor.key, message->count, message->name});
+    if (step.parks) {
+        step.reminders.pop_back();
+    }
+}
+
+void cancel_all_tasks(Step &step, const store::ActorId &actor) {
+    step.tasks.push_back(std::make_shared<const store::Task>(store::Task{actor.path, actor.key, 1, ""}));
+}
+
+Status StepRef::start_task(const TaskStart &start, TypeId type, Bytes payload, const Callbacks &callbacks,
+                           const TraceContext &trace) const {
+    Result<store::Message> call = make_row(type, payload);
+    if (Status valid = call.ok() ? check_task(start, call.value()) : std::move(call.status()); !valid.ok()) {
+        return valid;
+    }
+    const Layout &layout = *actor_.partition->layout;
+    const store::Millis now = wall_time(system());
+    const auto half_of_id = [&] { return store::store_id_of(system().secret_number()); };
+    TaskTerms terms{std::string(start.retry_of), start.is_stream, layout.has_entities(),
+                    start.attempts > 0 ? start.attempts : layout.settings.attempts,
+                    start.timeout > 0 ? now + std::min(start.timeout, kLongestTaskWait) : 0};
+    if (terms.id.empty()) {
+        terms.id = half_of_id();
+        terms.id += half_of_id();
+    }
+    for (const auto &[given, stored] : {std::pair(callbacks.done, &terms.done), {callbacks.failed, &terms.failed}}) {
+        if (Status fits = set_callback(*stored, given); !fits.ok()) {
+            return fits;
+        }
+    }
+    store::Task task = task_named(actor_, start.name);
+    task.kind = start.kind;
+    task.serial = actor_.queue_.next_serial(system().secret_number());
+    task.started = now;
+    task.due = now + std::min(start.delay, kLongestTaskWait);
+    task.type = std::move(call.value().type);
+    task.data = std::move(call.value().data);
+    task.trace = stored_trace(trace);
+    task.terms = terms.encode();
+    store::Message timeout;
+    if (terms.deadline != 0 && !terms.failed.type.empty()) {
+        timeout = make_failure(Code::TIMEOUT, task_timeout(task, terms.deadline).message());
+        timeout.due = terms.deadline;
+        timeout.trace = task.trace;
+        timeout.origin = terms.origin_of(terms.failed);
+    }
+    const std::lock_guard lock(actor_.mutex_);
+    Result<Step *> step = writable(sizeof task + task.data.size() + task.terms.size() + size_of(timeout));
+    if (step.ok()) {
+        change_task(*step.value(), std::move(task), std::move(timeout));
+    }
+    return std::move(step.status());
+}
+
+Status StepRef::cancel_task(std::string_view name) const {
+    if (Status valid = check_task_text("name", name); !valid.ok()) {
+        return valid;
+    }
+    const std::lock_guard lock(actor_.mutex_);
+    Result<Step *> step = writable(sizeof(store::Task) + sizeof(store::Message));
+    if (step.ok()) {
+        change_task(*step.value(), task_named(actor_, name));
+    }
+    return std::move(step.status());
+}
+
+const char *StepRef::task_id(std::string_view name) const {
+    const std::lock_guard lock(actor_.mutex_);
+    Step *step = open_step();
+    if (!step) {
+        return "";
+    }
+    std::string id;
+    if (name.empty()) {
+        id = step->handled && is_of_task(*step->handled) ? Origin::of(*step->handled).key : "";
+    } else {
+        const auto last = std::find_if(step->tasks.rbegin(), step->tasks.rend(), [&](const store::TaskChange &task) {
+            return task->name.empty() || std::string_view(task->name).substr(1) == name;
+        });
+        id = last == step->tasks.rend() ? "" : TaskTerms::of(**last).id;
+    }
+    return id.empty() ? "" : step->task_ids.emplace_front(std::move(id)).c_str();
+}
+
+}  // namespace motet::durable

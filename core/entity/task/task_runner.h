@@ -1,0 +1,75 @@
+// TaskRunner takes tasks from the store for the servers of this node, and stores their ends. One request does both, for
+// all that have gathered. It runs between the rounds of the Writer, and only its inbox is for other threads.
+// docs/internals/store.md explains why each task has one outcome.
+// Knows: when to ask the store. Must never know: claims, the actors that have started the tasks.
+#pragma once
+
+#include "core/entity/task/task_attempts.h"
+#include "core/entity/task/task_hosts.h"
+
+namespace motet::durable {
+
+class TaskRunner {
+  public:
+    // node: its name in the store.
+    TaskRunner(System &system, std::shared_ptr<TaskInbox> inbox, std::string node);
+
+    void serve(std::shared_ptr<TaskServer> server);
+
+    // Another node has started or canceled tasks.
+    void wake() { has_news_ = true; }
+
+    // The node closes, and takes no further tasks.
+    void drain() { attempts_.is_closing = true; }
+
+    // The handlers have stopped, so other nodes get the tasks that are left. It keeps the hold until it has tried that.
+    void leave(std::shared_ptr<void> hold);
+
+    // Does the work of the inbox. changes: how many tasks the commits of this node have ever changed.
+    void advance(uint64_t changes);
+
+    bool is_due() const { return system_.clock().mono() >= exchange_time(); }
+    Status exchange(store::Store *store);  // nullptr: it is not open
+
+    // Return the partitions that have got outcomes, and the addresses of the nodes that must look for changed tasks.
+    std::set<PartitionId> take_posted() { return std::exchange(posted_, {}); }
+    std::vector<std::string> take_wakes();
+
+    // Returns when to call advance() again, unless the inbox gets work before.
+    Nanos next_time();
+
+  private:
+    Nanos exchange_time() const;
+    store::TaskExchange make_request(Nanos now);
+    void take(const store::TaskExchange &request, store::ExchangedTasks result, Nanos now);
+    void note_error(const Status &error);
+
+    System &system_;
+    const std::shared_ptr<TaskInbox> inbox_;
+    const std::string node_;
+    TaskHosts hosts_;
+    TaskAttempts attempts_;
+    std::vector<std::shared_ptr<TaskServer>> servers_;
+    std::set<PartitionId> posted_;
+    bool has_news_ = false;
+    Nanos poll_at_ = INT64_MAX;  // until it has had a server, and after it has left
+    Nanos renew_at_ = 0;
+    Nanos list_at_ = 0;
+    std::vector<std::string> failing_;  // the kinds of which the store knows that
+
+    struct {
+        int failures = 0;  // in a row
+        Nanos retry_at = 0;
+    } link_;
+    struct {
+        uint64_t changes = 0;
+        bool is_wanted = false;
+        Nanos not_before = 0;
+    } wakes_;
+    struct {
+        bool is_wanted = false;
+        std::shared_ptr<void> hold;
+    } leave_;
+};
+
+}  // namespace motet::durable

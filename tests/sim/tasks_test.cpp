@@ -1,0 +1,468 @@
+// Tasks on simulated nodes, with handlers that are slow, broken or lost.
+#include <sstream>
+
+#include "core/base/text.h"
+#include "tests/sim/durable_notes.h"
+#include "tests/sim/seeds.h"
+
+namespace motet::durable_test {
+namespace {
+
+// An attempt, as its handler sees it.
+struct Job {
+    uint8_t node = 0;
+    std::string text;
+    std::string id;
+    int attempt = 0;
+    Ref asker;
+
+    Code status() const { return asker->call()->status(); }
+    void reply(const std::string &with) const { (void)asker->tell(note_type(), Note{"", with}.bytes(), nullptr, {}); }
+    void fail(Code code = Code::FAILED) const { Ask::fail(asker.get(), {}, code, "no luck", nullptr); }
+    Code item(const std::string &with) const {
+        const auto map = [&](BodyPacker &packer) { packer.pack_map(1).pack("value").pack(with); };
+        return asker->call()->send(note_type(), encode_value(map), nullptr, {});
+    }
+};
+
+struct PageRow {
+    static constexpr std::string_view names[] = {"id", "value"};
+    int64_t id = 0;
+    std::string value;
+    auto fields(auto use) { return use(id, value); }
+};
+
+// The entities take "+NAME", which starts a task with `options`, and "-NAME", which cancels it. They append each outcome
+// to their state. The handlers keep their jobs, unless `work` ends them.
+class Tasks {
+  public:
+    explicit Tasks(uint8_t count = 1, uint64_t seed = 1, Properties more = {})
+        : notes(seed, count, std::bind_front(&Tasks::script, this), std::move(more)) {}
+
+    Ptr<Cell> serve(uint8_t node = 1, int limit = 1, Properties more = {}) {
+        more["tasks"] = std::to_string(limit);
+        return serve_on(node, notes.system(node), more);
+    }
+    Ptr<Cell> serve_on(uint8_t node, System &system, const Properties &properties) {
+        return spawn(system, "workers", properties, [this, node](Context &, const Envelope &call) {
+            if (call.type() == note_type()) {
+                jobs.push_back({node, Note::read(call.payload()).text,
+                                decode_field<std::string>(call.payload(), "$task").value(),
+                                decode_field<int>(call.payload(), "$attempt").value(), hold(call.sender())});
+                work ? work(jobs.back()) : void();
+            }
+            return Code::OK;
+        });
+    }
+
+    void send(const std::string &text, const std::string &key = "a") {
+        EXPECT_EQ(notes.ask({key, text})->wait().code(), Code::OK);
+        notes.run_for(50 * kMillisecond);
+    }
+    std::string state(Nanos after = 50 * kMillisecond, const std::string &key = "a") {
+        notes.run_for(after);
+        return notes.get(key);
+    }
+    void reply_after(Nanos time, const Job &job) {
+        notes.simulation.scheduler.after(time, [job] { job.reply(job.text); });
+    }
+    std::string problems() {
+        return joined(notes.report().waiting.problems, "; ", [](const Problem &each) { return each.text; });
+    }
+    int64_t stored() {
+        const auto own = store::connect(notes.simulation.database);
+        (void)own->open("");
+        return own->survey({}, 0).value().cost + std::ssize(notes.rows());
+    }
+
+    StepRef::TaskStart options{"", "workers"};
+    std::string retry_of;
+    bool has_callbacks = true;
+    std::optional<Code> on_failure;  // the result of the handler of a failure
+    std::function<void(const Job &)> work;
+    std::function<void(Turn &)> on_step;
+    std::deque<Job> jobs;
+    std::string last_id;  // that a step has seen
+    Notes notes;
+
+  private:
+    std::optional<Code> script(Turn &turn) {
+        const StepRef step = turn.step();
+        const std::string name = turn.text.empty() ? "" : turn.text.substr(1);
+        if (turn.text.starts_with("+")) {
+            const ByteVector call = Note{"", name}.bytes(), done = Note{"", "=" + name}.bytes(),
+                             failed = Note{"", "!" + name}.bytes();
+            StepRef::TaskStart start = options;
+            start.name = name;
+            start.retry_of = retry_of;
+            const StepRef::Callbacks callbacks{{note_type(), done}, {note_type(), failed}};
+            EXPECT_TRUE(
+                step.start_task(start, note_type(), call, has_callbacks ? callbacks : StepRef::Callbacks(), {}).ok());
+            last_id = step.task_id(name);
+        } else if (turn.text.starts_with("-")) {
+            EXPECT_TRUE(step.cancel_task(name).ok());
+        } else if (turn.text == "delete") {
+            EXPECT_TRUE(step.save(std::nullopt, {}).ok());
+        } else if (turn.text.starts_with("=") || turn.text.starts_with("!")) {
+            last_id = step.task_id("");
+            if (turn.text[0] == '!' && on_failure) {
+                return on_failure;
+            }
+            if (!on_step) {
+                turn.append(turn.text + ":" + describe(step.outcome().value()) + " ");
+            }
+        } else if (turn.text == "slow") {
+            turn.take(kSecond);
+        } else {
+            return std::nullopt;
+        }
+        on_step ? on_step(turn) : void();
+        return Code::OK;
+    }
+
+    static std::string describe(const store::State &outcome) {
+        const Bytes data = durable::view_of(outcome.data);
+        if (outcome.type == "test.DurableNote.page") {
+            return joined(decode_field<std::vector<PageRow>>(data, "value").value(), ",",
+                          [](const PageRow &row) { return std::to_string(row.id) + row.value; });
+        }
+        return outcome.type == "motet.Failure" ? code_name(decode_failure(data).code()) : Note::read(data).text;
+    }
+};
+
+TEST(Tasks, RunBesideTheirEntityAndHaveOneOutcome) {
+    Tasks tasks;
+    tasks.serve();
+    tasks.send("+x");
+    const std::string id = std::exchange(tasks.last_id, "");
+    EXPECT_EQ(tasks.notes.add("a", "busy "), "busy ");
+    ASSERT_EQ(tasks.jobs.size(), 1u);
+    EXPECT_EQ(tasks.jobs[0].id, id);
+    tasks.jobs[0].reply("ok");
+    EXPECT_EQ(tasks.state(), "busy =x:ok ");
+    EXPECT_EQ(tasks.last_id, id);
+    tasks.send("+x");
+    EXPECT_NE(tasks.jobs.at(1).id, id);
+    tasks.jobs[1].fail(Code::REFUSAL);
+    EXPECT_EQ(tasks.state(30 * kSecond), "busy =x:ok !x:REFUSAL ");
+    EXPECT_EQ(tasks.jobs.size(), 2u);
+    EXPECT_EQ(tasks.stored(), 0);
+}
+
+TEST(Tasks, StepThatFailsStartsNone) {
+    Tasks tasks;
+    tasks.serve();
+    tasks.on_step = [](Turn &turn) { turn.step().drop("no"); };
+    EXPECT_EQ(tasks.notes.add("a", "+x"), "FAILED");
+    tasks.notes.run_for(2 * kSecond);
+    EXPECT_TRUE(tasks.jobs.empty());
+}
+
+TEST(Tasks, AttemptsAndARetryKeepTheId) {
+    Tasks tasks;
+    tasks.serve(1, 1, {{"tasks.attempt-timeout", "2s"}});
+    tasks.options.attempts = 3;
+    tasks.options.delay = 500;
+    tasks.work = [](const Job &job) { job.attempt == 2 ? void() : job.fail(); };
+    tasks.send("+x");
+    EXPECT_TRUE(tasks.jobs.empty());
+    EXPECT_EQ(tasks.state(3 * kSecond), "!x:FAILED ");
+    tasks.retry_of = tasks.last_id;
+    tasks.work = [](const Job &job) { job.reply("ok"); };
+    tasks.send("+x");
+    EXPECT_EQ(tasks.state(kSecond / 2), "!x:FAILED =x:ok ");
+    const auto seen = [&](const Job &job) { return job.id == tasks.retry_of ? std::to_string(job.attempt) : "?"; };
+    EXPECT_EQ(joined(tasks.jobs, " ", seen), "1 2 3 1");
+}
+
+TEST(Tasks, TimeOutWhetherTheyRunOrWait) {
+    for (const bool is_served : {true, false}) {
+        Tasks tasks;
+        is_served ? (void)tasks.serve() : void();
+        tasks.options.timeout = 2000;
+        tasks.send("+x");
+        const std::string id = std::exchange(tasks.last_id, "");
+        EXPECT_EQ(tasks.state(2100 * kMillisecond), "!x:TIMEOUT ");
+        EXPECT_EQ(tasks.last_id, id);
+        is_served ? tasks.jobs.at(0).reply("late") : (void)tasks.serve();
+        EXPECT_EQ(tasks.state(5 * kSecond), "!x:TIMEOUT ");
+        EXPECT_EQ(tasks.jobs.size(), is_served ? 1u : 0u);
+        EXPECT_EQ(tasks.stored(), 0);
+    }
+}
+
+TEST(Tasks, ResultEndsTheTimeout) {
+    Tasks tasks;
+    tasks.serve();
+    tasks.options.timeout = 2000;
+    tasks.send("+x");
+    tasks.jobs.at(0).reply("ok");
+    EXPECT_EQ(tasks.state(5 * kSecond), "=x:ok ");
+}
+
+TEST(Tasks, EndAtTheirTimeoutAlsoIfNoStepTakesThat) {
+    for (const std::optional<Code> code : {std::optional(Code::REFUSAL), {Code::FAILED}, {}}) {
+        Tasks tasks(1, 1, {{"durable.attempts", "2"}});
+        tasks.on_failure = code;
+        tasks.has_callbacks = code.has_value();
+        tasks.options.timeout = 1000;
+        tasks.send("+x");
+        tasks.notes.run_for(5 * kSecond);
+        code ? void() : (void)tasks.serve();
+        tasks.notes.run_for(kSecond);
+        EXPECT_EQ(tasks.notes.rows().size(), code == Code::FAILED ? 1u : 0u);  // it is parked
+        EXPECT_EQ(tasks.stored(), code == Code::FAILED ? 2 : 0);               // which counts twice
+        EXPECT_TRUE(tasks.jobs.empty());
+    }
+}
+
+TEST(Tasks, HandlerOnAnotherNodeIsToldOfACancel) {
+    for (const char *end : {"-x", "+x", "delete"}) {
+        Tasks tasks(2);
+        tasks.serve(2);
+        tasks.notes.run_for(5 * kSecond);
+        for (const char *key : {"a", "b", "c", "d"}) {
+            tasks.jobs.clear();
+            tasks.send("+x", key);
+            ASSERT_EQ(tasks.jobs.size(), 1u);
+            tasks.send(end, key);
+            EXPECT_EQ(tasks.jobs[0].status(), Code::CANCELED);
+            tasks.jobs[0].reply("old");
+            end[0] == '+' ? tasks.jobs.at(1).reply("new") : void();
+            EXPECT_EQ(tasks.state(50 * kMillisecond, key), end[0] == '+' ? "=x:new " : "");
+        }
+        EXPECT_EQ(tasks.stored(), 0);
+    }
+}
+
+TEST(Tasks, CancelWinsAgainstAnOutcomeThatIsStored) {
+    Tasks tasks;
+    tasks.serve();
+    tasks.send("+x");
+    tasks.on_step = [](Turn &turn) { turn.text == "slow" ? (void)turn.step().cancel_task("x") : ADD_FAILURE(); };
+    const Ptr<Future> slow = tasks.notes.ask({"a", "slow"});
+    tasks.notes.run_for(50 * kMillisecond);
+    tasks.jobs.at(0).reply("ok");
+    tasks.notes.run_for(100 * kMillisecond);
+    EXPECT_EQ(tasks.notes.rows().size(), 1u);
+    tasks.notes.run_for(5 * kSecond);
+    EXPECT_EQ(tasks.stored(), 0);
+}
+
+TEST(Tasks, WaitVisiblyUntilTheyAreServedInTheirOrderWithinTheLimit) {
+    Tasks tasks;
+    for (const char *text : {"+a", "+b", "+c", "+d", "+e"}) {
+        tasks.send(text);
+    }
+    tasks.notes.run_for(45 * kSecond);
+    EXPECT_TRUE(tasks.problems().starts_with("5 tasks of the kind workers have waited for ")) << tasks.problems();
+    const Ptr<Cell> server = tasks.serve(1, 2);
+    tasks.work = [&](const Job &job) { tasks.reply_after(10 * kSecond, job); };
+    tasks.notes.run_for(9 * kSecond);
+    EXPECT_EQ(tasks.problems(), "");
+    EXPECT_EQ(tasks.notes.report().tasks.waiting, 3);
+    EXPECT_EQ(tasks.notes.report().tasks.running, 2);
+    EXPECT_EQ(std::ranges::count(tasks.state(21'100 * kMillisecond), '='), 5);
+    EXPECT_EQ(tasks.jobs.back().text, "e");
+    EXPECT_EQ(server->children().all().size(), 2u);
+}
+
+TEST(Tasks, PoolGetsAsManyAsTheLimit) {
+    Tasks tasks;
+    const Ptr<Cell> server = tasks.serve(1, 3, {{"router", "round-robin-pool"}, {"router.instances", "2"}});
+    for (const char *text : {"+a", "+b", "+c", "+d"}) {
+        tasks.send(text);
+    }
+    EXPECT_EQ(tasks.jobs.size(), 3u);
+    EXPECT_EQ(server->children().all().size(), 1u);
+}
+
+TEST(Tasks, ServerThatStopsCostsNoAttempt) {
+    Tasks tasks;
+    tasks.options.attempts = 1;
+    const Ptr<Cell> server = tasks.serve();
+    tasks.send("+x");
+    server->deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
+    tasks.notes.run_for(kSecond);
+    tasks.work = [](const Job &job) { job.reply("ok"); };
+    tasks.serve();
+    EXPECT_EQ(tasks.state(), "=x:ok ");
+}
+
+TEST(Tasks, StreamHasThePageOfItsLastAttempt) {
+    Tasks tasks;
+    tasks.serve();
+    tasks.options.is_stream = true;
+    tasks.work = [](const Job &job) {
+        (void)job.item(job.attempt == 1 ? "old" : "a");
+        (void)job.item("b");
+        job.attempt == 1 ? job.fail() : (void)job.asker->call()->finish();
+    };
+    tasks.send("+x");
+    EXPECT_EQ(tasks.state(kSecond), "=x:1a,2b ");
+    tasks.work = nullptr;
+    tasks.send("+y");
+    for (int i = 0; i < 16 && tasks.jobs.back().item(std::string(size_t{1} << 20, 'x')) == Code::OK; ++i) {
+        tasks.notes.run_for(10 * kMillisecond);
+    }
+    EXPECT_EQ(tasks.state(3 * kSecond), "=x:1a,2b !y:TOO_LARGE ");
+}
+
+TEST(Tasks, FailingOnesAreVisibleAndDoNotDelayAGoodOne) {
+    Tasks tasks;
+    tasks.serve(1, 4);
+    tasks.work = [](const Job &job) { job.text == "good" ? job.reply("ok") : job.fail(); };
+    for (int i = 0; i < 50; ++i) {
+        (void)tasks.notes.ask({"b", "+" + std::to_string(i)});
+    }
+    tasks.notes.run_for(20 * kSecond);
+    tasks.send("+good");
+    EXPECT_EQ(tasks.state(), "=good:ok ");
+    EXPECT_TRUE(tasks.problems().starts_with("50 tasks of the kind workers have failed")) << tasks.problems();
+}
+
+TEST(Tasks, BrokenNodesFailNoGoodTask) {
+    for (const int broken : {1, 2}) {
+        Tasks tasks(3);
+        tasks.options.attempts = 6;
+        tasks.work = [&](const Job &job) {
+            job.node <= broken || job.text.starts_with("bad") ? job.fail() : tasks.reply_after(5 * kSecond, job);
+        };
+        for (uint8_t node = 1; node <= 3; ++node) {
+            tasks.serve(node);
+        }
+        tasks.notes.run_for(5 * kSecond);
+        for (int i = 0; i < 12; ++i) {
+            (void)tasks.notes.ask({"a", "+" + std::to_string(i)});
+            i % 4 == 0 ? (void)tasks.notes.ask({"b", "+bad" + std::to_string(i)}) : void();
+        }
+        EXPECT_EQ(std::ranges::count(tasks.state(100 * kSecond), '='), 12) << tasks.state();
+        EXPECT_EQ(std::ranges::count(tasks.state(0, "b"), '!'), 3);
+    }
+}
+
+TEST(Tasks, RunAgainOnlyWhenTheirNodeIsRemoved) {
+    Tasks tasks(3);
+    tasks.options.attempts = 1;
+    tasks.serve(3);
+    tasks.notes.run_for(15 * kSecond);
+    tasks.send("+x");
+    tasks.serve(1);
+    tasks.notes.store().set_away(true);
+    tasks.notes.run_for(30 * kSecond);
+    tasks.notes.store().set_away(false);
+    tasks.notes.run_for(20 * kSecond);
+    ASSERT_EQ(tasks.jobs.size(), 1u);
+    tasks.notes.restart(3);
+    tasks.notes.run_for(40 * kSecond);
+    ASSERT_EQ(tasks.jobs.size(), 2u);
+    EXPECT_EQ(tasks.jobs[1].attempt, 1);
+    tasks.jobs[1].reply("ok");
+    EXPECT_EQ(tasks.state(), "=x:ok ");
+}
+
+TEST(Tasks, OneThatEndsItsNodeUsesOnlyItsOwnAttempts) {
+    Tasks tasks;
+    tasks.options.attempts = 1;
+    tasks.notes.more_actors = [&](uint8_t node, System &system) { tasks.serve_on(node, system, {{"tasks", "5"}}); };
+    for (const char *text : {"+a", "+poison", "+b"}) {
+        tasks.send(text);
+    }
+    bool is_poisoned = true;
+    tasks.work = [&](const Job &job) {
+        job.text == "poison" ? void(is_poisoned = true) : tasks.reply_after(5 * kSecond, job);
+    };
+    for (int second = 0; second < 120; ++second) {
+        std::exchange(is_poisoned, false) ? tasks.notes.restart(1) : void();
+        tasks.notes.run_for(kSecond);
+    }
+    EXPECT_EQ(std::ranges::count(tasks.state(), '='), 2);
+    EXPECT_TRUE(tasks.state().find("!poison:FAILED") != std::string::npos);
+    EXPECT_EQ(std::ranges::count(tasks.jobs, "poison", &Job::text), 3);
+}
+
+// Closes a node in order, and starts the next.
+void deploy(Notes &notes, uint8_t node) {
+    EXPECT_TRUE(notes.nodes[node]->close(60 * kSecond).ok());
+    notes.restart(node);
+    notes.run_for(8 * kSecond);
+}
+
+TEST(Tasks, RollingRestartBeginsNoneTwice) {
+    Tasks tasks(3);
+    tasks.notes.more_actors = [&](uint8_t node, System &system) { tasks.serve_on(node, system, {{"tasks", "4"}}); };
+    tasks.notes.restart_all();
+    tasks.notes.run_for(8 * kSecond);
+    tasks.work = [&](const Job &job) { tasks.reply_after(4 * kSecond, job); };
+    for (uint8_t node = 1; node <= 3; ++node) {
+        for (int i = 0; i < 16; ++i) {
+            tasks.send("+" + std::to_string(node), std::to_string(i));
+        }
+        deploy(tasks.notes, node);
+    }
+    for (int i = 0; i < 16; ++i) {
+        EXPECT_EQ(tasks.state(0, std::to_string(i)), "=1:1 =2:2 =3:3 ");
+    }
+    EXPECT_EQ(tasks.jobs.size(), 48u);
+}
+
+TEST(Tasks, OneThatOutlastsTheGracePeriodMovesAtOnceWithoutAnAttempt) {
+    for (const bool is_stream : {false, true}) {
+        Tasks tasks(2);
+        tasks.options.attempts = 1;
+        tasks.options.is_stream = is_stream;
+        tasks.serve(2);
+        tasks.notes.run_for(5 * kSecond);
+        tasks.send("+x");
+        tasks.serve(1);
+        deploy(tasks.notes, 2);
+        EXPECT_EQ(joined(tasks.jobs, " ", [](auto &job) { return std::to_string(job.node * 10 + job.attempt); }),
+                  "21 11");
+    }
+}
+
+// The state has a line for each start, cancel and outcome. So it shows whether each outcome was due.
+TEST(Tasks, EachStartHasOneOutcomeOrACancelDespiteTrouble) {
+    for (const uint64_t seed : sim_seeds()) {
+        SCOPED_TRACE(seed);
+        Tasks tasks(3, seed);
+        Notes &notes = tasks.notes;
+        notes.more_actors = [&](uint8_t node, System &system) { tasks.serve_on(node, system, {{"tasks", "3"}}); };
+        notes.restart_all();
+        notes.store().set_faults(0.1);
+        tasks.on_step = [&](Turn &turn) { turn.append(turn.text + (turn.text[0] == '-' ? "" : tasks.last_id) + " "); };
+        tasks.work = [&](const Job &job) {
+            notes.random.below(4) == 0 ? job.fail() : tasks.reply_after(notes.some(kSecond), job);
+        };
+        for (int round = 0; round < 12; ++round) {
+            for (int i = 0; i < 25 && !notes.restart_the_closed(); ++i) {
+                tasks.options.attempts = 2;
+                tasks.options.timeout = notes.random.below(2) == 0 ? 0 : 600;
+                const std::string text = std::string(i % 5 == 0 ? "-" : "+") + (notes.random.below(2) == 0 ? "x" : "y");
+                (void)notes.ask({std::to_string(notes.random.below(3)), text}, nullptr, notes.any());
+                notes.run_for(notes.some(200 * kMillisecond));
+            }
+            notes.trouble();
+        }
+        notes.store().set_faults(0);
+        notes.calm_down();
+        notes.run_for(60 * kSecond);
+        int outcomes = 0;
+        for (const char *key : {"0", "1", "2"}) {
+            std::map<char, std::string> open;
+            std::istringstream lines(notes.get(key));
+            for (std::string line; lines >> line;) {
+                const bool is_outcome = line[0] == '=' || line[0] == '!';
+                EXPECT_TRUE(!is_outcome || open[line[1]] == line.substr(2)) << line;
+                open[line[1]] = line[0] == '+' ? line.substr(2) : "";
+                outcomes += is_outcome ? 1 : 0;
+            }
+            EXPECT_EQ(open['x'] + open['y'], "");
+        }
+        EXPECT_GT(outcomes, 10);
+        EXPECT_EQ(tasks.stored(), 0);
+    }
+}
+
+}  // namespace
+}  // namespace motet::durable_test
