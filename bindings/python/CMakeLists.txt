@@ -88,15 +88,18 @@ if(MOTET_TESTS)
     add_custom_target(motet_python_bytecode ALL COMMAND ${Python3_EXECUTABLE} -m compileall -q ${package_dir} VERBATIM)
 
     set(path ${CMAKE_BINARY_DIR}/python:${CMAKE_SOURCE_DIR}/build/tools/python)  # see scripts/lib/setup
+    # The tests use no plugin of pytest, and loading those that happen to be installed takes a quarter of each start.
+    set(environment PYTHONPATH=${path} PYTHONDONTWRITEBYTECODE=1 PYTEST_DISABLE_PLUGIN_AUTOLOAD=1)
     file(GLOB test_files CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/test_*.py)
     foreach(file ${test_files})
         get_filename_component(name ${file} NAME_WE)
         string(REGEX REPLACE "^test_" "" name ${name})
         add_test(NAME python/${name} COMMAND ${Python3_EXECUTABLE} -m pytest -q -p no:cacheprovider ${file})
-        # The tests use no plugin of pytest, and loading those that happen to be installed takes a quarter of each start.
-        set_tests_properties(python/${name} PROPERTIES TIMEOUT 600 COST 10
-            ENVIRONMENT "PYTHONPATH=${path};PYTHONDONTWRITEBYTECODE=1;PYTEST_DISABLE_PLUGIN_AUTOLOAD=1")
+        set_tests_properties(python/${name} PROPERTIES TIMEOUT 600 COST 10 ENVIRONMENT "${environment}")
     endforeach()
+    add_test(NAME python/sql/postgres COMMAND ${CMAKE_SOURCE_DIR}/tests/durable/postgres.py
+        ${Python3_EXECUTABLE} -m pytest -q -p no:cacheprovider ${PROJECT_SOURCE_DIR}/tests/test_sql.py)
+    set_tests_properties(python/sql/postgres PROPERTIES TIMEOUT 600 LABELS postgres ENVIRONMENT "${environment}")
     set_property(TEST python/install APPEND PROPERTY ENVIRONMENT MOTET_TEST_BUILD=${CMAKE_BINARY_DIR})
     set_tests_properties(python/install python/reloaders python/typing PROPERTIES LABELS extended)
 endif()

@@ -30,12 +30,14 @@ from motet import map as map
 from motet._actors.actor import Actor, Props, group, handles, pool
 from motet._actors.context import Context
 from motet._actors.entity import Entity, blocking
+from motet._actors.follow import follow, follow_state
 from motet._actors.kinds import durable, partitions, singleton, work_queue, worker_process
 from motet._actors.options import AllocationStrategy, Directive, Overflow, SupervisionStrategy
 from motet._actors.results import UNHANDLED
+from motet._actors.rows import RowList, RowMap
 from motet._base.codes import Code
 from motet._base.config import settings_of
-from motet._base.errors import ClosedError, Error, FailedError, InvalidError, Refusal, TimeoutError
+from motet._base.errors import ClosedError, ConstraintViolation, Error, FailedError, InvalidError, Refusal, TimeoutError
 from motet._features.discovery import Discovery
 from motet._features.events import Events
 from motet._features.keys import create_keys
@@ -60,6 +62,7 @@ from motet._messages.fields import (
     field,
 )
 from motet._messages.messages import Message, message, register_message
+from motet._messages.pages import Row
 from motet._refs.methods import call, post, stream, tell, typed, untyped
 from motet._refs.refs import ActorRef
 from motet._refs.streams import Stream, detached
@@ -80,6 +83,7 @@ __all__ = [
     "Cluster",
     "Code",
     "Codec",
+    "ConstraintViolation",
     "Context",
     "Directive",
     "Discovery",
@@ -101,6 +105,9 @@ __all__ = [
     "Props",
     "QuorumLease",
     "Refusal",
+    "Row",
+    "RowList",
+    "RowMap",
     "Shutdown",
     "ShutdownReason",
     "ShutdownTask",
@@ -125,6 +132,8 @@ __all__ = [
     "detached",
     "durable",
     "field",
+    "follow",
+    "follow_state",
     "group",
     "handles",
     "load",

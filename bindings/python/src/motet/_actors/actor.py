@@ -147,6 +147,8 @@ class Props(PropsOptions, Generic[R_co]):
         self._kwargs = kwargs
         size = getattr(behavior, "_batch_size", 1)
         self.settings = {} if size == 1 else {"batch-size": str(size)}
+        if (description := getattr(behavior, "_motet_description", None)) is not None:
+            self.settings = description.settings()
         self._type_name = ""
 
     @classmethod

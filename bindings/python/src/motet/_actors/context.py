@@ -293,7 +293,7 @@ class Context(_native.ContextBase):
             step.call(_native.step_save, *self._cell.node.codec.encode(state))
 
     def delete_state(self) -> None:
-        """Deletes the state and all reminders that were set before. Posts stay.
+        """Deletes the state, all rows, and all reminders that were set before. Posts stay.
 
         The fields of a `motet.Entity` get their first values again, also if it is not durable.
 

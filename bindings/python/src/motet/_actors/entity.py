@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING, Any, ClassVar, Concatenate, ParamSpec, TypeVar
 import motet  # only for annotations: typing.get_type_hints() must find Context
 from motet._actors import calls
 from motet._actors.results import UNHANDLED
+from motet._actors.rows import Collection
 from motet._base.codes import Code
 from motet._base.errors import make_error
 from motet._messages import methods
@@ -60,6 +61,7 @@ class Entity:
     and only then does the caller get the result. If the method raises a `motet.Refusal`, they are restored. Any other
     exception restarts the instance. An attribute whose name begins with `_` is neither saved nor restored.
     A task that sets a field after its method has ended gets a motet.Error with Code.INVALID_STATE.
+    What keeps growing belongs in a `motet.RowList` or `motet.RowMap`, which has no default and is stored row by row.
 
     Each public method is `async def`, or has the decorator `motet.blocking`. One with `yield` replies with a stream.
     An instance runs one method at a time. `await self.other()` runs another method as a part of the same step.
@@ -162,7 +164,10 @@ class Description:
         sources = {key: each for each in classes for key in vars(each)}
         members = {key: vars(source)[key] for key, source in sources.items()}
         hints = {key: (hint, each) for each in classes for key, hint in own_annotations(each).items()}
-        fields = self._fields(members, hints)
+        self.collections = self._collections(members, hints)
+        rows = {each.name: each for each in self.collections}
+        members |= rows
+        fields = self._fields(members, {key: hint for key, hint in hints.items() if key not in rows})
         self.defaults = [(each.name, each.declared) for each in fields]
         stored = [each for each in fields if each.name[0] != "_"]
         self.stored = {each.name for each in stored}
@@ -175,7 +180,26 @@ class Description:
         for key, value in members.items():
             if key[0] != "_" and key not in hints and key not in _HOOKS and self._is_method(key, value):
                 self._add(key, value, sources[key], inherited)
-        self.reference = Reference._derive(cls, list(self.methods.values()))
+        self.reference = Reference._derive(cls, list(self.methods.values()), rows)
+
+    def settings(self) -> dict[str, str]:
+        """Returns the properties that name its collections."""
+        lists = ",".join(each.name for each in self.collections if each.is_list)
+        maps = ",".join(each.name for each in self.collections if not each.is_list)
+        return {key: names for key, names in (("durable.row-lists", lists), ("durable.row-maps", maps)) if names}
+
+    def _collections(self, members: dict[str, Any], hints: dict[str, Any]) -> list[Collection]:
+        collections = []
+        for key, (hint, source) in hints.items():
+            if not Collection.kind_of(hint):
+                continue
+            if key[0] == "_" or key in vars(Entity) or (key in members and type(members[key]) is not Collection):
+                raise TypeError(
+                    f"{self.cls.__name__}.{key} has rows: give it no default, and a public name that no method has"
+                )
+            collections.append(Collection(self.cls, source, self.name, key, hint))
+            setattr(self.cls, key, collections[-1])
+        return collections
 
     def _fields(self, members: dict[str, Any], hints: dict[str, Any]) -> list[methods.Field]:
         """Returns the stored fields, and the others that need a default of their own in each object."""

@@ -190,7 +190,10 @@ class Instance(Actor):
         if self.activity.forgotten is not None:
             self.activity.check_calls()
         data, step = self._codec.encode(self.entity), context._step
-        if step is not None and data != self._saved:
+        # Only a key with a state is listed, so the first row saves even the defaults.
+        if step is not None and (
+            data != self._saved or (step.has_written_rows and not step.call(_native.step_state_type))
+        ):
             try:
                 _native.step_save(step._cell, step._number, self._codec.number, data)
             except Error:  # the engine has dropped the step, and reports why
@@ -206,6 +209,7 @@ class Instance(Actor):
         """Resets the fields. The origin of the state has changed then, so the next method reads it again."""
         if context._step is not None:
             context._step.call(_native.step_delete_state)
+            context._step.has_written_rows = False
             self._saved = self._initial
         elif self.activity.running is not handled.get():
             raise make_error(Code.INVALID_STATE, "delete_state: the method of this context has ended")

@@ -6,6 +6,8 @@ cannot see: a value that cannot be encoded or decoded.
 
 from __future__ import annotations
 
+import asyncio
+import functools
 import math
 from collections.abc import Callable
 from datetime import datetime, timedelta
@@ -17,13 +19,15 @@ from motet._actors import calls
 from motet._actors.results import Batch, is_stream
 from motet._base.codes import Code
 from motet._base.errors import Error, describe, make_error, sayable
-from motet._messages.messages import Message
+from motet._messages.messages import Message, MessageType
+from motet._messages.pages import Row, read_page
 from motet._refs.refs import ActorRef, outcome
 from motet._refs.scope import HandlerScope, current
 
 if TYPE_CHECKING:
     from motet._actors.cell import Cell
     from motet._actors.context import Context
+    from motet._runtime.codec import Codec
 
 _T = TypeVar("_T")
 
@@ -31,10 +35,11 @@ _T = TypeVar("_T")
 class Step:
     """It can be used from any thread."""
 
-    __slots__ = ("message_id", "attempt", "_cell", "_number")
+    __slots__ = ("message_id", "attempt", "has_written_rows", "_cell", "_number")
 
     def __init__(self, cell: Cell) -> None:
         self._cell = cell
+        self.has_written_rows = False
         self._number = _native.step_number(cell)
         self.attempt = self.call(_native.step_attempt)
         self.message_id = self.call(_native.step_message_id) if self.attempt else ""
@@ -64,6 +69,21 @@ class Step:
     def call(self, function: Callable[..., _T], *arguments: Any) -> _T:
         """Calls a function of the engine for this step."""
         return function(self._cell, self._number, *arguments)
+
+    @property
+    def codec(self) -> Codec:
+        return self._cell.node.codec
+
+    async def read(self, reader: Any, page_name: str, row: MessageType) -> list[Row[Any, Any]]:
+        """Returns the rows of a reader that the engine has made for this step."""
+        asks = self._cell.node.asks
+        page = asks.read(reader, page_name, functools.partial(read_page, row))
+        try:
+            rows: list[Row[Any, Any]] = await page
+        except asyncio.CancelledError:
+            asks.cancel(page)
+            raise
+        return rows
 
     def drop(self, reason: str) -> None:
         """Drops the step at its end, even if its handler returns. Has no effect after the end."""

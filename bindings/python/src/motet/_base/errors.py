@@ -83,6 +83,13 @@ class Refusal(Error):
 _refusals: dict[str, dict[tuple[str, str], type[Refusal]]] = {}
 
 
+class ConstraintViolation(Refusal):
+    """The database has refused a step, because it violates an index or constraint of yours (docs/rows.md).
+
+    The step is undone. Its method has already returned by then, so only the caller can catch this.
+    """
+
+
 def _refusal(message: str) -> Refusal:
     name, _, text = message.partition(": ")
     classes = list(_refusals.get(name, {}).values()) or [Refusal]
@@ -103,7 +110,7 @@ def refusal_in(error: BaseException) -> Refusal | None:
 
 
 # A traceback shows the module of an exception, which must be the name under which a program catches it.
-for _class in (Error, InvalidError, TimeoutError, ClosedError, FailedError, Refusal):
+for _class in (Error, InvalidError, TimeoutError, ClosedError, FailedError, Refusal, ConstraintViolation):
     _class.__module__ = "motet"
 
 _CLASSES: dict[Code, type[Error]] = {

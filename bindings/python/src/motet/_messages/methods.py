@@ -135,6 +135,14 @@ def state_type(owner: type, name: str, was: tuple[str, ...], fields: list[Field]
     return known
 
 
+def row_type(owner: type, source: type, name: str, attribute: str, hint: Any) -> MessageType:
+    """Returns the type of the rows of a field such as RowList[Line]. As that of a state, it is not registered."""
+    value = Field("value", Annotated[hint, Part.ITEM], source, declaration(dataclasses.MISSING))
+    known = MessageType(_record(owner, attribute, [value]), name)
+    _verify(known, f"{owner.__name__}.{attribute}")
+    return known
+
+
 def _verify(known: MessageType, title: str) -> None:
     """Reports a wrong hint where its class is defined, unless it names a class that comes later."""
     try:

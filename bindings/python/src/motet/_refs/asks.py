@@ -79,6 +79,12 @@ class Asks(_native.AsksBase):
         call = self.call_of(within)
         return self._open(_native.dispatcher_ask, target, number, data, _milliseconds(timeout), call, trace)
 
+    def read(self, reader: Any, type_name: str, read: Callable[[Any], Any]) -> asyncio.Future[Any]:
+        """Asks a reader of motet/rows.h. Like the load of a state, that inherits no deadline. read: see `decode`."""
+        node = self._node
+        request = node.codec.number(type_name), b"\x80", _milliseconds(_LONGEST_TIMEOUT), None, node.trace()
+        return self._open(_native.dispatcher_ask, reader, *request, read=read)
+
     def graceful_stop(self, target: Any, message: Any, timeout: float) -> asyncio.Future[Any]:
         """Returns the future of the end of an actor."""
         target, number, data = self._encode(target, message)
@@ -116,8 +122,12 @@ class Asks(_native.AsksBase):
             )
         return target if scope is None or scope.step is None else scope.step.ask_target(target), number, data
 
-    def _open(self, send: Callable[..., int | None], target: Any, *arguments: Any) -> asyncio.Future[Any]:
+    def _open(
+        self, send: Callable[..., int | None], target: Any, *arguments: Any, read: Callable[[Any], Any] | None = None
+    ) -> asyncio.Future[Any]:
         future: Any = asyncio.get_running_loop().create_future()
+        if read is not None:
+            future.read = read
         future.correlation = correlation = next(self.numbers)
         self.futures[correlation] = future
         self._send(send, target, correlation, arguments)
@@ -159,17 +169,20 @@ class Asks(_native.AsksBase):
             _settle(future, future.set_exception, make_error(number, data.decode(errors="replace")))
         else:
             try:
-                answer = self.decode(number, sender, data) if number else None
+                answer = self.decode(number, sender, data, getattr(future, "read", None)) if number else None
             except Error as error:
                 _settle(future, future.set_exception, error)
             else:
                 _settle(future, future.set_result, answer)
 
-    def decode(self, number: int, sender: Any, data: bytes) -> Any:
-        """Returns a reply. Raises an error with Code.TYPE_MISMATCH if it does not fit its class."""
+    def decode(self, number: int, sender: Any, data: bytes, read: Callable[[Any], Any] | None = None) -> Any:
+        """Returns a reply. Raises an error with Code.TYPE_MISMATCH if it does not fit its class.
+
+        read: converts the parsed payload, for a reply whose type does not describe it.
+        """
         codec = self._node.codec
         try:
-            return codec.decode(number, data, sender)
+            return codec.decode(number, data, sender) if read is None else read(codec.parse(data))
         except Exception as error:
             reason = str(error) if isinstance(error, ValueError) else describe(error)
         raise make_error(Code.TYPE_MISMATCH, f"reply {codec.name(number)}: {reason}")

@@ -175,15 +175,15 @@ class Reference:
         self._ref = ref
 
     @staticmethod
-    def _derive(cls: type, methods: list[Method]) -> type[Reference]:
+    def _derive(cls: type, methods: list[Method], collections: dict[str, Any]) -> type[Reference]:
         """Returns the class of the references to the objects of a class."""
-        members = {method.attribute: _stub(method) for method in methods}
+        members = {method.attribute: _stub(method) for method in methods} | collections
         return type(f"reference to {cls.__name__}", (Reference,), {"__slots__": (), "_class": cls, **members})
 
     def __getattr__(self, name: str) -> NoReturn:
         if name.startswith("_"):
             raise AttributeError(name)
-        methods = ", ".join(each for each in vars(type(self)) if not each.startswith("_"))
+        methods = ", ".join(each for each, value in vars(type(self)).items() if each[0] != "_" and callable(value))
         advice = (
             f"for ActorRef.{name}, use motet.untyped(reference)"
             if hasattr(ActorRef, name)

@@ -27,10 +27,12 @@ class Stream(Generic[_R_co]):
     canceled, and when the object is dropped. Reading it afterwards raises motet.Error with Code.CANCELED.
     """
 
-    __slots__ = ("_node", "_convert", "_correlation", "_inbox", "_canceled")
+    __slots__ = ("_node", "_read", "_convert", "_correlation", "_inbox", "_canceled")
 
     def __init__(self, node: Node, correlation: int, inbox: Inbox) -> None:
         self._node = node
+        #: As in `Asks.decode`.
+        self._read: Callable[[Any], Any] | None = None
         self._convert: Callable[[Any], Any] | None = None
         self._correlation = correlation
         self._inbox = inbox
@@ -47,7 +49,7 @@ class Stream(Generic[_R_co]):
             if self._canceled:
                 raise make_error(Code.CANCELED, "the reader has canceled the stream")
             if isinstance(entry := entries[0], tuple):
-                item: _R_co = node.asks.decode(*entry)
+                item: _R_co = node.asks.decode(*entry, self._read)
                 if self._convert is not None:
                     item = self._convert(item)
                 entries.popleft()

@@ -73,6 +73,7 @@ class Codec:
         self._encoders: dict[type | str, tuple[int, Callable[[Any], bytes]]] = {}
         self._decoders: dict[int, Callable[[bytes], Any]] = {}
         self._states: dict[MessageType, StateCodec] = {}
+        self._rows: dict[MessageType, Callable[[Any], tuple[int, bytes]]] = {}
         self._local = threading.local()  # a packer must not be shared between threads
 
     def encode(self, message: Any) -> tuple[int, bytes]:
@@ -146,10 +147,22 @@ class Codec:
         """Returns the codec for the stored fields of a class. The first call declares their type."""
         found = self._states.get(known)
         if found is None:
-            may_replace = any(is_same_class(other.cls, known.cls) for other in list(self._states))
-            self._declare(completed(known, declare=False).schema, may_replace)
+            self._declare_stored(known, list(self._states))
             found = self._states[known] = StateCodec(self, known, cls)
         return found
+
+    def for_rows(self, known: MessageType) -> Callable[[Any], tuple[int, bytes]]:
+        """Returns the function that encodes the rows of a collection. The first call declares their type."""
+        found = self._rows.get(known)
+        if found is None:
+            self._declare_stored(known, list(self._rows))
+            number, encode = self.number(known.name), self._typed_encoder(known)
+            found = self._rows[known] = lambda row: (number, encode(row))
+        return found
+
+    def _declare_stored(self, known: MessageType, earlier: list[MessageType]) -> None:
+        may_replace = any(is_same_class(other.cls, known.cls) for other in earlier)
+        self._declare(completed(known, declare=False).schema, may_replace)
 
     def _wrapped(self, message: Any) -> dict[str, Any]:
         number, data = self.encode(message)
@@ -262,7 +275,7 @@ class Codec:
         if known.record is None:
             decode = registered(known.codec).decode
             return lambda data: _decoded(decode, data, known.cls)
-        read, parse = known.record.read, self._parse
+        read, parse = known.record.read, self.parse
         if known.codec in PLAIN:
             key = known.record.fields[0].name
             return lambda data: read({key: data if known.codec == "raw" else data.decode()})
@@ -318,9 +331,9 @@ class Codec:
 
     def unpack(self, data: bytes) -> Any:
         """Decodes a value without a type from MessagePack; None for no bytes. Raises ValueError if it is malformed."""
-        return ANY.read(self._parse(data))
+        return ANY.read(self.parse(data))
 
-    def _parse(self, data: bytes | memoryview) -> Any:
+    def parse(self, data: bytes | memoryview) -> Any:
         """Returns the value that a form reads."""
         if not data:
             return None

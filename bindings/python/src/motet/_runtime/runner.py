@@ -54,10 +54,15 @@ class ActorRunner:
         return ref if props._entity is None else typed(props._entity, ref)
 
     def _declared(self, behavior: Behavior[Any]) -> Props[Any]:
-        """Declares the type of the state of a class, which only the nodes that run it know."""
+        """Declares the types of the state and the rows of a class, which only the nodes that run it know."""
         props = props_of(behavior)
         if (cls := props._entity) is not None:
-            self._node.codec.for_state(cls._motet_interface().state, cls)
+            description = cls._motet_interface()
+            self._node.codec.for_state(description.state, cls)
+            for collection in description.collections:
+                if "durable" not in props.settings:
+                    raise TypeError(f"{collection.title} has rows, which need a store: make {cls.__name__} durable")
+                self._node.codec.for_rows(collection.row)
         return props
 
     def replace(self, running: Props[Any], by: Props[Any]) -> None:

@@ -1,0 +1,67 @@
+"""Follow: the streams of what an entity commits. See docs/follow.md.
+
+Knows the types of their items. Must never resume a stream, which the engine does.
+"""
+
+from __future__ import annotations
+
+import functools
+import math
+from collections.abc import Callable
+from typing import Any, TypeVar
+
+from motet._actors.entity import Entity
+from motet._actors.rows import RowList
+from motet._messages.messages import completed
+from motet._messages.pages import Row, read_row
+from motet._refs.methods import untyped
+from motet._refs.streams import Stream
+from motet.store import Follow
+
+_T = TypeVar("_T")
+_E = TypeVar("_E", bound=Entity)
+
+
+def follow(rows: RowList[_T], /, *, after: int = 0) -> Stream[Row[int, _T]]:
+    """Returns the endless stream of the rows that an entity appends to a list, each when it has been committed.
+
+        async for row in motet.follow(chat.lines, after=last_seen):
+            print(row.id, row.value)
+
+    The stream continues without a gap or a repetition when the entity moves or its host dies.
+
+    after: the number of the last row that the caller has. 0: all that exist; -20: the last 20, and all later ones.
+
+    Reading raises motet.Error with Code.UNTRUSTED unless the list is in the option `followed` of `motet.durable`.
+    It raises Code.NOT_FOUND at a gap: rows were trimmed, the entity was deleted, or `after` is beyond its last number.
+    """
+    if not isinstance(rows, RowList):
+        raise TypeError(f"a RowList of a reference is expected, as in motet.follow(chat.lines), not {rows!r}")
+    collection = rows._collection
+    return _open(rows._owner, Follow(collection.name, after), functools.partial(read_row, collection.row))
+
+
+def follow_state(entity: _E, /) -> Stream[_E]:
+    """Returns the endless stream of the committed states of an entity, beginning with the present one.
+
+    Each item is a new object of its class that has only the stored fields. A slow reader skips states. The host must
+    have "state" in `followed`, as `follow` describes.
+    """
+    untyped(entity)
+    cls: type[Entity] = entity._class  # type: ignore[attr-defined]
+    description = cls._motet_interface()
+    record = completed(description.state, declare=False).record
+    assert record is not None
+
+    def read(value: Any) -> Entity:
+        state, made = record.read(value), cls.__new__(cls)
+        vars(made).update(vars(state))
+        return made
+
+    return _open(entity, Follow("state"), read)
+
+
+def _open(entity: Any, request: Follow, read: Callable[[Any], Any]) -> Stream[Any]:
+    opened = untyped(entity).stream(request, math.inf)
+    opened._read = read
+    return opened

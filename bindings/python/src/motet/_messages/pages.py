@@ -1,0 +1,37 @@
+"""Pages: decodes the rows that the engine returns, by the type that the program has declared for their values.
+
+Knows the payloads of motet/rows.h. Must never know steps or streams.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+from typing import Any, Generic, TypeVar
+
+from motet._messages.messages import MessageType, completed
+
+_Id = TypeVar("_Id", covariant=True)
+_Value = TypeVar("_Value", covariant=True)
+
+
+@dataclasses.dataclass(frozen=True)
+class Row(Generic[_Id, _Value]):
+    """A row of a `RowList` or `RowMap`, or an item of the progress of a task. A method can return it."""
+
+    #: Its number in a list, or its text in a map.
+    id: _Id
+    value: _Value
+
+
+def read_row(known: MessageType, row: dict[str, Any]) -> Row[Any, Any]:
+    """known: a record with the one field `value`. Raises ValueError if the row does not fit it."""
+    id, record = row.pop("id"), (known if known.schema else completed(known, declare=False)).record
+    assert record is not None
+    try:
+        return Row(id, record.read(row).value)
+    except ValueError as error:
+        raise ValueError(f"row {id!r}: {error}") from None
+
+
+def read_page(known: MessageType, page: dict[str, Any]) -> list[Row[Any, Any]]:
+    return [read_row(known, row) for row in page["value"]]
