@@ -30,11 +30,12 @@ from motet import map as map
 from motet._actors.actor import Actor, Props, group, handles, pool
 from motet._actors.context import Context
 from motet._actors.entity import Entity, blocking
-from motet._actors.follow import follow, follow_state
+from motet._actors.follow import follow, follow_progress, follow_state
 from motet._actors.kinds import durable, partitions, singleton, work_queue, worker_process
 from motet._actors.options import AllocationStrategy, Directive, Overflow, SupervisionStrategy
 from motet._actors.results import UNHANDLED
 from motet._actors.rows import RowList, RowMap
+from motet._actors.tasks import task
 from motet._base.codes import Code
 from motet._base.config import settings_of
 from motet._base.errors import ClosedError, ConstraintViolation, Error, FailedError, InvalidError, Refusal, TimeoutError
@@ -133,6 +134,7 @@ __all__ = [
     "durable",
     "field",
     "follow",
+    "follow_progress",
     "follow_state",
     "group",
     "handles",
@@ -151,6 +153,7 @@ __all__ = [
     "singleton",
     "store",
     "stream",
+    "task",
     "tell",
     "ticket",
     "topic",

@@ -59,6 +59,34 @@ class Account(motet.Entity, name="typed-accounts"):
         raise NoFunds("no")
 
 
+class Chat(motet.Entity, name="typed-chats"):
+    title: str = ""
+    lines: motet.RowList[Greeting]
+    counts: motet.RowMap[int]
+
+    async def use_rows(self) -> None:
+        assert_type(self.lines.append(Greeting("ada")), int)
+        assert_type(await self.lines.last(5), list[motet.Row[int, Greeting]])
+        assert_type(await self.counts.range(after="a"), list[motet.Row[str, int]])
+        assert_type(await self.counts.get("a"), int | None)
+        self.lines.append("text")  # wrong
+        self.counts.put(1, 1)  # wrong
+
+    async def use_tasks(self) -> None:
+        assert_type(self.context.start("pay", motet.task(Account).deposit(1), done=self.use_rows()), str)
+        self.context.start("count", motet.task(Account).count(3), timeout=60)
+        assert_type(await self.context.progress("count", int), list[int])
+        self.context.start("pay", motet.task(Account).deposit("ten"))  # wrong
+
+
+async def followed(system: motet.System, chat: Chat) -> None:
+    system.serve(Account, limit=4)
+    assert_type(await anext(motet.follow(chat.lines, after=5)), motet.Row[int, Greeting])
+    assert_type((await anext(motet.follow_state(chat))).title, str)
+    assert_type((await anext(motet.follow_progress(chat, "count", int))).value, int | None)
+    motet.follow(chat.counts)  # wrong
+
+
 class Plain(motet.Actor):
     pass
 

@@ -5,7 +5,7 @@ It stays valid after the handler, in tasks that the handler started.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Coroutine
+from collections.abc import AsyncIterator, Callable, Coroutine
 from contextlib import AbstractContextManager
 from datetime import datetime, timedelta
 from typing import Any, TypeAlias, TypeVar, overload
@@ -13,11 +13,13 @@ from zoneinfo import ZoneInfo
 
 import motet  # only for annotations: typing.get_type_hints() must find System, Actor and Props
 from motet import _native
-from motet._actors import calls
-from motet._actors.step import Step, schedule
+from motet._actors import calls, tasks
+from motet._actors.step import Step, milliseconds, schedule
 from motet._base.codes import Code
 from motet._base.errors import Error, make_error
-from motet._messages.messages import Message
+from motet._messages import methods
+from motet._messages.messages import Message, type_named
+from motet._messages.pages import read_page
 from motet._refs.methods import Invocation, handled, invocation_of, own_message
 from motet._refs.refs import ActorRef, R, outcome, refusal
 from motet._refs.scope import current
@@ -35,7 +37,7 @@ class Context(_native.ContextBase):
 
     In the methods of a `motet.Entity` it is `self.context`.
 
-    The state, posts and reminders need a `motet.durable` actor whose handler still runs. Otherwise they raise
+    The state, posts, reminders and tasks need a `motet.durable` actor whose handler still runs. Otherwise they raise
     motet.Error with Code.INVALID_STATE.
     """
 
@@ -331,24 +333,101 @@ class Context(_native.ContextBase):
                 step.call(_native.step_post, target._handle, *encode(message), trace)
                 return
             receiver, message = invocation_of(target).take()
-            on_done = (0, None) if done is None else encode(own_message(done, self._cell, "done"))
-            on_failed = (0, None) if failed is None else encode(own_message(failed, self._cell, "failed"))
-            step.call(_native.step_post_call, receiver._handle, *encode(message), *on_done, *on_failed, trace)
+            step.call(_native.step_post_call, receiver._handle, *encode(message), *self._ends(done, failed), trace)
+
+    def _ends(self, done: _Call | None, failed: _Call | None) -> tuple[Any, ...]:
+        """Returns the type and the payload of each of the two calls."""
+        encode = self._cell.node.codec.encode
+        on_done = (0, None) if done is None else encode(own_message(done, self._cell, "done"))
+        on_failed = (0, None) if failed is None else encode(own_message(failed, self._cell, "failed"))
+        return *on_done, *on_failed
+
+    def start(
+        self,
+        name: str,
+        task: _Call | AsyncIterator[object],
+        *,
+        done: _Call | None = None,
+        failed: _Call | None = None,
+        timeout: float | timedelta | None = None,
+        attempts: int | None = None,
+        delay: float | timedelta = 0,
+        retry_of: str | None = None,
+    ) -> str:
+        """Starts a task when this step is committed, and returns its id. It replaces a task with the same name.
+
+            self.context.start("charge", motet.task(Payments).charge(900), done=self.paid(), failed=self.cancel())
+
+        The task runs at least once, on a node that serves its class, while this entity goes on answering.
+
+        name: 1 to 256 bytes.
+        done, failed: calls of this entity's own methods. Exactly one of them runs, and can read `outcome`.
+        timeout: the seconds from now until the task fails with Code.TIMEOUT, even if it has not begun. None: no limit.
+        attempts: how often its method may fail. None: as in `motet.durable`. A refusal ends the task at once.
+        delay: the seconds before its first attempt.
+        retry_of: the id of a task that has failed. The new task keeps it, so an outside service sees the same key.
+        """
+        node = self._cell.node
+        with self._durable as step:
+            kind, is_stream, message = tasks.take(task)
+            limit = 0 if timeout is None else milliseconds(timeout, "timeout")
+            if (timeout is not None and limit < 1) or (attempts is not None and attempts < 1):
+                raise make_error(
+                    Code.BAD_VALUE, f"task {name!r} has timeout={timeout} and attempts={attempts}: use None, or above 0"
+                )
+            options = retry_of or "", int(is_stream), attempts or 0, milliseconds(delay, "delay"), limit
+            messages = *node.codec.encode(message), *self._ends(done, failed)
+            step.call(_native.step_start_task, name, kind, *options, *messages, node.trace() or self._trace)
+            return step.call(_native.step_task_id, name)
+
+    def cancel(self, name: str) -> None:
+        """Cancels a task, if there is one. Its coroutine is canceled, and no outcome of it arrives after this step."""
+        with self._durable as step:
+            step.call(_native.step_cancel_task, name)
+
+    @overload
+    async def progress(self, name: str) -> list[Any]: ...
+    @overload
+    async def progress(self, name: str, item: type[_T]) -> list[_T]: ...
+    async def progress(self, name: str, item: Any = Any) -> list[Any]:
+        """Returns what a task has yielded so far, also in the step that cancels it or handles its outcome.
+
+        item: the type of these items. Without it, a record arrives as a dict. A crash can lose the progress.
+        """
+        step = self._durable
+        rows = await step.read(step.call(_native.step_task_progress, name), "progress.page", methods.item_type(item))
+        return [row.value for row in rows]
+
+    @property
+    def task_id(self) -> str | None:
+        """The id of the task that this method runs, or whose outcome it handles; otherwise None.
+
+        It is the same in each attempt, so it serves as the idempotency key of a call to another service.
+        """
+        if self._step is None:
+            return tasks.attempt_in(self._encoded)[0]
+        return self._step.call(_native.step_task_id, "") or None
 
     @property
     def outcome(self) -> Any:
-        """In the method that `post` has named as done, the result of the posted call. None in any other method.
+        """In the method that `post` or `start` has named as done, the result of the call. None in any other method.
 
-        In the one that it has named as failed, the `motet.Refusal` or other motet.Error, which is not raised.
+        The result of a task that yields is the list of its items. In the method that was named as failed, this is the
+        `motet.Refusal` or other motet.Error, which is not raised.
         """
         step = self._step
         number = 0 if step is None else step.call(_native.step_outcome_type)
         if step is None or number in (0, _native.TYPE_POSTED):
             return None
-        reply = self._cell.node.asks.decode(number, None, step.call(_native.step_outcome))
+        node, data = self._cell.node, step.call(_native.step_outcome)
+        name = node.codec.name(number)
+        if name.endswith(".page"):
+            item = type_named(f"{name.removesuffix('.page')}.reply") or methods.item_type(Any)
+            return [row.value for row in node.asks.decode(number, None, data, lambda page: read_page(item, page))]
+        reply = node.asks.decode(number, None, data)
         if isinstance(reply, Failure):
             return make_error(reply.code, reply.error)
-        is_result = self._cell.node.codec.name(number).endswith(".reply")
+        is_result = name.endswith(".reply")
         return reply if not is_result else reply.value.get("value") if type(reply) is Message else reply.value
 
     def remind(
@@ -400,8 +479,8 @@ class Context(_native.ContextBase):
 
     @property
     def attempt(self) -> int:
-        """1 plus the number of failures of the post or reminder that is handled; 0 for any other message."""
-        return 0 if self._step is None else self._step.attempt
+        """1 plus the number of failures of the post, reminder or task that is handled; 0 for any other message."""
+        return tasks.attempt_in(self._encoded)[1] if self._step is None else self._step.attempt
 
 
 #: An actor without a class: a plain or async function f(context, message).

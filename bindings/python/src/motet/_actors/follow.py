@@ -12,6 +12,7 @@ from typing import Any, TypeVar
 
 from motet._actors.entity import Entity
 from motet._actors.rows import RowList
+from motet._messages import methods
 from motet._messages.messages import completed
 from motet._messages.pages import Row, read_row
 from motet._refs.methods import untyped
@@ -59,6 +60,18 @@ def follow_state(entity: _E, /) -> Stream[_E]:
         return made
 
     return _open(entity, Follow("state"), read)
+
+
+def follow_progress(entity: Entity, name: str, item: type[_T], /) -> Stream[Row[int, _T | None]]:
+    """Returns the endless stream of what the tasks of an entity with one name yield, beginning with the items so far.
+
+    item: the type of these items. The id of a row is its position, so 1 begins a new attempt or task. A row with the
+    id 0 and the value None says that the progress has ended.
+
+    Progress is not stored, so a crash can lose it. The host must have "progress" in `followed`, as `follow` describes.
+    """
+    known = methods.item_type(item)  # type: ignore[arg-type]
+    return _open(entity, Follow("progress", 0, name), lambda row: read_row(known, row) if row["id"] else Row(0, None))
 
 
 def _open(entity: Any, request: Follow, read: Callable[[Any], Any]) -> Stream[Any]:

@@ -13,7 +13,7 @@ from inspect import isawaitable
 from typing import TYPE_CHECKING, Any
 
 from motet import _native
-from motet._actors import calls
+from motet._actors import calls, tasks
 from motet._actors.actor import Actor
 from motet._actors.entity import Entity
 from motet._actors.results import UNHANDLED
@@ -75,7 +75,11 @@ class Instance(Actor):
         self, context: Context, origin: int, method: Method, function: Callable[..., Any], message: Any
     ) -> None:
         try:
-            result = await function(self.entity, message)
+            if context._step is None and tasks.is_attempt(context._encoded):
+                with calls.interruptible(context):
+                    result = await function(self.entity, message)
+            else:
+                result = await function(self.entity, message)
         finally:
             self.activity.running = None
         self._end(context, origin, method, result)

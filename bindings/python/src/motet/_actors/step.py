@@ -152,21 +152,19 @@ def schedule(
     if (cron is None) != (zone is None):
         raise TypeError('cron and zone belong together, as in cron="0 6 1 * *", zone="Europe/Berlin"')
     if after is not None:
-        return f"after {_milliseconds(after)}ms"
+        return f"after {milliseconds(after)}ms"
     if every is not None:
-        return f"every {_milliseconds(every)}ms"
+        return f"every {milliseconds(every)}ms"
     if at is not None:
         if at.utcoffset() is None:
             raise make_error(Code.BAD_VALUE, f"at: {at} has no time zone; give it a tzinfo")
-        return f"at {_milliseconds(at.timestamp())}"
+        return f"at {milliseconds(at.timestamp())}"
     return "start" if on_start else f"cron {cron} {zone}"
 
 
-def _milliseconds(time: float | timedelta) -> int:
-    """Rounds up, so that no reminder is early."""
+def milliseconds(time: float | timedelta, what: str = "the time of a reminder") -> int:
+    """Rounds up, so that nothing happens early."""
     seconds = time.total_seconds() if isinstance(time, timedelta) else time
     if not math.isfinite(seconds):
-        raise make_error(
-            Code.BAD_VALUE, f"the time of a reminder: {seconds} is not allowed; use a finite number of seconds"
-        )
+        raise make_error(Code.BAD_VALUE, f"{what}: {seconds} is not allowed; use a finite number of seconds")
     return math.ceil(round(seconds * 1000, 3))

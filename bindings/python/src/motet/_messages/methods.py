@@ -9,6 +9,7 @@ import collections
 import contextlib
 import copy
 import dataclasses
+import functools
 import inspect
 import re
 import sys
@@ -20,6 +21,7 @@ from motet._base.errors import make_error
 from motet._messages.classes import Copies, own_annotations
 from motet._messages.hints import Part
 from motet._messages.messages import Message, MessageType, add_type, check_names, is_registered, type_of
+from motet._messages.pages import Row
 from motet._messages.values import fold
 
 _MUTABLE = (list, dict, set, bytearray, collections.deque)
@@ -140,6 +142,14 @@ def row_type(owner: type, source: type, name: str, attribute: str, hint: Any) ->
     value = Field("value", Annotated[hint, Part.ITEM], source, declaration(dataclasses.MISSING))
     known = MessageType(_record(owner, attribute, [value]), name)
     _verify(known, f"{owner.__name__}.{attribute}")
+    return known
+
+
+@functools.lru_cache(maxsize=256)
+def item_type(hint: Any) -> MessageType:
+    """Returns the type of the items of a stream whose method is not known."""
+    known = MessageType(_record(Row, "", [Field("value", hint, Row, declaration(dataclasses.MISSING))]), "progress")
+    known.complete()
     return known
 
 

@@ -16,12 +16,14 @@ import time
 import weakref
 from collections.abc import Coroutine, Mapping
 from dataclasses import dataclass
+from datetime import timedelta
 from types import TracebackType
 from typing import Any, TypeVar, overload
 
 from motet import _native
-from motet._actors.actor import Behavior, Props
+from motet._actors.actor import Behavior, Props, props_of
 from motet._actors.entity import Entity
+from motet._actors.kinds import tasks
 from motet._base.codes import Code
 from motet._base.config import make_config
 from motet._base.errors import Error, make_error
@@ -30,7 +32,7 @@ from motet._features.events import Events
 from motet._features.shutdown import Shutdown, ShutdownReason
 from motet._features.trace import Span, TraceBridge
 from motet._messages.messages import all_types, read
-from motet._refs.methods import typed
+from motet._refs.methods import typed, untyped
 from motet._refs.refs import LOOK, ActorRef, R
 from motet._refs.scope import outside_spans, running_loop
 from motet._runtime.log import LogReader
@@ -193,6 +195,34 @@ class System(Hosting):
         """
         ref: R = self._node.runner.spawn(behavior, name)
         return ref
+
+    def serve(
+        self,
+        behavior: Behavior[Any],
+        *,
+        limit: int,
+        name: str | None = None,
+        attempt_timeout: float | timedelta | None = None,
+    ) -> ActorRef:
+        """Makes this node run the tasks of a class, which entities on any node start with `Context.start`.
+
+        behavior: a subclass of motet.Entity, or Props. Its objects are created as needed, and each runs one task at a
+            time. A pool or a worker process is created once, and gets all tasks.
+        limit: how many of these tasks run at once on this node.
+        name: the name of the class, for props that do not contain it, such as those of a worker process.
+        attempt_timeout: the seconds after which an attempt without a result has failed. Default: an hour.
+
+        Returns the actor that serves the tasks. Stop it to serve no more.
+        """
+        cls = props_of(behavior)._entity
+        if (cls is None) == (name is None):
+            raise TypeError(
+                "serve takes a subclass of motet.Entity, which has its own name: serve(Model, limit=4); "
+                'or other props and a name: serve(workers, limit=4, name="models")'
+            )
+        props = tasks(behavior, limit, attempt_timeout=attempt_timeout)
+        server: Any = self._node.runner.spawn(props, name if cls is None else _name_of(cls))
+        return server if cls is None else untyped(server)
 
     @overload
     def entity(self, name: type[_E], key: str | bytes | int) -> _E: ...

@@ -1,0 +1,218 @@
+"""Tasks: their outcomes, ids, progress and cancellation, in this process and in a worker process."""
+
+import asyncio
+import dataclasses
+import os
+import signal
+import sys
+from collections.abc import AsyncIterator
+
+import pytest
+from conftest import PATIENCE
+
+import motet
+from motet import Code, Row
+from motet.testkit import TestKit, await_until
+
+MEMBER = {"cluster.url": "sqlite:kit.db", "log.level": "off"}
+
+
+class Declined(motet.Refusal): ...
+
+
+@dataclasses.dataclass
+class Word:
+    text: str
+
+
+class Provider(motet.Entity, name="providers"):
+    def __init__(self, log=None):
+        self._log = [] if log is None else log
+
+    async def work(self, task: str) -> str:
+        self._log.append((self.context.task_id, self.context.attempt))
+        if task == "refuse":
+            raise Declined("no")
+        if task == "fail":
+            raise OSError("down")
+        if task == "kill":
+            os.kill(os.getpid(), signal.SIGKILL)
+        try:
+            await asyncio.sleep({"hang": 1000, "slow": 10, "beside": 0.05}.get(task, 0))
+        except asyncio.CancelledError:
+            self._log.append("canceled")
+            raise
+        return self.context.task_id
+
+    async def generate(self, text: str) -> AsyncIterator[Word]:
+        try:
+            for word in text.split():
+                yield Word(word)
+                await asyncio.sleep(10)
+        finally:
+            self._log.append("closed")
+
+
+#: For each name of a task, its id and outcome.
+outcomes = {}
+
+
+class Order(motet.Entity, name="orders"):
+    async def begin(
+        self, name: str, task: str, timeout: float | None = None, delay: float = 0, retry_of: str | None = None
+    ) -> str:
+        work, end = motet.task(Provider).work(task), self.ended(name)
+        return self.context.start(
+            name, work, done=end, failed=end, timeout=timeout, attempts=2, delay=delay, retry_of=retry_of
+        )
+
+    async def ask(self, text: str) -> None:
+        self.context.start("answer", motet.task(Provider).generate(text), done=self.ended("answer"))
+
+    async def stop(self, name: str) -> list[Word]:
+        self.context.cancel(name)
+        words = await self.context.progress(name, Word)
+        assert await self.context.progress(name) == [{"text": word.text} for word in words]
+        return words
+
+    async def ended(self, name: str) -> None:
+        outcomes[name] = self.context.task_id, self.context.outcome
+
+    async def misuse(self) -> None:
+        assert self.context.task_id is None
+        with pytest.raises(TypeError, match="pass it to self.context.start"):
+            await motet.task(Provider).work("")
+        self.context.start("own", self.ended("own"))
+
+
+@pytest.fixture(autouse=True)
+def forget_outcomes():
+    outcomes.clear()
+
+
+def outcome_of(name):
+    return await_until(lambda: outcomes.pop(name, None), PATIENCE)
+
+
+def simulate(story):
+    """The tasks run on another node than their entity."""
+
+    async def whole():
+        async with motet.System(MEMBER) as system, motet.System(MEMBER) as worker:
+            system.host(motet.durable(Order, followed=["progress"]), partitions=1)
+            worker.serve(motet.Props(Provider, log := []), limit=2)
+            order = system.entity(Order, "first")
+            await motet.call(order.begin("first", ""), timeout=60)
+            await outcome_of("first")
+            log.clear()
+            await story(order, log)
+
+    TestKit(1).run(whole())
+
+
+def test_a_task_brings_its_result_or_refusal_after_one_attempt():
+    async def story(order, log):
+        first = await order.begin("charge", "", delay=5)
+        await asyncio.sleep(4)
+        assert not log
+        assert await outcome_of("charge") == (first, first)
+        second = await order.begin("charge", "refuse")
+        id, refusal = await outcome_of("charge")
+        assert (id, type(refusal), refusal.text) == (second, Declined, "no")
+        assert log == [(first, 1), (second, 1)] and first != second
+
+    simulate(story)
+
+
+def test_the_attempts_and_the_retry_of_a_failed_task_keep_its_id():
+    async def story(order, log):
+        id = await order.begin("charge", "fail")
+        failed, error = await outcome_of("charge")
+        assert failed == id and isinstance(error, motet.FailedError) and "down" in error.message
+        assert await order.begin("charge", "", retry_of=id) == id
+        assert await outcome_of("charge") == (id, id)
+        assert log == [(id, 1), (id, 2), (id, 1)]
+
+    simulate(story)
+
+
+def test_a_cancel_and_a_timeout_cancel_the_coroutine():
+    async def story(order, log):
+        await order.begin("stopped", "hang")
+        await order.begin("late", "hang", timeout=20)
+        await await_until(lambda: len(log) == 2)
+        assert await order.stop("stopped") == []
+        await await_until(lambda: "canceled" in log, 5)
+        assert (await outcome_of("late"))[1].code is Code.TIMEOUT
+        await asyncio.sleep(60)
+        assert log[2:] == ["canceled", "canceled"] and not outcomes
+
+    simulate(story)
+
+
+def test_no_more_tasks_run_at_once_than_the_limit():
+    async def story(order, log):
+        for name in "abc":
+            await order.begin(name, "slow")
+        await asyncio.sleep(5)
+        assert len(log) == 2
+        await await_until(lambda: len(outcomes) == 3)
+
+    simulate(story)
+
+
+def test_the_items_of_a_task_are_its_progress_and_its_outcome():
+    async def story(order, log):
+        await order.ask("")
+        assert (await outcome_of("answer"))[1] == []
+        await order.ask("one two")
+        await asyncio.sleep(5)
+        parts = motet.follow_progress(order, "answer", Word)
+        assert [await anext(parts) for _ in range(3)] == [Row(1, Word("one")), Row(2, Word("two")), Row(0, None)]
+        assert (await outcome_of("answer"))[1] == [Word("one"), Word("two")]
+
+        log.clear()
+        await order.ask("three four five")
+        assert [(await anext(parts)).id for _ in range(2)] == [1, 2]
+        assert await order.stop("answer") == [Word("three"), Word("four")]
+        assert await anext(parts) == Row(0, None)
+        await await_until(lambda: log == ["closed"], 5)
+        await asyncio.sleep(60)
+        assert not outcomes
+
+    simulate(story)
+
+
+def test_misuse_of_a_task_says_what_to_do():
+    async def story(order, log):
+        with pytest.raises(motet.FailedError, match=r"a task is expected, such as motet\.task"):
+            await order.misuse()
+        with pytest.raises(motet.FailedError, match="use None, or above 0"):
+            await order.begin("never", "", timeout=0)
+        with pytest.raises(TypeError, match="other props and a name"):
+            motet.untyped(order)._node.system.serve(motet.Props.of_type("Provider"), limit=1)
+
+    simulate(story)
+
+
+WORKER = """import asyncio, motet, test_tasks
+with motet.System() as system:
+    system.register_actor("Provider", test_tasks.Provider)
+    asyncio.run(system.run_until_terminated())
+"""
+
+
+async def test_a_task_that_kills_its_worker_process_fails_alone(tmp_path):
+    async with motet.System({"store.url": f"sqlite:{tmp_path}/store.db", "log.level": "off"}) as system:
+        system.host(Order, partitions=1)
+        order, names = system.entity(Order, "first"), ("a", "bad", "b", "c")
+        ids = {
+            name: await motet.call(order.begin(name, "kill" if name == "bad" else "beside"), timeout=PATIENCE)
+            for name in names
+        }
+        command, folder = [sys.executable, "-c", WORKER], os.path.dirname(__file__)
+        worker = motet.worker_process(motet.Props.of_type("Provider"), command, directory=folder, max_in_flight=4)
+        system.serve(worker, limit=4, name="providers")
+        results = {name: (await outcome_of(name))[1] for name in names}
+        assert isinstance(results.pop("bad"), motet.Error)
+        assert results == {name: ids[name] for name in "abc"}
