@@ -400,40 +400,19 @@ def test_other_actors_have_no_steps():
     simulate(story)
 
 
-@pytest.mark.parametrize("end", ["complete", "cancel at a yield", "cancel at an await", "failure"])
-def test_a_stream_saves_what_it_has_produced(end):
+def test_a_stream_reads_the_state_but_cannot_save():
     async def run(context):
-        produced = 0
-        try:
-            while produced < 3:
-                produced += 1
-                yield Total(produced)
-                await asyncio.sleep(100 if end == "cancel at an await" else 0)
-            if end == "failure":
-                raise ValueError("broken")
-        finally:
-            context.save(Total(context.state.amount + produced))
+        yield context.state
+        context.save(Total(0))
 
     async def story(kit, system, _):
         counter = spawn(system, run)
         await counter.ask(Add(10))
-        async with counter.stream(Run(), window=1) as items:
-            if end == "complete":
-                kit.store_away()
-                assert [(await anext(items)).amount for _ in range(3)] == [1, 2, 3]
-                last = asyncio.ensure_future(anext(items, None))
-                await asyncio.sleep(5)
-                assert not last.done()
-                kit.store_away(False)
-                assert await last is None
-            elif end == "failure":
-                with pytest.raises(motet.Error, match="broken"):
-                    _ = [item async for item in items]
-            else:
-                await asyncio.sleep(1)
-        expected = Total({"complete": 13, "cancel at a yield": 12, "cancel at an await": 11, "failure": 10}[end])
-        assert await counter.ask(Get()) == expected
-        assert await spawn(await restart(kit, system)).ask(Get()) == expected
+        items = counter.stream(Run())
+        assert await anext(items) == Total(10)
+        with pytest.raises(motet.Error, match="stream"):
+            await anext(items)
+        assert await counter.ask(Get()) == Total(10)
 
     simulate(story)
 

@@ -56,25 +56,6 @@ class Parent(motet.Actor):
         context.forward(self.child)
 
 
-class Chat(motet.Actor):
-    """Saves how many words it has sent."""
-
-    @motet.handles(Generate)
-    async def generate(self, context, job):
-        sent = 0
-        try:
-            while sent < job.words:
-                yield Count(sent)
-                sent += 1
-                await asyncio.sleep(1)
-        finally:
-            context.save(Count(sent))
-
-    @motet.handles(Count)
-    def count(self, context, count):
-        context.reply(context.state or Count())
-
-
 def simulate(story):
     TestKit(1).run(story())
 
@@ -168,7 +149,7 @@ def test_a_service_loses_no_stream_when_one_of_its_nodes_closes():
 
 
 @pytest.mark.parametrize("change", ["join", "close"])
-@pytest.mark.parametrize("props", [Model, Parent, motet.durable(Chat)], ids=["plain", "child", "durable"])
+@pytest.mark.parametrize("props", [Model, Parent, motet.durable(Model)], ids=["plain", "child", "durable"])
 def test_entities_finish_their_streams_before_they_move(props, change):
     async def story():
         web, first, second = await members(3)
@@ -191,8 +172,8 @@ def test_entities_finish_their_streams_before_they_move(props, change):
 
 
 @pytest.mark.parametrize("change", ["join", "close"])
-@pytest.mark.parametrize("props", [Model, motet.durable(Chat)], ids=["plain", "durable"])
-def test_an_endless_stream_delays_a_move_only_for_the_grace_period_and_can_save(props, change):
+@pytest.mark.parametrize("props", [Model, motet.durable(Model)], ids=["plain", "durable"])
+def test_an_endless_stream_delays_a_move_only_for_the_grace_period(props, change):
     async def story():
         web, first, second = await members(3)
         hosting = first.host("chats", props, partitions=1)
@@ -208,7 +189,7 @@ def test_an_endless_stream_delays_a_move_only_for_the_grace_period_and_can_save(
             hosting.tell(motet.partition.SetPartitionShare(0))
         words, code = await stream
         assert 35 <= words < 40 and code is Code.STOPPED
-        assert await chat.ask(Count(), 60) == Count(0 if props is Model else words)
+        assert await chat.ask(Count(), 60) == Count(0)
 
     simulate(story)
 

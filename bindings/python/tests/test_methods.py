@@ -64,13 +64,16 @@ class Account(Teller, was="methods.Balance"):
 
     async def count(self, up_to: int) -> AsyncIterator[int]:
         for number in range(up_to):
-            self.balance += 1
             yield number
             await asyncio.sleep(1)
         if up_to == 2:
             raise NoFunds(0)
         if up_to == 1:
             raise RuntimeError("broken")
+
+    async def spend(self) -> AsyncIterator[int]:
+        self.balance -= 1
+        yield self.balance
 
     async def run(self, action: str) -> None:
         self._seen.append("run")
@@ -268,20 +271,29 @@ def test_a_method_whose_caller_has_given_up_is_stored_unless_it_fails(kind):
 
 
 @every_kind
-def test_a_stream_saves_at_its_end_unless_it_fails(kind):
+def test_a_stream_ends_with_the_error_of_its_method(kind):
     async def story(kit, system):
         async with account_of(kind, system) as ada:
             assert [number async for number in ada.count(3)] == [0, 1, 2]
             for up_to, error in (2, NoFunds), (1, motet.FailedError):
                 with pytest.raises(error):
                     [number async for number in ada.count(up_to)]
-                assert (await ada.look()).balance == 3
             async for _ in ada.count(100):
                 break
-            assert (await ada.look()).balance == 4
+            assert await ada.deposit(1) == 1
             with pytest.raises(motet.Error, match="stream"):
                 await motet.untyped(ada).ask(motet.Message("accounts.count", {"up_to": 3}))
-            assert (await ada.look()).balance == 4
+
+    simulate(story)
+
+
+def test_a_stream_that_changes_a_durable_field_fails():
+    async def story(kit, system):
+        ada = await hosted(system)
+        await ada.deposit(5)
+        with pytest.raises(motet.Error, match="stream"):
+            [number async for number in ada.spend()]
+        assert (await ada.look()).balance == 5
 
     simulate(story)
 

@@ -134,11 +134,12 @@ def interruptible(context: Context) -> Iterator[None]:
 
 
 async def produce(
-    context: Context, items: Any, wrap: Callable[[Any], Any] | None = None, check: Callable[[], None] | None = None
+    context: Context, items: Any, wrap: Callable[[Any], Any] | None = None, check: Callable[[bool], None] | None = None
 ) -> bool:
     """Sends the items of a stream, and then its end. An error fails the stream, and not the actor.
 
-    wrap: returns the message for an item. check: called before each item and the end, and can fail the stream.
+    wrap: returns the message for an item.
+    check: can fail the stream before each item, and with True before the end.
     Returns whether the producer has succeeded, as it has if its reader has left.
     """
     if not hasattr(items, "__anext__"):
@@ -183,7 +184,7 @@ def _fail_stream(context: Context, error: BaseException, is_relayed: bool) -> No
 
 
 async def _send_items(
-    context: Context, items: AsyncIterator[Any], wrap: Callable[[Any], Any] | None, check: Callable[[], None] | None
+    context: Context, items: AsyncIterator[Any], wrap: Callable[[Any], Any] | None, check: Callable[[bool], None] | None
 ) -> None:
     cell, call = context._cell, context._call
     encode, now = cell.node.codec.encode, cell.node.loop.time
@@ -194,7 +195,7 @@ async def _send_items(
         except StopAsyncIteration:
             break
         if check is not None:
-            check()
+            check(False)
         while code := _native.call_send(call, cell, number, data, context._trace):
             if code != Code.QUEUE_FULL:
                 return
@@ -207,7 +208,7 @@ async def _send_items(
             pause_at = now() + _LONGEST_RUN
         next_item = anext(items)
     if check is not None:
-        check()
+        check(True)
     _native.call_finish(call)
 
 

@@ -63,7 +63,8 @@ class Entity:
     A task that sets a field after its method has ended gets a motet.Error with Code.INVALID_STATE.
     What keeps growing belongs in a `motet.RowList` or `motet.RowMap`, which has no default and is stored row by row.
 
-    Each public method is `async def`, or has the decorator `motet.blocking`. One with `yield` replies with a stream.
+    Each public method is `async def`, or has the decorator `motet.blocking`. One with `yield` replies with a stream,
+    and must not change a durable entity.
     An instance runs one method at a time. `await self.other()` runs another method as a part of the same step.
     A method fails if it drops a call without using it, as after a forgotten `await`.
 

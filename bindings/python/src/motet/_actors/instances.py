@@ -95,10 +95,18 @@ class Instance(Actor):
     ) -> None:
         """Unlike the producer of a plain handler, it never runs beside later messages, which share the fields."""
         activity = self.activity
+
+        def check(is_end: bool) -> None:
+            activity.check_calls()
+            if is_end and context._step is not None and self._codec.encode(self.entity) != self._saved:
+                raise make_error(
+                    Code.INVALID_STATE,
+                    f"{method.title} has changed a field, but a stream can only read its durable entity: "
+                    "make the change in another method, or start a task",
+                )
+
         try:
-            has_succeeded = await calls.produce(
-                context, function(self.entity, message), method.reply, activity.check_calls
-            )
+            has_succeeded = await calls.produce(context, function(self.entity, message), method.reply, check)
         finally:
             activity.running = activity.forgotten = None  # a reader that leaves can keep it from using its calls
         if has_succeeded:
