@@ -5,7 +5,7 @@
 
 The folder methods has the same program in each language, with the entity class Wallet:
 
-  PROGRAM host           hosts the wallets, prints `ready`, and closes at the end of its standard input
+  PROGRAM host           hosts the wallets and their tasks, prints `ready`, and closes at the end of its input
   PROGRAM call PREFIX    makes each kind of call to the wallets PREFIX-a and PREFIX-b, and prints EXPECTED
 
 The hosts run one after the other, on one database. This driver is a member too, and sends plain messages.
@@ -13,8 +13,10 @@ The hosts run one after the other, on one database. This driver is a member too,
 
 import asyncio
 import contextlib
+import json
 import os
 import pathlib
+import sqlite3
 import subprocess
 import sys
 import tempfile
@@ -26,18 +28,20 @@ sys.path.insert(0, str(BUILD / "python"))
 import motet  # noqa: E402
 
 PATIENCE = 120
-NOTES = ["pulled 20, 100 left", "not pulled 900: NoFunds: only 100 left"]
+NOTES = ["pulled 20, 97 left", "not pulled 900: NoFunds: only 97 left"]
 EXPECTED = [
     "deposit 100",
     "refused only 100 left",
     "once 110 110",  # two deposits with one idempotency key
     "bug FAILED 110",
     "reused 111",  # the key of the call that has failed
-    "stream 1 2 3 114",
-    "stream 1 2 refused 114",
-    "posted 120",
+    "stream 1 2 3 111",
+    "stream 1 2 refused 111",
+    "posted 117",
     *NOTES,  # the outcomes of two posted calls
     "reminded 27",
+    "recorded 1",
+    "followed 1:5 2:8",  # the second row is the outcome of a task
 ]
 
 
@@ -84,7 +88,7 @@ class Cluster:
         """Calls and replies are equal in all languages. States only have to fit, since their defaults differ."""
         types = [BUILD / "cli/motet", "types"]
         table = subprocess.check_output([*types, "--socket", socket], text=True)
-        found = {tuple(line.split("\t")[:2]) for line in table.splitlines() if line.startswith("wallets.")}
+        found = {tuple(line.split("\t")[:2]) for line in table.splitlines() if line.startswith(("wallets.", "rates."))}
         self.fingerprints = self.fingerprints or found
         assert found and found == self.fingerprints, f"{language} differs in {found ^ self.fingerprints}"
         self.schema_files.append(self.folder / f"{language}.json")
@@ -96,6 +100,16 @@ class Cluster:
             lines = process.stdout.read().splitlines()
             assert lines == EXPECTED, f"{prefix}: {lines}"
 
+    def check_tables(self, prefix):
+        """SQL sees the same JSON, whichever language has written it."""
+        with contextlib.closing(sqlite3.connect(self.folder / "wallets.db", PATIENCE)) as database:
+            query = "SELECT id, value FROM rows_wallets_history WHERE key = ? ORDER BY id"
+            rows = [(id, json.loads(value)) for id, value in database.execute(query, [f"{prefix}-a"])]
+            (state,) = database.execute("SELECT value FROM rows_wallets WHERE key = ?", [f"{prefix}-b"]).fetchone()
+        made = {"made_at": "2026-01-02T03:04:05.000000Z"}
+        assert rows == [(1, {"amount_paid": 5} | made), (2, {"amount_paid": 8} | made)], f"{prefix}: {rows}"
+        assert json.loads(state) == {"balance": 27, "notes": NOTES}, f"{prefix}: {state}"
+
     def ask(self, key, method, **parameters):
         call = motet.Message(f"wallets.{method}", parameters)
         reply = asyncio.run(self.system.entity("wallets", key).ask(call, timeout=PATIENCE))
@@ -104,7 +118,7 @@ class Cluster:
     def check_stored_states(self, host, prefix):
         """The deposit shows that the host can also save over the state of another language."""
         found = [self.ask(f"{prefix}-{key}", "deposit", amount=1) for key in "ab"], self.ask(f"{prefix}-b", "getnotes")
-        assert found == ([101, 28], NOTES), f"{prefix}, now hosted in {host}: {found}"
+        assert found == ([98, 28], NOTES), f"{prefix}, now hosted in {host}: {found}"
 
 
 def check_all(cluster):
@@ -117,6 +131,7 @@ def check_all(cluster):
             for caller in callers if index < len(languages) else []:
                 stored.append(f"{caller}-calls-{host}")
                 cluster.call(caller, stored[-1])
+                cluster.check_tables(stored[-1])
 
 
 with tempfile.TemporaryDirectory(prefix="motet-") as scratch:

@@ -1,21 +1,36 @@
 """Hosts or calls wallets, as the peers of all other languages do: `peer.py host`, or `peer.py call PREFIX`."""
 
 import asyncio
+import dataclasses
 import sys
 from collections.abc import AsyncIterator
+from datetime import UTC, datetime
 
 import motet
 from motet import Int64
 
 TIMEOUT = 60
+MADE_AT = datetime(2026, 1, 2, 3, 4, 5, tzinfo=UTC)
 
 
 class NoFunds(motet.Refusal): ...
 
 
+@dataclasses.dataclass
+class Entry:
+    amount_paid: Int64
+    made_at: datetime
+
+
+class Rates(motet.Entity, name="rates"):
+    async def double(self, amount: Int64) -> Int64:
+        return 2 * amount
+
+
 class Wallet(motet.Entity, name="wallets"):
     balance: Int64 = 0
     notes: list[str] = []
+    history: motet.RowList[Entry]
 
     async def deposit(self, amount: Int64) -> Int64:
         self.balance += amount
@@ -39,7 +54,6 @@ class Wallet(motet.Entity, name="wallets"):
 
     async def count(self, up_to: Int64) -> AsyncIterator[Int64]:
         for number in range(1, up_to + 1):
-            self.balance += 1
             yield number
         if up_to == 2:
             raise NoFunds()
@@ -58,6 +72,15 @@ class Wallet(motet.Entity, name="wallets"):
 
     async def later(self, amount: Int64) -> None:
         self.context.remind("later", self.deposit(amount), after=0.001)
+
+    async def record(self, amount: Int64) -> Int64:
+        return self.history.append(Entry(amount, MADE_AT))
+
+    async def convert(self, amount: Int64) -> None:
+        self.context.start("convert", motet.task(Rates).double(amount), done=self.converted())
+
+    async def converted(self) -> None:
+        await self.record(self.context.outcome)
 
 
 def ask(call, key=None):
@@ -103,6 +126,11 @@ async def call(system, prefix):
     print(*await poll(b.get_notes(), lambda notes: len(notes) == 2), sep="\n")
     await ask(b.later(7))
     print("reminded", await poll(b.get_balance(), lambda balance: balance != 20))
+    print("recorded", await ask(a.record(5)))
+    await ask(a.convert(4))
+    async with asyncio.timeout(TIMEOUT), motet.follow(a.history) as history:
+        rows = [await anext(history) for _ in range(2)]
+    print("followed", *(f"{row.id}:{row.value.amount_paid}" for row in rows))
 
 
 async def main(role, *arguments):
@@ -110,7 +138,8 @@ async def main(role, *arguments):
         if role == "call":
             await call(system, *arguments)
         else:
-            system.host(Wallet)
+            system.host(motet.durable(Wallet, publish_state=True, followed=["history"]))
+            system.serve(Rates, limit=4)
             print("ready", flush=True)
             await asyncio.to_thread(sys.stdin.read)
 
