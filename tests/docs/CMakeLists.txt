@@ -9,4 +9,4 @@ foreach(language cpp python java go)
 endforeach()
 add_test(NAME docs/chat COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/chat_test.py)
 set_tests_properties(docs/chat PROPERTIES LABELS docs TIMEOUT 600
-    ENVIRONMENT PYTHONPATH=${PROJECT_BINARY_DIR}/python:${PROJECT_SOURCE_DIR}/build/tools/chat)
+    ENVIRONMENT PYTHONPATH=${PROJECT_BINARY_DIR}/python:${PROJECT_SOURCE_DIR}/build/tools/python)
