@@ -4,6 +4,7 @@ The scenarios without a URL run in a test kit, so their times are simulated and 
 """
 
 import asyncio
+import contextlib
 import pathlib
 import runpy
 import statistics
@@ -138,45 +139,60 @@ async def slow(kit):
         kit.crash(1)
 
 
-async def queue_of(system, workers):
-    for worker in workers:
-        await system.service("workers").add(system.spawn(worker))
-    return system.spawn(motet.work_queue("workers"), "jobs")
+class Worker(motet.Entity, name="workers"):
+    def __init__(self, work):
+        self._work = work
+
+    async def work(self, key: str) -> None:
+        await self._work(key)
+
+
+class Job(motet.Entity, name="jobs"):
+    async def submit(self) -> None:
+        self.context.start("work", motet.task(Worker).work(self.context.key))
+
+
+async def submit(system, keys):
+    await asyncio.gather(*(motet.call(system.entity(Job, key).submit(), timeout=PATIENCE) for key in keys))
 
 
 async def failing(kit):
-    """A good job comes behind 1,200 that fail on each of four workers."""
+    """A good task comes behind 1,200 that fail on each of four workers."""
     done = asyncio.Event()
 
-    def worker(context, job):
-        context.reply(job if job.key == "good" else motet.Failure(motet.Code.IO, "connection refused"))
-        if job.key == "good":
-            done.set()
+    async def work(key):
+        if key != "good":
+            raise ConnectionRefusedError
+        done.set()
 
     async with await started({}) as system:
-        jobs = await queue_of(system, [worker] * 4)
-        await asyncio.gather(*(jobs.post(Note("bad"), timeout=PATIENCE) for _ in range(1200)))
-        await jobs.post(Note("good"), timeout=PATIENCE)
-        posted = kit.now
+        system.host(Job, partitions=1)
+        system.serve(motet.Props(Worker, work), limit=4)
+        await submit(system, range(1200))
+        await submit(system, ["good"])
+        submitted = kit.now
         await done.wait()
-        print(f"figure durable.beside.failing {kit.now - posted:.2f} s")
+        print(f"figure durable.beside.failing {kit.now - submitted:.2f} s")
 
 
 async def broken(kit):
-    """One of four workers fails each job at once. The others need 30 s for one of the 120."""
+    """One of four nodes fails each task at once. The others need 30 s for one of the 120."""
     done = set()
 
-    async def healthy(context, job):
+    async def healthy(key):
         await asyncio.sleep(30)
-        done.add(job.key)
-        context.reply(job)
+        done.add(key)
 
-    def full_disk(context, job):
-        context.reply(motet.Failure(motet.Code.IO, "no space left on device"))
+    async def full_disk(key):
+        raise OSError("no space left on device")
 
-    async with await started({}) as system:
-        jobs = await queue_of(system, [healthy] * 3 + [full_disk])
-        await asyncio.gather(*(jobs.post(Note(str(key)), timeout=PATIENCE) for key in range(120)))
+    async with contextlib.AsyncExitStack() as nodes:
+        for work in healthy, healthy, healthy, full_disk:
+            system = await nodes.enter_async_context(motet.System(QUIET | {"cluster.url": "sqlite:kit.db"}))
+            system.serve(motet.Props(Worker, work), limit=1)
+            await system.cluster.wait_up(PATIENCE)
+        system.host(Job, partitions=1)
+        await submit(system, range(120))
         await asyncio.sleep(120 * 30 / 3 + 200)
         print(f"figure durable.beside.broken {120 - len(done)} parked")
 

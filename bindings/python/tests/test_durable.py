@@ -458,19 +458,6 @@ def test_the_start_is_a_step_and_the_stop_sees_its_state():
     simulate(story)
 
 
-def test_a_work_queue_keeps_its_jobs_and_their_replies():
-    props = motet.work_queue("workers")
-
-    async def story(kit, system, _):
-        await system.spawn(props, "jobs").post(Note("four"), "job")
-        system = await restart(kit, system)
-        jobs = system.spawn(props, "jobs")
-        await system.service("workers").add(system.spawn(lambda context, job: context.reply(Add(len(job.text)))))
-        assert await jobs.post_for_reply(Note("four"), "job") == Add(4)
-
-    simulate(story)
-
-
 def test_a_post_has_one_reply_for_its_id():
     def account(context, add):
         context.save(Total((context.state or Total(0)).amount + add.amount))

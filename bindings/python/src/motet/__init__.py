@@ -31,7 +31,7 @@ from motet._actors.actor import Actor, Props, group, handles, pool
 from motet._actors.context import Context
 from motet._actors.entity import Entity, blocking
 from motet._actors.follow import follow, follow_progress, follow_state
-from motet._actors.kinds import durable, partitions, singleton, work_queue, worker_process
+from motet._actors.kinds import durable, partitions, singleton, worker_process
 from motet._actors.options import AllocationStrategy, Directive, Overflow, SupervisionStrategy
 from motet._actors.results import UNHANDLED
 from motet._actors.rows import RowList, RowMap
@@ -159,7 +159,6 @@ __all__ = [
     "topic",
     "typed",
     "untyped",
-    "work_queue",
     "worker_process",
 ]
 __all__ += signals.__all__

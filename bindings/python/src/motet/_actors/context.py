@@ -320,7 +320,7 @@ class Context(_native.ContextBase):
 
         The reply to a message comes to this actor as a post, and a motet.store.PostFailed comes if it is parked.
 
-        The receiver is the actor itself, a durable entity, or a durable actor, singleton, partitions or work queue that
+        The receiver is the actor itself, a durable entity, or a durable actor, singleton or partitions that
         this node has spawned. Raises motet.Error with Code.NOT_FOUND for any other, and a ValueError for a message with
         a reference, or without the key that partitions need.
         """

@@ -113,7 +113,7 @@ class ActorRef(_native.RefBase):
         return Stream(self._node, *self._node.asks.stream(self._handle, message, timeout, window, silence))
 
     async def post(self, message: Any, id: str | None = None, timeout: float = 30.0) -> None:
-        """Stores a message for a durable actor or a work queue, and waits until it is in the store.
+        """Stores a message for a durable actor, and waits until it is in the store.
 
         The receiver handles it later. The errors are those of `ask`. A durable actor uses `Context.post` instead.
 
