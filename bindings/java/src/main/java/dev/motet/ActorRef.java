@@ -108,7 +108,7 @@ public final class ActorRef {
     }
 
     /**
-     * Stores a message for a durable actor or a work queue, which handles it later. The future completes when the message is in
+     * Stores a message for a durable actor, which handles it later. The future completes when the message is in
      * the store. It fails as that of an ask does, at the latest after 30 s. Then post it again with the same id. A durable actor
      * uses {@link Context#post} instead.
      *

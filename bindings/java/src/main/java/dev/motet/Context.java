@@ -376,7 +376,7 @@ public final class Context {
      * Stores a message with this step. It counts once at its receiver, in the order of this sender. Its reply comes to this
      * actor as a post, and a {@link dev.motet.store.PostFailed} comes if it is parked.
      *
-     * @param target this actor, or a durable actor, singleton, partitions or work queue that this node has spawned
+     * @param target this actor, or a durable actor, singleton or partitions that this node has spawned
      * @throws MotetException with NOT_FOUND for any other target, or INVALID if a message for entities has no key. With INVALID or
      * TOO_LARGE as for {@link #save}
      */

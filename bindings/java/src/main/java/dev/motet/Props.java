@@ -141,14 +141,6 @@ public final class Props {
     }
 
     /**
-     * Describes a work queue: it stores its posts as jobs, and asks one worker with each, until that has replied. In a cluster,
-     * make it a singleton (docs/work-queues.md). Example: {@code Props.workQueue(WorkQueue.of("renderers"))}.
-     */
-    public static Props workQueue(WorkQueue queue) {
-        return ofType("", null).with(queue.settings);
-    }
-
-    /**
      * Describes an actor that runs in a new process, which registers its type. Example: {@code
      * Props.workerProcess(Props.ofType("text.Shouter", null), WorkerProcess.of("./worker"))}.
      */

@@ -397,21 +397,6 @@ class DurableTest {
     }
 
     @Test
-    void aWorkQueueKeepsItsJobsAndTheirReplies() throws Exception {
-        TestKit.run(1, made -> {
-            startMember();
-            Props queue = Props.singleton(Props.workQueue(WorkQueue.of("echoes")), Singleton.of());
-            Add job = new Add("a", 4);
-            system.spawn(queue, "jobs").post(job, "job").join();
-            made.crash(1);
-            startMember();
-            ActorRef jobs = system.spawn(queue, "jobs");
-            system.service("echoes").add(system.spawn(Props.of(() -> Context::reply)));
-            assertEquals(job, jobs.postForReply(job, "job", LONG, Add.class).join());
-        });
-    }
-
-    @Test
     void aPostHasOneReplyForItsId() throws Exception {
         inKit(() -> {
             for (int starts = 0; starts < 2; starts++) {
