@@ -72,7 +72,6 @@ public class Peer {
         public Stream<Long> count(long upTo) {
             return LongStream.rangeClosed(1, upTo)
                     .boxed()
-                    .peek(number -> balance++)
                     .onClose(() -> {
                         if (upTo == 2) throw new NoFunds("");
                     });

@@ -88,19 +88,11 @@ public final class Context {
      *
      * <p>If the publisher is the stream of another actor, the caller gets the code and message of its failure, which is not logged.
      *
-     * <p>In a durable actor, the stream is a part of the step, so the actor handles nothing else until it has ended. Its error drops
-     * the step. To save what it has produced, use {@link #replyStream(Flow.Publisher, Runnable)} or {@link Stream#onClose}.
+     * <p>A durable actor handles nothing else until its stream has ended. It can read its state meanwhile, but each save, post or
+     * reminder fails with {@link Code#INVALID_STATE}.
      */
     public void replyStream(Flow.Publisher<?> items) {
         items.subscribe(newWriter(false));
-    }
-
-    /** Does the same, and runs an action when the stream has ended or its reader has left. In a durable actor, that can save. */
-    public void replyStream(Flow.Publisher<?> items, Runnable atEnd) {
-        Objects.requireNonNull(atEnd, "atEnd");
-        StreamWriter writer = newWriter(false);
-        writer.atEnd(atEnd);
-        items.subscribe(writer);
     }
 
     /** Does the same with the elements of a stream, which may block. It takes one at a time, and closes the stream at the end. */

@@ -98,7 +98,7 @@ final class EntityActor implements Actor {
                     save();
                 }
             } else if (method.isStream) {
-                stream(method, Objects.requireNonNull(method.invoke(entity, message), "the stream of a method"));
+                stream(method, message);
             } else {
                 Object result = method.invoke(entity, message);
                 save();
@@ -128,29 +128,27 @@ final class EntityActor implements Actor {
         return isStream;
     }
 
-    /** The code of the items uses the fields, so the actor handles nothing else until the stream has ended. */
-    private void stream(Signature method, Object items) {
+    /** The code of the items reads the fields, so the actor handles nothing else until the stream has ended. */
+    private void stream(Signature method, Object call) throws Exception {
+        releasePosts(); // So the engine sees each post at once, and refuses it.
+        Object items = Objects.requireNonNull(method.invoke(entity, call), "the stream of a method");
         StreamWriter writer = context.newWriter(true);
-        writer.serve(method);
-        if (items instanceof Stream<?> elements) {
-            // Without a step, the end of the stream leaves before the save, so fields that do not fit must fail it
-            // here.
-            writer.pull(step != null ? elements : elements.onClose(() -> type.encode(entity)));
-        }
-        writer.atEnd(() -> {
-            if (writer.hasFailed()) {
-                releasePosts();
-            } else {
-                save();
+        writer.serve(method, () -> {
+            if (!hasFields(saved)) {
+                throw MotetException.of(
+                        Code.INVALID_STATE,
+                        method.title + " has changed the fields, but a method that returns a stream can only read"
+                                + " them. Start a task instead, whose progress callers can follow");
             }
         });
-        if (items instanceof Flow.Publisher<?> publisher) {
-            try {
-                publisher.subscribe(writer);
-            } catch (RuntimeException
-                    | Error thrown) { // If the handler failed instead, the action above would still save.
-                writer.onError(thrown);
-            }
+        if (items instanceof Stream<?> elements) {
+            writer.pull(elements);
+            return;
+        }
+        try {
+            ((Flow.Publisher<?>) items).subscribe(writer);
+        } catch (RuntimeException | Error thrown) {
+            writer.onError(thrown);
         }
     }
 
@@ -213,14 +211,17 @@ final class EntityActor implements Actor {
 
     /** Most refusals come before any change. Then a transient field that refers to a stored one must stay connected to it. */
     private void undoTo(byte[] earlier) {
-        try {
-            if (Arrays.equals(type.encode(entity), earlier)) {
-                return;
-            }
-        } catch (MotetException unfit) {
-            // A field has a value that cannot be encoded, so it differs.
+        if (!hasFields(earlier)) {
+            restore(earlier);
         }
-        restore(earlier);
+    }
+
+    private boolean hasFields(byte[] payload) {
+        try {
+            return Arrays.equals(type.encode(entity), payload);
+        } catch (MotetException unfit) {
+            return false; // A field has a value that cannot be encoded, so it differs.
+        }
     }
 
     private void restore(byte[] payload) {

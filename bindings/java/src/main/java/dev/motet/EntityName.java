@@ -13,7 +13,7 @@ import java.lang.annotation.Target;
  * <p>A call is a message that has the parameters by name. So compile the interface with {@code javac -parameters}, or name each
  * parameter with {@link Field}. For the same reason, methods cannot be overloaded. Parameters and results can have the types of
  * the components of a message. A method that returns a {@link java.util.stream.Stream} or a {@link
- * java.util.concurrent.Flow.Publisher} replies with a stream.
+ * java.util.concurrent.Flow.Publisher} replies with a stream. Such a method can read the fields and rows, but not change them.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -17,12 +17,11 @@ final class StreamWriter implements Flow.Subscriber<Object> {
     private final Asks.Origin origin;
     private final Executor executor;
     private final CompletableFuture<Void> ended = new CompletableFuture<>(); // No further item is sent.
-    private final CompletableFuture<Void> hasStarted = new CompletableFuture<>();
     private CompletableFuture<Void> over = ended; // The code of the program has ended too. Only the handler changes it.
     private Signature method; // Null for the stream of a handler.
+    private Runnable lastCheck = () -> {};
     private volatile Flow.Subscription subscription;
     private volatile boolean canceled;
-    private volatile boolean hasFailed;
     private volatile Refusal refusal;
     private int sent;
 
@@ -39,9 +38,14 @@ final class StreamWriter implements Flow.Subscriber<Object> {
         this.executor = executor;
     }
 
-    /** Makes this the stream of a method. Its items are sent as replies, and each error but a refusal as FAILED. */
-    void serve(Signature served) {
+    /**
+     * Makes this the stream of a method. Its items are sent as replies, and each error but a refusal as FAILED.
+     *
+     * @param check runs after the last item, and fails the stream if it throws
+     */
+    void serve(Signature served, Runnable check) {
         method = served;
+        lastCheck = check;
     }
 
     /** Sends the elements of a stream. The step waits until that is closed, because the code of the program runs until then. */
@@ -51,24 +55,9 @@ final class StreamWriter implements Flow.Subscriber<Object> {
         onSubscribe(pulled);
     }
 
-    /** Returns whether the code of the program has failed or refused. A reader that leaves is not a failure. */
-    boolean hasFailed() {
-        return hasFailed;
-    }
-
     /** Returns the refusal with which the step must end; null if there is none. */
     Refusal refusal() {
         return refusal;
-    }
-
-    /** Runs an action of the program after the handler, when the stream has ended in any way. */
-    void atEnd(Runnable action) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        CompletableFuture.allOf(over, hasStarted).thenRun(() -> {
-            guarded(() -> origin.run(self.system(), action));
-            done.complete(null);
-        });
-        over = done;
     }
 
     void whenOver(Runnable action) {
@@ -77,7 +66,6 @@ final class StreamWriter implements Flow.Subscriber<Object> {
 
     /** Called when the handler has returned. */
     void start() {
-        hasStarted.complete(null);
         if (asker == null) {
             cancel();
             return;
@@ -133,6 +121,12 @@ final class StreamWriter implements Flow.Subscriber<Object> {
 
     @Override
     public void onComplete() {
+        try {
+            lastCheck.run();
+        } catch (RuntimeException failure) {
+            onError(failure);
+            return;
+        }
         endWith(() -> {
             Code code = asker == null ? Code.OK : Code.of(Motet.call_finish(asker.handle()));
             if (code == Code.NO_MEMORY) {
@@ -219,7 +213,6 @@ final class StreamWriter implements Flow.Subscriber<Object> {
         if (Call.isGivenUp(asker) && Call.isEndOf(asker, thrown) && Refusal.in(thrown) == null) {
             return;
         }
-        hasFailed = true;
         if (origin.step() != null && Refusal.in(thrown) != null) {
             refusal = Refusal.in(thrown);
         } else if (origin.step() != null) {

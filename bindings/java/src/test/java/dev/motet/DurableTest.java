@@ -274,31 +274,12 @@ class DurableTest {
     }
 
     @Test
-    void aStreamSavesWhatItHasProduced() throws Exception {
+    void aStreamCannotSave() throws Exception {
         inKit(() -> {
-            long[] produced = {0};
-            script = context -> context.replyStream(Stream.generate(() -> new Total(++produced[0]))
-                    .limit(3)
-                    .onClose(() -> context.save(new Total(produced[0]))));
-            assertEquals(
-                    Collector.COMPLETE, new Collector<>(counter.stream(new Run("a"), LONG, Total.class), 9).await(3));
-            crashAndStart();
-            assertEquals(3, add(0));
-
-            // The deadline cancels these two, which have no end.
-            script = context ->
-                    context.replyStream(Stream.generate(() -> new Total(0)).onClose(() -> context.save(new Total(10))));
-            new Collector<>(counter.stream(new Run("a"), SECOND, Total.class), 1).await(0);
-            assertEquals(10, add(0));
-            script = context -> context.replyStream(subscriber -> {}, () -> context.save(new Total(20)));
-            new Collector<>(counter.stream(new Run("a"), SECOND, Total.class), 1).await(0);
-            assertEquals(20, add(0));
-
-            script = context -> context.replyStream(
-                    subscriber -> subscriber.onError(new IllegalStateException("broken")),
-                    () -> context.save(new Total(30)));
+            add(20);
+            script = context -> context.replyStream(Stream.empty().onClose(() -> context.save(new Total(30))));
             Object failure = new Collector<>(counter.stream(new Run("a"), LONG, Total.class), 1).await(0);
-            assertTrue(failure.toString().contains("broken"), failure.toString());
+            assertInstanceOf(MotetException.class, failure);
             crashAndStart();
             assertEquals(20, add(0));
         });

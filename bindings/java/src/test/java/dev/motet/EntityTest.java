@@ -63,7 +63,7 @@ class EntityTest {
         /** Runs the script of the test. */
         void run();
 
-        /** Adds 1 for each item, and runs the script before the last one. */
+        /** Runs the script before the last item. */
         Stream<Long> count(long upTo);
 
         Flow.Publisher<Long> relay(Wallet source);
@@ -140,7 +140,6 @@ class EntityTest {
 
         public Stream<Long> count(long upTo) {
             return LongStream.rangeClosed(1, upTo).boxed().peek(number -> {
-                balance++;
                 if (number == upTo) {
                     run();
                 }
@@ -148,7 +147,7 @@ class EntityTest {
         }
 
         public Flow.Publisher<Long> relay(Wallet source) {
-            balance++;
+            run();
             return subscriber -> ActorRef.of(source).stream(
                             new Message("wallets.count", Map.of("up_to", 2)), LONG, Message.class)
                     .subscribe(new Values(subscriber));
@@ -480,20 +479,21 @@ class EntityTest {
 
     @ParameterizedTest
     @EnumSource
-    void aStreamSavesAtItsEndUnlessItRefusesOrFails(Kind kind) throws Exception {
+    void aStreamThatChangesTheFieldsFailsAndIsUndone(Kind kind) throws Exception {
         inKit(kind, () -> {
+            ada.deposit(3);
             assertEquals(List.of(1L, 2L, 3L), ada.count(3).toList());
             script = wallet -> wallet.withdraw(100);
             List<Long> read = new ArrayList<>();
             assertEquals(
-                    "only 6 left",
+                    "only 3 left",
                     assertThrows(NoFunds.class, () -> ada.count(3).forEach(read::add))
                             .getMessage());
             assertEquals(List.of(1L, 2L), read);
             script = wallet -> wallet.notes.get(0);
             assertTells(() -> ada.count(3).toList(), Code.FAILED, "IndexOutOfBounds");
-            script = wallet -> wallet.notes = null;
-            assertThrows(MotetException.class, () -> ada.count(3).toList());
+            script = wallet -> wallet.balance++;
+            assertTells(() -> ada.count(3).toList(), Code.FAILED, "Wallet.count has changed the fields");
             assertEquals(3, ada.getBalance());
             CompletableFuture<Long> behind;
             try (Stream<Long> endless = ada.count(Long.MAX_VALUE)) {
@@ -502,8 +502,7 @@ class EntityTest {
                 kit.advance(Duration.ofSeconds(1));
                 assertFalse(behind.isDone());
             }
-            assertTrue(behind.join() > 3);
-            assertEquals(behind.join(), ada.getBalance());
+            assertEquals(3, behind.join());
             Message count = new Message("wallets.count", Map.of("up_to", 1));
             assertEquals(
                     Code.INVALID_STATE,
@@ -530,8 +529,9 @@ class EntityTest {
         inKit(Kind.DURABLE, () -> {
             Stream<Object> items = BlockingItems.of(ada.relay(wallet("bob"))::subscribe, ActorRef.of(ada));
             assertEquals(List.of(1L, 2L), items.toList());
-            assertEquals(
-                    List.of(1L, 2L), List.of(ada.getBalance(), wallet("bob").getBalance()));
+            script = wallet -> wallet.context().post(ada, self -> self.deposit(1));
+            assertThrows(MotetException.class, () -> ada.count(1).toList());
+            assertEquals(0, ada.getBalance());
         });
     }
 
@@ -653,7 +653,6 @@ class EntityTest {
             assertEquals(
                     LongStream.rangeClosed(1, 500).boxed().toList(),
                     plain.count(500).toList());
-            assertEquals(500, plain.getBalance());
         }
     }
 
