@@ -64,6 +64,8 @@ endforeach()
 
 if(MOTET_TESTS)
     add_test(NAME java/unit COMMAND ${maven} test)
+    add_test(NAME java/postgres COMMAND ${PROJECT_SOURCE_DIR}/tests/durable/postgres.py ${maven} test -Dtest=SqlTest)
+    set_tests_properties(java/postgres PROPERTIES LABELS postgres TIMEOUT 600 RESOURCE_LOCK maven)
     foreach(version 21 25)
         add_test(NAME java/jdk${version} COMMAND ${maven} test -Djvm=${PROJECT_SOURCE_DIR}/build/tools/jdk${version}/lib/jvm/bin/java)
         set_tests_properties(java/jdk${version} PROPERTIES LABELS jdk)

@@ -57,6 +57,18 @@
       <version>5.14.1</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.xerial</groupId>
+      <artifactId>sqlite-jdbc</artifactId>
+      <version>3.54.1.0</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <version>42.7.15</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -104,6 +116,10 @@
             <id>default-testCompile</id>
             <configuration>
               <parameters>true</parameters>
+              <compilerArgs combine.children="append">
+                <arg>--add-modules=java.sql</arg>
+                <arg>--add-reads=dev.motet=java.sql</arg>
+              </compilerArgs>
             </configuration>
           </execution>
         </executions>
@@ -113,7 +129,7 @@
         <version>3.5.4</version>
         <configuration>
           <trimStackTrace>false</trimStackTrace>
-          <argLine>-Xcheck:jni</argLine>
+          <argLine>-Xcheck:jni --add-modules=java.sql --add-reads=dev.motet=java.sql</argLine>
           <!-- Over a socket, so that what -Xcheck:jni prints is seen. -->
           <forkNode implementation="org.apache.maven.plugin.surefire.extensions.SurefireForkNodeFactory"/>
         </configuration>

@@ -118,7 +118,7 @@ fun main() {
         expectFailure("Upload.byteCount: a value class") { system.register(Uploads::class.java) }
         expectFailure("cannot have a kotlin.ULong") { system.register(Sizes::class.java) }
         expectFailure("Clock.elapsed: a value class") { system.register(Clock::class.java) }
-        expectFailure("TimedShelf.keepFor: a value class") { Props.of(Shelf::class.java, ::TimedShelf) }
+        expectFailure("TimedShelf.keepFor: a value class") { system.spawn(Props.of(Shelf::class.java, ::TimedShelf)) }
 
         val shelf = system.spawn(Props.of(Shelf::class.java, ::ShelfEntity)).`as`(Shelf::class.java, timeout)
         check(runCatching { shelf.take(4) }.exceptionOrNull() is SoldOut)

@@ -4,6 +4,7 @@ import dev.motet.*;
 import dev.motet.testkit.Await;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -18,6 +19,8 @@ public class Peer {
             super(message);
         }
     }
+
+    record Entry(long amountPaid, Instant madeAt) {}
 
     @EntityName("wallets")
     interface Wallet {
@@ -40,11 +43,14 @@ public class Peer {
         void notPulled(long amount);
 
         void later(long amount);
+
+        long record(long amount);
     }
 
     static class WalletEntity extends Entity<Wallet> implements Wallet {
         long balance;
         List<String> notes = new ArrayList<>();
+        final RowList<Entry> history = new RowList<>();
 
         public long deposit(long amount) {
             return balance += amount;
@@ -70,11 +76,9 @@ public class Peer {
         }
 
         public Stream<Long> count(long upTo) {
-            return LongStream.rangeClosed(1, upTo)
-                    .boxed()
-                    .onClose(() -> {
-                        if (upTo == 2) throw new NoFunds("");
-                    });
+            return LongStream.rangeClosed(1, upTo).boxed().onClose(() -> {
+                if (upTo == 2) throw new NoFunds("");
+            });
         }
 
         public void pull(String source, long amount) {
@@ -96,6 +100,10 @@ public class Peer {
 
         public void later(long amount) {
             context().remind("later", self -> self.deposit(amount), Schedule.after(Duration.ofMillis(1)));
+        }
+
+        public long record(long amount) {
+            return history.append(new Entry(amount, Instant.parse("2026-01-02T03:04:05Z")));
         }
     }
 
@@ -142,6 +150,7 @@ public class Peer {
         b.later(7);
         Await.until(() -> b.getBalance() != 20, TIMEOUT);
         System.out.println("reminded " + b.getBalance());
+        System.out.println("recorded " + a.record(5));
     }
 
     public static void main(String[] arguments) throws IOException {
@@ -150,7 +159,8 @@ public class Peer {
                 call(system, arguments[1]);
                 return;
             }
-            system.host(Wallet.class, WalletEntity::new);
+            Durable options = Durable.of().publishState().followed("history");
+            system.host(Props.durable(Props.of(Wallet.class, WalletEntity::new), options), Entities.of());
             System.out.println("ready");
             System.in.readAllBytes();
         }

@@ -110,10 +110,8 @@ final class ActorRunner {
         return ofActor == blocking;
     }
 
-    ActorRef spawn(Props props, String name, ActorRef parent) {
-        if (props.factory instanceof EntityClass entities) {
-            entities.declare(system, props);
-        }
+    ActorRef spawn(Props given, String name, ActorRef parent) {
+        Props props = given.factory instanceof EntityClass entities ? entities.declare(system, given) : given;
         long number = numbers.incrementAndGet();
         long description = props.factory == null
                 ? Motet.props_of_type(props.type, props.arguments == null ? null : Encoder.encode(props.arguments))
@@ -464,7 +462,7 @@ final class ActorRunner {
     }
 
     private void answer(Delivery reply) {
-        if (asks.giveToStream(reply)) {
+        if (asks.giveToStream(reply) || asks.giveToPage(reply)) {
             return;
         }
         Runnable finish = () -> asks.finish(reply);

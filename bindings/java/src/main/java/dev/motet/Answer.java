@@ -11,7 +11,7 @@ import java.util.concurrent.TimeoutException;
 
 /** What an ask returns. In a test kit, waiting for it runs all other actors meanwhile. */
 final class Answer<T> extends CompletableFuture<T> {
-    private final ActorRef asked;
+    private final ActorRef asked; // Null for a read of rows.
     private final Asks asks;
     private final long number; // 0 for a direct ask, and for the next item of a stream.
     private final DirectAsk direct; // Null for any other.
@@ -130,7 +130,9 @@ final class Answer<T> extends CompletableFuture<T> {
     private void awaitInEngine() {
         if (!isDone()) {
             Pool.beforeWait();
-            asked.hurry();
+            if (asked != null) {
+                asked.hurry();
+            }
             if (number != 0) {
                 asks.await(number);
             }
@@ -140,7 +142,7 @@ final class Answer<T> extends CompletableFuture<T> {
     /** A handler that waits for its own actor would wait for ever. */
     private void refuseOwn() {
         Scope scope = Scope.current();
-        if (!isDone() && scope != null && asked.equals(scope.self())) {
+        if (!isDone() && scope != null && asked != null && asked.equals(scope.self())) {
             throw MotetException.of(
                     Code.INVALID_STATE,
                     asked

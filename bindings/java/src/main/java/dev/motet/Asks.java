@@ -14,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** The open asks and streams of one system, and how their futures are completed. */
@@ -21,7 +22,9 @@ final class Asks {
     /** How long a thread waits for its reply in the engine, where it notices no interrupt. The poll thread takes later ones. */
     private static final int AWAIT_MILLIS = 1;
     /** The engine rejects timeouts above 146 years. */
-    private static final long LONGEST_MILLIS = Duration.ofDays(146 * 365).toMillis();
+    static final Duration LONGEST = Duration.ofDays(146 * 365);
+
+    private static final long LONGEST_MILLIS = LONGEST.toMillis();
 
     private final ActorSystem system;
     private final long dispatcher;
@@ -31,6 +34,7 @@ final class Asks {
     private final ActorRef afterClose; // Stands for the direct asks that the engine no longer takes.
     private final Map<Long, Ask> open = new ConcurrentHashMap<>();
     private final Map<Long, StreamReader<?>> streams = new ConcurrentHashMap<>();
+    private final Map<Long, CompletableFuture<byte[]>> pages = new ConcurrentHashMap<>();
     private final AtomicLong numbers = new AtomicLong();
     private final Queue<Batch> batches =
             new ConcurrentLinkedQueue<>(); // One for each thread that may wait in the engine.
@@ -59,8 +63,7 @@ final class Asks {
         }
 
         MotetException failure(Types types, Delivery delivery) {
-            MotetException failure =
-                    types.failure(Code.of(delivery.type()), new String(delivery.payload(), StandardCharsets.UTF_8));
+            MotetException failure = failureIn(types, delivery);
             failure.endedCall = true;
             failure.deadlineOf = hasItsDeadline && failure.code() == Code.TIMEOUT ? within : null;
             return failure;
@@ -132,8 +135,57 @@ final class Asks {
         return future;
     }
 
+    /**
+     * Asks a reader of motet/rows.h, and waits for its page. The read inherits no call, because it is a part of its step.
+     *
+     * @param open makes the reader
+     */
+    byte[] readPage(Consumer<long[]> open, String type) {
+        int asked = types().number(type);
+        long[] reader = new long[1];
+        open.accept(reader);
+        long number = numbers.incrementAndGet();
+        CompletableFuture<byte[]> page = new Answer<>(null, this, number, null);
+        pages.put(number, page);
+        try {
+            int code = Motet.dispatcher_ask(dispatcher, reader[0], number, asked, null, LONGEST_MILLIS, 0, null);
+            Motet.ref_free(reader[0]);
+            if (code < 0) {
+                throw MotetException.of(Code.of(code), "reading " + type + ": " + Motet.code_text(code));
+            }
+            return Invocation.await(page);
+        } finally {
+            pages.remove(number);
+        }
+    }
+
+    /** Needs no executor, because all its threads may wait for pages. Returns false if the delivery is for something else. */
+    boolean giveToPage(Delivery delivery) {
+        CompletableFuture<byte[]> page = pages.get(delivery.correlation());
+        if (page != null && delivery.kind() == Motet.DELIVERY_FAILURE) {
+            page.completeExceptionally(failureIn(types(), delivery));
+        } else if (page != null) {
+            page.complete(delivery.payload());
+        }
+        return page != null;
+    }
+
+    private static MotetException failureIn(Types types, Delivery delivery) {
+        return types.failure(Code.of(delivery.type()), new String(delivery.payload(), StandardCharsets.UTF_8));
+    }
+
     /** Returns a publisher that sends the message for each subscriber. check: returns an item with its class, or throws. */
     <T> Flow.Publisher<T> stream(ActorRef target, Object message, StreamOptions options, Function<Object, T> check) {
+        return streamPayloads(
+                target,
+                message,
+                options,
+                item -> check.apply(types().incoming(item.type(), item.payload(), item.sender())));
+    }
+
+    /** Does the same for items that the caller decodes. */
+    <T> Flow.Publisher<T> streamPayloads(
+            ActorRef target, Object message, StreamOptions options, Function<Delivery, T> decode) {
         Types.Outgoing outgoing = system.types().outgoing(message);
         Scope scope = Scope.current();
         long millis = millis(options.timeout);
@@ -148,7 +200,7 @@ final class Asks {
                     : new Origin(made.trace(), made.within(), made.hasItsDeadline(), subscribing);
             long number = numbers.incrementAndGet();
             StreamReader<T> reader =
-                    new StreamReader<>(this, number, origin, check, Objects.requireNonNull(subscriber, "subscriber"));
+                    new StreamReader<>(this, number, origin, decode, Objects.requireNonNull(subscriber, "subscriber"));
             streams.put(number, reader);
             int code = Step.ask(
                     origin.step(),
@@ -329,7 +381,7 @@ final class Asks {
         } finally {
             batches.add(batch);
         }
-        if (delivery != null) {
+        if (delivery != null && !giveToPage(delivery)) {
             finish(delivery);
         }
     }
@@ -338,6 +390,10 @@ final class Asks {
         Ask ask = open.get(number);
         if (ask != null) {
             executor.execute(() -> ask.future().completeExceptionally(failure));
+        }
+        CompletableFuture<byte[]> page = pages.get(number);
+        if (page != null) {
+            page.completeExceptionally(failure);
         }
         StreamReader<?> reader = streams.remove(number);
         if (reader != null) {
@@ -350,6 +406,7 @@ final class Asks {
     void close() {
         pending.close();
         open.keySet().forEach(number -> fail(number, closed()));
+        pages.keySet().forEach(number -> fail(number, closed()));
         streams.keySet().forEach(number -> fail(number, closed()));
     }
 

@@ -30,10 +30,11 @@ final class BlockingItems extends Spliterators.AbstractSpliterator<Object> imple
         this.source = source;
     }
 
-    static Stream<Object> of(Flow.Publisher<Object> publisher, ActorRef source) {
+    @SuppressWarnings("unchecked")
+    static <T> Stream<T> of(Flow.Publisher<T> publisher, ActorRef source) {
         BlockingItems items = new BlockingItems(source);
         publisher.subscribe(items);
-        return StreamSupport.stream(items, false).onClose(items::close);
+        return (Stream<T>) StreamSupport.stream(items, false).onClose(items::close);
     }
 
     @Override

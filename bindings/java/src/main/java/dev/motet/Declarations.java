@@ -34,7 +34,8 @@ final class Declarations {
     private final Map<Object, Declaration> byKind = new LinkedHashMap<>();
     private final Map<String, Declaration> byName = new HashMap<>();
     private final Set<Class<?>> taggedBySimpleName = new HashSet<>();
-    private final Map<String, Class<? extends Refusal>> refusals = new ConcurrentHashMap<>();
+    private final Map<String, Class<? extends Refusal>> refusals =
+            new ConcurrentHashMap<>(Map.of("ConstraintViolation", ConstraintViolation.class));
 
     /** declare: passes each new declaration to the engine, which can reject it. */
     Declarations(Consumer<Declaration> declare) {

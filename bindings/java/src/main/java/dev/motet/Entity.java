@@ -12,6 +12,8 @@ package dev.motet;
  * final, because Motet sets them. A field that a stored state lacks keeps its initial value. A {@code transient} field is neither
  * stored nor undone, so it suits caches and connections.
  *
+ * <p>A field that is a {@link RowList} or {@link RowMap} is not a part of the state, so it can grow without limit.
+ *
  * @param <T> its interface, which has an {@link EntityName}
  */
 public abstract class Entity<T> {

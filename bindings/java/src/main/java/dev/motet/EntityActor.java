@@ -29,6 +29,7 @@ final class EntityActor implements Actor {
 
     private long origin = UNKNOWN; // What motet_step_state_origin() returns as long as the engine has that state.
     private boolean mayDiffer; // Whether code has run that has changed the fields without a save, or may have.
+    private boolean hasChangedRows; // In the present step.
     private boolean hasStarted;
     private boolean runsMethod; // Whether the code that has begun last is a method.
 
@@ -44,6 +45,7 @@ final class EntityActor implements Actor {
     public void preStart(Context given) throws Exception {
         context = given;
         attach(entity);
+        type.fields().collections.forEach(field -> field.in(entity).connect(field, this));
         if (begin()) {
             start();
             save();
@@ -159,6 +161,7 @@ final class EntityActor implements Actor {
     private boolean begin() {
         Incoming message = context.current();
         runsMethod = false;
+        hasChangedRows = false;
         asker = message.asker();
         step = message.step();
         long present =
@@ -205,7 +208,7 @@ final class EntityActor implements Actor {
             }
             return false;
         }
-        saved = type.encode(entity);
+        saved = type.fields().encode(entity);
         return true;
     }
 
@@ -218,23 +221,25 @@ final class EntityActor implements Actor {
 
     private boolean hasFields(byte[] payload) {
         try {
-            return Arrays.equals(type.encode(entity), payload);
+            return Arrays.equals(type.fields().encode(entity), payload);
         } catch (MotetException unfit) {
             return false; // A field has a value that cannot be encoded, so it differs.
         }
     }
 
     private void restore(byte[] payload) {
-        type.restore(entity, payload, initial, context.system()::ref);
+        type.fields().restore(entity, payload, initial, context.system()::ref);
     }
 
     /** Ends the code of the entity that has succeeded. */
     private void save() {
-        byte[] present = type.encode(entity);
+        byte[] present = type.fields().encode(entity);
         if (step != null) {
             step.releasePosts().forEach(PostedCall::send);
         }
-        if (!Arrays.equals(present, saved)) {
+        // An entity with rows needs a state, because only then is its key listed.
+        if (!Arrays.equals(present, saved)
+                || hasChangedRows && Motet.step_state_type(context.self().handle(), step.number()) == 0) {
             if (step != null) {
                 int number = context.system().types().number(methods().name);
                 Motet.step_save(context.self().handle(), step.number(), number, present);
@@ -255,10 +260,19 @@ final class EntityActor implements Actor {
     void deleteState() {
         if (step != null) {
             context.deleteState();
+            hasChangedRows = false;
             saved = initial;
             origin = UNKNOWN; // If the step is dropped, the engine has the old state again.
         }
         restore(initial);
+    }
+
+    Step inStep() {
+        return context.inStep();
+    }
+
+    void noteRowChange() {
+        hasChangedRows = true;
     }
 
     boolean runsMethod() {

@@ -62,7 +62,7 @@ public final class EntityContext<T> {
         actor.cancelReminder(name);
     }
 
-    /** Deletes the stored state and the reminders, and gives the fields their initial values. Later changes make a new state. */
+    /** Deletes the stored state, the rows and the reminders, and gives the fields their initial values. Later changes make a new state. */
     public void deleteState() {
         owner.deleteState();
     }

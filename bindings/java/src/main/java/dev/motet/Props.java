@@ -34,10 +34,10 @@ public final class Props {
 
     /**
      * Describes an actor with the methods of an interface. The factory creates an instance at each start and restart, and can pass
-     * arguments to the constructor. It is also called once now, to check the class.
+     * arguments to the constructor. The first spawn calls it once more, and fails with {@link Code#INVALID} if the class does
+     * not follow the rules of {@link Entity}.
      *
-     * @throws MotetException with {@link Code#INVALID} if the interface does not follow the rules of {@link EntityName}, or the
-     *     class those of {@link Entity}
+     * @throws MotetException with {@link Code#INVALID} if the interface does not follow the rules of {@link EntityName}
      */
     public static <T> Props of(Class<T> methods, Supplier<? extends Entity<T>> factory) {
         return of(new EntityClass(Methods.of(methods), factory));

@@ -47,6 +47,10 @@ final class RecordForm extends Form {
         }
     }
 
+    Form formOf(int index) {
+        return forms[index];
+    }
+
     /** JSON has no bytes, so a text stands for its UTF-8. */
     private static byte[] asBytes(byte[] orElse) {
         Object value = new Decoder(orElse, RecordForm::refuseRef).read(0);

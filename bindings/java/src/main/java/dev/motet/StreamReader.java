@@ -19,7 +19,7 @@ final class StreamReader<T> implements Flow.Subscription, Runnable {
     private final Asks asks;
     private final long number;
     private final Asks.Origin origin;
-    private final Function<Object, T> check;
+    private final Function<Delivery, T> decode;
     private final Queue<Delivery> items = new ConcurrentLinkedQueue<>();
     private final AtomicLong demand = new AtomicLong();
     private final AtomicInteger changes =
@@ -32,12 +32,12 @@ final class StreamReader<T> implements Flow.Subscription, Runnable {
             Asks asks,
             long number,
             Asks.Origin origin,
-            Function<Object, T> check,
+            Function<Delivery, T> decode,
             Flow.Subscriber<? super T> subscriber) {
         this.asks = asks;
         this.number = number;
         this.origin = origin;
-        this.check = check;
+        this.decode = decode;
         this.subscriber = subscriber;
     }
 
@@ -127,7 +127,7 @@ final class StreamReader<T> implements Flow.Subscription, Runnable {
     private void passOn(Flow.Subscriber<? super T> to, Delivery item) {
         T value;
         try {
-            value = check.apply(asks.types().incoming(item.type(), item.payload(), item.sender()));
+            value = decode.apply(item);
         } catch (Throwable unreadable) {
             finish(to, unreadable);
             return;

@@ -527,7 +527,7 @@ class EntityTest {
     @Test
     void aPublisherIsAStreamTooAndAReferenceIsAValue() throws Exception {
         inKit(Kind.DURABLE, () -> {
-            Stream<Object> items = BlockingItems.of(ada.relay(wallet("bob"))::subscribe, ActorRef.of(ada));
+            Stream<Long> items = BlockingItems.of(ada.relay(wallet("bob")), ActorRef.of(ada));
             assertEquals(List.of(1L, 2L), items.toList());
             script = wallet -> wallet.context().post(ada, self -> self.deposit(1));
             assertThrows(MotetException.class, () -> ada.count(1).toList());

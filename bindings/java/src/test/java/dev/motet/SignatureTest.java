@@ -177,18 +177,32 @@ class SignatureTest {
         void preStart(Context context) {}
     }
 
+    static class WithNullRows extends Kiosk {
+        RowList<Long> sales;
+    }
+
+    static class WithRows extends Kiosk {
+        final RowMap<Long> sales = new RowMap<>();
+    }
+
     static class WithoutMethods extends Entity<Shop> {}
 
     @Test
-    void aClassIsCheckedBeforeItRuns() {
+    void aClassIsCheckedBeforeItRuns() throws Exception {
         Map<String, Supplier<Entity<Shop>>> mistakes = Map.of(
                 "the final field secret", WithFinal::new,
                 "make it transient", WithConnection::new,
                 "shops.owner: null is not allowed", WithNull::new,
                 "sorted collection in the field prices", WithSorted::new,
                 "would never be called", WithWrongHook::new,
+                "needs the initial value new RowList<>()", WithNullRows::new,
+                "has rows in its field sales, so it must be durable", WithRows::new,
                 "must implement", WithoutMethods::new);
-        mistakes.forEach((words, factory) -> assertTells(() -> Props.of(Shop.class, factory), Code.INVALID, words));
+        TestKit.run(1, kit -> {
+            ActorSystem system = ActorSystem.start(ContractTest.local());
+            mistakes.forEach((words, factory) ->
+                    assertTells(() -> system.spawn(Shop.class, factory, "shop"), Code.INVALID, words));
+        });
     }
 
     @Test

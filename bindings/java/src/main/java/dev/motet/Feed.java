@@ -1,0 +1,89 @@
+package dev.motet;
+
+import dev.motet.store.Follow;
+import java.util.concurrent.Flow;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Follows a durable entity from any member or client (docs/follow.md). Each subscriber and each {@link #stream} gets the items on
+ * its own, until it cancels or closes. A feed has no time limit, and continues when the entity moves or its host crashes.
+ *
+ * <p>It fails with {@link Code#UNTRUSTED} unless the host lists it in {@link Durable#followed}, and with {@link
+ * Code#TYPE_MISMATCH} at an item that does not fit its class. Each entity here is a reference with methods, or an {@link ActorRef}.
+ *
+ * @param <T> the type of the items
+ */
+public final class Feed<T> implements Flow.Publisher<T> {
+    private final ActorRef entity;
+    private final Flow.Publisher<T> items;
+
+    private Feed(ActorRef entity, Follow request, Function<byte[], T> decode) {
+        this.entity = entity;
+        items = entity.system()
+                .runner()
+                .asks()
+                .streamPayloads(entity, request, StreamOptions.of(Asks.LONGEST), item -> decode.apply(item.payload()));
+    }
+
+    /**
+     * Follows the committed rows of a {@link RowList}, without a gap or a repetition. It fails with {@link Code#NOT_FOUND} if it
+     * has missed rows that were trimmed or deleted with their entity, or if {@code after} is beyond the last number.
+     *
+     * @param list the name of the field
+     * @param after the number of the last row that the caller has. 0: all that exist; -20: the last 20 numbers, and all later ones
+     */
+    public static <V> Feed<Row<Long, V>> follow(Object entity, String list, Class<V> type, long after) {
+        ActorRef target = refOf(entity);
+        return new Feed<>(target, new Follow(list, after, ""), RowDecoder.of(target.system(), list, type)::row);
+    }
+
+    /**
+     * Follows the committed state, beginning with the present one. A slow reader skips states. Each item is a new instance that
+     * has the stored fields, and no context or rows: {@code followState(order, OrderEntity::new)}.
+     */
+    public static <I, E extends Entity<I>> Feed<E> followState(I entity, Supplier<E> factory) {
+        Stub stub = Stub.required(entity);
+        StoredFields fields = new StoredFields(stub.methods(), factory.get());
+        return ofState(stub.target(), payload -> {
+            E state = factory.get();
+            fields.restore(state, payload, fields.encode(state), stub.target().system()::ref);
+            return state;
+        });
+    }
+
+    /**
+     * Does the same for a caller that lacks the class, with a record of the fields that it needs. While the entity has no state,
+     * all fields are missing. So give each component a default with {@link Field#orElse}, or make it optional.
+     */
+    public static <S extends Record> Feed<S> followState(Object entity, Class<S> record) {
+        ActorRef target = refOf(entity);
+        return ofState(target, payload -> record.cast(Decoder.decode(payload, record, target.system()::ref)));
+    }
+
+    private static <S> Feed<S> ofState(ActorRef target, Function<byte[], S> decode) {
+        return new Feed<>(target, new Follow("state", 0, ""), payload -> {
+            try {
+                return decode.apply(payload);
+            } catch (TypeMismatch mismatch) {
+                throw mismatch.as(Code.TYPE_MISMATCH, "the state of " + target.publicPath() + " cannot be read: ");
+            }
+        });
+    }
+
+    /** Begins to follow, and returns a stream that waits for each item. Close it, for example with try-with-resources. */
+    public Stream<T> stream() {
+        return BlockingItems.of(items, entity);
+    }
+
+    /** Begins to follow. The subscriber is called as that of {@link ActorRef#stream(Object, StreamOptions, Class)} is. */
+    @Override
+    public void subscribe(Flow.Subscriber<? super T> subscriber) {
+        items.subscribe(subscriber);
+    }
+
+    private static ActorRef refOf(Object entity) {
+        return entity instanceof ActorRef ref ? ref : ActorRef.of(entity);
+    }
+}

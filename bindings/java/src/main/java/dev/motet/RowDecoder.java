@@ -1,0 +1,72 @@
+package dev.motet;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Reads the rows and pages of motet/rows.h by the type that the program has declared, whatever their message type is. Its methods
+ * fail with TYPE_MISMATCH.
+ *
+ * @param source the collection or task, for errors
+ */
+record RowDecoder<I, V>(ActorSystem system, String source, Form values) {
+    private static final int DEPTH = 1; // That of the value when it was encoded.
+
+    /** For a program that has only the class of the values. */
+    static <V> RowDecoder<Long, V> of(ActorSystem system, String source, Class<V> type) {
+        try {
+            Form form = Forms.of(type);
+            return new RowDecoder<>(system, source, type.isPrimitive() ? form : OptionalForm.nullable(form));
+        } catch (TypeMismatch mismatch) {
+            throw mismatch.as(Code.INVALID, "the values of " + source + ": ");
+        }
+    }
+
+    Row<I, V> row(byte[] payload) {
+        return decode(payload, this::readRow);
+    }
+
+    List<Row<I, V>> page(byte[] payload) {
+        return decode(payload, in -> {
+            int size = in.expectMap(0) == 1 && "value".equals(in.skip(DEPTH)) ? in.readListSize() : -1;
+            if (size < 0) {
+                throw new TypeMismatch("a page of rows is expected");
+            }
+            List<Row<I, V>> rows = new ArrayList<>();
+            while (rows.size() < size) {
+                rows.add(readRow(in));
+            }
+            return rows;
+        });
+    }
+
+    private <T> T decode(byte[] payload, Function<Decoder, T> reader) {
+        try {
+            return reader.apply(new Decoder(payload, system::ref));
+        } catch (TypeMismatch mismatch) {
+            throw mismatch.within(source).as(Code.TYPE_MISMATCH, "a row cannot be read: ");
+        }
+    }
+
+    @SuppressWarnings("unchecked")
+    private Row<I, V> readRow(Decoder in) {
+        Object id = null;
+        Object value = null;
+        for (int left = in.expectMap(0); left > 0; left--) {
+            Object key = in.skip(DEPTH);
+            if ("id".equals(key)) {
+                id = in.read(DEPTH);
+            } else if ("value".equals(key)) {
+                try {
+                    value = values.read(in, DEPTH);
+                } catch (TypeMismatch mismatch) {
+                    throw mismatch.withinKey(id);
+                }
+            } else {
+                in.skip(DEPTH);
+            }
+        }
+        return new Row<>((I) id, (V) value);
+    }
+}

@@ -1,0 +1,117 @@
+package dev.motet;
+
+import java.lang.reflect.InaccessibleObjectException;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.function.Function;
+
+/** The fields of a subclass of {@link Entity}: those that are its state, and its collections of rows. */
+final class StoredFields {
+    final Class<?> type;
+    final Layout state;
+    final List<RowField> collections = new ArrayList<>();
+    final byte[] usualInitial; // Most instances share it.
+    private final String name;
+    private final java.lang.reflect.Field[] fields;
+
+    /** Fails with INVALID if the class does not follow the rules. */
+    StoredFields(Methods methods, Entity<?> sample) {
+        name = methods.name;
+        type = sample.getClass();
+        List<java.lang.reflect.Field> stored = new ArrayList<>();
+        List<Shape.Part> parts = new ArrayList<>();
+        addFields(type, stored, parts);
+        fields = stored.toArray(java.lang.reflect.Field[]::new);
+        state = new Layout(methods.name, type.getName(), parts, Map.of("was", methods.stateWas), true);
+        Object[] values = read(sample);
+        for (int i = 0; i < values.length; i++) {
+            if (values[i] instanceof SortedMap || values[i] instanceof SortedSet) {
+                throw invalid("has a sorted collection in the field " + fields[i].getName()
+                        + ", but a loaded one keeps the order of insertion; use a LinkedHashMap or a LinkedHashSet");
+            }
+        }
+        collections.forEach(collection -> collection.in(sample));
+        usualInitial = encode(sample);
+    }
+
+    private void addFields(Class<?> owner, List<java.lang.reflect.Field> stored, List<Shape.Part> parts) {
+        if (owner == Entity.class) {
+            return;
+        }
+        addFields(owner.getSuperclass(), stored, parts);
+        Set<String> nullable = ClassFile.nullableFields(owner);
+        for (var field : owner.getDeclaredFields()) {
+            if ((field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) != 0 || field.isSynthetic()) {
+                continue;
+            }
+            try {
+                field.setAccessible(true);
+            } catch (InaccessibleObjectException closed) {
+                throw Shape.notOpen(owner);
+            }
+            if (RowField.is(field)) {
+                collections.add(new RowField(name, field));
+                continue;
+            }
+            if (Modifier.isFinal(field.getModifiers())) {
+                throw invalid("has the final field " + field.getName() + ", which cannot be loaded or undone."
+                        + " Remove final if it belongs to the state, and make it transient if not");
+            }
+            Kotlin.checkProperty(owner, field.getName(), field.getType(), 0);
+            Annotations annotations = new Annotations(field);
+            boolean isNullable = annotations.isNullable() || nullable.contains(field.getName());
+            stored.add(field);
+            parts.add(new Shape.Part(field.getName(), field.getAnnotatedType(), annotations, isNullable));
+        }
+    }
+
+    private MotetException invalid(String why) {
+        return MotetException.of(Code.INVALID, type.getName() + " " + why);
+    }
+
+    /** Returns the stored fields of an instance as a payload. Fails with INVALID if one does not fit its type. */
+    byte[] encode(Entity<?> entity) {
+        return state.encode(state.make(read(entity)), "the fields cannot be stored: ");
+    }
+
+    /**
+     * Sets the stored fields of an instance. If the payload does not fit, it throws a {@link TypeMismatch} and changes none.
+     *
+     * @param initial the payload with the values for fields that the other one lacks
+     */
+    void restore(Entity<?> entity, byte[] payload, byte[] initial, Function<String, ActorRef> refs) {
+        Object[] values = decode(payload, refs);
+        Object[] defaults = null;
+        try {
+            for (int i = 0; i < fields.length; i++) {
+                if (values[i] == RecordForm.MISSING && defaults == null) {
+                    defaults = decode(initial, refs);
+                }
+                fields[i].set(entity, values[i] == RecordForm.MISSING ? defaults[i] : values[i]);
+            }
+        } catch (IllegalAccessException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    private Object[] decode(byte[] payload, Function<String, ActorRef> refs) {
+        return Layout.valuesOf(new Decoder(payload, refs).readPayload(state.form));
+    }
+
+    private Object[] read(Entity<?> entity) {
+        Object[] values = new Object[fields.length];
+        try {
+            for (int i = 0; i < values.length; i++) {
+                values[i] = fields[i].get(entity);
+            }
+        } catch (IllegalAccessException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+        return values;
+    }
+}
