@@ -22,6 +22,18 @@ public class Peer {
 
     record Entry(long amountPaid, Instant madeAt) {}
 
+    /** Java reserves the word double, but underscores in the name of a method do not count. */
+    @EntityName("rates")
+    interface Rates {
+        long double_(long amount);
+    }
+
+    static class Doubler extends Entity<Rates> implements Rates {
+        public long double_(long amount) {
+            return 2 * amount;
+        }
+    }
+
     @EntityName("wallets")
     interface Wallet {
         long deposit(long amount);
@@ -45,6 +57,10 @@ public class Peer {
         void later(long amount);
 
         long record(long amount);
+
+        void convert(long amount);
+
+        void converted();
     }
 
     static class WalletEntity extends Entity<Wallet> implements Wallet {
@@ -105,6 +121,14 @@ public class Peer {
         public long record(long amount) {
             return history.append(new Entry(amount, Instant.parse("2026-01-02T03:04:05Z")));
         }
+
+        public void convert(long amount) {
+            context().start("convert", Task.of(Rates.class, rates -> rates.double_(amount)), Wallet::converted, null);
+        }
+
+        public void converted() {
+            record(context().outcome().value(Long.class));
+        }
     }
 
     private static long deposit(Wallet wallet, long amount, String key) {
@@ -151,6 +175,14 @@ public class Peer {
         Await.until(() -> b.getBalance() != 20, TIMEOUT);
         System.out.println("reminded " + b.getBalance());
         System.out.println("recorded " + a.record(5));
+        a.convert(4);
+        try (var rows = Feed.follow(a, "history", Entry.class, 0).stream()) {
+            System.out.print("followed");
+            rows.limit(2)
+                    .forEach(row ->
+                            System.out.print(" " + row.id() + ":" + row.value().amountPaid()));
+            System.out.println();
+        }
     }
 
     public static void main(String[] arguments) throws IOException {
@@ -161,6 +193,7 @@ public class Peer {
             }
             Durable options = Durable.of().publishState().followed("history");
             system.host(Props.durable(Props.of(Wallet.class, WalletEntity::new), options), Entities.of());
+            system.serve(Rates.class, Doubler::new, 4);
             System.out.println("ready");
             System.in.readAllBytes();
         }

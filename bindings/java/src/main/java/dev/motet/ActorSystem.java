@@ -197,6 +197,34 @@ public final class ActorSystem implements AutoCloseable {
         return host(name, props, Entities.of());
     }
 
+    /**
+     * Makes this node run the tasks that call the methods of an interface: {@code serve(Model.class, LocalModel::new, 4)}. The
+     * methods may block. See {@link Props#tasks} for the instances.
+     *
+     * @param limit how many of these tasks run at once on this node
+     */
+    public <T> ActorRef serve(Class<T> methods, Supplier<? extends Entity<T>> factory, int limit) {
+        return serve(methods, Props.of(methods, factory), Tasks.of(limit));
+    }
+
+    /** Does the same with options, or with other props, such as a pool of worker processes that call {@link #registerTasks}. */
+    public ActorRef serve(Class<?> methods, Props props, Tasks options) {
+        String kind = Methods.of(methods).name;
+        types.expect(methods);
+        return spawn(Props.tasks(props, options), kind);
+    }
+
+    /**
+     * Registers a class that serves tasks in this worker process, as {@link #registerActor} does. The name of its type is that of
+     * its interface, so its parent describes it with {@code Props.ofType("models", null)}.
+     */
+    public <T> ActorSystem registerTasks(Class<T> methods, Supplier<? extends Entity<T>> factory) {
+        EntityClass served = new EntityClass(Methods.of(methods), factory).served();
+        types.expect(methods);
+        runner.register(served.methods.name, Mailbox.of(), arguments -> served.get());
+        return this;
+    }
+
     /** Returns the reference of an entity with its methods. See {@link #entity(String, String)} and {@link ActorRef#as(Class)}. */
     public <T> T entity(Class<T> methods, String key) {
         return entity(Methods.of(methods).name, key).as(methods);

@@ -22,6 +22,7 @@ final class EntityActor implements Actor {
     private Context context;
     private ActorRef address; // Null until it is needed.
     private ActorRef asker; // Of the present call.
+    private Attempt attempt = Attempt.NONE; // Of the present call.
     private Step step; // That of the present method; null if the actor is not durable.
 
     /** The encoding of the fields after the last method that has succeeded. It is never that of another release. */
@@ -90,6 +91,9 @@ final class EntityActor implements Actor {
         }
         begin();
         runsMethod = method != null;
+        if (runsMethod && step == null && context.current() instanceof Delivery call) {
+            attempt = Attempt.in(call.payload());
+        }
         try {
             if (!hasStarted) {
                 start();
@@ -161,6 +165,7 @@ final class EntityActor implements Actor {
     private boolean begin() {
         Incoming message = context.current();
         runsMethod = false;
+        attempt = Attempt.NONE;
         hasChangedRows = false;
         asker = message.asker();
         step = message.step();
@@ -281,6 +286,10 @@ final class EntityActor implements Actor {
 
     Methods methods() {
         return type.methods;
+    }
+
+    Attempt attempt() {
+        return attempt;
     }
 
     Call call() {

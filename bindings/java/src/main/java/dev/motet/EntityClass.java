@@ -15,6 +15,13 @@ final class EntityClass implements Supplier<Actor> {
         this.factory = factory;
     }
 
+    /** Returns a copy for serving tasks. It never makes a sample, which could load a model. */
+    EntityClass served() {
+        EntityClass copy = new EntityClass(methods, factory);
+        copy.fields = new StoredFields(methods);
+        return copy;
+    }
+
     /** Fails with INVALID if the class does not follow the rules. Only an instance can tell which class that is. */
     StoredFields fields() {
         if (fields == null) {
@@ -87,7 +94,7 @@ final class EntityClass implements Supplier<Actor> {
     public Actor get() {
         StoredFields stored = fields();
         Entity<?> entity = create();
-        if (entity.getClass() != stored.type || entity.context != null) {
+        if (!stored.fit(entity) || entity.context != null) {
             throw invalid("needs a factory that returns a new instance of the same class each time");
         }
         byte[] initial = stored.encode(entity);

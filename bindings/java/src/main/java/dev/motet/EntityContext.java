@@ -1,10 +1,11 @@
 package dev.motet;
 
 import dev.motet.internal.ffi.Motet;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * What an {@link Entity} can do besides changing its fields. Its posts and reminders belong to the step of the present method, so
+ * What an {@link Entity} can do besides changing its fields. Its posts, reminders and tasks belong to the step of the present method, so
  * they are stored with the fields, or not at all. They fail with {@link Code#INVALID_STATE} if the entity is not durable.
  *
  * @param <T> the interface of the entity
@@ -62,13 +63,72 @@ public final class EntityContext<T> {
         actor.cancelReminder(name);
     }
 
+    /**
+     * Starts a task when this step is committed, and cancels an earlier one with its name. The task runs at least once, while this
+     * entity goes on answering. Then exactly one of the two calls runs as a later step, and can read {@link #outcome} and {@link
+     * #taskId}. An error here drops the step, even if the method catches it.
+     *
+     * @param name 1 to 256 bytes
+     * @param done follows a success: {@code self -> self.answered()}; null for none
+     * @param failed follows a refusal, the last failed attempt or the timeout; null if that is only logged
+     * @return the id of the task, which its method gets too
+     */
+    public String start(String name, Task task, Consumer<? super T> done, Consumer<? super T> failed) {
+        Step step = actor.inStep();
+        try {
+            return task.start(step, name, encode(done), encode(failed));
+        } catch (RuntimeException failure) {
+            step.abort(Handler.describe(failure));
+            throw failure;
+        }
+    }
+
+    private Types.Outgoing encode(Consumer<? super T> outcome) {
+        return outcome == null
+                ? Types.Outgoing.NONE
+                : actor.system().types().outgoing(owner.methods().<T>recordLater(outcome));
+    }
+
+    /** Cancels a task, if there is one. Its method sees that in its {@link #call}, and no outcome of it arrives after this step. */
+    public void cancel(String name) {
+        Motet.step_cancel_task(actor.self().handle(), actor.inStep().number(), name);
+    }
+
+    /**
+     * Waits for the items that the stream of a task has produced so far. That also works in the method that cancels the task or
+     * gets its outcome. Progress is not stored, so a crash can lose it.
+     *
+     * @throws MotetException with {@link Code#TYPE_MISMATCH} if an item does not fit the class
+     */
+    public <V> List<V> progress(String name, Class<V> item) {
+        long step = actor.inStep().number();
+        ActorSystem system = actor.system();
+        byte[] page = system.runner()
+                .asks()
+                .readPage(
+                        out -> Motet.step_task_progress(actor.self().handle(), step, name, out),
+                        owner.methods().name + ".progress.page");
+        return RowDecoder.of(system, name, item).valuesIn(page);
+    }
+
+    /**
+     * Returns the id of the task that this method runs, or whose outcome it gets; otherwise an empty text. All attempts of a task
+     * have the same id, so it serves as the idempotency key of a call to another service.
+     */
+    public String taskId() {
+        Step step = Step.of(Scope.current());
+        return step != null && step.belongsTo(actor.self())
+                ? Motet.step_task_id(actor.self().handle(), step.number(), "")
+                : owner.attempt().task();
+    }
+
     /** Deletes the stored state, the rows and the reminders, and gives the fields their initial values. Later changes make a new state. */
     public void deleteState() {
         owner.deleteState();
     }
 
     /**
-     * Returns the outcome of a posted call, in the method that its {@link PostedCall#done} or {@link PostedCall#failed} has named.
+     * Returns the outcome of a {@link #post} or {@link #start task}, in the method that was named as its done or failed.
      *
      * @throws MotetException with {@link Code#INVALID_STATE} if the method was called in another way
      */
@@ -79,7 +139,7 @@ public final class EntityContext<T> {
         if (type <= 0) {
             throw MotetException.of(
                     Code.INVALID_STATE,
-                    "there is no outcome, because this method does not run as the done or failed of a post");
+                    "there is no outcome, because this method does not run as the done or failed of a post or task");
         }
         return new Outcome(actor.system(), type, Codecs.take(out -> Motet.step_outcome(self, step.number(), out)));
     }
@@ -89,9 +149,10 @@ public final class EntityContext<T> {
         return actor.messageId();
     }
 
-    /** See {@link Context#attempt}. */
+    /** Returns the number of this attempt of a task, post or reminder, from 1; 0 for any other call. */
     public int attempt() {
-        return actor.attempt();
+        int ofTask = owner.attempt().number();
+        return ofTask != 0 ? ofTask : actor.attempt();
     }
 
     /** Returns the deadline and the cancellation of the present call, also while its stream is read. */

@@ -2,9 +2,10 @@ package dev.motet;
 
 import dev.motet.internal.ffi.Motet;
 import java.lang.invoke.MethodType;
+import java.util.List;
 import java.util.Map;
 
-/** How a posted call has ended: with the result of its method, or with a failure. See {@link PostedCall}. */
+/** How a posted call or a task has ended: with the result of its method, or with a failure. See {@link EntityContext#outcome}. */
 public final class Outcome {
     private final ActorSystem system;
     private final int type;
@@ -16,13 +17,25 @@ public final class Outcome {
         this.payload = payload;
     }
 
-    /** Returns the {@link Refusal} of the method, or the error for which the post was parked; null if the method has returned. */
+    /** Returns the {@link Refusal} of the method, or the error that has ended its attempts; null if the method has returned. */
     public MotetException failure() {
         if (type != Motet.TYPE_FAILURE) {
             return null;
         }
         Failure failure = (Failure) Decoder.decode(payload, Failure.class, system::ref);
         return system.types().failure(failure.code(), failure.error());
+    }
+
+    /**
+     * Returns all items of a task whose method returns a stream.
+     *
+     * @throws MotetException the {@link #failure}, or one with {@link Code#TYPE_MISMATCH} if an item does not fit the class
+     */
+    public <V> List<V> items(Class<V> item) {
+        if (type == Motet.TYPE_FAILURE) {
+            throw failure();
+        }
+        return RowDecoder.of(system, "outcome", item).valuesIn(payload);
     }
 
     /**

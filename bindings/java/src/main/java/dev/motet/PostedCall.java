@@ -11,15 +11,13 @@ import java.util.function.Consumer;
  * @param <T> the interface of the sender
  */
 public final class PostedCall<T> {
-    private static final Types.Outgoing NONE = new Types.Outgoing(0, null);
-
     private final Step step;
     private final Methods sender;
     private final ActorRef target;
     private final Types.Outgoing call;
     private final byte[] trace;
-    private Types.Outgoing done = NONE; // Under the lock of the step, as are the next two.
-    private Types.Outgoing failed = NONE;
+    private Types.Outgoing done = Types.Outgoing.NONE; // Under the lock of the step, as are the next two.
+    private Types.Outgoing failed = Types.Outgoing.NONE;
     private boolean isSent;
 
     PostedCall(Step step, Methods sender, ActorRef target, Types.Outgoing call) {

@@ -141,6 +141,18 @@ public final class Props {
     }
 
     /**
+     * Describes the actor that serves the tasks whose kind is its name (docs/tasks.md). Motet creates instances on demand, and gives
+     * each one task at a time; a pool or worker process is created once. Instances in this process are {@link #blocking}. The fields
+     * of an {@link Entity} are neither stored nor undone here, so they can have any type.
+     */
+    public static Props tasks(Props actor, Tasks tasks) {
+        Props served =
+                actor.factory instanceof EntityClass type ? of(type.served()).with(actor.settings) : actor;
+        boolean choosesThreads = actor.factory == null || actor.settings.containsKey("dispatcher");
+        return (choosesThreads ? served : served.blocking()).with(tasks.settings);
+    }
+
+    /**
      * Describes an actor that runs in a new process, which registers its type. Example: {@code
      * Props.workerProcess(Props.ofType("text.Shouter", null), WorkerProcess.of("./worker"))}.
      */

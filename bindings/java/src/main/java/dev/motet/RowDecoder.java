@@ -41,6 +41,10 @@ record RowDecoder<I, V>(ActorSystem system, String source, Form values) {
         });
     }
 
+    List<V> valuesIn(byte[] page) {
+        return page(page).stream().map(Row::value).toList();
+    }
+
     private <T> T decode(byte[] payload, Function<Decoder, T> reader) {
         try {
             return reader.apply(new Decoder(payload, system::ref));

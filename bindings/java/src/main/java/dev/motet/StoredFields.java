@@ -12,12 +12,21 @@ import java.util.function.Function;
 
 /** The fields of a subclass of {@link Entity}: those that are its state, and its collections of rows. */
 final class StoredFields {
-    final Class<?> type;
     final Layout state;
     final List<RowField> collections = new ArrayList<>();
     final byte[] usualInitial; // Most instances share it.
     private final String name;
+    private final Class<?> type;
     private final java.lang.reflect.Field[] fields;
+
+    /** For a class that serves tasks, whose fields are neither stored nor undone. */
+    StoredFields(Methods methods) {
+        name = methods.name;
+        type = Entity.class;
+        fields = new java.lang.reflect.Field[0];
+        state = new Layout(name, methods.type.getName(), List.of(), Map.of(), true);
+        usualInitial = encode(null);
+    }
 
     /** Fails with INVALID if the class does not follow the rules. */
     StoredFields(Methods methods, Entity<?> sample) {
@@ -37,6 +46,11 @@ final class StoredFields {
         }
         collections.forEach(collection -> collection.in(sample));
         usualInitial = encode(sample);
+    }
+
+    /** Returns whether an instance has no other fields to store than these. */
+    boolean fit(Entity<?> entity) {
+        return type == Entity.class || type == entity.getClass();
     }
 
     private void addFields(Class<?> owner, List<java.lang.reflect.Field> stored, List<Shape.Part> parts) {

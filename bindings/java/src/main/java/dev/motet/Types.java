@@ -44,7 +44,9 @@ final class Types {
     }
 
     /** A message ready to be sent. */
-    record Outgoing(int type, byte[] payload) {}
+    record Outgoing(int type, byte[] payload) {
+        static final Outgoing NONE = new Outgoing(0, null);
+    }
 
     Declarations declarations() {
         return declarations;

@@ -1,0 +1,104 @@
+package dev.motet;
+
+import dev.motet.internal.ffi.Motet;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Describes slow work for {@link EntityContext#start}: {@code Task.of(Model.class, model -> model.generate(text))}. It is the call
+ * of a method that some node {@link ActorSystem#serve serves}. Immutable, but it does not copy its arguments until it is started.
+ */
+public final class Task {
+    private final Methods methods;
+    private final Methods.Recorded call;
+    private final int attempts; // 0: those of the entity.
+    private final long delayMillis;
+    private final long timeoutMillis; // 0: no limit.
+    private final String retryOf;
+
+    private Task(
+            Methods methods,
+            Methods.Recorded call,
+            int attempts,
+            long delayMillis,
+            long timeoutMillis,
+            String retryOf) {
+        this.methods = methods;
+        this.call = call;
+        this.attempts = attempts;
+        this.delayMillis = delayMillis;
+        this.timeoutMillis = timeoutMillis;
+        this.retryOf = retryOf;
+    }
+
+    /**
+     * Records a call, and starts nothing. If its method returns a stream, the items are the progress of the task.
+     *
+     * @param methods an interface with an {@link EntityName}, which is the kind of the task
+     * @param call makes exactly one call on its argument
+     * @throws MotetException with {@link Code#INVALID} if either does not follow these rules
+     */
+    public static <T> Task of(Class<T> methods, Consumer<? super T> call) {
+        Methods known = Methods.of(methods);
+        return new Task(known, known.<T>recordVoid(call), 0, 0, 0, "");
+    }
+
+    /** Sets how often its method may fail: 1 or more. A {@link Refusal} ends it at once. Default: {@link Durable#attempts}. */
+    public Task withAttempts(int attempts) {
+        if (attempts < 1) {
+            throw MotetException.of(Code.INVALID, this + ": a task needs 1 attempt or more, not " + attempts);
+        }
+        return new Task(methods, call, attempts, delayMillis, timeoutMillis, retryOf);
+    }
+
+    /** Sets the time before its first attempt. Default: none. */
+    public Task withDelay(Duration delay) {
+        return new Task(methods, call, attempts, TimeUnit.MILLISECONDS.convert(delay), timeoutMillis, retryOf);
+    }
+
+    /** Makes it fail with {@link Code#TIMEOUT} this long after its start, even if it has not begun: 1 ms or more. Default: no limit. */
+    public Task withTimeout(Duration timeout) {
+        long millis = TimeUnit.MILLISECONDS.convert(timeout);
+        if (millis < 1) {
+            throw MotetException.of(Code.INVALID, this + ": the timeout must be 1 ms or more, it is " + timeout);
+        }
+        return new Task(methods, call, attempts, delayMillis, millis, retryOf);
+    }
+
+    /** Makes it keep the id of a task that has failed, so that an outside service recognizes the repetition. */
+    public Task asRetryOf(String id) {
+        return new Task(methods, call, attempts, delayMillis, timeoutMillis, Objects.requireNonNull(id, "id"));
+    }
+
+    @Override
+    public String toString() {
+        return call.method().title;
+    }
+
+    /** Returns its id. */
+    String start(Step step, String name, Types.Outgoing done, Types.Outgoing failed) {
+        ActorSystem system = step.actor().system();
+        system.types().expect(methods.type);
+        Types.Outgoing encoded = system.types().outgoing(call.message());
+        Motet.step_start_task(
+                step.actor().handle(),
+                step.number(),
+                name,
+                methods.name,
+                retryOf,
+                call.method().isStream ? 1 : 0,
+                attempts,
+                delayMillis,
+                timeoutMillis,
+                encoded.type(),
+                encoded.payload(),
+                done.type(),
+                done.payload(),
+                failed.type(),
+                failed.payload(),
+                system.trace());
+        return Motet.step_task_id(step.actor().handle(), step.number(), name);
+    }
+}

@@ -1,0 +1,245 @@
+package dev.motet;
+
+import static dev.motet.CodecTest.assertTells;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.motet.testkit.Await;
+import dev.motet.testkit.TestKit;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Flow;
+import java.util.concurrent.SubmissionPublisher;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class TaskTest {
+    private static final Duration LONG = Duration.ofMinutes(1);
+
+    static class Declined extends Refusal {
+        private static final long serialVersionUID = 1;
+    }
+
+    record Word(int position) {}
+
+    @EntityName("models")
+    interface Model {
+        /** Fails in its first attempts, and refuses if their number is negative. */
+        String charge(int failures) throws Declined;
+
+        Stream<Word> generate(int count);
+
+        /** Produces two words, and then waits for ever. */
+        Flow.Publisher<Word> stall();
+    }
+
+    static class FakeModel extends Entity<Model> implements Model {
+        private final List<String> calls; // An entity could not have this field.
+
+        FakeModel(List<String> calls) {
+            this.calls = calls;
+        }
+
+        public String charge(int failures) {
+            String call = context().taskId() + " " + context().attempt();
+            calls.add(call);
+            if (failures < 0) {
+                throw new Declined();
+            } else if (context().attempt() <= failures) {
+                throw new IllegalStateException("down");
+            }
+            return call;
+        }
+
+        public Stream<Word> generate(int count) {
+            return Stream.iterate(1, position -> position + 1)
+                    .limit(count)
+                    .map(Word::new)
+                    .onClose(() -> calls.add(context().taskId()));
+        }
+
+        public Flow.Publisher<Word> stall() {
+            context().call().onCancel(() -> calls.add("canceled"));
+            SubmissionPublisher<Word> words = new SubmissionPublisher<>(Runnable::run, 4);
+            return subscriber -> {
+                words.subscribe(subscriber);
+                words.submit(new Word(1));
+                words.submit(new Word(2));
+            };
+        }
+    }
+
+    @EntityName("jobs")
+    interface Job {
+        /** Runs the script of the test. */
+        void run();
+
+        void done(boolean isStream);
+
+        void failed();
+    }
+
+    class JobEntity extends Entity<Job> implements Job {
+        final RowList<String> outcomes = new RowList<>();
+
+        public void run() {
+            script.accept(context());
+        }
+
+        public void done(boolean isStream) {
+            Outcome outcome = context().outcome();
+            outcomes.append(isStream ? outcome.items(Word.class).toString() : outcome.value(String.class));
+        }
+
+        public void failed() {
+            MotetException failure = context().outcome().failure();
+            outcomes.append(context().taskId() + " " + failure.getClass().getSimpleName());
+        }
+    }
+
+    private final List<String> calls = new CopyOnWriteArrayList<>();
+    private volatile Consumer<EntityContext<Job>> script;
+    private TestKit kit;
+    private ActorSystem system;
+    private Job job;
+    private Iterator<String> outcomes;
+
+    private static ActorSystem node() {
+        return ActorSystem.start(new Config().set("log.level", "off").set("store.url", "memory"));
+    }
+
+    private void host(ActorSystem host) {
+        system = host;
+        Durable options = Durable.of().followed("outcomes", "progress");
+        system.host(
+                Props.durable(Props.of(Job.class, JobEntity::new), options),
+                Entities.of().partitions(1));
+        job = system.entity(Job.class, "a", LONG);
+        outcomes = Feed.follow(job, "outcomes", String.class, 0).stream()
+                .map(Row::value)
+                .iterator();
+    }
+
+    private void inKit(Runnable test) throws Exception {
+        TestKit.run(1, made -> {
+            kit = made;
+            host(node());
+            system.serve(Model.class, () -> new FakeModel(calls), 2);
+            test.run();
+        });
+    }
+
+    private void run(Consumer<EntityContext<Job>> given) {
+        script = given;
+        job.run();
+    }
+
+    private String start(Task task, boolean isStream) {
+        List<String> ids = new ArrayList<>();
+        run(context -> ids.add(context.start("work", task, self -> self.done(isStream), Job::failed)));
+        return ids.get(0);
+    }
+
+    private static Task charge(int failures) {
+        return Task.of(Model.class, model -> model.charge(failures));
+    }
+
+    @Test
+    void attemptsAndARetryKeepTheIdButANewStartDoesNot() throws Exception {
+        inKit(() -> {
+            String id = start(charge(9).withAttempts(2), false);
+            assertEquals(id + " Failed", outcomes.next());
+            assertEquals(List.of(id + " 1", id + " 2"), calls);
+            assertEquals(id, start(charge(0).asRetryOf(id), false));
+            assertEquals(id + " 1", outcomes.next());
+            String other = start(charge(1), false);
+            assertNotEquals(id, other);
+            assertEquals(other + " 2", outcomes.next());
+        });
+    }
+
+    @Test
+    void aRefusalOrTheTimeoutEndsATask() throws Exception {
+        inKit(() -> {
+            String id = start(charge(-1), false);
+            assertEquals(id + " Declined", outcomes.next());
+            String late = start(charge(0).withDelay(LONG).withTimeout(Duration.ofSeconds(1)), false);
+            assertEquals(late + " Timeout", outcomes.next());
+            assertEquals(List.of(id + " 1"), calls);
+            assertTells(() -> charge(0).withTimeout(Duration.ZERO), Code.INVALID, "1 ms or more");
+            assertTells(() -> charge(0).withAttempts(0), Code.INVALID, "1 attempt or more");
+        });
+    }
+
+    @Test
+    void aStepThatFailsStartsNoTask() throws Exception {
+        inKit(() -> {
+            assertThrows(
+                    Refusal.class,
+                    () -> run(context -> {
+                        context.start("refused", charge(0), null, null);
+                        throw new Declined();
+                    }));
+            assertThrows(
+                    MotetException.class,
+                    () -> run(context -> {
+                        context.start("dropped", charge(0), null, null);
+                        assertTells(
+                                () -> context.start("invalid", charge(0), self -> {}, null), Code.INVALID, "one call");
+                    }));
+            kit.advance(Duration.ofSeconds(10));
+            assertEquals(List.of(), calls);
+        });
+    }
+
+    @Test
+    void theOutcomeOfAStreamHasItsItems() throws Exception {
+        inKit(() -> {
+            String id = start(Task.of(Model.class, model -> model.generate(2)), true);
+            assertEquals(List.of(new Word(1), new Word(2)).toString(), outcomes.next());
+            assertEquals(List.of(id), calls);
+        });
+    }
+
+    @Test
+    void aCanceledTaskIsToldAndLeavesItsProgressButNoOutcome() throws Exception {
+        inKit(() -> {
+            start(Task.of(Model.class, Model::stall), true);
+            Iterator<Row<Long, Word>> progress =
+                    Feed.followProgress(job, "work", Word.class).stream().iterator();
+            assertEquals(new Row<>(1L, new Word(1)), progress.next());
+            assertEquals(new Row<>(2L, new Word(2)), progress.next());
+            run(context -> {
+                context.cancel("work");
+                assertEquals(List.of(new Word(1), new Word(2)), context.progress("work", Word.class));
+            });
+            assertEquals(new Row<>(0L, null), progress.next());
+            Await.until(() -> calls.equals(List.of("canceled")), LONG);
+            assertEquals(start(charge(0), false) + " 1", outcomes.next());
+        });
+    }
+
+    /** The worker process. */
+    public static void main(String[] arguments) {
+        node().registerTasks(Model.class, () -> new FakeModel(new ArrayList<>()))
+                .waitClosed();
+    }
+
+    @Test
+    void aWorkerProcessGetsTheIdAndTheAttempt() {
+        try (ActorSystem parent = node()) {
+            host(parent);
+            String[] command =
+                    Jvm.command(TaskTest.class, "-XX:TieredStopAtLevel=1").toArray(String[]::new);
+            Props worker = Props.workerProcess(Props.ofType("models", null), WorkerProcess.of(command));
+            parent.serve(Model.class, worker, Tasks.of(1));
+            String id = start(charge(0).withTimeout(LONG), false);
+            assertEquals(id + " 1", outcomes.next());
+        }
+    }
+}
