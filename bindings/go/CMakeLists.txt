@@ -39,5 +39,12 @@ set_tests_properties(go/vet PROPERTIES DEPENDS go/package)  # both need the comp
 add_go_test(vet/motetotel ${CMAKE_COMMAND} -E chdir motetotel ${GO} vet ./...)
 set_tests_properties(go/vet/motetotel PROPERTIES LABELS extended)  # it compiles OpenTelemetry first
 
+# Rows through real drivers. The tag makes the driver use the SQLite of the system, as the library does.
+set(drivers ${CMAKE_COMMAND} -E chdir ${PROJECT_SOURCE_DIR}/tests/durable/go ${GO} test -count=1 -tags libsqlite3 .)
+add_go_test(rows/sqlite env --unset=POSTGRES_URL ${drivers})
+add_go_test(rows/postgres ${PROJECT_SOURCE_DIR}/tests/durable/postgres.py ${drivers})
+set_tests_properties(go/rows/sqlite PROPERTIES LABELS extended)  # it compiles the drivers first
+set_tests_properties(go/rows/postgres PROPERTIES LABELS postgres)
+
 # What is committed is what SWIG makes of the headers.
 add_go_test(generated ${PROJECT_SOURCE_DIR}/scripts/generate go --check)

@@ -44,6 +44,9 @@ func answerOf(err error) answer {
 	return answer{kind: int32(raw.DELIVERY_FAILURE), number: int(err.(*Error).Code), data: []byte(err.(*Error).Message)}
 }
 
+// failure is the opposite of answerOf.
+func (a answer) failure() error { return &Error{Code: Code(a.number), Message: string(a.data)} }
+
 func errSystemClosed() error { return &Error{Code: CodeClosed, Message: "the system is closed"} }
 
 // Sender returns the sender, for signals that need it.
@@ -342,7 +345,7 @@ func (s *System) valueOf(got answer) (any, error) {
 		return got.value, nil
 	}
 	if got.kind == int32(raw.DELIVERY_FAILURE) {
-		return nil, &Error{Code: Code(got.number), Message: string(got.data)}
+		return nil, got.failure()
 	}
 	return s.decode(got.number, got, got.data)
 }

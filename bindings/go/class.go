@@ -216,6 +216,7 @@ func (c *class) checkOpen(entries []string) error {
 type layout struct {
 	fields value.State
 	state  *messageType
+	tables []*table
 	// functions are the methods of the class, with the receiver as their first parameter.
 	functions []reflect.Value
 }
@@ -238,6 +239,13 @@ func (c *class) layoutOf(goType reflect.Type) (*layout, error) {
 	if err := made.state.makeSchema(); err != nil {
 		return nil, err
 	}
+	for _, field := range fields.Collections() {
+		t, err := c.tableOf(field)
+		if err != nil {
+			return nil, c.invalid(goType, fmt.Errorf("the rows of %s: %v", field.Name, err))
+		}
+		made.tables = append(made.tables, t)
+	}
 	for _, m := range c.methods {
 		own, _ := goType.MethodByName(m.name)
 		made.functions = append(made.functions, own.Func)
@@ -246,14 +254,41 @@ func (c *class) layoutOf(goType reflect.Type) (*layout, error) {
 	return known.(*layout), nil
 }
 
-// declareState declares the schema of a state, and returns the number of its type. The registry does not have states, because
-// only their hosts declare them.
+func (c *class) tableOf(field reflect.StructField) (t *table, err error) {
+	isList, content := reflect.New(field.Type).Interface().(rowField).describe()
+	prefix := c.name + "." + value.Fold(field.Name)
+	row := &messageType{registration: wrapper(prefix+".row", content, "value"), record: field.Name + "Row"}
+	if row.form, err = value.Of(row.goType); err != nil {
+		return nil, err
+	}
+	return &table{name: field.Name, page: prefix + ".page", index: field.Index, isList: isList, row: row}, row.makeSchema()
+}
+
+// collections returns the names of the lists and of the maps.
+func (l *layout) collections() (lists, maps []string) {
+	for _, t := range l.tables {
+		if t.isList {
+			lists = append(lists, t.name)
+		} else {
+			maps = append(maps, t.name)
+		}
+	}
+	return lists, maps
+}
+
+// declareState declares the schemas of a state and its rows, and returns the number of the state's type. The registry does not have
+// these, because only their hosts declare them.
 func (s *System) declareState(l *layout) (int, error) {
 	if number, ok := s.types.states.Load(l); ok {
 		return number.(int), nil
 	}
 	if err := takeError(raw.System_declare(s.handle, l.state.schema)); err != nil {
 		return 0, err
+	}
+	for _, t := range l.tables {
+		if err := takeError(raw.System_declare(s.handle, t.row.schema)); err != nil {
+			return 0, err
+		}
 	}
 	number, err := s.typeNumber(l.state.name)
 	if err == nil {

@@ -69,8 +69,8 @@ func errHasFields(call string) error {
 	return &Error{Code: CodeInvalidState, Message: call + " in a struct with methods: its exported fields are its state, so use these"}
 }
 
-// DeleteState deletes the state of a durable actor, and its reminders. Its posts stay. It returns ErrTypeMismatch if the stored state
-// cannot be read. In a method, it also resets the exported fields to their initial values, even if the entity is not durable.
+// DeleteState deletes the state of a durable actor, its rows and its reminders. Its posts stay. It returns ErrTypeMismatch if the stored
+// state cannot be read. In a method, it also resets the exported fields to their initial values, even if the entity is not durable.
 func (c *Context) DeleteState() error {
 	if c.step == nil && c.object() != nil {
 		return c.object().reset(c)

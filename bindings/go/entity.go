@@ -3,6 +3,8 @@ package motet
 import (
 	"fmt"
 	"reflect"
+
+	"motet.dev/motet/internal/property"
 )
 
 // Entity is a name of entities, with their methods. NewEntity returns it.
@@ -21,7 +23,8 @@ type Entity[T any] struct{ class *class }
 //
 // The exported fields of the struct are the state, and have the tags of a message (see Register). They are saved if a method has
 // changed them, and restored if it returns an error. Unexported fields are neither stored nor restored. The struct can also have
-// the hooks of an Actor, and Receive for other messages. Their changes are saved in the same way.
+// the hooks of an Actor, and Receive for other messages. Their changes are saved in the same way. A field of the type RowList or
+// RowMap is a collection that is stored beside the state.
 //
 // The option Was lists former names of the type of the state. NewEntity panics if a method has another form. If a message
 // cannot contain a parameter or a result, Start returns ErrInvalid; while a system runs, NewEntity panics.
@@ -60,16 +63,16 @@ func (o DurableOptions) applyTo(h *hosting) { h.durable = o }
 func (NotDurable) applyTo(h *hosting)       { h.notDurable = true }
 
 // Host makes this node a host of the entities, as System.Host does. They are durable, unless an option is NotDurable. create is
-// as for Props. If T is an interface, Host calls it once more, to learn the fields.
+// as for Props.
 //
-// It returns ErrInvalid if a state cannot contain an exported field, or if OpenToClients names an unknown method. Its other
-// errors are those of System.Host.
+// It returns ErrInvalid if a state cannot contain an exported field, if OpenToClients names an unknown method, or if entities
+// with rows are not durable. Its other errors are those of System.Host.
 func (e *Entity[T]) Host(system *System, create func() T, options ...HostOption) error {
 	var h hosting
 	for _, option := range options {
 		option.applyTo(&h)
 	}
-	props := e.Props(create)
+	props, layout := e.props(create)
 	if props.invalid != nil {
 		return props.invalid
 	}
@@ -78,17 +81,11 @@ func (e *Entity[T]) Host(system *System, create func() T, options ...HostOption)
 	}
 	if !h.notDurable {
 		props = Durable(props, h.durable)
-		goType := e.class.goType
-		if goType.Kind() == reflect.Interface {
-			goType = reflect.TypeOf(create())
-		}
-		layout, err := e.class.layoutOf(goType)
-		if err == nil {
-			_, err = system.declareState(layout)
-		}
-		if err != nil {
+		if _, err := system.declareState(layout); err != nil {
 			return err
 		}
+	} else if len(layout.tables) > 0 {
+		return e.class.invalid(e.class.goType, fmt.Errorf("%s has rows, which need a store: remove NotDurable", layout.tables[0].name))
 	}
 	_, err := system.Host(e.class.name, props, h.entities)
 	return err
@@ -98,19 +95,41 @@ func (e *Entity[T]) Host(system *System, create func() T, options ...HostOption)
 // reference the methods.
 //
 // create makes each instance, with its connections and the initial values of its fields. A field keeps that value if the stored
-// state lacks it. If T is a pointer, create can be nil, which stands for the zero struct.
+// state lacks it. If T is a pointer, create can be nil, which stands for the zero struct. If T is an interface, Props calls it
+// once, to learn the fields.
 func (e *Entity[T]) Props(create func() T) Props {
-	c := e.class
-	props := Props{New: func() Actor { return &object{class: c, instance: create()} }, Settings: map[string]string{}}
-	if c.goType.Kind() == reflect.Pointer {
-		_, props.invalid = c.layoutOf(c.goType)
-		if create == nil {
-			create = func() T { return reflect.New(c.goType.Elem()).Interface().(T) }
-		}
-	} else if create == nil {
-		props.invalid = errNilFunction("an entity whose type is an interface")
-	}
+	props, _ := e.props(create)
 	return props
+}
+
+// props returns no layout if the props are invalid.
+func (e *Entity[T]) props(create func() T) (Props, *layout) {
+	create, err := e.orZero(create)
+	props := Props{New: func() Actor { return &object{class: e.class, instance: create()} }, Settings: map[string]string{}, invalid: err}
+	if err != nil {
+		return props, nil
+	}
+	goType := e.class.goType
+	if goType.Kind() == reflect.Interface {
+		goType = reflect.TypeOf(create())
+	}
+	l, err := e.class.layoutOf(goType)
+	if props.invalid = err; err != nil {
+		return props, nil
+	}
+	lists, maps := l.collections()
+	return props.with(property.Set{}.Put("durable.row-lists", lists).Put("durable.row-maps", maps)), l
+}
+
+// orZero replaces nil by a function that creates the zero struct.
+func (e *Entity[T]) orZero(create func() T) (func() T, error) {
+	switch goType := e.class.goType; {
+	case create != nil:
+		return create, nil
+	case goType.Kind() == reflect.Pointer:
+		return func() T { return reflect.New(goType.Elem()).Interface().(T) }, nil
+	}
+	return nil, errNilFunction("an entity whose type is an interface")
 }
 
 // Get returns the entity with a key, as System.Entity does. If that fails, each call of the result returns its error.
@@ -130,6 +149,13 @@ type EntityRef[T any] struct {
 	class *class
 	ref   *Ref
 	err   error
+}
+
+func (r EntityRef[T]) check() error {
+	if r.class == nil {
+		return &Error{Code: CodeInvalid, Message: "the EntityRef is empty: get one from Entity.Get or Entity.At"}
+	}
+	return r.err
 }
 
 // Ref returns the reference for all other uses, such as a field of a message; nil if Entity.Get has failed.

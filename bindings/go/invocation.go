@@ -20,8 +20,8 @@ func Call[T, P, R any](target EntityRef[T], method func(T, *Context, P) (R, erro
 
 // CallStream calls a method that sends a stream, and returns its items. All else is as for Stream.
 //
-// The actor handles nothing else until the method has returned. When the reader leaves, send returns an error. The fields are
-// saved even if the method returns that error.
+// The actor handles nothing else until the method has returned. When the reader leaves, send returns an error. The method may
+// read a durable entity, but a change makes the stream fail.
 func CallStream[T, P, Item any](
 	ctx context.Context, target EntityRef[T], method func(T, *Context, P, func(Item) error) error, parameters P, options StreamOptions,
 ) (*Items[Item], error) {
@@ -29,7 +29,10 @@ func CallStream[T, P, Item any](
 	if call.err != nil {
 		return nil, call.err
 	}
-	return streamOf(ctx, call.target, call.message, options, func(_ *Ref, reply any) (Item, error) { return resultOf[Item](call, reply, nil) })
+	return streamOf(ctx, call.target, call.message, options, DefaultStreamTimeout, func(got answer) (Item, error) {
+		reply, err := call.target.system.valueOf(got)
+		return resultOf[Item](call, reply, err)
+	})
 }
 
 // invocation is a call without the type of its result.
@@ -42,11 +45,8 @@ type invocation struct {
 }
 
 func (r EntityRef[T]) invoke(expression, parameters any) invocation {
-	if r.class == nil {
-		return invocation{err: &Error{Code: CodeInvalid, Message: "the EntityRef is empty: get one from Entity.Get or Entity.At"}}
-	}
-	if r.err != nil {
-		return invocation{err: r.err}
+	if err := r.check(); err != nil {
+		return invocation{err: err}
 	}
 	m, err := r.class.methodOf(expression)
 	if err != nil {

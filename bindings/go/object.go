@@ -103,12 +103,7 @@ func (o *object) stream(ctx *Context, m *method, arguments [4]reflect.Value) err
 		return []reflect.Value{reflect.ValueOf(&err).Elem()}
 	})
 	ctx.cell.beforeBlocking()
-	return o.run(ctx, func() error {
-		if err := errorIn(o.layout.functions[m.index].Call(arguments[:])[0]); err != nil && !ctx.isExcused(err) {
-			return err
-		}
-		return nil
-	}, func() error {
+	return o.run(ctx, func() error { return errorIn(o.layout.functions[m.index].Call(arguments[:])[0]) }, func() error {
 		p.end(nil)
 		return nil
 	})
@@ -179,6 +174,9 @@ func (o *object) run(ctx *Context, code, answer func() error) error {
 	err := o.load(ctx)
 	if err == nil {
 		o.dirty = true
+		for _, t := range o.layout.tables { // each time, because a method can have assigned to the whole struct
+			o.fields.FieldByIndex(t.index).Addr().Interface().(rowField).bind(t)
+		}
 		if failure := code(); failure != nil {
 			return failure
 		}
@@ -256,7 +254,7 @@ func (o *object) save(ctx *Context, answer func() error) error {
 	}
 	defer data.free()
 	changed, origin := !bytes.Equal(data.Bytes(), o.saved), o.origin
-	if step := ctx.step; changed && step != nil {
+	if step := ctx.step; step != nil && (changed || step.wroteRows && raw.Step_state_type(step.actor.handle, step.number) == 0) {
 		origin, err = step.number, takeError(raw.Step_save(step.actor.handle, step.number, o.number, data.Bytes()))
 	}
 	if err == nil && answer != nil {
@@ -275,7 +273,7 @@ func (o *object) save(ctx *Context, answer func() error) error {
 // reset gives the fields their initial values, after the state was deleted.
 func (o *object) reset(ctx *Context) error {
 	if ctx.step != nil {
-		o.saved, o.origin = append(o.saved[:0], o.initial...), ctx.step.number
+		o.saved, o.origin, ctx.step.wroteRows = append(o.saved[:0], o.initial...), ctx.step.number, false
 	}
 	return o.decode(ctx, o.initial)
 }

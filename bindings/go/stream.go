@@ -40,13 +40,19 @@ type StreamOptions struct {
 // handler's call as Ask does. It is canceled when ctx ends. After a deadline, the items that have arrived can still be
 // read. Stream does not wait, so Items.Err reports most errors.
 func Stream[Item any](ctx context.Context, target *Ref, message any, options StreamOptions) (*Items[Item], error) {
-	return streamOf(ctx, target, message, options, replyAs[Item])
+	return streamOf(ctx, target, message, options, DefaultStreamTimeout, func(got answer) (item Item, err error) {
+		reply, err := target.system.valueOf(got)
+		if err != nil {
+			return item, err
+		}
+		return replyAs[Item](target, reply)
+	})
 }
 
 func streamOf[Item any](
-	ctx context.Context, target *Ref, message any, options StreamOptions, read func(*Ref, any) (Item, error),
+	ctx context.Context, target *Ref, message any, options StreamOptions, defaultTimeout time.Duration, read func(answer) (Item, error),
 ) (*Items[Item], error) {
-	opened, err := target.openStream(ctx, message, options)
+	opened, err := target.openStream(ctx, message, options, defaultTimeout)
 	if err != nil {
 		return nil, err
 	}
@@ -60,7 +66,7 @@ func streamOf[Item any](
 // Items is a stream of replies. Use it in one goroutine at a time; only Close may be called from any.
 type Items[Item any] struct {
 	reader *reader
-	read   func(target *Ref, reply any) (Item, error)
+	read   func(answer) (Item, error)
 	value  Item
 	err    error
 	ended  bool
@@ -73,11 +79,11 @@ func (i *Items[Item]) Next() bool {
 		return false
 	}
 	var none Item
-	value, err := i.reader.next()
-	if i.value = none; err == nil && value != nil {
-		i.value, err = i.read(i.reader.target, value)
+	got, isItem, err := i.reader.next()
+	if i.value = none; isItem {
+		i.value, err = i.read(got)
 	}
-	if i.ended, i.err = err != nil || value == nil, err; i.ended {
+	if i.ended, i.err = err != nil || !isItem, err; i.ended {
 		i.Close()
 	}
 	return !i.ended
@@ -110,7 +116,7 @@ type reader struct {
 	left Code
 }
 
-func (r *Ref) openStream(ctx context.Context, message any, options StreamOptions) (*reader, error) {
+func (r *Ref) openStream(ctx context.Context, message any, options StreamOptions, defaultTimeout time.Duration) (*reader, error) {
 	if options.Window < 0 || options.Window > raw.STREAM_MAX_WINDOW || options.Silence < 0 {
 		return nil, &Error{Code: CodeInvalid, Message: fmt.Sprintf(
 			"stream options %+v: use a Window of 0 to %d, and a Silence of 0 or more", options, raw.STREAM_MAX_WINDOW)}
@@ -125,7 +131,7 @@ func (r *Ref) openStream(ctx context.Context, message any, options StreamOptions
 	if err := r.checkQuestion(ctx, message); err != nil {
 		return nil, err
 	}
-	l, _, err := r.limitsOf(ctx, message, DefaultStreamTimeout)
+	l, _, err := r.limitsOf(ctx, message, defaultTimeout)
 	if err != nil {
 		return nil, err
 	}
@@ -180,8 +186,8 @@ func (r *reader) leave(cause Code) {
 	}
 }
 
-// next waits for an item. It returns nil at the end.
-func (r *reader) next() (any, error) {
+// next waits for an item, or for the end.
+func (r *reader) next() (_ answer, isItem bool, _ error) {
 	s := r.target.system
 	for {
 		if r.ctx.Err() != nil {
@@ -190,15 +196,15 @@ func (r *reader) next() (any, error) {
 		switch got, left := r.take(); {
 		case got.kind == int32(raw.DELIVERY_ITEM):
 			raw.Dispatcher_read(s.dispatcher, r.correlation, 1)
-			return s.valueOf(got)
+			return got, true, nil
 		case got.kind == int32(raw.DELIVERY_FAILURE):
-			return s.valueOf(got)
+			return got, false, got.failure()
 		case got.kind == int32(raw.DELIVERY_REPLY):
-			return nil, nil
+			return got, false, nil
 		case left == CodeTimeout:
-			return nil, &Error{Code: left, Message: fmt.Sprintf("the stream of %s for %s has not ended in time", r.target.publicPath(), nameOf(r.message))}
+			return got, false, &Error{Code: left, Message: fmt.Sprintf("the stream of %s for %s has not ended in time", r.target.publicPath(), nameOf(r.message))}
 		case left != CodeOk:
-			return nil, r.target.gaveUp(left, r.message)
+			return got, false, r.target.gaveUp(left, r.message)
 		}
 		actorOf(r.ctx).beforeBlocking()
 		waiting := beginWait(r.ctx)
@@ -236,8 +242,8 @@ func wake(channel chan struct{}) {
 // The context of produce is as that of Call, but without a sender. When the reader leaves or the actor stops or restarts,
 // it ends, and send returns an error. Use send in one goroutine at a time.
 //
-// In a durable actor, produce is a part of the step, and the actor handles nothing else until it has returned. It can use State
-// and Save with the Context of the handler, also after the reader has left. Any other error of it drops the step.
+// A durable actor handles nothing else until produce has returned, so that can use State with the Context of the handler. A stream
+// cannot change a durable actor: each save, post or reminder returns ErrInvalidState.
 //
 // If the caller expects a single reply, its ask fails with ErrInvalidState. If the message is not an ask, ReplyStream
 // returns ErrUnhandled. produce is called only if the result is nil.

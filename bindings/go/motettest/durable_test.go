@@ -157,39 +157,22 @@ func TestStoredKeys(t *testing.T) {
 	})
 }
 
-func TestStreamSavesWhatItHasProduced(t *testing.T) {
-	for end, saved := range map[string]int{"complete": 3, "cancel": 2, "failure": 0} {
-		end, saved := end, saved
-		durably(t, end, 1, func(f *fixture) {
-			props := counter(func(ctx *motet.Context) error {
-				return ctx.ReplyStream(func(_ context.Context, send func(any) error) (err error) {
-					produced := 0
-					for produced < 3 && err == nil {
-						produced++
-						err = send(total{Amount: produced})
-					}
-					if _ = ctx.Save(total{Amount: produced}); end == "failure" {
-						return errors.New("broken")
-					}
-					return err
-				})
+func TestProducerReadsTheStateButCannotSave(t *testing.T) {
+	durably(t, "save", 1, func(f *fixture) {
+		f.start(counter(func(ctx *motet.Context) error {
+			return ctx.ReplyStream(func(_ context.Context, send func(any) error) error {
+				state, _ := motet.State[total](ctx)
+				_ = send(state)
+				return ctx.Save(total{Amount: 100})
 			})
-			f.start(props)
-			items, err := motet.Stream[total](f.ctx, f.ref, custom{}, motet.StreamOptions{Window: 1})
-			f.must(err)
-			if f.kit.Advance(time.Second); end == "cancel" {
-				items.Close()
-			}
-			for items.Next() {
-			}
-			if (items.Err() == nil) != (end == "complete") {
-				f.Fatal("the stream has ended with", items.Err())
-			}
-			f.expect(add{}, saved)
-			f.start(props)
-			f.expect(add{}, saved)
-		})
-	}
+		}))
+		f.expect(add{Amount: 3}, 3)
+		items, err := motet.Stream[total](f.ctx, f.ref, custom{}, motet.StreamOptions{})
+		if f.must(err); !items.Next() || items.Value().Amount != 3 || items.Next() || !matches("*can only read*", fmt.Sprint(items.Err())) {
+			f.Fatal(items.Value(), items.Err())
+		}
+		f.expect(add{}, 3)
+	})
 }
 
 type savesAtItsStop struct{ motet.Actor }

@@ -62,9 +62,8 @@ func (w *wallet) Note(ctx *motet.Context, a action) (none, error) {
 }
 
 func (w *wallet) Count(ctx *motet.Context, a action, send func(int) error) error {
-	for w.Balance < 3 {
-		w.Balance++
-		if err := send(w.Balance); err != nil {
+	for number := 1; number <= 3; number++ {
+		if err := send(w.Balance + number); err != nil {
 			return err
 		}
 	}
@@ -370,27 +369,33 @@ func TestCallsAreRemindersAndTimersWithoutDeadLetters(t *testing.T) {
 	})
 }
 
-func TestStreamOfAMethodSavesUnlessItFails(t *testing.T) {
-	for end, wanted := range map[string]string{"complete": "[1 2 3] 3", "leave": "[] 2", "refuse": "[1 2 3] 0", "bug": "[1 2 3] 0"} {
-		t.Run(end, func(t *testing.T) {
-			bothWays(t, func(b *bank, option motet.HostOption) {
-				failures := map[string]error{"refuse": errNoFunds, "leave": motet.ErrCanceled, "bug": motet.ErrFailed}
-				b.host(func(_ *wallet, _ *motet.Context, name string) error { return failures[name] }, option)
-				b.shows("0 50 [] 0")
-				items, err := motet.CallStream(b.ctx, b.ada, (*wallet).Count, action{end}, motet.StreamOptions{Window: 1})
-				b.must(err)
-				if b.kit.Advance(time.Second); end == "leave" {
-					items.Close()
+func TestStreamOfAMethodReadsButChangesNothing(t *testing.T) {
+	failures := map[string]error{"refuse": errNoFunds, "bug": motet.ErrFailed}
+	ends := map[string]error{"complete": nil, "leave": motet.ErrCanceled, "change": motet.ErrFailed, "refuse": errNoFunds, "bug": motet.ErrFailed}
+	for end, failure := range ends {
+		banking(t, end, func(b *bank) {
+			b.host(func(w *wallet, _ *motet.Context, name string) error {
+				if name == "change" || failures[name] != nil {
+					w.Balance = 99
 				}
-				var read []int
-				for items.Next() {
-					read = append(read, items.Value())
-				}
-				balance, _ := b.add(0).Ask(b.ctx)
-				if got := fmt.Sprint(read, " ", balance); got != wanted || !errors.Is(items.Err(), failures[end]) {
-					b.Fatal(got, items.Err())
-				}
+				return failures[name]
 			})
+			b.must(errorOf(b.add(10).Ask(b.ctx)))
+			items, err := motet.CallStream(b.ctx, b.ada, (*wallet).Count, action{end}, motet.StreamOptions{Window: 1})
+			b.must(err)
+			wanted := "[11 12 13] 10"
+			if b.kit.Advance(time.Second); end == "leave" {
+				items.Close()
+				wanted = "[] 10"
+			}
+			var read []int
+			for items.Next() {
+				read = append(read, items.Value())
+			}
+			balance, _ := b.add(0).Ask(b.ctx)
+			if got := fmt.Sprint(read, " ", balance); got != wanted || !errors.Is(items.Err(), failure) {
+				b.Fatal(got, items.Err())
+			}
 		})
 	}
 }
@@ -398,16 +403,12 @@ func TestStreamOfAMethodSavesUnlessItFails(t *testing.T) {
 func TestRefusalOfAProducerKeepsItsCode(t *testing.T) {
 	durably(t, "handler", 1, func(f *fixture) {
 		f.start(counter(func(ctx *motet.Context) error {
-			return ctx.ReplyStream(func(context.Context, func(any) error) error {
-				_ = ctx.Save(total{Amount: 100})
-				return errNoFunds
-			})
+			return ctx.ReplyStream(func(context.Context, func(any) error) error { return errNoFunds })
 		}))
 		items, err := motet.Stream[total](f.ctx, f.ref, custom{}, motet.StreamOptions{})
 		if f.must(err); items.Next() || !errors.Is(items.Err(), errNoFunds) {
 			f.Fatal(items.Err())
 		}
-		f.expect(add{}, 0)
 	})
 }
 

@@ -52,7 +52,6 @@ func (w *Wallet) Crash(_ *motet.Context, s Sum) (none, error) {
 
 func (w *Wallet) Count(_ *motet.Context, limit Limit, send func(int64) error) error {
 	for number := int64(1); number <= limit.UpTo; number++ {
-		w.Balance++
 		if err := send(number); err != nil {
 			return err
 		}

@@ -15,6 +15,8 @@ type record struct {
 	byName map[string]fieldName
 	// partial is true if a copy of the struct could have more than its fields in a message.
 	partial bool
+	// collections are the fields with rows, which only a state can have. Each has the name from its tag, and its whole index.
+	collections []reflect.StructField
 }
 
 type fieldName struct {
@@ -105,6 +107,9 @@ func (b *builder) record(goType reflect.Type) (*record, error) {
 	if err := b.addFields(made, goType, nil, 0); err != nil {
 		return nil, err
 	}
+	if made.collections != nil || isMarked(goType, "rows") {
+		return nil, refuse("%s has rows, which are not sent or nested: make them a field of the entity itself, or use a slice", goType)
+	}
 	for i := 0; len(made.fields) == 0 && i < goType.NumField(); i++ {
 		if tags, _ := tagsOf(goType.Field(i)); !tags.skipped && goType.Field(i).Type.Size() > 0 {
 			return nil, refuse("%s has no exported field, so nothing of it could be sent: export one, or %s", goType, leaveOut)
@@ -131,6 +136,8 @@ func (b *builder) addFields(to *record, goType reflect.Type, path []int, offset 
 		switch flat := tags.flat && classOf(inner) == classRecord; {
 		case tags.skipped || !flat && !member.IsExported():
 			to.partial = to.partial || member.Type.Size() > 0
+		case isMarked(member.Type, "rows"):
+			to.collections = append(to.collections, reflect.StructField{Name: tags.name, Type: member.Type, Index: index})
 		case flat && inner != member.Type && !member.IsExported():
 			err = refuse("the embedded %s cannot be set: export its type, embed it as a value, or %s", member.Type, leaveOut)
 		case flat:

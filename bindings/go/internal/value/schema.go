@@ -3,6 +3,7 @@ package value
 import (
 	"encoding/json"
 	"strconv"
+	"strings"
 )
 
 // Object is an object of JSON.
@@ -75,7 +76,7 @@ func (s *Schema) record(t *Form) string {
 	if name, ok := s.names[t]; ok {
 		return name
 	}
-	name := t.goType.Name()
+	name, _, _ := strings.Cut(t.goType.Name(), "[") // The arguments of a generic type are not a name in other languages.
 	if name == "" && len(s.Records) == 0 {
 		name = s.outer
 	}

@@ -19,6 +19,9 @@ func StateOf(goType reflect.Type) (State, error) {
 	return State{t}, err
 }
 
+// Collections returns the fields of the types RowList and RowMap, which are not a part of the state.
+func (s State) Collections() []reflect.StructField { return s.record.collections }
+
 // Append appends all fields. Equal values have equal bytes.
 func (s State) Append(to []byte, of reflect.Value) ([]byte, error) {
 	return s.encode(to, of, level{sorted: true})

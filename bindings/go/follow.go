@@ -1,0 +1,65 @@
+package motet
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+	"time"
+
+	"motet.dev/motet/internal/value"
+)
+
+// noTimeLimit is a timeout that never passes, and does not overflow.
+const noTimeLimit = 100 * 365 * 24 * time.Hour
+
+// FollowRows returns the committed rows of a RowList after a number, and then each new one. V is the type of their values:
+//
+//	lines, err := motet.FollowRows[Line](ctx, chat, "lines", 0)
+//
+// With 0 it begins at the first row that exists, and with -20 at the last 20 numbers. The stream has no gap and no repetition, even
+// if the entity moves or its host crashes. It lasts until ctx ends or Items.Close is called.
+//
+// Items.Err is ErrUntrusted unless the host has the name in DurableOptions.Followed. It is ErrNotFound if the next rows are gone,
+// or if the list has not reached this number.
+func FollowRows[V, T any](ctx context.Context, target EntityRef[T], name string, after int64) (*Items[Row[int64, V]], error) {
+	return follow(ctx, target, Follow{What: name, After: after}, decodeAs[Row[int64, V]])
+}
+
+// FollowState returns the committed state of an entity, and then later ones. A slow reader skips to the latest. S is the struct of
+// the entity, or any other with some of its fields. A field that is not stored has the default of its tag, or is zero.
+//
+// The host must have "state" in DurableOptions.Followed. All else is as for FollowRows.
+func FollowState[S, T any](ctx context.Context, target EntityRef[T]) (*Items[S], error) {
+	fields, initial, err := initialOf(typeFor[S]())
+	if err != nil {
+		return nil, &Error{Code: CodeInvalid, Message: fmt.Sprintf("%s cannot be a state: %v", typeFor[S](), err)}
+	}
+	return follow(ctx, target, Follow{What: "state"}, func(s *System, data []byte) (state S, err error) {
+		err = (*messageType)(nil).read(data, func(data []byte) error {
+			return fields.Decode(data, initial, reflect.ValueOf(&state).Elem(), (*resolver)(s))
+		})
+		return state, err
+	})
+}
+
+// initialOf returns the fields of a struct, and their encoded defaults.
+func initialOf(goType reflect.Type) (fields value.State, initial []byte, err error) {
+	if goType.Kind() != reflect.Struct {
+		return fields, nil, fmt.Errorf("use a struct")
+	}
+	zero := reflect.New(goType).Elem()
+	if fields, err = value.StateOf(goType); err == nil {
+		err = fields.SetDefaults(zero)
+	}
+	if err == nil {
+		initial, err = fields.Append(nil, zero)
+	}
+	return fields, initial, err
+}
+
+func follow[Item, T any](ctx context.Context, target EntityRef[T], what Follow, decode func(*System, []byte) (Item, error)) (*Items[Item], error) {
+	if err := target.check(); err != nil {
+		return nil, err
+	}
+	return streamOf(ctx, target.ref, what, StreamOptions{}, noTimeLimit, func(got answer) (Item, error) { return decode(target.ref.system, got.data) })
+}
