@@ -86,7 +86,7 @@ func (c *Context) DeleteState() error {
 // Post stores a message with this step. It counts once at its receiver, in the order of this sender. It has no sender there.
 // Its reply comes to this actor as a post, and a PostFailed comes if it is parked. For the call of a method, use PostCall.
 //
-// target is the actor itself, or a durable actor, singleton, partitions or work queue that this node has spawned. Any other
+// target is the actor itself, or a durable actor, singleton or partitions that this node has spawned. Any other
 // is ErrNotFound. A message with a Ref, or without the key that partitions need, is ErrInvalid.
 func (c *Context) Post(target *Ref, message any) error {
 	return c.step.store("Post", message, func(actor uintptr, step int64, number int, data *payload) error {
@@ -143,7 +143,7 @@ func (c *Context) Attempt() int {
 	return c.step.attempt
 }
 
-// Post stores a message for a durable actor or a work queue, and waits until it is in the store. The receiver handles it
+// Post stores a message for a durable actor, and waits until it is in the store. The receiver handles it
 // later. It waits until the deadline of ctx, or for DefaultRequestTimeout, and has the errors of Ask. A durable actor uses
 // Context.Post instead.
 //

@@ -354,23 +354,6 @@ func TestOldStateIsReadAndDeleted(t *testing.T) {
 	})
 }
 
-func TestWorkQueueKeepsJobsAndReplies(t *testing.T) {
-	durably(t, "crash", 1, func(f *fixture) {
-		queue := motet.WorkQueue("workers", motet.WorkQueueOptions{})
-		f.start(counter(nil))
-		f.must(spawnWith(f, f.system, "jobs", queue).Post(f.ctx, remark{"four"}, "job"))
-		f.start(counter(nil))
-		jobs := spawnWith(f, f.system, "jobs", queue)
-		workers, _ := f.system.Service("workers")
-		f.must(workers.Add(f.ctx, spawn(f, f.system, "", func(ctx *motet.Context, job any) error {
-			return ctx.Reply(add{Amount: len(job.(remark).Text)})
-		})))
-		if reply, err := motet.PostForReply[add](f.ctx, jobs, remark{"four"}, "job"); err != nil || reply.Amount != 4 {
-			f.Fatal(reply, err)
-		}
-	})
-}
-
 func TestPostHasOneReplyForItsID(t *testing.T) {
 	durably(t, "crash", 1, func(f *fixture) {
 		for range [2]int{} {
