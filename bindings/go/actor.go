@@ -79,8 +79,8 @@ func Func(receive func(ctx *Context, message any) error) Props {
 // other goroutines and used there, also later. It is canceled when the actor restarts or stops, and when the system
 // closes. For a singleton or partition, it is also canceled when the node may no longer act (motet/quorum_lease.h).
 //
-// The caller of an ask does not cancel it: see Call. But an Ask or Stream with this context inherits the deadline and
-// the cancellation of the ask that is being handled. WithoutCall prevents that.
+// The caller of an ask does not cancel it, except in the method of a task: see Call. But an Ask or Stream with this context
+// inherits the deadline and the cancellation of the ask that is being handled. WithoutCall prevents that.
 //
 // Its own methods are for the goroutine of the handler, until the handler returns. Messages with the same sender and
 // trace can have the same Context.

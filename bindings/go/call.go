@@ -33,16 +33,23 @@ type callKey struct{}
 // If the caller has given up and the handler returns a timeout or a cancellation, the actor does not fail. Any goroutine
 // can use Call and its result, also after the handler has returned.
 func (c *Context) Call() context.Context {
-	if c.call == nil {
+	if _, endsWithCall := c.Context.(*callContext); c.call == nil || endsWithCall {
 		return c
 	}
 	if c.called.Load() == nil {
-		made := &callContext{values: c, system: c.System()}
-		made.Context, made.cancel = context.WithCancel(c.Context)
-		made.follow(c.call)
-		c.called.CompareAndSwap(nil, made) // Another one ends with the call, too.
+		c.called.CompareAndSwap(nil, c.newCallContext(c)) // Another one ends with the call, too.
 	}
 	return c.called.Load()
+}
+
+// endWithCall makes the context itself end with its ask. That suits a task, whose method has no step to finish.
+func (c *Context) endWithCall() { c.Context = c.newCallContext(c.Context) }
+
+func (c *Context) newCallContext(values context.Context) *callContext {
+	made := &callContext{values: values, system: c.System()}
+	made.Context, made.cancel = context.WithCancel(c.Context)
+	made.follow(c.call)
+	return made
 }
 
 // WithoutCall returns a context whose asks and streams do not inherit the deadline and the cancellation of the ask that
@@ -133,7 +140,8 @@ func statusOf(sender uintptr) (Code, time.Duration) {
 // deliveredCall is the call of a delivery. It borrows the sender from the batch, because a Ref needs a finalizer.
 type deliveredCall struct {
 	system *System
-	// The mutex guards the other fields.
+	task   taskHeader
+	// The mutex guards the fields below.
 	mutex sync.Mutex
 	// handle is 0 if the handler has returned, and the call had its reply. Otherwise, owner has kept it by then.
 	handle uintptr

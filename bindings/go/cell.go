@@ -157,7 +157,7 @@ func (c *cell) admit(ctx *Context) (message any, reason string, ok bool) {
 		return nil, err.(*Error).Message, false
 	}
 	if isAsk {
-		ctx.call = &deliveredCall{system: s, handle: uintptr(d.sender)}
+		ctx.call = &deliveredCall{system: s, task: s.taskIn(ctx.data()), handle: uintptr(d.sender)}
 	}
 	return message, "", true
 }

@@ -225,17 +225,15 @@ func (c *class) layoutOf(goType reflect.Type) (*layout, error) {
 	if known, ok := c.layouts.Load(goType); ok {
 		return known.(*layout), nil
 	}
-	if !isStructPointer(goType) {
-		return nil, c.invalid(goType, fmt.Errorf("an instance must be a pointer to a struct"))
-	}
-	if err := checkHooks(reflect.Zero(goType).Interface()); err != nil {
+	made, err := c.methodsOf(goType)
+	if err != nil {
 		return nil, err
 	}
 	fields, err := value.StateOf(goType.Elem())
 	if err != nil {
 		return nil, c.invalid(goType, fmt.Errorf("its exported fields are its state: %v", err))
 	}
-	made := &layout{fields: fields, state: &messageType{registration: c.registration, form: fields.Form}}
+	made.fields, made.state = fields, &messageType{registration: c.registration, form: fields.Form}
 	if err := made.state.makeSchema(); err != nil {
 		return nil, err
 	}
@@ -246,12 +244,21 @@ func (c *class) layoutOf(goType reflect.Type) (*layout, error) {
 		}
 		made.tables = append(made.tables, t)
 	}
+	known, _ := c.layouts.LoadOrStore(goType, made)
+	return known.(*layout), nil
+}
+
+// methodsOf returns a layout without a state.
+func (c *class) methodsOf(goType reflect.Type) (*layout, error) {
+	if !isStructPointer(goType) {
+		return nil, c.invalid(goType, fmt.Errorf("an instance must be a pointer to a struct"))
+	}
+	made := &layout{}
 	for _, m := range c.methods {
 		own, _ := goType.MethodByName(m.name)
 		made.functions = append(made.functions, own.Func)
 	}
-	known, _ := c.layouts.LoadOrStore(goType, made)
-	return known.(*layout), nil
+	return made, checkHooks(reflect.Zero(goType).Interface())
 }
 
 func (c *class) tableOf(field reflect.StructField) (t *table, err error) {

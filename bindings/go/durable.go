@@ -135,10 +135,10 @@ func (c *Context) MessageID() string {
 	return c.step.messageID
 }
 
-// Attempt returns 1 plus the number of failures of the post or reminder that is being handled; 0 for any other message.
+// Attempt returns 1 plus the number of failures of the post, reminder or task that is being handled; 0 for any other message.
 func (c *Context) Attempt() int {
 	if c.step == nil {
-		return 0
+		return c.task().Attempt
 	}
 	return c.step.attempt
 }
@@ -215,8 +215,13 @@ func OnStart() Schedule { return Schedule{"start"} }
 func (s Schedule) String() string { return s.text }
 
 func durationText(duration time.Duration) string {
+	return fmt.Sprint(signedMilliseconds(duration), "ms")
+}
+
+// signedMilliseconds rounds up as milliseconds does, but leaves zero and negative times for the engine to judge.
+func signedMilliseconds(duration time.Duration) int64 {
 	if duration <= 0 {
-		return fmt.Sprint(duration.Milliseconds(), "ms")
+		return duration.Milliseconds()
 	}
-	return fmt.Sprint(milliseconds(duration), "ms")
+	return milliseconds(duration)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"reflect"
+	"strings"
 
 	"motet.dev/motet/internal/raw"
 )
@@ -134,17 +135,17 @@ func unwrapped[R any](reply any) (result R, ok bool) {
 	return result, ok || content == nil && typeFor[R]().Kind() == reflect.Interface
 }
 
-// PostOption is an option of Context.PostCall.
+// PostOption is an option of Context.PostCall and Context.StartTask.
 type PostOption func(*outcomes)
 
-// outcomes are the calls of which one follows a post; nil for none.
+// outcomes are the calls of which one follows a post or a task; nil for none.
 type outcomes struct{ done, failed Callable }
 
-// Done names the call that follows when the posted method has succeeded.
+// Done names the call that follows when the posted method or the task has succeeded.
 func Done(call Callable) PostOption { return func(o *outcomes) { o.done = call } }
 
 // Failed names the call that follows when the posted method has refused, or its post was parked or discarded. The post can never run
-// afterwards. Without this option, the log reports the failure.
+// afterwards. For a task, it follows a refusal, the last attempt, or the timeout. Without this option, the log reports the failure.
 func Failed(call Callable) PostOption { return func(o *outcomes) { o.failed = call } }
 
 // PostCall stores the call of a method with this step. It takes effect once, in the order of this sender. Then either the call
@@ -161,33 +162,39 @@ func (c *Context) PostCall(call Callable, options ...PostOption) error {
 	}
 	return c.step.use("PostCall", func(actor uintptr, step int64) error {
 		posted := call.untyped()
-		if posted.err != nil {
-			return posted.err
-		}
-		target, err := posted.target.use()
-		if err != nil {
-			return err
-		}
-		defer posted.target.release()
-		messages := [...]any{posted.message, then.done, then.failed}
-		var numbers [len(messages)]int
-		var data [len(messages)][]byte
-		for i, message := range messages {
-			if message == nil {
-				continue
-			}
-			var encoded *payload
-			if message, err = c.ownMessage("the outcome of a post", message); err == nil {
-				numbers[i], encoded, err = c.System().encode(message)
-			}
+		return c.encodeCalls(posted, then, func(numbers [3]int, data [3][]byte) error {
+			target, err := posted.target.use()
 			if err != nil {
 				return err
 			}
-			defer encoded.free()
-			data[i] = encoded.Bytes()
-		}
-		return takeError(raw.Step_post_call(actor, step, target, numbers[0], data[0], numbers[1], data[1], numbers[2], data[2], c.trace.bytes()))
+			defer posted.target.release()
+			return takeError(raw.Step_post_call(actor, step, target, numbers[0], data[0], numbers[1], data[1], numbers[2], data[2], c.trace.bytes()))
+		})
 	})
+}
+
+// encodeCalls passes a call, and those of Done and Failed, to a function of the C interface. A missing one has the number 0.
+func (c *Context) encodeCalls(call invocation, then outcomes, use func(numbers [3]int, data [3][]byte) error) (err error) {
+	if call.err != nil {
+		return call.err
+	}
+	var numbers [3]int
+	var data [3][]byte
+	for i, message := range [...]any{call.message, then.done, then.failed} {
+		if message == nil {
+			continue
+		}
+		var encoded *payload
+		if message, err = c.ownMessage("the call of Done or Failed", message); err == nil {
+			numbers[i], encoded, err = c.System().encode(message)
+		}
+		if err != nil {
+			return err
+		}
+		defer encoded.free()
+		data[i] = encoded.Bytes()
+	}
+	return use(numbers, data)
 }
 
 // ownMessage returns the message of a call, which must be one of this actor. It returns any other message as it is.
@@ -204,8 +211,8 @@ func (c *Context) ownMessage(use string, message any) (any, error) {
 	return call.message, call.err
 }
 
-// Outcome returns how the post has ended for which this method was named in Done or Failed: the result of the posted method, or
-// its refusal or failure. R is the type of that result, or any.
+// Outcome returns how the post or task has ended for which this method was named in Done or Failed: its result, or its refusal or
+// failure. R is the type of that result, or any. The result of a StreamTask is a slice of its items.
 //
 // It returns ErrTypeMismatch for a result of another type, and ErrInvalidState if the method was called in another way.
 func Outcome[R any](ctx *Context) (result R, err error) {
@@ -221,13 +228,21 @@ func Outcome[R any](ctx *Context) (result R, err error) {
 		return result, err
 	}
 	var reply any
-	if takeBytes(stored, func(data []byte) { reply, err = ctx.System().decode(number, noSender{}, data) }); err != nil {
+	var isPage bool
+	takeBytes(stored, func(data []byte) {
+		if strings.HasSuffix(ctx.System().typeName(number), ".page") {
+			result, isPage, err = itemsIn[R](ctx.System(), data)
+		} else {
+			reply, err = ctx.System().decode(number, noSender{}, data)
+		}
+	})
+	if isPage || err != nil {
 		return result, err
 	}
 	if failure, ok := reply.(*Error); ok {
 		return result, failure
 	}
-	if reply == any(Posted{}) || wrappedName(reflect.TypeOf(reply)) != "" {
+	if reply == any(Posted{}) || reply != nil && wrappedName(reflect.TypeOf(reply)) != "" {
 		if result, ok := unwrapped[R](reply); ok {
 			return result, nil
 		}

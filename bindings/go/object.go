@@ -25,6 +25,8 @@ type object struct {
 	origin int64
 	// dirty is true from the start of a method until its changes are saved.
 	dirty bool
+	// stateless is true for a worker, whose fields are neither saved nor restored.
+	stateless bool
 }
 
 // object returns nil unless the context is that of a running method, hook or Receive of a class.
@@ -44,6 +46,9 @@ func (o *object) Receive(ctx *Context, message any) error {
 			return ErrUnhandled
 		}
 		return o.run(ctx, func() error { return receiver.Receive(ctx, message) }, nil)
+	}
+	if ctx.task().ID != "" {
+		ctx.endWithCall()
 	}
 	arguments := [...]reflect.Value{reflect.ValueOf(o.instance), reflect.ValueOf(ctx), reflect.ValueOf(message).Field(0), {}}
 	if m.send != nil {
@@ -139,7 +144,11 @@ func (o *object) PostStop(ctx *Context) error {
 }
 
 // start notes the initial values of the fields.
-func (o *object) start(ctx *Context) error {
+func (o *object) start(ctx *Context) (err error) {
+	if o.stateless {
+		o.layout, err = o.class.methodsOf(reflect.TypeOf(o.instance))
+		return err
+	}
 	l, err := o.class.layoutOf(reflect.TypeOf(o.instance))
 	if err == nil && ctx.step != nil {
 		o.number, err = ctx.System().declareState(l)
@@ -168,6 +177,12 @@ func (o *object) unfit(reason error) error {
 //
 // If the state of a durable actor cannot be loaded or saved, its step is dropped, which tells the caller. A restart would not help.
 func (o *object) run(ctx *Context, code, answer func() error) error {
+	if o.stateless {
+		if err := code(); err != nil || answer == nil {
+			return err
+		}
+		return answer()
+	}
 	if ctx.step != nil {
 		ctx.step.hasFields = true
 	}
@@ -272,6 +287,9 @@ func (o *object) save(ctx *Context, answer func() error) error {
 
 // reset gives the fields their initial values, after the state was deleted.
 func (o *object) reset(ctx *Context) error {
+	if o.stateless {
+		return nil
+	}
 	if ctx.step != nil {
 		o.saved, o.origin, ctx.step.wroteRows = append(o.saved[:0], o.initial...), ctx.step.number, false
 	}

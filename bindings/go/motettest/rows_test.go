@@ -27,7 +27,7 @@ type (
 		bank
 		lobby  motet.EntityRef[*room]
 		script func(r *room, ctx *motet.Context) error
-		// starts counts the instances. outcomes has a text for each call of Ended.
+		// starts counts the instances. outcomes has a text for each call of room.Ended.
 		starts   int
 		outcomes []string
 	}
@@ -194,7 +194,9 @@ func TestMisuseOfRowsDropsTheStep(t *testing.T) {
 }
 
 func TestRowsNeedADurableEntityOfTheirOwn(t *testing.T) {
-	type nested struct{ Inner struct{ Lines motet.RowList[int] } }
+	type nested struct {
+		Inner struct{ Lines motet.RowList[int] }
+	}
 	type unfit struct{ Lines motet.RowList[chan int] }
 	banking(t, "hosts", func(b *bank) {
 		b.restart()
@@ -233,7 +235,9 @@ func TestFollowReportsAGapAndWhatIsNotOffered(t *testing.T) {
 	inClub(t, "errors", func(c *club) {
 		c.say("a", "b", "c")
 		c.step(func(r *room, ctx *motet.Context) { r.Lines.Trim(ctx, 2) })
-		first := func(name string, after int64) any { return take(opened(motet.FollowRows[line](c.ctx, c.lobby, name, after)), 1)[0] }
+		first := func(name string, after int64) any {
+			return take(opened(motet.FollowRows[line](c.ctx, c.lobby, name, after)), 1)[0]
+		}
 		c.is("{3 {c}}")(first("lines", 0))
 		c.fails(first("lines", 1).(error), motet.ErrNotFound, "")
 		c.fails(first("people", 0).(error), motet.ErrUntrusted, "")

@@ -14,13 +14,20 @@ import (
 )
 
 var wallets = motet.NewEntity[*Wallet]("wallets")
+var rates = motet.NewEntity[*Rates]("rates")
 var errNoFunds = motet.NewRefusal("NoFunds")
 
 type (
 	Wallet struct {
 		Balance int64
 		Notes   []string
+		History motet.RowList[Entry]
 	}
+	Entry struct {
+		AmountPaid int64
+		MadeAt     time.Time
+	}
+	Rates  struct{}
 	Sum    struct{ Amount int64 }
 	Limit  struct{ UpTo int64 }
 	Source struct {
@@ -88,6 +95,25 @@ func (w *Wallet) Later(ctx *motet.Context, s Sum) (none, error) {
 	return none{}, ctx.Remind("later", motet.Call(wallets.Self(ctx), (*Wallet).Deposit, s), motet.After(time.Millisecond))
 }
 
+func (w *Wallet) Record(ctx *motet.Context, s Sum) (int64, error) {
+	return w.History.Append(ctx, Entry{s.Amount, time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)})
+}
+
+func (w *Wallet) Convert(ctx *motet.Context, s Sum) (none, error) {
+	_, err := ctx.StartTask("convert", motet.Task(rates, (*Rates).Double, s), motet.Done(motet.Call(wallets.Self(ctx), (*Wallet).Converted, none{})))
+	return none{}, err
+}
+
+func (w *Wallet) Converted(ctx *motet.Context, _ none) (none, error) {
+	amount, err := motet.Outcome[int64](ctx)
+	if err == nil {
+		_, err = w.Record(ctx, Sum{amount})
+	}
+	return none{}, err
+}
+
+func (*Rates) Double(_ *motet.Context, s Sum) (int64, error) { return 2 * s.Amount, nil }
+
 func call(ctx context.Context, system *motet.System, prefix string) {
 	a, b := wallets.Get(system, prefix+"-a"), wallets.Get(system, prefix+"-b")
 	deposit := func(amount int64) motet.Invocation[int64] { return motet.Call(a, (*Wallet).Deposit, Sum{amount}) }
@@ -140,12 +166,23 @@ func call(ctx context.Context, system *motet.System, prefix string) {
 		time.Sleep(10 * time.Millisecond)
 	}
 	fmt.Println("reminded", balanceOf(b))
+
+	fmt.Println("recorded", must(motet.Call(a, (*Wallet).Record, Sum{5}).Ask(ctx)))
+	must(motet.Call(a, (*Wallet).Convert, Sum{4}).Ask(ctx))
+	history, line := must(motet.FollowRows[Entry](ctx, a, "history", 0)), "followed"
+	defer history.Close()
+	for count := 0; count < 2 && history.Next(); count++ {
+		line += fmt.Sprintf(" %d:%d", history.Value().ID, history.Value().Value.AmountPaid)
+	}
+	check(history.Err())
+	fmt.Println(line)
 }
 
 func main() {
 	system := must(motet.Start(context.Background(), motet.Config{}))
 	if os.Args[1] == "host" {
-		check(wallets.Host(system, nil))
+		check(wallets.Host(system, nil, motet.DurableOptions{PublishState: true, Followed: []string{"history"}}))
+		must(rates.Serve(system, nil, 4))
 		fmt.Println("ready")
 		must(io.Copy(io.Discard, os.Stdin))
 	} else {
