@@ -4,145 +4,99 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"log"
 	"net/http"
 	"os"
-	"os/signal"
 	"strconv"
-	"syscall"
+	"strings"
 	"time"
 
 	"motet.dev/motet"
 	"motet.dev/motet/routing"
 )
 
-// The messages and the state of a conversation.
-type Say struct {
-	Text      string
-	MaxTokens int
-}
-type GetHistory struct{}
-type History struct{ Turns []Turn }
-type Turn struct{ Question, Answer string }
+var Chats, Models = motet.NewEntity[*Chat]("chats"), motet.NewEntity[Model]("models")
 
-// The messages of model.py.
-type Generate struct {
-	History   []Turn
-	Question  string
-	MaxTokens int
+type Model interface {
+	Generate(*motet.Context, Prompt, func(string) error) error
 }
-type Token struct{ Text string }
-
-// conversation describes the entity of one conversation, which asks these models.
-func conversation(models *motet.Ref) motet.Props {
-	return motet.Func(func(ctx *motet.Context, message any) error {
-		history, err := motet.State[History](ctx)
-		if err != nil {
-			return err
-		}
-		switch message := message.(type) {
-		case GetHistory:
-			return ctx.Reply(history)
-		case Say:
-			return ctx.ReplyStream(func(call context.Context, send func(any) error) error {
-				answer, err := relay(call, models, Generate{history.Turns, message.Text, message.MaxTokens}, send)
-				if err != nil {
-					return err
-				}
-				// The stream ends only after the commit, so a whole answer is always in the history.
-				return ctx.Save(History{append(history.Turns, Turn{message.Text, answer})})
-			})
-		}
-		return motet.ErrUnhandled
-	})
+type Prompt struct{ Lines []motet.Row[int64, Line] }
+type Line struct{ Role, Text, Status string }
+type Chat struct {
+	Answering bool
+	Lines     motet.RowList[Line]
 }
 
-// relay sends on each token that an actor streams for the message, and returns their whole text.
-func relay(ctx context.Context, actor *motet.Ref, message any, send func(any) error) (text string, err error) {
-	tokens, err := motet.Stream[Token](ctx, actor, message, motet.StreamOptions{})
-	if err != nil {
-		return "", err
-	}
-	defer tokens.Close()
-	for tokens.Next() {
-		text += tokens.Value().Text
-		if err := send(tokens.Value()); err != nil {
-			return "", err
-		}
-	}
-	return text, tokens.Err()
+func (c *Chat) Say(ctx *motet.Context, line Line) (string, error) {
+	c.End(ctx, motet.None{})
+	c.Answering = true
+	c.Lines.Append(ctx, line) // An error drops the whole step, so one check at the end is enough.
+	lines, _ := c.Lines.Last(ctx, 20, 0)
+	answer, end := motet.StreamTask(Models, Model.Generate, Prompt{lines}), motet.Call(Chats.Self(ctx), (*Chat).End, motet.None{})
+	return ctx.StartTask("answer", answer, motet.Done(end), motet.Failed(end), motet.TaskOptions{Attempts: 3})
 }
 
-// serve answers a POST with the tokens of the model, and a GET with the history.
-func serve(system *motet.System, r *http.Request, send func(any) error) error {
-	ctx, cancel := context.WithTimeout(r.Context(), time.Minute)
-	defer cancel()
-	chat, err := system.Entity("conversations", r.URL.Path[1:])
-	if err != nil {
-		return err
+func (c *Chat) End(ctx *motet.Context, none motet.None) (motet.None, error) {
+	words, err := motet.Outcome[[]string](ctx)
+	status := "whole"
+	if err != nil { // The task has failed, or still runs.
+		words, _ = motet.Progress[string](ctx, "answer")
+		status = "cut"
 	}
-	if r.Method == http.MethodPost {
-		say := Say{Text: r.FormValue("text"), MaxTokens: 100}
-		if limit, err := strconv.Atoi(r.FormValue("tokens")); err == nil && limit < say.MaxTokens {
-			say.MaxTokens = limit
-		}
-		_, err := relay(ctx, chat, say, send)
-		return err
+	if c.Answering {
+		c.Lines.Append(ctx, Line{"assistant", strings.Join(words, ""), status})
 	}
-	history, err := motet.Ask[History](ctx, chat, GetHistory{})
-	if err != nil {
-		return err
+	c.Answering = false
+	return none, ctx.CancelTask("answer")
+}
+
+func serve(chat motet.EntityRef[*Chat], w http.ResponseWriter, r *http.Request) (err error) {
+	switch ctx := r.Context(); r.Method + " " + r.URL.Path {
+	case "POST /say":
+		_, err = motet.Call(chat, (*Chat).Say, Line{"user", r.FormValue("text"), "whole"}).PostForReply(ctx, r.FormValue("id"))
+	case "POST /stop":
+		_, err = motet.Call(chat, (*Chat).End, motet.None{}).Ask(ctx)
+	case "GET /lines":
+		after, _ := strconv.ParseInt(r.Header.Get("Last-Event-ID"), 10, 64)
+		lines, err := motet.FollowRows[Line](ctx, chat, "lines", after)
+		return sendEvents(w, lines, err)
+	case "GET /answer":
+		words, err := motet.FollowProgress[string](ctx, chat, "answer")
+		return sendEvents(w, words, err)
+	default:
+		http.NotFound(w, r)
 	}
-	return send(history)
+	return err
+}
+
+func sendEvents[V any](w http.ResponseWriter, rows *motet.Items[motet.Row[int64, V]], err error) error {
+	w.Header().Set("Content-Type", "text/event-stream")
+	for err == nil && rows.Next() { // If the stream ends, the browser opens it again.
+		fmt.Fprintf(w, "id: %d\ndata: %s\n\n", rows.Value().ID, must(json.Marshal(rows.Value().Value)))
+		w.(http.Flusher).Flush()
+	}
+	return err
 }
 
 func main() {
-	motet.Register[Say]("chat.Say")
-	motet.Register[GetHistory]("chat.GetHistory")
-	motet.Register[History]("chat.History")
-	motet.Register[Generate]("chat.Generate")
-	motet.Register[Token]("chat.Token")
-	system, err := motet.Start(context.Background(), motet.Config{})
-	check(err)
-
-	worker := motet.WorkerProcess(motet.Props{Type: "chat.Model"}, []string{"python3", "model.py"}, motet.WorkerProcessOptions{
-		HandlerTimeout: 30 * time.Second,
-		MaxStreams:     2,
-		Environment:    map[string]string{"OMP_NUM_THREADS": "1"}, // the pool uses the other processors
-	})
-	models, err := system.Spawn(motet.Pool(worker, routing.Balancing{}, routing.Instances(2)), "models")
-	check(err)
-	// The pool comes first, so that this server takes over conversations only when it has a model that runs.
-	_, err = system.Host("conversations", motet.Durable(conversation(models), motet.DurableOptions{}), motet.EntityOptions{})
-	check(err)
-
+	system := must(motet.Start(context.Background(), motet.Config{Settings: map[string]string{"shutdown.on-sigterm": "on"}}))
+	options := motet.WorkerProcessOptions{MaxStreams: 1, HandlerTimeout: 30 * time.Second}
+	worker := motet.WorkerProcess(motet.Props{Type: "Model"}, []string{"python3", "model.py"}, options)
+	must(system.Spawn(motet.Tasks(motet.Pool(worker, routing.Balancing{}, routing.Instances(2)), 2, motet.TasksOptions{}), "models"))
+	must(0, Chats.Host(system, nil, motet.DurableOptions{Followed: []string{"lines", "progress"}}))
 	http.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Content-Type", "application/x-ndjson")
-		send := func(value any) error {
-			defer w.(http.Flusher).Flush()
-			return json.NewEncoder(w).Encode(value)
-		}
-		// An error can come after the first tokens, when the status has been sent. So it is the last line.
-		if err := serve(system, r, send); err != nil {
-			_ = send(map[string]string{"Error": err.Error()}) // fails only if the client has left
+		if err := serve(Chats.Get(system, r.FormValue("chat")), w, r); err != nil {
+			http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		}
 	})
-
-	ending, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
-	defer stop()
-	server := http.Server{Addr: os.Args[1], ReadHeaderTimeout: time.Minute}
-	go func() { check(server.ListenAndServe()) }()
-	select {
-	case <-ending.Done(): // first the requests of this server finish, then those that others have sent here
-		check(server.Shutdown(context.Background()))
-		check(system.Close(context.Background()))
-	case <-system.Done():
-		check(system.WaitClosed())
-	}
+	go func() { log.Fatal(http.ListenAndServe(os.Args[1], nil)) }()
+	must(0, system.WaitClosed())
 }
 
-func check(err error) {
-	if err != nil && err != http.ErrServerClosed {
+func must[T any](value T, err error) T {
+	if err != nil {
 		log.Fatal(err)
 	}
+	return value
 }

@@ -1,15 +1,28 @@
-"""Runs the worker of examples/language-model unchanged, but notes each load of the model in the file `loads`.
-A load waits while the file `hold` exists. The model fails, as with a broken GPU, while
-the file `broken-PID` exists."""
+"""Runs the worker of examples/language-model unchanged, but watches and disturbs its model.
+
+It notes each load in the file `loads`, and each answer that begins in `begun`. A load waits while the file `hold`
+exists. While `pause` exists, an answer waits after its second token, and notes that in `paused`. The model fails, as
+with a broken GPU, while the file `broken-PID` exists. The question "poison" always fails.
+"""
 
 import os
 import pathlib
 import runpy
 import time
 
-from transformers import AutoModelForCausalLM
+from transformers import AutoModelForCausalLM, AutoTokenizer
 
-load = AutoModelForCausalLM.from_pretrained
+load, load_tokenizer = AutoModelForCausalLM.from_pretrained, AutoTokenizer.from_pretrained
+
+
+def note(name):
+    with open(name, "a") as notes:
+        print(os.getpid(), file=notes)
+
+
+def wait_while(name):
+    while os.path.exists(name):
+        time.sleep(0.1)
 
 
 def check_device(module, arguments):
@@ -20,14 +33,30 @@ def check_device(module, arguments):
 def load_breakable(*arguments, **options):
     model = load(*arguments, **options)
     model.register_forward_pre_hook(check_device)
-    while os.path.exists("hold"):
-        time.sleep(0.1)
-    with open("loads", "a") as loads:
-        print(os.getpid(), file=loads)
+    wait_while("hold")
+    note("loads")
     return model
 
 
-AutoModelForCausalLM.from_pretrained = load_breakable
+class WatchedTokenizer:
+    def __init__(self, name):
+        self.tokenizer = load_tokenizer(name)
+        self.eos_token_id = self.tokenizer.eos_token_id
+
+    def apply_chat_template(self, chat, **options):
+        note("begun")
+        if chat[-1]["content"] == "poison":
+            raise ValueError("the question is poison")
+        return self.tokenizer.apply_chat_template(chat, **options)
+
+    def decode(self, ids):
+        if len(ids) == 3 and os.path.exists("pause"):
+            note("paused")
+            wait_while("pause")
+        return self.tokenizer.decode(ids)
+
+
+AutoModelForCausalLM.from_pretrained, AutoTokenizer.from_pretrained = load_breakable, WatchedTokenizer
 runpy.run_path(
     str(pathlib.Path(__file__).resolve().parents[2] / "examples/language-model/model.py"), run_name="__main__"
 )

@@ -1,5 +1,9 @@
-"""Runs two servers of examples/language-model under load. They meet bad requests, a sick worker, a new model and a
-rolling restart. Only the sick worker may fail a good request. Usage: language_model_test.py BUILD"""
+"""Runs two servers of examples/language-model. An answer gets a second tab, and another one is stopped. Then, under
+load, the servers meet a sick worker, bad requests, a new model and a rolling restart. Only the sick worker may cut a
+good answer.
+
+Usage: language_model_test.py BUILD [--stand-in]. The stand-in replaces PyTorch and the model, and needs no download.
+"""
 
 import contextlib
 import dataclasses
@@ -18,27 +22,39 @@ import time
 import urllib.parse
 from multiprocessing.pool import ThreadPool
 
-from search_test import ROOT, state_and_parent, wait_until
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+sys.path.append(str(ROOT / "tests/durable"))
+from postgres import state_and_parent  # noqa: E402
 
 EXAMPLE = ROOT / "examples/language-model"
 BUILD = pathlib.Path(sys.argv[1]).resolve()
 OUT = BUILD / "language-model"
+HAS_STAND_IN = "--stand-in" in sys.argv
 PORT = 21090
 CLIENTS = 4
 QUESTIONS = "Tell me a story.", "What is the capital of France?", "And of Italy?"
 TOKENS = 4  # of each answer
 
 
+def wait_until(condition, what):
+    deadline = time.monotonic() + 300
+    while not (result := condition()):
+        assert time.monotonic() < deadline, f"timeout while waiting for {what}"
+        time.sleep(0.2)
+    return result
+
+
 def install_libraries():
     """Installs the requirements of the example, for this process and its children."""
     OUT.mkdir(exist_ok=True)
-    makefile = ROOT / "examples/search/Makefile"
-    subprocess.run(["make", "-s", "-C", OUT, "-f", makefile, f"VPATH={EXAMPLE}", "python/requirements.txt"], check=True)
-    folders = [f"{BUILD}/python", f"{OUT}/python"]
+    folders = [f"{BUILD}/python", f"{ROOT}/tests/search/stand_in" if HAS_STAND_IN else f"{OUT}/python"]
+    if not HAS_STAND_IN:
+        make = "make", "-s", "-C", OUT, "-f", ROOT / "examples/search/Makefile"
+        subprocess.run([*make, f"VPATH={EXAMPLE}", "python/requirements.txt"], check=True)
+        sys.dont_write_bytecode = False  # the workers start much faster when the libraries have been compiled
     os.environ["PYTHONPATH"] = ":".join(folders)
     os.environ["OMP_NUM_THREADS"] = "1"  # as in the workers, so that the expected answers have the same rounding
     sys.path[:0] = folders
-    sys.dont_write_bytecode = False  # the workers start much faster when the libraries have been compiled
 
 
 def build():
@@ -64,7 +80,6 @@ def make_models():
         values = json.loads(config.read_text())
         config.unlink()
         config.write_text(json.dumps(values | changes))
-    assert expected("v1", (), QUESTIONS[0]) != expected("v2", (), QUESTIONS[0])
 
 
 @functools.cache
@@ -80,6 +95,11 @@ def expected(name, history, question):
     model, tokenizer = load(name)
     roles = itertools.chain(["system"], itertools.cycle(["user", "assistant"]))
     chat = [{"role": next(roles), "content": text} for text in ("Be brief.", *history, question)]
+    if HAS_STAND_IN:
+        ids = tokenizer.apply_chat_template(chat, add_generation_prompt=True)["input_ids"]
+        for _ in range(TOKENS):
+            ids.append(model.next_token(ids))
+        return tokenizer.decode(ids[-TOKENS:])
     prompt = tokenizer.apply_chat_template(chat, add_generation_prompt=True, return_tensors="pt")
     (ids,) = model.generate(**prompt, do_sample=False, max_new_tokens=TOKENS)
     return tokenizer.decode(ids[prompt["input_ids"].shape[1] :], skip_special_tokens=True)
@@ -99,19 +119,26 @@ class Server:
         with open(f"{self.name}.log", "a") as log:
             self.process = subprocess.Popen(
                 [OUT / "server", f"127.0.0.1:{self.port}"],
-                env=os.environ | settings | {"MODEL": model},
+                env=os.environ | settings | {"MODEL": model, "TOKENS": str(TOKENS)},
                 stdout=log,
                 stderr=log,
                 process_group=0,
             )
 
     def stop(self):
+        workers = self.workers()
+        self.terminate()
+        self.wait(workers)
+
+    def terminate(self):
         """Signals the process group. Also signals the workers, which may have their own, as systemd does."""
         workers = self.workers()
         os.killpg(self.process.pid, signal.SIGTERM)
         for worker in workers:
             with contextlib.suppress(ProcessLookupError):
                 os.kill(worker, signal.SIGTERM)
+
+    def wait(self, workers):
         assert self.process.wait(300) == 0, self.name
         wait_until(lambda: all(state_and_parent(worker)[0] == "Z" for worker in workers), "the end of the workers")
 
@@ -138,15 +165,43 @@ class Server:
         return [sum(len(group["here"]) for group in node.get("partitions", [])) for node in nodes]
 
 
+def notes(name):
+    """Returns the process ids in a file of breakable_model.py."""
+    return [int(line) for line in pathlib.Path(name).read_text().split()]
+
+
 def loads():
-    """Returns the process id of each load of a model so far."""
-    return [int(line) for line in pathlib.Path("loads").read_text().split()]
+    return notes("loads")
+
+
+@contextlib.contextmanager
+def pause():
+    """Makes each answer wait after its second token."""
+    pathlib.Path("paused").write_text("")
+    pathlib.Path("pause").touch()
+    yield
+    os.remove("pause")
+
+
+def events(response):
+    """Yields the id and the value of each server-sent event."""
+    while (line := response.readline()).startswith(b"id: "):
+        yield int(line[4:]), json.loads(response.readline().removeprefix(b"data: "))
+        response.readline()
+
+
+def take(stream, count):
+    return list(itertools.islice(stream, count))
+
+
+def line(role, text, status="whole"):
+    return {"Role": role, "Text": text, "Status": status}
 
 
 @dataclasses.dataclass
 class Turn:
     question: str
-    answer: str
+    answer: dict[str, str]  # its line
     models: set[str]  # those that may have given the answer
 
 
@@ -156,41 +211,78 @@ class Scenario:
         self.models = {"v1"}
         self.conversations = {}  # the turns of each
         self.answers = [0] * CLIENTS
-        self.has_sick_worker, self.failures = False, []
+        self.has_sick_worker = False
         self.tasks = []
 
-    def request(self, method, conversation, **fields):
-        """Returns the lines of the response. Like a load balancer, it passes over a server that takes no requests."""
+    @contextlib.contextmanager
+    def request(self, method, path, after=0, **fields):
+        """Like a load balancer, it takes turns, and passes over a server that takes no requests."""
         first = next(self.order) % 2
         for server in self.servers[first], self.servers[1 - first]:
             with contextlib.closing(http.client.HTTPConnection("127.0.0.1", server.port, timeout=300)) as connection:
                 try:
-                    connection.request(method, f"/{conversation}?{urllib.parse.urlencode(fields)}")
+                    target = f"/{path}?{urllib.parse.urlencode(fields)}"
+                    connection.request(method, target, headers={"Last-Event-ID": after})
                     response = connection.getresponse()
                 except ConnectionError:
                     continue
-                return [json.loads(line) for line in response.read().splitlines()]
+                yield response
+                return
         raise AssertionError("no server takes requests")
 
-    def say(self, conversation, question):
-        while True:
-            had_sick_worker, models = self.has_sick_worker, self.models
-            lines = self.request("POST", conversation, text=question, tokens=TOKENS)
-            if "Error" not in lines[-1]:
-                return Turn(question, "".join(line["Text"] for line in lines), models | self.models)
-            is_excused = (had_sick_worker or self.has_sick_worker) and "the device is lost" in lines[-1]["Error"]
-            assert is_excused, (conversation, lines)
-            self.failures.append(conversation)
+    def post(self, path, chat, **fields):
+        """Repeats the request with the same id, because a server that closes can fail it."""
+        key = next(self.order)
+
+        def is_accepted():
+            with self.request("POST", path, chat=chat, id=key, **fields) as response:
+                return response.status == 200
+
+        wait_until(is_accepted, f"{path} in {chat}")
+
+    def lines(self, chat, after, count):
+        """Resumes as a browser does, if the stream ends."""
+        found = []
+
+        def has_all():
+            with self.request("GET", "lines", after + len(found), chat=chat) as response:
+                with contextlib.suppress(ConnectionError, http.client.IncompleteRead):
+                    found.extend(itertools.islice(events(response), count - len(found)))
+            return len(found) == count
+
+        wait_until(has_all, f"the lines of {chat}")
+        assert [number for number, _ in found] == list(range(after + 1, after + count + 1)), (chat, found)
+        return [value for _, value in found]
+
+    def say(self, chat, question):
+        had_sick_worker, models = self.has_sick_worker, self.models
+        turns = self.conversations.setdefault(chat, [])
+        self.post("say", chat, text=question)
+        (answer,) = self.lines(chat, 2 * len(turns) + 1, 1)
+        assert answer["Status"] == "whole" or had_sick_worker or self.has_sick_worker, (chat, answer)
+        turns.append(Turn(question, answer, models | self.models))
 
     def talk(self, client, ending):
-        for number in itertools.count():
-            name = f"client-{client}-{number}"
-            turns = self.conversations[name] = []
+        while True:
+            chat = f"client-{client}-{next(self.order)}"
             for question in QUESTIONS:
                 if ending.is_set():
                     return
-                turns.append(self.say(name, question))
+                self.say(chat, question)
                 self.answers[client] += 1
+
+    @contextlib.contextmanager
+    def clients(self):
+        """At its end, each question has its answer."""
+        ending, pool = threading.Event(), ThreadPool(CLIENTS)  # its threads do not delay the exit after a failure
+        self.tasks = [pool.apply_async(self.talk, [client, ending]) for client in range(CLIENTS)]
+        try:
+            self.progress()
+            yield
+        finally:
+            ending.set()
+        while self.tasks:
+            self.tasks.pop().get()
 
     def wait_until(self, condition, what):
         def check():
@@ -220,13 +312,42 @@ class Scenario:
         self.progress()
         assert workers() == before, (before, workers())
 
+    def second_tab(self):
+        """Consecutive requests go to different servers."""
+        with contextlib.ExitStack() as tabs:
+            with pause():
+                self.post("say", "tabs", text=QUESTIONS[0])
+                first = events(tabs.enter_context(self.request("GET", "answer", chat="tabs")))
+                beginning = take(filter(any, first), 2)
+                second = events(tabs.enter_context(self.request("GET", "answer", chat="tabs")))
+                assert take(second, 2) == beginning
+                assert self.lines("tabs", 0, 1) == [line("user", QUESTIONS[0])]
+            answer = expected("v1", (), QUESTIONS[0])
+            assert self.lines("tabs", 1, 1) == [line("assistant", answer)]
+            for tab in first, second:  # the end of the progress can overtake its last words, which the line has
+                words = beginning + list(itertools.takewhile(any, tab))
+                assert [position for position, _ in words] == list(range(1, len(words) + 1)), words
+                assert answer.startswith("".join(word for _, word in words)), (answer, words)
+
+    def stop_button(self):
+        with pause():
+            self.post("say", "stop", text=QUESTIONS[0])
+            with self.request("GET", "answer", chat="stop") as response:
+                words = events(response)
+                half = "".join(word for _, word in take(filter(any, words), 2))
+                self.post("stop", "stop")
+                assert next(words) == (0, "")
+            assert self.lines("stop", 1, 1) == [line("assistant", half, "cut")]
+        self.post("stop", "stop")  # Neither this nor the end of the model may add a line.
+        self.conversations["stop"] = [Turn(QUESTIONS[0], line("assistant", half, "cut"), {"v1"})]
+        self.say("stop", QUESTIONS[1])
+
     def bad_requests(self):
-        """Some go to conversations that are under way, whose histories must not show them."""
         with self.same_workers():
-            for number in range(80):
-                name = f"bad-{number}" if number % 20 else list(self.conversations)[-1]
-                (line,) = self.request("POST", name, text="word " * 600)
-                assert "ValueError: the question has" in line["Error"], line
+            for number in range(20):
+                self.post("say", f"bad-{number}", text="poison")
+            for number in range(20):
+                assert self.lines(f"bad-{number}", 1, 1) == [line("assistant", "", "cut")]
 
     def sick_worker(self):
         server, other = self.servers
@@ -245,7 +366,6 @@ class Scenario:
         self.has_sick_worker = False
         self.progress()
         assert server.workers() & before == before - {sick} and len(loads()) == count + 1, loads()
-        print(f"{len(self.failures)} requests have failed until: {problem}")
 
     def model_that_cannot_start(self):
         """Its libraries are missing."""
@@ -263,7 +383,13 @@ class Scenario:
     def rolling_restart(self):
         """Begins with the server that has the old model, so that all later answers must come from the new one."""
         for server, other in self.servers[::-1], self.servers:
-            server.stop()
+            workers = server.workers()
+            with pause():  # The server must end its answers although its chats have moved.
+                self.wait_until(lambda workers=workers: workers & set(notes("paused")), "an answer to pause")
+                server.terminate()
+                self.wait_until(lambda other=other: 256 in other.partitions(), "the move of all chats")
+                assert server.process.poll() is None, "the server has not waited for its answer"
+            server.wait(workers)
             self.models = {"v2"}
             pathlib.Path("hold").touch()
             server.start("v2")
@@ -276,45 +402,40 @@ class Scenario:
 
     def check_histories(self):
         """Both servers have restarted since most of these turns, so the histories come from the store."""
-        told = {
-            name: [{"Question": turn.question, "Answer": turn.answer} for turn in turns]
-            for name, turns in self.conversations.items()
-        }
-        for name, turns in (told | {"bad-1": []}).items():
-            (history,) = self.request("GET", name)
-            assert (history["Turns"] or []) == turns, (name, history, turns)
+        for chat, turns in self.conversations.items():
+            told = [each for turn in turns for each in (line("user", turn.question), turn.answer)]
+            assert self.lines(chat, 0, len(told)) == told, chat
 
     def check_answers(self):
-        for name, turns in self.conversations.items():
+        for chat, turns in self.conversations.items():
             history = ()
             for turn in turns:
-                assert any(turn.answer == expected(each, history, turn.question) for each in turn.models), (name, turn)
-                history += turn.question, turn.answer
-        print(f"All {sum(self.answers)} answers of {len(self.conversations)} conversations are whole, and stored.")
+                text, wholes = turn.answer["Text"], [expected(each, history, turn.question) for each in turn.models]
+                is_cut = turn.answer["Status"] == "cut"
+                assert any(whole.startswith(text) if is_cut else whole == text for whole in wholes), (chat, turn)
+                history += turn.question, text
+        print(f"All {sum(self.answers)} answers of {len(self.conversations)} conversations are right, and stored.")
+
+    def measure(self, *steps):
+        for step in steps:
+            start, answers = time.monotonic(), sum(self.answers)
+            step()
+            print(
+                f"{step.__name__}: {sum(self.answers) - answers} answers in {time.monotonic() - start:.0f} s",
+                flush=True,
+            )
 
     def run(self):
         for server in self.servers:
             server.start("v1")
         self.wait_for_cluster()
-        ending, pool = threading.Event(), ThreadPool(CLIENTS)  # its threads do not delay the exit after a failure
-        self.tasks = [pool.apply_async(self.talk, [client, ending]) for client in range(CLIENTS)]
-        try:
-            self.progress()
-            for event in (
-                self.sick_worker,
-                self.bad_requests,
-                self.model_that_cannot_start,
-                self.new_model,
-                self.rolling_restart,
-            ):
-                start, answers = time.monotonic(), sum(self.answers)
-                event()
-                seconds, answers = time.monotonic() - start, sum(self.answers) - answers
-                print(f"{event.__name__}: {answers} answers in {seconds:.0f} s", flush=True)
-        finally:
-            ending.set()
-        for task in self.tasks:
-            task.get()
+        self.measure(self.second_tab, self.stop_button)
+        with self.clients():
+            self.measure(self.sick_worker, self.bad_requests, self.model_that_cannot_start, self.new_model)
+        begun, answers = len(notes("begun")), sum(self.answers)
+        with self.clients():
+            self.measure(self.rolling_restart)
+        assert len(notes("begun")) - begun == sum(self.answers) - answers, "an answer has begun twice"
         self.check_histories()
         for server in self.servers:
             server.stop()
@@ -329,8 +450,11 @@ def main():
     folder.mkdir()
     os.chdir(folder)
     print(f"The logs are in {folder}.", flush=True)
-    make_models()
-    pathlib.Path("loads").touch()
+    if not HAS_STAND_IN:
+        make_models()
+    assert expected("v1", (), QUESTIONS[0]) != expected("v2", (), QUESTIONS[0])
+    for name in "loads", "begun":
+        pathlib.Path(name).touch()
     pathlib.Path("model.py").symlink_to(ROOT / "tests/search/breakable_model.py")
     with contextlib.closing(Server(0)) as first, contextlib.closing(Server(1)) as second:
         Scenario([first, second]).run()

@@ -1,0 +1,8 @@
+"""What examples/language-model needs of PyTorch, for the stand-in in transformers.py."""
+
+float32 = "float32"
+tensor = list
+
+
+def set_num_threads(count):
+    pass
