@@ -344,15 +344,6 @@ TEST_F(CppDurable, EntityThatPoisonsItselfDuringACoroutineLosesNoMessage) {
     EXPECT_EQ(error_of([&] { room.ask<Ping>(Ping{}, patience).get(); }), "no error");
 }
 
-TEST_F(CppDurable, WorkQueueKeepsItsJobsAndTheirReplies) {
-    system->spawn(motet::work_queue("echoes"), "jobs").post(Add{4}, "job").get();
-    crash_and_start();
-    const motet::Ref jobs = system->spawn(motet::work_queue("echoes"), "jobs");
-    const motet::Ref echo = system->spawn(motet::actor([](Context &context, const Add &job) { context.reply(job); }));
-    system->service("echoes").add(echo).get();
-    EXPECT_EQ(jobs.post_for_reply<Add>(Add{4}, "job").get().amount, 4);
-}
-
 TEST_F(CppDurable, PostHasOneReplyForItsId) {
     EXPECT_EQ(counter.post_for_reply<Number>(Add{3}, "x").get().number, 3);
     crash_and_start();

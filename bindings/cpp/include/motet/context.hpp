@@ -260,7 +260,7 @@ class Context {
     }
 
     // Stores a message with this step. It counts once at its receiver, in the order of this sender. target: this actor,
-    // a durable entity, or a durable actor, singleton or work queue that this node has spawned. Throws Code::not_found
+    // a durable entity, or a durable actor or singleton that this node has spawned. Throws Code::not_found
     // for any other. A post to entities that no member hosts yet waits in the store.
     // Its reply comes to this actor as a post, and a store::PostFailed comes if it is parked.
     template <Sendable T> void post(const Ref &target, const T &message) {

@@ -134,7 +134,7 @@ class Ref {
         return static_cast<Code>(motet_ref_notify_writable(ref_, size, actor.ref_));
     }
 
-    // Stores a message for a durable actor or a work queue, which handles it later. Returns a Future<store::Posted>,
+    // Stores a message for a durable actor, which handles it later. Returns a Future<store::Posted>,
     // which completes when the message is in the store. If it fails, post the message again with the same id. A durable
     // actor uses Context::post() instead. Needs motet/durable.hpp.
     //
