@@ -269,43 +269,23 @@ class CountsStarts {
     motet::Generator<Number> receive(Context &context, const Ping &) {
         const Number starts = context.state<Number>().value();
         co_yield starts;
-        context.save(Number{starts.number + 10});
     }
 
-    // Saves how far it has come. The text says how it ends.
-    motet::Generator<Number> receive(Context &context, const Text &end) {
+    motet::Generator<Number> receive(Context &context, const Text &) {
         context.save(Number{-1});
-        if (end.text == "failure") {
-            throw std::runtime_error("broken");
-        }
-        try {
-            for (;;) {
-                co_yield Number{0};
-            }
-        } catch (const motet::Error &) {
-            context.save(Number{500});
-            throw;
-        }
+        co_return;
     }
 };
 
-TEST_F(CppDurable, ConstructorAndGeneratorSave) {
-    for (int starts = 1; starts <= 12; starts += 11) {
+TEST_F(CppDurable, ConstructorCanSaveButAGeneratorCannot) {
+    for (int starts = 1; starts <= 2; ++starts) {
         crash_and_start();
         const motet::Ref actor = system->spawn(motet::durable(motet::actor<CountsStarts>()), "starts");
+        EXPECT_PRED2(contains, error_of([&] { actor.stream<Number>(Text{}, patience).next().get(); }), "stream");
         auto items = actor.stream<Number>(Ping{}, patience);
         EXPECT_EQ(items.next().get().value().number, starts);
         EXPECT_FALSE(items.next().get());
     }
-}
-
-TEST_F(CppDurable, GeneratorSavesAfterACancelButNotAfterAFailure) {
-    const motet::Ref actor = system->spawn(motet::durable(motet::actor<CountsStarts>()), "starts");
-    const auto state = [&] { return actor.stream<Number>(Ping{}, patience).next().get().value().number; };
-    (void)actor.stream<Number>(Text{"cancel"}, patience).next().get();
-    auto failing = actor.stream<Number>(Text{"failure"}, patience);
-    EXPECT_PRED2(contains, error_of([&] { failing.next().get(); }), "broken");
-    EXPECT_EQ(state(), 500);
 }
 
 TEST_F(CppDurable, PostsCountOnceThroughFaultsAndCrashes) {

@@ -40,6 +40,7 @@ struct Hosted;
 struct Script {
     std::function<void(Hosted &, Context &)> run = [](Hosted &, Context &) {}, start = run, stop = run;
     int instances = 0;
+    int added_by_item = 0;
 };
 
 struct Hosted : Account {
@@ -61,7 +62,7 @@ struct Hosted : Account {
 
     motet::Generator<std::int64_t> count(int up_to) {
         for (int item = 1; item <= up_to; ++item) {
-            ++balance;
+            balance += script->added_by_item;
             co_yield item;
         }
         run();
@@ -299,20 +300,18 @@ TEST_F(CppMethods, CoroutineIsOneStep) {
     EXPECT_EQ(script.instances, 1);
 }
 
-TEST_F(CppMethods, StreamIsSavedUnlessItRefusesOrFails) {
+TEST_F(CppMethods, StreamFailsIfItChangesTheFields) {
     host();
     EXPECT_EQ(sum_of_stream(3), 6);
+    script.added_by_item = 1;
+    EXPECT_PRED2(contains, error_of([&] { sum_of_stream(2); }), "stream");
     script.run = refuse;
     EXPECT_EQ(refusal_of([&] { sum_of_stream(2); }), "only 1 left");
     script.run = fail;
     EXPECT_EQ(error_of([&] { sum_of_stream(2); }), "FAILED: std::runtime_error: bug");
-    EXPECT_EQ(balance(), 4);
-
     EXPECT_EQ(ada.call<&Account::count>(1000).stream(patience, {.window = 2}).next().get(), 1);  // the reader leaves
-    const std::int64_t produced = add(0);
-    EXPECT_GT(produced, 4);
-    crash_and_host();
-    EXPECT_EQ(balance(), produced);
+    EXPECT_EQ(add(1), 2);
+    EXPECT_EQ(script.instances, 1);
 }
 
 TEST_F(CppMethods, OutcomeOfAPostComesBackAsACall) {
@@ -444,6 +443,7 @@ TEST_F(CppMethods, PlainActorKeepsTheWorkOfInterleavedMethods) {
     const motet::RefTo<Hosted> spawned =
         system->spawn(motet::supervised(motet::actor<Hosted>(&script), {.directive = motet::Directive::resume}));
     ada = motet::RefTo<Account>(spawned);
+    script.added_by_item = 1;
     auto items = spawned.call<&Hosted::count>(5).stream(patience, {.window = 1});
     EXPECT_EQ(items.next().get(), 1);
     kit.advance(1s);

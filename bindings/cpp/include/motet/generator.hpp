@@ -12,8 +12,7 @@
 // - The end of the coroutine is the end of the stream.
 // - If the reader has left, co_yield throws Code::canceled or Code::timeout.
 // - An exception that leaves the coroutine fails the stream. The actor does not fail. A refusal keeps its class.
-// - In a durable actor, the coroutine is one step. It can save, also when it has caught the exception of a reader that
-//   has left. Any other exception drops the step.
+// - In a durable actor, the coroutine can only read. A save, post, reminder, changed row or task fails the stream.
 // - The message must be sent with stream(). An ask fails with Code::invalid_state, and a tell is unhandled.
 //
 // With GCC before 13, an item that is an aggregate with a destructor needs a name, as the message of an ask does.
@@ -58,7 +57,7 @@ template <class Item> class TaskPromiseOf<Yields<Item>> : public TaskPromise {
     // Ends the stream. Calls finish() before that, unless the step is undone. A method fails only with Code::failed.
     template <class Finish> void result(Finish finish, bool is_method) const {
         try {
-            check_unless_reader_left();
+            check();
             finish();
         } catch (...) {
             if (current_exception_code() == MOTET_E_REFUSAL) {
@@ -75,16 +74,6 @@ template <class Item> class TaskPromiseOf<Yields<Item>> : public TaskPromise {
     }
 
   private:
-    void check_unless_reader_left() const {
-        try {
-            check();
-        } catch (const Error &error) {
-            if (!call_->given_up() || (error.code() != Code::canceled && error.code() != Code::timeout)) {
-                throw;
-            }
-        }
-    }
-
     // Waits also if the reader keeps up. Otherwise a fast reader would keep the actor from its other messages.
     Task<> send(const Item &item) const {
         for (bool sent = false; !sent;) {
