@@ -95,11 +95,18 @@ struct LosesOneField : Bank {
 struct NeverReceives : Bank {
     void receive(motet::Context &, const Greeting &) {}
 };
+struct LosesRows : Bank {
+    motet::RowList<int> entries;
+    motet::RowMap<int> limits;
+    MOTET_ROWS(limits)
+};
 
 void hosts(motet::System &system) {
-    system.host<LosesField>();     // error: would be lost
-    system.host<LosesOneField>();  // error: would be lost
-    system.host<NeverReceives>();  // error: add the type to Messages
+    system.host<LosesField>();                                           // error: would be lost
+    system.host<LosesOneField>();                                        // error: would be lost
+    system.host<NeverReceives>();                                        // error: add the type to Messages
+    system.host<LosesRows>();                                            // error: or MOTET_ROWS
+    (void)motet::follow<&LosesRows::limits>(motet::RefTo<LosesRows>());  // error: only a motet::RowList
 }
 
 using motet::Context;
@@ -244,6 +251,7 @@ MOTET_MESSAGE(Has<long double>, "check.J");                            // error:
 MOTET_MESSAGE(Has<std::chrono::steady_clock::time_point>, "check.K");  // error: use std::chrono::system_clock
 MOTET_MESSAGE(Has<std::optional<std::optional<int>>>, "check.L");      // error: put the inner one into a struct
 MOTET_MESSAGE(Has<std::unique_ptr<Base>>, "check.M");                  // error: would lose the derived class
+MOTET_MESSAGE(Has<motet::RowList<int>>, "check.S");  // error: move them from MOTET_FIELDS to MOTET_ROWS
 using SameEncoding = std::variant<int, std::chrono::seconds>;
 MOTET_MESSAGE(Has<SameEncoding>, "check.N");  // error: have the same encoding
 using SameTag = std::variant<Has<bool>, Has<float>>;

@@ -109,10 +109,14 @@ template <class Class, class... Arguments> Props class_actor(Arguments... argume
     static_assert(fits, "no public constructor of the actor class takes these arguments; it can take each by value or "
                         "as a const reference, after an optional motet::Context &");
     if constexpr (check_class<Class>(typename Class::Messages()) && check_entity<Class>() && fits) {
-        return make_props<Class, !lends>([... kept = std::move(arguments)](Context &context) mutable {
+        Props props = make_props<Class, !lends>([... kept = std::move(arguments)](Context &context) mutable {
             return construct<Class>(
                 context, static_cast<std::conditional_t<lends, const Arguments &, Passed<Arguments>>>(kept)...);
         });
+        if constexpr (has_rows<Class>) {
+            RowsOf<Class>::describe(props);
+        }
+        return props;
     } else {
         return Props::none();
     }

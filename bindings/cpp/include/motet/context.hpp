@@ -15,6 +15,7 @@
 #include <motet/duration.hpp>
 #include <motet/exception.hpp>
 #include <motet/invocation.hpp>
+#include <motet/row.hpp>
 #include <motet/stored_fields.hpp>
 #include <motet/system.hpp>
 #include <motet/task.hpp>
@@ -29,6 +30,7 @@ namespace detail {
 template <class Object, class M> class HandlingOf;
 template <class Object, class List> class Instance;
 template <bool has_fields> class Turn;
+template <class Value, class Id> class Collection;
 }  // namespace detail
 
 // An actor while it handles one message. Valid only inside the handler that received it; in a coroutine, until the
@@ -249,7 +251,7 @@ class Context {
         }
     }
 
-    // Deletes the state and the reminders. Posts stay. Throws Code::type_mismatch if the stored state cannot be read.
+    // Deletes the state, the rows and the reminders. Posts stay. Throws Code::type_mismatch if the stored state cannot be read.
     // The fields of a motet::Entity get their initial values, also if it is not durable.
     void delete_state() {
         if (fields_ != nullptr) {
@@ -401,6 +403,7 @@ class Context {
     template <class Object, class M> friend class detail::HandlingOf;
     template <class Object, class List> friend class detail::Instance;
     template <bool has_fields> friend class detail::Turn;
+    template <class Value, class Id> friend class detail::Collection;
 
     motet_context_t *context_;
     detail::StoredFields *fields_ = nullptr;  // only in a motet::Entity

@@ -9,7 +9,9 @@ namespace motet {
 
 namespace detail {
 inline constexpr std::chrono::seconds usual_timeout{5};  // of a request, as in the other languages
-}
+// The timeout of what has no time limit, such as a wait for the store. It is nearly the longest that an ask accepts.
+inline constexpr std::chrono::hours endless{100 * 365 * 24};
+}  // namespace detail
 
 // Accepts any std::chrono duration: 10ms, 1.5s, hours(2). A value that does not fit into 64 bits of nanoseconds becomes
 // the longest or the most negative one. Functions reject it then; it never wraps around.

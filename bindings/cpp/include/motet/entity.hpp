@@ -41,7 +41,7 @@
     [[maybe_unused]] static constexpr std::string_view motet_signatures[] = {                                          \
         #Type MOTET_DETAIL_EACH(MOTET_DETAIL_SIGNATURE, __VA_ARGS__)};                                                 \
     template <class MotetSelf>                                                                                         \
-    using MotetMethods = ::motet::detail::Methods<MotetSelf MOTET_DETAIL_EACH(MOTET_DETAIL_POINTER, __VA_ARGS__)>;     \
+    using MotetMethods = ::motet::detail::Methods<MotetSelf MOTET_DETAIL_EACH(MOTET_DETAIL_METHOD, __VA_ARGS__)>;      \
     [[maybe_unused]] static inline const bool motet_is_declared = ::motet::detail::declare_methods<Type>();
 
 // Gives a parameter a default, so that a caller in any language or of an older release may leave it out. Use it after
@@ -69,14 +69,16 @@
 #define MOTET_DETAIL_CHECK_PARAMETER(method, parameter)                                                                \
     static_assert(::motet::detail::find_parameter(motet_signatures, #method, #parameter) >= 0,                         \
                   "MOTET_METHODS does not list this method with this parameter");
-#define MOTET_DETAIL_SIGNATURE(...) , #__VA_ARGS__
-#define MOTET_DETAIL_POINTER(method, ...) , &MotetSelf::method
+#define MOTET_DETAIL_SIGNATURE(list) MOTET_DETAIL_TEXT list
+#define MOTET_DETAIL_METHOD(list) MOTET_DETAIL_POINTER list
+#define MOTET_DETAIL_TEXT(...) , #__VA_ARGS__
+#define MOTET_DETAIL_POINTER(member, ...) , &MotetSelf::member
 
-// Writes a macro before each of the lists in parentheses. A macro cannot call itself, so each further scan of the
-// result handles one more list. There are enough scans for 256.
+// Calls a macro with each of the items. A macro cannot call itself, so each further scan of the result handles one more
+// item. There are enough scans for 256.
 #define MOTET_DETAIL_EACH(macro, ...) __VA_OPT__(MOTET_DETAIL_SCAN_256(MOTET_DETAIL_NEXT(macro, __VA_ARGS__)))
-#define MOTET_DETAIL_NEXT(macro, list, ...)                                                                            \
-    macro list __VA_OPT__(MOTET_DETAIL_AGAIN MOTET_DETAIL_PARENTHESES(macro, __VA_ARGS__))
+#define MOTET_DETAIL_NEXT(macro, item, ...)                                                                            \
+    macro(item) __VA_OPT__(MOTET_DETAIL_AGAIN MOTET_DETAIL_PARENTHESES(macro, __VA_ARGS__))
 #define MOTET_DETAIL_AGAIN() MOTET_DETAIL_NEXT
 #define MOTET_DETAIL_PARENTHESES ()
 #define MOTET_DETAIL_SCAN_256(...)                                                                                     \
@@ -96,6 +98,15 @@ template <class... M> struct Messages;
 namespace detail {
 // The context of the method that runs on this thread.
 [[gnu::visibility("default")]] inline thread_local Context *method_context = nullptr;
+
+// what: the function or field that needs it.
+inline Context &running_method(const char *what) {
+    if (method_context == nullptr || current_context == nullptr) {
+        throw Error(Code::invalid_state,
+                    what + std::string(" works only in a method that Motet has called, on its thread"));
+    }
+    return *method_context;
+}
 }  // namespace detail
 
 // The base of a class with methods. SystemView::host() runs one object of it for each key. For a plain actor, pass
@@ -105,6 +116,7 @@ namespace detail {
 // stored state lacks keeps the value from the constructor. If a method has changed them, they are committed before its
 // caller gets the result. If it throws, they return to their earlier values. A const method must not change them, not
 // even through a pointer, because they are not compared after it. Caches and connections go into MOTET_NOT_SENT.
+// What keeps growing goes into MOTET_ROWS (motet/rows.hpp).
 class Entity {
   public:
     // A class lists other messages as every actor class does (motet/behavior.hpp), such as those of a topic or the
@@ -114,12 +126,7 @@ class Entity {
   protected:
     // The context of the running method or handler. Throws Code::invalid_state anywhere else, such as in another
     // thread or in a function for Future::then(). A constructor can take the context as its first parameter.
-    static Context &context() {
-        if (detail::method_context == nullptr || detail::current_context == nullptr) {
-            throw Error(Code::invalid_state, "context() works only in a method that Motet has called, on its thread");
-        }
-        return *detail::method_context;
-    }
+    static Context &context() { return detail::running_method("context()"); }
 };
 
 }  // namespace motet

@@ -143,4 +143,9 @@ template <class Number> Number check_number(Number result, const char *what) {
 }
 
 }  // namespace detail
+
+// A step has violated an index or a constraint that you have added to a table of rows (docs/rows.md). Its method has
+// returned, but has had no effect.
+MOTET_REFUSAL(ConstraintViolation);
+
 }  // namespace motet

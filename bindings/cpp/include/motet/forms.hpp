@@ -298,6 +298,8 @@ template <class Value> constexpr Form reject() {
     } else if constexpr (std::is_arithmetic_v<Value>) {
         static_assert(allowed, "other languages lack this type of number or character; use an integer type such as "
                                "std::int8_t, float, double, or std::string");
+    } else if constexpr (requires { Value::motet_property; }) {
+        static_assert(allowed, "rows are not a part of the state; move them from MOTET_FIELDS to MOTET_ROWS");
     } else if constexpr (requires { typename Value::clock; }) {
         static_assert(allowed, "a time of this clock has no meaning on another node; use std::chrono::system_clock");
     } else {

@@ -24,6 +24,10 @@ namespace detail {
 
 template <class Class> inline constexpr bool is_entity = std::is_base_of_v<Entity, Class>;
 
+// Whether the class has MOTET_ROWS. motet/rows.hpp defines what RowsOf can do.
+template <class Class> inline constexpr bool has_rows = requires { Class::motet_row_names; };
+template <class Class> using RowsOf = typename Class::template MotetRows<Class>;
+
 // What the caller of a method gets: a value, void, or a Stream.
 template <class Returned> struct ForCaller { using type = Returned; };
 template <class Value> struct ForCaller<Task<Value>> { using type = Value; };

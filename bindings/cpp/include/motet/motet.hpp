@@ -29,7 +29,7 @@
 //   settings              config.hpp, props.hpp, log.hpp, keys.hpp
 //   clusters              cluster.hpp, quorum_lease.hpp, discovery.hpp, replicated_map.hpp
 //   distribution of work  router.hpp, topic.hpp
-//   state in a store      durable.hpp
+//   state in a store      durable.hpp, rows.hpp, follow.hpp
 //   operation             shutdown.hpp, trace.hpp, dead_letters.hpp, remoting.hpp
 //   a loop of your own    event_loop.hpp
 //   tests                 testkit.hpp
@@ -54,6 +54,7 @@
 #include <motet/event_loop.hpp>
 #include <motet/events.hpp>
 #include <motet/exception.hpp>
+#include <motet/follow.hpp>
 #include <motet/future.hpp>
 #include <motet/generator.hpp>
 #include <motet/invocation.hpp>
@@ -68,6 +69,7 @@
 #include <motet/remoting.hpp>
 #include <motet/replicated_map.hpp>
 #include <motet/router.hpp>
+#include <motet/rows.hpp>
 #include <motet/shutdown.hpp>
 #include <motet/signals.hpp>
 #include <motet/stream.hpp>

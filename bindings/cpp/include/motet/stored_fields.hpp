@@ -28,6 +28,7 @@ class StoredFields {
 
     // handler: tells coroutines apart. Throws Unreadable if the stored state does not fit the class.
     void enter(motet_context_t *context, const void *handler) {
+        has_added_rows_ = has_added_rows_ && paused_ == handler;
         if (paused_ == handler) {
             // No other handler has run since.
         } else if (is_durable_) {
@@ -52,18 +53,23 @@ class StoredFields {
 
     void finish(motet_context_t *context, bool may_have_changed) {
         const bool was_erased = std::exchange(was_erased_, false);
-        if ((may_have_changed || was_erased) && encode(kept_) && is_durable_) {
+        const motet_ref_t *actor = motet_context_self(context);
+        const bool has_changed = (may_have_changed || was_erased) && encode(kept_);
+        if (is_durable_ &&
+            (has_changed || (has_added_rows_ && motet_step_state_type(actor, MOTET_STEP_CURRENT) == 0))) {
             origin_ = -1;  // the engine does not have kept_ yet
             if (motet_message_type(motet_context_message(context)) == MOTET_TYPE_PRE_RESTART) {
                 return;  // that step can only read
             }
-            const motet_ref_t *actor = motet_context_self(context);
             const Bytes bytes = as_bytes(kept_);
             check(motet_step_save(actor, MOTET_STEP_CURRENT, type_, bytes.data(), bytes.size()));
             origin_ = motet_step_number(actor);
         }
         is_open_ = false;
     }
+
+    // An entity with rows gets a stored state even if no field has changed, so that its key is listed.
+    void note_added_row() { has_added_rows_ = true; }
 
     // Gives the fields their initial values, and deletes the stored state.
     void erase(motet_context_t *context) {
@@ -73,6 +79,7 @@ class StoredFields {
         }
         restore(context, initial_);
         was_erased_ = true;
+        has_added_rows_ = false;
         if (is_durable_) {
             encode(kept_);  // so that finish() does not save them again
             origin_ = motet_step_number(actor);
@@ -130,6 +137,7 @@ class StoredFields {
     bool is_durable_;
     bool is_open_ = false;     // the fields may differ from kept_
     bool was_erased_ = false;  // even a const method can do that
+    bool has_added_rows_ = false;
 };
 
 template <class Class> class StoredFieldsOf final : public StoredFields {
@@ -138,6 +146,9 @@ template <class Class> class StoredFieldsOf final : public StoredFields {
         : StoredFields(context, check_number(type_of<State<Class>>(motet_context_system(context)), name)) {
         state_.object = &object;
         keep_initial_values();
+        if constexpr (has_rows<Class>) {
+            RowsOf<Class>::bind(object, motet_context_system(context));
+        }
     }
 
   private:
@@ -170,12 +181,21 @@ struct NoFields {
 
 template <class Class> using FieldsFor = std::conditional_t<is_entity<Class>, StoredFieldsOf<Class>, NoFields>;
 
+template <class Class, class... Other> auto with_row_types(Types<Other...> others) {
+    if constexpr (has_rows<Class>) {
+        return typename RowsOf<Class>::template TypesAnd<Other...>();
+    } else {
+        return others;
+    }
+}
+
 // Returns whether the fields are valid, so that the caller can leave out code that would cause further errors.
 template <class Class> constexpr bool check_fields() {
     constexpr bool loses_member =
-        has_further_members<Class>(FieldTypes<Class>{}, decltype(list_other_types<Class>()){});
-    static_assert(!loses_member, "a member of this class would be lost; add it to MOTET_FIELDS, or to MOTET_NOT_SENT "
-                                 "if it is not a part of the state");
+        has_further_members<Class>(FieldTypes<Class>{}, decltype(with_row_types<Class>(list_other_types<Class>())){});
+    static_assert(!loses_member,
+                  "a member of this class would be lost; add it to MOTET_FIELDS or MOTET_ROWS, or to MOTET_NOT_SENT "
+                  "if it is not a part of the state");
     static_assert(names_differ(fields_of<Class>),
                   "two names of fields differ only in case, _ or -; give one another name with MOTET_NAMES");
     return !loses_member;

@@ -146,6 +146,9 @@ class SystemView {
                 detail::check_open(Class::motet_signatures, entry);
             }
             detail::check(motet_system_declare(system_, detail::schema_of<detail::State<Class>>().c_str()));
+            if constexpr (detail::has_rows<Class>) {
+                detail::RowsOf<Class>::declare(system_);
+            }
             return host(std::string(Class::motet_name), std::move(stored), options.entities);
         } else {
             return {};
