@@ -196,4 +196,12 @@ template <class Class> Ref SystemView::host(const HostOptions &options) const {
     }
 }
 
+template <class Class> Ref SystemView::serve(int limit, const TasksOptions &options) const {
+    if constexpr (detail::check_methods<Class>()) {
+        return serve(actor<Class>(), limit, options);
+    } else {
+        return {};
+    }
+}
+
 }  // namespace motet

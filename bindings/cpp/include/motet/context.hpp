@@ -18,7 +18,9 @@
 #include <motet/row.hpp>
 #include <motet/stored_fields.hpp>
 #include <motet/system.hpp>
+#include <motet/task.h>
 #include <motet/task.hpp>
+#include <motet/task_call.hpp>
 
 #include <optional>
 #include <string>
@@ -251,8 +253,8 @@ class Context {
         }
     }
 
-    // Deletes the state, the rows and the reminders. Posts stay. Throws Code::type_mismatch if the stored state cannot be read.
-    // The fields of a motet::Entity get their initial values, also if it is not durable.
+    // Deletes the state, the rows and the reminders. Posts stay. Throws Code::type_mismatch if the stored state cannot
+    // be read. The fields of a motet::Entity get their initial values, also if it is not durable.
     void delete_state() {
         if (fields_ != nullptr) {
             fields_->erase(context_);
@@ -290,13 +292,15 @@ class Context {
                                            current.data(), current.size()));
     }
 
-    // How the posted call has ended, in a method that was given as its done or failed. Value: the type of its result,
-    // which can be left out to ignore that. Throws Code::invalid_state in any other step, and Code::type_mismatch if
-    // the result has another type.
-    template <class Value = std::monostate> [[nodiscard]] Outcome<Value> outcome() const {
+    // How the posted call or the task has ended, in a method that was given as its done or failed. Result: the type of
+    // its result, which can be left out to ignore that. For a task that yields items it is motet::Stream<Item>, and the
+    // value is a std::vector of them. Throws Code::invalid_state in any other step, and Code::type_mismatch if the
+    // result has another type.
+    template <class Result = std::monostate>
+    [[nodiscard]] Outcome<typename detail::Collected<Result>::type> outcome() const {
         const motet_type_t type = motet_step_outcome_type(motet_context_self(context_), MOTET_STEP_CURRENT);
         if (type <= 0) {
-            throw Error(Code::invalid_state, "outcome() works only in a method that runs as done or failed of a post");
+            throw Error(Code::invalid_state, "outcome() works only in a method that runs as done or failed");
         }
         const std::string payload = detail::made_text([&](motet_bytes_t **out) {
             return motet_step_outcome(motet_context_self(context_), MOTET_STEP_CURRENT, out);
@@ -306,7 +310,56 @@ class Context {
             const auto failure = detail::decode_message<Failure>(own, detail::as_bytes(payload));
             return Error(failure.code, failure.error);
         }
-        return detail::decode<detail::Returned<Value>>(own, detail::as_bytes(payload), "the outcome").value;
+        if constexpr (detail::is_stream<Result>) {
+            return detail::items_in<typename detail::InReply<Result>::type>(own, detail::as_bytes(payload));
+        } else {
+            return detail::decode<detail::Returned<Result>>(own, detail::as_bytes(payload), "the outcome").value;
+        }
+    }
+
+    // Starts a task when this step is committed (motet/task_call.hpp), and returns its id. It replaces a task with the
+    // same name, of 1 to 256 bytes. Throws Code::invalid if done or failed is a call of another actor.
+    template <class = void>
+    std::string start(const std::string &name, const TaskCall &task, const StartOptions &options = {}) {
+        const detail::PostedCall &done = options.done, &failed = options.failed;
+        expect_own(done, "done");
+        expect_own(failed, "failed");
+        const motet_ref_t *actor = motet_context_self(context_);
+        const Trace current = trace();
+        const Bytes payload = detail::as_bytes(task.payload_);
+        or_drop_step([&] {
+            const motet_type_t type = detail::check_number(task.type_(motet_context_system(context_)), name.c_str());
+            detail::check(motet_step_start_task(
+                actor, MOTET_STEP_CURRENT, detail::to_text(name), task.kind_.c_str(), detail::to_text(options.retry_of),
+                task.is_stream_ ? 1 : 0, options.attempts, options.delay.milliseconds(), options.timeout.milliseconds(),
+                type, payload.data(), payload.size(), done.type, done.data(), done.payload.size(), failed.type,
+                failed.data(), failed.payload.size(), current.data(), current.size()));
+        });
+        return motet_step_task_id(actor, MOTET_STEP_CURRENT, name.c_str());
+    }
+
+    // Cancels a task, if there is one. The call() of its method is canceled, and neither done nor failed runs after
+    // this step.
+    void cancel(const std::string &name) {
+        detail::check(motet_step_cancel_task(motet_context_self(context_), MOTET_STEP_CURRENT, detail::to_text(name)));
+    }
+
+    // Reads the items that a task has yielded so far, also in the step that cancels it or learns of its failure. They
+    // are not stored, so a crash can lose them: `co_await context().progress<std::string>("answer")`.
+    template <class Item> [[nodiscard]] Future<std::vector<Item>> progress(const std::string &name) const {
+        motet_ref_t *reader = nullptr;
+        detail::check(
+            motet_step_task_progress(motet_context_self(context_), MOTET_STEP_CURRENT, detail::to_text(name), &reader));
+        return detail::ask_reader<std::vector<Item>>(Ref(reader), "progress.page", [](const Message &page) {
+            return detail::items_in<Item>(page.system(), page.data());
+        });
+    }
+
+    // The id of the task that this method runs, or whose outcome it handles; otherwise empty. All attempts of a task
+    // have the same id, so it serves as the idempotency key of a call to another service.
+    template <class = void> [[nodiscard]] std::string task_id() const {
+        const std::string served = detail::TaskHead(motet_context_message(context_)).id;
+        return served.empty() ? motet_step_task_id(motet_context_self(context_), MOTET_STEP_CURRENT, "") : served;
     }
 
     // Stores a message that this actor gets later, also if all nodes were down at that time. It replaces a reminder
@@ -341,8 +394,11 @@ class Context {
         return motet_step_message_id(motet_context_self(context_), MOTET_STEP_CURRENT);
     }
 
-    // 1 plus the number of failures of the current post or reminder; 0 for any other message.
-    [[nodiscard]] int attempt() const { return motet_step_attempt(motet_context_self(context_), MOTET_STEP_CURRENT); }
+    // 1 plus the number of failures of the current post, reminder or task; 0 for any other message.
+    template <class = void> [[nodiscard]] int attempt() const {
+        const int served = detail::TaskHead(motet_context_message(context_)).attempt;
+        return served != 0 ? served : motet_step_attempt(motet_context_self(context_), MOTET_STEP_CURRENT);
+    }
 
   private:
     // The engine drops a step if it refuses a part of it. This does the same for a message that never gets that far.

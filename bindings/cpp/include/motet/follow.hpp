@@ -51,7 +51,7 @@ Stream<Item> follow(const Ref &entity, const store::Follow &wanted, typename Str
 // Follows the committed rows of a list, each once and in order: follow<Line>(chat, "lines").
 //
 // after: the number of the last row that the caller has. 0: all that exist; -20: the last 20 numbers, and all later
-// ones. The stream fails with Code::not_found at a gap, such as after a trim or the deletion of the entity.
+// ones. The stream fails with Code::not_found at a gap: if rows that the caller lacks were trimmed or deleted.
 template <class Value> Stream<Row<Value>> follow(const Ref &entity, const std::string &list, std::int64_t after = 0) {
     return detail::follow<Row<Value>>(entity, {list, after, ""}, &detail::followed_item<Row<Value>>);
 }
@@ -71,6 +71,14 @@ template <auto list, class Class> auto follow(const RefTo<Class> &entity, std::i
 // values stay in the fields that the state lacks.
 template <class Fields> Stream<Fields> follow_state(const Ref &entity) {
     return detail::follow<Fields>(entity, {"state", 0, ""}, &detail::followed_state<Fields>);
+}
+
+// Follows the items that the task with this name yields: first those so far, and then each new one. The id is the
+// position of an item, so 1 begins a new attempt or task. A row with the id 0 and no value says that the task has
+// ended.
+template <class Item> Stream<Row<std::optional<Item>>> follow_progress(const Ref &entity, const std::string &task) {
+    using Part = Row<std::optional<Item>>;
+    return detail::follow<Part>(entity, {"progress", 0, task}, &detail::followed_item<Part>);
 }
 
 }  // namespace motet

@@ -28,7 +28,7 @@
 //   values in messages    fields.hpp, array.hpp
 //   settings              config.hpp, props.hpp, log.hpp, keys.hpp
 //   clusters              cluster.hpp, quorum_lease.hpp, discovery.hpp, replicated_map.hpp
-//   distribution of work  router.hpp, topic.hpp
+//   distribution of work  task_call.hpp, router.hpp, topic.hpp
 //   state in a store      durable.hpp, rows.hpp, follow.hpp
 //   operation             shutdown.hpp, trace.hpp, dead_letters.hpp, remoting.hpp
 //   a loop of your own    event_loop.hpp
@@ -75,5 +75,6 @@
 #include <motet/stream.hpp>
 #include <motet/system.hpp>
 #include <motet/task.hpp>
+#include <motet/task_call.hpp>
 #include <motet/topic.hpp>
 #include <motet/trace.hpp>

@@ -28,6 +28,16 @@ template <class Value, class Id> std::vector<Row<Value, Id>> rows_in(const Messa
     return decode<Returned<std::vector<Row<Value, Id>>>>(page.system(), page.data(), "the rows").value;
 }
 
+// Returns only the values of a page, which for a task are its items.
+template <class Item> std::vector<Item> items_in(motet_system_t *system, Bytes page) {
+    auto rows = decode<Returned<std::vector<Returned<Item>>>>(system, page, "the items of a task").value;
+    std::vector<Item> items;
+    for (Returned<Item> &row : rows) {
+        items.push_back(std::move(row.value));
+    }
+    return items;
+}
+
 // Asks a reader of the C interface for its page. type: the name that traces show for this.
 template <class Result>
 Future<Result> ask_reader(const Ref &reader, const char *type, Result (*read)(const Message &)) {

@@ -87,8 +87,10 @@ class StoredFields {
     }
 
   protected:
-    StoredFields(motet_context_t *context, motet_type_t type)
-        : type_(type), is_durable_(motet_step_number(motet_context_self(context)) != 0) {}
+    // type_of_state also declares the schema, which a class that only serves tasks must not have.
+    StoredFields(motet_context_t *context, motet_type_t (*type_of_state)(motet_system_t *), const char *name)
+        : is_durable_(motet_step_number(motet_context_self(context)) != 0),
+          type_(is_durable_ ? check_number(type_of_state(motet_context_system(context)), name) : 0) {}
     ~StoredFields() = default;
 
     void keep_initial_values() {
@@ -133,8 +135,8 @@ class StoredFields {
     std::string kept_;              // the fields as the last finished handler has left them
     std::int64_t origin_ = -1;      // the step that has saved them, as for motet_step_state_origin()
     const void *paused_ = nullptr;  // the coroutine that has run last, if it waits
-    motet_type_t type_;
     bool is_durable_;
+    motet_type_t type_;
     bool is_open_ = false;     // the fields may differ from kept_
     bool was_erased_ = false;  // even a const method can do that
     bool has_added_rows_ = false;
@@ -142,8 +144,7 @@ class StoredFields {
 
 template <class Class> class StoredFieldsOf final : public StoredFields {
   public:
-    StoredFieldsOf(Class &object, motet_context_t *context)
-        : StoredFields(context, check_number(type_of<State<Class>>(motet_context_system(context)), name)) {
+    StoredFieldsOf(Class &object, motet_context_t *context) : StoredFields(context, &type_of<State<Class>>, name) {
         state_.object = &object;
         keep_initial_values();
         if constexpr (has_rows<Class>) {

@@ -1,4 +1,5 @@
-// Task: a handler that waits for replies without blocking, as a coroutine.
+// Task: a handler that waits for replies without blocking, as a coroutine. For the slow work that an entity starts
+// beside its steps, see motet/task_call.hpp.
 //
 //     motet::Task<Greeting> receive(motet::Context &, const Visit &visit) {
 //         const Greet greet{visit.name};

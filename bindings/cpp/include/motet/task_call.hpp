@@ -1,0 +1,104 @@
+// Task call: slow work that a durable entity starts, and that runs outside of its steps. See docs/tasks.md.
+//
+//     void Signup::confirm() {
+//         const auto self = context().self<Signup>();
+//         context().start("welcome", motet::task<&Mailer::send>(address),
+//                         {.done = self.call<&Signup::mailed>(), .failed = self.call<&Signup::gave_up>()});
+//     }
+//
+//     system.serve<Mailer>(10); // on any node
+//
+// Any class with methods can serve tasks. A task runs at least once, and exactly one outcome comes back. If its method
+// returns a motet::Generator, the items are its progress.
+#pragma once
+
+#include <motet/duration.hpp>
+#include <motet/invocation.hpp>
+#include <motet/scanner.hpp>
+
+#include <chrono>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace motet {
+
+// The options of Context::start(). done and failed are calls of the starter's own methods. Exactly one of the two runs,
+// if it is given, and can read Context::outcome() and Context::task_id().
+struct StartOptions {
+    detail::PostedCall done = {};    // after the method has succeeded
+    detail::PostedCall failed = {};  // after a refusal, the last attempt, or the timeout
+    // From now until the task fails with Code::timeout, also if it has not begun. 0: no limit.
+    Duration timeout = std::chrono::seconds(0);
+    int attempts = 0;                          // how often its method may fail; 0: DurableOptions::attempts
+    Duration delay = std::chrono::seconds(0);  // before the first attempt
+    std::string retry_of = {};                 // the id of a task that has failed, which this one keeps
+};
+
+// The call that a task runs; motet::task() makes one. It has a copy of the arguments, and can be started many times.
+class [[nodiscard]] TaskCall {
+  private:
+    friend class Context;
+    template <auto method, class... Argument> friend TaskCall task(Argument &&...arguments);
+
+    TaskCall() = default;
+
+    std::string kind_;
+    motet_type_t (*type_)(motet_system_t *) = nullptr;
+    bool is_stream_ = false;
+    std::string payload_;
+};
+
+namespace detail {
+
+template <class Member, class Class> Class *class_of(Member Class::*);
+
+// The outcome of a task whose method gives its caller this result.
+template <class Result> struct Collected { using type = Result; };
+template <class Item> struct Collected<Stream<Item>> { using type = std::vector<Item>; };
+
+// The two entries that the engine puts before the arguments of a task. They stay empty for any other message.
+class TaskHead : private Scanner {
+  public:
+    explicit TaskHead(const motet_message_t *message)
+        : Scanner({motet_message_data(message), motet_message_size(message)}) {
+        try {
+            if (at_map() && next().value >= 2 && text() == "$task") {
+                id = text();
+                attempt = text() == "$attempt" ? static_cast<int>(next().value) : 0;
+            }
+        } catch (const Malformed &) {  // a message with another codec
+        }
+    }
+
+    std::string id;
+    int attempt = 0;
+
+  private:
+    std::string_view text() {
+        const Head head = next();
+        return head.kind == Kind::text ? characters(head.value) : "";
+    }
+};
+
+}  // namespace detail
+
+// Makes the call of a task, for Context::start(): motet::task<&Mailer::send>("ada"). The arguments are checked as for
+// RefTo::call(), and the program needs only the declaration of the method. Throws Code::invalid if one cannot be sent.
+template <auto method, class... Argument> TaskCall task(Argument &&...arguments) {
+    using Class = std::remove_pointer_t<decltype(detail::class_of(method))>;
+    TaskCall made;
+    if constexpr (detail::check_call<Class, method, Argument...>()) {
+        using M = detail::Arguments<Class, detail::MethodsOf<Class>::template find<method>()>;
+        M message;
+        message.assign(std::index_sequence_for<Argument...>(), std::forward<Argument>(arguments)...);
+        made.kind_ = Class::motet_name;
+        made.type_ = &detail::type_of<M>;
+        made.is_stream_ = M::motet_is_stream;
+        made.payload_ =
+            detail::encode_message(message, [](Bytes bytes) { return std::string(detail::as_text(bytes)); });
+    }
+    return made;
+}
+
+}  // namespace motet

@@ -1,0 +1,170 @@
+// Tasks that an entity starts: their outcomes, their ids and their progress.
+#include "support.h"
+
+#include <motet/testkit.hpp>
+
+#include <functional>
+#include <stdexcept>
+
+namespace task_call_test {
+
+using motet::Context;
+using Texts = std::vector<std::string>;
+
+MOTET_REFUSAL(Declined);
+
+// What the two classes have seen.
+struct Journal {
+    std::function<motet::Task<>(Context &)> run;
+    Texts attempts, outcomes, ids;
+    bool was_canceled = false;
+} journal;
+
+struct Provider : motet::Entity {
+    int charge(int cents) {
+        journal.attempts.push_back(context().task_id() + "/" + std::to_string(context().attempt()));
+        if (cents < 0) {
+            throw Declined("negative");
+        }
+        if (cents == 0) {
+            throw std::runtime_error("away");
+        }
+        return 2 * cents;
+    }
+
+    // After its words, it waits for the answer of the actor at this path, if there is one.
+    motet::Generator<std::string> speak(Texts words, std::string path) {
+        for (const std::string &word : words) {
+            co_yield word;
+        }
+        journal.attempts.push_back(context().task_id());
+        try {
+            if (!path.empty()) {
+                co_await context().system().ref(path).ask<Ping>(Ping{}, 1h);
+            }
+        } catch (const motet::Error &) {
+            journal.was_canceled = context().call().given_up();
+            throw;
+        }
+    }
+
+    MOTET_METHODS(Provider, "providers", (charge, cents), (speak, words, path))
+};
+
+struct Order : motet::Entity {
+    motet::Task<> run() { return journal.run(context()); }
+    void charged() { note(std::to_string(context().outcome<int>().value())); }
+    void failed() { note(context().outcome().error().name()); }
+    void spoken() { journal.outcomes = context().outcome<motet::Stream<std::string>>().value(); }
+
+    static void note(const std::string &outcome) {
+        journal.outcomes.push_back(outcome);
+        journal.ids.push_back(context().task_id());
+    }
+
+    MOTET_METHODS(Order, "orders", (run), (charged), (failed), (spoken))
+};
+
+class CppTaskCall : public testing::Test {
+  protected:
+    CppTaskCall() {
+        journal = {};
+        system.host<Order>({.store = {.followed = {"progress"}}});
+    }
+
+    void run(std::function<motet::Task<>(Context &)> body) {
+        journal.run = std::move(body);
+        order.call<&Order::run>().ask(patience).get();
+    }
+
+    std::string start(const motet::TaskCall &task, motet::StartOptions options = {}) {
+        if (options.done.type == 0) {
+            options.done = order.call<&Order::charged>();
+        }
+        options.failed = order.call<&Order::failed>();
+        std::string id;
+        run([&](Context &context) -> motet::Task<> {
+            EXPECT_EQ(context.task_id(), "");
+            id = context.start("job", task, options);
+            co_return;
+        });
+        return id;
+    }
+
+    void await_outcomes(std::size_t count) {
+        kit.await_until([&] { return journal.outcomes.size() >= count; }, patience);
+    }
+
+    motet::TestKit kit;
+    motet::System system =
+        kit.start(motet::Config::with_messages<>().set("cluster.url", "sqlite:test.db").set("log.level", "off"));
+    motet::RefTo<Order> order = system.entity<Order>("1");
+};
+
+TEST_F(CppTaskCall, TaskWaitsForItsDelayAndItsResultComesBack) {
+    system.serve<Provider>(2);
+    const std::string id = start(motet::task<&Provider::charge>(21), {.delay = 10s});
+    kit.advance(5s);
+    EXPECT_EQ(journal.attempts, Texts{});
+    await_outcomes(1);
+    EXPECT_EQ(journal.outcomes, Texts{"42"});
+    EXPECT_EQ(journal.attempts, Texts{id + "/1"});
+    EXPECT_EQ(journal.ids, Texts{id});
+    EXPECT_FALSE(contains(system.schemas(), "\"providers\""));  // the state
+}
+
+TEST_F(CppTaskCall, FailureComesAfterTheTimeoutARefusalOrTheLastAttemptAndARetryKeepsTheId) {
+    const std::string first = start(motet::task<&Provider::charge>(1), {.timeout = 2s});
+    await_outcomes(1);
+    system.serve(motet::actor<Provider>(), 1);
+    const std::string id = start(motet::task<&Provider::charge>(0), {.attempts = 2});
+    await_outcomes(2);
+    EXPECT_EQ(start(motet::task<&Provider::charge>(-1), {.retry_of = id}), id);
+    await_outcomes(3);
+    EXPECT_NE(first, id);
+    EXPECT_EQ(journal.outcomes, (Texts{"TIMEOUT", "FAILED", "REFUSAL"}));
+    EXPECT_EQ(journal.attempts, (Texts{id + "/1", id + "/2", id + "/1"}));
+    EXPECT_EQ(journal.ids, (Texts{first, id, id}));
+}
+
+TEST_F(CppTaskCall, OutcomeOfAGeneratorHasAllItems) {
+    system.serve<Provider>(1);
+    const std::string id =
+        start(motet::task<&Provider::speak>(Texts{"a", "b"}, ""), {.done = order.call<&Order::spoken>()});
+    await_outcomes(1);
+    EXPECT_EQ(journal.outcomes, (Texts{"a", "b"}));
+    EXPECT_EQ(journal.attempts, Texts{id});
+}
+
+TEST_F(CppTaskCall, CancelKeepsTheProgressAndTellsTheMethodAndTheFollowers) {
+    system.serve<Provider>(1);
+    motet::Probe probe(system);
+    start(motet::task<&Provider::speak>(Texts{"a", "b"}, probe.ref().path()));
+    probe.expect<Ping>(patience);
+    auto parts = motet::follow_progress<std::string>(order, "job");
+    const auto next = [&] {
+        const auto part = parts.next().get().value();
+        return std::to_string(part.id) + part.value.value_or("-");
+    };
+    EXPECT_EQ(next(), "1a");
+    EXPECT_EQ(next(), "2b");
+
+    Texts words;
+    run([&](Context &context) -> motet::Task<> {
+        context.cancel("job");
+        words = co_await context.progress<std::string>("job");
+    });
+    EXPECT_EQ(words, (Texts{"a", "b"}));
+    EXPECT_EQ(next(), "0-");
+    kit.advance(30s);
+    EXPECT_TRUE(journal.was_canceled);
+    EXPECT_EQ(journal.outcomes, Texts{});
+}
+
+TEST_F(CppTaskCall, OutcomeCannotGoToAnotherEntity) {
+    const auto other = system.entity<Order>("2").call<&Order::charged>();
+    EXPECT_PRED2(contains, error_of([&] { start(motet::task<&Provider::charge>(1), {.done = other}); }),
+                 "must be one of this actor");
+}
+
+}  // namespace task_call_test
