@@ -62,7 +62,6 @@ nav:
       - Sharing work:
           - routers.md
           - worker-processes.md
-          - work-queues.md
           - topics.md
       - Cluster:
           - cluster.md

@@ -158,8 +158,6 @@ FIGURES = {
     for scenario, store in [
         ("backlog", postgres),
         ("slow", None),
-        ("failing", None),
-        ("broken", None),
         ("remembered", postgres),
     ]
 }

@@ -154,8 +154,8 @@ type DurableOptions struct {
 	Attempts int
 	// RememberIds: the least time for which the idempotency key of a post is remembered, with its reply. Default: 168h.
 	RememberIds *time.Duration
-	// MaxBacklog: posts from outside are refused when the stored messages that wait for one actor or work queue have
-	// this size, such as 1GiB. Each counts with its payload and 256 bytes. Default: 256MiB.
+	// MaxBacklog: posts from outside are refused when the stored messages that wait for one actor have this size, such
+	// as 1GiB. Each counts with its payload and 256 bytes. Default: 256MiB.
 	MaxBacklog string
 	// RowLists: its collections of rows that are appended, and get numbers. A class with methods sets this from its
 	// fields (docs/rows.md).
@@ -197,25 +197,6 @@ type TasksOptions struct {
 func Tasks(props Props, limit int, options TasksOptions) Props {
 	return props.with(property.Set{"tasks": property.Text(limit)}.
 		Put("tasks.attempt-timeout", options.AttemptTimeout))
-}
-
-// WorkQueueOptions are the options of WorkQueue. A field with the zero value leaves its property unchanged.
-type WorkQueueOptions struct {
-	// JobsPerWorker: how many jobs a worker has at a time. Raise it for a pool, or for batches. Accepted: 1 to 1000.
-	// Default: 1.
-	JobsPerWorker int
-	// Timeout: the time after which a job without a reply has failed. The loss of a worker is noticed without it.
-	// Default: 1h.
-	Timeout *time.Duration
-}
-
-// WorkQueue describes a work queue: it stores its posts as jobs, and asks one worker with each, until that has replied.
-// In a cluster, make it a singleton (docs/work-queues.md). service is the name of the service to which the workers are
-// added.
-func WorkQueue(service string, options WorkQueueOptions) Props {
-	return Props{}.with(property.Set{"work-queue": property.Text(service)}.
-		Put("work-queue.jobs-per-worker", options.JobsPerWorker).
-		Put("work-queue.timeout", options.Timeout))
 }
 
 // SingletonOptions are the options of Singleton. A field with the zero value leaves its property unchanged.

@@ -657,8 +657,7 @@ type ChildEnvelope struct {
 	Message any `msgpack:"-"`
 }
 
-// Post stores a message for a durable actor or a work queue. An ask gets a Posted as its reply, unless it wants that of
-// the handler.
+// Post stores a message for a durable actor. An ask gets a Posted as its reply, unless it wants that of the handler.
 type Post struct {
 	// Id is the idempotency key, of at most 256 bytes: the receiver stores only the first post with this id, and
 	// refuses it for another message. Empty: each post counts.

@@ -143,7 +143,7 @@ const char *motet_step_message_id(const motet_ref_t *actor, int64_t step) {
 int32_t motet_step_attempt(const motet_ref_t *actor, int64_t step) {
     return guard_or(0, [&] {
         const std::optional<StepRef> own = to_step(actor, step);
-        return own ? own->stored_message().attempt : 0;
+        return own ? own->attempt() : 0;
     });
 }
 

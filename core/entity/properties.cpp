@@ -17,9 +17,7 @@ namespace motet {
 namespace {
 
 bool has_behavior(const Props &props) {
-    const durable::Durability *durability = durable::find_durability(props);
-    return props.make_behavior || props.polled || props.strategies[SpawnStage::composition] ||
-           (durability && durability->is_work_queue());
+    return props.make_behavior || props.polled || props.strategies[SpawnStage::composition];
 }
 
 bool has_generated_part(const Cell &parent, const ActorName &name) {
@@ -165,15 +163,9 @@ Status DistributionStrategy::check(const System &system, const Props &props, con
     if (const Status wrong = settings.count > 0 ? settings.share.check(settings.count) : Status(); !wrong.ok()) {
         return Status(wrong.code(), actor + wrong.message());
     }
-    if (const durable::Durability *durability = settings.count > 0 ? durable::find_durability(props) : nullptr) {
-        if (durability->is_work_queue() || !hosts) {
-            return Status(
-                Code::BAD_VALUE,
-                actor +
-                    (durability->is_work_queue()
-                         ? "a work queue has no partitions; make it a singleton"
-                         : "partitions cannot be durable, because a state belongs to a key; host entities instead"));
-        }
+    if (settings.count > 0 && !hosts && durable::find_durability(props)) {
+        return Status(Code::BAD_VALUE,
+                      actor + "partitions cannot be durable, because a state belongs to a key; host entities instead");
     }
     if (has_role(system) && !has_behavior(props) && !props.type.empty()) {
         return Status(Code::INVALID, actor + "no actor type \"" + props.type +

@@ -35,9 +35,8 @@ def field(option):
 
 
 def feature(of):
-    parts, parameters = [], ["P props"] * of.has_handler
+    parts, parameters = [], ["P props"]
     lines = [f'props.set("{of.switch}", "on");'] if of.switch else []
-    lines += [] if of.has_handler else ["Props props = Props::none();"]
     for option in of.required:
         kind = TYPES[option.type]
         parameters.append(f"const {kind} &{option.name}" if kind.startswith("std::") else f"{kind} {option.name}")
@@ -61,9 +60,7 @@ def feature(of):
         f"\n//\n{table([(option.name, option.description)], '//   ')}" for option in of.required
     )
     body = "".join(f"    {line}\n" for line in lines)
-    heading = (
-        "template <std::derived_from<Props> P>\n[[nodiscard]] P" if of.has_handler else "[[nodiscard]] inline Props"
-    )
+    heading = "template <std::derived_from<Props> P>\n[[nodiscard]] P"
     parts.append(f"{comment}\n{heading} {of.function}({', '.join(parameters)}) {{\n{body}    return props;\n}}\n")
     return "\n".join(parts)
 

@@ -47,7 +47,7 @@ def field(option):
 
 def feature(of):
     name, parts = camel(of.function), []
-    parameters = ["props Props"] * (of.is_kind and of.has_handler)
+    parameters = ["props Props"] * of.is_kind
     first = f'"{of.switch}": "on"' if of.switch else ""
     meaning = f"{name} {lower_first(of.meaning)}"
     for option in of.required:
@@ -64,7 +64,6 @@ def feature(of):
         parts.append(f"{heading}\ntype {of.name}Options struct {{\n{''.join(map(field, of.options))}}}\n")
         parameters.append(f"options {of.name}Options")
     calls = "".join(f'.\n\t\tPut("{option.key}", options.{camel(option.name)})' for option in of.options)
-    start = "props" if of.has_handler else "Props{}"
     receiver = "" if of.is_kind else "(props Props) "
     if of.is_hosted:
         return (
@@ -73,7 +72,7 @@ def feature(of):
         )
     parts.append(
         f"{wrap(meaning, '// ')}\nfunc {receiver}{name}({', '.join(parameters)}) Props {{\n\treturn "
-        f"{start}.with(property.Set{{{first}}}{calls})\n}}\n"
+        f"props.with(property.Set{{{first}}}{calls})\n}}\n"
     )
     return "\n".join(parts)
 

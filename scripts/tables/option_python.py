@@ -44,7 +44,7 @@ def entry(option):
 
 def function(of):
     """A function for a kind of actor, else a method."""
-    parameters = ["actor: Behavior[R] | None" if of.is_kind else "self"] * of.has_handler
+    parameters = ["actor: Behavior[R] | None" if of.is_kind else "self"]
     parameters = HOSTED[:] if of.is_hosted else parameters
     parameters += [f"{option.name}: {HINTS[option.type]}" for option in of.required]
     parameters += ["*"] * bool(of.options) + [
@@ -61,7 +61,7 @@ def function(of):
     ]
     if of.is_hosted:
         described = [*ABOUT_HOSTED[:2], *described, ABOUT_HOSTED[2]]
-    elif of.is_kind and of.has_handler:
+    elif of.is_kind:
         only_sends = "" if of.name == "WorkerProcess" else ". None: this node only sends messages"
         described.insert(0, ("actor", f"its class, function or props{only_sends}"))
     text.append("\n".join(wrap(f"{name}: {meaning}.", "    ", "        ", width) for name, meaning in described))
@@ -70,8 +70,6 @@ def function(of):
         ("Self", "self")
         if not of.is_kind
         else ("Props[R]", "props_of(actor)")
-        if of.has_handler
-        else ("Props", "props_of(None)")
     )
     result = "ActorRef" if of.is_hosted else result
     lines = [f"def {of.function}(", *(f"    {parameter}," for parameter in parameters), f") -> {result}:"]
@@ -114,7 +112,7 @@ class PropsOptions(_properties.Properties):
     __slots__ = ()
 
 {chr(10).join(function(of) for of in features if not of.is_kind)}''',
-        "bindings/python/src/motet/_actors/kinds.py": f'''"""Partitions, singletons, durable actors, work queues and \
+        "bindings/python/src/motet/_actors/kinds.py": f'''"""Partitions, singletons, durable actors, tasks and \
 worker processes.
 
 {options.MARK}.

@@ -71,8 +71,6 @@ class Feature:
     options: list
     #: Whether it turns an actor into another kind of actor, as a pool does. Otherwise it changes details.
     is_kind: bool
-    #: False for a kind whose behavior is that of the engine. Its function takes no props.
-    has_handler: bool = True
     #: Whether a method of the system takes the options. The function that sets them is then not public.
     is_hosted: bool = False
 
@@ -164,18 +162,6 @@ def features():
             required("tasks", "limit", "how many tasks run at once on this node"),
             below("tasks"),
             True,
-        ),
-        Feature(
-            "work_queue",
-            "WorkQueue",
-            "Describes a work queue: it stores its posts as jobs, and asks one worker with each, until that has "
-            "replied. In a cluster,"
-            " make it a singleton (docs/work-queues.md).",
-            None,
-            required("work-queue", "service", "the name of the service to which the workers are added"),
-            below("work-queue"),
-            True,
-            False,
         ),
         Feature(
             "singleton",

@@ -11,7 +11,7 @@ GROUPS = {
     "Execution:": ("dispatcher", "mailbox", "stash-capacity", "batch-size"),
     "Supervision determines what happens when the actor fails:": ("supervision",),
     "Placement:": ("remote", "singleton", "partitions"),
-    "State:": ("durable", "tasks", "work-queue"),
+    "State:": ("durable", "tasks"),
     "A worker process:": ("process",),
     "Kinds:": ("router", "replicated-map"),
 }

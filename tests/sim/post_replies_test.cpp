@@ -10,7 +10,7 @@ namespace motet::durable_test {
 
 // Appends each text, and replies with the state.
 std::optional<Code> append_and_reply(Turn &turn) {
-    if (turn.text != "start" && turn.step().stored_message().attempt > 0) {
+    if (turn.text != "start" && turn.step().attempt() > 0) {
         turn.append(turn.text);
         turn.reply(turn.state());
         return Code::OK;
@@ -87,7 +87,7 @@ TEST(PostReplies, FailuresAreOutcomesToo) {
     Notes notes(1, 1,
                 [&](Turn &turn) -> std::optional<Code> {
                     if (turn.text == "bad") {
-                        attempts.push_back(turn.step().stored_message().attempt);
+                        attempts.push_back(turn.step().attempt());
                         ids.insert(turn.step().message_id());
                         return Code::FAILED;
                     }

@@ -65,7 +65,7 @@ TEST(Durable, FailingPostIsParkedAndTheNextGoesOn) {
     std::vector<int> attempts;
     Notes notes(1, 1,
                 on(
-                    "bad", [&](Turn &turn) { attempts.push_back(turn.step().stored_message().attempt); }, Code::FAILED),
+                    "bad", [&](Turn &turn) { attempts.push_back(turn.step().attempt()); }, Code::FAILED),
                 {{"durable.attempts", "5"}});
     for (const char *text : {"1", "bad", "2"}) {
         EXPECT_TRUE(notes.post({"a", text}, "").value()->wait().ok());
@@ -161,7 +161,7 @@ TEST(Durable, PostThatEndsItsProcessIsParkedAlone) {
         Notes notes(attempts, 1,
                     [&](Turn &turn) {
                         if (turn.text == "fatal" || turn.text == "slow") {
-                            EXPECT_TRUE(turn.text == "fatal" || turn.step().stored_message().attempt == 1);
+                            EXPECT_TRUE(turn.text == "fatal" || turn.step().attempt() == 1);
                             is_dying = is_dying || turn.text == "fatal";
                             turn.take(2 * kSecond);
                         } else if (turn.text == "+") {

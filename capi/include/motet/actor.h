@@ -177,41 +177,33 @@ motet_system_register_actor(motet_system_t *system, const char *type, const mote
  *
  * State:
  *
- *   durable (off)                   on: the state, posts and reminders of the actor are in the store, and outlive its
- *                                   process (docs/durable-actors.md). Accepted: on or off
- *   durable.version (0)             the version of its state. It refuses a state that was saved with a higher one.
- *                                   Raise it for a change that an older program cannot save, such as a new nested
- *                                   field, so that a rolling update moves no state back. Needs durable. Accepted: 0 to
- *                                   1000000
- *   durable.retired-fields          fields of stored states that a save may erase, such as bonus or address.fax. A save
- *                                   keeps any other unknown field at the top of the state, and is refused if it would
- *                                   erase a nested one. Needs durable. Accepted: the name of a field
- *   durable.attempts (20)           how often the handler of a post or reminder may fail or end its process, before
- *                                   that message is parked. Needs durable or work-queue. Accepted: 1 to 1000000
- *   durable.remember-ids (168h)     the least time for which the idempotency key of a post is remembered, with its
- *                                   reply. Needs durable or work-queue. Accepted: a duration
- *   durable.max-backlog (256MiB)    posts from outside are refused when the stored messages that wait for one actor or
- *                                   work queue have this size, such as 1GiB. Each counts with its payload and 256
- *                                   bytes. Needs durable or work-queue. Accepted: a size, such as 2GiB
- *   durable.row-lists               its collections of rows that are appended, and get numbers. A class with methods
- *                                   sets this from its fields (docs/rows.md). Needs durable. Accepted: the name of a
- *                                   field
- *   durable.row-maps                its collections of rows with ids of text. A class with methods sets this from its
- *                                   fields. Needs durable. Accepted: the name of a field
- *   durable.publish-state (off)     on: each state is also a row of a table that you can query with SQL. The states
- *                                   that exist are added in the background. Needs durable. Accepted: on or off
- *   durable.followed                what callers may follow: names of its lists of rows, state, and progress for that
- *                                   of its tasks (docs/follow.md). Needs durable. Accepted: the name of a field
- *   tasks                           the actor serves the tasks whose kind is its name, and runs at most this many at
- *                                   once on this node (docs/tasks.md). Accepted: 1 to 1000000
- *   tasks.attempt-timeout (1h)      the time after which an attempt without a result has failed. The loss of a node or
- *                                   worker is noticed without it. Needs tasks. Accepted: a duration
- *   work-queue                      the name of a service. The actor has no handler: it stores its posts as jobs, and
- *                                   asks one actor of that service with each (docs/work-queues.md). Accepted: any text
- *   work-queue.jobs-per-worker (1)  how many jobs a worker has at a time. Raise it for a pool, or for batches. Needs
- *                                   work-queue. Accepted: 1 to 1000
- *   work-queue.timeout (1h)         the time after which a job without a reply has failed. The loss of a worker is
- *                                   noticed without it. Needs work-queue. Accepted: a duration
+ *   durable (off)                 on: the state, posts and reminders of the actor are in the store, and outlive its
+ *                                 process (docs/durable-actors.md). Accepted: on or off
+ *   durable.version (0)           the version of its state. It refuses a state that was saved with a higher one. Raise
+ *                                 it for a change that an older program cannot save, such as a new nested field, so
+ *                                 that a rolling update moves no state back. Needs durable. Accepted: 0 to 1000000
+ *   durable.retired-fields        fields of stored states that a save may erase, such as bonus or address.fax. A save
+ *                                 keeps any other unknown field at the top of the state, and is refused if it would
+ *                                 erase a nested one. Needs durable. Accepted: the name of a field
+ *   durable.attempts (20)         how often the handler of a post or reminder may fail or end its process, before that
+ *                                 message is parked. Needs durable. Accepted: 1 to 1000000
+ *   durable.remember-ids (168h)   the least time for which the idempotency key of a post is remembered, with its reply.
+ *                                 Needs durable. Accepted: a duration
+ *   durable.max-backlog (256MiB)  posts from outside are refused when the stored messages that wait for one actor have
+ *                                 this size, such as 1GiB. Each counts with its payload and 256 bytes. Needs durable.
+ *                                 Accepted: a size, such as 2GiB
+ *   durable.row-lists             its collections of rows that are appended, and get numbers. A class with methods sets
+ *                                 this from its fields (docs/rows.md). Needs durable. Accepted: the name of a field
+ *   durable.row-maps              its collections of rows with ids of text. A class with methods sets this from its
+ *                                 fields. Needs durable. Accepted: the name of a field
+ *   durable.publish-state (off)   on: each state is also a row of a table that you can query with SQL. The states that
+ *                                 exist are added in the background. Needs durable. Accepted: on or off
+ *   durable.followed              what callers may follow: names of its lists of rows, state, and progress for that of
+ *                                 its tasks (docs/follow.md). Needs durable. Accepted: the name of a field
+ *   tasks                         the actor serves the tasks whose kind is its name, and runs at most this many at once
+ *                                 on this node (docs/tasks.md). Accepted: 1 to 1000000
+ *   tasks.attempt-timeout (1h)    the time after which an attempt without a result has failed. The loss of a node or
+ *                                 worker is noticed without it. Needs tasks. Accepted: a duration
  *
  * A worker process:
  *

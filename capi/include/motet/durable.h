@@ -83,10 +83,10 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_save(const motet_
  * state cannot be read. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_delete_state(const motet_ref_t *actor, int64_t step);
 
-/* Stores a message for a durable actor or a work queue. It counts once there, in the order of this sender. Its
+/* Stores a message for a durable actor. It counts once there, in the order of this sender. Its
  * reply comes to this actor as a post, and a MOTET_TYPE_POST_FAILED comes if it is refused, parked or discarded.
  *
- * target: the actor itself, a durable entity, or a durable actor, singleton or work queue that this node has spawned.
+ * target: the actor itself, a durable entity, or a durable actor or singleton that this node has spawned.
  * trace: MOTET_TRACE_SIZE bytes, or none.
  *
  * Errors: NOT_FOUND (the target is none of these), INVALID (it cannot be stored), INCOMPATIBLE (the members

@@ -542,8 +542,7 @@
 
 /* Durable actors. Programs and durable actors exchange these messages. */
 
-/* Stores a message for a durable actor or a work queue. An ask gets a Posted as its reply, unless it wants that of the
- * handler.
+/* Stores a message for a durable actor. An ask gets a Posted as its reply, unless it wants that of the handler.
  *
  *   id             text: the idempotency key, of at most 256 bytes: the receiver stores only the first post with this
  *                  id, and refuses it for another message. Empty: each post counts

@@ -5,7 +5,6 @@
 
 #include "core/base/text.h"
 #include "core/entity/step/origin.h"
-#include "core/entity/step/queue_workers.h"
 #include "core/entity/step/stored_message.h"
 #include "core/store/rules.h"
 
@@ -49,11 +48,11 @@ store::Millis due_since(const store::Message &message) {
 Deliveries::Deliveries(System &system, const ClaimGroup &partition, const Actors &actors, const Ptr<Cell> &parent,
                        store::Millis claimed, std::vector<store::Attempt> first_changes)
     : system_(system), partition_(partition), actors_(actors), parent_(parent), claimed_(claimed),
-      catches_up_until_(partition.workers ? 0 : system.clock().mono() + kSecond), reads_{0},
+      catches_up_until_(system.clock().mono() + kSecond), reads_{0},
       attempts_(std::move(first_changes)) {
-    for (auto each = actors.begin(); catches_up_until_ != 0 && each != actors.end(); ++each) {
-        expected_.emplace(each->first, Expected{catches_up_until_});
-        set_expected(each->first, true);
+    for (const auto &[key, actor] : actors) {
+        expected_.emplace(key, Expected{catches_up_until_});
+        set_expected(key, true);
     }
 }
 
@@ -100,7 +99,7 @@ void Deliveries::closed(const DurableActor &actor) {
     if (const std::optional<store::Message> first = actor.first_stored()) {
         constexpr StepNumber kOfHooks = 2;  // its start and its stop
         const bool has_worked = actor.taken() > 0 || find_actor(actor.id.key)->last_step() > kOfHooks;
-        give_back(*first, has_worked && !partition_.workers ? 0 : kFailedStartPause);
+        give_back(*first, has_worked ? 0 : kFailedStartPause);
     } else {
         release(actor.id.key);
     }
@@ -202,18 +201,10 @@ store::Read::Partition Deliveries::begin_read(const store::Claim &claim, const P
         return read;
     }
     const int64_t room = load.bytes < kMaxBytesOfPath ? kMaxQueued - load.queued : 0;
-    int64_t quota = room > 0 ? room / (last_.has_started_actors ? kStartWeight : 1) / load.readers + 1 : 0;
-    int64_t backlogs = quota;
-    if (partition_.workers) {
-        const int64_t idle = std::max<int64_t>(std::ssize(suspects_) - 1, 0);  // suspects need one worker in turn
-        const QueueWorkers::Room free = partition_.workers->room(std::ssize(recent_) + std::ssize(held_) - idle, now);
-        last_.lacks_workers = free.jobs <= quota;
-        quota = std::min(quota, free.jobs);
-        backlogs = std::min(quota, free.repeats);
-    }
-    last_.quota = static_cast<int32_t>(quota);
-    read.most_backlogs = static_cast<int32_t>(backlogs);
-    read.most = last_.quota + (partition_.workers ? 0 : 1);
+    last_.quota =
+        static_cast<int32_t>(room > 0 ? room / (last_.has_started_actors ? kStartWeight : 1) / load.readers + 1 : 0);
+    read.most_backlogs = last_.quota;
+    read.most = last_.quota + 1;
     for (auto &[key, busy] : recent_) {
         busy.needs_read = true;
         read.busy.push_back(key);
@@ -241,7 +232,7 @@ void Deliveries::deliver(store::Due due, PathLoad &load, Nanos now) {
     const bool hides_posts = (last_.has_more && has_met_post) || !backlogs_.empty();
     has_unread_posts_ = hides_posts || due.has_backlogs;
     end_waits(hides_posts || due.strays > 0, now);
-    if (last_.has_more && !last_.lacks_workers && load.bytes < kMaxBytesOfPath && !system_.guardians().closing()) {
+    if (last_.has_more && load.bytes < kMaxBytesOfPath && !system_.guardians().closing()) {
         read_at(recent_.size() > before || !due.skipped.empty() ? 0 : coarse(now));
     }
     review(now);
@@ -259,10 +250,6 @@ void Deliveries::release_large(PathLoad &load) {
 
 // Gives the messages to their keys, which become busy. Returns false if it has left some for a later read.
 bool Deliveries::admit(std::vector<store::Message> &messages, PathLoad &load, Nanos now) {
-    const bool is_queue = partition_.workers != nullptr;
-    if (is_queue) {  // so that neither new jobs nor repeated ones can starve the others
-        std::ranges::stable_sort(messages, {}, [](const auto &job) { return std::max(job.backlog_due, job.stored); });
-    }
     const int32_t quota = load.queued < kMaxQueued ? last_.quota : 0;
     int32_t left[] = {quota, quota, quota};
     bool is_complete = true;
@@ -270,7 +257,7 @@ bool Deliveries::admit(std::vector<store::Message> &messages, PathLoad &load, Na
     for (store::Message &message : messages) {
         auto entry = added.find(message.actor.key);
         if (entry == added.end()) {
-            int32_t &own = left[is_queue || message.backlog_due != 0 ? 0 : message.due == store::kPost ? 1 : 2];
+            int32_t &own = left[message.backlog_due != 0 ? 0 : message.due == store::kPost ? 1 : 2];
             if (own == 0 || find_busy(message.actor.key)) {
                 is_complete = false;
                 continue;
@@ -446,10 +433,9 @@ void Deliveries::give_back(const store::Message &first, Nanos pause) {
         return release(key);
     }
     attempts_.push_back({store::row_of(first), store::Attempt::Then::waits, first.attempts, first.error, first.starts});
-    if (const Nanos now = system_.clock().mono(); !partition_.workers) {
-        expected_[key] = {.until = now + kPatience, .hidden_until = pause > 0 ? coarse(now + pause) : 0};
-        set_expected(key, true);
-    }
+    const Nanos now = system_.clock().mono();
+    expected_[key] = {.until = now + kPatience, .hidden_until = pause > 0 ? coarse(now + pause) : 0};
+    set_expected(key, true);
     set_backlog(key, pause);
     forget(key);
 }
@@ -477,9 +463,6 @@ void Deliveries::forget(const std::string &key) {
 
 void Deliveries::expect(const std::string &key, Nanos now) {
     has_unread_posts_ = true;
-    if (partition_.workers) {
-        return;
-    }
     if (Busy *busy = find_busy(key)) {
         busy->has_expected = false;
         busy->needs_read = true;
@@ -517,7 +500,7 @@ void Deliveries::end_waits(bool hides_posts, Nanos now) {
 }
 
 bool Deliveries::is_idle(const std::string &key) const {
-    return !has_unread_posts_ && !has_changes() && !partition_.workers && !recent_.contains(key) &&
+    return !has_unread_posts_ && !has_changes() && !recent_.contains(key) &&
            !held_.contains(key) && !system_.guardians().closing();
 }
 

@@ -162,7 +162,6 @@ class Deliveries {
         int32_t most = 0;
         int32_t rows_in_memory = 0;
         int32_t gathered = 0;
-        bool lacks_workers = false;
         bool has_more = false;
         bool has_started_actors = true;
     } last_;

@@ -11,7 +11,6 @@ void WaitingMessages::add(const Layout &layout, const store::Waiting &partition,
         return;
     }
     OfPath &path = paths_[layout.path];
-    path.layout = &layout;
     path.count += partition.count;
     path.size += partition.size;
     const store::Millis since = partition.since == 0 ? now : std::clamp<store::Millis>(partition.since, 0, now);
@@ -22,13 +21,11 @@ void WaitingMessages::add(const Layout &layout, const store::Waiting &partition,
     }
 }
 
-// A work queue is there so that jobs can wait. So they are a problem only if the oldest fails, or the queue fills up.
 void WaitingMessages::write_to(StoreReport &report) const {
     constexpr Nanos kOld = 10 * kSecond;
     constexpr size_t kMaxProblems = 10;
     report.waiting = {};
     for (const auto &[name, path] : paths_) {
-        const Durability &settings = path.layout->settings;
         const ActorId oldest{name, name, path.key};
         report.waiting.count += path.count;
         report.waiting.size += path.size;
@@ -36,8 +33,7 @@ void WaitingMessages::write_to(StoreReport &report) const {
             report.waiting.age = path.age;
             report.waiting.oldest = oldest;
         }
-        const bool fills_up = settings.is_work_queue() && path.size >= settings.max_backlog / 2;
-        if (fills_up || (path.age >= kOld && (!settings.is_work_queue() || !path.error.empty()))) {
+        if (path.age >= kOld) {
             std::string text = std::to_string(path.count) +
                                (path.count == 1 ? " stored message waits for " : " stored messages wait for ") + name +
                                "; the oldest" + (path.key.empty() ? "" : ", with the key " + path.key + ",") +

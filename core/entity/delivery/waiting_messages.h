@@ -17,7 +17,6 @@ class WaitingMessages {
 
   private:
     struct OfPath {
-        const Layout *layout = nullptr;
         int64_t count = 0;
         int64_t size = 0;
         Nanos age = -1;  // this and the following: of the oldest message

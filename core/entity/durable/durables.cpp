@@ -115,8 +115,9 @@ Status Durables::spawn_endpoint() {
     return std::move(made.status());
 }
 
-decltype(Props::make_gates) Durables::gates_of(std::shared_ptr<ClaimGroup> partition, bool is_keyed) {
-    return [this, partition = std::move(partition), is_keyed](Cell &cell) {
+decltype(Props::make_gates) Durables::gates_of(std::shared_ptr<ClaimGroup> partition) {
+    return [this, partition = std::move(partition)](Cell &cell) {
+        const bool is_keyed = partition->layout->has_entities();
         const auto actor =
             std::make_shared<DurableActor>(cell, queue_, partition, is_keyed ? unescape_name(cell.name()) : "");
         return Gates{actor, actor};

@@ -32,8 +32,8 @@ class Durables final : public Extension {
     WriterQueue &queue() { return queue_; }
     StoreReport report() const { return queue_.report(); }
 
-    // Returns the value of Props::make_gates for the actors of a partition. is_keyed: their names are their keys.
-    decltype(Props::make_gates) gates_of(std::shared_ptr<ClaimGroup> partition, bool is_keyed);
+    // Returns the value of Props::make_gates for the actors of a partition.
+    decltype(Props::make_gates) gates_of(std::shared_ptr<ClaimGroup> partition);
 
     // Calls a function once with the id of the store, between two requests of the writer. Until then, it
     // calls it with an empty id after each failure.

@@ -5,8 +5,6 @@
 #include "core/base/config/cluster_use.h"
 #include "core/base/machine.h"
 #include "core/entity/durable/durables.h"
-#include "core/entity/durable/work_queue.h"
-#include "core/features/topic/topic_path.h"
 #include "core/store/memory/memory_store.h"
 
 namespace motet::durable {
@@ -15,7 +13,7 @@ namespace {
 
 class DurableStrategy final : public SpawnStrategy {
   public:
-    bool applies(const System &) const override { return settings.is_on || settings.is_work_queue() || settings.tasks.limit > 0; }
+    bool applies(const System &) const override { return settings.is_on || settings.tasks.limit > 0; }
 
     Result<Ptr<Cell>> spawn(Cell &parent, const Props &props, ActorName name) const override {
         if (settings.tasks.limit > 0) {
@@ -72,14 +70,11 @@ const char *find_conflict(const Cell &parent, const Props &props, const ActorNam
     for (const SpawnStage stage : kSpawnStages) {
         if (stage > SpawnStage::storage && props.strategies.applies(stage, parent.system())) {
             return "a router, a map, a worker process or an actor on another node cannot be durable; let a durable "
-                   "actor ask it, or use a work queue";
+                   "actor ask it, or let it serve tasks";
         }
     }
     if (props.batch_size > 1) {
         return "a durable actor handles one message in each step; leave out batch-size";
-    }
-    if (find_durability(props)->is_work_queue() && (props.make_behavior || props.polled || !props.type.empty())) {
-        return "a work queue has no handler; its workers add themselves to its service";
     }
     return has_fixed_path(parent, name) ? nullptr
                                         : "the path of a durable actor names its state; it and its parents need "
@@ -107,7 +102,7 @@ Result<Ptr<Extension>> make_durables(Config &config) {
 
 const Durability *find_durability(const Props &props) {
     const auto *strategy = props.strategies.find<DurableStrategy>(SpawnStage::storage);
-    return strategy && (strategy->settings.is_on || strategy->settings.is_work_queue()) ? &strategy->settings : nullptr;
+    return strategy && strategy->settings.is_on ? &strategy->settings : nullptr;
 }
 
 bool serves_tasks(const Props &props) {
@@ -125,20 +120,12 @@ Status prepare_spawn(const Cell &parent, const Props &props, const ActorName &na
     if (const auto tables = tables_of(parent.tree().local_path() + "/" + name.text(), settings); !tables.ok()) {
         return {Code::BAD_VALUE, actor + tables.status().message()};
     }
-    if (settings.is_work_queue()) {
-        if (const Result<Ref> service = system.resolve(path_of_service(settings.workers)); !service.ok()) {
-            return {service.status().code(), actor + "work-queue: " + service.status().message()};
-        }
-    }
     return can_run ? Durables::of(system).open() : Status();
 }
 
 Ptr<Props> props_for(System &system, const Props &props, const std::shared_ptr<ClaimGroup> &partition) {
     Ptr<Props> made = props.copy();
-    made->make_gates = Durables::of(system).gates_of(partition, partition->layout->has_entities());
-    if (partition->layout->settings.is_work_queue()) {
-        made->make_behavior = make_work_queue;
-    }
+    made->make_gates = Durables::of(system).gates_of(partition);
     return made;
 }
 

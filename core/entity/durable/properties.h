@@ -1,4 +1,4 @@
-// The properties of durable actors and work queues, and the strategy that spawns a plain one.
+// The properties of durable actors and of those that serve tasks, and the strategy that spawns a plain one.
 // Knows: the properties and their valid combinations. Must never know: members.
 #pragma once
 
@@ -9,7 +9,7 @@ namespace motet::durable {
 
 extern const Module kDurableModule;
 
-// Returns nullptr unless the props describe a durable actor or a work queue.
+// Returns nullptr unless the props describe a durable actor.
 const Durability *find_durability(const Props &props);
 
 bool serves_tasks(const Props &props);

@@ -43,8 +43,7 @@ void fail_stored(HeldStep &held, const Status &failure, const Layout &layout, st
     const Code code = failure.code();
     const Origin origin = Origin::of(message);
     step.ignores_reply = !step.starts_instance && code == Code::UNHANDLED && origin.kind == Origin::Kind::reply;
-    step.frees_id = origin.is_awaited() && code != Code::REFUSAL && !step.is_excused &&
-                    !layout.settings.is_work_queue();  // the failure of a job can be that of its worker
+    step.frees_id = origin.is_awaited() && code != Code::REFUSAL && !step.is_excused;
     if (code == Code::REFUSAL || step.frees_id) {
         const Code told = is_declined(code) ? code : held.has_unfit_state ? Code::TYPE_MISMATCH : Code::FAILED;
         step.reply = std::make_unique<store::Message>(make_failure(told, failure.message()));

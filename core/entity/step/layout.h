@@ -16,8 +16,6 @@
 
 namespace motet::durable {
 
-class QueueWorkers;
-
 // See properties.def.
 struct TaskSettings {
     int32_t limit = 0;
@@ -37,12 +35,6 @@ struct Durability {
     bool publishes_state = false;
     std::vector<std::string> followed;
     TaskSettings tasks;
-
-    std::string workers;  // empty unless it is a work queue
-    int32_t jobs_per_worker = 1;
-    Nanos job_timeout = 3600 * kSecond;
-
-    bool is_work_queue() const { return !workers.empty(); }
 };
 
 struct Layout {
@@ -70,11 +62,10 @@ struct Layout {
 using PartitionId = std::pair<std::string, int32_t>;  // path and number
 
 struct ClaimGroup {
-    ClaimGroup(std::shared_ptr<const Layout> of, int32_t number);
+    ClaimGroup(std::shared_ptr<const Layout> of, int32_t number) : layout(std::move(of)), id(layout->path, number) {}
 
     const std::shared_ptr<const Layout> layout;
     const PartitionId id;
-    const std::shared_ptr<QueueWorkers> workers;  // nullptr unless it is a work queue
 };
 
 }  // namespace motet::durable

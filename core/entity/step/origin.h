@@ -24,7 +24,7 @@ struct Origin {
     std::string key = {};        // of the actor; for a caller, the value of store::Post::once
     std::string path = {};       // of the actor
     int32_t count = 0;           // of its partitions
-    bool is_for_entity = false;  // the key of the receiver means something to the actor, unlike that of a job
+    bool is_for_entity = false;  // the receiver has a key
 
     // Of a caller; see store::Receipt.
     store::Millis expires = 0;

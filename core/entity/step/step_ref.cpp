@@ -271,7 +271,7 @@ Status StepRef::post(ActorRef &target, TypeId type, Bytes payload, const TraceCo
     if (Status reaches = layout->check_post ? layout->check_post() : Status(); !reaches.ok()) {
         return reaches;
     }
-    Result<store::Message> row = make_post(system(), *layout, std::move(key), type, payload, trace);
+    Result<store::Message> row = make_post(*layout, std::move(key), type, payload, trace);
     if (!row.ok()) {
         return std::move(row.status());
     }
@@ -330,11 +330,10 @@ Step *StepRef::open_step() const {
     return actor_.history_.is_current(number_) && !actor_.open_.empty() ? actor_.open_.front().step.get() : nullptr;
 }
 
-StepRef::StoredMessage StepRef::stored_message() const {
+int32_t StepRef::attempt() const {
     const std::lock_guard lock(actor_.mutex_);
     const Step *step = open_step();
-    return step && step->handled ? StoredMessage{step->handled->attempts + 1, !step->handled->error.empty()}
-                                 : StoredMessage();
+    return step && step->handled ? step->handled->attempts + 1 : 0;
 }
 
 std::optional<store::State> StepRef::outcome() const {
@@ -353,13 +352,6 @@ const char *StepRef::message_id() const {
         step->message_id = message_id_of(*step->handled);
     }
     return step ? step->message_id.c_str() : "";
-}
-
-void StepRef::excuse_failure() const {
-    const std::lock_guard lock(actor_.mutex_);
-    if (Step *step = open_step()) {
-        step->is_excused = true;
-    }
 }
 
 // A task that lives as long as its actor sends nothing but late messages. While no step is unconfirmed they go straight

@@ -58,15 +58,8 @@ class StepRef {
     Status cancel_task(std::string_view name) const;
     const char *task_id(std::string_view name) const;  // valid until the handler ends
 
-    struct StoredMessage {
-        int32_t attempt = 0;  // 0: the step handles none
-        bool has_failed = false;
-    };
-    StoredMessage stored_message() const;
+    int32_t attempt() const;  // of its stored message; 0: it handles none
     const char *message_id() const;  // valid until the handler ends
-
-    // Keeps a failure of this step from counting as an attempt of its stored message.
-    void excuse_failure() const;
 
     // These take a message as DurableActor::send() does. They also fail with NOT_STORED after a dropped step.
     Code tell(ActorRef &target, Envelope *message) const MOTET_OUTWARD;

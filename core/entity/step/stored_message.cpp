@@ -75,11 +75,9 @@ Result<store::Message> make_row(TypeId type, Bytes payload) {
     return row;
 }
 
-Result<store::Message> make_post(System &system, const Layout &layout, std::optional<std::string> key, TypeId type,
+Result<store::Message> make_post(const Layout &layout, std::optional<std::string> key, TypeId type,
                                  Bytes payload, const TraceContext &trace) {
-    if (layout.settings.is_work_queue()) {
-        key = std::to_string(system.secret_number());  // each job has its own actor
-    } else if (!key && layout.has_entities()) {
+    if (!key && layout.has_entities()) {
         return Status(Code::INVALID, "a post to " + layout.path + " needs a key: post to the reference of one entity");
     }
     if (type == types::consistent_hashable_envelope) {
@@ -108,7 +106,7 @@ Result<OpenedPost> open_post(System &system, const Layout &layout, const std::st
                                                        : "a post that wants a reply needs an id that is not empty");
     }
     Result<store::Message> row =
-        make_post(system, layout, key, learn_type(fields->type), fields->payload, post.trace());
+        make_post(layout, key, learn_type(fields->type), fields->payload, post.trace());
     Status fits =
         row.ok() ? Contracts::of(system).check(row.value().type, view_of(row.value().data)) : std::move(row.status());
     if (!fits.ok()) {
@@ -125,7 +123,7 @@ Result<OpenedPost> open_post(System &system, const Layout &layout, const std::st
     Origin origin{.kind = Origin::Kind::caller,
                   .key = prefix_of_ids(key) + std::string(fields->id),
                   .expires =
-                      marked_expiry(wall_time(system) + lasts / kMillisecond, call && !layout.settings.is_work_queue()),
+                      marked_expiry(wall_time(system) + lasts / kMillisecond, call != nullptr),
                   .digest = digest_of(row.value(), Contracts::of(system).reader_of(row.value().type)),
                   .client = static_cast<int64_t>(fields->client),
                   .seed = call ? seed | 1 : 0};

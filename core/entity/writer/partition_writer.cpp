@@ -225,11 +225,10 @@ int64_t PartitionWriter::add_post(System &system, const Ptr<Cell> &cell, OwnedEn
             ids_.follow(actor.id.key);
             ids_.add(actor.id.key, stored.once);
         }
-    } else if (partition->workers ? queue_size >= layout.settings.max_backlog : deliveries->is_full(actor.id.key)) {
+    } else if (deliveries->is_full(actor.id.key)) {
         taken.kind = Taken::Kind::refused;
     } else {
         batch.posts.push_back(std::move(stored));
-        queue_size += partition->workers ? size : 0;
     }
     taken.post = std::move(post);
     std::list<Taken> &list = taken.kind == Taken::Kind::stored ? posts_ : unsettled_;
@@ -351,9 +350,6 @@ void PartitionWriter::confirmed(Cell &cell, const Step &step, Now now) {
     } else if (step.ignores_reply && !is_engines(step.handled->type)) {
         cell.system().dead_letters().take(make_envelope(*step.handled), Code::UNHANDLED, cell, 0,
                                           "it is the reply to a post of this actor, which does not handle it");
-    }
-    if (partition->workers && step.handled && (!step.error || step.parks)) {
-        queue_size -= store::row_size(*step.handled);
     }
     if (deliveries) {
         deliveries->confirmed(*DurableActor::of(&cell), step, now);

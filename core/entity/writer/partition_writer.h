@@ -27,7 +27,6 @@ class PartitionWriter {
     Ptr<Cell> parent;                // see Request::Kind::host
     std::deque<Ptr<Cell>> unloaded;  // actors that wait for their states
     std::deque<Ptr<Cell>> posting;   // actors with IncomingPosts
-    int64_t queue_size = 0;          // of a work queue: its last survey, and the changes that are known since
     int32_t started = 0;             // counts the posts that add_changes() has given straight to their actors
 
     void open(const Ptr<Cell> &actor);

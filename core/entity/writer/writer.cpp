@@ -387,9 +387,6 @@ Status Writer::claim() {
         hosted.claimed(system_, std::move(claims[i]));
         upkeep_.claimed(*hosted.partition->layout);
         hosted.claim_at = now_ + kAgain;
-        if (hosted.partition->workers) {  // the limit of a work queue needs its size
-            survey_ = {0, survey_.not_before};
-        }
     }
     return claimed;
 }
@@ -546,8 +543,8 @@ void Writer::note_lag(const store::Message &message, store::Millis now) {
     }
 }
 
-// By this request, a node without partitions also detects that its store is away. Counting the jobs of a long work
-// queue takes long, so the pause after a survey grows with its cost.
+// By this request, a node without partitions also detects that its store is away. Counting many messages or tasks
+// takes long, so the pause after a survey grows with its cost.
 Status Writer::survey() {
     constexpr Nanos kPauseForEachRow = 100'000;
     constexpr Nanos kWhileIdle = 25 * kSecond;
@@ -572,9 +569,6 @@ Status Writer::survey() {
     WaitingMessages waiting;
     for (size_t i = 0; i < std::min(claims.size(), survey.value().partitions.size()); ++i) {
         waiting.add(*layouts[i], survey.value().partitions[i], now);
-        if (const auto hosted = hosted_.find({claims[i].path, claims[i].partition}); hosted != hosted_.end()) {
-            hosted->second.queue_size = survey.value().partitions[i].size;
-        }
     }
     waiting.write_to(report_);
     report_tasks(survey.value().tasks, now, report_);

@@ -132,8 +132,8 @@ struct DurableOptions {
     std::optional<int> attempts = {};
     // The least time for which the idempotency key of a post is remembered, with its reply. Default: 168h.
     std::optional<Duration> remember_ids = {};
-    // Posts from outside are refused when the stored messages that wait for one actor or work queue have this size,
-    // such as 1GiB. Each counts with its payload and 256 bytes. Default: 256MiB.
+    // Posts from outside are refused when the stored messages that wait for one actor have this size, such as 1GiB.
+    // Each counts with its payload and 256 bytes. Default: 256MiB.
     std::string max_backlog = {};
     // Its collections of rows that are appended, and get numbers. A class with methods sets this from its fields
     // (docs/rows.md).
@@ -178,26 +178,6 @@ template <std::derived_from<Props> P>
 [[nodiscard]] P tasks(P props, int limit, const TasksOptions &options = {}) {
     props.set("tasks", detail::property_text(limit));
     detail::set_if_given(props, "tasks.attempt-timeout", options.attempt_timeout);
-    return props;
-}
-
-// The options of work_queue(). An empty one leaves its property unchanged.
-struct WorkQueueOptions {
-    // How many jobs a worker has at a time. Raise it for a pool, or for batches. Accepted: 1 to 1000. Default: 1.
-    std::optional<int> jobs_per_worker = {};
-    // The time after which a job without a reply has failed. The loss of a worker is noticed without it. Default: 1h.
-    std::optional<Duration> timeout = {};
-};
-
-// Describes a work queue: it stores its posts as jobs, and asks one worker with each, until that has replied. In a
-// cluster, make it a singleton (docs/work-queues.md).
-//
-//   service  the name of the service to which the workers are added
-[[nodiscard]] inline Props work_queue(const std::string &service, const WorkQueueOptions &options = {}) {
-    Props props = Props::none();
-    props.set("work-queue", detail::property_text(service));
-    detail::set_if_given(props, "work-queue.jobs-per-worker", options.jobs_per_worker);
-    detail::set_if_given(props, "work-queue.timeout", options.timeout);
     return props;
 }
 

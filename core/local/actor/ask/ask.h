@@ -35,7 +35,7 @@ struct AskOptions {
     const ActorRef *within;  // if it is an open call, the ask inherits its deadline and its cancellation
 
     // false: no caller sees its outcome, so the metrics and the console ignore it. It stands for a direct ask that has
-    // ended, or the engine makes it on behalf of another ask or of a job.
+    // ended, or the engine makes it on behalf of another ask or of a task.
     bool has_caller = true;
     AskOptions without_caller() && {
         has_caller = false;

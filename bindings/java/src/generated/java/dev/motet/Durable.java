@@ -55,8 +55,8 @@ public final class Durable {
     }
 
     /**
-     * Sets durable.max-backlog: posts from outside are refused when the stored messages that wait for one actor or work
-     * queue have this size, such as 1GiB. Each counts with its payload and 256 bytes. Default: 256MiB.
+     * Sets durable.max-backlog: posts from outside are refused when the stored messages that wait for one actor have
+     * this size, such as 1GiB. Each counts with its payload and 256 bytes. Default: 256MiB.
      */
     public Durable maxBacklog(String maxBacklog) {
         return new Durable(PropertyText.added(settings, "durable.max-backlog", maxBacklog));
