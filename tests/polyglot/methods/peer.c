@@ -49,27 +49,30 @@ static record_t record_of(const char *name, int64_t number) {
     return record;
 }
 
-/* Returns a field by its folded name, because each language spells it in its own style. Its texts point into data, and
- * its lists are valid until the next call in this thread. */
-static msgpack_object field(const uint8_t *data, size_t size, const char *folded) {
-    static _Thread_local msgpack_unpacked record;
-    if (msgpack_unpack_next(&record, (const char *)data, size, NULL) == MSGPACK_UNPACK_SUCCESS &&
-        record.data.type == MSGPACK_OBJECT_MAP) {
-        for (uint32_t i = 0; i < record.data.via.map.size; i++) {
-            const msgpack_object_str key = record.data.via.map.ptr[i].key.via.str;
-            char name[TEXT_SIZE] = "";
-            for (size_t from = 0, to = 0; from < key.size && to + 1 < sizeof name; from++) {
-                if (key.ptr[from] != '_' && key.ptr[from] != '-') {
-                    name[to++] = (char)tolower((unsigned char)key.ptr[from]);
-                }
+/* Returns a field by its folded name, because each language spells it in its own style. */
+static msgpack_object field_in(msgpack_object record, const char *folded) {
+    for (uint32_t i = 0; record.type == MSGPACK_OBJECT_MAP && i < record.via.map.size; i++) {
+        const msgpack_object_str key = record.via.map.ptr[i].key.via.str;
+        char name[TEXT_SIZE] = "";
+        for (size_t from = 0, to = 0; from < key.size && to + 1 < sizeof name; from++) {
+            if (key.ptr[from] != '_' && key.ptr[from] != '-') {
+                name[to++] = (char)tolower((unsigned char)key.ptr[from]);
             }
-            if (strcmp(name, folded) == 0) {
-                return record.data.via.map.ptr[i].val;
-            }
+        }
+        if (strcmp(name, folded) == 0) {
+            return record.via.map.ptr[i].val;
         }
     }
     fprintf(stderr, "a record lacks the field %s\n", folded);
     exit(1);
+}
+
+/* Does the same for a payload. The texts of the field point into data, and its lists and records are valid until the
+ * next call in this thread. */
+static msgpack_object field(const uint8_t *data, size_t size, const char *folded) {
+    static _Thread_local msgpack_unpacked record;
+    const bool is_read = msgpack_unpack_next(&record, (const char *)data, size, NULL) == MSGPACK_UNPACK_SUCCESS;
+    return field_in(is_read ? record.data : (msgpack_object){.type = MSGPACK_OBJECT_NIL}, folded);
 }
 
 static msgpack_object field_of(const motet_message_t *message, const char *folded) {
@@ -178,7 +181,6 @@ static int32_t count(wallet_t *wallet) {
     const int64_t up_to = field_of(wallet->call, "upto").via.i64;
     const motet_ref_t *reader = motet_message_sender(wallet->call);
     for (int64_t number = 1; number <= up_to; number++) {
-        add(wallet, 1);
         const record_t item = record_of("value", number);
         const int32_t code =
             motet_call_send(reader, wallet->self, type_of("count", ".reply"), item.data, item.size, NULL, 0);
@@ -239,6 +241,50 @@ static int32_t later(wallet_t *wallet) {
     return MOTET_OK;
 }
 
+static int64_t add_entry(const wallet_t *wallet, int64_t amount) {
+    static const msgpack_timestamp made_at = {1767323045, 0}; /* 2026-01-02T03:04:05Z */
+    record_t row;
+    msgpack_packer out = begin_record(&row, 1);
+    pack_text(&out, "value");
+    msgpack_pack_map(&out, 2);
+    pack_text(&out, "amount_paid");
+    msgpack_pack_int64(&out, amount);
+    pack_text(&out, "made_at");
+    msgpack_pack_timestamp(&out, &made_at);
+    program_check(motet_step_append_row(wallet->self, MOTET_STEP_CURRENT, "history", type_of("history", ".row"),
+                                        row.data, row.size));
+    return motet_step_last_row(wallet->self, MOTET_STEP_CURRENT, "history");
+}
+
+static int32_t record_entry(wallet_t *wallet) {
+    wallet->reply = record_of("value", add_entry(wallet, amount_of(wallet)));
+    return MOTET_OK;
+}
+
+static int32_t convert(wallet_t *wallet) {
+    const record_t sum = record_of("amount", amount_of(wallet)), none = record_of(NULL, 0);
+    program_check(motet_step_start_task(wallet->self, MOTET_STEP_CURRENT, "convert", "rates", "", 0, 0, 0, 0,
+                                        motet_system_type(node, "rates.double"), sum.data, sum.size,
+                                        type_of("converted", ""), none.data, none.size, 0, NULL, 0, NULL, 0));
+    return MOTET_OK;
+}
+
+static int32_t converted(wallet_t *wallet) {
+    motet_bytes_t *reply = outcome_of(wallet, motet_system_type(node, "rates.double.reply"));
+    add_entry(wallet, field(motet_bytes_data(reply), motet_bytes_size(reply), "value").via.i64);
+    motet_bytes_free(reply);
+    return MOTET_OK;
+}
+
+static int32_t serve_rates(motet_context_t *context, const motet_message_t *message, void *state) {
+    (void)state;
+    if (motet_message_type(message) != motet_system_type(node, "rates.double")) {
+        return MOTET_E_UNHANDLED;
+    }
+    const record_t twice = record_of("value", 2 * field_of(message, "amount").via.i64);
+    return motet_context_reply(context, motet_system_type(node, "rates.double.reply"), twice.data, twice.size);
+}
+
 #define FIELD(name, type) "{\"name\": \"" name "\", \"type\": " type "}"
 #define NUMBER(name) FIELD(name, "\"i64\"")
 #define TEXTS(name) FIELD(name, "{\"list\": \"text\"}")
@@ -257,6 +303,9 @@ static const struct method {
     {"pulled", NUMBER("amount"), "", pulled},
     {"notpulled", NUMBER("amount"), "", not_pulled},
     {"later", NUMBER("amount"), "", later},
+    {"record", NUMBER("amount"), NUMBER("value"), record_entry},
+    {"convert", NUMBER("amount"), "", convert},
+    {"converted", "", "", converted},
     {NULL, NULL, NULL, NULL},
 };
 
@@ -279,6 +328,18 @@ static void declare_methods(motet_config_t *config) {
     }
 }
 
+static void declare_for_host(motet_config_t *config) {
+    declare(config, "wallets", "", NUMBER("balance") "," TEXTS("notes"));
+    declare(config, "rates.double", "\"reply\": \"rates.double.reply\", \"method\": \"Rates.double\",",
+            NUMBER("amount"));
+    declare(config, "rates.double.reply", "", NUMBER("value"));
+    static const char row[] = "{\"name\": \"wallets.history.row\", \"type\": {\"record\": \"R\"}, \"records\": {"
+                              "\"R\": [{\"name\": \"value\", \"type\": {\"record\": \"Entry\"}}],"
+                              "\"Entry\": [{\"name\": \"amount_paid\", \"type\": \"i64\"},"
+                              "{\"name\": \"made_at\", \"type\": \"time\"}]}}";
+    program_check(motet_config_declare(config, row));
+}
+
 static int32_t receive(motet_context_t *context, const motet_message_t *message, void *state) {
     (void)state;
     for (const struct method *method = METHODS; method->name != NULL; method++) {
@@ -299,7 +360,17 @@ static int32_t receive(motet_context_t *context, const motet_message_t *message,
 static void host(void) {
     motet_props_t *props = motet_props_new(receive, NULL);
     program_check(motet_props_set(props, "durable", "on"));
+    program_check(motet_props_set(props, "durable.row-lists", "history"));
+    program_check(motet_props_set(props, "durable.followed", "history"));
+    program_check(motet_props_set(props, "durable.publish-state", "on"));
     program_check(motet_system_host(node, "wallets", props, NULL));
+    motet_props_free(props);
+
+    props = motet_props_new(serve_rates, NULL);
+    motet_ref_t *rates = NULL;
+    program_check(motet_props_set(props, "tasks", "4"));
+    program_check(motet_system_spawn(node, props, "rates", NULL, 0, &rates));
+    motet_ref_free(rates);
     motet_props_free(props);
     program_check(motet_cluster_wait_up(node, PATIENCE_MS));
     puts("ready");
@@ -408,6 +479,27 @@ static void print_two_notes(const motet_ref_t *wallet) {
     }
 }
 
+static void print_two_entries(const motet_ref_t *wallet) {
+    record_t follow;
+    msgpack_packer out = begin_record(&follow, 1);
+    pack_text(&out, "what");
+    pack_text(&out, "history");
+    motet_stream_t *stream = NULL;
+    program_check(motet_ref_stream(wallet, MOTET_TYPE_FOLLOW, follow.data, follow.size, PATIENCE_MS,
+                                   MOTET_STREAM_WINDOW, 0, NULL, 0, &stream));
+    printf("followed");
+    for (int i = 0; i < 2; i++) {
+        motet_future_t *next = NULL;
+        program_check(motet_stream_next(stream, &next));
+        program_check(motet_future_wait(next));
+        printf(" %" PRId64, field_of(motet_future_reply(next), "id").via.i64);
+        printf(":%" PRId64, field_in(field_of(motet_future_reply(next), "value"), "amountpaid").via.i64);
+        motet_future_free(next);
+    }
+    printf("\n");
+    motet_stream_free(stream);
+}
+
 static void call_all(const char *prefix) {
     char first[TEXT_SIZE], second[TEXT_SIZE];
     snprintf(first, sizeof first, "%s-a", prefix);
@@ -444,6 +536,10 @@ static void call_all(const char *prefix) {
     while (balance(b) == 20) {
     }
     printf("reminded %" PRId64 "\n", balance(b));
+
+    printf("recorded %" PRId64 "\n", result(call(a, "record", 5)));
+    finish(call(a, "convert", 4));
+    print_two_entries(a);
     motet_ref_free(a);
     motet_ref_free(b);
 }
@@ -453,7 +549,7 @@ int main(int argc, char **argv) {
     program_check(motet_config_load_environment(config));
     declare_methods(config);
     if (argc == 2) {
-        declare(config, "wallets", "", NUMBER("balance") "," TEXTS("notes"));
+        declare_for_host(config);
     }
     program_check(motet_system_start(config, &node));
     motet_config_free(config);

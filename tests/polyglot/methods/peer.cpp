@@ -13,10 +13,24 @@ using namespace std::chrono_literals;
 
 MOTET_REFUSAL(NoFunds);
 
+struct Entry {
+    std::int64_t amount_paid = 0;
+    std::chrono::system_clock::time_point made_at = std::chrono::sys_days(2026y / 1 / 2) + 3h + 4min + 5s;
+    MOTET_FIELDS(amount_paid, made_at)
+};
+
+struct Rates : motet::Entity {
+    std::int64_t double_(std::int64_t amount) const { return 2 * amount; }
+
+    MOTET_METHODS(Rates, "rates", (double_, amount))
+};
+
 struct Wallet : motet::Entity {
     std::int64_t balance = 0;
     std::vector<std::string> notes;
+    motet::RowList<Entry> history;
     MOTET_FIELDS(balance, notes)
+    MOTET_ROWS(history)
 
     std::int64_t deposit(std::int64_t amount) { return balance += amount; }
 
@@ -36,9 +50,8 @@ struct Wallet : motet::Entity {
         throw std::runtime_error("planted bug");
     }
 
-    motet::Generator<std::int64_t> count(std::int64_t up_to) {
+    motet::Generator<std::int64_t> count(std::int64_t up_to) const {
         for (std::int64_t item = 1; item <= up_to; ++item) {
-            ++balance;
             co_yield item;
         }
         if (up_to == 2) {
@@ -66,8 +79,18 @@ struct Wallet : motet::Entity {
         context().remind("later", context().self<Wallet>().call<&Wallet::deposit>(amount), motet::after(1ms));
     }
 
+    std::int64_t record(std::int64_t amount) { return history.append({amount}); }
+
+    void convert(std::int64_t amount) {
+        context().start("convert", motet::task<&Rates::double_>(amount),
+                        {.done = context().self<Wallet>().call<&Wallet::converted>()});
+    }
+
+    void converted() { record(context().outcome<std::int64_t>().value()); }
+
     MOTET_METHODS(Wallet, "wallets", (deposit, amount), (withdraw, amount), (get_balance), (get_notes), (crash, amount),
-                  (count, up_to), (pull, source, amount), (pulled, amount), (not_pulled, amount), (later, amount))
+                  (count, up_to), (pull, source, amount), (pulled, amount), (not_pulled, amount), (later, amount),
+                  (record, amount), (convert, amount), (converted))
 };
 
 namespace {
@@ -128,6 +151,16 @@ void call(const motet::System &system, const std::string &prefix) {
         std::this_thread::sleep_for(10ms);
     }
     std::cout << "reminded " << balance_of(b) << "\n";
+
+    std::cout << "recorded " << a.call<&Wallet::record>(5).ask(patience).get() << "\n";
+    a.call<&Wallet::convert>(4).ask(patience).get();
+    auto history = motet::follow<&Wallet::history>(a);
+    std::cout << "followed";
+    for (int count = 0; count < 2; ++count) {
+        const motet::Row<Entry> row = history.next().get().value();
+        std::cout << " " << row.id << ":" << row.value.amount_paid;
+    }
+    std::cout << "\n";
 }
 
 }  // namespace
@@ -136,7 +169,8 @@ int main(int argc, char **argv) {
     const std::vector<std::string> arguments(argv + 1, argv + argc);
     if (arguments == std::vector<std::string>{"host"}) {
         motet::System system;
-        system.host<Wallet>();
+        system.host<Wallet>({.store = {.publish_state = true, .followed = {"history"}}});
+        system.serve<Rates>(4);
         std::cout << "ready" << std::endl;
         for (std::string line; std::getline(std::cin, line);) {
         }
