@@ -1,6 +1,7 @@
 #include "methods.h"
 
 #include "commands.h"
+#include "generate/model.h"
 #include "generate/text.h"
 
 namespace motet::cli {
@@ -45,7 +46,7 @@ const Json &find_in_any_class(const Schemas &schemas, const std::string &entitie
     for (const auto &[type, schema] : schemas) {
         const std::string of_class = before_last_dot(type);
         const bool is_reply = schemas.contains(of_class) && schemas.at(of_class).contains("method");
-        if (!schema.contains("method") && !is_reply) {
+        if (!schema.contains("method") && !is_reply && !schemas.contains(generate::class_with_rows(schema))) {
             types.push_back(type);
         }
         if (schema.contains("method") && (classes.empty() || classes.back() != of_class)) {

@@ -122,8 +122,11 @@ class ModelMaker {
                 of_classes.insert({name, schema.value("reply", ""), before_last_dot(name)});
             }
         }
+        std::vector<const Json *> rows;
         for (const Json &schema : schemas) {  // first, so that a message inside another one finds its class
-            if (!of_classes.contains(schema["name"])) {
+            if (of_classes.contains(class_with_rows(schema))) {
+                rows.push_back(&schema);
+            } else if (!of_classes.contains(schema["name"])) {
                 add_message(schema);
             }
         }
@@ -134,6 +137,10 @@ class ModelMaker {
                 add_method(schema, by_name[schema.value("reply", "")]);
                 add_fields_of_new_records(all);
             }
+        }
+        for (const Json *schema : rows) {
+            add_value_of_rows(*schema);
+            add_fields_of_new_records(all);
         }
         choose_names();
         model_.order = sorted_by_use(model_, sorted_by_use(model_, all, false), true);
@@ -206,6 +213,13 @@ class ModelMaker {
                                     {reply, {}, of->name}, name + "_result");
         }
         of->methods.push_back(std::move(method));
+    }
+
+    // A caller never sends a row, but it needs the types in its value to follow the collection.
+    void add_value_of_rows(const Json &schema) {
+        const std::string collection = after_last_dot(before_last_dot(schema["name"]));
+        resolve(nearest((*fields_of(schema))[0]["type"]), {&schema, {}, class_name(class_with_rows(schema))},
+                collection + "_row");
     }
 
     // A program in C writes its schemas by hand, and some languages allow any letter in the name of a method.
@@ -410,6 +424,15 @@ class ModelMaker {
 
 Model make_model(const std::vector<Json> &schemas, const Language &language) {
     return ModelMaker(language).make(schemas);
+}
+
+std::string class_with_rows(const Json &schema) {
+    const std::string name = schema["name"];
+    const Json *fields = fields_of(schema);
+    const bool is_row = name.ends_with(".row") && std::count(name.begin(), name.end(), '.') >= 2 &&
+                        !schema.contains("method") && fields && fields->size() == 1 &&
+                        folded((*fields)[0]["name"].get<std::string>()) == "value";
+    return is_row ? before_last_dot(before_last_dot(name)) : "";
 }
 
 std::string kind_of(const Json &type) {

@@ -89,6 +89,9 @@ extern const Language kCpp, kGo, kJava, kPython;
 // REQUIRES: the engine accepts each schema, and their names differ.
 Model make_model(const std::vector<Json> &schemas, const Language &language);
 
+// Returns NAME if this is the schema NAME.COLLECTION.row of the rows of a class; otherwise it is empty.
+std::string class_with_rows(const Json &schema);
+
 // For Language::nearest, about a type of a schema.
 std::string kind_of(const Json &type);
 bool is_scalar(const Json &type);  // whether its values can be keys and be ordered in all languages

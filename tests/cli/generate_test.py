@@ -178,8 +178,10 @@ EXACT += [
         for each in method("words", f"main.Words.{name}", {"words": {"list": "text"}}, "bool")
     ),
 ]
-# These get no class: a state, and methods that not all languages can declare.
+# These get no class: a state, rows, and methods that not all languages can declare. Only the value of a row gets one.
 LEFT_OUT = [
+    schema("accounts.entries.row", {"value": record("Booking")}, {"Booking": {"cents": "i64"}}),
+    schema("accounts.marks.row", {"value": {"enum": ["good", "bad"]}}),
     schema("accounts", {"secret": record("Hidden")}, {"Hidden": {}}),
     *method("accounts", "Account.2nd", {}),
     *method("accounts", "Account.no_reply", {})[:1],
@@ -366,6 +368,7 @@ class Generated(unittest.TestCase):
             re.findall(r"(\S+) has no method", text), ["accounts.2nd", "accounts.noreply", "accounts.poststop"]
         )
         self.assertNotIn("Hidden", text)
+        self.assertRegex(text, r"(class|struct|record|type) Booking\b")
         self.run_in_folder(f"{command} >new.json")
         made = {each["name"]: each for each in json.loads((self.folder / "new.json").read_bytes())["types"]}
         self.assertEqual(sorted(made), sorted(each["name"] for each in ALL))
