@@ -5,6 +5,7 @@ import contextlib
 import functools
 import json
 import os
+import pathlib
 import runpy
 import sys
 import tempfile
@@ -15,10 +16,13 @@ from . import console, contests, programs
 LEAST_TURN = 1  # seconds, so that a turn has many commits
 UNITS = {"saves": "saves/s", "scattered": "saves/s", "posts": "steps/s", "replies": "replies/s", "single": "us"}
 UNITS |= {"few-replies": "replies/s", "large": "us", "memory": "bytes"}
+UNITS |= {"tasks": "us", "asks-beside-tasks": "asks/s"}
+UNITS |= {f"rows-{count}": "appends/s" for count in (10_000, 100_000)}
 TESTS = programs.SOURCES.parents[1] / "tests/durable"
 
 # The path is absolute, so that an older commit runs the present scenarios too.
 motet_cpp = functools.partial(programs.motet_cpp, path=programs.SOURCES / "cpp/durable.cpp")
+motet_chats = functools.partial(programs.motet_cpp, path=programs.SOURCES / "cpp/rows_and_tasks.cpp")
 motet_java = functools.partial(programs.motet_java, path="java/DurableSaves.java")
 
 
@@ -80,7 +84,7 @@ def figure(name, contest, stores, *arguments):
         results.append(measure(contest, store, *arguments))
         if len(stores) > 1:
             yield f"figure {name}.{store.__name__} {results[-1][1]}"
-    yield f"figure {name} {(max if contest.scenario == 'single' else min)(results)[1]}"
+    yield f"figure {name} {(min if UNITS[contest.scenario].endswith('/s') else max)(results)[1]}"
 
 
 def beside_neighbor(scenario, store, build, *_):
@@ -114,6 +118,33 @@ def keys(build, *_):
     yield f"figure durable.keys {last / 2**20:.0f} MiB ratio {last / first:.2f} of the-first-million"
 
 
+def bytes_written(node, url):
+    """Returns a counter: of the bytes that a process has written to SQLite, or of the log of PostgreSQL."""
+    if url.startswith("sqlite:"):
+        return int(pathlib.Path(f"/proc/{node.pid}/io").read_text().partition("wchar:")[2].split()[0])
+    psql = runpy.run_path(TESTS / "postgres.py")["find_programs"]() / "psql"
+    return int(programs.execute(psql, "-XAtc", "SELECT pg_current_wal_insert_lsn() - '0/0'", url))
+
+
+def row_bytes(build, _turns, seconds, _other):
+    """Yields the bytes of an append to 100,000 rows, against one to ten. The lines are those of figure()."""
+
+    def each(store, size):
+        with store() as urls, contests.Process([*motet_chats(build), urls[0]]) as node:
+            node.measure(f"count-{size}", LEAST_TURN)
+            before = bytes_written(node, urls[0])
+            appends = node.measure(f"count-{size}", max(seconds, LEAST_TURN))
+            return (bytes_written(node, urls[0]) - before) / appends
+
+    results = []
+    for store in sqlite, postgres:
+        value = each(store, 100_000)
+        ratio = value / each(store, 10)
+        results.append((ratio, f"{value:.0f} bytes ratio {ratio:.2f} of ten-rows"))
+        yield f"figure durable.rows.bytes.{store.__name__} {results[-1][1]}"
+    yield f"figure durable.rows.bytes {max(results)[1]}"
+
+
 def methods(name, program, build, turns, seconds, _other):
     """Yields the calls per second of an entity with methods, against a handler that reads, saves and replies itself."""
     command = program(build)
@@ -129,8 +160,8 @@ def methods(name, program, build, turns, seconds, _other):
         yield f"figure {name}{suffix} {value:.0f} calls/s ratio {ratio:.2f} of a-handler"
 
 
-def beside_itself(scenario, name, yardstick):
-    return contests.Contest(scenario, "motet", motet_cpp, name, motet_cpp, yardstick)
+def beside_itself(scenario, name, yardstick, program=motet_cpp):
+    return contests.Contest(scenario, "motet", program, name, program, yardstick)
 
 
 def beside_commits(scenario):
@@ -147,6 +178,15 @@ FIGURES = {
         ("durable.post", beside_itself("posts", "no-post", "saves"), sqlite, postgres),
         ("durable.reply", beside_itself("replies", "asks", "saves"), sqlite, postgres),
         ("durable.reply.far", beside_itself("few-replies", "asks", "few-saves"), far),
+        ("durable.rows", beside_itself("rows-100000", "ten-rows", "rows-10", motet_chats), sqlite, postgres),
+        ("durable.rows.state", beside_itself("rows-10000", "one-state", "state-10000", motet_chats), sqlite, postgres),
+        ("durable.task", beside_itself("tasks", "two-posts", "round-trips", motet_chats), sqlite, postgres),
+        (
+            "durable.beside.tasks",
+            beside_itself("asks-beside-tasks", "asks-alone", "asks", motet_chats),
+            sqlite,
+            postgres,
+        ),
         ("durable.beside.large", beside_itself("large", "the-median-alone", "single"), postgres),
         ("durable.memory", beside_itself("memory", "itself", "memory"), sqlite),
         ("durable.latency", beside_commits("single"), sqlite, postgres),
@@ -165,6 +205,7 @@ FIGURES |= {
     "durable.age": (age, {"motet_python"}),
     "durable.idle-hour": (idle_hour, {"motet_python"}),
     "durable.keys": (keys, {"motet"}),
+    "durable.rows.bytes": (row_bytes, {"motet"}),
 }
 FIGURES |= {
     name: (functools.partial(methods, name, functools.partial(program, path=f"methods/{source}")), {target})
