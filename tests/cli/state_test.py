@@ -255,6 +255,21 @@ class Sqlite(OfEachStore, WithNodes):
         for key in keys:
             await self.expect("amount=2", functools.partial(refs[1].ask, Add(key, 0), PATIENCE))
 
+    async def test_the_timeout_of_a_task_is_listed_with_its_name(self):
+        class Mailer(motet.Entity, name="mailers"):
+            async def send(self) -> None: ...
+
+        class Signup(motet.Entity, name="signups"):
+            async def register(self) -> None:
+                self.context.start("welcome", motet.task(Mailer).send(), failed=self.register(), timeout=3600)
+
+        system = await self.start()
+        system.host(Signup, partitions=1)
+        await motet.call(system.entity(Signup, "ada").register(), timeout=PATIENCE)
+        self.assertRegex(await self.output("state", "messages"), r"\tada\t.*Z\ttask welcome\t0\t")
+        [row] = await self.rows("messages", "--json")
+        self.assertEqual((row["task"], row["reminder"]), ("welcome", ""))
+
     async def test_a_late_reminder_counts_as_lag(self):
         def remind(context, add):
             if context.sender:

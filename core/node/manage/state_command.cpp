@@ -11,6 +11,7 @@
 #include "core/base/json.h"
 #include "core/base/text.h"
 #include "core/entity/step/origin.h"
+#include "core/entity/step/progress.h"
 #include "core/local/actor/path.h"
 #include "core/local/message/codec.h"
 #include "core/local/message/timestamp.h"
@@ -112,14 +113,16 @@ std::string due_text(store::Millis due) {
 
 std::string stored_message_line(const StateCommand &command, const store::Message &message) {
     const std::string id = store::public_id(message), attempts = std::to_string(message.attempts);
+    const bool is_of_task = message.name.starts_with(durable::kTaskPrefix);
+    const std::string task = is_of_task ? message.name.substr(1) : "", reminder = is_of_task ? "" : message.name;
     if (!command.json && !command.with_values) {
         return line_with_tabs({id, message.actor.path, message.actor.key, message.type, due_text(message.due),
-                               message.name, attempts, message.error});
+                               is_of_task ? "task " + task : reminder, attempts, message.error});
     }
     return "{" + text_member("id", id) + "," + actor_members(message.actor) + "," + text_member("type", message.type) +
-           "," + text_member("due", due_text(message.due)) + "," + text_member("reminder", message.name) + "," +
-           text_member("schedule", message.schedule) + ",\"attempts\":" + attempts + "," +
-           text_member("error", message.error) +
+           "," + text_member("due", due_text(message.due)) + "," + text_member("reminder", reminder) + "," +
+           text_member("task", task) + "," + text_member("schedule", message.schedule) + ",\"attempts\":" + attempts +
+           "," + text_member("error", message.error) +
            (command.with_values ? "," + payload_member(message.type, message.data) : "") + "}\n";
 }
 
