@@ -692,8 +692,8 @@ type KeyPage struct {
 	NextPageToken string `msgpack:"next_page_token"`
 }
 
-// PostFailed reports that a post of this durable actor was parked, or its receiver has replied with a Failure. This
-// message is a post itself.
+// PostFailed reports that a post of this durable actor was refused, parked or discarded, or its receiver has replied
+// with a Failure. This message is a post itself.
 type PostFailed struct {
 	// Receiver is the path of the receiver, such as rooms/a for an entity.
 	Receiver string `msgpack:"receiver"`

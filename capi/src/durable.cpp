@@ -104,7 +104,7 @@ motet_error_t *motet_step_post_call(const motet_ref_t *actor, int64_t step, cons
 motet_type_t motet_step_outcome_type(const motet_ref_t *actor, int64_t step) {
     return guard_or(motet_type_t{0}, [&] {
         const std::optional<StepRef> own = to_step(actor, step);
-        const auto outcome = own ? own->outcome() : std::nullopt;
+        const auto outcome = own ? own->outcome(false) : std::nullopt;
         return outcome ? motet::durable::learn_type(outcome->type) : 0;
     });
 }

@@ -145,9 +145,10 @@ Status DistributionStrategy::check(const System &system, const Props &props, con
                                            ": the cluster decides where it is; leave out one of the two");
     }
     if (durable::serves_tasks(props)) {
-        return Status(Code::BAD_VALUE, actor + describe() +
-                                           ", but it serves tasks, which each node does by itself; leave out one of the "
-                                           "two, and spawn it only on the nodes that shall run them");
+        return Status(Code::BAD_VALUE,
+                      actor + describe() +
+                          ", but it serves tasks, which each node does by itself; leave out one of the "
+                          "two, and spawn it only on the nodes that shall run them");
     }
     if (props.strategies.applies(SpawnStage::execution, system)) {
         return Status(Code::BAD_VALUE, actor + describe() +

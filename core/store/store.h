@@ -195,8 +195,8 @@ struct Reminder {
 
 // One transaction, in the order of these fields. A row that is missing is not an error.
 struct Batch {
-    std::vector<Claim> claims;  // sorted by path and partition
-    std::vector<Save> saves;    // each actor at most once
+    std::vector<Claim> claims;      // sorted by path and partition
+    std::vector<Save> saves;        // each actor at most once
     std::vector<TaskChange> tasks;  // in their order
     std::vector<MessageId> handled;
     std::vector<Attempt> attempts;
@@ -446,8 +446,8 @@ class Store {
     // Returns the first keys of a path that have a state and are not less than `first`, in the order of their bytes.
     virtual Result<std::vector<std::string>> list_keys(const ActorId &first, int32_t most) = 0;
 
-    // Deletes the state, reminders and tasks of an actor, and revokes the claim of its partition in the same transaction,
-    // so that the owner loads again. Returns false, and changes nothing, if it has none. Its posts stay.
+    // Deletes the state, reminders and tasks of an actor, and revokes the claim of its partition in the same
+    // transaction, so that the owner loads again. Returns false, and changes nothing, if it has none. Its posts stay.
     virtual Result<bool> delete_state(const ActorId &actor) = 0;
 
     // Returns messages by path, partition, backlog, due and id.

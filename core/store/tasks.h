@@ -49,8 +49,8 @@ struct TaskEnd {
     int64_t run = 0;  // the nonce of the exchange that has taken it
 
     // For one that waits.
-    int64_t due = 0;         // 0: as before
-    int32_t attempts = 0;    // this and the next are added
+    int64_t due = 0;       // 0: as before
+    int32_t attempts = 0;  // this and the next are added
     int32_t crashes = 0;
     std::string error = {};  // empty: as before
 

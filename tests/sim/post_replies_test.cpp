@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <set>
 
+#include "core/entity/durable/discard.h"
 #include "core/entity/step/origin.h"
 #include "tests/sim/durable_notes.h"
 #include "tests/sim/seeds.h"

@@ -32,8 +32,8 @@ struct PageRow {
     auto fields(auto use) { return use(id, value); }
 };
 
-// The entities take "+NAME", which starts a task with `options`, and "-NAME", which cancels it. They append each outcome
-// to their state. The handlers keep their jobs, unless `work` ends them.
+// The entities take "+NAME", which starts a task with `options`, and "-NAME", which cancels it. They append each
+// outcome to their state. The handlers keep their jobs, unless `work` ends them.
 class Tasks {
   public:
     explicit Tasks(uint8_t count = 1, uint64_t seed = 1, Properties more = {})

@@ -573,7 +573,8 @@
  */
 #define MOTET_TYPE_KEY_PAGE 83
 
-/* A post of this durable actor was parked, or its receiver has replied with a Failure. This message is a post itself.
+/* A post of this durable actor was refused, parked or discarded, or its receiver has replied with a Failure. This
+ * message is a post itself.
  *
  *   receiver       text: the path of the receiver, such as rooms/a for an entity
  *   code           integer, a MOTET_E_* code: the reason

@@ -48,8 +48,7 @@ store::Millis due_since(const store::Message &message) {
 Deliveries::Deliveries(System &system, const ClaimGroup &partition, const Actors &actors, const Ptr<Cell> &parent,
                        store::Millis claimed, std::vector<store::Attempt> first_changes)
     : system_(system), partition_(partition), actors_(actors), parent_(parent), claimed_(claimed),
-      catches_up_until_(system.clock().mono() + kSecond), reads_{0},
-      attempts_(std::move(first_changes)) {
+      catches_up_until_(system.clock().mono() + kSecond), reads_{0}, attempts_(std::move(first_changes)) {
     for (const auto &[key, actor] : actors) {
         expected_.emplace(key, Expected{catches_up_until_});
         set_expected(key, true);
@@ -159,15 +158,15 @@ void Deliveries::confirmed(const DurableActor &actor, const Step &step, Now now)
 
 // ---- Reading
 
-Wait Deliveries::wait_of(const std::string &key, const Busy &busy) const {
-    const DurableActor *actor = find_actor(key);
-    return !actor ? Wait::start : busy.stage == Busy::Stage::offered ? actor->wait() : Wait::turn;
+static Wait wait_of(const DurableActor *actor, bool is_offered) {
+    return !actor ? Wait::start : is_offered ? actor->wait() : Wait::turn;
 }
 
 void Deliveries::add_load(PathLoad &load) const {
     load.bytes += bytes_ + kBytesOfBusyKey * (std::ssize(recent_) + std::ssize(held_));
     for (const auto &[key, busy] : recent_) {
-        const Wait wait = busy.unstored ? Wait::commit : wait_of(key, busy);  // or they could starve the stored ones
+        // Posts that are not stored yet do not count, or they could starve the stored ones.
+        const Wait wait = busy.unstored ? Wait::commit : wait_of(find_actor(key), busy.stage == Busy::Stage::offered);
         load.queued += wait == Wait::start ? kStartWeight : wait == Wait::turn ? 1 : 0;
     }
 }
@@ -403,7 +402,7 @@ void Deliveries::review(Nanos now) {
         if (busy.stage == Busy::Stage::starting && age >= kStartWait) {
             give_back(busy.waiting.front(), kFailedStartPause);
         } else if (busy.stage <= Busy::Stage::suspect ||
-                   (busy.stage == Busy::Stage::offered && age >= kSlow && is_slow(wait_of(key, busy)))) {
+                   (busy.stage == Busy::Stage::offered && age >= kSlow && is_slow(wait_of(find_actor(key), true)))) {
             hold(key, busy);
             held_.insert(recent_.extract(each));
         }
@@ -500,8 +499,8 @@ void Deliveries::end_waits(bool hides_posts, Nanos now) {
 }
 
 bool Deliveries::is_idle(const std::string &key) const {
-    return !has_unread_posts_ && !has_changes() && !recent_.contains(key) &&
-           !held_.contains(key) && !system_.guardians().closing();
+    return !has_unread_posts_ && !has_changes() && !recent_.contains(key) && !held_.contains(key) &&
+           !system_.guardians().closing();
 }
 
 void Deliveries::deliver_unstored(store::Message message, store::Receipt receipt, Nanos now) {

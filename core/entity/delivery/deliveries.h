@@ -115,7 +115,7 @@ class Deliveries {
 
     DurableActor *find_actor(const std::string &key) const;
     Busy *find_busy(const std::string &key);
-    DurableActor::Wait wait_of(const std::string &key, const Busy &busy) const;
+
     void release_large(PathLoad &load);
     bool admit(std::vector<store::Message> &messages, PathLoad &load, Nanos now);
     void begin(const std::string &key, Busy &busy);

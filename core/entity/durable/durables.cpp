@@ -148,7 +148,8 @@ Status Durables::with_store(std::function<Status(store::Store *)> work) {
     return {};
 }
 
-Result<Ptr<Cell>> Durables::serve_tasks(Cell &parent, const Props &props, ActorName name, const TaskSettings &settings) {
+Result<Ptr<Cell>> Durables::serve_tasks(Cell &parent, const Props &props, ActorName name,
+                                        const TaskSettings &settings) {
     if (Status opened = open(); !opened.ok()) {
         return opened;
     }

@@ -38,10 +38,9 @@ class DurableStrategy final : public SpawnStrategy {
   private:
     Result<Ptr<Cell>> serve(Cell &parent, const Props &props, ActorName name) const {
         if (settings.is_on || name.is_generated()) {
-            return Status(Code::BAD_VALUE,
-                          "actor \"" + name.text() + "\": an actor that serves tasks " +
-                              (settings.is_on ? "is not durable; leave out one of durable and tasks"
-                                              : "needs a name, which is their kind"));
+            return Status(Code::BAD_VALUE, "actor \"" + name.text() + "\": an actor that serves tasks " +
+                                               (settings.is_on ? "is not durable; leave out one of durable and tasks"
+                                                               : "needs a name, which is their kind"));
         }
         return Durables::of(parent.system()).serve_tasks(parent, props, std::move(name), settings.tasks);
     }

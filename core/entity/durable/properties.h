@@ -14,8 +14,8 @@ const Durability *find_durability(const Props &props);
 
 bool serves_tasks(const Props &props);
 
-// Checks durable props and their place, and opens the store if this node can run the actors. Errors: BAD_VALUE, BAD_NAME,
-// and those of Durables::open().
+// Checks durable props and their place, and opens the store if this node can run the actors. Errors: BAD_VALUE,
+// BAD_NAME, and those of Durables::open().
 Status prepare_spawn(const Cell &parent, const Props &props, const ActorName &name, bool can_run);
 
 // Returns the props for the actors of a partition that starts on this node.

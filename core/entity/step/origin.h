@@ -98,8 +98,4 @@ store::Attempt parking_of(const store::Message &post, int32_t attempts, std::str
 void add_outcome(store::Batch &batch, const store::Message &post, const store::Message *reply, bool frees_id = false);
 void add_parking(store::Batch &batch, const store::Message &post, std::string_view error);
 
-// Discards messages for an operator, and gives each sender that still waits a failure. Returns their number. After an
-// error, the next call also tells the senders that are left.
-Result<int64_t> discard_and_tell(store::Store &store, const store::Selection &selection, store::Millis now);
-
 }  // namespace motet::durable

@@ -3,11 +3,11 @@
 #include <algorithm>
 
 #include "core/base/text.h"
-#include "core/entity/step/erased_fields.h"
 #include "core/entity/step/origin.h"
 #include "core/entity/step/schedule.h"
 #include "core/entity/step/step_tasks.h"
 #include "core/entity/step/stored_message.h"
+#include "core/entity/step/unknown_fields.h"
 #include "core/features/contract/contracts.h"
 #include "core/local/actor/ask/call.h"
 #include "core/local/actor/context.h"
@@ -336,13 +336,13 @@ int32_t StepRef::attempt() const {
     return step && step->handled ? step->handled->attempts + 1 : 0;
 }
 
-std::optional<store::State> StepRef::outcome() const {
+std::optional<store::State> StepRef::outcome(bool with_data) const {
     const std::lock_guard lock(actor_.mutex_);
     const Step *step = open_step();
     if (!step || !step->handled || Origin::kind_of(*step->handled) != Origin::Kind::outcome) {
         return std::nullopt;
     }
-    return store::State{step->handled->type, 0, step->handled->data};
+    return store::State{step->handled->type, 0, with_data ? step->handled->data : ""};
 }
 
 const char *StepRef::message_id() const {

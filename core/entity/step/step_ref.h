@@ -38,7 +38,8 @@ class StepRef {
     // callbacks: none if the reply itself is to come back.
     Status post(ActorRef &target, TypeId type, Bytes payload, const TraceContext &trace,
                 const std::optional<Callbacks> &callbacks = std::nullopt) const;
-    std::optional<store::State> outcome() const;  // of the call for which this step is the callback
+    // Of the call or task for which this step is the callback. Without the data, it has only the type.
+    std::optional<store::State> outcome(bool with_data = true) const;
 
     Status remind(std::string_view name, std::string_view schedule, TypeId type, Bytes payload) const;
     Status cancel_reminder(std::string_view name) const;
@@ -58,7 +59,7 @@ class StepRef {
     Status cancel_task(std::string_view name) const;
     const char *task_id(std::string_view name) const;  // valid until the handler ends
 
-    int32_t attempt() const;  // of its stored message; 0: it handles none
+    int32_t attempt() const;         // of its stored message; 0: it handles none
     const char *message_id() const;  // valid until the handler ends
 
     // These take a message as DurableActor::send() does. They also fail with NOT_STORED after a dropped step.

@@ -8,6 +8,7 @@
 #include "core/local/actor/path.h"
 #include "core/local/message/body.h"
 #include "core/local/message/decode.h"
+#include "core/local/message/fields.h"
 #include "core/store/rules.h"
 
 namespace motet::durable {
@@ -18,8 +19,9 @@ constexpr int64_t kLongestTaskWait = kMaxDelay / kMillisecond;
 
 Status check_task_text(const char *what, std::string_view text) {
     if (text.empty() || text.size() > kMaxStoredNameSize || printable(text) != text) {
-        return {Code::INVALID, std::string("the ") + what + " of a task has 1 to " + std::to_string(kMaxStoredNameSize) +
-                                   " bytes of printable text, and is not " + excerpt(text)};
+        return {Code::INVALID, std::string("the ") + what + " of a task has 1 to " +
+                                   std::to_string(kMaxStoredNameSize) + " bytes of printable text, and is not " +
+                                   excerpt(text)};
     }
     return {};
 }
@@ -39,7 +41,7 @@ Status check_task(const StepRef::TaskStart &start, const store::Message &call) {
     if (start.attempts < 0 || start.delay < 0 || start.timeout < 0) {
         return {Code::INVALID, task + " has negative attempts, or a negative delay or timeout; 0 or more is accepted"};
     }
-    if (call.type.find('+') != std::string::npos || !Scanner(view_of(call.data)).next().is(Field::Kind::map)) {
+    if (call.type.find('+') != std::string::npos || !entries_of_map(view_of(call.data))) {
         return {Code::INVALID, task + " has a " + call.type + ", but the call of a task is a MessagePack map"};
     }
     return {};
@@ -62,7 +64,9 @@ store::Task task_named(const DurableActor &actor, std::string_view name) {
 
 }  // namespace
 
-TaskTerms TaskTerms::of(const store::Task &task) { return decode<TaskTerms>(view_of(task.terms)).value_or(TaskTerms()); }
+TaskTerms TaskTerms::of(const store::Task &task) {
+    return decode<TaskTerms>(view_of(task.terms)).value_or(TaskTerms());
+}
 
 std::string TaskTerms::encode() const {
     const ByteVector bytes = encode_value([&](BodyPacker &packer) {

@@ -75,8 +75,8 @@ Result<store::Message> make_row(TypeId type, Bytes payload) {
     return row;
 }
 
-Result<store::Message> make_post(const Layout &layout, std::optional<std::string> key, TypeId type,
-                                 Bytes payload, const TraceContext &trace) {
+Result<store::Message> make_post(const Layout &layout, std::optional<std::string> key, TypeId type, Bytes payload,
+                                 const TraceContext &trace) {
     if (!key && layout.has_entities()) {
         return Status(Code::INVALID, "a post to " + layout.path + " needs a key: post to the reference of one entity");
     }
@@ -105,8 +105,7 @@ Result<OpenedPost> open_post(System &system, const Layout &layout, const std::st
         return Status(Code::INVALID, call->is_stream() ? "a post has one reply, and not a stream of them"
                                                        : "a post that wants a reply needs an id that is not empty");
     }
-    Result<store::Message> row =
-        make_post(layout, key, learn_type(fields->type), fields->payload, post.trace());
+    Result<store::Message> row = make_post(layout, key, learn_type(fields->type), fields->payload, post.trace());
     Status fits =
         row.ok() ? Contracts::of(system).check(row.value().type, view_of(row.value().data)) : std::move(row.status());
     if (!fits.ok()) {
@@ -122,8 +121,7 @@ Result<OpenedPost> open_post(System &system, const Layout &layout, const std::st
         std::max(layout.settings.remember_ids, fields->client != 0 ? std::min(repeats, kLongestOfClient) : repeats);
     Origin origin{.kind = Origin::Kind::caller,
                   .key = prefix_of_ids(key) + std::string(fields->id),
-                  .expires =
-                      marked_expiry(wall_time(system) + lasts / kMillisecond, call != nullptr),
+                  .expires = marked_expiry(wall_time(system) + lasts / kMillisecond, call != nullptr),
                   .digest = digest_of(row.value(), Contracts::of(system).reader_of(row.value().type)),
                   .client = static_cast<int64_t>(fields->client),
                   .seed = call ? seed | 1 : 0};

@@ -27,8 +27,8 @@ Result<store::Message> make_row(TypeId type, Bytes payload);
 
 // Returns the row of a post. key: of its receiver; none: the actors have no keys. Errors: INVALID,
 // TOO_LARGE.
-Result<store::Message> make_post(const Layout &layout, std::optional<std::string> key, TypeId type,
-                                 Bytes payload, const TraceContext &trace);
+Result<store::Message> make_post(const Layout &layout, std::optional<std::string> key, TypeId type, Bytes payload,
+                                 const TraceContext &trace);
 
 // Returns what a motet.Post stores for its receiver. seed: see Origin. Errors: those of make_post(), MALFORMED,
 // TYPE_MISMATCH.

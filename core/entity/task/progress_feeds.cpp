@@ -31,7 +31,8 @@ Status ProgressFeeds::add(Number number, const store::Task &task, bool is_of_ent
     auto found = feeds_.find(number);
     const size_t size = item.size() + kBesideItem;
     if ((found == feeds_.end() ? 0 : found->second.bytes) + size > kMaxProgressBytes) {
-        return {Code::TOO_LARGE, "the items of a task can have 15 MiB together, and those of " + task.type + " have more"};
+        return {Code::TOO_LARGE,
+                "the items of a task can have 15 MiB together, and those of " + task.type + " have more"};
     }
     if (bytes_ + size > kProgressOfNode) {
         return {Code::QUEUE_FULL, "the tasks that run on its node have reached 256 MiB of items; lower their limit"};

@@ -45,7 +45,7 @@ class ProgressFeeds {
         Stage stage = Stage::runs;
         bool is_asking = false;
         bool has_sent_items = false;  // with the last ask
-        Nanos at = 0;  // its entry in due_; 0: none
+        Nanos at = 0;                 // its entry in due_; 0: none
         Nanos failed_at = 0;
         std::function<void()> then = {};
     };

@@ -163,7 +163,8 @@ void TaskAttempts::on_failure(Attempt &attempt, const Status &failure) {
         server.rest(now.mono + pause_after(0));
     } else if (!is_cut_off || !is_closing) {
         const bool is_crash = server.is_crash(failure);
-        const bool was_alone = (attempt.is_alone && suspects_ == 1) || (is_crash && server.is_alone_since(attempt.mark));
+        const bool was_alone =
+            (attempt.is_alone && suspects_ == 1) || (is_crash && server.is_alone_since(attempt.mark));
         next.crashes = is_crash || code == Code::STOPPED ? 1 : 0;
         next.attempts = next.crashes == 0 || was_alone ? 1 : 0;
         next.error = printable(std::string_view(failure.message()).substr(0, kMaxError));

@@ -2,33 +2,23 @@
 
 #include <msgpack.hpp>
 
+#include "core/base/text.h"
+#include "core/entity/step/step_rows.h"
 #include "core/entity/step/stored_message.h"
 #include "core/local/message/body.h"
-#include "core/local/message/scanner.h"
+#include "core/local/message/fields.h"
 
 namespace motet::durable {
 
-namespace {
-
-void pack_raw(BodyPacker &packer, std::string_view bytes) {
-    packer.pack_bin_body(bytes.data(), static_cast<uint32_t>(bytes.size()));
-}
-
-// Packs the header of a map with further entries, and returns the entries that it has.
-std::string_view widen_map(BodyPacker &packer, Bytes map, uint32_t more) {
-    Scanner scanner(map);
-    packer.pack_map(scanner.next().count + more);
-    return {scanner.position(), reinterpret_cast<const char *>(map.data() + map.size())};
-}
-
-}  // namespace
-
 ByteVector call_of_attempt(Bytes call, const std::string &id, int32_t attempt) {
-    return encode_value([&](BodyPacker &packer) {
-        const std::string_view entries = widen_map(packer, call, 2);
-        packer.pack("$task").pack(id).pack("$attempt").pack(attempt);
-        pack_raw(packer, entries);
-    });
+    const std::vector<MapEntry> entries = entries_of_map(call).value_or(std::vector<MapEntry>());
+    ByteSink sink;
+    BodyPacker packer(sink);
+    packer.pack_map(static_cast<uint32_t>(entries.size() + 2)).pack("$task").pack(id).pack("$attempt").pack(attempt);
+    for (const MapEntry &entry : entries) {
+        sink.bytes.insert(sink.bytes.end(), entry.whole.begin(), entry.whole.end());
+    }
+    return std::move(sink.bytes);
 }
 
 std::string item_of_task(std::string_view type, Bytes payload) {
@@ -38,19 +28,18 @@ std::string item_of_task(std::string_view type, Bytes payload) {
         const ByteVector binary = encode_value(payload);
         return std::string(kValue).append(binary.begin(), binary.end());
     }
-    return std::string(Scanner(payload).next().is(Field::Kind::map) ? "" : kValue)
-        .append(reinterpret_cast<const char *>(payload.data()), payload.size());
+    const std::optional<std::vector<MapEntry>> entries = entries_of_map(payload);
+    const bool is_wrapped =
+        entries && (entries->empty() || (entries->size() == 1 && equal_folded(entries->front().name, "value")));
+    return std::string(is_wrapped ? "" : kValue).append(reinterpret_cast<const char *>(payload.data()), payload.size());
 }
 
-ByteVector page_of_items(std::span<const std::string> items) {
-    return encode_value([&](BodyPacker &packer) {
-        packer.pack_map(1).pack("value").pack_array(static_cast<uint32_t>(items.size()));
-        for (uint64_t id = 0; const std::string &item : items) {
-            const std::string_view entries = widen_map(packer, view_of(item), 1);
-            packer.pack("id").pack(++id);
-            pack_raw(packer, entries);
-        }
-    });
+ByteVector page_of_items(std::span<const std::string> payloads) {
+    std::vector<std::string> items;
+    for (const std::string &payload : payloads) {
+        items.push_back(make_item(std::ssize(items) + 1, payload));
+    }
+    return make_page(items);
 }
 
 }  // namespace motet::durable

@@ -11,11 +11,10 @@ namespace motet::durable {
 // Returns the map of a call with "$task" and "$attempt" before its entries.
 ByteVector call_of_attempt(Bytes call, const std::string &id, int32_t attempt);
 
-// Returns an item of a stream as a map. Another MessagePack value becomes its "value", and so do the bytes of another
-// codec.
+// Returns an item of a stream as {"value": X}, which that of a method is already. X has the bytes of another codec.
 std::string item_of_task(std::string_view type, Bytes payload);
 
 // Returns the page of such items, as motet/rows.h describes it.
-ByteVector page_of_items(std::span<const std::string> items);
+ByteVector page_of_items(std::span<const std::string> payloads);
 
 }  // namespace motet::durable

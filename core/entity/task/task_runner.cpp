@@ -127,7 +127,8 @@ void TaskRunner::note_error(const Status &error) {
     renew_at_ = list_at_ = 0;
     wakes_.is_wanted = wakes_.is_wanted && link_.failures < 3;
     leave_.hold = link_.failures < 3 ? leave_.hold : nullptr;
-    if (const auto more = error.ok() || link_.failures < 3 ? std::nullopt : system_.log().admit("store of tasks", now)) {
+    if (const auto more =
+            error.ok() || link_.failures < 3 ? std::nullopt : system_.log().admit("store of tasks", now)) {
         system_.log().error("tasks wait for the store: " + error.message() + *more);
     }
 }
@@ -146,7 +147,8 @@ void TaskRunner::take(const store::TaskExchange &request, store::ExchangedTasks 
         attempts_.cancel(serial);
     }
     if (request.lists_own) {  // it has the new tasks too, which can end as soon as they begin
-        std::erase_if(result.own, [&](const auto &own) { return own.run == request.nonce && !attempts_.has(own.serial); });
+        std::erase_if(result.own,
+                      [&](const auto &own) { return own.run == request.nonce && !attempts_.has(own.serial); });
         attempts_.reconcile(result.own);
         list_at_ = now + 10 * kSecond;
     }
@@ -162,8 +164,9 @@ void TaskRunner::take(const store::TaskExchange &request, store::ExchangedTasks 
     }
     renew_at_ = request.renews ? now + TaskHosts::kLease / 4 : renew_at_;
     // Others may be free for a task that has failed here, or that a lost or closing node has had.
-    wakes_.is_wanted = wakes_.is_wanted || request.leaves || !request.lost.empty() ||
-                       std::ranges::any_of(request.ends, [](auto &end) { return end.then == store::TaskEnd::Then::waits; });
+    wakes_.is_wanted =
+        wakes_.is_wanted || request.leaves || !request.lost.empty() ||
+        std::ranges::any_of(request.ends, [](auto &end) { return end.then == store::TaskEnd::Then::waits; });
     const bool is_cut_short = bytes >= request.most_bytes || std::ssize(result.taken) >= kMaxTaken;
     poll_at_ = now + kSecond;
     if (result.next_due != 0) {

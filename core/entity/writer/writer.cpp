@@ -25,7 +25,7 @@ Writer::Writer(System &system, WriterQueue &queue, store::Store &store)
 Nanos Writer::run() {
     now_ = system_.clock().mono();
     take_requests();
-    if (now_ >= tick_at_) {
+    if (now_ >= next_.tick) {
         tick();
     }
     if (queue_.residents().take_news()) {
@@ -34,7 +34,7 @@ Nanos Writer::run() {
         }
     }
     if (now_ < link_.retry_at) {
-        return std::min(link_.retry_at, tick_at_);
+        return std::min(link_.retry_at, next_.tick);
     }
     Status status(Code::NO_MEMORY);
     try {
@@ -43,17 +43,17 @@ Nanos Writer::run() {
         begin_anew(code_text(Code::NO_MEMORY));
     }
     note_result(status);
-    partitions_at_ = now_ < partitions_at_ && status.ok() ? partitions_at_ : partitions_due();
-    const Nanos next = std::min({steps_.empty() && link_.is_open ? tick_at_ : std::max(now_, awaited_.until),
-                                 partitions_at_, readers_.has_more() ? now_ : std::max(now_, upkeep_.next_time())});
-    return std::max(next, std::min(link_.retry_at, tick_at_));
+    next_.partitions = now_ < next_.partitions && status.ok() ? next_.partitions : partitions_due();
+    const Nanos next = std::min({steps_.empty() && link_.is_open ? next_.tick : std::max(now_, awaited_.until),
+                                 next_.partitions, readers_.has_more() ? now_ : std::max(now_, upkeep_.next_time())});
+    return std::max(next, std::min(link_.retry_at, next_.tick));
 }
 
 // New claims fence a request that is still on its way.
 void Writer::begin_anew(const std::string &why) {
     batch_.reset();
     last_ = {};
-    partitions_at_ = 0;
+    next_.partitions = 0;
     for (auto &entry : hosted_) {
         entry.second.lose(Code::OUTCOME_UNKNOWN, why, false);
     }
@@ -62,7 +62,7 @@ void Writer::begin_anew(const std::string &why) {
 void Writer::finish() {
     if (link_.is_open && !batch_) {
         take_requests();
-        partitions_at_ = 0;
+        next_.partitions = 0;
         last_.duration = awaited_.until = 0;
         if (commit().ok()) {
             paths_.withdraw(node_);
@@ -77,7 +77,7 @@ void Writer::with_store(const std::function<Status(store::Store *)> &work, bool 
         link_.is_open = false;
     }
     if (!is_routine) {
-        survey_ = {std::min(survey_.at, tick_at_), survey_.not_before};
+        survey_ = {std::min(survey_.at, next_.tick), survey_.not_before};
     }
     report_.busy_since.reset();
     queue_.set_report(report_);
@@ -94,13 +94,13 @@ void Writer::take_requests() {
     for (const PartitionId &id : woken) {
         if (const auto found = hosted_.find(id); found != hosted_.end()) {
             found->second.wake();
-            partitions_at_ = 0;
+            next_.partitions = 0;
         }
     }
 }
 
 void Writer::take(Request &request) {
-    partitions_at_ = request.step || request.question ? partitions_at_ : 0;
+    next_.partitions = request.step || request.question ? next_.partitions : 0;
     switch (request.kind) {
     case Request::Kind::host:
         host(request.partition).parent = request.cell;
@@ -165,8 +165,8 @@ void Writer::tick() {
     }
     queue_.residents().review();
     report_.tables = upkeep_.problem();
-    report_.lag = now_ < lag_until_ ? report_.lag : 0;
-    tick_at_ = now_ + kSecond;
+    report_.lag = now_ < next_.lag_reset ? report_.lag : 0;
+    next_.tick = now_ + kSecond;
     poll_.is_due = true;
 }
 
@@ -184,7 +184,7 @@ Status Writer::poll() {
         for (auto &[id, hosted] : hosted_) {
             hosted.wake();
         }
-        partitions_at_ = 0;
+        next_.partitions = 0;
         survey_.is_idle = false;
     }
     poll_ = {false, revision.value()};
@@ -220,7 +220,7 @@ Status Writer::make_requests() {
 // Each of these passes over all partitions, which would add much to the time of a single save.
 Status Writer::serve_partitions() {
     MOTET_ASSERT(!batch_);
-    if (now_ < partitions_at_) {
+    if (now_ < next_.partitions) {
         return {};
     }
     for (const auto request : {&Writer::claim, &Writer::load, &Writer::read}) {
@@ -236,7 +236,7 @@ Status Writer::serve_tables() {
     Round round{hosted_, store_, last_.commit, now_};
     Status status = readers_.serve(round);
     if (status.ok() && round.doubted.empty() && now_ >= upkeep_.next_time()) {
-        partitions_at_ = 0;  // for the actors that have waited for a clear
+        next_.partitions = 0;  // for the actors that have waited for a clear
         status = upkeep_.list_clears(round);
         auto batch = status.ok() ? upkeep_.next_batch(round) : std::move(status);
         if (batch.ok() && batch.value()) {
@@ -301,7 +301,7 @@ Status Writer::open() {
 Status Writer::recall() {
     MOTET_ASSERT(!batch_);
     Status status;
-    while (now_ >= partitions_at_ && status.ok()) {
+    while (now_ >= next_.partitions && status.ok()) {
         store::Recall request{.now = wall_time(system_), .last = last_.commit};
         std::vector<PartitionWriter *> waiting;
         for (auto &[id, hosted] : hosted_) {
@@ -539,7 +539,7 @@ Status Writer::read() {
 void Writer::note_lag(const store::Message &message, store::Millis now) {
     if (message.due > store::kOverdue && message.attempts == 0 && (now - message.due) * kMillisecond > report_.lag) {
         report_.lag = (now - message.due) * kMillisecond;
-        lag_until_ = now_ + 30 * kSecond;
+        next_.lag_reset = now_ + 30 * kSecond;
     }
 }
 
@@ -611,7 +611,7 @@ Status Writer::commit() {
 // Returns the partitions that have added something. bytes: for the posts from outside.
 std::set<const PartitionWriter *> Writer::add_changes(store::Batch &batch, int64_t bytes) {
     std::vector<PartitionWriter *> changed;
-    for (auto each = hosted_.begin(); now_ >= partitions_at_ && each != hosted_.end(); ++each) {
+    for (auto each = hosted_.begin(); now_ >= next_.partitions && each != hosted_.end(); ++each) {
         if (each->second.has_changes()) {
             changed.push_back(&each->second);
         }
@@ -705,7 +705,7 @@ Status Writer::reject(const Status &why) {
         hosted_.at({claim.path, claim.partition}).undo_changes();
     }
     batch_.reset();
-    partitions_at_ = 0;
+    next_.partitions = 0;
     if (of_batch_.is_upkeep) {
         upkeep_.rejected(why, now_);
     } else if (of_batch_.steps == 0 || (is_alone && steps_.front().step->is_rejection)) {
@@ -726,7 +726,7 @@ Status Writer::reject(const Status &why) {
 // The store has refused the batch. The number of the last commit shows whether an earlier attempt is stored. If none
 // is, none will be, because a claim of the batch is lost.
 Status Writer::settle() {
-    partitions_at_ = 0;
+    next_.partitions = 0;
     const std::vector<store::Claim> own = batch_->claims;
     Result<store::Checked> checked = store_.check(own, last_.commit.writer);
     if (!checked.ok()) {
@@ -770,7 +770,7 @@ void Writer::confirm_steps(Now now) {
         if (PartitionWriter *hosted =
                 step.handled || step.is_rejection || !step.reminders.empty() ? find(cell) : nullptr) {
             hosted->confirmed(cell, step, now);
-            partitions_at_ = 0;
+            next_.partitions = 0;
         }
     }
 }
@@ -783,7 +783,7 @@ void Writer::confirm(bool has_repeats) {
     report_.task_changes += batch_->tasks.size();
     report_.commit_time += now.mono - now_;
     if (std::ranges::any_of(batch_->attempts, [](auto &each) { return each.then == store::Attempt::Then::parks; })) {
-        survey_ = {std::min(survey_.at, tick_at_), survey_.not_before};
+        survey_ = {std::min(survey_.at, next_.tick), survey_.not_before};
     }
     for (const store::Claim &claim : batch_->claims) {
         if (const auto found = hosted_.find({claim.path, claim.partition});
@@ -791,7 +791,7 @@ void Writer::confirm(bool has_repeats) {
             found->second.may_have_mark = found->second.may_have_mark && batch_->saves.empty();
             MOTET_ASSERT(found->second.claim->owner == claim.owner);
             found->second.confirm_changes(has_repeats, now.mono);
-            partitions_at_ = found->second.has_unsettled() ? 0 : partitions_at_;
+            next_.partitions = found->second.has_unsettled() ? 0 : next_.partitions;
         }
     }
     of_batch_.is_upkeep ? upkeep_.confirmed(now_, now.mono) : confirm_steps(now);
@@ -810,7 +810,7 @@ void Writer::confirm(bool has_repeats) {
         PartitionId id{path, number};
         if (const auto found = hosted_.find(id); found != hosted_.end() && !found->second.is_over()) {
             found->second.wake();
-            partitions_at_ = 0;
+            next_.partitions = 0;
         } else {
             posted_.insert(std::move(id));
         }
@@ -826,7 +826,7 @@ void Writer::lose_all(Code code) {
         }
     }
     last_ = {};
-    partitions_at_ = 0;
+    next_.partitions = 0;
 }
 
 // found: nullptr if the store has lost commits.

@@ -78,9 +78,11 @@ class Writer {
     PathWatch paths_{system_, queue_, store_};
     StoreReport report_;
     Nanos now_ = 0;
-    Nanos tick_at_ = 0;
-    Nanos partitions_at_ = 0;  // until then, no partition needs more than the commit of its steps
-    Nanos lag_until_ = 0;
+    struct {
+        Nanos tick = 0;
+        Nanos partitions = 0;  // until then, no partition needs more than the commit of its steps
+        Nanos lag_reset = 0;
+    } next_;
     struct {
         Nanos at = 0;
         Nanos not_before = 0;

@@ -10,6 +10,7 @@
 #include "core/base/config/value.h"
 #include "core/base/json.h"
 #include "core/base/text.h"
+#include "core/entity/durable/discard.h"
 #include "core/entity/step/origin.h"
 #include "core/entity/step/progress.h"
 #include "core/local/actor/path.h"

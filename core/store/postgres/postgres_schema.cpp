@@ -955,11 +955,12 @@ std::string pg_amend(std::string_view earlier, const std::string &name,
 Formats postgres_store_formats() {
     const std::string format7 = pg_rows_migration(pg_first_format() + kPgFormat6);
     const std::string format8 = pg_tasks_migration(pg_first_format() + kPgFormat6 + format7);
-    return {.subject = "the store",
-            .table = "motet.store_formats",
-            .lock = "motet.store",
-            .first = kFirstStoreFormat,
-            .migrations = {{pg_expand(kPgFormat5)}, {pg_expand(kPgFormat6)}, {pg_expand(format7)}, {pg_expand(format8)}}};
+    return {
+        .subject = "the store",
+        .table = "motet.store_formats",
+        .lock = "motet.store",
+        .first = kFirstStoreFormat,
+        .migrations = {{pg_expand(kPgFormat5)}, {pg_expand(kPgFormat6)}, {pg_expand(format7)}, {pg_expand(format8)}}};
 }
 
 std::string postgres_schema(const std::string &id, const std::string &system) {

@@ -499,7 +499,8 @@ class PostgresStore final : public Store {
                 survey.cost += survey.parked;
             }
         };
-        Status status = connection_.run("SELECT * FROM motet.survey($1, $2)", {wanted, pg_bigint(last_due(now))}, on_row);
+        Status status =
+            connection_.run("SELECT * FROM motet.survey($1, $2)", {wanted, pg_bigint(last_due(now))}, on_row);
         return result_of(status.ok() ? pg_survey_tasks(connection_, now, survey) : std::move(status), survey);
     }
 

@@ -81,9 +81,10 @@ bool SqliteTasks::has_work(const TaskExchange &request) {
 
 void SqliteTasks::end(const TaskEnd &end, Batch &outcomes) {
     if (end.then == TaskEnd::Then::waits) {
-        file_.run("UPDATE tasks SET node = '', run = 0, is_alone = 0, due = iif(?1, ?1, due), attempts = attempts + ?2, "
-                  "crashes = crashes + ?3, error = iif(?4 = '', error, ?4) WHERE serial = ?5 AND run = ?6 AND kind <> ''",
-                  end.due, end.attempts, end.crashes, end.error, end.serial, end.run);
+        file_.run(
+            "UPDATE tasks SET node = '', run = 0, is_alone = 0, due = iif(?1, ?1, due), attempts = attempts + ?2, "
+            "crashes = crashes + ?3, error = iif(?4 = '', error, ?4) WHERE serial = ?5 AND run = ?6 AND kind <> ''",
+            end.due, end.attempts, end.crashes, end.error, end.serial, end.run);
         return;
     }
     Message outcome;

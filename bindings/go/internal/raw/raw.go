@@ -600,33 +600,36 @@ import "unsafe"
 import _ "runtime/cgo"
 import "sync"
 
+
 type _ unsafe.Pointer
+
+
 
 var Swig_escape_always_false bool
 var Swig_escape_val interface{}
 
+
 type _swig_fnptr *byte
 type _swig_memberptr *byte
 
-func getSwigcptr(v interface{ Swigcptr() uintptr }) uintptr {
+
+func getSwigcptr(v interface { Swigcptr() uintptr }) uintptr {
 	if v == nil {
 		return 0
 	}
 	return v.Swigcptr()
 }
 
+
 type _ sync.Mutex
 
-type swig_gostring struct {
-	p uintptr
-	n int
-}
 
+type swig_gostring struct { p uintptr; n int }
 func swigCopyString(s string) string {
-	p := *(*swig_gostring)(unsafe.Pointer(&s))
-	r := string((*[0x7fffffff]byte)(*(*unsafe.Pointer)(unsafe.Pointer(&p.p)))[:p.n])
-	Swig_free(p.p)
-	return r
+  p := *(*swig_gostring)(unsafe.Pointer(&s))
+  r := string((*[0x7fffffff]byte)(*(*unsafe.Pointer)(unsafe.Pointer(&p.p)))[:p.n])
+  Swig_free(p.p)
+  return r
 }
 
 func Swig_free(arg1 uintptr) {
@@ -654,7 +657,7 @@ func Error_message(arg1 uintptr) (_swig_ret string) {
 	swig_r_p := C._wrap_error_message_raw(C.uintptr_t(_swig_i_0))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
-	swig_r_1 = swigCopyString(swig_r)
+ swig_r_1 = swigCopyString(swig_r) 
 	return swig_r_1
 }
 
@@ -676,7 +679,7 @@ func Code_name(arg1 int) (_swig_ret string) {
 	swig_r_p := C._wrap_code_name_raw(C.swig_intgo(_swig_i_0))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
-	swig_r_1 = swigCopyString(swig_r)
+ swig_r_1 = swigCopyString(swig_r) 
 	return swig_r_1
 }
 
@@ -686,7 +689,7 @@ func Code_text(arg1 int) (_swig_ret string) {
 	swig_r_p := C._wrap_code_text_raw(C.swig_intgo(_swig_i_0))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
-	swig_r_1 = swigCopyString(swig_r)
+ swig_r_1 = swigCopyString(swig_r) 
 	return swig_r_1
 }
 
@@ -695,13 +698,12 @@ const VERSION_MINOR int = 1
 const VERSION_PATCH int = 0
 const VERSION_STRING string = "0.1.0"
 const ABI_VERSION int = 0
-
 func Version_string() (_swig_ret string) {
 	var swig_r string
 	swig_r_p := C._wrap_version_string_raw()
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
-	swig_r_1 = swigCopyString(swig_r)
+ swig_r_1 = swigCopyString(swig_r) 
 	return swig_r_1
 }
 
@@ -710,7 +712,7 @@ func Version_commit() (_swig_ret string) {
 	swig_r_p := C._wrap_version_commit_raw()
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
-	swig_r_1 = swigCopyString(swig_r)
+ swig_r_1 = swigCopyString(swig_r) 
 	return swig_r_1
 }
 
@@ -751,7 +753,7 @@ func Config_get(arg1 uintptr, arg2 string) (_swig_ret string) {
 		Swig_escape_val = arg2
 	}
 	var swig_r_1 string
-	swig_r_1 = swigCopyString(swig_r)
+ swig_r_1 = swigCopyString(swig_r) 
 	return swig_r_1
 }
 
@@ -854,7 +856,7 @@ func System_type_name(arg1 uintptr, arg2 int) (_swig_ret string) {
 	swig_r_p := C._wrap_system_type_name_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
-	swig_r_1 = swigCopyString(swig_r)
+ swig_r_1 = swigCopyString(swig_r) 
 	return swig_r_1
 }
 
@@ -966,7 +968,6 @@ const LOG_DEBUG int = 0
 const LOG_INFO int = 1
 const LOG_WARNING int = 2
 const LOG_ERROR int = 3
-
 func Log_new() (_swig_ret uintptr) {
 	var swig_r uintptr
 	swig_r = (uintptr)(C._wrap_log_new_raw())
@@ -1010,7 +1011,7 @@ func Log_line_system(arg1 uintptr) (_swig_ret string) {
 	swig_r_p := C._wrap_log_line_system_raw(C.uintptr_t(_swig_i_0))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
-	swig_r_1 = swigCopyString(swig_r)
+ swig_r_1 = swigCopyString(swig_r) 
 	return swig_r_1
 }
 
@@ -1020,7 +1021,7 @@ func Log_line_text(arg1 uintptr) (_swig_ret string) {
 	swig_r_p := C._wrap_log_line_text_raw(C.uintptr_t(_swig_i_0))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
-	swig_r_1 = swigCopyString(swig_r)
+ swig_r_1 = swigCopyString(swig_r) 
 	return swig_r_1
 }
 
@@ -1030,7 +1031,7 @@ func Log_line_category(arg1 uintptr) (_swig_ret string) {
 	swig_r_p := C._wrap_log_line_category_raw(C.uintptr_t(_swig_i_0))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
-	swig_r_1 = swigCopyString(swig_r)
+ swig_r_1 = swigCopyString(swig_r) 
 	return swig_r_1
 }
 
@@ -1259,7 +1260,6 @@ const TYPE_PARTITION_SHARE int = 126
 const TYPE_CHILD_ENVELOPE int = 125
 const TYPE_FIRST_USER int = 128
 const EXTENSION_REF int = 1
-
 func Message_type(arg1 uintptr) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
@@ -1297,7 +1297,6 @@ func Message_trace(arg1 uintptr) (_swig_ret *byte) {
 
 const LARGE_PAYLOAD int = 262144
 const LARGE_ARRAY int = 65536
-
 func Json_from_msgpack(arg1 []byte, arg2 *uintptr) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
@@ -1434,7 +1433,6 @@ const STREAM_WINDOW int = 256
 const STREAM_MAX_WINDOW int = 65536
 const CALL_ENDED int = 1
 const CALL_WRITABLE int = 2
-
 func Call_status(arg1 uintptr) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
@@ -1637,7 +1635,6 @@ func System_entity(arg1 uintptr, arg2 string, arg3 []byte, arg4 *uintptr) (_swig
 }
 
 const STEP_CURRENT int = 0
-
 func Step_number(arg1 uintptr) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
@@ -1806,7 +1803,7 @@ func Step_message_id(arg1 uintptr, arg2 int64) (_swig_ret string) {
 	swig_r_p := C._wrap_step_message_id_raw(C.uintptr_t(_swig_i_0), C.swig_type_107(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
-	swig_r_1 = swigCopyString(swig_r)
+ swig_r_1 = swigCopyString(swig_r) 
 	return swig_r_1
 }
 
@@ -1893,7 +1890,6 @@ func Step_ask_target(arg1 uintptr, arg2 uintptr, arg3 *uintptr) (_swig_ret uintp
 }
 
 const ROWS_MAX_READ int = 10000
-
 func Step_append_row(arg1 uintptr, arg2 int64, arg3 string, arg4 int, arg5 []byte) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
@@ -2078,7 +2074,7 @@ func Step_task_id(arg1 uintptr, arg2 int64, arg3 string) (_swig_ret string) {
 		Swig_escape_val = arg3
 	}
 	var swig_r_1 string
-	swig_r_1 = swigCopyString(swig_r)
+ swig_r_1 = swigCopyString(swig_r) 
 	return swig_r_1
 }
 
@@ -2126,7 +2122,6 @@ const DELIVERY_FAILURE int = 3
 const DELIVERY_IS_ASK int = 1
 const DELIVERY_IS_STREAM int = 2
 const DELIVERY_IS_DURABLE int = 4
-
 func Dispatcher_new(arg1 uintptr, arg2 *uintptr) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
@@ -2258,7 +2253,6 @@ const DELIVERY_CANCEL int = 6
 const DELIVERY_TURN int = 7
 const DELIVERY_REVOKE int = 8
 const DELIVERY_ITEM int = 9
-
 func Dispatcher_wakeup(arg1 uintptr) {
 	_swig_i_0 := arg1
 	C._wrap_dispatcher_wakeup_raw(C.uintptr_t(_swig_i_0))
@@ -2508,7 +2502,6 @@ const DIRECT_ASK_MARGIN_MS int = 30
 const DIRECT_ASK_TICK_MS int = 10
 const DIRECT_ASK_SHARE int = 16
 const DIRECT_ASK_DEPTH int = 8
-
 func Direct_actor(arg1 uintptr, arg2 uintptr) (_swig_ret uint64) {
 	var swig_r uint64
 	_swig_i_0 := arg1
@@ -2537,7 +2530,6 @@ func Direct_receiver(arg1 uintptr, arg2 uintptr, arg3 []byte) (_swig_ret uint64)
 }
 
 const DIRECT_KEY_SIZE int = 85
-
 func Direct_entity(arg1 uintptr, arg2 []byte) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
@@ -2713,7 +2705,6 @@ const METER_MESSAGES int = 0
 const METER_ASKS int = 1
 const METER_NEXT_TIMED int = 2
 const METER_WORDS int = 320
-
 func _swig_getMETER_WAITING() (_swig_ret int) {
 	var swig_r int
 	swig_r = (int)(C._wrap_METER_WAITING_raw())
@@ -2721,9 +2712,7 @@ func _swig_getMETER_WAITING() (_swig_ret int) {
 }
 
 var METER_WAITING int = _swig_getMETER_WAITING()
-
 const METER_BACKLOG_INTERVAL int = 64
-
 func Meter_open(arg1 uintptr) (_swig_ret uint64) {
 	var swig_r uint64
 	_swig_i_0 := arg1
@@ -2844,7 +2833,7 @@ func Type_codec(arg1 string) (_swig_ret string) {
 		Swig_escape_val = arg1
 	}
 	var swig_r_1 string
-	swig_r_1 = swigCopyString(swig_r)
+ swig_r_1 = swigCopyString(swig_r) 
 	return swig_r_1
 }
 
@@ -2870,7 +2859,6 @@ const SHUTDOWN_CLUSTER_LEAVING int = 4
 const SHUTDOWN_CLUSTER_DOWNING int = 5
 const SHUTDOWN_CLUSTER_JOIN_UNSUCCESSFUL int = 6
 const SHUTDOWN_INCOMPATIBLE_CONFIGURATION_DETECTED int = 7
-
 func Shutdown_cancel(arg1 uintptr, arg2 uint64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
@@ -2965,7 +2953,6 @@ func Cluster_prepare_for_full_shutdown(arg1 uintptr) (_swig_ret uintptr) {
 
 const INITIAL_STATE_AS_SNAPSHOT int = 1
 const INITIAL_STATE_AS_EVENTS int = 2
-
 func Cluster_subscribe(arg1 uintptr, arg2 uintptr, arg3 int) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
@@ -3080,7 +3067,6 @@ func System_reload_keys(arg1 uintptr) (_swig_ret uintptr) {
 
 const TRACE_SIZE int = 26
 const TRACEPARENT_SIZE int = 55
-
 func Span_start(arg1 uintptr, arg2 string, arg3 []byte, arg4 *uintptr) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
@@ -3412,7 +3398,7 @@ func Process_kit_address(arg1 uintptr, arg2 int) (_swig_ret string) {
 	swig_r_p := C._wrap_process_kit_address_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
-	swig_r_1 = swigCopyString(swig_r)
+ swig_r_1 = swigCopyString(swig_r) 
 	return swig_r_1
 }
 
@@ -3424,7 +3410,7 @@ func Process_kit_status(arg1 uintptr, arg2 int, arg3 int) (_swig_ret string) {
 	swig_r_p := C._wrap_process_kit_status_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.swig_intgo(_swig_i_2))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
-	swig_r_1 = swigCopyString(swig_r)
+ swig_r_1 = swigCopyString(swig_r) 
 	return swig_r_1
 }
 
@@ -3452,3 +3438,5 @@ func Process_kit_heal_all(arg1 uintptr) {
 	_swig_i_0 := arg1
 	C._wrap_process_kit_heal_all_raw(C.uintptr_t(_swig_i_0))
 }
+
+

@@ -69,7 +69,7 @@ class KeyPage(Signal):
 
 @dataclass(frozen=True, slots=True)
 class PostFailed(Signal):
-    """A post of this durable actor was parked, or its receiver has replied with a Failure.
+    """A post of this durable actor was refused, parked or discarded, or its receiver has replied with a Failure.
 
     This message is a post itself.
     """

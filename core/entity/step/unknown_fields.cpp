@@ -1,4 +1,4 @@
-#include "core/entity/step/erased_fields.h"
+#include "core/entity/step/unknown_fields.h"
 
 #include <msgpack.hpp>
 
