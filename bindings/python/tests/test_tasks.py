@@ -2,6 +2,7 @@
 
 import asyncio
 import dataclasses
+import json
 import os
 import signal
 import sys
@@ -193,6 +194,12 @@ def test_misuse_of_a_task_says_what_to_do():
             motet.untyped(order)._node.system.serve(motet.Props.of_type("Provider"), limit=1)
 
     simulate(story)
+
+
+async def test_a_served_class_declares_no_state(system):
+    system.serve(Provider, limit=1)
+    names = {each["name"] for each in json.loads(system.schemas())["types"]}
+    assert "providers.work" in names and "providers" not in names
 
 
 WORKER = """import asyncio, motet, test_tasks

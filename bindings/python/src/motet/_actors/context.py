@@ -370,13 +370,13 @@ class Context(_native.ContextBase):
         node = self._cell.node
         with self._durable as step:
             kind, is_stream, message = tasks.take(task)
+            messages = *node.codec.encode(message), *self._ends(done, failed)
             limit = 0 if timeout is None else milliseconds(timeout, "timeout")
             if (timeout is not None and limit < 1) or (attempts is not None and attempts < 1):
                 raise make_error(
                     Code.BAD_VALUE, f"task {name!r} has timeout={timeout} and attempts={attempts}: use None, or above 0"
                 )
             options = retry_of or "", int(is_stream), attempts or 0, milliseconds(delay, "delay"), limit
-            messages = *node.codec.encode(message), *self._ends(done, failed)
             step.call(_native.step_start_task, name, kind, *options, *messages, node.trace() or self._trace)
             return step.call(_native.step_task_id, name)
 

@@ -45,9 +45,9 @@ def task(cls: type[_E]) -> _E:
 
 def take(call: object) -> tuple[str, bool, Any]:
     """Returns the kind of a task, whether its method is a stream, and its message."""
-    if not isinstance(call, Invocation) or not isinstance(call.target, Kind):
+    kind, message = call.take() if isinstance(call, Invocation) else (None, None)
+    if not isinstance(call, Invocation) or not isinstance(kind, Kind):
         raise TypeError(f"a task is expected, such as motet.task(Mailer).send(address), not {call!r}")
-    kind, message = call.take()
     return kind._public_path, call.method.is_stream, message
 
 

@@ -72,6 +72,7 @@ class Codec:
         self._names: dict[int, str] = {}
         self._encoders: dict[type | str, tuple[int, Callable[[Any], bytes]]] = {}
         self._decoders: dict[int, Callable[[bytes], Any]] = {}
+        self._stored: set[MessageType] = set()
         self._states: dict[MessageType, StateCodec] = {}
         self._rows: dict[MessageType, Callable[[Any], tuple[int, bytes]]] = {}
         self._local = threading.local()  # a packer must not be shared between threads
@@ -143,26 +144,27 @@ class Codec:
         """Returns the type number of a message class."""
         return self.number(type_of(cls).name)
 
+    def declare_stored(self, known: MessageType) -> None:
+        """Tells the engine of the type of a state or of rows, unless it has that already."""
+        if known not in self._stored:
+            may_replace = any(is_same_class(other.cls, known.cls) for other in list(self._stored))
+            self._declare(completed(known, declare=False).schema, may_replace)
+            self._stored.add(known)
+
     def for_state(self, known: MessageType, cls: type) -> StateCodec:
-        """Returns the codec for the stored fields of a class. The first call declares their type."""
+        """Returns the codec for the stored fields of a class."""
         found = self._states.get(known)
         if found is None:
-            self._declare_stored(known, list(self._states))
-            found = self._states[known] = StateCodec(self, known, cls)
+            found = self._states[known] = StateCodec(self, completed(known, declare=False), cls)
         return found
 
     def for_rows(self, known: MessageType) -> Callable[[Any], tuple[int, bytes]]:
-        """Returns the function that encodes the rows of a collection. The first call declares their type."""
+        """Returns the function that encodes the rows of a collection, whose type has been declared."""
         found = self._rows.get(known)
         if found is None:
-            self._declare_stored(known, list(self._rows))
             number, encode = self.number(known.name), self._typed_encoder(known)
             found = self._rows[known] = lambda row: (number, encode(row))
         return found
-
-    def _declare_stored(self, known: MessageType, earlier: list[MessageType]) -> None:
-        may_replace = any(is_same_class(other.cls, known.cls) for other in earlier)
-        self._declare(completed(known, declare=False).schema, may_replace)
 
     def _wrapped(self, message: Any) -> dict[str, Any]:
         number, data = self.encode(message)

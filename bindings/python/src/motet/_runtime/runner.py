@@ -58,11 +58,12 @@ class ActorRunner:
         props = props_of(behavior)
         if (cls := props._entity) is not None:
             description = cls._motet_interface()
-            self._node.codec.for_state(description.state, cls)
+            if "tasks" not in props.settings:  # a served class stores nothing
+                self._node.codec.declare_stored(description.state)
             for collection in description.collections:
                 if "durable" not in props.settings:
                     raise TypeError(f"{collection.title} has rows, which need a store: make {cls.__name__} durable")
-                self._node.codec.for_rows(collection.row)
+                self._node.codec.declare_stored(collection.row)
         return props
 
     def replace(self, running: Props[Any], by: Props[Any]) -> None:
