@@ -2,6 +2,7 @@
 #include <sstream>
 
 #include "core/base/text.h"
+#include "core/entity/step/rows_ref.h"
 #include "tests/sim/durable_notes.h"
 #include "tests/sim/seeds.h"
 
@@ -66,6 +67,15 @@ class Tasks {
     void reply_after(Nanos time, const Job &job) {
         notes.simulation.scheduler.after(time, [job] { job.reply(job.text); });
     }
+    // Returns the progress of the task "x", as a step reads it.
+    static Ptr<Future> read_progress(Turn &turn) {
+        const Ref reader = durable::RowsRef::read_progress(turn.step(), "x").value();
+        return Future::ask(*reader, note_type(), {}, 60 * kSecond, {}).value();
+    }
+    static std::string describe_page(Bytes page) {
+        return joined(decode_field<std::vector<PageRow>>(page, "value").value(), ",",
+                      [](const PageRow &row) { return std::to_string(row.id) + row.value; });
+    }
     std::string problems() {
         return joined(notes.report().waiting.problems, "; ", [](const Problem &each) { return each.text; });
     }
@@ -123,8 +133,7 @@ class Tasks {
     static std::string describe(const store::State &outcome) {
         const Bytes data = durable::view_of(outcome.data);
         if (outcome.type == "test.DurableNote.page") {
-            return joined(decode_field<std::vector<PageRow>>(data, "value").value(), ",",
-                          [](const PageRow &row) { return std::to_string(row.id) + row.value; });
+            return describe_page(data);
         }
         return outcome.type == "motet.Failure" ? code_name(decode_failure(data).code()) : Note::read(data).text;
     }
@@ -386,6 +395,35 @@ void deploy(Notes &notes, uint8_t node) {
     EXPECT_TRUE(notes.nodes[node]->close(60 * kSecond).ok());
     notes.restart(node);
     notes.run_for(8 * kSecond);
+}
+
+TEST(Tasks, StepThatEndsOneReadsItsProgressAlsoAfterAMove) {
+    for (const bool cancels : {true, false}) {
+        Tasks tasks(3);
+        tasks.options.is_stream = true;
+        tasks.serve(3, 6);
+        tasks.notes.run_for(5 * kSecond);
+        for (int key = 0; key < 6; ++key) {
+            tasks.send("+x", std::to_string(key));
+            EXPECT_EQ(tasks.jobs.at(key).item("a"), Code::OK);
+        }
+        deploy(tasks.notes, 1);
+        deploy(tasks.notes, 2);
+        ASSERT_EQ(tasks.jobs.size(), 6u);
+        for (int key = 0; key < 6; ++key) {
+            Ptr<Future> page;
+            tasks.on_step = [&](Turn &turn) {
+                page = Tasks::read_progress(turn);
+                turn.take(100 * kMillisecond);
+            };
+            EXPECT_EQ(tasks.jobs[key].item("b"), Code::OK);
+            tasks.notes.run_for(cancels ? 50 * kMillisecond : 0);
+            cancels ? tasks.send("-x", std::to_string(key)) : tasks.jobs[key].fail(Code::REFUSAL);
+            tasks.notes.run_for(300 * kMillisecond);
+            ASSERT_TRUE(page && page->wait().ok());
+            EXPECT_EQ(Tasks::describe_page(page->reply()->payload()), "1a,2b");
+        }
+    }
 }
 
 TEST(Tasks, RollingRestartBeginsNoneTwice) {

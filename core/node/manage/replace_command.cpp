@@ -50,6 +50,10 @@ Result<std::string> ReplaceCommand::run(System &system) const {
     if (!target) {
         return Status(Code::NOT_FOUND, "this node has no actor at " + excerpt(path));
     }
+    if (const std::vector<Ptr<Cell>> children = target->children().all();
+        children.size() == 1 && !target->routing() && !offload_of(*target) && !target->props().has_program_handlers()) {
+        target = children.front();  // the pool of an actor that serves tasks
+    }
     Rollouts &rollouts = system.extensions().get<Rollouts>();
     if (Status begun = begins ? rollouts.begin(*target, request, nullptr) : Status(); !begun.ok()) {
         return begun;
