@@ -128,6 +128,7 @@ enum motet_constants {
     MOTET_TYPE_LIST_KEYS = 82,
     MOTET_TYPE_KEY_PAGE = 83,
     MOTET_TYPE_POST_FAILED = 84,
+    MOTET_TYPE_FOLLOW = 87,
     MOTET_TYPE_SET_PARTITION_SHARE = 68,
     MOTET_TYPE_PARTITION_SHARE = 126,
     MOTET_TYPE_CHILD_ENVELOPE = 125,
@@ -192,6 +193,7 @@ enum motet_constants {
     MOTET_INITIAL_STATE_AS_SNAPSHOT = 1,
     MOTET_INITIAL_STATE_AS_EVENTS = 2,
     MOTET_STEP_CURRENT = 0,
+    MOTET_ROWS_MAX_READ = 10000,
     MOTET_TRACE_SIZE = 26,
     MOTET_TRACEPARENT_SIZE = 55,
     MOTET_ABI_VERSION = 0,
@@ -514,6 +516,17 @@ int64_t motet_quorum_lease_epoch(const motet_quorum_lease_t *lease);
 int64_t motet_quorum_lease_takeover_wait(const motet_quorum_lease_t *lease, uint64_t uid);
 void motet_quorum_lease_free(motet_quorum_lease_t *lease);
 motet_error_t *motet_system_peers(motet_system_t *system, motet_bytes_t **out);
+motet_error_t *motet_step_append_row(const motet_ref_t *actor, int64_t step, const char *collection, motet_type_t type, const uint8_t *data, size_t size);
+int64_t motet_step_last_row(const motet_ref_t *actor, int64_t step, const char *collection);
+motet_error_t *motet_step_put_row(const motet_ref_t *actor, int64_t step, const char *collection, const char *id, motet_type_t type, const uint8_t *data, size_t size);
+motet_error_t *motet_step_delete_row(const motet_ref_t *actor, int64_t step, const char *collection, const char *id);
+motet_error_t *motet_step_clear_rows(const motet_ref_t *actor, int64_t step, const char *collection, int64_t through);
+motet_error_t *motet_step_get_row(const motet_ref_t *actor, int64_t step, const char *collection, const char *id, motet_ref_t **out);
+motet_error_t *motet_step_read_rows(const motet_ref_t *actor, int64_t step, const char *collection, const char *after, const char *before, int32_t limit, motet_ref_t **out);
+motet_error_t *motet_step_start_task(const motet_ref_t *actor, int64_t step, const char *name, const char *kind, const char *retry_of, int32_t is_stream, int32_t attempts, int64_t delay_ms, int64_t timeout_ms, motet_type_t type, const uint8_t *data, size_t size, motet_type_t done_type, const uint8_t *done, size_t done_size, motet_type_t failed_type, const uint8_t *failed, size_t failed_size, const uint8_t *trace, size_t trace_size);
+motet_error_t *motet_step_cancel_task(const motet_ref_t *actor, int64_t step, const char *name);
+const char *motet_step_task_id(const motet_ref_t *actor, int64_t step, const char *name);
+motet_error_t *motet_step_task_progress(const motet_ref_t *actor, int64_t step, const char *name, motet_ref_t **out);
 motet_error_t *motet_system_topic(motet_system_t *system, const char *name, int32_t required, motet_ref_t **out);
 motet_error_t *motet_system_service(motet_system_t *system, const char *name, motet_ref_t **out);
 typedef struct motet_span motet_span_t;

@@ -35,6 +35,6 @@ motet_error_t *motet_step_cancel_task(const motet_ref_t *actor, int64_t step, co
 const char *motet_step_task_id(const motet_ref_t *actor, int64_t step, const char *name) {
     return guard_or("", [&] {
         const std::optional<StepRef> own = to_step(actor, step);
-        return own && name != nullptr ? own->task_id(name) : "";
+        return own ? own->task_id(name != nullptr ? name : "") : "";  // Go passes an empty name as NULL
     });
 }

@@ -15,22 +15,16 @@ class Model(motet.Entity, name="models"):
     def generate(self, lines: list) -> Iterator[str]:
         chat = [{"role": "system", "content": "Be brief."}]
         chat += [{"role": row["Value"]["Role"], "content": row["Value"]["Text"]} for row in lines]
-        prompt = tokenizer.apply_chat_template(chat, add_generation_prompt=True)
-        ids, cache, answer, sent = (
-            prompt["input_ids"][-512:],
-            None,
-            [],
-            0,
-        )  # more would delay the first word
+        prompt = tokenizer.apply_chat_template(chat, add_generation_prompt=True)["input_ids"]
+        ids, cache, answer, sent = prompt[-512:], None, [], 0  # more would delay the first word
         while len(answer) < int(os.getenv("TOKENS", "100")):
             output = model(torch.tensor([ids]), cache=cache, logits_to_keep=1)
             ids, cache = [int(output.logits.argmax())], output.cache
             if ids == [tokenizer.eos_token_id]:
                 return
             answer += ids
-            if not (text := tokenizer.decode(answer)).endswith(
-                "\N{REPLACEMENT CHARACTER}"
-            ):  # else it is incomplete
+            text = tokenizer.decode(answer)
+            if not text.endswith("\N{REPLACEMENT CHARACTER}"):  # else the character is incomplete
                 yield text[sent:]
                 sent = len(text)
 

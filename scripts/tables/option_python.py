@@ -66,11 +66,7 @@ def function(of):
         described.insert(0, ("actor", f"its class, function or props{only_sends}"))
     text.append("\n".join(wrap(f"{name}: {meaning}.", "    ", "        ", width) for name, meaning in described))
     entries = [f'"{of.switch}": True'] * bool(of.switch) + list(map(entry, of.required + of.options))
-    result, start = (
-        ("Self", "self")
-        if not of.is_kind
-        else ("Props[R]", "props_of(actor)")
-    )
+    result, start = ("Self", "self") if not of.is_kind else ("Props[R]", "props_of(actor)")
     result = "ActorRef" if of.is_hosted else result
     lines = [f"def {of.function}(", *(f"    {parameter}," for parameter in parameters), f") -> {result}:"]
     lines += ["\n\n".join(text), '    """', "    properties = {", *(f"        {line}," for line in entries), "    }"]

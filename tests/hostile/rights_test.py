@@ -18,7 +18,7 @@ SOURCE = pathlib.Path(__file__).resolve().parents[2] / "core/local/message"
 TYPES = {
     CLIENT: """Identify ActorIdentity Failure StreamEnd client.Question client.Answer GetEntry GetEntries
         SubscribeEntries GetData SubscribeData GetListing GetLoads ticket.Question ticket.Answer contract.Summary
-        contract.Request contract.Page Post Posted entities.Question""",
+        contract.Request contract.Page Post Posted entities.Question Follow follow.Page""",
     MEMBER: """PoisonPill Kill Stopped GetRoutees Routees AddRoutee RemoveRoutee AdjustPoolSize Broadcast
         ConsistentHashableEnvelope StopAfterCalls Flush Flushed partition.Recall SetPartitionShare partition.Question
         partition.Answer handover.Question handover.Answer Entry Entries map.Exchange PutEntry AddToCounter AddToSet
@@ -26,8 +26,7 @@ TYPES = {
         ListKeys KeyPage WorkersReplaced
         Unsubscribe Subscribed Unsubscribed WatchListing Listing topic.Update WatchLoads SetLoad Loads load.Gossip
         FinishSpan SpanFinished PartitionShare ChildEnvelope console.Question console.Answer durable.Wake
-        durable.Witness
-        entities.Answer""",
+        durable.Witness task.Progress entities.Answer""",
     SELF: """PreStart PostStop PreRestart PostRestart Terminated DeadLetter MailboxHighWatermark TimerTick
         ReceiveTimeout RemoteChild Writable CatchUpMark ChildrenCaughtUp Continuation Check ContractMismatch
         cluster.Tick cluster.State cluster.MemberJoined cluster.MemberWeaklyUp cluster.MemberUp cluster.MemberLeft

@@ -70,7 +70,7 @@ def unpack(wire, cls, payload):
 
 def unpack_with_forms(wire, cls, payload):
     try:
-        return type_of(cls).record.read(wire.codec._parse(payload))
+        return type_of(cls).record.read(wire.codec.parse(payload))
     except (ValueError, motet.Error):
         return None
 

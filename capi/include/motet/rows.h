@@ -64,7 +64,8 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_get_row(const mot
 /* Does the same for the rows between two ids, which are not included. An empty id stands for no bound. It returns the
  * first `limit` rows, or the last ones if the limit is negative.
  *
- * The ask also fails with TOO_LARGE if these rows have more than 16 MiB. Since 0.1. */
+ * The ask also fails with TOO_LARGE if these rows have more than 16 MiB. Free the reader with motet_ref_free(). Since
+ * 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_read_rows(const motet_ref_t *actor, int64_t step,
                                                                          const char *collection, const char *after,
                                                                          const char *before, int32_t limit,

@@ -46,7 +46,7 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_cancel_task(const
 MOTET_API MOTET_BORROWED const char *motet_step_task_id(const motet_ref_t *actor, int64_t step, const char *name);
 
 /* Returns a reader, as motet_step_get_row() does. Its page has the progress that a task of an entity has reported so
- * far, also in the step that cancels the task or handles its outcome. Since 0.1. */
+ * far, also in the step that cancels the task or handles its outcome. Free it with motet_ref_free(). Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
 motet_step_task_progress(const motet_ref_t *actor, int64_t step, const char *name, MOTET_OWNED motet_ref_t **out);
 

@@ -17,7 +17,7 @@ const std::set<TypeId> kOpenToClients{
     types::subscribe_entries, types::get_data,       types::subscribe_data, types::ticket_question,
     types::ticket_answer,     types::get_listing,    types::get_loads,      types::contract_summary,
     types::contract_request,  types::contract_page,  types::post,           types::posted,
-    types::entities_question};
+    types::entities_question, types::follow,         types::follow_page};
 const std::set<TypeId> kForMembers{types::poison_pill,
                                    types::entities_answer,
                                    types::kill,
@@ -73,7 +73,8 @@ const std::set<TypeId> kForMembers{types::poison_pill,
                                    types::console_question,
                                    types::console_answer,
                                    types::durable_wake,
-                                   types::durable_witness};
+                                   types::durable_witness,
+                                   types::task_progress};
 
 TEST(TypeTable, EveryEngineTypeHasItsRequiredRights) {
     const TypeTable table;
