@@ -26,6 +26,8 @@ CREATE TYPE motet.task_change AS (path text, key bytea, name bytea, hash bigint,
 CREATE TYPE motet.task_origin AS (path text, key bytea, name bytea, origin bytea);
 CREATE TYPE motet.task_end AS (serial bigint, run bigint, next text, due bigint, attempts int, crashes int, error bytea,
     type bytea, data bytea, origin bytea);
+CREATE TYPE motet.ended_task AS (place tid, path text, key bytea, count int, name bytea, trace bytea, hash bigint,
+    label bytea, type bytea, data bytea, origin bytea);
 CREATE TYPE motet.task_offer AS (kind text, room int, takes_failed int, is_failing int);
 CREATE TYPE motet.task_run AS (serial bigint, run bigint);
 CREATE TYPE motet.task_host AS (node text, kind text, lasts bool, is_failing bool);
@@ -64,13 +66,15 @@ END $$;
 -- No change of a batch is about a task that the same batch adds; see PgTaskChanges.
 CREATE FUNCTION motet.change_tasks(changes motet.task_change[]) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
-    ended bigint[] := ARRAY(SELECT s FROM unnest(changes) c, motet.tasks_named(c.path, c.key, c.name) s);
+    labels bytea[] := ARRAY(SELECT motet.label_of(path, key, name) FROM unnest(changes));
+    ended bigint[] := ARRAY(SELECT serial FROM motet.tasks WHERE label = ANY (labels))
+        || ARRAY(SELECT motet.tasks_named(path, key, '') FROM unnest(changes) WHERE name = '');
 BEGIN
     IF cardinality(ended) > 0 THEN
         PERFORM motet.cancel_tasks(ended);
     END IF;
     INSERT INTO motet.tasks SELECT serial, '', kind, due, 0, 0, 0, 0, false, started, NULL, '', path, key, count, name,
-        type, trace, terms, data, hash, motet.label_of(path, key, name) FROM unnest(changes) WHERE kind <> '';
+        type, trace, terms, data, hash, labels[ordinality] FROM unnest(changes) WITH ORDINALITY WHERE kind <> '';
 END $$;
 
 CREATE FUNCTION motet.set_origins(origins motet.task_origin[]) RETURNS void LANGUAGE plpgsql AS $$
@@ -86,33 +90,26 @@ END $$;
 CREATE FUNCTION motet.end_tasks(ends motet.task_end[], now bigint, its_nonce bigint) RETURNS void
 LANGUAGE plpgsql AS $$
 DECLARE
-    e motet.task_end;
-    t record;
-    known text;
-    parts int;
+    w motet.task_end;
+    ended motet.ended_task[];
 BEGIN
-    FOREACH e IN ARRAY ends LOOP
-        IF e.next = 'waits' THEN
-            UPDATE motet.tasks SET node = '', run = 0, is_alone = false, due = coalesce(nullif(e.due, 0), due),
-                attempts = attempts + e.attempts, crashes = crashes + e.crashes,
-                error = coalesce(nullif(e.error, ''), error) WHERE serial = e.serial AND run = e.run AND kind <> '';
-            CONTINUE;
-        END IF;
-        DELETE FROM motet.tasks WHERE serial = e.serial AND (e.next = 'succeeds' OR run = e.run) AND kind <> ''
-            RETURNING path, key, count, name, trace, hash, label INTO t;
-        CONTINUE WHEN NOT FOUND;
-        DELETE FROM motet.messages WHERE label = t.label AND backlog + 0 = 0;
-        CONTINUE WHEN e.type = '';
-        IF known IS DISTINCT FROM t.path THEN
-            known := t.path;
-            parts := motet.count_of(known);
-        END IF;
-        INSERT INTO motet.messages (path, part, due, key, count, name, type, data, trace, hash, label, nonce, stored,
-                size, origin)
-            VALUES (t.path, motet.part_of(t.hash, coalesce(parts, t.count)), {post}, t.key, coalesce(parts, t.count),
-                t.name, e.type, e.data, t.trace, t.hash, t.label, its_nonce, now, {row size} + length(e.data), e.origin)
-            ON CONFLICT (label) WHERE label IS NOT NULL DO NOTHING;
+    FOR w IN SELECT * FROM unnest(ends) WHERE next = 'waits' LOOP
+        UPDATE motet.tasks SET node = '', run = 0, is_alone = false, due = coalesce(nullif(w.due, 0), due),
+            attempts = attempts + w.attempts, crashes = crashes + w.crashes,
+            error = coalesce(nullif(w.error, ''), error) WHERE serial = w.serial AND run = w.run AND kind <> '';
     END LOOP;
+    ended := ARRAY(SELECT (SELECT (ctid, path, key, count, name, trace, hash, label, e.type, e.data, e.origin)
+            ::motet.ended_task FROM motet.tasks WHERE serial = e.serial AND (e.next = 'succeeds' OR run = e.run)
+            AND kind <> '') FROM unnest(ends) e WHERE e.next <> 'waits');
+    DELETE FROM motet.tasks WHERE ctid = ANY (ARRAY(SELECT place FROM unnest(ended)));
+    DELETE FROM motet.messages WHERE label = ANY (ARRAY(SELECT label FROM unnest(ended))) AND backlog + 0 = 0;
+    WITH paths AS MATERIALIZED (SELECT path, motet.count_of(path) AS parts FROM unnest(ended) GROUP BY path)
+    INSERT INTO motet.messages (path, part, due, key, count, name, type, data, trace, hash, label, nonce, stored, size,
+            origin)
+        SELECT path, motet.part_of(hash, coalesce(parts, count)), {post}, key, coalesce(parts, count), name, type, data,
+            trace, hash, label, its_nonce, now, {row size} + length(data), origin
+        FROM unnest(ended) WITH ORDINALITY JOIN paths USING (path) WHERE type <> '' ORDER BY ordinality
+        ON CONFLICT (label) WHERE label IS NOT NULL DO NOTHING;
 END $$;
 )";
 
