@@ -43,7 +43,8 @@ set_tests_properties(go/vet/motetotel PROPERTIES LABELS extended)  # it compiles
 set(drivers ${CMAKE_COMMAND} -E chdir ${PROJECT_SOURCE_DIR}/tests/durable/go ${GO} test -count=1 -tags libsqlite3 .)
 add_go_test(rows/sqlite env --unset=POSTGRES_URL ${drivers})
 add_go_test(rows/postgres ${PROJECT_SOURCE_DIR}/tests/durable/postgres.py ${drivers})
-set_tests_properties(go/rows/sqlite PROPERTIES LABELS extended)  # it compiles the drivers first
+add_go_test(marketplace /usr/bin/python3 -B ${PROJECT_SOURCE_DIR}/tests/docs/marketplace_test.py ${GO})
+set_tests_properties(go/rows/sqlite go/marketplace PROPERTIES LABELS extended)  # they compile the drivers first
 set_tests_properties(go/rows/postgres PROPERTIES LABELS postgres)
 
 # What is committed is what SWIG makes of the headers.

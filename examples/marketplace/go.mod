@@ -1,0 +1,16 @@
+module marketplace
+
+go 1.19
+
+require (
+	github.com/lib/pq v1.10.9
+	github.com/mattn/go-sqlite3 v1.14.22
+	motet.dev/motet v0.1.0
+)
+
+require (
+	github.com/vmihailenco/msgpack/v5 v5.4.1 // indirect
+	github.com/vmihailenco/tagparser/v2 v2.0.0 // indirect
+)
+
+replace motet.dev/motet => ../../bindings/go
