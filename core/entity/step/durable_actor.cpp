@@ -34,8 +34,10 @@ Status repeat_reminder(Step &step, store::Millis now) {
 // Decides what becomes of the stored message of a failed step. A refusal is its outcome. So is a failure while its
 // caller still waits, because that caller has been promised nothing yet, and can decide for itself whether to try
 // again.
-//
 // Any other message is repeated. Its failed attempt is written, so that the count survives a crash.
+//
+// A constraint refuses after the handler has ended. If no sender learns of that either, as with the outcome of a task,
+// the message is parked for an operator. That happens at once, so that it holds up no later one.
 void fail_stored(HeldStep &held, const Status &failure, const Layout &layout, store::Millis now) {
     constexpr size_t kMaxError = 1000;
     Step &step = *held.step;
@@ -44,12 +46,13 @@ void fail_stored(HeldStep &held, const Status &failure, const Layout &layout, st
     const Origin origin = Origin::of(message);
     step.ignores_reply = !step.starts_instance && code == Code::UNHANDLED && origin.kind == Origin::Kind::reply;
     step.frees_id = origin.is_awaited() && code != Code::REFUSAL && !step.is_excused;
-    if (code == Code::REFUSAL || step.frees_id) {
+    const bool is_unnoticed = step.is_rejection && code == Code::REFUSAL && !reports_failure(message);
+    if ((code == Code::REFUSAL && !is_unnoticed) || step.frees_id) {
         const Code told = is_declined(code) ? code : held.has_unfit_state ? Code::TYPE_MISMATCH : Code::FAILED;
         step.reply = std::make_unique<store::Message>(make_failure(told, failure.message()));
     } else if (!step.ignores_reply) {
         step.error = printable(std::string_view(failure.message()).substr(0, kMaxError));
-        step.parks = !step.is_excused && message.attempts + 1 >= layout.settings.attempts;
+        step.parks = is_unnoticed || (!step.is_excused && message.attempts + 1 >= layout.settings.attempts);
         step.bytes += message.data.size();  // its batch can have a copy
     }
     if ((step.parks || !step.error) && !message.schedule.empty()) {  // only this time is given up
