@@ -166,7 +166,8 @@ TEST_F(RowsTest, ViolationIsTheOutcomeOfItsPostAndLaterPostsRunAgain) {
     EXPECT_EQ(notes.stored({"a", "save 3"}), Code::OK);
     notes.run_for(kSecond);
     EXPECT_EQ(run(""), "123");
-    EXPECT_TRUE(notes.rows().empty());
+    ASSERT_EQ(notes.rows().size(), 1U);  // the post whose sender has not waited for its outcome
+    EXPECT_EQ(count("messages WHERE due = " + std::to_string(store::kParked)), 1);
 }
 
 TEST_F(RowsTest, RowsOfOneStepCanSwapTheirUniqueValues) {
@@ -231,6 +232,17 @@ TEST_F(RowsTest, FollowerIsToldOfAGap) {
     run("delete");
     run("say d");
     EXPECT_EQ(later(all), "4=d ");
+}
+
+TEST_F(RowsTest, FollowerThatIsUpToDateGetsARowThatIsDeletedAtOnce) {
+    run("say a");
+    Follow live(notes.system(), "a", {"lines"});
+    EXPECT_EQ(later(live), "1=a ");
+    (void)notes.ask({"a", "say bye"});
+    (void)notes.ask({"a", "delete"});
+    EXPECT_EQ(later(live), "2=bye ");
+    Follow late(notes.system(), "a", {"lines", 1});
+    EXPECT_EQ(later(late), "NOT_FOUND ");
 }
 
 TEST_F(RowsTest, FollowerOfTheStateGetsEachChangeOnceAndStartsNoEntity) {

@@ -38,12 +38,14 @@ News ListFeed::news(const FollowFields &cursor) const {
                 .type = "the last row has the number " + std::to_string(last) + ", but the follower has had " +
                         std::to_string(news.after) + "; the store may have been restored, so begin again at 0"};
     }
-    if (news.after < trimmed) {
+    // A follower that was there already still gets rows that were removed just after their commit.
+    const bool is_in_memory = last - news.after <= std::ssize(items_);
+    if (news.after < trimmed && !(cursor.continues && is_in_memory)) {
         return {.kind = News::Kind::gap,
                 .type = "the rows up to " + std::to_string(trimmed) + " were removed, but the follower has had only " +
                         std::to_string(news.after) + "; begin again at 0"};
     }
-    if (last - news.after > std::ssize(items_)) {
+    if (!is_in_memory) {
         news.kind = News::Kind::needs_store;
     } else if (news.after < last) {
         fill_page(news, items_.end() - (last - news.after), items_.end());
