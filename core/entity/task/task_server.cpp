@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/local/actor/context.h"
+#include "core/local/actor/monitor/monitor.h"
 #include "core/local/actor/system.h"
 
 namespace motet::durable {
@@ -48,6 +49,7 @@ Result<std::shared_ptr<TaskServer>> TaskServer::spawn(Cell &parent, const Props 
     if (!actor.ok()) {
         return std::move(actor.status());
     }
+    parent.system().monitor().allow_slow_handlers(*actor.value());
     const Ptr<Props> of_children = props.for_made();
     of_children->strategies[SpawnStage::storage] = nullptr;
     auto server = std::make_shared<TaskServer>(actor.value(), of_children, settings);

@@ -160,6 +160,12 @@ void ActorMonitor::add_source(Source source) {
     sources_.push_back(std::move(source));
 }
 
+void ActorMonitor::allow_slow_handlers(const Cell &actor) {
+    std::string group = id_of(actor).group;
+    const std::lock_guard lock(mutex_);
+    slow_groups_.insert(std::move(group));
+}
+
 ActorId ActorMonitor::id_of(const Cell &actor) {
     const MonitorTag tag = actor.state().tag();
     const Cell *entity = &actor;  // it can be a router, whose routees have its key
@@ -198,11 +204,16 @@ void ActorMonitor::add_rates(MonitorReport &report) {
     report.lost_rate = rate(history_.back().lost - before.lost);
 }
 
-void ActorMonitor::add_handlers(const Meters::Sample &sample, Findings &findings) {
+void ActorMonitor::add_handlers(const Meters::Sample &sample, const std::set<std::string> &slow_groups,
+                                Findings &findings) {
     constexpr size_t kMaxOfKind = 50;  // that block, and that await
     constexpr size_t kMaxAwaiting = 1000;
     std::array<size_t, 2> listed = {};
     const std::unordered_set<const ActorRef *> streaming = find_streaming(system_, sample, slow_after_);
+    std::map<std::string, Nanos> stalls;
+    if (!slow_groups.empty() && !sample.running.empty()) {
+        stalls = system_.dispatchers().stall_times(system_.clock().mono());
+    }
     for (const Meters::Running &running : sample.running) {
         if (running.actor->output_gate() && streaming.contains(running.actor.get())) {
             continue;
@@ -213,7 +224,12 @@ void ActorMonitor::add_handlers(const Meters::Sample &sample, Findings &findings
         }
         const std::string dispatcher =
             running.dispatcher ? "polled" : system_.dispatchers().name_of(running.actor->dispatcher());
-        if (!waits && dispatcher != "blocking" && dispatcher != "pinned") {
+        const bool blocks = !waits && dispatcher != "blocking" && dispatcher != "pinned";
+        if (slow_groups.contains(groups_.name(running.actor->state().tag().group)) &&
+            (!blocks || stalls[dispatcher] < kMonitorTick)) {
+            continue;
+        }
+        if (blocks) {
             findings.hang_time = std::max(findings.hang_time, std::min(running.age, time_ - progress_at_));
         }
         if (waits && running.waits != Meter::kWaiting && findings.awaiting.size() < kMaxAwaiting) {
@@ -313,7 +329,12 @@ void ActorMonitor::tick() {
     MonitorReport &report = findings.report;
     report.paused = paused_;
     add_rates(report);
-    add_handlers(sample, findings);
+    std::set<std::string> slow_groups;
+    {
+        const std::lock_guard lock(mutex_);
+        slow_groups = slow_groups_;
+    }
+    add_handlers(sample, slow_groups, findings);
     add_actors(sample, elapsed, report);
     diagnose(report, slow_after_);
     faults_.report(now, report);
@@ -333,6 +354,13 @@ void ActorMonitor::tick() {
         source(report.problems);
     }
     asks_->tick(report);
+    std::erase_if(report.problems, [&](const Problem &each) {  // a worker process does not know that it runs tasks
+        const auto is_its_group = [&each](const HandlerReport &handler) {
+            return handler.id.group == each.actor.group;
+        };
+        return (each.kind == ProblemKind::stuck || each.kind == ProblemKind::waits) &&
+               slow_groups.contains(each.actor.group) && std::ranges::none_of(report.handlers, is_its_group);
+    });
     add_ages_of_stuck(report);
     if (slow_after_ > 0) {
         log_slow_handlers(report.handlers);

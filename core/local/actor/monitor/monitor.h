@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -65,6 +66,10 @@ class ActorMonitor {
     // Adds a function that each tick calls for further problems. It must not block.
     void add_source(Source source);
 
+    // The handlers in the group of this actor run tasks, which are slow by design and have a timeout of their own. So
+    // one counts as stuck only while it blocks a dispatcher that has other work.
+    void allow_slow_handlers(const Cell &actor);
+
     // ---- What it has seen. The counters of groups are those of this moment, and all else is from the last tick
 
     MonitorReport report() const;
@@ -95,7 +100,7 @@ class ActorMonitor {
     void schedule();
     std::vector<GroupReport> count_groups() const;
     void add_rates(MonitorReport &report);
-    void add_handlers(const Meters::Sample &sample, Findings &findings);
+    void add_handlers(const Meters::Sample &sample, const std::set<std::string> &slow_groups, Findings &findings);
     void add_actors(const Meters::Sample &sample, Nanos elapsed, MonitorReport &report);
     void log_slow_handlers(const std::vector<HandlerReport> &handlers);
 
@@ -121,6 +126,7 @@ class ActorMonitor {
     mutable std::mutex mutex_;
     Findings findings_ MOTET_GUARDED_BY(mutex_);
     std::vector<Source> sources_ MOTET_GUARDED_BY(mutex_);
+    std::set<std::string> slow_groups_ MOTET_GUARDED_BY(mutex_);
 };
 
 }  // namespace motet
