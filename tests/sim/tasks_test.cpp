@@ -350,6 +350,19 @@ TEST(Tasks, BrokenNodesFailNoGoodTask) {
     }
 }
 
+TEST(Tasks, WaitForANodeThatHasTheirMethod) {
+    Tasks tasks(2);
+    tasks.options.attempts = 1;
+    tasks.work = [](const Job &job) { job.node == 1 ? job.fail(Code::UNHANDLED) : job.reply("new"); };
+    tasks.serve(1);
+    tasks.send("+x");
+    EXPECT_EQ(tasks.state(600 * kSecond), "");
+    EXPECT_LT(tasks.jobs.size(), 25U);
+    EXPECT_NE(tasks.problems().find("no luck"), std::string::npos) << tasks.problems();
+    tasks.serve(2);
+    EXPECT_EQ(tasks.state(65 * kSecond), "=x:new ");
+}
+
 TEST(Tasks, RunAgainOnlyWhenTheirNodeIsRemoved) {
     Tasks tasks(3);
     tasks.options.attempts = 1;

@@ -166,9 +166,12 @@ void TaskAttempts::on_failure(Attempt &attempt, const Status &failure) {
         const bool was_alone =
             (attempt.is_alone && suspects_ == 1) || (is_crash && server.is_alone_since(attempt.mark));
         next.crashes = is_crash || code == Code::STOPPED ? 1 : 0;
-        next.attempts = next.crashes == 0 || was_alone ? 1 : 0;
+        // A node of an older release lacks the method. The task then waits for another, as if none served it.
+        const bool lacks_method = code == Code::UNHANDLED;
+        next.attempts = !lacks_method && (next.crashes == 0 || was_alone) ? 1 : 0;
         next.error = printable(std::string_view(failure.message()).substr(0, kMaxError));
-        next.due = (now.wall + pause_after(attempt.task.attempts)) / kMillisecond;
+        next.due =
+            (now.wall + pause_after(lacks_method ? attempt.task.runs - 1 : attempt.task.attempts)) / kMillisecond;
         server.note_outcome(false, now.mono);
         if (attempt.task.attempts + next.attempts >= attempt.terms.attempts) {
             return give_up(attempt, {is_declined(code) || code == Code::TIMEOUT ? code : Code::FAILED, next.error});

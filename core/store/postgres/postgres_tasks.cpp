@@ -160,7 +160,7 @@ DECLARE
     FOREACH o IN ARRAY offers LOOP
         serials := '{}';
         FOR t IN SELECT * FROM motet.tasks WHERE node = '' AND kind = o.kind AND due <= now
-                AND (o.takes_failed <> 0 OR attempts = 0) AND (takes_suspect OR crashes < {suspect})
+                AND (o.takes_failed <> 0 OR error = '') AND (takes_suspect OR crashes < {suspect})
                 ORDER BY due, serial LIMIT o.room FOR UPDATE SKIP LOCKED LOOP
             EXIT WHEN bytes <= 0;
             IF t.crashes >= {suspect} THEN
@@ -201,8 +201,8 @@ CREATE FUNCTION motet.survey_tasks(now bigint) RETURNS TABLE (its_kind text, wai
 BEGIN
     RETURN QUERY SELECT t.kind::text COLLATE "default", count(*) FILTER (WHERE node = '' AND due <= now),
             count(*) FILTER (WHERE node <> ''), min(due) FILTER (WHERE node = '' AND due <= now),
-            count(*) FILTER (WHERE attempts > 0), min(started) FILTER (WHERE attempts > 0),
-            decode(max(encode(error, 'hex')) FILTER (WHERE attempts > 0), 'hex'),
+            count(*) FILTER (WHERE error <> ''), min(started) FILTER (WHERE error <> ''),
+            decode(max(encode(error, 'hex')) FILTER (WHERE error <> ''), 'hex'),
             EXISTS (SELECT FROM motet.task_hosts h WHERE h.kind = t.kind AND expires > now()), count(*)
         FROM motet.tasks t WHERE node >= '' AND t.kind <> '' GROUP BY t.kind ORDER BY t.kind;
 END $$;

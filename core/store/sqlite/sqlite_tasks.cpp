@@ -68,7 +68,8 @@ void SqliteTasks::write(std::span<const TaskChange> changes) {
 
 SqliteFile::Rows SqliteTasks::due_tasks(const TaskExchange::Offer &offer, Millis now) {
     return file_.query("SELECT * FROM tasks INDEXED BY due_tasks "
-                       "WHERE node = '' AND kind = ? AND due <= ? AND (? OR attempts = 0) ORDER BY due, serial",
+                       "WHERE node = '' AND kind = ? AND due <= ? AND (? OR length(error) = 0) "
+                       "ORDER BY due, serial",
                        offer.kind, now, offer.takes_failed);
 }
 
@@ -193,8 +194,8 @@ void SqliteTasks::list(const TaskExchange &request, ExchangedTasks &result) {
 void SqliteTasks::add_to(Survey &survey, Millis now) {
     for (auto rows = file_.query(
              "SELECT kind, count(*) FILTER (WHERE node = '' AND due <= ?1), count(*) FILTER (WHERE node <> ''), "
-             "min(due) FILTER (WHERE node = '' AND due <= ?1), count(*) FILTER (WHERE attempts > 0), "
-             "min(started) FILTER (WHERE attempts > 0), max(error) FILTER (WHERE attempts > 0), "
+             "min(due) FILTER (WHERE node = '' AND due <= ?1), count(*) FILTER (WHERE length(error) > 0), "
+             "min(started) FILTER (WHERE length(error) > 0), max(error) FILTER (WHERE length(error) > 0), "
              "kind IN (SELECT kind FROM task_hosts WHERE expires > ?1), count(*) "
              "FROM tasks WHERE kind <> '' GROUP BY kind ORDER BY kind",
              now);
