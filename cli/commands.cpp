@@ -2,6 +2,7 @@
 #include "commands.h"
 
 #include <cerrno>
+#include <charconv>
 #include <cstdio>
 #include <cstring>
 #include <fstream>
@@ -61,6 +62,32 @@ std::string json_string(std::string_view text) {
 std::string quote_argument(const std::string &argument) {
     const size_t colon = argument.find(':', argument.find("postgres"));
     return '"' + (colon == std::string::npos ? argument : argument.substr(0, colon) + ":...") + '"';
+}
+
+Target parse_target(const std::string &text) {
+    if (text.empty() || text.starts_with('/')) {
+        return {text, std::nullopt};
+    }
+    const size_t slash = text.find('/');
+    const std::string name = text.substr(0, slash);
+    // A script whose variable is empty must not get all keys.
+    if (text.size() == name.size() + 1 || name == "user" || name == "system" || name.ends_with(':')) {
+        throw UsageError(quote_argument(text) + ": expected an entity such as orders/4711, a name such as orders, " +
+                         "or a path such as /user/orders");
+    }
+    if (slash == std::string::npos) {
+        return {"/user/" + name, std::nullopt};
+    }
+    std::string key;
+    for (size_t at = slash + 1; at < text.size(); ++at) {
+        unsigned char byte = 0;
+        const char *const digits = text.data() + at + 1;
+        const bool is_escape =
+            text[at] == '%' && at + 2 < text.size() && std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2;
+        key += is_escape ? static_cast<char>(byte) : text[at];
+        at += is_escape ? 2 : 0;
+    }
+    return {"/user/" + name, key};
 }
 
 std::string read_file(const std::string &path) {

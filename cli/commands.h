@@ -7,6 +7,7 @@
 #include <motet/config.h>
 #include <motet/error.h>
 
+#include <optional>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -149,6 +150,14 @@ std::string json_string(std::string_view text);
 
 // Returns a wrong argument for an error. It cuts a URL of PostgreSQL, which can have a password.
 std::string quote_argument(const std::string &argument);
+
+struct Target {
+    std::string path;                // as it was spawned; empty for an empty text
+    std::optional<std::string> key;  // never empty
+};
+// Reads orders, orders/4711 or a path such as /user/orders. The key is all that follows the first slash. In it, % and
+// two hexadecimal digits stand for a byte, as in the log.
+Target parse_target(const std::string &text);
 
 // Throws if the file cannot be read.
 std::string read_file(const std::string &path);

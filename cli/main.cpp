@@ -128,11 +128,12 @@ void add_state(CLI::App &program, StateOptions &state, ControlOptions &options) 
         return command;
     };
     const auto with_path = [&](CLI::App *command, bool is_required) {
-        add_option(command, "PATH", "", state.path, "as it was spawned, such as /user/accounts")->required(is_required);
+        add_option(command, "PATH", "", state.path, "such as orders, orders/4711 or /user/orders")
+            ->required(is_required);
         return command;
     };
     const auto with_key = [&](CLI::App *command) {
-        add_option(command, "KEY", "", state.key, "the key of an entity");
+        add_option(command, "KEY", "", state.key, "the key, if PATH begins with a slash");
         command->add_flag("--hex", state.hex, "KEY is in hexadecimal digits");
         return command;
     };

@@ -46,11 +46,18 @@ ExitCode control_state(const std::string &verb, const StateOptions &state, Contr
     }
     // The node can have another working directory.
     const std::string file = state.file.empty() ? "" : std::filesystem::absolute(state.file).string();
-    const std::string command =
-        "state " + verb + command_argument("path", state.path) +
-        command_argument("key", state.hex ? key_of_digits(state.key) : state.key) + command_argument("id", state.id) +
-        command_argument("file", file) + command_argument("system", state.system) + (state.values ? " values=on" : "") +
-        command_argument("to", state.target) + (state.skips_existing ? " skip-existing=on" : "");
+    const Target target = parse_target(state.path), to = parse_target(state.target);
+    if (target.key && !state.key.empty()) {
+        throw UsageError(quote_argument(state.path) + " has a key already, so leave out " + quote_argument(state.key));
+    }
+    if (to.key || (target.key && (verb == "move" || verb == "list" || verb == "export"))) {
+        throw UsageError("state " + verb + " is for all keys of a name, such as orders; leave out the key");
+    }
+    const std::string key = target.key.value_or(state.hex ? key_of_digits(state.key) : state.key);
+    const std::string command = "state " + verb + command_argument("path", target.path) + command_argument("key", key) +
+                                command_argument("id", state.id) + command_argument("file", file) +
+                                command_argument("system", state.system) + (state.values ? " values=on" : "") +
+                                command_argument("to", to.path) + (state.skips_existing ? " skip-existing=on" : "");
     if (verb == "move" || verb == "fork") {
         return run_when_unused(command, options);
     }
