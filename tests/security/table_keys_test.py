@@ -20,6 +20,7 @@ import motet
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PATIENCE = 120  # seconds for each wait
+RECIPES = re.findall(r"```sql\n(.*?)```", (ROOT / "docs/security.md").read_text(), re.DOTALL)
 OPEN = {"remote.trusted-selection-paths": "/user/open,/system/receptionist"}
 
 
@@ -115,9 +116,14 @@ class Cluster(contextlib.AsyncExitStack):
         values = f"'{self.name}', '{key}', '{address}'"
         if self.database:
             columns = "cluster, key, address, login, since, expires"
-            self.sql(f"INSERT INTO clients ({columns}) VALUES ({values}, '', now(), 'infinity')")
+            self.sql(f"INSERT INTO clients ({columns}) VALUES ({values}, session_user, now(), 'infinity')")
         else:
             self.sql(f"INSERT INTO clients VALUES ({values}, {2**62})")
+
+    def add_login(self, name):
+        """Follows docs/security.md, and returns the settings of a client with that login."""
+        self.sql(RECIPES[0].replace("web", name))
+        return {"cluster.url": re.sub("//.*@", f"//{name}:PASSWORD@", self.url)}
 
     async def logged(self, text):
         await until(f"the log has: {text}", lambda: text in self.lines.text)
@@ -331,13 +337,56 @@ async def shared_key_changes_without_a_failed_ask(cluster):
 
 async def login_of_a_client_cannot_join(cluster):
     member = await cluster.member()
-    grants = re.search(r"```sql\n(.*?)```", (ROOT / "docs/security.md").read_text(), re.DOTALL)[1]
-    cluster.sql(grants)
-    login = {"cluster.url": re.sub("//.*@", "//web:PASSWORD@", cluster.url)}
+    login = cluster.add_login("web")
     await (await cluster.client(login)).ref(f"{member.address}/user/open").ask(Call(), PATIENCE)
     await cluster.program(login)
     await cluster.logged("permission denied for table clusters")
     assert cluster.sql(f"SELECT count(*) FROM members WHERE cluster = '{cluster.name}'") == "1"
+
+
+async def restart_does_not_renew_the_quota_of_a_login(cluster):
+    store = f"sqlite:{cluster.folder}/store.db"  # the cases share a server, whose store can belong to only one of them
+    member = await cluster.member({"remote.clients.post-bytes-per-hour": "1KiB", "store.url": store})
+    member.host("rooms", motet.durable(lambda *_: None), partitions=1, open_to_clients=["test.Call"])
+
+    async def accepted_posts(login):
+        client = await cluster.client(login)
+        for count in range(5):
+            try:
+                await client.entity("rooms", "a").post(Call("x" * 100), timeout=PATIENCE)
+            except motet.Error as error:
+                assert error.code is motet.Code.QUEUE_FULL, error
+                return count
+
+    login = cluster.add_login("greedy") if cluster.database else {}
+    assert [await accepted_posts(login) for _ in range(2)] == [2, 0]
+    if cluster.database:
+        assert await accepted_posts(cluster.add_login("modest")) == 2
+
+
+async def disabled_login_is_locked_out_at_once(cluster):
+    member = await cluster.member()
+    thief, other = [await cluster.client(cluster.add_login(name)) for name in ("leaked", "honest")]
+    path = f"{member.address}/user/open"
+    await until_it_answers(thief, path)
+    cluster.sql(RECIPES[1].replace("web", "leaked"))
+    began = time.monotonic()
+
+    async def is_refused():
+        return not await answers(thief, path)
+
+    await until("the client is refused", is_refused)
+    print(f"an ask of a locked-out client has timed out after {time.monotonic() - began:.1f} s", flush=True)
+    key = cluster.sql("SELECT key FROM clients WHERE login = 'leaked'")
+
+    async def cannot_connect():
+        assert not await answers(thief, path)
+        return f"{key}, which is not in the table" in cluster.lines.text
+
+    await until("its key is refused", cannot_connect)
+    # Its session still renews its row, so no expiry has done this.
+    assert cluster.sql("SELECT expires > now() FROM clients WHERE login = 'leaked'") == "t"
+    await until_it_answers(other, path)
 
 
 async def run_case(case, database):
@@ -364,7 +413,8 @@ async def run_cases(database, chosen):
         key_files_serve_a_client_without_a_login,
         later_host_replies_to_a_client_without_a_login,
         shared_key_changes_without_a_failed_ask,
-        *([login_of_a_client_cannot_join] if database else []),
+        restart_does_not_renew_the_quota_of_a_login,
+        *([login_of_a_client_cannot_join, disabled_login_is_locked_out_at_once] if database else []),
     ]
     runs = [run_case(case, database) for case in cases if not chosen or case.__name__ in chosen]
     for failure in filter(None, await asyncio.gather(*runs, return_exceptions=True)):

@@ -71,13 +71,17 @@ struct TableRound {
 // server now. wall: its time of day.
 void apply_round(TableContent &table, const TableRound &round, const std::string &era, Nanos wall);
 
-// What a caller must know about a member or a client. The rows of clients are in a table of their own, so the right to
-// write one does not let a program join.
+// What a node must know about a member, a client or an operator. Each kind has a table of its own, so the right to
+// write the row of a client gives no other right.
 struct KeyRow {
-    bool is_client = false;
-    std::string key;  // the public one, as text; empty: the node encrypts nothing. See also KeyRound::keys
-    std::string address;
-    std::string workers;  // the addresses of a member's worker processes, with spaces between them
+    // locked_out: a client whose login was disabled or dropped. The store of PostgreSQL returns these numbers.
+    enum class Kind : uint8_t { member = 0, client = 1, locked_out = 2, operator_ = 3 };
+
+    Kind kind = Kind::member;
+    std::string key;         // the public one, as text; empty: the node encrypts nothing. See also KeyRound::keys
+    std::string address;     // of an operator: that of the member to which it may send commands
+    std::string workers;     // the addresses of a member's worker processes, with spaces between them
+    std::string login = {};  // of a client, as the database has seen it. SQLite has only the empty one
 
     friend bool operator==(const KeyRow &, const KeyRow &) = default;
 };
@@ -93,7 +97,7 @@ struct KeyRound {
     std::vector<std::string> keys = {};
 };
 
-// A client's row counts for this long after its last renewal, by the clock of the database.
+// The row of a client or an operator counts for this long after its last renewal, by the clock of the database.
 constexpr Nanos kClientRowLife = 30 * kSecond;
 
 // One thread calls run() and read_keys(), and any thread may call interrupt(). An object serves one node and one
@@ -115,9 +119,18 @@ class MemberTable {
     // also after an error. Returns within about one lease. After an error, the round may or may not take effect.
     virtual Result<TableContent> run(const TableRound &round) = 0;
 
-    // Returns the members, and then the clients, each with the oldest first. A client gets only the members. It
+    // Returns the members, and then the others, each kind with the oldest first. A client gets only the members. It
     // connects and fails as run() does.
     virtual Result<std::vector<KeyRow>> read_keys(const KeyRound &round) = 0;
+
+    // The next two are for an operator, whose object serves no node. They create and migrate nothing. Further errors:
+    // NOT_FOUND (there is no table), UNTRUSTED (the login is not that of the members).
+
+    // Returns the members of all clusters that may still run, the oldest first.
+    virtual Result<std::vector<KeyRow>> list_members() = 0;
+
+    // Adds or renews the row that lets the owner of a key send commands to the member at an address.
+    virtual Status add_operator(const std::string &key, const std::string &member) = 0;
 
     // Makes the running call and all later ones fail soon.
     virtual void interrupt() = 0;

@@ -6,6 +6,8 @@
 
 namespace motet {
 
+static constexpr Nanos kKeyReadInterval = 2 * kSecond;
+
 std::vector<PostedKey> KeyHistory::after_read(Nanos now, const std::vector<KeyRow> &rows) {
     using KeyKind = PostedKey::Kind;
     constexpr size_t kMaxRemoved = 1024;
@@ -15,13 +17,24 @@ std::vector<PostedKey> KeyHistory::after_read(Nanos now, const std::vector<KeyRo
         known.missing_since = known.missing_since.value_or(now);
     }
     for (const KeyRow &row : rows) {
-        const size_t space = row.is_client ? std::string::npos : row.key.find(' ');
+        const bool is_member = row.kind == KeyRow::Kind::member;
+        const size_t space = is_member ? row.key.find(' ') : std::string::npos;
         const std::optional<CurveKey> key = parse_key(row.key.substr(0, space));
         const std::optional<CurveKey> second = parse_key(space == std::string::npos ? "" : row.key.substr(space + 1));
-        if (!key || (row.is_client && members.contains(*key))) {
+        if (!key || (!is_member && members.contains(*key))) {
             continue;
         }
-        const KeyKind kind = row.is_client ? KeyKind::client : KeyKind::member;
+        if (row.kind == KeyRow::Kind::operator_) {
+            keys.push_back({KeyKind::operator_, *key, ""});
+            continue;
+        }
+        if (row.kind == KeyRow::Kind::locked_out) {  // it gets no grace, unless another row has the key too
+            if (const auto found = known_.find(*key); found != known_.end() && found->second.login == row.login) {
+                known_.erase(found);
+            }
+            continue;
+        }
+        const KeyKind kind = is_member ? KeyKind::member : KeyKind::client;
         const auto post = [&](KeyKind as, const std::string &address) {
             keys.push_back({as, *key, address});
             if (second) {
@@ -29,8 +42,8 @@ std::vector<PostedKey> KeyHistory::after_read(Nanos now, const std::vector<KeyRo
             }
         };
         post(kind, row.address);
-        known_[*key] = known_[second.value_or(*key)] = {kind, std::nullopt};
-        if (!row.is_client) {
+        known_[*key] = known_[second.value_or(*key)] = {kind, std::nullopt, row.login};
+        if (is_member) {
             members.insert({*key, second.value_or(*key)});
             std::erase(removed_, *key);  // its node has joined again
             std::istringstream workers(row.workers);
@@ -46,6 +59,9 @@ std::vector<PostedKey> KeyHistory::after_read(Nanos now, const std::vector<KeyRo
             removed_.push_back(key);
         } else if (!is_over && known.missing_since) {
             keys.push_back({known.kind, key, ""});
+        }
+        if (!is_over && known.kind == KeyKind::client) {
+            keys.push_back({KeyKind::login, key, known.login});
         }
         each = is_over ? known_.erase(each) : std::next(each);
     }
@@ -91,22 +107,60 @@ void TableKeys::start(std::function<uint64_t()> uid) {
     if (board_) {
         board_->on_refresh([self = Ptr<TableKeys>(this)] { self->read(); });
     }
-    tick();
+    if (board_ || members_) {
+        tick();
+    }
 }
 
-// Both functions lead back to this object.
+// These functions lead back to this object.
 void TableKeys::close() {
     if (board_) {
         board_->on_refresh({});
     }
     members_ = nullptr;
+    answered_.clear();
+    Checks dropped;
+    const std::lock_guard lock(mutex_);
+    dropped.swap(waiting_);
+}
+
+void TableKeys::check_operator(const CurveKey &key, Verdict verdict) {
+    const bool can_read = !board_ && link_->exists();
+    std::unique_lock lock(mutex_);
+    const bool is_known = operators_.contains(key);
+    if (!can_read || (is_known && system_.clock().mono() - read_at_ < kKeyReadInterval)) {
+        lock.unlock();
+        return verdict(is_known);
+    }
+    waiting_.emplace_back(key, std::move(verdict));
+    lock.unlock();
+    read();
+}
+
+void TableKeys::note_operators(const Result<std::vector<KeyRow>> &rows) {
+    const std::string own = system_.address().text();
+    std::unique_lock lock(mutex_);
+    read_at_ = system_.clock().mono();
+    if (rows.ok()) {
+        operators_.clear();
+        for (const KeyRow &row : rows.value()) {
+            const bool is_for_this_node = row.kind == KeyRow::Kind::operator_ && row.address == own;
+            if (const std::optional<CurveKey> key = is_for_this_node ? parse_key(row.key) : std::nullopt) {
+                operators_.insert(*key);
+            }
+        }
+    }
+    const std::set<CurveKey> operators = operators_;
+    lock.unlock();
+    for (const auto &[key, verdict] : std::exchange(answered_, {})) {
+        verdict(operators.contains(key));
+    }
 }
 
 void TableKeys::tick() {
-    constexpr Nanos kInterval = 2 * kSecond;
     read();
     const auto again = [](RefCounted &self, int64_t, uint64_t) { static_cast<TableKeys &>(self).tick(); };
-    system_.timers().schedule(timer_, kInterval, {again, Ptr<RefCounted>(this), 0, 0});
+    system_.timers().schedule(timer_, kKeyReadInterval, {again, Ptr<RefCounted>(this), 0, 0});
 }
 
 // One read runs at a time, so a renewal waits behind one at most.
@@ -117,6 +171,7 @@ void TableKeys::read() {
         if (is_wanted_again_) {
             return;
         }
+        answered_.swap(waiting_);
     }
     KeyRound round = round_;
     round.uid = uid_ ? uid_() : round.uid;
@@ -130,6 +185,7 @@ void TableKeys::read() {
 
 // After an error the keys stay as they are, so all connections outlast an outage of the database.
 void TableKeys::on_read(const Result<std::vector<KeyRow>> &rows) {
+    note_operators(rows);
     const Status status = rows.ok() ? apply(rows.value()) : Status(rows.status().code(), rows.status().message());
     if (!status.ok()) {
         rotation_.after_failure();

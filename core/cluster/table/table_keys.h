@@ -1,5 +1,6 @@
 // TableKeys reads the public keys and addresses in the table of members, and posts them for the transport. It does that
 // every two seconds, and at once when the transport misses a key. On a client, each read also renews the client's row.
+// A node without keys reads the table only when an operator calls.
 // Knows: which keys count after a read. Must never know: leases, connections.
 #pragma once
 
@@ -9,6 +10,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -32,6 +34,7 @@ class KeyHistory {
     struct Known {
         PostedKey::Kind kind = PostedKey::Kind::client;
         std::optional<Nanos> missing_since;
+        std::string login = {};
     };
 
     std::map<CurveKey, Known> known_;
@@ -81,7 +84,15 @@ class TableKeys final : public RefCounted {
     // REQUIRES: the link is closed.
     void close();
 
+    // Finds out whether the table lets the owner of a key send commands to this node. The answer comes on any thread,
+    // and at once if the node has keys: the read that has admitted the connection has also brought this row.
+    using Verdict = std::function<void(bool is_operator)>;
+    void check_operator(const CurveKey &key, Verdict verdict);
+
   private:
+    using Checks = std::vector<std::pair<CurveKey, Verdict>>;
+
+    void note_operators(const Result<std::vector<KeyRow>> &rows);
     void tick();
     void read();
     void on_read(const Result<std::vector<KeyRow>> &rows);
@@ -98,11 +109,15 @@ class TableKeys final : public RefCounted {
     Members members_;
     KeyHistory history_;
     KeyRotation rotation_;
+    Checks answered_;  // they have arrived before the running read began
     bool has_failed_ = false;
 
     std::mutex mutex_;
     bool is_reading_ MOTET_GUARDED_BY(mutex_) = false;
     bool is_wanted_again_ MOTET_GUARDED_BY(mutex_) = false;
+    std::set<CurveKey> operators_ MOTET_GUARDED_BY(mutex_);
+    Nanos read_at_ MOTET_GUARDED_BY(mutex_) = 0;
+    Checks waiting_ MOTET_GUARDED_BY(mutex_);  // for the next read
 };
 
 }  // namespace motet

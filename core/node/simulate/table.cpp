@@ -46,7 +46,7 @@ class SimulatedTable::Link final : public TableLink, public std::enable_shared_f
         const bool fails = is_blocked || table_.is_away_;
         std::vector<KeyRow> rows;
         for (const MemberRow &row : table_.content(cluster_).rows) {
-            rows.push_back({false, "", row.address, ""});
+            rows.push_back({KeyRow::Kind::member, "", row.address, ""});
         }
         key_answer_ = std::move(answer);
         table_.scheduler_.after(is_blocked ? timeout_ : kMillisecond, [link = shared_from_this(), fails, rows] {

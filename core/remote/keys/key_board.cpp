@@ -47,9 +47,15 @@ PostedKeys::PostedKeys(const std::vector<PostedKey> &keys) {
         } else if (kind == KeyKind::second) {
             members_.insert(key);
             by_address_[{before, address}].push_back(key);
+        } else if (kind == KeyKind::login) {
+            clients_[key] = address;
+        } else if (kind == KeyKind::operator_) {
+            operators_.insert(key);
         } else {
-            if (kind != KeyKind::worker) {
-                (kind == KeyKind::member ? members_ : kind == KeyKind::client ? clients_ : removed_).insert(key);
+            if (kind == KeyKind::client) {
+                clients_.try_emplace(key);
+            } else if (kind != KeyKind::worker) {
+                (kind == KeyKind::member ? members_ : removed_).insert(key);
             }
             by_address_[{kind, address}] = {key};
         }

@@ -32,6 +32,8 @@ struct PostedKey {
         second,      // a member that changes its key has two for a while; it follows the first, also for each worker
         own_secret,  // the key that this node and its workers must use now, if that is no longer their first one
         own_second,  // the other public key of this node, during a change
+        login,       // in place of an address, it has the login of a client's key
+        operator_,   // it may connect to send commands, but is not a node
     };
     Kind kind = Kind::removed;
     CurveKey key = {};
@@ -50,6 +52,10 @@ class PostedKeys {
     bool is_member(const CurveKey &key) const { return members_.contains(key); }
     bool is_client(const CurveKey &key) const { return clients_.contains(key); }
     bool is_removed(const CurveKey &key) const { return removed_.contains(key); }
+    bool is_operator(const CurveKey &key) const { return operators_.contains(key); }
+
+    // REQUIRES: is_client(key).
+    const std::string &login_of(const CurveKey &key) const { return clients_.at(key); }
 
     // Returns the keys of the newest row of this kind with an address.
     std::vector<CurveKey> keys_at(PostedKey::Kind kind, const Address &address) const;
@@ -59,7 +65,8 @@ class PostedKeys {
 
   private:
     std::set<CurveKey> members_;
-    std::set<CurveKey> clients_;
+    std::map<CurveKey, std::string> clients_;  // with their logins
+    std::set<CurveKey> operators_;
     std::set<CurveKey> removed_;
     std::map<std::pair<PostedKey::Kind, std::string>, std::vector<CurveKey>> by_address_;
     std::optional<CurveKeyPair> own_;

@@ -366,7 +366,7 @@ Status FrameReader::sign_post(Envelope *&post) const {
     if (!fields) {
         return {Code::MALFORMED, "a Post needs a message, and its id is a text"};
     }
-    fields->client = node_.transport->is_self_published(key_) ? client_with_key({}) : client_;
+    fields->client = has_login_ ? client_with_key({}) : client_;
     Envelope *made = post->copy_with(encode_post(*fields));
     if (made == nullptr) {
         return Status(Code::NO_MEMORY);
@@ -393,8 +393,9 @@ void FrameReader::request_tables(wire::Lane lane) {
 
 void FrameReader::set_rights(Rights rights, std::string_view key) {
     rights_ = rights;
-    client_ = client_with_key(key);
-    key_ = key;
+    const std::optional<std::string> login = node_.transport->login_of(std::string(key));
+    client_ = login ? client_with_login(*login) : client_with_key(key);
+    has_login_ = login.has_value();
     for (InboundLane &lane : lanes_) {
         lane.set_client(rights == Rights::client);
     }

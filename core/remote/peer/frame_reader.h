@@ -179,7 +179,7 @@ class FrameReader {
     LargeReceiver large_;
     Rights rights_ = Rights::client;
     ClientId client_ = client_with_key({});  // used only with the rights of a client
-    std::string key_;                        // that it has proved
+    bool has_login_ = false;
 };
 
 }  // namespace motet

@@ -30,7 +30,7 @@ class PostQuota {
 
   private:
     const uint64_t bytes_per_hour_;
-    std::map<ClientId, Nanos> full_at_;  // at most one entry for each key that an operator has authorized
+    std::map<ClientId, Nanos> full_at_;  // at most one entry for each key or login that an operator has authorized
 };
 
 }  // namespace motet

@@ -26,6 +26,9 @@ using ClientId = uint64_t;
 // and all clients without a key count as one.
 inline ClientId client_with_key(std::string_view key) { return stable_hash(key) | 1; }
 
+// A client with a login makes a new key at each start, so all keys of one login are one client.
+inline ClientId client_with_login(const std::string &login) { return client_with_key("login " + login); }
+
 class Trust {
   public:
     // Returns whether an address is that of this node, or of one that it knows.

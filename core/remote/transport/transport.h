@@ -164,8 +164,8 @@ class Transport {
     // Returns whether an identity was that of a member whose row was removed from the table of members.
     virtual bool was_removed(const std::string & /*identity*/) const { return false; }
 
-    // Returns whether a client has published this identity itself, by its login. It has another one after each start.
-    virtual bool is_self_published(const std::string & /*identity*/) const { return false; }
+    // Returns the login with which a client has published this identity itself. It has another one after each start.
+    virtual std::optional<std::string> login_of(const std::string & /*identity*/) const { return std::nullopt; }
 
     // Sets whether the node at an address has the identity of this one, and the rights of a member.
     virtual void share_identity(const Address & /*peer*/, bool /*shared*/) {}

@@ -308,7 +308,7 @@ std::optional<ZmqCurve::Request> ZmqCurve::next_request() {
 
 bool ZmqCurve::is_known(const CurveKey &key) const {
     return authorized_.keys().contains(key) || posted_.is_member(key) || posted_.is_client(key) ||
-           (!sharing_.empty() && std::ranges::count(shared_keys(), key) > 0);
+           posted_.is_operator(key) || (!sharing_.empty() && std::ranges::count(shared_keys(), key) > 0);
 }
 
 // A removed member gets a connection without any rights, on which the answer to its HELLO tells it that it must end.

@@ -90,8 +90,9 @@ class ZmqCurve {
     std::optional<Rights> rights(const CurveKey &key, const Address &peer) const;
 
     bool was_removed(const CurveKey &key) const { return posted_.is_removed(key); }
-    bool is_self_published(const CurveKey &key) const {
-        return posted_.is_client(key) && !authorized_.keys().contains(key);
+    std::optional<std::string> login_of(const CurveKey &key) const {
+        const bool has_login = posted_.is_client(key) && !authorized_.keys().contains(key);
+        return has_login ? std::optional(posted_.login_of(key)) : std::nullopt;
     }
 
     // See Transport::share_identity().

@@ -165,9 +165,9 @@ bool ZmqTransport::was_removed(const std::string &identity) const {
     return curve_ && key && curve_->was_removed(*key);
 }
 
-bool ZmqTransport::is_self_published(const std::string &identity) const {
+std::optional<std::string> ZmqTransport::login_of(const std::string &identity) const {
     const std::optional<CurveKey> key = parse_key(identity);
-    return curve_ && key && curve_->is_self_published(*key);
+    return curve_ && key ? curve_->login_of(*key) : std::nullopt;
 }
 
 void ZmqTransport::share_identity(const Address &peer, bool shared) {

@@ -62,7 +62,7 @@ class ZmqTransport final : public Transport {
     std::string expected(const Address &peer, const std::string &identity) const override;
     std::optional<Rights> rights(const std::string &identity, const Address &peer, Rights unproved) const override;
     bool was_removed(const std::string &identity) const override;
-    bool is_self_published(const std::string &identity) const override;
+    std::optional<std::string> login_of(const std::string &identity) const override;
     void share_identity(const Address &peer, bool shared) override;
     Status reload_identities() override;
 

@@ -1,5 +1,6 @@
 #include "core/store/postgres/postgres_members.h"
 
+#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -175,6 +176,37 @@ CREATE TABLE motet.member_formats (format int PRIMARY KEY, needs int, motet_vers
 GRANT SELECT ON motet.member_formats TO PUBLIC;
 )";
 
+// peer_keys() replaces member_keys(), which the next release can drop. It judges the login of a client itself, because
+// a session outlives the right to log in, and a client can keep its row from being deleted.
+constexpr const char *kPgMembersFormat5 = R"(
+CREATE TABLE motet.operators (key text PRIMARY KEY, member text NOT NULL, expires timestamptz NOT NULL)
+    WITH (vacuum_truncate = off);
+CREATE TYPE motet.peer_row AS (kind int, key text, address text, workers text, login text);
+
+CREATE PROCEDURE motet.peer_keys(own_cluster text, timeout_ms text, own_uid bigint, own_workers text,
+    OUT c_rows motet.peer_row[]) LANGUAGE plpgsql AS $$
+BEGIN
+    PERFORM set_config('lock_timeout', timeout_ms, true);
+    UPDATE motet.members SET workers = own_workers
+        WHERE cluster = own_cluster AND uid = own_uid AND workers <> own_workers;
+    c_rows := ARRAY(SELECT (0, key, address, workers, '')::motet.peer_row FROM motet.members
+            WHERE cluster = own_cluster ORDER BY since)
+        || ARRAY(SELECT (CASE WHEN rolcanlogin THEN 1 ELSE 2 END, key, address, '', login)::motet.peer_row
+            FROM motet.clients LEFT JOIN pg_catalog.pg_roles ON rolname = login
+            WHERE cluster = own_cluster AND expires > now() ORDER BY since)
+        || ARRAY(SELECT (3, key, member, '', '')::motet.peer_row FROM motet.operators WHERE expires > now());
+END $$;
+
+CREATE PROCEDURE motet.add_operator(own_key text, its_member text, life_ms bigint) LANGUAGE plpgsql AS $$
+BEGIN
+    PERFORM set_config('synchronous_commit', 'off', true);  -- an operator is needed most when the standby is gone
+    DELETE FROM motet.operators WHERE key IN (
+        SELECT key FROM motet.operators WHERE expires < now() FOR UPDATE SKIP LOCKED);
+    INSERT INTO motet.operators VALUES (own_key, its_member, now() + life_ms * interval '1 ms')
+        ON CONFLICT (key) DO UPDATE SET expires = excluded.expires;
+END $$;
+)";
+
 std::string pg_unsigned(uint64_t value) { return pg_bigint(static_cast<int64_t>(value)); }
 
 TableContent pg_table_content(const PgRow &answer) {
@@ -216,7 +248,8 @@ class PostgresMembers final : public MemberTable {
         const auto take = [&rows](const PgRow &answer) {
             rows.clear();
             for (const PgRow &row : pg_rows_of(answer.view(0))) {
-                rows.push_back({row.number(0) != 0, row.bytes(1), row.bytes(2), row.bytes(3)});
+                rows.push_back({static_cast<KeyRow::Kind>(row.number(0)), row.bytes(1), row.bytes(2), row.bytes(3),
+                                row.values.size() > 4 ? row.bytes(4) : ""});  // a client gets rows without a login
             }
         };
         keys_ = round.keys.empty() ? keys_ : round.keys;
@@ -225,9 +258,59 @@ class PostgresMembers final : public MemberTable {
         return status.ok() ? Result<std::vector<KeyRow>>(std::move(rows)) : std::move(status);
     }
 
+    Result<std::vector<KeyRow>> list_members() override {
+        std::vector<KeyRow> rows;
+        Status status = as_operator([&] {
+            return connection_.run("SELECT key, address FROM motet.members WHERE NOT evicted ORDER BY since", {},
+                                   [&rows](const PgRow &row) {
+                                       rows.push_back({KeyRow::Kind::member, row.bytes(0), row.bytes(1), ""});
+                                   });
+        });
+        return status.ok() ? Result<std::vector<KeyRow>>(std::move(rows)) : std::move(status);
+    }
+
+    Status add_operator(const std::string &key, const std::string &member) override {
+        return as_operator([&] {
+            return connection_.run("CALL motet.add_operator($1, $2, $3)",
+                                   {key, member, pg_bigint(kClientRowLife / kMillisecond)});
+        });
+    }
+
     void interrupt() override { connection_.interrupt(); }
 
   private:
+    template <typename Request> Status as_operator(const Request &request) {
+        Status status = is_open_ ? Status() : open_as_operator();
+        if (status.ok()) {
+            status = request();
+        }
+        is_open_ = status.ok();
+        return status;
+    }
+
+    // The database enforces the rights. They are read here only for a better error.
+    Status open_as_operator() {
+        Status status = connection_.open();
+        std::optional<bool> may_write;
+        if (status.ok()) {
+            status = connection_.run("SELECT has_table_privilege(pg_class.oid, 'INSERT') FROM pg_class "
+                                     "JOIN pg_namespace ON pg_namespace.oid = relnamespace "
+                                     "WHERE nspname = 'motet' AND relname = 'members'",
+                                     {}, [&](const PgRow &row) { may_write = row.number(0) != 0; });
+        }
+        if (!status.ok()) {
+            return status;
+        }
+        if (may_write != true) {
+            return may_write ? Status(Code::UNTRUSTED, "this login may not write the table of members; use the "
+                                                       "cluster.url of the members, and not that of a client")
+                             : Status(Code::NOT_FOUND);
+        }
+        Formats formats = postgres_member_formats();
+        formats.for_visitors = 5;
+        return migrate(connection_, formats, Opener::visitor);
+    }
+
     template <typename Request> Status connected(Opener opener, const Request &request) {
         Status status = is_open_ ? Status() : open(opener);
         if (status.ok()) {
@@ -249,7 +332,7 @@ class PostgresMembers final : public MemberTable {
             status = connection_.run("UPDATE motet.members SET key = $3 WHERE cluster = $1 AND uid = $2 AND key <> $3",
                                      {cluster_, uid, joined(keys_, " ")});
         }
-        return status.ok() ? connection_.run("CALL motet.member_keys($1, $2, $3, $4, NULL)",
+        return status.ok() ? connection_.run("CALL motet.peer_keys($1, $2, $3, $4, NULL)",
                                              {cluster_, timeout_ms_, uid, round.workers}, take)
                            : std::move(status);
     }
@@ -324,7 +407,7 @@ Formats postgres_member_formats() {
             .table = "motet.member_formats",
             .lock = "motet.clusters",
             .first = 3,
-            .migrations = {{kPgMembersFormat4}}};
+            .migrations = {{kPgMembersFormat4}, {kPgMembersFormat5}}};
 }
 
 }  // namespace motet::store

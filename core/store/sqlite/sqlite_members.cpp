@@ -28,6 +28,8 @@ constexpr int64_t kSqliteMembersApplication = 0x4d6f746d;
 
 constexpr const char *kSqliteMembersFormat2 =
     "CREATE TABLE formats (format INTEGER PRIMARY KEY, needs INTEGER, motet_version TEXT)";
+constexpr const char *kSqliteMembersFormat3 =
+    "CREATE TABLE operators (key TEXT PRIMARY KEY, member TEXT, expires INTEGER) WITHOUT ROWID";
 
 // Commits are lost only when the machine fails, which also ends all members. So there is one era, and no commit is
 // synced to the disk.
@@ -83,18 +85,50 @@ class SqliteMembers final : public MemberTable {
         for (SqliteFile::Rows rows =
                  file_.query("SELECT key, address, workers FROM members WHERE cluster = ? ORDER BY since", cluster_);
              rows.next();) {
-            found.push_back({false, rows.bytes(0), rows.bytes(1), rows.bytes(2)});
+            found.push_back({KeyRow::Kind::member, rows.bytes(0), rows.bytes(1), rows.bytes(2)});
         }
         for (SqliteFile::Rows rows = file_.query(
                  "SELECT key, address FROM clients WHERE cluster = ? AND expires > ? ORDER BY rowid", cluster_, now);
              round.client.empty() && rows.next();) {
-            found.push_back({true, rows.bytes(0), rows.bytes(1), ""});
+            found.push_back({KeyRow::Kind::client, rows.bytes(0), rows.bytes(1), ""});
+        }
+        if (round.client.empty()) {  // a client may use a format without this table
+            for (SqliteFile::Rows rows = file_.query("SELECT key, member FROM operators WHERE expires > ?", now);
+                 rows.next();) {
+                found.push_back({KeyRow::Kind::operator_, rows.bytes(0), rows.bytes(1), ""});
+            }
         }
         if (Status status = file_.finish(); !status.ok()) {
             return status;
         }
         is_open_ = true;
         return found;
+    }
+
+    Result<std::vector<KeyRow>> list_members() override {
+        open_as_operator();
+        std::vector<KeyRow> found;
+        for (SqliteFile::Rows rows =
+                 file_.query("SELECT key, address, uid FROM members WHERE NOT evicted ORDER BY since");
+             rows.next();) {
+            if (file_.locks().obstacle(Lock::exclusive, sign_of_life(static_cast<uint64_t>(rows.number(2))))) {
+                found.push_back({KeyRow::Kind::member, rows.bytes(0), rows.bytes(1), ""});
+            }
+        }
+        Status status = file_.finish();
+        is_open_ = status.ok();
+        return status.ok() ? Result<std::vector<KeyRow>>(std::move(found)) : std::move(status);
+    }
+
+    Status add_operator(const std::string &key, const std::string &member) override {
+        open_as_operator();
+        const Nanos now = SystemClock().now().wall;
+        file_.begin_write();
+        file_.run("DELETE FROM operators WHERE expires < ?", now);
+        file_.run("REPLACE INTO operators (key, member, expires) VALUES (?, ?, ?)", key, member, now + kClientRowLife);
+        Status status = file_.finish();
+        is_open_ = status.ok();
+        return status;
     }
 
     void interrupt() override { file_.interrupt(); }
@@ -122,6 +156,22 @@ class SqliteMembers final : public MemberTable {
         file_.use_log();
         file_.run_script("PRAGMA synchronous = NORMAL");
         return migrate(file_, sqlite_member_formats(), opener);
+    }
+
+    // An error stays in the file, for the caller's finish().
+    void open_as_operator() {
+        if (is_open_) {
+            return;
+        }
+        file_.open(false);
+        if (file_.number("PRAGMA application_id") != kSqliteMembersApplication) {
+            return file_.fail(Status(Code::NOT_FOUND));
+        }
+        file_.use_log();
+        file_.run_script("PRAGMA synchronous = NORMAL");
+        Formats formats = sqlite_member_formats();
+        formats.for_visitors = 3;
+        (void)migrate(file_, formats, Opener::visitor);
     }
 
     // After the file was deleted, a new node would found a second cluster in a new file, while the leases of the first
@@ -263,7 +313,9 @@ Status forget_sqlite_members(const std::string &store) {
 }
 
 Formats sqlite_member_formats() {
-    return {.subject = "the table of members", .table = "formats", .migrations = {{kSqliteMembersFormat2}}};
+    return {.subject = "the table of members",
+            .table = "formats",
+            .migrations = {{kSqliteMembersFormat2}, {kSqliteMembersFormat3}}};
 }
 
 }  // namespace motet::store
