@@ -1,6 +1,8 @@
 #include <motet/control.h>
 
+#include "capi/src/config.h"
 #include "capi/src/objects.h"
+#include "core/node/manage/cluster_control.h"
 #include "core/node/manage/remote_control.h"
 
 using motet::Code;
@@ -8,6 +10,11 @@ using motet::ControlReply;
 using motet::Result;
 using motet::Status;
 using namespace motet::capi;
+
+struct motet_control {
+    std::unique_ptr<motet::ClusterControl> cluster;
+    std::string lent = {};
+};
 
 struct motet_control_reply {
     ControlReply reply;
@@ -46,6 +53,41 @@ motet_error_t *motet_control_call_remote(const char *address, const char *key_fi
         return hand_out_reply(node.call(command, std::max<motet::Nanos>(from_milliseconds(timeout_ms), 0)), out);
     });
 }
+
+motet_error_t *motet_control_open(const motet_config_t *config, int64_t timeout_ms, motet_control_t **out) {
+    return guard({cleared(out), {"config", config}}, [&]() -> Status {
+        auto opened =
+            motet::ClusterControl::open(config->config, std::max(from_milliseconds(timeout_ms), motet::kMillisecond));
+        if (opened.ok()) {
+            *out = new motet_control{std::move(opened.value())};
+        }
+        return std::move(opened.status());
+    });
+}
+
+const char *motet_control_members(motet_control_t *control) {
+    return guard_or(static_cast<const char *>(""), [&]() -> const char * {
+        if (control == nullptr) {
+            return "";
+        }
+        control->lent.clear();
+        for (const std::string &member : control->cluster->members()) {
+            control->lent += member + "\n";
+        }
+        return control->lent.c_str();
+    });
+}
+
+motet_error_t *motet_control_call_member(motet_control_t *control, const char *member, const char *command,
+                                         int64_t timeout_ms, motet_control_reply_t **out) {
+    return guard({cleared(out), {"control", control}, {"command", command}}, [&]() -> Status {
+        constexpr motet::Nanos kLongestCall = 365 * 24 * 3600 * motet::kSecond;
+        const motet::Nanos timeout = std::clamp<motet::Nanos>(from_milliseconds(timeout_ms), 0, kLongestCall);
+        return hand_out_reply(control->cluster->call(member == nullptr ? "" : member, command, timeout), out);
+    });
+}
+
+void motet_control_free(motet_control_t *control) { delete control; }
 
 motet_error_t *motet_control_call_store(const char *url, const char *command, int64_t timeout_ms,
                                         motet_control_reply_t **out) {

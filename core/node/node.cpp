@@ -180,7 +180,7 @@ Status Node::link_table(Config &config, const std::vector<Ptr<Extension>> &exten
 }
 
 void Node::follow_table(TableKeys::Members members) {
-    if (table_ && (key_board_ || members)) {
+    if (table_) {
         table_keys_ = make_counted<TableKeys>(*system_, table_, key_board_, std::move(members));
         table_keys_->start(
             cluster_ ? std::function<uint64_t()>([cluster = cluster_.get()] { return cluster->term.uid(); }) : nullptr);
@@ -234,11 +234,16 @@ Status Node::begin(std::unique_ptr<Transport> transport) {
         return std::move(console.status());
     }
     console_ = std::move(console.value());
-    return control_.open(config, system_->log(), cluster_, *health_,
-                         {[this] { return metrics(); }, [this] { return Contracts::of(*system_).catalog(); },
-                          [this](std::string_view key) { return console_->snapshot(key); },
-                          [this](const StateCommand &command) { return run_on_node(command, *system_); },
-                          [this](const ReplaceCommand &command) { return command.run(*system_); }, system_.get()});
+    Status opened =
+        control_.open(config, system_->log(), cluster_, *health_,
+                      {[this] { return metrics(); }, [this] { return Contracts::of(*system_).catalog(); },
+                       [this](std::string_view key) { return console_->snapshot(key); },
+                       [this](const StateCommand &command) { return run_on_node(command, *system_); },
+                       [this](const ReplaceCommand &command) { return command.run(*system_); }, system_.get()});
+    if (opened.ok() && cluster_ && table_keys_ && !system_->driver()) {
+        control_.serve_operators(*system_, *remoting_, table_keys_);
+    }
+    return opened;
 }
 
 // Without remoting, all processes of a service have the same address.

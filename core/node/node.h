@@ -109,7 +109,7 @@ class Node final : public RefCounted {
     Ptr<Remoting> remoting_;
     std::shared_ptr<TableLink> table_;  // if its cluster has a table of members
     Ptr<KeyBoard> key_board_;           // if keys come from that table
-    Ptr<TableKeys> table_keys_;         // if it reads those keys, or is a client of the table
+    Ptr<TableKeys> table_keys_;         // if it is a member or a client of that table
     std::optional<Shortcut> shortcut_;  // of a worker process, to its parent
     Ptr<Cluster> cluster_;
     Ptr<PartitionHost> partitions_;  // if it has a cluster

@@ -1,7 +1,7 @@
 /* Control: inspects and controls a running node from another process.
  *
- * For processes on the same machine, the node needs the setting control.socket, the path of a local socket. Only the
- * user of the node and root can use it. For other machines, it needs control.operators-file and a key of its own.
+ * motet_control_open() needs only the cluster.url of the members. A node without one needs the setting control.socket,
+ * the path of a local socket that only its user and root can use, or control.operators-file for other machines.
  * The program motet (docs/command-line.md) is built on this interface.
  *
  *     motet_control_reply_t *reply = NULL;
@@ -12,17 +12,19 @@
  *     }
  *     motet_error_free(error);
  *
- * Threads: every function may be called from any thread. Use a reply in one thread at a time.
+ * Threads: every function may be called from any thread. Use a control or a reply in one thread at a time.
  */
 #ifndef MOTET_CONTROL_H
 #define MOTET_CONTROL_H
 
+#include <motet/config.h>
 #include <motet/error.h>
 
 #ifdef __cplusplus
 extern "C" {
 #endif
 
+typedef struct motet_control motet_control_t;
 typedef struct motet_control_reply motet_control_reply_t;
 
 /* Sends a command to the node that listens on a socket. Waits for the reply, at most timeout_ms milliseconds.
@@ -79,10 +81,44 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_control_call_remote(co
                                                                               const char *command, int64_t timeout_ms,
                                                                               MOTET_OWNED motet_control_reply_t **out);
 
+/* Finds the running members of a cluster in its database, and creates nothing there. config: it uses cluster.url, or
+ * store.url without one. That must have the login of the members. system.name is needed only if several clusters use
+ * the database. timeout_ms: of each request to the database. Free the result with motet_control_free().
+ *
+ * Errors: INVALID, BAD_VALUE, NOT_FOUND (no node runs), UNTRUSTED (it is the login of a client), INCOMPATIBLE, IO.
+ * Since 0.1.
+ */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_control_open(const motet_config_t *config, int64_t timeout_ms,
+                                                                       MOTET_OWNED motet_control_t **out);
+
+/* Returns the addresses of the members, each on a line, with the oldest first. Valid until the next call with this
+ * control. Since 0.1. */
+MOTET_API MOTET_BORROWED const char *motet_control_members(motet_control_t *control);
+
+/* Sends a command to the member with this address. NULL: to any member, and to the same one as long as it answers.
+ * Otherwise like motet_control_call(), but a command can be as long as a message, and there are three more:
+ *
+ *   ask target=PATH type=TYPE timeout=MS [payload=BYTES] [stream=on]
+ *                     the member sends this request. Returns the type and the payload of the reply or the first item,
+ *                     with a space between them, and both escaped as arguments are
+ *   next              returns the next item of that stream; nothing at its end
+ *   find path=PATH    is refused with NOT_FOUND unless the member has an actor there
+ *
+ * Errors: INVALID, NOT_FOUND (no member has got the command), TIMEOUT, OUTCOME_UNKNOWN (the connection has ended), and
+ * those of motet_control_open(). Free the reply with motet_control_reply_free(). Since 0.1.
+ */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_control_call_member(motet_control_t *control,
+                                                                              MOTET_NULLABLE const char *member,
+                                                                              const char *command, int64_t timeout_ms,
+                                                                              MOTET_OWNED motet_control_reply_t **out);
+
+/* Closes the connections of a control, which cancels its stream, and frees it. Since 0.1. */
+MOTET_API void motet_control_free(MOTET_TAKES MOTET_NULLABLE motet_control_t *control);
+
 /* Runs a command on the store of durable actors, without a node. url: a value of the setting store.url. timeout_ms:
  * of each request to PostgreSQL. docs/command-line.md describes the effect and the output of the commands:
  *
- *   state list|export [path=PATH]
+ *   state list|export [path=PATH] [key=KEY]
  *   state show|delete|purge path=PATH [key=KEY]
  *   state messages|parked [path=PATH] [key=KEY] [values=on]
  *   state retry|discard id=ID|all

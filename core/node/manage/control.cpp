@@ -6,7 +6,7 @@ Status Control::open(const Config &config, Logger &log, Ptr<Cluster> cluster, co
                      ControlService::Sources sources) {
     const std::string path = config.text("control.socket");
     const bool has_operators = !config.text("control.operators-file").empty();
-    const ControlService service(std::move(cluster), health, std::move(sources));
+    const ControlService &service = service_.emplace(std::move(cluster), health, std::move(sources));
     if (!path.empty()) {
         Result<std::unique_ptr<ControlSocket>> socket = ControlSocket::open(
             path, [service](std::string_view line) { return service.answer(line); }, log);
@@ -25,7 +25,16 @@ Status Control::open(const Config &config, Logger &log, Ptr<Cluster> cluster, co
     return {};
 }
 
+void Control::serve_operators(System &system, Remoting &remoting, Ptr<TableKeys> keys) {
+    sessions_ = make_counted<OperatorSessions>(system, remoting, std::move(keys), *service_);
+    remoting.serve_operators(sessions_);
+}
+
 void Control::close() {
+    if (const Ptr<OperatorSessions> sessions = std::exchange(sessions_, {})) {
+        sessions->close();
+    }
+    service_.reset();
     socket_.reset();
     port_.reset();
 }

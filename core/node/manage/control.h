@@ -1,11 +1,12 @@
 // Control is the access of operators to one node: its ControlSocket and its ControlPort, each if the settings ask for
-// it.
+// it, and the OperatorSessions of a member with a table.
 #pragma once
 
 #include <memory>
 
 #include "core/node/manage/control_port.h"
 #include "core/node/manage/control_socket.h"
+#include "core/node/manage/operator_sessions.h"
 
 namespace motet {
 
@@ -15,10 +16,15 @@ class Control {
     Status open(const Config &config, Logger &log, Ptr<Cluster> cluster, const Health &health,
                 ControlService::Sources sources);
 
+    // REQUIRES: open() has succeeded.
+    void serve_operators(System &system, Remoting &remoting, Ptr<TableKeys> keys);
+
     // Returns when no command runs.
     void close();
 
   private:
+    std::optional<ControlService> service_;
+    Ptr<OperatorSessions> sessions_;
     std::unique_ptr<ControlSocket> socket_;
     std::unique_ptr<ControlPort> port_;
 };

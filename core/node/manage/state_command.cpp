@@ -27,8 +27,8 @@ constexpr std::string_view kStateVerbs =
 
 // For each verb: the argument that it needs, and all that it accepts.
 constexpr std::pair<std::string_view, std::string_view> kStateArguments[] = {
-    {"", "path|after-path|after-key"},
-    {"", "path|after-path|after-key"},
+    {"", "path|key|after-path|after-key"},
+    {"", "path|key|after-path|after-key"},
     {"path", "path|key"},
     {"path", "path|key"},
     {"", "path|key|values|after-path|after-partition|after-backlog|after-due|after-id"},
@@ -45,14 +45,6 @@ constexpr std::pair<std::string_view, std::string_view> kStateArguments[] = {
 std::string hex_of_key(std::string_view bytes) {
     std::string text(2 * bytes.size(), '\0');
     sodium_bin2hex(text.data(), text.size() + 1, reinterpret_cast<const uint8_t *>(bytes.data()), bytes.size());
-    return text;
-}
-
-std::string escape_argument(std::string_view bytes) {
-    std::string text;
-    for (const char byte : bytes) {
-        text += byte > ' ' && byte < 0x7f && byte != '%' ? std::string(1, byte) : "%" + hex_of_key({&byte, 1});
-    }
     return text;
 }
 
@@ -217,6 +209,14 @@ Result<std::string> count_of_messages(const StateCommand &command, int64_t count
 
 }  // namespace
 
+std::string escape_argument(std::string_view bytes) {
+    std::string text;
+    for (const char byte : bytes) {
+        text += byte > ' ' && byte < 0x7f && byte != '%' ? std::string(1, byte) : "%" + hex_of_key({&byte, 1});
+    }
+    return text;
+}
+
 std::optional<std::string> unescape_argument(std::string_view text) {
     std::string bytes;
     for (; !text.empty(); text.remove_prefix(text[0] == '%' ? 3 : 1)) {
@@ -309,6 +309,12 @@ Status StateCommand::run(store::Store &store, Result<std::string> &outcome) cons
                       [this](const store::Moved &moved) { return outcome_of_move(*this, moved); });
     case Verb::list:
     case Verb::export_:
+        if (key) {
+            return answer(store.load({{}, {actor}}), [&](const auto &states) {
+                const bool has_page = after.path.empty() && !states.empty() && states[0];
+                return has_page ? page(std::vector<store::StoredState>{{actor, *states[0]}}) : "";
+            });
+        }
         return answer(store.list_states({path, {after.path, after_key}}), page);
     case Verb::messages:
     case Verb::parked:

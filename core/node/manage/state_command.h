@@ -17,6 +17,7 @@ std::string_view take_command_word(std::string_view &words);
 
 // Decodes the value of an argument, in which % and two hexadecimal digits stand for a byte; nothing if it is malformed.
 std::optional<std::string> unescape_argument(std::string_view text);
+std::string escape_argument(std::string_view bytes);
 
 struct StateCommand {
     enum class Verb {

@@ -50,6 +50,7 @@ void Remoting::stop(Nanos most) {
         scheduler_.flush(most);
     }
     node_.transport->stop();
+    sink_.set_operators(nullptr);
     const std::optional<std::vector<Ptr<Peer>>> peers = node_.peers.close();
     if (!peers) {
         return;
@@ -161,6 +162,25 @@ Status Remoting::reload_keys() {
 
 Status Remoting::share_key(const Address &node, bool shared) {
     return node_.io_tasks.run([this, node, shared](Now) { node_.transport->share_identity(node, shared); });
+}
+
+void Remoting::serve_operators(Ptr<OperatorSink> operators) {
+    node_.io_tasks.post([this, operators](Now) { sink_.set_operators(operators); });
+}
+
+void Remoting::reply(InboundId inbound, std::string frame) {
+    node_.io_tasks.post([this, inbound, frame = std::move(frame)](Now) {
+        ByteBuffer bytes;
+        bytes.append({reinterpret_cast<const uint8_t *>(frame.data()), frame.size()});
+        node_.transport->reply(inbound, std::move(bytes));
+    });
+}
+
+bool Remoting::is_open(InboundId inbound) {
+    const auto exists = std::make_shared<bool>();
+    const Status done =
+        node_.io_tasks.run([this, inbound, exists](Now) { *exists = node_.transport->is_open(inbound); });
+    return done.ok() ? *exists : done.code() == Code::TIMEOUT;
 }
 
 std::map<Address, size_t> Remoting::queued() const {

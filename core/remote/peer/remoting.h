@@ -108,6 +108,14 @@ class Remoting final : public RemoteProvider {
     // needs no line in the list of authorized keys. Not on the transport's thread. Errors: CLOSED, TIMEOUT.
     Status share_key(const Address &node, bool shared);
 
+    // Sets what receives the frames of operators from now on. Until then they are dropped. stop() releases it.
+    void serve_operators(Ptr<OperatorSink> operators);
+
+    // Send a frame on the connection of an operator, and return whether it still exists. The second one must not be
+    // called on the transport's thread.
+    void reply(InboundId inbound, std::string frame);
+    bool is_open(InboundId inbound);
+
     // Stops the prediction of FrameFiller. A worker process needs this, because its next handler may crash it, which
     // would lose the replies that wait.
     void stop_filling_frames() { node_.fills_frames.store(false); }

@@ -16,7 +16,12 @@ void RemotingSink::received(Bytes frame, InboundId inbound, ConnectionId connect
     wire::FrameHeader header;
     Bytes body;
     if (const wire::Problem problem = wire::read_frame(frame, header, body)) {
-        node_.report_malformed("", problem);
+        const std::optional<OperatorFrame> of_operator = inbound != 0 ? OperatorFrame::read(frame) : std::nullopt;
+        if (!of_operator) {
+            node_.report_malformed("", problem);
+        } else if (operators_) {
+            operators_->received(inbound, *of_operator);
+        }
         return;
     }
     if (header.kind == wire::FrameKind::records) {
@@ -191,6 +196,10 @@ void RemotingSink::inbound_refused(const std::string &description) {
 }
 
 bool RemotingSink::has_hello(InboundId inbound) const {
+    return is_of_peer(inbound) || (operators_ && operators_->serves(inbound));
+}
+
+bool RemotingSink::is_of_peer(InboundId inbound) const {
     const Address *const caller = node_.peers.caller(inbound);
     const Ptr<Peer> peer = caller != nullptr ? node_.peers.find(*caller) : Ptr<Peer>();
     return peer && node_.peers.with_uid(peer->association.uid()) == peer.get() &&
@@ -198,7 +207,7 @@ bool RemotingSink::has_hello(InboundId inbound) const {
 }
 
 bool RemotingSink::is_of_member(InboundId inbound) const {
-    return has_hello(inbound) && node_.watcher.is_member(*node_.peers.caller(inbound));
+    return is_of_peer(inbound) && node_.watcher.is_member(*node_.peers.caller(inbound));
 }
 
 void RemotingSink::connections_refused(const std::string &reason) {

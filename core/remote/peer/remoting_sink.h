@@ -10,6 +10,7 @@
 #include <string>
 
 #include "core/local/message/handshake.h"
+#include "core/remote/peer/operator_sink.h"
 #include "core/remote/peer/peer_scheduler.h"
 #include "core/remote/transport/transport.h"
 
@@ -36,6 +37,8 @@ class RemotingSink final : public TransportSink {
         has_ended_.store(true);
     }
 
+    void set_operators(Ptr<OperatorSink> operators) { operators_ = std::move(operators); }
+
     void received(Bytes frame, InboundId inbound, ConnectionId connection) override;
     void link_lost(ConnectionId connection, const std::string &reason) override;
     void link_mistrusted(ConnectionId connection, const std::string &reason) override;
@@ -53,6 +56,7 @@ class RemotingSink final : public TransportSink {
     Nanos work(Now now) override { return scheduler_.work(now); }
 
   private:
+    bool is_of_peer(InboundId inbound) const;
     void on_link_lost(ConnectionId connection, const std::string &reason, bool is_mistrusted);
     void on_records(const wire::FrameHeader &header, Bytes records, InboundId inbound);
     void on_hello(const wire::FrameHeader &header, Bytes body, InboundId inbound);
@@ -65,6 +69,7 @@ class RemotingSink final : public TransportSink {
     PeerScheduler &scheduler_;
     Refused refused_;
     Ended ended_;
+    Ptr<OperatorSink> operators_;
     // The functions are set once, while the thread of the transport already runs.
     std::atomic<bool> has_refused_{false};
     std::atomic<bool> has_ended_{false};

@@ -1,0 +1,36 @@
+// OperatorAsks sends the requests of `motet ask` from this node, so that the command needs no node of its own.
+// motet/control.h lists the commands. An object serves one connection on one thread, and has at most one open stream.
+// Knows: paths, types, payloads as bytes. Must never know: schemas, connections.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "core/local/actor/ask/stream.h"
+
+namespace motet {
+
+class OperatorAsks {
+  public:
+    // is_wanted: returns whether the operator still waits. Otherwise the ask is canceled.
+    OperatorAsks(System &system, std::function<bool()> is_wanted) : system_(system), is_wanted_(std::move(is_wanted)) {}
+    ~OperatorAsks() { end_stream(); }
+
+    // Returns nothing if the line has another command. Errors: INVALID, NOT_FOUND, and those of the ask.
+    std::optional<Result<std::string>> answer(std::string_view line);
+
+  private:
+    Result<std::string> ask(std::string_view words);
+    Result<std::string> find(std::string_view words);
+    Result<std::string> next();
+    Result<std::string> await(Result<Ptr<Future>> begun);
+    void end_stream();
+
+    System &system_;
+    const std::function<bool()> is_wanted_;
+    Ptr<Stream> stream_;
+};
+
+}  // namespace motet
