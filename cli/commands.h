@@ -5,8 +5,10 @@
 
 #include <motet/codec.h>
 #include <motet/config.h>
+#include <motet/control.h>
 #include <motet/error.h>
 
+#include <memory>
 #include <optional>
 #include <stdexcept>
 #include <string>
@@ -19,6 +21,11 @@ enum ExitCode { kDone = 0, kRefused = 1, kUsage = 2, kNoNode = 3, kTooLate = 4, 
 
 struct UsageError : std::runtime_error {
     using std::runtime_error::runtime_error;
+};
+
+// The help would only hide its text, which lists the members.
+struct MemberNotChosen : UsageError {
+    using UsageError::UsageError;
 };
 
 // An error with a code of the engine.
@@ -39,28 +46,40 @@ ExitCode run_node(const NodeOptions &options);
 // Applies the values of --set.
 motet_error_t *set_all(const std::vector<std::string> &settings, motet_config_t *config);
 
+template <class Handle> using Owned = std::unique_ptr<Handle, void (*)(Handle *)>;
+
+// Returns the settings that a program would have with this file and the variables, and those of --set.
+Owned<motet_config_t> read_config(const NodeOptions &options);
+
 struct AskOptions {
     std::string target;
     std::string name;                 // of a method or a message type
     std::vector<std::string> values;  // none; one JSON, where "-" is standard input; or several NAME=VALUE
     std::string key;                  // for idempotency
     std::string cluster;              // a URL, or addresses of members
-    NodeOptions node;                 // of the client
+    NodeOptions node;                 // the settings
     int timeout = 10;                 // seconds
     bool unchecked = false;           // the type needs no schema
 };
-// Calls a method or sends a request as a client of a cluster, and prints the reply.
+// Calls a method or sends a request, and prints the reply.
 ExitCode ask_actor(const AskOptions &options);
+
+// Where a command goes if no option says so. usual: `state` goes to the store, and all others to a member.
+enum class Reach { usual, member_or_store };
 
 struct ControlOptions {
     std::string argument;  // of the command, if any
-    std::string socket;
-    std::string node;  // with the next two, instead of the socket
+    NodeOptions settings;  // only the file and --set
+    std::string cluster;   // a URL, instead of the one in the settings
+    std::string node;      // a member; with the next two, a control.port
     std::string key;
     std::string node_key;
+    std::string socket;
     std::string store;  // a URL, instead of a node
-    int timeout = 10;   // seconds
+    Reach reach = Reach::usual;
+    int timeout = 10;  // seconds
     bool json = false;
+    mutable std::shared_ptr<motet_control_t> control;  // call_node() keeps its connections here
 };
 // Sends a command to a running node, and prints the reply.
 ExitCode control_node(const std::string &command, const ControlOptions &options);
@@ -73,6 +92,11 @@ struct Reply {
 // The two steps of control_node(). The second frees the error of the first.
 motet_error_t *call_node(const std::string &command, const ControlOptions &options, Reply &out);
 ExitCode print_reply(motet_error_t *error, const Reply &reply, bool json);
+
+// Return the addresses of the members, and send one command. member: empty for any.
+std::vector<std::string> members_of(motet_control_t *control);
+motet_error_t *call_member(motet_control_t *control, const std::string &member, const std::string &line,
+                           int64_t timeout_ms, Reply &out);
 
 // Returns " NAME=VALUE" in the form of motet/control.h; nothing for an empty value.
 std::string command_argument(const char *name, const std::string &value);
@@ -150,6 +174,9 @@ std::string json_string(std::string_view text);
 
 // Returns a wrong argument for an error. It cuts a URL of PostgreSQL, which can have a password.
 std::string quote_argument(const std::string &argument);
+
+// Returns the bytes of a text in which % and two hexadecimal digits stand for one.
+std::string unescaped(std::string_view text);
 
 struct Target {
     std::string path;                // as it was spawned; empty for an empty text

@@ -1,6 +1,4 @@
 // The commands that inspect and control a running node.
-#include <motet/control.h>
-
 #include <chrono>
 #include <cstdio>
 #include <iostream>
@@ -21,34 +19,10 @@ std::string command_argument(const char *name, const std::string &value) {
     return text.empty() ? text : std::string(" ") + name + "=" + text;
 }
 
-motet_error_t *call_node(const std::string &command, const ControlOptions &options, Reply &out) {
-    constexpr size_t kLongestCommand = 4095;
-    if (options.node.empty() && options.socket.empty() && options.store.empty()) {
-        throw UsageError("the socket of the node is missing: --socket PATH, or MOTET_CONTROL__SOCKET");
-    }
-    const std::string line =
-        (options.json ? "json " : "") + command + (options.argument.empty() ? "" : " ") + options.argument;
-    if (line.size() > kLongestCommand) {
-        throw UsageError("the argument is too long");
-    }
-    motet_control_reply_t *reply = nullptr;
-    const int64_t timeout_ms = int64_t{options.timeout} * 1000;
-    motet_error_t *error =
-        !options.store.empty() ? motet_control_call_store(options.store.c_str(), line.c_str(), timeout_ms, &reply)
-        : options.node.empty() ? motet_control_call(options.socket.c_str(), line.c_str(), timeout_ms, &reply)
-                               : motet_control_call_remote(options.node.c_str(), options.key.c_str(),
-                                                           options.node_key.c_str(), line.c_str(), timeout_ms, &reply);
-    if (error == nullptr) {
-        out = {motet_control_reply_code(reply) == MOTET_OK, motet_control_reply_text(reply),
-               motet_control_reply_code(reply)};
-        motet_control_reply_free(reply);
-    }
-    return error;
-}
-
 ExitCode print_reply(motet_error_t *error, const Reply &reply, bool json) {
     if (error != nullptr) {
-        return report(error, json, motet_error_code(error) == MOTET_E_TIMEOUT ? kTooLate : kNoNode);
+        const int32_t code = motet_error_code(error);
+        return report(error, json, code == MOTET_E_TIMEOUT || code == MOTET_E_OUTCOME_UNKNOWN ? kTooLate : kNoNode);
     }
     if (reply.done || json) {
         std::cout << reply.text << (reply.text.empty() || reply.text.ends_with('\n') ? "" : "\n");

@@ -30,7 +30,7 @@ constexpr ControlCommand kControlCommands[] = {
     {"alive", Address::none, "whether the node works"},
     {"ready", Address::none, "whether the node can receive work"},
     {"metrics", Address::none, "the metrics of a node, for Prometheus"},
-    {"types", Address::none, "the message types of a node; with --json as a file for --check and --generate"},
+    {"types", Address::none, "the message types of the cluster; with --json as a file for --check and --generate"},
     {"log-level", Address::none, "show or change the log level of a node and its worker processes"},
     {"drain", Address::none, "move all entities and singletons off a node that keeps running, and wait for that"},
     {"undrain", Address::none, "let a drained node take entities and singletons again"},
@@ -43,7 +43,7 @@ constexpr ControlCommand kControlCommands[] = {
 
 constexpr const char *kJson = "JSON on standard output, errors included";
 constexpr const char *kExitCodes =
-    "exit codes: 0 done; 1 refused, or could not start; 2 wrong usage; 3 no node listens; 4 no answer in time;\n"
+    "exit codes: 0 done; 1 refused, or could not start; 2 wrong usage; 3 no node answers; 4 no answer in time;\n"
     "            5 the node was declared down; 6 no cluster accepted the node";
 
 // Adds an option whose value must not be empty. If value is a list, each use of the option adds one item.
@@ -81,7 +81,7 @@ void add_ask(CLI::App &program, AskOptions &options) {
     add_option(command, "--key", "KEY", options.key,
                "an idempotency key: a durable actor runs the call once, however often you repeat it");
     add_option(command, "--cluster", "URL", options.cluster,
-               "the cluster.url of the members, or the addresses of some");
+               "default: cluster.url, as in MOTET_CLUSTER__URL; or the addresses of some members");
     add_settings(command, options.node);
     add_timeout(command, options.timeout);
     command->add_flag("--unchecked", options.unchecked, "send a type that has no schema");
@@ -98,12 +98,15 @@ void add_node(CLI::App &program, NodeOptions &options) {
 }
 
 void add_access(CLI::App *command, ControlOptions &options) {
-    add_option(command, "--socket", "PATH", options.socket, "the control socket of the node")
-        ->envname("MOTET_CONTROL__SOCKET");
+    CLI::Option *cluster = add_option(command, "--cluster", "URL", options.cluster,
+                                      "default: cluster.url, as in MOTET_CLUSTER__URL, or sqlite:motet.db");
+    add_settings(command, options.settings);
     CLI::Option *node =
-        add_option(command, "--node", "HOST:PORT", options.node, "instead, the control.port of a node on any machine");
-    node->needs(add_option(command, "--key", "FILE", options.key, "your secret key")->needs(node));
-    node->needs(add_option(command, "--node-key", "FILE", options.node_key, "the public key of the node")->needs(node));
+        add_option(command, "--node", "HOST:PORT", options.node, "the member to ask; with --key, a control.port");
+    add_option(command, "--socket", "PATH", options.socket, "instead, a control socket; default: control.socket")
+        ->excludes(cluster, node);
+    CLI::Option *key = add_option(command, "--key", "FILE", options.key, "your secret key")->needs(node);
+    key->needs(add_option(command, "--node-key", "FILE", options.node_key, "the public key of the node")->needs(key));
     add_timeout(command, options.timeout);
     command->add_flag("--json", options.json, kJson);
 }
@@ -123,7 +126,7 @@ void add_state(CLI::App &program, StateOptions &state, ControlOptions &options) 
     const auto add = [&](const char *verb, const char *meaning) {
         CLI::App *command = all->add_subcommand(verb, meaning);
         add_access(command, options);
-        add_option(command, "--store", "URL", options.store, "instead of a node, a value of store.url")
+        add_option(command, "--store", "URL", options.store, "default: store.url, or else cluster.url")
             ->excludes("--node");
         return command;
     };
@@ -155,14 +158,13 @@ void add_state(CLI::App &program, StateOptions &state, ControlOptions &options) 
     add_option(move, "TARGET", "", state.target, "the new path, or one below /archive")->required();
     move->add_flag("--skip-existing", state.skips_existing, "leave the keys that have a state under both paths");
     CLI::App *backup = add("backup", "copy a store of SQLite");
-    CLI::App *fork = add("fork", "make a copy a store of its own, and pause its posts and reminders; with --store");
+    CLI::App *fork = add("fork", "make a copy a store of its own, and pause its posts and reminders");
     for (CLI::App *command : {move, backup, fork}) {
         command->preparse_callback([&options](size_t) { options.timeout = 3600; });
         command->get_option("--timeout")->description("how long to wait for the answer; default: 3600");
     }
     add_option(backup, "FILE", "", state.file, "a new file")->required();
-    add_option(add("create", "create the schema, with --store"), "SYSTEM", "", state.system,
-               "the system.name of its nodes")
+    add_option(add("create", "create the schema"), "SYSTEM", "", state.system, "the system.name of its nodes")
         ->required();
 }
 
@@ -334,6 +336,9 @@ int main(int argc, char **argv) {
                                                      motet::cli::quote_argument(program.remaining(true).front()));
     } catch (const CLI::ParseError &error) {
         return motet::cli::report_usage(program, error.what());
+    } catch (const motet::cli::MemberNotChosen &error) {
+        std::cerr << "motet: " << error.what() << '\n';
+        return motet::cli::kUsage;
     } catch (const motet::cli::UsageError &error) {
         return motet::cli::report_usage(program, error.what());
     } catch (const std::exception &error) {

@@ -41,17 +41,14 @@ ExitCode run_when_unused(const std::string &command, const ControlOptions &optio
 }  // namespace
 
 ExitCode control_state(const std::string &verb, const StateOptions &state, ControlOptions options) {
-    if (options.store.empty() && options.socket.empty() && options.node.empty()) {
-        throw UsageError("the store is missing: --socket PATH of a running node, or --store URL");
-    }
     // The node can have another working directory.
     const std::string file = state.file.empty() ? "" : std::filesystem::absolute(state.file).string();
     const Target target = parse_target(state.path), to = parse_target(state.target);
     if (target.key && !state.key.empty()) {
         throw UsageError(quote_argument(state.path) + " has a key already, so leave out " + quote_argument(state.key));
     }
-    if (to.key || (target.key && (verb == "move" || verb == "list" || verb == "export"))) {
-        throw UsageError("state " + verb + " is for all keys of a name, such as orders; leave out the key");
+    if (verb == "move" && (to.key || target.key)) {
+        throw UsageError("state move is for all keys of a name, such as orders; leave out the key");
     }
     const std::string key = target.key.value_or(state.hex ? key_of_digits(state.key) : state.key);
     const std::string command = "state " + verb + command_argument("path", target.path) + command_argument("key", key) +

@@ -47,10 +47,6 @@ ExitCode generate_types(const GenerateOptions &options, ControlOptions control) 
         files[file] = read_file(file);
     }
     if (files.empty()) {
-        if (control.socket.empty() && control.node.empty()) {
-            throw UsageError(
-                "the types are missing: a FILE from `motet types --json`, or --socket PATH of a running node");
-        }
         control.json = true;
         Reply reply;
         if (motet_error_t *error = call_node("types", control, reply); error != nullptr || !reply.done) {

@@ -99,6 +99,36 @@ static void a_remote_call_checks_its_arguments(void) {
     CHECK(reply == NULL);
 }
 
+static void the_url_of_the_cluster_leads_to_its_members(void) {
+    char folder[] = "/tmp/motet-control-XXXXXX";
+    CHECK(mkdtemp(folder) != NULL);
+    char url[100];
+    snprintf(url, sizeof url, "sqlite:%s/motet.db", folder);
+    motet_config_t *config = motet_config_new();
+    CHECK_OK(motet_config_set(config, "cluster.url", url));
+    motet_control_t *control = NULL;
+    CHECK_ERROR(MOTET_E_NOT_FOUND, "no node runs", motet_control_open(config, PATIENCE_MS, &control));
+
+    motet_system_t *system = start_system("remote.enabled", "on", "cluster.url", url, NULL);
+    CHECK_OK(motet_cluster_wait_up(system, PATIENCE_MS));
+    char address[512];
+    motet_system_address(system, address, sizeof address);
+    CHECK_OK(motet_control_open(config, PATIENCE_MS, &control));
+    CHECK(strstr(motet_control_members(control), address) != NULL);
+    motet_control_reply_t *reply = NULL;
+    CHECK_OK(motet_control_call_member(control, NULL, "leader", PATIENCE_MS, &reply));
+    CHECK(strstr(motet_control_reply_text(reply), address) != NULL);
+    motet_control_reply_free(reply);
+    CHECK_ERROR(MOTET_E_NOT_FOUND, "is not a member",
+                motet_control_call_member(control, "motet.tcp://motet@127.0.0.1:1", "leader", PATIENCE_MS, &reply));
+    motet_control_free(control);
+    motet_config_free(config);
+    end_system(system);
+    char command[100];
+    snprintf(command, sizeof command, "rm -r %s", folder);
+    CHECK(pclose(popen(command, "r")) == 0);
+}
+
 static void a_null_reply_is_empty(void) {
     CHECK_CODE(MOTET_E_INVALID, motet_control_reply_code(NULL));
     CHECK_TEXT("", motet_control_reply_text(NULL));
@@ -110,6 +140,7 @@ int main(int argc, char **argv) {
         TEST(a_node_answers_at_its_socket),
         TEST(a_node_that_hangs_is_waited_for_in_vain),
         TEST(a_remote_call_checks_its_arguments),
+        TEST(the_url_of_the_cluster_leads_to_its_members),
         TEST(a_null_reply_is_empty),
     };
     return run_tests(tests, sizeof tests / sizeof *tests, argc, argv);

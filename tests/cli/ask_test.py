@@ -143,17 +143,18 @@ class Ask(Scratch):
         }.items():
             self.assertIn(error, self.refusal(1, target, "shop.Order", text))
         self.assertIn("their types are: shop.Line+utf8, shop.Note+json", self.refusal(1, target, "shop.Ordr"))
-        self.assertIn("--cluster", self.refusal(2, "customers/ada", "shop.Order"))
+        self.assertIn("MOTET_CLUSTER__URL", self.refusal(3, "customers/ada", "shop.Order"))
         done = self.run_motet("ask", target, "shop.Order", "--json")
         self.assertEqual(json.loads(done.stdout)["error"]["name"], "TYPE_MISMATCH")
         done = self.run_motet("ask", address + "/user/closed", "shop.Line+utf8", '"a"', "--timeout", "1")
         self.assertEqual((done.returncode in (1, 4), done.stdout), (True, ""))
 
-    def host_accounts(self, open_to_clients=("deposit", "clear", "get_label", "count")):
+    def host_accounts(self):
         """Returns the arguments of `motet ask` up to the method."""
         url = f"sqlite:{self.folder}/shop.db"
         system = self.enterContext(motet.System({"log.level": "off", "cluster.url": url}))
-        system.host(Account, open_to_clients=open_to_clients)
+        system.host(Account)
+        system.run(system.cluster.wait_up())
         return "--cluster", url, "accounts/ada"
 
     def test_a_method_takes_json_or_pairs_and_prints_its_result(self):
@@ -178,7 +179,7 @@ class Ask(Scratch):
         self.assertIn("is a stream", self.refusal(2, *ada, "count", "up_to=2", "--key", "k"))
 
     def test_a_wrong_call_says_what_is_accepted(self):
-        ada = self.host_accounts(open_to_clients=["get_label"])
+        ada = self.host_accounts()
         self.assertIn(
             "accounts has no method status; the methods are clear(), count(up_to), deposit(amount), get_label(",
             self.refusal(1, *ada, "status"),
@@ -188,8 +189,6 @@ class Ask(Scratch):
         self.assertIn('amount: an integer is expected, not "ten"', self.refusal(1, *ada, "deposit", "amount=ten"))
         self.assertIn("expected NAME=VALUE", self.refusal(2, *ada, "deposit", "amount", "1"))
         self.assertIn("Amount is given twice", self.refusal(2, *ada, "deposit", "amount=1", "Amount=2"))
-        for call in ["deposit", "amount=1"], ["deposit", "amount=1", "--key", "k"], ["count", "up_to=1"]:
-            self.assertIn("open-to-clients", self.refusal(1, *ada, *call))
 
     def test_the_class_of_a_plain_actor_is_needed_only_if_several_have_the_method(self):
         system = self.start(**{"remote.trusted-selection-paths": "/user/door"})
@@ -214,17 +213,12 @@ class Ask(Scratch):
         self.assertEqual(self.reply("/user/echo", "shop.Line+utf8", '"a"', "--cluster", first.address), "a")
         self.assertIn("type Order struct", self.run_motet("types", "--generate", "go", "--socket", "s").stdout)
 
-    def test_only_open_entities_answer(self):
-        url = f"sqlite:{self.folder}/shop.db"
-        system = self.enterContext(motet.System({"log.level": "off", "cluster.url": url}))
-        system.host(
-            "rooms", lambda context, line: Line(context.self.name + line.text), open_to_clients=["shop.Line+utf8"]
-        )
-        system.host("vaults", echo)
-        self.assertEqual(self.reply("rooms/ada", "shop.Line+utf8", '"!"', "--cluster", url), "ada!")
-        done = self.run_motet("ask", "vaults/ada", "shop.Line+utf8", '"!"', "--cluster", url, "--timeout", "2")
-        self.assertEqual((done.returncode in (1, 4), done.stdout), (True, ""))
-        self.assertIn("vaults", done.stderr)
+    def test_a_client_reads_a_stream_and_repeats_a_key(self):
+        system = self.start(**{"cluster.url": "memory"})
+        system.host(Account, open_to_clients=["deposit", "count"])
+        ada = "--cluster", system.address, "accounts/ada"
+        self.assertEqual([self.reply(*ada, "deposit", "amount=5", "--key", "k") for _ in range(2)], [5, 5])
+        self.assertEqual(self.run_motet("ask", *ada, "count", "up_to=2").stdout, "1\n2\n")
 
     def test_entities_are_reached_through_an_address(self):
         system = self.enterContext(motet.System({"log.level": "off", "system.name": "shop"}))

@@ -217,7 +217,7 @@ class OfEachStore:
             await self.rows(*move[1:], "--skip-existing", "--json"), [{"states": 1, "messages": 0, "skipped": 1}]
         )
         await self.expect("amount=5", lambda: totals.ask(Add("a", 0), PATIENCE))
-        for target in "totals", "/user/totals/", "/user/counters":
+        for target in "/totals", "/user/totals/", "/user/counters":
             self.assertIn("another path below", await self.output(*move[:3], target, code=1))
         self.assertEqual(await self.output(*move[:3], "/archive/counters"), "1\t0\t0\n")
         self.assertIn("has nothing under", await self.output(*move, code=1))

@@ -26,7 +26,7 @@ SECOND = [*TITLES, *TITLES][list(TITLES).index(FIRST) + 1]
 PAGE = ROOT / "docs/tutorial.md"
 TEXT = PAGE.read_text()
 # This fails if the page gets a block of commands that the test does not know.
-COPY, INSTALL, USE_SQLITE, BANK, TELLER, KILL, UNIT_TEST, CREATE_DATABASE, USE_POSTGRES = re.findall(
+COPY, INSTALL, USE_SQLITE, BANK, TELLER, KILL, LOOK, UNIT_TEST, CREATE_DATABASE, USE_POSTGRES = re.findall(
     r"^```sh\n(.*?)^```", re.sub(r"sudo apt install .*\n", "", TEXT), re.DOTALL | re.MULTILINE
 )
 RECEIPT = re.compile(r"Ada has (?P<balance>\d+) \((?P<language>\S+), process (?P<process>\d+)\)")
@@ -53,7 +53,9 @@ class Tutorial(unittest.TestCase):
     def use_build_tree(self):
         self.execute(f"python3 -m venv --without-pip --system-site-packages .venv; cp {MOTET}/java/lib/*.jar motet.jar")
         (self.folder / "go.work").write_text(f"go 1.19\n\nuse {ROOT}/bindings/go\n")
-        self.terminal += f"export PKG_CONFIG_PATH={MOTET}/pkgconfig LD_LIBRARY_PATH={MOTET}/capi\n"
+        self.terminal += (
+            f"export PATH={MOTET}/cli:$PATH PKG_CONFIG_PATH={MOTET}/pkgconfig LD_LIBRARY_PATH={MOTET}/capi\n"
+        )
         self.terminal += f"export PYTHONPATH={MOTET}/python CGO_LDFLAGS='-g -O2 -Wl,-rpath,{MOTET}/capi'\n"
 
     def install_packages(self):
@@ -62,6 +64,8 @@ class Tutorial(unittest.TestCase):
         self.execute('for deb in "$dist"/*_$(dpkg --print-architecture).deb; do dpkg-deb -x "$deb" ../root; done')
         pkgconfig = next(self.home.glob("root/**/motet.pc")).parent
         self.terminal += f"export PKG_CONFIG_PATH={pkgconfig} LD_LIBRARY_PATH={pkgconfig.parent}\n"
+        if "python" not in (FIRST, SECOND):  # otherwise the command is that of the wheel
+            self.terminal += f"PATH=$PATH:{self.home}/root/usr/bin\n"
         for language in FIRST, SECOND:
             self.execute(lines_for(language, INSTALL))
 
@@ -130,6 +134,8 @@ class Tutorial(unittest.TestCase):
         self.assertEqual({self.kill_the_bank_of_ada(), self.kill_the_bank_of_ada()}, {TITLES[FIRST], TITLES[SECOND]})
         self.start_bank(FIRST)
         self.new_receipt()
+        looked = self.execute(LOOK.replace("amount=5", "amount=0"))
+        self.assertRegex(looked, r'(?is)"balance":[1-9].*"key":"ada".*"balance":[1-9].*/user/accounts')
         self.stop_all(signal.SIGINT)
         self.assertNotRegex(self.teller.output(), "Traceback|Exception in|panic:")
         balances = [int(receipt["balance"]) for receipt in self.receipts()]

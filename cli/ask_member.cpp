@@ -1,0 +1,98 @@
+// `motet ask` with the login of the members: one of them sends the request.
+#include "ask_way.h"
+
+namespace motet::cli {
+namespace {
+
+class MemberWay final : public AskWay {
+  public:
+    MemberWay(int timeout, Owned<motet_control_t> control) : AskWay(timeout), control_(std::move(control)) {}
+
+    // The first one is a member that answers.
+    std::vector<std::string> members() override {
+        const std::string status = run("", "status", left_ms());
+        std::vector<std::string> all = members_of(control_.get());
+        std::stable_partition(all.begin(), all.end(), [&status](const std::string &member) {
+            return status.starts_with("address\t" + member + '\n');
+        });
+        return all;
+    }
+
+    std::string schemas_of(const std::string &node, int64_t timeout_ms) override {
+        return run(node, "json types", timeout_ms);
+    }
+
+    bool has_actor(const std::string &node, const std::string &path) override {
+        Reply reply;
+        motet_error_free(
+            call_member(control_.get(), node, "find" + command_argument("path", path), (left_ms() + 2) / 3, reply));
+        return reply.done;
+    }
+
+    // The member gets less time than this waits, because its error tells where the request has waited.
+    void send(const std::string &node, const std::string &path, const Request &request,
+              const OnReply &on_reply) override {
+        constexpr int64_t kForErrorMs = 2000;
+        std::string line = "ask" + command_argument("target", path) + command_argument("type", request.type) +
+                           command_argument("payload", request.payload) + " timeout=" + std::to_string(left_ms()) +
+                           (request.is_stream ? " stream=on" : "");
+        for (bool wants_more = true; wants_more; line = "next") {
+            const std::string reply = run(node, line, left_ms() + kForErrorMs);
+            const size_t space = reply.find(' ');
+            wants_more = !reply.empty() &&
+                         on_reply(unescaped(reply.substr(0, space)), unescaped(reply.substr(space + 1))) &&
+                         request.is_stream;
+        }
+    }
+
+  private:
+    std::string run(const std::string &member, const std::string &line, int64_t timeout_ms) {
+        Reply reply;
+        try {
+            throw_if(call_member(control_.get(), member, line, timeout_ms, reply));
+        } catch (Failure &failure) {
+            failure.code = failure.code == MOTET_E_NOT_FOUND ? MOTET_E_UNREACHABLE : failure.code;
+            throw;
+        }
+        if (!reply.done) {
+            throw Failure(reply.code, reply.text);
+        }
+        return reply.text;
+    }
+
+    const Owned<motet_control_t> control_;
+};
+
+}  // namespace
+
+std::unique_ptr<AskWay> way_through_member(const AskOptions &options) {
+    if (!address_in(options.cluster).empty()) {
+        return nullptr;
+    }
+    const Owned<motet_config_t> config = read_config(options.node);
+    const auto has = [&](const char *key) { return *motet_config_get(config.get(), key) != '\0'; };
+    throw_if(options.cluster.empty() ? nullptr
+                                     : motet_config_set(config.get(), "cluster.url", options.cluster.c_str()));
+    if (!has("cluster.url") && (has("cluster.seed-nodes") || has("cluster.client.initial-contacts"))) {
+        return nullptr;
+    }
+    const std::string address = address_in(options.target);
+    motet_control_t *opened = nullptr;
+    try {
+        throw_if(motet_control_open(config.get(), int64_t{options.timeout} * 1000, &opened));
+    } catch (Failure &failure) {
+        if (!address.empty() || failure.code == MOTET_E_UNTRUSTED || failure.code == MOTET_E_INCOMPATIBLE) {
+            return nullptr;
+        }
+        failure.code = MOTET_E_UNREACHABLE;
+        throw;
+    }
+    Owned<motet_control_t> control(opened, motet_control_free);
+    const std::vector<std::string> members = members_of(opened);
+    if (!address.empty() && std::find(members.begin(), members.end(), address) == members.end()) {
+        return nullptr;
+    }
+    return std::make_unique<MemberWay>(options.timeout, std::move(control));
+}
+
+}  // namespace motet::cli
