@@ -116,6 +116,7 @@ ExitCode replace_workers(const ReplaceOptions &replace, const ControlOptions &op
 struct StateOptions {
     std::string path;
     std::string target;  // the path to which it moves
+    std::string url;     // to which it is copied
     std::string key;
     std::string id;
     std::string file;
@@ -126,6 +127,17 @@ struct StateOptions {
 };
 // Runs `motet state VERB`, and prints all pages of its result.
 ExitCode control_state(const std::string &verb, const StateOptions &state, ControlOptions options);
+
+struct PutOptions {
+    std::string target;
+    std::string json;  // "-" is standard input
+    std::string type;  // empty: that of the stored state
+    int version = -1;  // negative: that of the stored state
+    bool unchecked = false;
+};
+// These two end when the live actor knows the change. The first prints the former state.
+ExitCode put_state(const PutOptions &put, const ControlOptions &options);
+ExitCode erase_key(const std::string &target, const ControlOptions &options);
 
 enum class View { live, once, problems };
 // Shows the snapshot of the cluster of a running node.

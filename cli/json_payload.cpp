@@ -277,6 +277,17 @@ std::string json_from_payload(const std::string &type, std::string_view payload)
     return json_of(unpacked_reply(packed).get());
 }
 
+std::string json_from_stored(const Json &stored) {
+    if (stored.contains("value")) {
+        return stored["value"].dump();
+    }
+    try {
+        return json_from_payload(stored["type"], from_base64(stored["base64"], "the payload"));
+    } catch (const Failure &) {
+        return stored["base64"].dump();
+    }
+}
+
 std::optional<std::string> json_from_result(std::string_view payload) {
     if (payload.empty()) {
         return std::nullopt;

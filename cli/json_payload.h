@@ -21,6 +21,10 @@ std::string payload_from_json(const std::string &type, const nlohmann::json &sch
 // Returns a payload as JSON on one line.
 std::string json_from_payload(const std::string &type, std::string_view payload);
 
+// Returns the same for a state or message of `motet state`, which has its `type`, and its `value` or its `base64`. A
+// payload that is damaged becomes text in base64.
+std::string json_from_stored(const nlohmann::json &stored);
+
 // Returns the same for the result in the reply of a method; nothing if it has none.
 std::optional<std::string> json_from_result(std::string_view payload);
 

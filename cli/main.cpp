@@ -141,9 +141,7 @@ void add_state(CLI::App &program, StateOptions &state, ControlOptions &options) 
         return command;
     };
     with_path(add("list", "the states: path, key, type, version, size"), false);
-    with_key(with_path(add("show", "one state, as JSON"), true));
     with_path(add("export", "the states with their values, one JSON object on each line"), false);
-    with_key(with_path(add("delete", "delete one state and its reminders; the actors of its partition restart"), true));
     for (CLI::App *command : {add("messages", "posts and reminders: id, path, key, type, due, name, attempts, error"),
                               add("parked", "those of them that have failed too often")}) {
         with_key(with_path(command, false))->add_flag("--values", state.values, "JSON with their payloads");
@@ -152,20 +150,41 @@ void add_state(CLI::App &program, StateOptions &state, ControlOptions &options) 
          {add("retry", "deliver parked messages again"), add("discard", "delete one message, or all parked ones")}) {
         add_option(command, "ID", "", state.id, "the id of one, or the word all")->required();
     }
-    with_key(with_path(add("purge", "delete all posts and reminders of a path, or of one key"), true));
+    with_path(add("purge", "delete all posts and reminders of a path"), true);
     add("paths", "the paths with states or messages, and a node that hosts each");
     CLI::App *move = with_path(add("move", "move the states and messages of a path that no node hosts"), true);
     add_option(move, "TARGET", "", state.target, "the new path, or one below /archive")->required();
     move->add_flag("--skip-existing", state.skips_existing, "leave the keys that have a state under both paths");
     CLI::App *backup = add("backup", "copy a store of SQLite");
     CLI::App *fork = add("fork", "make a copy a store of its own, and pause its posts and reminders");
-    for (CLI::App *command : {move, backup, fork}) {
+    CLI::App *copy = add("copy", "copy a whole store of SQLite, which no node uses, to PostgreSQL");
+    add_option(copy, "TARGET", "", state.url, "the URL of a database without a store")->required();
+    for (CLI::App *command : {move, backup, fork, copy}) {
         command->preparse_callback([&options](size_t) { options.timeout = 3600; });
         command->get_option("--timeout")->description("how long to wait for the answer; default: 3600");
     }
     add_option(backup, "FILE", "", state.file, "a new file")->required();
     add_option(add("create", "create the schema"), "SYSTEM", "", state.system, "the system.name of its nodes")
         ->required();
+}
+
+void add_edits(CLI::App &program, PutOptions &put, ControlOptions &options) {
+    const auto add = [&](const char *verb, const char *meaning) {
+        CLI::App *command = program.add_subcommand(verb, meaning);
+        add_option(command, "TARGET", "", put.target, "an entity such as orders/4711, or the path of a durable actor")
+            ->required();
+        add_access(command, options);
+        add_option(command, "--store", "URL", options.store, "a value of store.url")->excludes("--node");
+        return command;
+    };
+    CLI::App *command = add("put", "replace the state of one durable actor, and print the former one");
+    add_option(command, "JSON", "", put.json, "the whole new state; - reads it from standard input")->required();
+    add_option(command, "--type", "NAME", put.type, "of the new state; default: as before");
+    command->add_option("--state-version", put.version, "its durable.version; default: as before")
+        ->type_name("NUMBER")
+        ->check(CLI::Range(0, 1'000'000));
+    command->add_flag("--unchecked", put.unchecked, "do not check it against the schema of a running node");
+    add("erase", "remove the state, rows, reminders, waiting messages, tasks and stored replies of one key");
 }
 
 void add_replace(CLI::App &program, ReplaceOptions &replace, ControlOptions &options) {
@@ -265,6 +284,7 @@ ExitCode run(CLI::App &program, int argc, char **argv) {
     CheckOptions check;
     GenerateOptions generate;
     StateOptions state;
+    PutOptions put;
     ReplaceOptions replace;
     KeygenOptions keygen;
     WireOptions wire;
@@ -285,6 +305,7 @@ ExitCode run(CLI::App &program, int argc, char **argv) {
     add_generate(program.get_subcommand("types"), generate);
     add_ask(program, ask);
     add_state(program, state, control);
+    add_edits(program, put, control);
     add_replace(program, replace, control);
     add_keygen(program, keygen);
     add_wire(program, wire);
@@ -302,6 +323,8 @@ ExitCode run(CLI::App &program, int argc, char **argv) {
                           : command == "wire"   ? print_frames(wire)
                           : command == "state"
                               ? control_state(chosen.get_subcommands().front()->get_name(), state, control)
+                          : command == "put"           ? put_state(put, control)
+                          : command == "erase"         ? erase_key(put.target, control)
                           : command == "replace"       ? replace_workers(replace, control)
                           : command == "drain"         ? drain_node(control)
                           : command == "top"           ? show_console(once ? View::once : View::live, control)

@@ -50,12 +50,16 @@ ExitCode control_state(const std::string &verb, const StateOptions &state, Contr
     if (verb == "move" && (to.key || target.key)) {
         throw UsageError("state move is for all keys of a name, such as orders; leave out the key");
     }
+    if (target.key && verb == "purge") {
+        throw UsageError("state purge is for all keys of a name; `motet erase` removes all data of one key");
+    }
     const std::string key = target.key.value_or(state.hex ? key_of_digits(state.key) : state.key);
     const std::string command = "state " + verb + command_argument("path", target.path) + command_argument("key", key) +
                                 command_argument("id", state.id) + command_argument("file", file) +
                                 command_argument("system", state.system) + (state.values ? " values=on" : "") +
-                                command_argument("to", to.path) + (state.skips_existing ? " skip-existing=on" : "");
-    if (verb == "move" || verb == "fork") {
+                                command_argument("to", to.path + state.url) +
+                                (state.skips_existing ? " skip-existing=on" : "");
+    if (verb == "move" || verb == "fork" || verb == "copy") {
         return run_when_unused(command, options);
     }
     const bool has_pages =

@@ -61,6 +61,10 @@ Status check_store_system(const std::string &stored, const std::string &own) {
 
 Status store_is_empty() { return {Code::NOT_FOUND, "no node has created a store there; check store.url"}; }
 
+Status store_lacks_keys() {
+    return {Code::INCOMPATIBLE, "it has the format of an earlier release; start a node of this release on it first"};
+}
+
 Status store_is_erased() { return {Code::IO, "the contents of the store were erased; restore a backup"}; }
 
 Status store_is_not_open() { return {Code::INVALID_STATE, "the store is not open"}; }

@@ -68,6 +68,7 @@ std::string store_id_of(uint64_t random);
 Status check_first_format(int64_t format);
 Status check_store_system(const std::string &stored, const std::string &own);
 Status store_is_empty();
+Status store_lacks_keys();  // see kFormatOfKeys
 Status store_is_erased();
 
 Status store_is_not_open();

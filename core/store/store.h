@@ -365,6 +365,16 @@ struct Fork {
     int64_t paused = 0;  // messages
 };
 
+// See keys.h.
+struct KeyQuery;
+struct KeyView;
+struct Put;
+struct Erasure;
+struct Erased;
+enum class Unfinished : uint8_t;
+struct Resume;
+struct Resumed;
+
 // Each call is one request, and blocks. One thread makes all calls, except interrupt(). After an error, the next call
 // is open(). An error leaves open whether a write has happened, or still will. Its text says why, and has no password.
 class Store {
@@ -446,9 +456,24 @@ class Store {
     // Returns the first keys of a path that have a state and are not less than `first`, in the order of their bytes.
     virtual Result<std::vector<std::string>> list_keys(const ActorId &first, int32_t most) = 0;
 
-    // Deletes the state, reminders and tasks of an actor, and revokes the claim of its partition in the same
-    // transaction, so that the owner loads again. Returns false, and changes nothing, if it has none. Its posts stay.
-    virtual Result<bool> delete_state(const ActorId &actor) = 0;
+    // This and the next three fail with INCOMPATIBLE in a store that no node has migrated to kFormatOfKeys.
+    virtual Result<KeyView> view_key(const KeyQuery &query) = 0;
+
+    // Replaces a state, and suspends the claim of its partition. Returns the former one; nullptr if there is none, and
+    // then it changes nothing. Errors that leave the store open: as for commit().
+    virtual Result<std::shared_ptr<const State>> put(const Put &put) = 0;
+
+    // Deletes the state, rows, messages and tasks of an actor, replaces its stored replies, and suspends the claim of
+    // its partition. Errors that leave the store open: as for commit().
+    virtual Result<Erased> erase(const Erasure &erasure) = 0;
+
+    // Follows these two until nothing is unfinished. It deletes further rows, and revokes a suspended claim whose node
+    // has no heartbeat.
+    virtual Result<Unfinished> finish_edit(const ActorId &actor, Millis now) = 0;
+
+    // Gives a suspended claim its owner back, if that knows all edits. This counts as a commit, which fences each
+    // earlier attempt of one, and each snapshot from before the edits.
+    virtual Result<Resumed> resume(const Resume &resume) = 0;
 
     // Returns messages by path, partition, backlog, due and id.
     virtual Result<std::vector<StoredMessage>> list_messages(const MessageQuery &query) = 0;
@@ -461,6 +486,7 @@ class Store {
     // Deletes the selected messages, and returns their number. One that is not parked can be in the memory of its
     // owner, so the same transaction revokes the claim of its partition. A message with an origin, whose sender
     // can still be waiting, is parked as kDiscarded instead. A commit must then replace it by its outcome.
+    // A selection without an id also deletes and counts the tasks that fork() has paused.
     virtual Result<int64_t> discard(const Selection &selection) = 0;
 
     // Counts what waits in these partitions. A backlog costs as little as one message.

@@ -118,7 +118,7 @@ class WithNodes(Scratch, unittest.IsolatedAsyncioTestCase):
 
 
 class OfEachStore:
-    async def test_states_are_listed_shown_and_deleted(self):
+    async def test_states_are_listed(self):
         system = await self.start()
         counters = Entities(system, "counters", self.durable)
         odd = "a b%41=\tü"
@@ -126,28 +126,8 @@ class OfEachStore:
             await counters.ask(message, PATIENCE)
         self.assertIn("/user/counters\ta b%41=\\tü\tshop.Total\t0\t9\n", await self.output("state", "list"))
         self.assertEqual(await self.output("state", "list", "/user/other"), "")
-        self.assertEqual(
-            await self.rows("show", "/user/counters", odd),
-            [
-                {
-                    "path": "/user/counters",
-                    "key": odd,
-                    "type": "shop.Total",
-                    "version": 0,
-                    "size": 9,
-                    "value": {"amount": 5},
-                }
-            ],
-        )
-        (blob,) = await self.rows("show", "/user/counters", "ff00", "--hex")
+        blob = (await self.rows("export"))[-1]
         self.assertEqual((blob["key_hex"], base64.b64decode(blob["base64"])), ("ff00", b"\x81\xa3key\xc4\x02\xff\x00"))
-        await self.output("state", "delete", "/user/counters", "c")
-        for verb in "show", "delete":
-            self.assertIn(
-                'no state of "/user/counters" with the key "c"',
-                await self.output("state", verb, "/user/counters", "c", code=1),
-            )
-        await self.expect("amount=0", lambda: counters.ask(Add("c", 0), PATIENCE))
 
     async def test_an_export_has_all_pages_also_without_a_node(self):
         system = await self.start()
@@ -195,7 +175,7 @@ class OfEachStore:
         self.assertRegex(await self.output("top"), rf"OLDEST\n.* open .* {len(rows)}\s")
         self.assertEqual(await self.output("state", "discard", rows[0]["id"]), "1\n")
         self.assertIn("no message has the id", await self.output("state", "discard", rows[0]["id"], code=1))
-        self.assertEqual(await self.output("state", "purge", "/user/counters", "a"), f"{len(rows) - 1}\n")
+        self.assertEqual(await self.output("state", "purge", "/user/counters"), f"{len(rows) - 1}\n")
         self.is_broken = False
         await self.expect("None", lambda: counters.post(Add("a", 5), timeout=PATIENCE))
         await self.expect("amount=5", lambda: counters.ask(Add("a", 0), PATIENCE))
@@ -242,7 +222,7 @@ class Sqlite(OfEachStore, WithNodes):
             await self.output("state", "backup", file, code=1)
         self.assertEqual(await counter.ask(Add(""), PATIENCE), Total(2))
         for url in "sqlite:my copy.db", "sqlite:beside.db":
-            self.assertEqual((await self.rows("show", "/user/counter", at=("--store", url)))[0]["value"], {"amount": 1})
+            self.assertEqual((await self.rows("export", at=("--store", url)))[0]["value"], {"amount": 1})
 
     async def test_members_share_one_file(self):
         first = await self.start()
@@ -306,16 +286,16 @@ class Sqlite(OfEachStore, WithNodes):
             for key in ("admin.key", "viewer.key")
         )
         for command in (
-            "show /user/counter",
             "export --json",
             "parked --values",
-            "delete /user/counter",
             "discard all",
             "purge /user/counter",
             "move /user/counter /user/other --timeout 10",
             "backup copy.db",
         ):
             self.assertIn("use --socket or --store", await self.output("state", *command.split(), at=admin, code=1))
+        for command in ("erase", "/user/counter"), ("put", "/user/counter", "{}", "--unchecked"):
+            self.assertIn("use --socket or --store", await self.output(*command, at=admin, code=1))
         self.assertEqual(
             [set(row) for row in await self.rows("list", "--json", at=admin)],
             [{"path", "key", "type", "version", "size"}],
@@ -474,7 +454,7 @@ class Postgresql(OfEachStore, WithNodes):
             counter.tell(Add(""))
         await self.expect("can still be stored", lambda: counter.ask(Add("", 0), 0.5))
         await self.expect("has not answered", system.check_ready)
-        self.assertIn("has not run", await self.output("state", "delete", "/user/counter", "--timeout", "60", code=1))
+        self.assertIn("has not run", await self.output("erase", "/user/counter", "--timeout", "60", code=1))
         self.assertNotIn(
             "stuck:", await self.expect("store: durable actors wait", lambda: self.output("stuck", code=None))
         )

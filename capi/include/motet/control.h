@@ -119,19 +119,27 @@ MOTET_API void motet_control_free(MOTET_TAKES MOTET_NULLABLE motet_control_t *co
  * of each request to PostgreSQL. docs/command-line.md describes the effect and the output of the commands:
  *
  *   state list|export [path=PATH] [key=KEY]
- *   state show|delete|purge path=PATH [key=KEY]
+ *   state show path=PATH [key=KEY] [values=on]
+ *   state put path=PATH [key=KEY] type=TYPE value=PAYLOAD [schema=JSON] [version=NUMBER]
+ *   state erase|finish path=PATH [key=KEY]
+ *   state purge path=PATH
  *   state messages|parked [path=PATH] [key=KEY] [values=on]
  *   state retry|discard id=ID|all
  *   state paths
  *   state move path=PATH to=PATH [skip-existing=on]
  *   state backup file=FILE
  *   state fork
+ *   state copy to=URL
  *   state create system=NAME
  *
  * In a value, % and two hexadecimal digits stand for a byte, such as a space. list, export, messages, parked and
  * paths return one page. Append its first line to the command to get the next page, until the reply is empty. move
  * fails with ADDRESS_IN_USE while a node hosts the path, and for up to 12 s after the end of that node. So does
- * fork while any node uses the store.
+ * fork while any node uses the store, and so does copy.
+ *
+ * erase does one round. Until its reply is erased or nothing, repeat it with that reply as a further argument. Then,
+ * and after put, repeat finish until its reply is empty. Before that, it is rows while some remain, or host while the
+ * actor can still answer from its former state.
  *
  * The reply has the errors of the command and of the store. Free it with motet_control_reply_free().
  *

@@ -1,5 +1,6 @@
 #include "core/entity/delivery/awaited_replies.h"
 
+#include <algorithm>
 #include <iterator>
 
 #include "core/entity/step/stored_message.h"
@@ -86,8 +87,14 @@ void AwaitedReplies::fail(const std::string &once, const std::string &why) {
     }
 }
 
-void AwaitedReplies::fail_all(const std::string &why) {
-    for (const Waiter &each : take({waiters_.begin(), waiters_.end()})) {
+void AwaitedReplies::fail_all(const std::string &why, std::string_view prefix_of_ids) {
+    std::vector<Waiter> failed;
+    for (auto next = waiters_.begin(); next != waiters_.end();) {
+        if (const auto each = next++; each->first.starts_with(prefix_of_ids)) {
+            std::ranges::move(take({each, next}), std::back_inserter(failed));
+        }
+    }
+    for (const Waiter &each : failed) {
         Ask::fail(each.ask.get(), each.trace, Code::OUTCOME_UNKNOWN, why, each.receiver.get());
     }
 }

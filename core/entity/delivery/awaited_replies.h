@@ -31,7 +31,7 @@ class AwaitedReplies {
 
     // Make the callers repeat their posts. If such a call times out, its error has the last of these texts.
     void fail(const std::string &once, const std::string &why) MOTET_OUTWARD;
-    void fail_all(const std::string &why) MOTET_OUTWARD;
+    void fail_all(const std::string &why, std::string_view prefix_of_ids = {}) MOTET_OUTWARD;
 
     // Forgets the asks whose callers have given up.
     void sweep();

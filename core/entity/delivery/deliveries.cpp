@@ -122,6 +122,25 @@ void Deliveries::dropped(const std::string &key, const Step *failed, Nanos now) 
     }
 }
 
+// The sender of an erased post is told by the operator, so it must not also learn that the post was parked.
+void Deliveries::edited(const std::string &key, Nanos now) {
+    std::erase_if(given_up_, [&](const store::Message &each) { return each.actor.key == key && !is_unstored(each); });
+    std::erase_if(attempts_, [&](const store::Attempt &each) {
+        return each.then == store::Attempt::Then::parks && each.message.backlog == store::backlog_of(key);
+    });
+    sent_ = {};
+    if (const Busy *busy = find_busy(key)) {
+        if (busy->unrecorded) {
+            attempts_.push_back(*busy->unrecorded);
+        }
+        release(key);
+    }
+    expected_[key] = {now + kPatience};
+    set_expected(key, true);
+    has_unread_posts_ = true;
+    read_at(0);
+}
+
 void Deliveries::confirmed(const DurableActor &actor, const Step &step, Now now) {
     constexpr store::Millis kSoon = 10'000;
     for (const store::Reminder &reminder : step.reminders) {
@@ -217,7 +236,13 @@ void Deliveries::deliver(store::Due due, PathLoad &load, Nanos now) {
     constexpr int64_t kMaxGathered = 16'384;  // by all partitions of a read
     full_ = {due.full.begin(), due.full.end()};
     hold_crowding(due);
-    release_large(load);
+    for (; !too_large_.empty() && load.bytes < kMaxLargeOfPath; too_large_.pop_front()) {
+        const auto &[key, size] = too_large_.front();
+        if (const Busy *busy = find_busy(key); busy && busy->stage == Busy::Stage::too_large) {
+            load.bytes += size;
+            release(key);
+        }
+    }
     if (due.strays > 0) {  // where there are mostly strays, many more will follow
         const int64_t more = 2 * due.strays >= last_.most ? 8 * int64_t{std::max(last_.most, last_.gathered)} : 0;
         gather_ = last_.rows_in_memory + last_.most + static_cast<int32_t>(std::min(more, kMaxGathered / load.readers));
@@ -235,16 +260,6 @@ void Deliveries::deliver(store::Due due, PathLoad &load, Nanos now) {
         read_at(recent_.size() > before || !due.skipped.empty() ? 0 : coarse(now));
     }
     review(now);
-}
-
-void Deliveries::release_large(PathLoad &load) {
-    for (; !too_large_.empty() && load.bytes < kMaxLargeOfPath; too_large_.pop_front()) {
-        const auto &[key, size] = too_large_.front();
-        if (const Busy *busy = find_busy(key); busy && busy->stage == Busy::Stage::too_large) {
-            load.bytes += size;
-            release(key);
-        }
-    }
 }
 
 // Gives the messages to their keys, which become busy. Returns false if it has left some for a later read.

@@ -38,6 +38,9 @@ class Deliveries {
     // Notes that an actor has dropped its stored messages, which must be read again. failed: its only unconfirmed step.
     void dropped(const std::string &key, const Step *failed, Nanos now);
 
+    // Forgets what it has read for a key, because an operator may have deleted that. No batch is open.
+    void edited(const std::string &key, Nanos now);
+
     // Notes a step that is stored.
     void confirmed(const DurableActor &actor, const Step &step, Now now);
 
@@ -116,7 +119,6 @@ class Deliveries {
     DurableActor *find_actor(const std::string &key) const;
     Busy *find_busy(const std::string &key);
 
-    void release_large(PathLoad &load);
     bool admit(std::vector<store::Message> &messages, PathLoad &load, Nanos now);
     void begin(const std::string &key, Busy &busy);
     void blame(const store::Message &message);

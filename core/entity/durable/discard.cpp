@@ -3,22 +3,24 @@
 #include <sodium.h>
 
 #include "core/entity/step/origin.h"
+#include "core/local/message/post.h"
 #include "core/store/rules.h"
 
 namespace motet::durable {
 
-// Two operators can find the same rows, so each outcome has an id.
-Result<int64_t> discard_and_tell(store::Store &store, const store::Selection &selection, store::Millis now) {
+// Replaces the discarded messages by their outcomes, and returns their number. Two operators can find the same rows, so
+// each outcome has an id.
+static Result<int64_t> tell_senders(store::Store &store, store::MessageQuery query, const char *why,
+                                    store::Millis now) {
     constexpr store::Millis kDay = 86'400'000;
-    const store::Message failure = make_failure(Code::FAILED, "an operator has discarded the post");
-    Result<int64_t> count = store.discard(selection);
-    for (store::MessageQuery query{.path = {}, .key = {}, .only_parked = true, .after = {}}; count.ok();) {
+    const store::Message failure = make_failure(Code::FAILED, why);
+    for (int64_t count = 0;;) {
         Result<std::vector<store::StoredMessage>> page = store.list_messages(query);
         if (!page.ok()) {
             return std::move(page.status());
         }
         if (page.value().empty()) {
-            break;
+            return count;
         }
         store::Batch batch;
         batch.now = now;
@@ -27,7 +29,10 @@ Result<int64_t> discard_and_tell(store::Store &store, const store::Selection &se
             query.after = row;
             if (const size_t before = batch.posts.size(); message.starts == store::kDiscarded) {
                 batch.handled.push_back(row);
-                add_outcome(batch, message, &failure);
+                if (const Origin origin = Origin::of(message);
+                    origin.path != query.path || origin.key != query.key) {  // that would bring an erased key back
+                    add_outcome(batch, message, &failure);
+                }
                 if (batch.posts.size() > before) {
                     batch.posts.back().once = "discarded " + store::public_id(message);
                     batch.posts.back().expires = now + kDay;
@@ -37,8 +42,37 @@ Result<int64_t> discard_and_tell(store::Store &store, const store::Selection &se
         if (Result<bool> stored = batch.handled.empty() ? true : store.commit(batch); !stored.ok()) {
             return std::move(stored.status());
         }
+        count += std::ssize(batch.handled);
     }
-    return count;
+}
+
+Result<int64_t> discard_and_tell(store::Store &store, const store::Selection &selection, store::Millis now) {
+    Result<int64_t> count = store.discard(selection);
+    Result<int64_t> told =
+        count.ok() ? tell_senders(store, {"", {}, true, {}}, "an operator has discarded the post", now) : 0;
+    return std::move(told.ok() ? count : told);
+}
+
+// One text fits a post that was handled and one that was not, because a receipt does not say which it was.
+Result<store::Erased> erase_and_tell(store::Store &store, const store::ActorId &actor,
+                                     const std::optional<std::string> &after, store::Millis now) {
+    constexpr const char *kWhy = "an operator has erased the data of the receiver, with this post and any reply to it; "
+                                 "a post with the same id has no effect";
+    const ByteVector reply = encode_stored_failure(Code::FAILED, kWhy);
+    Result<store::Erased> erased =
+        store.erase({.actor = actor,
+                     .mark = after ? "" : mark_of_sender(actor),
+                     .anonymous = Origin{Origin::Kind::call}.encode(),
+                     .ids = prefix_of_ids(actor.key),
+                     .reply = {make_failure(Code::FAILED, kWhy).type, 0, {reply.begin(), reply.end()}},
+                     .after = after.value_or(""),
+                     .now = now});
+    if (!erased.ok()) {
+        return erased;
+    }
+    Result<int64_t> told = tell_senders(store, {actor.path, actor.key, true, {}}, kWhy, now);
+    erased.value().count += told.ok() ? told.value() : 0;
+    return told.ok() ? std::move(erased) : std::move(told.status());
 }
 
 }  // namespace motet::durable

@@ -159,8 +159,9 @@ void Followers::confirmed(const std::string &key, const Step &step) {
 }
 
 // Progress stays, because an entity that is about to move can still read it.
-void Followers::fail_all(const std::string &why) {
-    for (auto each = entries_.begin(); each != entries_.end();) {
+void Followers::fail_all(const std::string &why, const std::string *key) {
+    for (auto each = key ? entries_.lower_bound({*key, ""}) : entries_.begin();
+         each != entries_.end() && (!key || each->first.first == *key);) {
         Entry &entry = each->second;
         load_.waiters -= static_cast<int64_t>(entry.waiters.remove_if([&why](const Waiter &waiter) {
             if (!waiter.question->read) {

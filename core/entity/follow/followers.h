@@ -34,8 +34,8 @@ class Followers {
     void claimed(Nanos now) { complete_at_ = now + 3 * kProgressPause; }
     void confirmed(const std::string &key, const Step &step);
 
-    // Makes the callers ask again, and forgets all that the store has.
-    void fail_all(const std::string &why) MOTET_OUTWARD;
+    // Makes the callers ask again, and forgets all that the store has. key: nullptr stands for all.
+    void fail_all(const std::string &why, const std::string *key = nullptr) MOTET_OUTWARD;
 
     // Makes the next serve() look at all feeds. Returns false if there are none.
     bool tick(Nanos now);

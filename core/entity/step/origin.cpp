@@ -107,6 +107,12 @@ std::string Origin::encode() const {
     return string_of(sink.bytes);
 }
 
+std::string mark_of_sender(const store::ActorId &actor) {
+    ByteSink sink;
+    BodyPacker(sink).pack(actor.key).pack(actor.path);
+    return string_of(sink.bytes);
+}
+
 int64_t digest_of(const store::Message &message, const contract::Schema *reader) {
     const auto half = [&message](const contract::Schema *schema) {
         return hash_with_type(message, [schema](Bytes data) { return contract::hash_of_content(schema, data); }) >> 32;

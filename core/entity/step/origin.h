@@ -76,6 +76,9 @@ int64_t digest_of(const store::Message &message, const contract::Schema *reader)
 // Returns how the values of store::Post::once begin for one key, and for no other.
 inline std::string prefix_of_ids(const std::string &key) { return std::to_string(key.size()) + ":" + key; }
 
+// Returns the bytes by which the store finds the posts that an actor has sent; see store::kBytesBeforeMark.
+std::string mark_of_sender(const store::ActorId &actor);
+
 // Returns the id that the handler of a post or reminder sees.
 std::string message_id_of(const store::Message &message);
 

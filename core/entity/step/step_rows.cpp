@@ -80,12 +80,17 @@ Result<std::vector<store::TableRef>> tables_of(const std::string &path, const Du
 }
 
 // The engine cannot look into the payloads of a program's own codec, so their rows have only a key.
-std::shared_ptr<const store::Row> published_row(System &system, const store::State &state) {
+std::string published_json(const contract::Schema *schema, const store::State &state) {
     const std::string_view codec = codec_of(state.type);
     const Result<std::string> packed = codec == "json" ? json_to_msgpack(state.data) : std::string();
     const Bytes value = codec == "msgpack" ? view_of(state.data) : packed.ok() ? view_of(packed.value()) : Bytes();
-    Result<std::string> json = contract::sql_json(Contracts::of(system).reader_of(state.type), value);
-    return std::make_shared<const store::Row>(store::Row{"", json.ok() ? std::move(json.value()) : "null"});
+    Result<std::string> json = contract::sql_json(schema, value);
+    return json.ok() ? std::move(json.value()) : "null";
+}
+
+std::shared_ptr<const store::Row> published_row(System &system, const store::State &state) {
+    return std::make_shared<const store::Row>(
+        store::Row{"", published_json(Contracts::of(system).reader_of(state.type), state)});
 }
 
 std::string make_item(const store::RowId &id, std::string_view payload) {

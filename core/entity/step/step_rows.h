@@ -13,6 +13,9 @@
 namespace motet {
 class System;
 }
+namespace motet::contract {
+struct Schema;
+}
 
 namespace motet::durable {
 
@@ -25,6 +28,7 @@ Result<std::vector<store::TableRef>> tables_of(const std::string &path, const Du
 
 // Returns a state as the row of its table.
 std::shared_ptr<const store::Row> published_row(System &system, const store::State &state);
+std::string published_json(const contract::Schema *schema, const store::State &state);
 
 // Return the item {"id": ID, "value": X} of a payload {"value": X}, and the page {"value": [ITEM, ...]}.
 std::string make_item(const store::RowId &id, std::string_view payload);

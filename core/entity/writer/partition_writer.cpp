@@ -103,6 +103,30 @@ void PartitionWriter::lose(Code code, const std::string &why, bool ends) {
     }
 }
 
+// An erased entity ends, because a new instance could save a state as soon as it starts.
+void PartitionWriter::edited(const std::string &key, bool is_erased, Nanos now) {
+    const std::string why = is_erased ? "an operator has erased its data" : "an operator has replaced its state";
+    if (is_erased) {
+        Step deletion;
+        deletion.reminders.push_back({store::Reminder::Change::cancel, {}});
+        followers.confirmed(key, deletion);  // ends the progress of its tasks
+        replies.fail_all(why, prefix_of_ids(key));
+    } else if (const store::Receipt *unstored = deliveries->find_unstored(key)) {
+        replies.fail(unstored->once, why);
+    }
+    followers.fail_all(why, &key);
+    if (const auto found = actors_.find(key); found != actors_.end()) {
+        const Ptr<Cell> &cell = found->second;
+        if (is_erased && partition->layout->has_entities()) {
+            hand_over(*cell, StopAfter::handler);
+        }
+        DurableActor::of(cell.get())->lose(Code::NOT_STORED, why);
+        std::erase(unloaded, cell);
+        unloaded.push_back(cell);
+    }
+    deliveries->edited(key, now);
+}
+
 void PartitionWriter::fail_asks(const std::string &why) {
     replies.fail_all(why);
     followers.fail_all(why);

@@ -42,6 +42,9 @@ class PartitionWriter {
     // Gives up the claim; see DurableActor::lose(). ends: the actors stop, and do not restart.
     void lose(Code code, const std::string &why, bool ends);
 
+    // Drops all that it knows of one key, as lose() does for all of them. No batch is open.
+    void edited(const std::string &key, bool is_erased, Nanos now);
+
     // Fails the asks that wait here, so that their callers ask again.
     void fail_asks(const std::string &why);
 

@@ -56,6 +56,13 @@ void TableUpkeep::await_clear(const Ptr<Cell> &cell, const PartitionWriter &host
     needs_list_ = true;
 }
 
+void TableUpkeep::edited(const store::ActorId &actor) {
+    if (const auto found = clears_.find(actor); found != clears_.end()) {
+        found->second.unloaded = {};
+    }
+    needs_list_ = true;
+}
+
 bool TableUpkeep::delays(const store::Receipt &receipt) {
     const size_t colon = receipt.once.find(':');  // see prefix_of_ids()
     const auto found =

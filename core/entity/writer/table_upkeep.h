@@ -26,6 +26,10 @@ class TableUpkeep {
     // Pauses the output of an actor whose step with a long clear has just been stored.
     void await_clear(const Ptr<Cell> &actor, const PartitionWriter &hosted);
 
+    // Follows PartitionWriter::edited(), which has made the actor wait for its state again. An erasure can leave a
+    // clear.
+    void edited(const store::ActorId &actor);
+
     // Return true if they keep a receipt or an actor until its clear has finished.
     bool delays(const store::Receipt &receipt);
     bool delays_load(const Ptr<Cell> &actor);

@@ -9,6 +9,7 @@
 #include "core/entity/step/origin.h"
 #include "core/entity/step/stored_message.h"
 #include "core/entity/task/task_report.h"
+#include "core/store/keys.h"
 #include "core/store/rules.h"
 
 namespace motet::durable {
@@ -269,6 +270,7 @@ void Writer::note_result(const Status &status) {
         link_.retry_at = now + (10 * kMillisecond << link_.failures);
         link_.failures = std::min(link_.failures + 1, 7);
         link_.is_open = false;
+        poll_.revision = 0;  // the failed request can be the check of a claim that a read has found changed
         ++report_.errors;
     }
     report_.busy_since.reset();
@@ -473,17 +475,10 @@ Status Writer::recheck(std::span<const store::Claim> claims) {
         lose_all(Code::NOT_STORED);
         return {};
     }
-    bool is_outdated = true;
-    for (size_t i = 0; i < claims.size(); ++i) {
-        if (const store::Claim &stored = found.value().claims[i]; stored.owner != claims[i].owner) {
-            lose(claims[i], &stored, Code::NOT_STORED);
-            is_outdated = false;
-        }
-    }
-    if (is_outdated) {
+    if (std::ranges::equal(claims, found.value().claims, {}, &store::Claim::owner, &store::Claim::owner)) {
         return {Code::IO, "a query was answered from an outdated copy; send all statements of Motet to the primary"};
     }
-    return {};
+    return meet_owners(claims, found.value().claims);
 }
 
 Status Writer::read() {
@@ -740,14 +735,62 @@ Status Writer::settle() {
         lose_all(of_batch_.is_in_doubt ? Code::OUTCOME_UNKNOWN : Code::NOT_STORED);
         return {};
     }
-    for (size_t i = 0; i < own.size(); ++i) {
-        if (const store::Claim &stored = checked.value().claims[i]; stored.owner != own[i].owner) {
-            lose(own[i], &stored, Code::NOT_STORED);
-        } else if (const auto hosted = hosted_.find({own[i].path, own[i].partition}); hosted != hosted_.end()) {
+    for (const store::Claim &claim : own) {
+        if (const auto hosted = hosted_.find({claim.path, claim.partition}); hosted != hosted_.end()) {
             hosted->second.undo_changes();
         }
     }
+    return meet_owners(own, checked.value().claims);
+}
+
+// Resumes or loses each claim for which the store has another owner. A claim can be there more than once.
+Status Writer::meet_owners(std::span<const store::Claim> own, std::span<const store::Claim> stored) {
+    std::set<PartitionId> met;
+    for (size_t i = 0; i < own.size(); ++i) {
+        const auto hosted = hosted_.find({own[i].path, own[i].partition});
+        if (stored[i].owner == own[i].owner || hosted == hosted_.end() || !met.insert(hosted->first).second) {
+            continue;
+        }
+        const bool is_suspended =
+            stored[i].owner == store::suspended(own[i].owner) && hosted->second.claim && !hosted->second.is_over();
+        Result<bool> resumed = is_suspended ? resume(hosted->second) : false;
+        if (!resumed.ok()) {
+            return std::move(resumed.status());
+        }
+        if (!resumed.value()) {
+            lose(own[i], &stored[i], Code::NOT_STORED);
+        }
+    }
     return {};
+}
+
+// An operator has edited some keys of the partition. The steps of the others stay, and form the next batch. The claim
+// comes back only after the edited actors have lost their states, so an operator who sees that can rely on it.
+Result<bool> Writer::resume(PartitionWriter &hosted) {
+    next_.partitions = 0;
+    hosted.wake();
+    for (store::Resume request{*hosted.claim, 0, last_.commit};;) {
+        Result<store::Resumed> answer = store_.resume(request);
+        if (!answer.ok() && request.known > 0) {  // it may count as a commit
+            begin_anew("the store has not answered after an operator had changed it");
+        }
+        if (!answer.ok() || answer.value().is_lost) {
+            return answer.ok() ? Result<bool>(false) : std::move(answer.status());
+        }
+        const std::vector<store::EditedKey> &edits = answer.value().edits;
+        if (edits.empty()) {
+            last_ = {{last_.commit.writer, last_.commit.number + 1}, now_, last_.duration};
+            return true;
+        }
+        for (; request.known < std::ssize(edits); ++request.known) {
+            const auto &[key, is_erased] = edits[static_cast<size_t>(request.known)];
+            const store::ActorId actor{request.claim.path, key};
+            hosted.edited(key, is_erased, now_);
+            upkeep_.edited(actor);
+            system_.log().info(std::string("an operator has ") + (is_erased ? "erased " : "replaced the state of ") +
+                               name_in_text(actor));
+        }
+    }
 }
 
 void Writer::confirm_steps(Now now) {

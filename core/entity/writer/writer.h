@@ -68,6 +68,8 @@ class Writer {
     void begin_anew(const std::string &why);
     void confirm(bool has_repeats);
     void confirm_steps(Now now);
+    Status meet_owners(std::span<const store::Claim> own, std::span<const store::Claim> stored);
+    Result<bool> resume(PartitionWriter &hosted);
     void lose_all(Code code);
     void lose(const store::Claim &own, const store::Claim *found, Code code);
 

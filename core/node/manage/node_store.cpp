@@ -44,6 +44,9 @@ Result<std::string> run_on_node(const StateCommand &command, System &system) {
     if (command.verb == StateCommand::Verb::fork) {
         return Status(Code::INVALID, "state fork: no node may run on the copy; stop it, and use --store URL");
     }
+    if (command.verb == StateCommand::Verb::copy) {
+        return Status(Code::INVALID, "state copy: no node may run on the store; stop it, and use --store URL");
+    }
     durable::Durables &durables = durable::Durables::of(system);
     const auto job = std::make_shared<QueuedCommand>(command);
     std::future<Result<std::string>> outcome = job->outcome.get_future();

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <charconv>
 #include <map>
+#include <set>
 
 #include "core/base/config/config.h"
 #include "core/base/config/value.h"
@@ -13,9 +14,12 @@
 #include "core/entity/durable/discard.h"
 #include "core/entity/step/origin.h"
 #include "core/entity/step/progress.h"
+#include "core/entity/step/step_tasks.h"
+#include "core/features/contract/schema.h"
 #include "core/local/actor/path.h"
 #include "core/local/message/codec.h"
 #include "core/local/message/timestamp.h"
+#include "core/store/copy.h"
 #include "core/store/rules.h"
 
 namespace motet {
@@ -23,13 +27,15 @@ namespace motet {
 namespace {
 
 constexpr std::string_view kStateVerbs =
-    "list|export|show|delete|messages|parked|retry|discard|backup|create|paths|move|purge|fork";
+    "list|export|show|put|erase|finish|messages|parked|retry|discard|backup|create|paths|move|purge|fork|copy";
 
 // For each verb: the argument that it needs, and all that it accepts.
 constexpr std::pair<std::string_view, std::string_view> kStateArguments[] = {
     {"", "path|key|after-path|after-key"},
     {"", "path|key|after-path|after-key"},
-    {"path", "path|key"},
+    {"path", "path|key|values"},
+    {"path", "path|key|type|value|version|schema"},
+    {"path", "path|key|after-key"},
     {"path", "path|key"},
     {"", "path|key|values|after-path|after-partition|after-backlog|after-due|after-id"},
     {"", "path|key|values|after-path|after-partition|after-backlog|after-due|after-id"},
@@ -39,8 +45,9 @@ constexpr std::pair<std::string_view, std::string_view> kStateArguments[] = {
     {"system", "system"},
     {"", "after-path"},
     {"path", "path|to|skip-existing"},
-    {"path", "path|key"},
-    {"", ""}};
+    {"path", "path"},
+    {"", ""},
+    {"to", "to"}};
 
 std::string hex_of_key(std::string_view bytes) {
     std::string text(2 * bytes.size(), '\0');
@@ -97,26 +104,136 @@ std::string state_line(const StateCommand &command, const store::ActorId &actor,
            ",\"size\":" + size + (command.with_values ? "," + payload_member(state.type, state.data) : "") + "}\n";
 }
 
+std::string time_text(store::Millis time) {
+    return timestamp_text({time / 1000, static_cast<uint32_t>(time % 1000 * kMillisecond)}).value_or("never");
+}
+
+std::string time_member(const std::string &name, store::Millis time) {
+    return time > 0 ? text_member(name, time_text(time)) : '"' + name + "\":null";
+}
+
 std::string due_text(store::Millis due) {
     if (due <= store::kOverdue || due >= store::kAtClaim) {
         return due == store::kParked ? "parked" : due == store::kAtClaim ? "start" : "now";
     }
-    return timestamp_text({due / 1000, static_cast<uint32_t>(due % 1000 * kMillisecond)}).value_or("never");
+    return time_text(due);
+}
+
+// All but its payload.
+std::string message_members(const store::Message &message) {
+    const bool is_of_task = durable::is_of_task(message);
+    return text_member("id", store::public_id(message)) + "," + actor_members(message.actor) + "," +
+           text_member("type", message.type) + "," + text_member("due", due_text(message.due)) + "," +
+           time_member("stored", message.stored) + "," + text_member("reminder", is_of_task ? "" : message.name) + "," +
+           text_member("task", is_of_task ? message.name.substr(1) : "") + "," +
+           text_member("schedule", message.schedule) + ",\"attempts\":" + std::to_string(message.attempts) + "," +
+           text_member("error", message.error);
 }
 
 std::string stored_message_line(const StateCommand &command, const store::Message &message) {
-    const std::string id = store::public_id(message), attempts = std::to_string(message.attempts);
-    const bool is_of_task = message.name.starts_with(durable::kTaskPrefix);
-    const std::string task = is_of_task ? message.name.substr(1) : "", reminder = is_of_task ? "" : message.name;
     if (!command.json && !command.with_values) {
-        return line_with_tabs({id, message.actor.path, message.actor.key, message.type, due_text(message.due),
-                               is_of_task ? "task " + task : reminder, attempts, message.error});
+        return line_with_tabs({store::public_id(message), message.actor.path, message.actor.key, message.type,
+                               due_text(message.due),
+                               durable::is_of_task(message) ? "task " + message.name.substr(1) : message.name,
+                               std::to_string(message.attempts), message.error});
     }
-    return "{" + text_member("id", id) + "," + actor_members(message.actor) + "," + text_member("type", message.type) +
-           "," + text_member("due", due_text(message.due)) + "," + text_member("reminder", reminder) + "," +
-           text_member("task", task) + "," + text_member("schedule", message.schedule) + ",\"attempts\":" + attempts +
-           "," + text_member("error", message.error) +
+    return "{" + message_members(message) +
            (command.with_values ? "," + payload_member(message.type, message.data) : "") + "}\n";
+}
+
+// ---- One key as a whole
+
+constexpr int32_t kMostShown = 20;
+constexpr int32_t kMostOfValue = 4 << 10;
+constexpr int64_t kMostOfState = 256 << 10;
+constexpr const char *kCut = ",\"cut\":true";
+
+std::string json_of_state(const StateCommand &command, const store::State &state) {
+    const std::string value = !command.with_values                    ? ""
+                              : std::ssize(state.data) > kMostOfState ? kCut
+                                                                      : "," + payload_member(state.type, state.data);
+    return "{" + text_member("type", state.type) + ",\"version\":" + std::to_string(state.version) +
+           ",\"size\":" + std::to_string(state.data.size()) + value + "}";
+}
+
+// A user can have written anything into the table.
+std::string json_of_row(const StateCommand &command, const store::KeyView::Row &row) {
+    const int64_t *const number = std::get_if<int64_t>(&row.id);
+    const std::string value = !command.with_values             ? ""
+                              : json_to_msgpack(row.json).ok() ? ",\"value\":" + row.json
+                                                               : kCut;
+    return "{" + (number ? "\"id\":" + std::to_string(*number) : text_member("id", std::get<std::string>(row.id))) +
+           value + "}";
+}
+
+std::string json_of_task(const store::KeyView::Task &found, store::Millis now) {
+    const auto &[task, node] = found;
+    const char *const status = !node.empty()                ? "running"
+                               : task.due == store::kParked ? "paused"
+                               : task.due > now             ? "delayed"
+                                                            : "waiting";
+    return "{" + text_member("name", std::string_view(task.name).substr(task.name.empty() ? 0 : 1)) + "," +
+           text_member("id", durable::TaskTerms::of(task).id) + "," + text_member("kind", task.kind) + "," +
+           text_member("type", task.type) + "," + text_member("status", status) + "," + text_member("node", node) +
+           ",\"attempts\":" + std::to_string(task.attempts) + "," + text_member("error", task.error) + "," +
+           time_member("since", task.started) + "}";
+}
+
+// No table has the time of each step, because that would cost a write. But all that a step stores has its time.
+store::Millis last_step_of(const store::KeyView &view) {
+    store::Millis last = view.saved;
+    for (const auto &[message, size] : view.named.found) {
+        last = std::max(last, message.due == store::kPost ? 0 : message.stored);
+    }
+    for (const auto &[message, size] : view.sent.found) {
+        last = std::max(last, message.stored);
+    }
+    for (const auto &[task, node] : view.tasks) {
+        last = std::max(last, task.started);
+    }
+    return last;
+}
+
+// The outcome of a task has a name like a reminder, but waits like a post.
+std::string json_of_view(const StateCommand &command, const store::ActorId &actor, const store::KeyView &view,
+                         store::Millis now) {
+    std::set<std::string> more;
+    const auto list = [&more](const char *name, const auto &items, bool is_partial, const auto &json_of) {
+        if (is_partial || std::ssize(items) > kMostShown) {
+            more.insert('"' + std::string(name) + '"');
+        }
+        return "[" + joined(std::span(items).first(std::min<size_t>(items.size(), kMostShown)), ",", json_of) + "]";
+    };
+    const auto messages = [&](const char *name, const store::KeyView::Messages &all) {
+        const auto json_of = [&](const store::KeyView::Message &each) {
+            const auto &[message, size] = each;
+            return "{" + message_members(message) +
+                   (!command.with_values  ? ""
+                    : size > kMostOfValue ? kCut
+                                          : "," + payload_member(message.type, message.data)) +
+                   "}";
+        };
+        return ",\"" + std::string(name) + "\":" + list(name, all.found, all.is_partial, json_of);
+    };
+    store::KeyView::Messages reminders{{}, std::ssize(view.named.found) > kMostShown}, waiting = view.waiting;
+    for (const store::KeyView::Message &each : view.named.found) {
+        (each.message.due == store::kPost ? waiting : reminders).found.push_back(each);
+    }
+    std::ranges::sort(waiting.found, {}, [](const auto &each) { return each.message.id; });
+    const auto of_collection = [&](const store::KeyView::Collection &each) {
+        const auto of_row = [&](const store::KeyView::Row &row) { return json_of_row(command, row); };
+        return "{" + text_member("collection", each.name) + ",\"latest\":" + list("rows", each.rows, false, of_row) +
+               "}";
+    };
+    std::string json = "{" + actor_members(actor) +
+                       ",\"state\":" + (view.state ? json_of_state(command, *view.state) : "null") + "," +
+                       time_member("last_step", last_step_of(view));
+    json += ",\"rows\":[" + joined(view.collections, ",", of_collection) + "]";
+    json += messages("reminders", reminders);
+    json += ",\"tasks\":" + list("tasks", view.tasks, false, [now](auto &each) { return json_of_task(each, now); });
+    json += messages("waiting", waiting);
+    json += messages("sent", view.sent);
+    return json + ",\"more\":[" + joined(more, ",") + "]}\n";
 }
 
 std::string page_of(const StateCommand &command, const std::vector<store::StoredState> &rows) {
@@ -196,6 +313,93 @@ Status no_such_state(const store::ActorId &actor) {
                                  "; `motet state list` shows the paths and keys"};
 }
 
+// A rejection is the outcome of the command, and no error of the store.
+Status unless_rejected(Status status, Result<std::string> &outcome) {
+    if (status.code() != Code::REFUSAL && status.code() != Code::INVALID) {
+        return status;
+    }
+    outcome = Status(Code::REFUSAL, "a constraint or trigger refuses the change: " + status.message());
+    return {};
+}
+
+// Without the schema, the published row has the names of the fields as they are stored. The next owner mends that.
+Status put_state(const StateCommand &command, store::Store &store, store::Millis now, Result<std::string> &outcome) {
+    const store::ActorId actor{command.path, command.key.value_or("")};
+    const store::State &state = command.state;
+    Result<contract::Schema> schema = contract::Schema::parse(command.schema);
+    if (!command.schema.empty() && !schema.ok()) {
+        outcome = std::move(schema.status());
+        return {};
+    }
+    if (state.data.size() > durable::Step::kMaxBytes) {
+        outcome = Status(Code::TOO_LARGE, "the state has " + std::to_string(state.data.size()) +
+                                              " bytes, but at most 16 MiB are accepted");
+        return {};
+    }
+    auto former =
+        store.put({actor, state.type, state.version < 0 ? std::nullopt : std::optional(state.version), state.data,
+                   durable::published_json(schema.ok() ? &schema.value() : nullptr, state), !schema.ok(), now});
+    if (former.ok() && former.value()) {
+        StateCommand with_value;
+        with_value.with_values = true;
+        outcome = state_line(with_value, actor, *former.value());
+    } else if (former.ok()) {
+        outcome = no_such_state(actor);
+    }
+    return std::move(former.status());
+}
+
+bool is_empty(const store::KeyView &view) {
+    return !view.state && view.saved == 0 && view.tasks.empty() && view.named.found.empty() &&
+           view.sent.found.empty() &&
+           std::ranges::all_of(view.collections, [](const auto &each) { return each.rows.empty(); });
+}
+
+// A mistyped key must not look like an erased one.
+Status erase_key(const StateCommand &command, store::Store &store, store::Millis now, Result<std::string> &outcome) {
+    const store::ActorId actor{command.path, command.key.value_or("")};
+    Result<store::KeyView> before =
+        command.continues ? store::KeyView() : store.view_key({actor, durable::mark_of_sender(actor), 0});
+    if (!before.ok()) {
+        return std::move(before.status());
+    }
+    Result<store::Erased> erased =
+        durable::erase_and_tell(store, actor, command.continues ? std::optional(command.after_key) : std::nullopt, now);
+    if (!erased.ok()) {
+        return std::move(erased.status());
+    }
+    const bool had_nothing = !command.continues && erased.value().count == 0 && is_empty(before.value());
+    outcome = erased.value().has_more ? "after-key=" + escape_argument(erased.value().after)
+              : had_nothing           ? "nothing"
+                                      : "erased";
+    return {};
+}
+
+std::string name_of_unfinished(store::Unfinished unfinished) {
+    constexpr const char *kNames[] = {"", "rows", "host"};
+    return kNames[static_cast<size_t>(unfinished)];
+}
+
+Result<std::string> outcome_of_copy(const StateCommand &command, const store::Copied &copied) {
+    if (!copied.host.empty()) {
+        return Status(Code::ADDRESS_IN_USE, "the store is in use by " + printable(copied.host) +
+                                                ", whose further steps the copy would lack; stop all nodes first");
+    }
+    if (!command.json) {
+        const auto count = [](const auto &each) { return line_with_tabs({each.first, std::to_string(each.second)}); };
+        const auto left = [](const std::string &each) { return line_with_tabs({"not copied", each}); };
+        return joined(copied.rows, "", count) + joined(copied.left_out, "", left);
+    }
+    const auto quoted = [](const std::string &text) {
+        std::string out;
+        put_json_text(out, text);
+        return out;
+    };
+    const auto count = [&](const auto &each) { return quoted(each.first) + ":" + std::to_string(each.second); };
+    return "{\"rows\":{" + joined(copied.rows, ",", count) + "},\"not_copied\":[" +
+           joined(copied.left_out, ",", quoted) + "]}";
+}
+
 Result<std::string> count_of_messages(const StateCommand &command, int64_t count) {
     if (count == 0 && command.id) {
         const std::string id = store::public_id({.id = command.id->first, .nonce = command.id->second});
@@ -250,7 +454,7 @@ Result<StateCommand> StateCommand::parse(std::string_view words, bool as_json) {
         const std::string_view word = take_command_word(words), argument = word.substr(0, word.find('='));
         const auto value = argument == word ? std::nullopt : unescape_argument(word.substr(argument.size() + 1));
         if (!value || !find_choice(accepted, argument) ||
-            (!argument.ends_with("key") && value->find('\0') != value->npos)) {
+            (!argument.ends_with("key") && argument != "value" && value->find('\0') != value->npos)) {
             return invalid("NAME=VALUE for " + describe_choices(accepted) + ", and not " + excerpt(word));
         }
         values[argument] = *value;
@@ -261,7 +465,7 @@ Result<StateCommand> StateCommand::parse(std::string_view words, bool as_json) {
     StateCommand command;
     command.verb = static_cast<Verb>(*position);
     command.json = as_json;
-    command.with_values = command.verb == Verb::export_ || command.verb == Verb::show || values["values"] == "on";
+    command.with_values = command.verb == Verb::export_ || values["values"] == "on";
     command.path = values["path"];
     command.target = values["to"];
     command.skips_existing = values["skip-existing"] == "on";
@@ -271,7 +475,14 @@ Result<StateCommand> StateCommand::parse(std::string_view words, bool as_json) {
     const auto number = [&values](std::string_view argument) { return parse_integer(values[argument]).value_or(0); };
     command.after = {values["after-path"], static_cast<int32_t>(number("after-partition")), number("after-backlog"),
                      number("after-due"), number("after-id")};
+    command.continues = values.contains("after-key");
     command.after_key = values["after-key"];
+    const int64_t version = values.contains("version") ? parse_integer(values["version"]).value_or(INT64_MAX) : -1;
+    command.state = {values["type"], static_cast<int32_t>(version), std::move(values["value"])};
+    command.schema = values["schema"];
+    if (command.verb == Verb::put && (command.state.type.empty() || version < -1 || version > 1'000'000)) {
+        return invalid("a type, and a version from 0 to 1000000 if there is one");
+    }
     if (needed == "id" && !command.id && values["id"] != "all") {
         return invalid("the id of a message or \"all\", and not " + excerpt(values["id"]));
     }
@@ -286,7 +497,7 @@ Result<StateCommand> StateCommand::parse(std::string_view words, bool as_json) {
 
 bool StateCommand::needs_local_user() const {
     return with_values || (verb != Verb::list && verb != Verb::messages && verb != Verb::parked &&
-                           verb != Verb::retry && verb != Verb::paths);
+                           verb != Verb::retry && verb != Verb::paths && verb != Verb::show);
 }
 
 Status StateCommand::run(store::Store &store, Result<std::string> &outcome) const {
@@ -320,25 +531,28 @@ Status StateCommand::run(store::Store &store, Result<std::string> &outcome) cons
     case Verb::parked:
         return answer(store.list_messages({path, key, verb == Verb::parked, after}), page);
     case Verb::show:
-        return answer(store.load({{}, {actor}}), [&](const auto &states) {
-            return !states.empty() && states[0] ? Result<std::string>(state_line(*this, actor, *states[0]))
-                                                : no_such_state(actor);
-        });
-    case Verb::delete_:
-        return answer(store.delete_state(actor),
-                      [&](bool found) { return found ? Result<std::string>(done) : no_such_state(actor); });
+        return answer(
+            store.view_key({actor, durable::mark_of_sender(actor), kMostShown, with_values ? kMostOfValue : 0}),
+            [&](const store::KeyView &view) { return json_of_view(*this, actor, view, now); });
+    case Verb::put:
+        return unless_rejected(put_state(*this, store, now, outcome), outcome);
+    case Verb::erase:
+        return unless_rejected(erase_key(*this, store, now, outcome), outcome);
+    case Verb::finish:
+        return unless_rejected(answer(store.finish_edit(actor, now), name_of_unfinished), outcome);
     case Verb::retry:
         return answer(store.retry({true, id}), count);
     case Verb::discard:
         return answer(durable::discard_and_tell(store, {!id, id}, now), count);
     case Verb::purge:
-        return answer(durable::discard_and_tell(store, {.path = path, .key = key}, now), count);
+        return answer(durable::discard_and_tell(store, {.path = path}, now), count);
     case Verb::fork:
         return answer(store.fork(now), [this](const store::Fork &forked) {
             return forked.host.empty() ? count_of_messages(*this, forked.paused) : store_in_use(forked.host);
         });
     case Verb::backup:
     case Verb::create:
+    case Verb::copy:
         break;
     }
     outcome = done;
@@ -346,6 +560,10 @@ Status StateCommand::run(store::Store &store, Result<std::string> &outcome) cons
 }
 
 Result<std::string> StateCommand::run_at(const std::string &url, Nanos timeout) const {
+    if (verb == Verb::copy) {
+        Result<store::Copied> copied = store::copy_to_postgres(url, target, timeout);
+        return copied.ok() ? outcome_of_copy(*this, copied.value()) : std::move(copied.status());
+    }
     Result<std::unique_ptr<store::Store>> made = store::make_store(url, timeout);
     if (!made.ok()) {
         return std::move(made.status());

@@ -24,7 +24,9 @@ struct StateCommand {
         list,
         export_,
         show,
-        delete_,
+        put,
+        erase,
+        finish,
         messages,
         parked,
         retry,
@@ -34,7 +36,8 @@ struct StateCommand {
         paths,
         move,
         purge,
-        fork
+        fork,
+        copy
     };
 
     // words: what follows "state". Errors: INVALID.
@@ -54,12 +57,15 @@ struct StateCommand {
     bool with_values = false;
     bool skips_existing = false;
     std::string path;
-    std::string target;  // the path to which a move goes
+    std::string target;  // the path to which a move goes, or the URL of a copy
     std::optional<std::string> key;
     std::optional<std::pair<int64_t, int64_t>> id;  // see store::Selection; none: all parked messages
     std::string name;                               // of the file, or of the system
     store::MessageId after;                         // the end of the previous page; of states: its path, and after_key
     std::string after_key;
+    bool continues = false;  // an erasure, after after_key
+    store::State state;      // for a put. A negative version keeps the stored one
+    std::string schema;      // of that state; empty: unknown
 };
 
 }  // namespace motet

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/base/lock_check.h"
+#include "core/store/keys.h"
 #include "core/store/rules.h"
 #include "core/store/sqlite/sqlite_file.h"
 #include "core/store/sqlite/sqlite_store.h"
@@ -247,8 +248,27 @@ class MemoryStore final : public Store {
         return request([&](Store &sql) { return sql.list_keys(first, most); });
     }
 
-    Result<bool> delete_state(const ActorId &actor) override {
-        return request([&](Store &sql) { return sql.delete_state(actor); });
+    Result<KeyView> view_key(const KeyQuery &query) override {
+        return request([&](Store &sql) { return sql.view_key(query); });
+    }
+
+    Result<std::shared_ptr<const State>> put(const Put &put) override {
+        return request([&](Store &sql) { return sql.put(put); });
+    }
+
+    Result<Erased> erase(const Erasure &erasure) override {
+        return request([&](Store &sql) { return sql.erase(erasure); });
+    }
+
+    Result<Unfinished> finish_edit(const ActorId &actor, Millis now) override {
+        return request([&](Store &sql) { return sql.finish_edit(actor, now); });
+    }
+
+    Result<Resumed> resume(const Resume &resume) override {
+        const auto unanswered = [&] {
+            write_unanswered([resume](MemoryDatabase &database) { (void)database.sql().resume(resume); });
+        };
+        return request([&](Store &sql) { return sql.resume(resume); }, unanswered);
     }
 
     Result<std::vector<StoredMessage>> list_messages(const MessageQuery &query) override {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/base/assertion.h"
+#include "core/store/postgres/postgres_keys.h"
 #include "core/store/postgres/postgres_rows.h"
 #include "core/store/postgres/postgres_tasks.h"
 #include "core/store/rules.h"
@@ -917,6 +918,7 @@ std::string pg_expand(std::string sql) {
         {"{era}", kPgEra},
         {"{most listed}", std::to_string(Recall::kMaxListed)},
         {"{most cleared}", std::to_string(Clear::kMaxCleared)},
+        {"{before mark}", std::to_string(kBytesBeforeMark)},
         {"{suspect}", std::to_string(kCrashesOfSuspect)},
         {"{upload life}", std::to_string(kUploadLife / 1000)},
         {"{lock alone}", "LOCK motet.store IN EXCLUSIVE MODE;"},
@@ -955,12 +957,16 @@ std::string pg_amend(std::string_view earlier, const std::string &name,
 Formats postgres_store_formats() {
     const std::string format7 = pg_rows_migration(pg_first_format() + kPgFormat6);
     const std::string format8 = pg_tasks_migration(pg_first_format() + kPgFormat6 + format7);
-    return {
-        .subject = "the store",
-        .table = "motet.store_formats",
-        .lock = "motet.store",
-        .first = kFirstStoreFormat,
-        .migrations = {{pg_expand(kPgFormat5)}, {pg_expand(kPgFormat6)}, {pg_expand(format7)}, {pg_expand(format8)}}};
+    const std::string format9 = pg_keys_migration(pg_first_format() + kPgFormat6 + format7 + format8);
+    return {.subject = "the store",
+            .table = "motet.store_formats",
+            .lock = "motet.store",
+            .first = kFirstStoreFormat,
+            .migrations = {{pg_expand(kPgFormat5)},
+                           {pg_expand(kPgFormat6)},
+                           {pg_expand(format7)},
+                           {pg_expand(format8)},
+                           {pg_expand(format9)}}};
 }
 
 std::string postgres_schema(const std::string &id, const std::string &system) {

@@ -10,6 +10,7 @@
 #include "core/base/random.h"
 #include "core/store/postgres/postgres_connection.h"
 #include "core/store/postgres/postgres_floors.h"
+#include "core/store/postgres/postgres_keys.h"
 #include "core/store/postgres/postgres_rows.h"
 #include "core/store/postgres/postgres_schema.h"
 #include "core/store/postgres/postgres_tasks.h"
@@ -44,25 +45,6 @@ constexpr const char *kPgCallCommitRows = "CALL motet.commit_rows($1, $2, $3, $4
 constexpr const char *kPgCallCommitTasks =
     "CALL motet.commit_tasks_and_rows($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, "
     "$19, $20, $21, $22, $23, NULL, NULL, NULL, NULL)";
-
-Message pg_message(const PgRow &row, std::string path) {
-    return {.actor = {std::move(path), row.bytes(4)},
-            .count = row.small(5),
-            .id = row.number(3),
-            .due = row.number(2),
-            .name = row.bytes(6),
-            .schedule = row.bytes(7),
-            .attempts = row.small(8),
-            .error = row.bytes(9),
-            .type = row.bytes(10),
-            .data = row.bytes(11),
-            .trace = row.bytes(12),
-            .origin = row.bytes(21),
-            .nonce = row.number(14),
-            .stored = row.number(15),
-            .starts = row.small(18),
-            .is_alone = row.number(19) != 0};
-}
 
 int64_t pg_hash_of(const ActorId &actor) { return static_cast<int64_t>(stable_hash(actor.key)); }
 
@@ -425,10 +407,29 @@ class PostgresStore final : public Store {
         return result_of(std::move(status), keys);
     }
 
-    Result<bool> delete_state(const ActorId &actor) override {
-        Result<int64_t> changed =
-            number("CALL motet.delete_state($1, $2, $3, NULL)", {actor.path, actor.key, pg_bigint(pg_hash_of(actor))});
-        return changed.ok() ? Result<bool>(changed.value() > 0) : Result<bool>(std::move(changed.status()));
+    Result<KeyView> view_key(const KeyQuery &query) override {
+        KeyView view;
+        return result_of(keys_.view_key(query, view), view);
+    }
+
+    Result<std::shared_ptr<const State>> put(const Put &put) override {
+        std::shared_ptr<const State> former;
+        return result_of(keys_.put(put, former), former);
+    }
+
+    Result<Erased> erase(const Erasure &erasure) override {
+        Erased erased;
+        return result_of(keys_.erase(erasure, erased), erased);
+    }
+
+    Result<Unfinished> finish_edit(const ActorId &actor, Millis) override {
+        Unfinished unfinished{};
+        return result_of(keys_.finish_edit(actor, unfinished), unfinished);
+    }
+
+    Result<Resumed> resume(const Resume &resume) override {
+        Resumed resumed;
+        return result_of(keys_.resume(resume, resumed), resumed);
     }
 
     Result<std::vector<StoredMessage>> list_messages(const MessageQuery &query) override {
@@ -605,6 +606,7 @@ class PostgresStore final : public Store {
     const Nanos timeout_;
     PostgresConnection connection_;
     PostgresRows rows_{connection_};
+    PostgresKeys keys_{connection_};
     PgFloors floors_;
     PgPurge purge_;
     bool has_existed_ = false;

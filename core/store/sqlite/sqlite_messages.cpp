@@ -188,7 +188,7 @@ void SqliteMessages::erase(int64_t id, Millis due) {
     }
 }
 
-bool SqliteMessages::erase_reminders(const ActorId &actor) {
+void SqliteMessages::erase_reminders(const ActorId &actor) {
     std::vector<std::pair<int64_t, Millis>> found;
     for (auto rows =
              file_.query("SELECT id, due FROM messages INDEXED BY named WHERE path = ? AND key = ? AND name <> ''",
@@ -199,7 +199,6 @@ bool SqliteMessages::erase_reminders(const ActorId &actor) {
     for (const auto &[id, due] : found) {
         erase(id, due);
     }
-    return !found.empty();
 }
 
 bool SqliteMessages::write(const Batch &batch) {
@@ -324,7 +323,7 @@ bool SqliteMessages::insert(const Batch &batch) {
     for (const Reminder &reminder : batch.reminders) {
         const auto &[change, message] = reminder;
         if (reminder.cancels_all()) {
-            (void)erase_reminders(message.actor);
+            erase_reminders(message.actor);
             continue;
         }
         if (change == Reminder::Change::renew && renew(message)) {
@@ -439,13 +438,22 @@ int64_t SqliteMessages::discard(const Selection &selection) {
         file_.run("UPDATE claims SET owner = 0 WHERE (path, part) = "
                   "(SELECT path, part FROM messages WHERE id = ? AND due <> ?)",
                   id, kParked);
-        if (file_.run("UPDATE messages SET due = ?2, backlog = 0, starts = ?3, resumes = NULL WHERE id = ?1 "
-                      "AND length(origin) > 0 AND (due <> ?2 OR resumes IS NOT NULL OR starts = ?3)",
-                      id, kParked, kDiscarded) == 0) {
-            erase(id, file_.number("SELECT due FROM messages WHERE id = ?", id));
-        }
+        discard_row(id);
     }
     return std::ssize(ids);
+}
+
+void SqliteMessages::discard_row(int64_t id) {
+    if (file_.run("UPDATE messages SET due = ?2, backlog = 0, starts = ?3, resumes = NULL WHERE id = ?1 "
+                  "AND length(origin) > 0 AND (due <> ?2 OR resumes IS NOT NULL OR starts = ?3)",
+                  id, kParked, kDiscarded) == 0) {
+        erase(id, file_.number("SELECT due FROM messages WHERE id = ?", id));
+    }
+}
+
+Message SqliteMessages::find(int64_t id) {
+    auto row = file_.query("SELECT * FROM messages WHERE id = ?", id);
+    return row.next() ? sqlite_message(row) : Message();
 }
 
 Survey SqliteMessages::survey(std::span<const Claim> claims, Millis now) {

@@ -29,12 +29,14 @@ class SqliteMessages {
     Due read(const Read::Partition &partition, Millis now, Budget &budget);
     bool write(const Batch &batch);  // returns whether it has left out a post
     std::vector<Recalled> recall(const Recall &recall);
-    bool is_idle(Millis now);                    // returns whether no message is due, and no backlog exists
-    bool erase_reminders(const ActorId &actor);  // returns whether it had any
+    bool is_idle(Millis now);  // returns whether no message is due, and no backlog exists
+    void erase_reminders(const ActorId &actor);
 
     std::vector<StoredMessage> list(const MessageQuery &query);
     int64_t retry(const Selection &selection);
     int64_t discard(const Selection &selection);
+    void discard_row(int64_t id);  // leaves the claim alone
+    Message find(int64_t id);
     int64_t pause_all();  // returns their number
     Survey survey(std::span<const Claim> claims, Millis now);
 

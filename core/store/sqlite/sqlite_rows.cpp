@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/base/text.h"
+#include "core/store/keys.h"
 #include "core/store/row_rules.h"
 
 namespace motet::store {
@@ -149,7 +150,7 @@ Status SqliteRows::clear(const Clear &clear) {
     return {};
 }
 
-Status SqliteRows::write(const RowChanges &changes) {
+Status SqliteRows::write(const RowChanges &changes, Millis now) {
     if (!file_.is_ok()) {  // an earlier error is not that of a public table
         return {};
     }
@@ -175,9 +176,9 @@ Status SqliteRows::write(const RowChanges &changes) {
         if (counter.last == 0) {
             file_.run("DELETE FROM row_counters WHERE name = ? AND key = ?", table->name, sql_key(key));
         } else {
-            file_.run("INSERT INTO row_counters (name, key, last, trimmed) VALUES (?1, ?2, ?3, ?4) "
-                      "ON CONFLICT DO UPDATE SET last = ?3, trimmed = ?4",
-                      table->name, sql_key(key), counter.last, counter.trimmed);
+            file_.run("INSERT INTO row_counters (name, key, last, trimmed, saved) VALUES (?1, ?2, ?3, ?4, ?5) "
+                      "ON CONFLICT DO UPDATE SET last = ?3, trimmed = ?4, saved = ?5",
+                      table->name, sql_key(key), counter.last, counter.trimmed, now);
         }
     }
     for (const auto &[path, partition, form] : changes.published) {
@@ -272,14 +273,31 @@ Status SqliteRows::list_keys(const Table &table, const std::optional<std::string
     return blame(table.name);
 }
 
-bool SqliteRows::erase(const ActorId &actor) {
-    const std::string key = sql_key(actor.key);
-    int64_t count = 0;
-    for (const Table &table : exists("row_tables") ? tables_of(actor.path) : std::vector<Table>()) {
-        count += file_.run("DELETE FROM row_counters WHERE name = ? AND key = ?", table.name, key);
-        count += clear_table(table, key, INT64_MAX, "{}", -1);
+TableRef SqliteRows::table_of_state(const std::string &path) {
+    for (Table &table : tables_of(path)) {
+        if (table.kind == Table::Kind::state && exists(table.name)) {
+            return std::make_shared<const Table>(std::move(table));
+        }
     }
-    return count > 0;
+    return nullptr;
+}
+
+void SqliteRows::view_key(const KeyQuery &query, KeyView &view) {
+    const std::string key = sql_key(query.actor.key);
+    for (const Table &table : tables_of(query.actor.path)) {
+        if (table.kind == Table::Kind::state || !exists(table.name)) {
+            continue;
+        }
+        view.saved = std::max(
+            view.saved, file_.number("SELECT saved FROM row_counters WHERE name = ? AND key = ?", table.name, key));
+        auto &found = view.collections.emplace_back(KeyView::Collection{table.collection}).rows;
+        for (auto rows = file_.query(sql(table.name, "SELECT id, iif(length(CAST(value AS BLOB)) <= ?, value, '') "
+                                                     "FROM @ WHERE key = ? ORDER BY id DESC LIMIT ?"),
+                                     query.most_bytes, key, query.most + 1);
+             rows.next();) {
+            found.push_back({raw_id(rows.bytes(0), table.kind), rows.bytes(1)});
+        }
+    }
 }
 
 void SqliteRows::finish_clears(const std::string &path) {

@@ -17,17 +17,18 @@ class SqliteRows {
     bool has_table(const Table &table);
     Status create_table(const Table &table);
 
-    Status write(const RowChanges &changes);
+    Status write(const RowChanges &changes, Millis now);
     std::vector<FoundRows> scan(const Scan &scan);
     std::vector<Clear> list_clears();
     std::vector<Published> list_published(const std::string &path);
     Status list_keys(const Table &table, const std::optional<std::string> &after, int32_t most,
                      std::vector<std::string> &keys);
 
-    // These two also work on an older format, and return whether they have changed something.
-    bool erase(const ActorId &actor);
+    TableRef table_of_state(const std::string &path);  // nullptr: there is none
+    void view_key(const KeyQuery &query, KeyView &view);
 
-    // Moves the keys that have no state under the new path, so it must come before the move of the states.
+    // Moves the keys that have no state under the new path, so it must come before the move of the states. It also
+    // works on an older format, and returns whether it has changed something.
     bool move(const Move &move, bool leaves_keys);
 
   private:

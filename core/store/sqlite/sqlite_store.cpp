@@ -9,6 +9,7 @@
 #include "core/base/text.h"
 #include "core/store/rules.h"
 #include "core/store/sqlite/sqlite_file.h"
+#include "core/store/sqlite/sqlite_keys.h"
 #include "core/store/sqlite/sqlite_members.h"
 #include "core/store/sqlite/sqlite_messages.h"
 #include "core/store/sqlite/sqlite_rows.h"
@@ -132,17 +133,17 @@ class SqliteStore final : public Store {
             file_.run("ROLLBACK");
             return finish(false);
         }
-        file_.run("UPDATE commits SET number = number + 1, made = strftime('%s') WHERE writer = ?", batch.last.writer);
+        count_commit(batch.last);
         for (const auto &[actor, state, upload] : batch.saves) {
             if (state) {
-                file_.run("INSERT INTO states (path, key, type, version, data) VALUES (?1, ?2, ?3, ?4, ?5) "
-                          "ON CONFLICT DO UPDATE SET type = ?3, version = ?4, data = ?5",
-                          actor.path, Blob{actor.key}, state->type, state->version, Blob{state->data});
+                file_.run("INSERT INTO states (path, key, type, version, data, saved) VALUES (?1, ?2, ?3, ?4, ?5, ?6) "
+                          "ON CONFLICT DO UPDATE SET type = ?3, version = ?4, data = ?5, saved = ?6",
+                          actor.path, Blob{actor.key}, state->type, state->version, Blob{state->data}, batch.now);
             } else {
-                erase_state(actor);
+                file_.run("DELETE FROM states WHERE path = ? AND key = ?", actor.path, Blob{actor.key});
             }
         }
-        if (Status rejection = rows_.write(batch.rows); !rejection.ok()) {
+        if (Status rejection = rows_.write(batch.rows, batch.now); !rejection.ok()) {
             return reject(std::move(rejection));
         }
         tasks_.write(batch.tasks);
@@ -219,17 +220,44 @@ class SqliteStore final : public Store {
         return finish(std::move(keys));
     }
 
-    Result<bool> delete_state(const ActorId &actor) override {
+    Result<KeyView> view_key(const KeyQuery &query) override {
+        file_.run("BEGIN");
+        keys_.check_format();
+        return finish(keys_.view_key(query));
+    }
+
+    Result<std::shared_ptr<const State>> put(const Put &put) override {
+        keys_.check_format();
         begin_revision();
-        const bool had_tasks = tasks_.cancel_all(actor);
-        const bool had_reminders = messages_.erase_reminders(actor);
-        const bool had_rows = rows_.erase(actor);
-        const bool has_existed = erase_state(actor) || had_reminders || had_rows || had_tasks;
-        if (has_existed) {
-            file_.run("UPDATE claims SET owner = 0 WHERE path = ? AND part = partition_of(?, count)", actor.path,
-                      Blob{actor.key});
+        std::shared_ptr<const State> former;
+        Status rejection = keys_.put(put, former);
+        return rejection.ok() ? finish(std::move(former)) : reject(std::move(rejection));
+    }
+
+    Result<Erased> erase(const Erasure &erasure) override {
+        keys_.check_format();
+        const std::vector<int64_t> sent = keys_.find_sent(erasure.mark);
+        begin_revision();
+        Erased erased;
+        Status rejection = keys_.erase(erasure, sent, erased);
+        return rejection.ok() ? finish(std::move(erased)) : reject(std::move(rejection));
+    }
+
+    Result<Unfinished> finish_edit(const ActorId &actor, Millis now) override {
+        keys_.check_format();
+        file_.begin_write();
+        Unfinished unfinished{};
+        Status rejection = keys_.finish_edit(actor, now, unfinished);
+        return rejection.ok() ? finish(unfinished) : reject(std::move(rejection));
+    }
+
+    Result<Resumed> resume(const Resume &resume) override {
+        file_.begin_write();
+        Resumed resumed = is_current(resume.last) ? keys_.resume(resume) : Resumed{.is_lost = true};
+        if (!resumed.is_lost && resumed.edits.empty()) {
+            count_commit(resume.last);
         }
-        return finish(has_existed);
+        return finish(std::move(resumed));
     }
 
     Result<std::vector<StoredMessage>> list_messages(const MessageQuery &query) override {
@@ -248,7 +276,7 @@ class SqliteStore final : public Store {
 
     Result<int64_t> discard(const Selection &selection) override {
         begin_revision();
-        return finish(messages_.discard(selection));
+        return finish(messages_.discard(selection) + tasks_.discard(selection));
     }
 
     Result<Survey> survey(std::span<const Claim> claims, Millis now) override {
@@ -437,8 +465,8 @@ class SqliteStore final : public Store {
                std::ranges::all_of(claims, [&](const Claim &claim) { return is_held(claim); });
     }
 
-    bool erase_state(const ActorId &actor) {
-        return file_.run("DELETE FROM states WHERE path = ? AND key = ?", actor.path, Blob{actor.key}) > 0;
+    void count_commit(LastCommit last) {
+        file_.run("UPDATE commits SET number = number + 1, made = strftime('%s') WHERE writer = ?", last.writer);
     }
 
     const std::shared_ptr<SqliteFile> shared_file_;
@@ -446,6 +474,7 @@ class SqliteStore final : public Store {
     SqliteMessages messages_{file_};
     SqliteRows rows_{file_};
     SqliteTasks tasks_{file_, messages_};
+    SqliteKeys keys_{file_, messages_, rows_, tasks_};
     bool has_existed_ = false;
 };
 
@@ -468,7 +497,8 @@ Formats sqlite_store_formats() {
     return {.subject = "the store",
             .table = "formats",
             .first = kFirstStoreFormat,
-            .migrations = {{kSqliteFormat5}, {""}, {SqliteRows::kMigration}, {kSqliteTaskTables}}};
+            .migrations = {
+                {kSqliteFormat5}, {""}, {SqliteRows::kMigration}, {kSqliteTaskTables}, {SqliteKeys::kMigration}}};
 }
 
 }  // namespace motet::store

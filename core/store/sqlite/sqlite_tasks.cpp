@@ -34,7 +34,7 @@ static Task sqlite_task(const SqliteFile::Rows &row) {
             .error = row.bytes(11)};
 }
 
-bool SqliteTasks::cancel(const std::string &path, const std::string &key, const std::string &name) {
+void SqliteTasks::cancel(const std::string &path, const std::string &key, const std::string &name) {
     const std::string last = name.empty() ? "\xff" : name;
     std::vector<int64_t> serials;
     for (auto rows = file_.query("SELECT serial FROM tasks WHERE path = ? AND key = ? AND name BETWEEN ? AND ?", path,
@@ -47,15 +47,19 @@ bool SqliteTasks::cancel(const std::string &path, const std::string &key, const 
             file_.run("UPDATE tasks SET name = NULL, kind = '', data = '' WHERE serial = ?", serial);
         }
     }
-    return !serials.empty();
 }
 
-bool SqliteTasks::cancel_all(const ActorId &actor) { return cancel(actor.path, actor.key, ""); }
+// A canceled task keeps its row until its node has learned of that, which a lost node never does.
+void SqliteTasks::erase(const ActorId &actor) {
+    cancel(actor.path, actor.key, "");
+    file_.run("UPDATE tasks SET key = x'', terms = x'', error = '' WHERE path = ? AND key = ?", actor.path,
+              SqliteFile::Blob{actor.key});
+}
 
 void SqliteTasks::write(std::span<const TaskChange> changes) {
     using Blob = SqliteFile::Blob;
     for (const TaskChange &task : changes) {
-        (void)cancel(task->path, task->key, task->name);
+        cancel(task->path, task->key, task->name);
         if (!task->kind.empty()) {
             file_.run("INSERT INTO tasks (serial, node, kind, due, run, runs, attempts, crashes, is_alone, started, "
                       "error, path, key, count, name, type, trace, terms, data) "
@@ -205,7 +209,12 @@ void SqliteTasks::add_to(Survey &survey, Millis now) {
     }
 }
 
+bool SqliteTasks::has_tables() { return file_.number("SELECT 1 FROM sqlite_master WHERE name = 'task_hosts'") != 0; }
+
 void SqliteTasks::move(const Move &move, int32_t count) {
+    if (!has_tables()) {
+        return;
+    }
     file_.run("UPDATE OR IGNORE tasks SET path = ?2, count = ?3 WHERE path = ?1 "
               "AND NOT EXISTS (SELECT 1 FROM states WHERE path = ?1 AND key = tasks.key)",
               move.from, move.to, count);
@@ -215,6 +224,9 @@ void SqliteTasks::move(const Move &move, int32_t count) {
 }
 
 int64_t SqliteTasks::pause_all() {
+    if (!has_tables()) {
+        return 0;
+    }
     file_.run("DELETE FROM task_hosts");
     file_.run("DELETE FROM tasks WHERE kind = ''");
     return file_.run("UPDATE tasks SET node = '', run = 0, is_alone = 0, resumes = due, due = ?1 WHERE due <> ?1",
@@ -222,10 +234,19 @@ int64_t SqliteTasks::pause_all() {
 }
 
 int64_t SqliteTasks::resume(const Selection &selection) {
-    return selection.id ? 0
-                        : file_.run("UPDATE tasks SET due = resumes, resumes = NULL WHERE resumes IS NOT NULL "
-                                    "AND (?1 = '' OR path = ?1) AND (?2 OR key = ?3)",
-                                    selection.path, !selection.key, SqliteFile::Blob{selection.key.value_or("")});
+    return selection.id || !has_tables()
+               ? 0
+               : file_.run("UPDATE tasks SET due = resumes, resumes = NULL WHERE resumes IS NOT NULL "
+                           "AND (?1 = '' OR path = ?1) AND (?2 OR key = ?3)",
+                           selection.path, !selection.key, SqliteFile::Blob{selection.key.value_or("")});
+}
+
+int64_t SqliteTasks::discard(const Selection &selection) {
+    return selection.id || !has_tables()
+               ? 0
+               : file_.run(
+                     "DELETE FROM tasks WHERE resumes IS NOT NULL AND (?1 = '' OR path = ?1) AND (?2 OR key = ?3)",
+                     selection.path, !selection.key, SqliteFile::Blob{selection.key.value_or("")});
 }
 
 }  // namespace motet::store

@@ -14,7 +14,7 @@ class SqliteTasks {
     SqliteTasks(SqliteFile &file, SqliteMessages &messages) : file_(file), messages_(messages) {}
 
     void write(std::span<const TaskChange> changes);
-    bool cancel_all(const ActorId &actor);  // returns whether it had any
+    void erase(const ActorId &actor);
 
     // Returns whether an exchange would change anything. Most are idle, and need not wait for the turn to write.
     bool has_work(const TaskExchange &request);
@@ -22,12 +22,16 @@ class SqliteTasks {
     void list(const TaskExchange &request, ExchangedTasks &result);
 
     void add_to(Survey &survey, Millis now);
+
+    // These are for operators, and also work on an older format.
     void move(const Move &move, int32_t count);  // follows that of the states
-    int64_t pause_all();                         // this and the next return their number
+    int64_t pause_all();                         // this and the next two return their number
     int64_t resume(const Selection &selection);
+    int64_t discard(const Selection &selection);
 
   private:
-    bool cancel(const std::string &path, const std::string &key, const std::string &name);
+    bool has_tables();
+    void cancel(const std::string &path, const std::string &key, const std::string &name);
     void end(const TaskEnd &end, Batch &outcomes);
     void requeue(const std::string &node, Millis now);
     void add_host(const TaskExchange &request, const TaskExchange::Offer &offer);

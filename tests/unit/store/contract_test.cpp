@@ -123,7 +123,8 @@ TEST_P(StoreContract, KeepsAnyBytesOfAnyLength) {
     EXPECT_TRUE(due({.busy = {bytes}}).empty());
     commit({.backlogs = {{{kPath, bytes}, 0, kAtClaim}}, .gathers = {{kPath, 0, 9}}, .now = 100});
     EXPECT_EQ(results({.full_at = 1}).at(0).full, std::vector{bytes});
-    EXPECT_TRUE(must(store->delete_state({kPath, bytes + "2"})));
+    erase({kPath, bytes + "2"});
+    EXPECT_EQ(load(bytes + "2"), "none");
 }
 
 TEST_P(StoreContract, OneLostClaimRefusesTheWholeBatch) {
@@ -354,7 +355,7 @@ TEST_P(StoreContract, IsIdleOnlyWhileNothingIsDueAndNoCommitIsMissing) {
     commit({.saves = {save("b", "1")}});
     EXPECT_EQ(revision(499), idle);
     EXPECT_EQ(revision(500) + must(store->revision_if_idle({last.writer, 9}, 499)), 0);
-    EXPECT_TRUE(must(store->delete_state({kPath, "b"})));
+    erase({kPath, "b"});
     EXPECT_TRUE(idle == 0 || revision(499) > idle);
     Post elsewhere = post("a", "1");
     elsewhere.message.actor.path = "/user/z";
@@ -534,18 +535,6 @@ TEST_P(StoreContract, ListsComeInPages) {
     EXPECT_EQ(message_pages({.path = kPath, .key = "", .most = 1}), "1|3|");
 }
 
-TEST_P(StoreContract, DeletingAStateRevokesItsClaim) {
-    start(7);
-    commit({.saves = {save("a", "1"), save("b", "2")}});
-    EXPECT_FALSE(must(store->delete_state({kPath, "c"})));
-    commit({});
-    EXPECT_TRUE(must(store->delete_state({kPath, "a"})));
-    EXPECT_EQ(state_pages({}), "2|");
-    for (const Claim &claim : check().claims) {
-        EXPECT_EQ(claim.owner == 0, claim.partition == partition_of_key("a", 7));
-    }
-}
-
 TEST_P(StoreContract, DeletionsEndTheRemindersOfOneActor) {
     start();
     Reminder other = reminder("x", 50, "o");
@@ -555,9 +544,8 @@ TEST_P(StoreContract, DeletionsEndTheRemindersOfOneActor) {
     commit({.reminders = {reminder("", 0, "", Reminder::Change::cancel), reminder("y", 30, "3")}});
     EXPECT_EQ(message_pages({}), "p3o|");
     EXPECT_EQ(must(store->survey(claims, 100)).partitions.at(0).count, 3);
-    EXPECT_TRUE(must(store->delete_state({kPath, "a"})));
-    EXPECT_FALSE(must(store->delete_state({kPath, "a"})));
-    EXPECT_EQ(message_pages({}), "po|");
+    EXPECT_EQ(erase({kPath, "a"}), 1);
+    EXPECT_EQ(message_pages({}), "o|");
 }
 
 TEST_P(StoreContract, ListsTheKeysOfOnePathInTheOrderOfTheirBytes) {

@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <stdexcept>
 
+#include "core/store/keys.h"
 #include "core/store/memory/memory_store.h"
 #include "core/store/rules.h"
 #include "core/store/store.h"
@@ -86,9 +87,9 @@ class StoreFixture : public testing::Test {
         must(store->open("shop"));
         claims.clear();
         for (int32_t partition = 0; partition < count; ++partition) {
-            claims.push_back({kPath, partition, count, --last_owner, "node"});
+            claims.push_back({kPath, partition, count, last_owner -= 2, "node"});
         }
-        last = {--last_owner, 0};
+        last = {last_owner -= 2, 0};
         must(store->claim(claims, last.writer));
     }
 
@@ -100,6 +101,18 @@ class StoreFixture : public testing::Test {
     }
 
     Checked check() { return must(store->check(claims, last.writer)); }
+
+    // Erases a key in all rounds, and returns the number of its posts and replies.
+    int64_t erase(const ActorId &actor) {
+        Erased erased{.has_more = true};
+        int64_t count = 0;
+        for (; erased.has_more; count += erased.count) {
+            erased = must(store->erase({.actor = actor, .ids = "none", .after = erased.after}));
+        }
+        while (must(store->finish_edit(actor, 0)) == Unfinished::rows) {
+        }
+        return count;
+    }
 
     static Save save(const std::string &key, const std::string &data) {
         return {{kPath, key}, std::make_shared<State>(State{"Balance", 3, data})};
@@ -178,7 +191,7 @@ class StoreFixture : public testing::Test {
     std::unique_ptr<Store> store;
     std::vector<Claim> claims;
     LastCommit last;
-    int64_t last_owner = INT64_MAX;
+    int64_t last_owner = INT64_MAX;  // they are odd; see make_owner()
 };
 
 }  // namespace motet::store

@@ -38,7 +38,7 @@ class StorePaths : public StoreFixture, public testing::WithParamInterface<const
 
     // Takes the only claim that the fixture commits with.
     void claim_target(int32_t count) {
-        claims = {{kTarget, 0, count, --last_owner, "other"}};
+        claims = {{kTarget, 0, count, last_owner -= 2, "other"}};
         must(store->claim(claims, 0));
     }
 

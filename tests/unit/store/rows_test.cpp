@@ -171,7 +171,7 @@ TEST_P(StoreRows, KeysAreAnyBytes) {
     EXPECT_EQ(listed, raw);
     for (const std::string &key : raw) {
         EXPECT_EQ(all(lines, key), "1" + key);
-        must(store->delete_state({kPath, key}));
+        erase({kPath, key});
         start();
         EXPECT_EQ(all(lines, key), "");
     }
@@ -231,11 +231,10 @@ TEST_P(StoreRows, NameBelongsToOneCollection) {
 }
 
 TEST_P(StoreRows, OperatorDeletesAllRowsOfAKey) {
-    fill("a", Clear::kMaxCleared + 1);
+    fill("a", 2 * Clear::kMaxCleared + 1);
     fill("b", 1);
     write({.rows = {put(members, "a", "x", ""), publish("a", "x")}});
-    EXPECT_FALSE(must(store->delete_state({kPath, "c"})));
-    EXPECT_TRUE(must(store->delete_state({kPath, "a"})));
+    erase({kPath, "a"});
     EXPECT_EQ(check().claims.at(0).owner, 0);
     start();
     EXPECT_EQ(all(lines, "a") + all(members, "a") + keys() + all(lines, "b"), "1");
@@ -327,7 +326,7 @@ TEST_P(StoreTables, DroppedTableIsInvalidUntilItIsCreatedAgain) {
     EXPECT_TRUE(both.at(0).error.starts_with("rows_accounts_lines: ")) << both.at(0).error;
     EXPECT_EQ(both.at(1).rows.size(), 1u);
     EXPECT_EQ(both.at(1).error, "");
-    EXPECT_FALSE(must(store->delete_state({kPath, "b"})));
+    EXPECT_EQ(must(store->view_key({{kPath, "a"}})).collections.size(), 1u);
 
     must(store->create_tables(std::vector{lines, state}));
     EXPECT_TRUE(must(store->list_published(kPath)).empty());
@@ -401,10 +400,12 @@ TEST_P(RowsInAFile, BackupHasAnIndexOnJson) {
 TEST_P(RowsInAFile, VisitorWorksOnTheFormatBefore) {
     commit({.saves = {save("a", "1"), save("b", "2")}});
     sql("DELETE FROM formats WHERE format > 6; DROP TABLE row_tables; DROP TABLE row_counters; DROP TABLE row_clears;"
-        "DROP TABLE row_marks");
+        "DROP TABLE row_marks; DROP TABLE tasks; DROP TABLE task_hosts; DROP TABLE edits");
     must(store->open(""));
-    EXPECT_TRUE(must(store->delete_state({kPath, "a"})));
-    EXPECT_EQ(must(store->move_path({0, kPath, kTarget})).states, 1);
+    EXPECT_TRUE(fails(store->view_key({{kPath, "a"}}), "earlier release"));
+    must(store->open(""));
+    EXPECT_EQ(must(store->retry({})) + must(store->discard({})), 0);
+    EXPECT_EQ(must(store->move_path({0, kPath, kTarget})).states, 2);
 }
 
 }  // namespace motet::store

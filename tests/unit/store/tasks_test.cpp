@@ -79,7 +79,7 @@ TEST_P(StoreTasks, CanceledOneIsReportedAndHasNoOutcome) {
     EXPECT_EQ(result.canceled, std::vector<int64_t>{1});
     EXPECT_EQ(joined(result.taken, " ", std::mem_fn(&Task::data)), "3 6");
     EXPECT_EQ(data_of(due()), "");
-    EXPECT_TRUE(must(store->delete_state({kPath, "other"})));
+    erase({kPath, "other"});
     EXPECT_EQ(exchange(request("x")).canceled, std::vector<int64_t>{3});
 }
 
@@ -134,7 +134,7 @@ TEST_P(StoreTasks, MoveWithTheirActors) {
     commit({.saves = {save("a", "state")}, .tasks = {task("a", 1)}});
     EXPECT_EQ(must(store->move_path({100, kPath, "/user/new"})).states, 1);
     EXPECT_EQ(exchange(request("x", 1)).taken.at(0).path, "/user/new");
-    EXPECT_TRUE(must(store->delete_state({"/user/new", "a"})));
+    erase({"/user/new", "a"});
     EXPECT_EQ(exchange(request("x")).canceled.size(), 1u);
 }
 
@@ -150,6 +150,17 @@ TEST_P(StoreTasks, PauseInAForkUntilARetry) {
     EXPECT_EQ(taken(request("y", 9)), "2");
     EXPECT_EQ(must(store->retry({})), 1);
     EXPECT_EQ(taken(request("y", 9)), "1");
+}
+
+TEST_P(StoreTasks, ThatAForkHasPausedAreDiscardedWithTheParkedMessages) {
+    if (url.empty()) {
+        return;
+    }
+    commit({.tasks = {task("a", 1)}});
+    EXPECT_EQ(must(store->discard({.only_parked = true})), 0);
+    EXPECT_EQ(must(store->fork(100)).paused, 1);
+    EXPECT_EQ(must(store->discard({.only_parked = true})), 1);
+    EXPECT_EQ(must(store->retry({})), 0);
 }
 
 }  // namespace motet::store
