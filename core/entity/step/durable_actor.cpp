@@ -107,6 +107,23 @@ std::shared_ptr<Step> reject(Cell &actor, HeldStep &held, const Status &failure,
     return held.step;
 }
 
+CallRecord::Kind kind_of_call(const Envelope *message, const store::Message *stored) {
+    using Kind = CallRecord::Kind;
+    if (stored) {
+        const Origin::Kind origin = Origin::kind_of(*stored);
+        return is_of_task(*stored)                                                ? Kind::task_outcome
+               : origin == Origin::Kind::outcome || origin == Origin::Kind::reply ? Kind::post_outcome
+               : stored->name.empty()                                             ? Kind::post
+                                                                                  : Kind::reminder;
+    }
+    const Call *call = message ? Call::of(message->sender()) : nullptr;
+    return !message                              ? Kind::start
+           : message->type() == types::post_stop ? Kind::stop
+           : !call                               ? Kind::tell
+           : call->is_stream()                   ? Kind::stream
+                                                 : Kind::ask;
+}
+
 constexpr Nanos kLastStepTime = 5 * kSecond;
 
 // The key must not wait for a hook that hangs. That hook can go on, but nothing that it does through its step counts.
@@ -122,7 +139,8 @@ void abandon_last_step(RefCounted &object, int64_t, uint64_t) {
 
 DurableActor::DurableActor(Cell &cell, WriterQueue &queue, std::shared_ptr<ClaimGroup> of, std::string key)
     : partition(std::move(of)), id{partition->id.first, std::move(key)}, cell_(cell),
-      outer_gate_(cell.props().input_gate), queue_(queue), output_(cell, queue), posts_(cell, queue) {}
+      tag_(RecentCalls::tag_of(id.path, id.key)), outer_gate_(cell.props().input_gate), queue_(queue),
+      output_(cell, queue), posts_(cell, queue) {}
 
 DurableActor::~DurableActor() {
     while (Envelope *tick = ticks_.pop_front()) {
@@ -283,6 +301,9 @@ void DurableActor::begin(const Envelope *message) {
     HeldStep &held = open.front();
     held.step = std::allocate_shared<Step>(PoolAllocator<Step>());
     held.bytes = sizeof(HeldStep) + sizeof(Step) + (message ? message->payload().size() : 0);
+    const TraceContext trace = message ? message->trace() : TraceContext();
+    held.tag = tag_;
+    held.call = {cell_.system().clock().mono(), -1, trace.trace_high, trace.trace_low, type};
     const std::lock_guard lock(mutex_);
     MOTET_ASSERT(open_.empty());                             // steps never overlap
     MOTET_ASSERT(message || output_.unconfirmed().empty());  // invariant 1
@@ -301,6 +322,7 @@ void DurableActor::begin(const Envelope *message) {
     step.is_last = type == types::post_stop;
     step.handled = step.is_last ? nullptr : std::move(next_);
     step.starts_instance = !message;
+    held.call.kind = kind_of_call(message, step.handled.get());
     failure_ = {};
     drop_reason_ = {};
     if (step.handled && !step.handled->schedule.empty()) {
@@ -371,6 +393,7 @@ void DurableActor::end(Code code, std::string_view text) {
     std::shared_ptr<const Step> step;
     std::string unreported;
     const int64_t mail = count_mail(cell_);
+    const Nanos now = cell_.system().clock().mono();
     {
         const std::lock_guard lock(mutex_);
         history_.end();
@@ -380,6 +403,7 @@ void DurableActor::end(Code code, std::string_view text) {
         if (open_.empty()) {
             return;
         }
+        open_.front().call.duration = now - open_.front().call.begun_at;
         if (is_void(open_.front().step->load)) {
             note_dropped(open_);
             lost.swap(open_);

@@ -111,6 +111,7 @@ class DurableActor final : public InputGate, public OutputGate {
     bool is_settled() const;
 
     Cell &cell_;
+    const uint64_t tag_;                           // see RecentCalls
     const std::shared_ptr<InputGate> outer_gate_;  // of its props, such as the quorum lease; optional
     WriterQueue &queue_;
     Output output_;

@@ -25,6 +25,8 @@ void HeldStep::add(const ActorRef *target, OwnedEnvelope message) {
 // would decline its message. So if the state was the reason, the asker gets that code from here.
 void HeldStep::fail(const Cell &actor, Code code, std::string_view text) {
     const Code told = code == Code::FAILED && has_unfit_state ? Code::TYPE_MISMATCH : code;
+    call.code = told;
+    error = text.substr(0, RecentCalls::kLongestError);
     const ActorRef *asker = cause ? cause->sender() : nullptr;
     decltype(sends) failures;
     const auto notify = [&](const ActorRef *ask, const Envelope &about) {
@@ -64,6 +66,10 @@ void HeldStep::lose(Cell &actor, Code code, const std::string &text) {
 }
 
 void HeldStep::release(System &system) {
+    const bool is_hook = call.kind == CallRecord::Kind::start || call.kind == CallRecord::Kind::stop;
+    if (tag != 0 && (!is_hook || call.code != Code::OK)) {
+        system.monitor().calls().add(tag, call, error);
+    }
     for (Send &send : std::exchange(sends, {})) {
         const Envelope &message = *send.message;
         if (send.target) {

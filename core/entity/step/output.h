@@ -7,6 +7,7 @@
 
 #include "core/base/pool_allocator.h"
 #include "core/entity/step/writer_queue.h"
+#include "core/local/actor/monitor/recent_calls.h"
 
 namespace motet::durable {
 
@@ -22,6 +23,11 @@ struct HeldStep {
     std::vector<Send, PoolAllocator<Send>> sends;
     size_t bytes = 0;              // of all these
     bool has_unfit_state = false;  // the program cannot read the stored state, or would erase a field of it
+
+    // For the console. It is recorded at the release, because the step can be lost until then.
+    uint64_t tag = 0;  // of its actor; 0: it has no handler
+    CallRecord call;
+    std::string error;
 
     void add(const ActorRef *target, OwnedEnvelope message);
 

@@ -23,13 +23,18 @@ Code DeadLetters::take(Envelope *envelope, Code cause, const ActorRef &target, u
                       std::to_string(envelope->payload().size()) + " bytes, was lost: " + reason(cause, limit, why),
                   envelope->sender());
     }
+    if (cause == Code::UNHANDLED || cause == Code::TYPE_MISMATCH) {
+        system_.monitor().note_error(target, *envelope, cause, why);
+    }
     return take(envelope, cause, target.public_path(), limit, why);
 }
 
 void DeadLetters::decline(Envelope *envelope, Code code, const ActorRef &handler, std::string_view text) noexcept {
     if (code != Code::REFUSAL) {
         take(envelope, code, handler, 0, text);
-    } else if (Ask::fail(*envelope, code, text.empty() ? code_text(code) : text, &handler)) {
+    } else if (envelope->sender() && envelope->sender()->is_ask()) {
+        system_.monitor().note_error(handler, *envelope, code, text);
+        Ask::fail(*envelope, code, text.empty() ? code_text(code) : text, &handler);
         envelope->destroy();
     } else {
         take(envelope, Code::UNHANDLED, handler, 0, "its handler has refused it: " + std::string(text));
@@ -102,8 +107,12 @@ Code DeadLetters::take(Envelope *envelope, Code cause, const std::string &place,
     const std::string target = public_target(*envelope, place);
     // A timeout races with the timer of the ask, so its text begins like that of Ask::time_out().
     const std::string ask = name && cause == Code::TIMEOUT ? "ask of " + std::string(name) : "ask";
+    const bool is_reported = envelope->type() != types::dead_letter;  // a stopped subscriber must not cause a chain
+    if (is_reported) {
+        count(cause, 1);  // before the asker can look at the metrics
+    }
     Ask::fail(*envelope, cause, ask + " to " + target + ": " + reason(cause, limit, why), nullptr);
-    if (envelope->type() != types::dead_letter) {  // a stopped subscriber must not cause an endless chain
+    if (is_reported) {
         const DeadLetterBody body{cause,
                                   name ? name : "unknown",
                                   target,
@@ -114,7 +123,6 @@ Code DeadLetters::take(Envelope *envelope, Code cause, const std::string &place,
                                   limit};
         keep(body);
         system_.monitor().note_lost(cause, target, body.type);
-        count(cause, 1);
         publish(body, why);
     }
     envelope->destroy();

@@ -92,6 +92,7 @@ inline Code run_behavior(Cell &cell, const Envelope &message) {
 void fail_with_message(Cell &cell, Envelope *message, Code code, std::string_view text) {
     cell.state().set_cause(message->trace());
     text = text.empty() ? code_text(code) : text;
+    cell.system().monitor().note_error(cell, *message, code, text);
     ColdState &cold = cell.state().cold();
     if (std::exchange(cold.batch.has_failed, false)) {
         if (is_open_ask(*message)) {  // it is repeated, and that message holds the ask now

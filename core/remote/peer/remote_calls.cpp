@@ -63,6 +63,13 @@ class RemoteCalls::RemoteCall final : public RemoteRef, public Call {
 
     Call *call() const override { return const_cast<RemoteCall *>(this); }
 
+    // A client has no part in the console, so the node that answers it counts its asks for the charts.
+    void count(Code outcome) {
+        if (!is_stream() && !is_counted_.exchange(true)) {
+            peer().system->asks().count(peer().system->clock().mono() - start(), outcome);
+        }
+    }
+
     Due give_up(Code state) {
         answered();
         return end(state);
@@ -119,6 +126,9 @@ class RemoteCalls::RemoteCall final : public RemoteRef, public Call {
         if (type == types::failure) {
             note_error(decode_failure(reply).code());
         }
+        if (peer().is_client()) {
+            count(result());
+        }
         return end(kReplied);
     }
 
@@ -152,6 +162,7 @@ class RemoteCalls::RemoteCall final : public RemoteRef, public Call {
     std::atomic<bool> is_watched_{false};  // its caller was asked to report its end
     std::atomic<bool> is_passed_on_{false};
     std::atomic<bool> in_pieces_{false};
+    std::atomic<bool> is_counted_{false};
 };
 
 Ref RemoteCalls::open(Peer &caller, const Peer &from, uint64_t ask, const wire::CallTerms &terms) {
@@ -299,6 +310,9 @@ void RemoteCalls::on_update(Peer &peer, const wire::CallUpdate &update) {
         const auto give_up = [&](RemoteCall &call) {
             if (!place.actor) {
                 place = call.place().seen();
+                if (peer.is_client() && place.stage != CallPlace::Stage::sent) {
+                    call.count(state);
+                }
             }
             return call.give_up(state);
         };

@@ -64,7 +64,8 @@ MOTET_API void motet_meter_close(uint64_t meter);
  * Since 0.1. */
 MOTET_API int32_t motet_meter_group(const motet_ref_t *actor);
 
-/* Records the time of a handler in nanoseconds, and chooses the next message that is timed. Since 0.1. */
+/* Records the time of a handler in nanoseconds, and chooses the next message that is timed. SEQUENCE and TRACE must
+ * be those of that handler, because the console shows them among the calls of an entity. Since 0.1. */
 MOTET_API void motet_meter_record(uint64_t meter, const motet_ref_t *actor, int64_t duration_ns);
 
 /* Gives the stack of a slow handler as text, the innermost call first. Call it within a second after WANTS_STACK was

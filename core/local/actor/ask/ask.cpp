@@ -19,6 +19,10 @@ static void change_watch(ActorRef &target, Ask &watcher, SystemKind change, cons
     target.deliver_system(SystemMessage::certain({.kind = change, .subject = hold(&watcher), .trace = trace}));
 }
 
+static bool is_of_program(TypeId type) {
+    return type >= types::first_user || type == types::consistent_hashable_envelope || type == types::child_envelope;
+}
+
 Ask::Ask(System &system, Kind kind, const ActorRef &target, TypeId type, Nanos start, Nanos deadline, AskDone done,
          std::unique_ptr<Reader> reader, Ref within)
     : Call(*this, system.clock(), start, deadline, reader ? reader->window.granted() : Credit(), &target),
@@ -248,7 +252,9 @@ AskDone Ask::take_done(Code state) {
             holder.node->update_call(wire::call_ended(incarnation_, result()));
         }
     }
-    system_->asks().remove(*this, is_counted_ ? type_ : 0);
+    const bool is_charted = is_counted_ && !is_stream() && (is_of_program(type_) || type_ == types::post);
+    system_->asks().remove(*this, is_counted_ ? type_ : 0, is_charted ? system_->clock().mono() - start() : -1,
+                           is_charted ? result() : Code::OK);
     if (outer) {
         outer->call()->forget(incarnation_);
     }
@@ -420,9 +426,7 @@ void Ask::deliver_system(SystemMessage *message) {
 
 std::optional<OpenCall> Ask::as_open_call() {
     constexpr Nanos kLongestPause = 2 * kSecond;  // of a reader that still counts as reading
-    const bool is_of_program =
-        type_ >= types::first_user || type_ == types::consistent_hashable_envelope || type_ == types::child_envelope;
-    if (kind_ != Kind::question || !is_of_program || status() != Code::OK) {
+    if (kind_ != Kind::question || !is_of_program(type_) || status() != Code::OK) {
         return std::nullopt;
     }
     OpenCall call(*this);

@@ -15,7 +15,7 @@ Status AskTable::add(const ActorRef &ask) {
     return {};
 }
 
-void AskTable::remove(const ActorRef &ask, TypeId type) {
+void AskTable::remove(const ActorRef &ask, TypeId type, Nanos duration, Code result) {
     Ref removed;  // freed after the lock is released
     std::lock_guard lock(mutex_);
     auto found = asks_.find(ask.incarnation());
@@ -23,7 +23,20 @@ void AskTable::remove(const ActorRef &ask, TypeId type) {
         removed = std::move(found->second);
         asks_.erase(found);
         ++ended_[type % kTypeSlots];
+        if (duration >= 0) {
+            counts_.add(duration, result);
+        }
     }
+}
+
+void AskTable::count(Nanos duration, Code result) {
+    const std::lock_guard lock(mutex_);
+    counts_.add(duration, result);
+}
+
+AskCounts AskTable::counts() const {
+    const std::lock_guard lock(mutex_);
+    return counts_;
 }
 
 bool AskTable::is_closed() const {

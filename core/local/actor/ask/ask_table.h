@@ -11,6 +11,7 @@
 #include "core/base/pool_allocator.h"
 #include "core/base/recent_set.h"
 #include "core/local/actor/ask/load_shedder.h"
+#include "core/local/actor/monitor/ask_counts.h"
 #include "core/local/message/actor_ref.h"
 
 namespace motet {
@@ -18,7 +19,7 @@ namespace motet {
 class AskTable {
   public:
     Status add(const ActorRef &ask);
-    void remove(const ActorRef &ask, TypeId type);
+    void remove(const ActorRef &ask, TypeId type, Nanos duration = -1, Code result = Code::OK);  // -1: no count()
     Ref find(uint64_t incarnation) const;
     void node_lost(const RefCounted &node, uint64_t time, const std::string &reason,
                    bool has_closed = false) const;  // see Ask
@@ -37,6 +38,10 @@ class AskTable {
     static constexpr TypeId kTypeSlots = 256;
     using Ended = std::array<uint64_t, kTypeSlots>;
     Ended ended() const;
+
+    // Counts an ask that has ended: one of the program on this node, or one of a client.
+    void count(Nanos duration, Code result);
+    AskCounts counts() const;
 
     // From this time on, the node begins no further streams, because it closes; see GracePeriod.
     Nanos cutoff() const { return cutoff_.load(); }
@@ -65,6 +70,7 @@ class AskTable {
     std::atomic<Nanos> cutoff_{INT64_MAX};
     std::atomic<uint64_t> timeouts_{0};
     Ended ended_ MOTET_GUARDED_BY(mutex_) = {};
+    AskCounts counts_ MOTET_GUARDED_BY(mutex_);
     std::array<LoadShedder, 256> shedders_;
 };
 

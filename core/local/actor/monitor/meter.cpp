@@ -30,12 +30,12 @@ void Meter::Waiting::set(uint64_t what) {
 
 // Timing takes about 0.2 µs, so it happens once in 50 µs of handlers. The gap is random, because a program can repeat
 // a pattern of messages.
-uint64_t Meter::plan_next(Group group, Nanos duration) {
+uint64_t Meter::plan_next(Group group, Nanos duration, bool times_next) {
     constexpr Nanos kBetween = 50 * kMicrosecond;
     constexpr Nanos kLongestGap = 256;
     const auto mean = static_cast<uint32_t>(std::clamp<Nanos>(kBetween / std::max<Nanos>(duration, 1), 1, kLongestGap));
     random_ = random_ * 1664525 + 1013904223;
-    const auto gap = static_cast<uint16_t>(1 + (random_ >> 16) % (2 * mean - 1));
+    const auto gap = static_cast<uint16_t>(times_next ? 1 : 1 + (random_ >> 16) % (2 * mean - 1));
     Row &row = rows[group];
     row.next_timed.store(row.messages.load(std::memory_order_relaxed) + gap, std::memory_order_relaxed);
     return std::max<uint64_t>(std::exchange(gaps_[group], gap), 1);
@@ -127,11 +127,22 @@ Meters::Running Meters::read(Meter &meter, uint64_t actor, Nanos age, Nanos stac
     return running;
 }
 
+void Meters::renew_timed_calls(size_t groups) {
+    for (size_t group = 0; group < groups; ++group) {
+        if (timed_calls_[group].exchange(0, std::memory_order_relaxed) >= kTimedCalls) {
+            for (Meter &meter : meters_) {
+                meter.rows[group].next_timed.store(0, std::memory_order_relaxed);
+            }
+        }
+    }
+}
+
 Meters::Sample Meters::sample(Nanos now, Nanos stack_after, size_t groups) {
     Sample found;
     {
         const std::lock_guard lock(mutex_);
         found.has_progress = std::exchange(has_closed_progress_, false);
+        renew_timed_calls(groups);
         is_sampling_.store(true);
         for (Meter &meter : meters_) {
             const uint64_t actor = meter.actor.load();

@@ -54,7 +54,7 @@ class Meter final : public MeterWords {
     };
 
     // Chooses the next message of a group that is timed. Returns for how many messages the present one stands.
-    uint64_t plan_next(Group group, Nanos duration);
+    uint64_t plan_next(Group group, Nanos duration, bool times_next);
 
     // See motet_meter_describe() and motet_meter_close().
     void describe(uint64_t of_sequence, std::string_view stack);
@@ -115,6 +115,14 @@ class Meters final : public RefCounted {
         }
     }
 
+    // The console shows only those calls of an entity without a store that were timed. So the first messages of its
+    // group after each sample are all timed. The second function counts one of them. Both return false if there have
+    // been too many.
+    bool times_all(Group group) const { return timed_calls_[group].load(std::memory_order_relaxed) < kTimedCalls; }
+    bool count_timed_call(Group group) {
+        return times_all(group) && timed_calls_[group].fetch_add(1, std::memory_order_relaxed) < kTimedCalls;
+    }
+
     // Adds the messages and asks of each group.
     void add_counts(std::vector<GroupReport> &groups) const;
 
@@ -134,7 +142,10 @@ class Meters final : public RefCounted {
         uint64_t asks = 0;
     };
 
+    static constexpr uint32_t kTimedCalls = 10'000;
+
     Meter &open_for_this_thread();
+    void renew_timed_calls(size_t groups) MOTET_REQUIRES(mutex_);
     static Running read(Meter &meter, uint64_t actor, Nanos age, Nanos stack_after);
 
     static constinit thread_local Meters *current_owner_ __attribute__((tls_model("initial-exec")));
@@ -143,6 +154,7 @@ class Meters final : public RefCounted {
     const bool is_simulated_;
     Meter *shared_ = nullptr;  // for a simulation, and for threads without the memory for their own
     std::atomic<bool> is_sampling_{false};
+    std::array<std::atomic<uint32_t>, Groups::kOther + 1> timed_calls_ = {};
     mutable std::mutex mutex_;
     std::list<Meter> meters_ MOTET_GUARDED_BY(mutex_);
     std::array<Counts, Groups::kOther + 1> of_closed_ MOTET_GUARDED_BY(mutex_);

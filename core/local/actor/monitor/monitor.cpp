@@ -1,5 +1,7 @@
 #include "core/local/actor/monitor/monitor.h"
 
+#include <endian.h>
+
 #include <algorithm>
 #include <numeric>
 #include <unordered_set>
@@ -9,6 +11,7 @@
 #include "core/local/actor/ask/open_calls.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/monitor/diagnosis.h"
+#include "core/local/actor/monitor/recent_calls.h"
 #include "core/local/actor/path.h"
 #include "core/local/actor/polled/polled_dispatcher.h"
 #include "core/local/actor/system.h"
@@ -63,11 +66,15 @@ std::unordered_set<const ActorRef *> find_streaming(System &system, const Meters
     return actors;
 }
 
+// The calls of a durable actor are recorded by its steps, which also know whether they were stored.
+bool is_entity_without_store(const Cell &actor) { return actor.entity_group() && !actor.output_gate(); }
+
 }  // namespace
 
 ActorMonitor::ActorMonitor(System &system, bool is_simulated)
     : system_(system), slow_after_(system.config().duration("actor.slow-handler-after")),
-      meters_(make_counted<Meters>(is_simulated)), asks_(std::make_unique<AskWatch>(system)) {}
+      meters_(make_counted<Meters>(is_simulated)), asks_(std::make_unique<AskWatch>(system)),
+      calls_(std::make_unique<RecentCalls>(!is_simulated)) {}
 
 ActorMonitor::~ActorMonitor() = default;
 
@@ -143,10 +150,28 @@ void ActorMonitor::note_lost(Code cause, const std::string &target, const std::s
 
 void ActorMonitor::record(Meter &meter, Cell &actor, Nanos duration) {
     const Group group = actor.state().tag().group;
-    const uint64_t messages = meter.plan_next(group, duration);
+    const bool has_calls = is_entity_without_store(actor) && !system_.driver();
+    const uint64_t messages = meter.plan_next(group, duration, has_calls && meters_->count_timed_call(group));
+    if (has_calls) {
+        calls_->add_timed(RecentCalls::tag_of(actor),
+                          {system_.clock().mono() - duration, duration,
+                           be64toh(meter.trace[0].load(std::memory_order_relaxed)),
+                           be64toh(meter.trace[1].load(std::memory_order_relaxed)),
+                           static_cast<TypeId>(meter.sequence.load(std::memory_order_relaxed))});
+    }
     groups_.record(group, duration, messages);
     if (!system_.driver()) {
         top_actors_.record(actor, duration, messages);
+    }
+}
+
+void ActorMonitor::note_error(const ActorRef &actor, const Envelope &message, Code code,
+                              std::string_view text) noexcept {
+    if (const Cell *cell = Cell::from(const_cast<ActorRef *>(&actor)); cell && is_entity_without_store(*cell)) {
+        const TraceContext &trace = message.trace();
+        calls_->add_error(RecentCalls::tag_of(*cell),
+                          {system_.clock().mono(), -1, trace.trace_high, trace.trace_low, message.type(), code}, text,
+                          meters_->times_all(cell->state().tag().group));
     }
 }
 
@@ -186,7 +211,7 @@ std::vector<GroupReport> ActorMonitor::count_groups() const {
 void ActorMonitor::add_rates(MonitorReport &report) {
     constexpr size_t kTicksOfRate = 3;
     report.groups = count_groups();
-    history_.push_back({time_, report.groups, faults_.lost()});
+    history_.push_back({time_, report.groups, faults_.lost(), system_.asks().counts()});
     if (history_.size() > kTicksOfRate + 1) {
         history_.pop_front();
     }
@@ -202,6 +227,8 @@ void ActorMonitor::add_rates(MonitorReport &report) {
         group.p99 = p99_between(before.groups[i], group);
     }
     report.lost_rate = rate(history_.back().lost - before.lost);
+    report.asks =
+        AskCounts::rates(time_ - before.time, before.asks, history_.back().asks, before.groups, report.groups);
 }
 
 void ActorMonitor::add_handlers(const Meters::Sample &sample, const std::set<std::string> &slow_groups,

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "core/base/lock_check.h"
+#include "core/local/actor/monitor/ask_counts.h"
 #include "core/local/actor/monitor/faults.h"
 #include "core/local/actor/monitor/groups.h"
 #include "core/local/actor/monitor/meter.h"
@@ -23,6 +24,7 @@
 namespace motet {
 
 class AskWatch;
+class RecentCalls;
 class System;
 struct Props;
 
@@ -55,7 +57,12 @@ class ActorMonitor {
     void note_failure(const Cell &actor, std::string_view text);
     void note_lost(Code cause, const std::string &target, const std::string &type);
     void record(Meter &meter, Cell &actor, Nanos duration);
+
+    // A handler has failed or has declined its message. Only an entity without a store needs this for its calls.
+    void note_error(const ActorRef &actor, const Envelope &message, Code code, std::string_view text) noexcept;
+
     Meters &meters() { return *meters_; }
+    RecentCalls &calls() { return *calls_; }
     AskWatch &asks() { return *asks_; }
     TopActors &top_actors() { return top_actors_; }
 
@@ -90,6 +97,7 @@ class ActorMonitor {
         Nanos time = 0;
         std::vector<GroupReport> groups;
         uint64_t lost = 0;
+        AskCounts asks = {};
     };
     struct Findings {
         MonitorReport report;
@@ -111,6 +119,7 @@ class ActorMonitor {
     TopActors top_actors_;
     Faults faults_;
     const std::unique_ptr<AskWatch> asks_;
+    const std::unique_ptr<RecentCalls> calls_;
     Timer timer_;
 
     // Only for ticks. Their time stands still while the process is paused.

@@ -92,6 +92,21 @@ struct Problem {
     std::string stack = {};
 };
 
+// The asks in a second, over the last seconds.
+struct AskRates {
+    struct Bucket {
+        Nanos time = 0;  // about which they have taken
+        double rate = 0;
+    };
+
+    // Those of this node, and those of clients that it has answered, with the time for which their callers have waited.
+    std::vector<Bucket> ended = {};
+    double failed = 0;  // among them
+
+    // Those that its actors have begun, with the time of their handlers. Only these include the direct asks.
+    std::vector<Bucket> handled = {};
+};
+
 // Each list is bounded.
 struct MonitorReport {
     std::vector<GroupReport> groups;
@@ -101,6 +116,7 @@ struct MonitorReport {
     std::vector<Problem> problems;
     Nanos paused = 0;      // the time in which the process has not run, since the start of the system
     double lost_rate = 0;  // dead letters a second
+    AskRates asks = {};
 };
 
 }  // namespace motet

@@ -466,6 +466,7 @@ Code PolledDispatcher::fail_direct(uint64_t actor, int64_t handled, Envelope *me
         const std::lock_guard lock(mutex_);
         cell = Ptr<Cell>(running(actor));
         if (cell && reason.code() != Code::REFUSAL) {
+            system_->monitor().note_error(*cell, *message, reason.code(), reason.message());
             std::swap(cell->state().cold().failed_message, message);
             cell->state().cold().is_interrupted = is_cancelled(actor);
         }

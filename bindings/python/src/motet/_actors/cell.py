@@ -192,7 +192,8 @@ class Cell(_native.CellBase):
         context, variables, result, error = outcome
         if error is None and isawaitable(result):
             scope = HandlerScope(self.node, self, context._trace, variables[current].call, context._step)  # type: ignore[index, union-attr]
-            finish = self._finish(scope, context, result, deliveries, index, direct, self.scheduler.timed_since)
+            timed = self._timed() if self.scheduler.timed_since else None
+            finish = self._finish(scope, context, result, deliveries, index, direct, timed)
             task = self.node.start_task(finish, variables)
             if not task.done():  # a loop can start its tasks eagerly
                 self.scheduler.waiting[self] = task, scope, context
@@ -206,6 +207,11 @@ class Cell(_native.CellBase):
             self.node.raise_later(error)
         return False
 
+    def _timed(self) -> tuple[int, int]:
+        """The start of the last handler, and the type of its message."""
+        scheduler = self.scheduler
+        return scheduler.timed_since, scheduler.read_meter(scheduler.meter, _native.METER_SEQUENCE) & 0xFFFFFFFF
+
     async def _finish(
         self,
         scope: HandlerScope,
@@ -214,17 +220,19 @@ class Cell(_native.CellBase):
         deliveries: Sequence[Delivery],
         index: int,
         direct: bool,
-        since: int,
+        timed: tuple[int, int] | None,
     ) -> None:
-        """Handles the rest of a turn, beginning with the handler that waits. since: see `record`."""
+        """Handles the rest of a turn, beginning with the handler that waits. timed: see `_timed`."""
         current.set(scope)  # other handlers of the actor share the previous one
         try:
             error: BaseException | None = self._note(context, await result, index, direct)
         except BaseException as raised:
             error = raised
         self.scheduler.waiting.pop(self, None)
-        if since:
-            self.record(since)
+        if timed:
+            # The engine reads the type and the trace from the meter, which other handlers have used meanwhile.
+            self.scheduler.show_task(self.scheduler.meter, 0, timed[1], context._trace)
+            self.record(timed[0])
         if error is not None and not self._excuse(context, error):
             self._fail(context, error, index, direct)
             if not isinstance(error, Exception):
