@@ -143,6 +143,9 @@ enum class View { live, once, problems };
 // Shows the snapshot of the cluster of a running node.
 ExitCode show_console(View view, const ControlOptions &options);
 
+// Shows all that the cluster and its store have of one key.
+ExitCode show_key(const std::string &entity, ControlOptions options);
+
 struct CheckOptions {
     std::vector<std::string> files;  // the older releases, and the new one last
     bool strict = false;             // a suspect difference fails too

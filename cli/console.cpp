@@ -1,4 +1,4 @@
-// The commands that show the snapshot of a cluster: `motet top` and `motet stuck`.
+// The commands that show what the console shows: `motet top`, `motet stuck` and `motet show`.
 #include <nlohmann/json.hpp>
 
 #include <iostream>
@@ -53,6 +53,37 @@ void watch_cluster(const ControlOptions &options, nlohmann::json snapshot) {
 }
 
 }  // namespace
+
+// An operator with only the port of a node may not see payloads. A member without a store cannot read the state, but
+// this command may be able to.
+ExitCode show_key(const std::string &entity, ControlOptions options) {
+    const bool as_json = options.json;
+    const Target target = parse_target(entity);
+    const std::string key = command_argument("key", target.key.value_or(""));
+    const std::string arguments =
+        command_argument("path", target.path) + key + (options.node.empty() ? " values=on" : "");
+    Reply reply;
+    if (motet_error_t *error = call_node("show" + arguments, options, reply); error != nullptr || !reply.done) {
+        return print_reply(error, reply, as_json);
+    }
+    nlohmann::json view = nlohmann::json::parse(reply.text, nullptr, false);
+    if (!view.is_object()) {
+        throw std::runtime_error("the answer of the node is not the view of a key");
+    }
+    if (view.contains("store_error") && options.node.empty() && options.socket.empty()) {
+        Reply stored;
+        motet_error_free(call_node("state show" + arguments, options, stored));
+        if (const auto part = nlohmann::json::parse(stored.text, nullptr, false); stored.done && part.is_object()) {
+            view.erase("store_error");
+            view.update(part);
+        }
+    }
+    const std::string path = command_argument("", target.path).substr(2);
+    const std::string name =
+        key.empty() ? path : path.substr(path.rfind('/') + 1) + "/" + key.substr(key.find('=') + 1);
+    as_json ? print_json(view) : print_lines(key_lines(view, name));
+    return view.contains("store_error") ? kRefused : kDone;
+}
 
 ExitCode show_console(View view, const ControlOptions &options) {
     Reply reply;

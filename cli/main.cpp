@@ -22,6 +22,7 @@ struct ControlCommand {
 constexpr ControlCommand kControlCommands[] = {
     {"top", Address::none, "show the problems, nodes and actors of the whole cluster, until q is pressed"},
     {"stuck", Address::none, "the problems of the whole cluster, with stacks; fails if there are any"},
+    {"show", Address::none, "one key: its host, state, rows, reminders, tasks, posts and last calls"},
     {"status", Address::none, "what a node is, and knows about its cluster"},
     {"members", Address::none, "all members: address, status, reachable or not, roles, version, age, version of Motet"},
     {"leader", Address::none, "the leader"},
@@ -203,6 +204,12 @@ void add_top(CLI::App &command, ControlOptions &options, bool &once) {
     command.add_flag("--once", once, "print the screen once; so does --json, and output that is not a terminal");
 }
 
+void add_show(CLI::App &command, ControlOptions &options, std::string &entity) {
+    add_option(&command, "ENTITY", "", entity, "such as orders/4711, or the path of a singleton")->required();
+    add_option(&command, "--store", "URL", options.store, "instead of a node, a value of store.url")
+        ->excludes("--node");
+}
+
 void add_log_level(CLI::App &command, ControlOptions &options, std::string &category) {
     add_option(&command, "LEVEL", "", options.argument,
                "debug, info, warning, error or off; reset: as in the settings");
@@ -289,7 +296,7 @@ ExitCode run(CLI::App &program, int argc, char **argv) {
     KeygenOptions keygen;
     WireOptions wire;
     bool once = false;
-    std::string category;
+    std::string category, entity;
     program.get_formatter()->label("Usage", "usage");
     program.get_formatter()->label("SUBCOMMAND", "COMMAND");
     program.require_subcommand(0, 1)->footer(kExitCodes)->group("Commands");
@@ -299,6 +306,7 @@ ExitCode run(CLI::App &program, int argc, char **argv) {
         add_control(program, row, control);
     }
     add_top(*program.get_subcommand("top"), control, once);
+    add_show(*program.get_subcommand("show"), control, entity);
     add_log_level(*program.get_subcommand("log-level"), control, category);
     add_drain(*program.get_subcommand("drain"), control);
     add_check(*program.get_subcommand("types"), check);
@@ -329,6 +337,7 @@ ExitCode run(CLI::App &program, int argc, char **argv) {
                           : command == "drain"         ? drain_node(control)
                           : command == "top"           ? show_console(once ? View::once : View::live, control)
                           : command == "stuck"         ? show_console(View::problems, control)
+                          : command == "show"          ? show_key(entity, control)
                           : !generate.language.empty() ? generate_types(generate, control)
                           : !check.files.empty()       ? check_types(check, control.json)
                                                        : control_node(command, control);

@@ -9,6 +9,8 @@
 #include <sstream>
 #include <tuple>
 
+#include "json_payload.h"
+
 namespace motet::cli {
 namespace {
 
@@ -38,12 +40,12 @@ class Item {
         return total;
     }
 
-  private:
     const json &field(const char *name) const {
         static const json none;
         return value_->contains(name) ? value_->at(name) : none;
     }
 
+  private:
     const json *value_;
 };
 
@@ -165,6 +167,17 @@ Table problems_of(const Item &snapshot) {
         const std::vector<std::string> nodes = nodes_with(problem);
         const std::string more = nodes.size() > 1 ? " +" + std::to_string(nodes.size() - 1) : "";
         table.add({}, {problem.text("kind"), host(nodes[0]) + more, problem.text("text")}, tone_of(problem));
+    }
+    return table;
+}
+
+Table history_of(const Item &snapshot) {
+    Table table({"EARLIER", "FROM", "UNTIL", ""});
+    for (const Item &episode : snapshot.list("history")) {
+        if (!episode.is("lasts")) {
+            table.add({}, {episode.text("kind"), time_of_day(episode.number("first_ms")),
+                           time_of_day(episode.number("last_ms")), episode.text("text")});
+        }
     }
     return table;
 }
@@ -298,7 +311,149 @@ Table events_of(const Item &snapshot) {
     return table;
 }
 
+// ---- The view of one key
+
+// Returns a time of RFC 3339 with at most milliseconds. Other texts, such as "parked", stay as they are.
+std::string moment(const std::string &text) {
+    const size_t point = text.find('.');
+    return point != std::string::npos && point + 5 < text.size() ? text.substr(0, point + 4) + 'Z' : text;
+}
+
+// Returns the payload of a state, row or message as JSON.
+std::string payload_of(const Item &item, int indent = -1) {
+    const json stored = {{"type", item.raw("type")}, {"base64", item.raw("base64")}};
+    const json value =
+        item.raw("base64").empty() ? item.field("value") : json::parse(json_from_stored(stored), nullptr, false);
+    const std::string text = value.is_null() ? "" : value.dump(indent);
+    return item.is("cut") ? text + (text.empty() ? "" : " ") + "(cut, because it is large)" : text;
+}
+
+void add_live_facts(const Item &view, std::vector<Line> &lines) {
+    const std::string partition =
+        view.field("partition").is_number() ? ", partition " + whole(view.number("partition")) : "";
+    if (!view.field("calls").is_array()) {
+        return lines.push_back({"host       unknown, because only the store was read"});
+    }
+    if (view.raw("host").empty()) {
+        lines.push_back({view.list("unanswered").empty() ? "host       none" : "host       unknown", Tone::warning});
+    } else {
+        lines.push_back({"host       " + view.text("host") + partition});
+        lines.push_back({view.is("running") ? "running    yes" : "running    no; its next message starts it"});
+    }
+    if (const Item handler(view.field("handler")); !handler.raw("type").empty()) {
+        lines.push_back({"handler    has handled " + handler.text("type") + " for " + duration(handler.number("age")) +
+                             (handler.raw("trace").empty() ? "" : ", in trace " + handler.text("trace")),
+                         Tone::warning});
+    }
+    if (!view.raw("hindrance").empty()) {
+        lines.push_back({"held up    it " + view.text("hindrance"), Tone::warning});
+    }
+    if (view.number("mailbox") > 0) {
+        lines.push_back({"mailbox    " + counted(static_cast<size_t>(view.number("mailbox")), "message")});
+    }
+    for (const Item &node : view.list("unanswered")) {
+        lines.push_back({"no answer  " + node.text(), Tone::warning});
+    }
+}
+
+void add_state(const Item &view, std::vector<Line> &lines) {
+    if (!view.raw("store_error").empty()) {
+        return lines.push_back({"state      unknown: " + view.text("store_error"), Tone::danger});
+    }
+    if (view.field("durable") == false) {
+        return lines.push_back({"state      only in its memory, because it is not durable"});
+    }
+    if (!view.raw("last_step").empty()) {
+        lines.push_back({"last step  " + moment(view.text("last_step"))});
+    }
+    const Item state(view.field("state"));
+    if (!view.field("state").is_object()) {
+        return lines.push_back({"state      none"});
+    }
+    lines.push_back({"state      " + state.text("type") + ", version " + whole(state.number("version")) + ", " +
+                     counted(static_cast<size_t>(state.number("size")), "byte")});
+    std::istringstream value(payload_of(state, 2));
+    for (std::string line; std::getline(value, line);) {
+        lines.push_back({"  " + harmless(line)});
+    }
+}
+
+Table calls_of(const Item &view) {
+    Table table({"LAST CALLS", "KIND", "TYPE", ">TOOK", "TRACE", "OUTCOME"});
+    for (const Item &call : view.list("calls")) {
+        const std::string outcome = call.text("outcome");
+        table.add({},
+                  {moment(call.text("time")), call.text("kind"), call.text("type"), duration(call.number("duration")),
+                   call.raw("trace").empty() ? "-" : call.text("trace"),
+                   outcome + (call.raw("error").empty() ? "" : ": " + call.text("error"))},
+                  outcome == "OK"        ? Tone::plain
+                  : outcome == "REFUSAL" ? Tone::warning
+                                         : Tone::danger);
+    }
+    return table;
+}
+
+std::string attempts_of(const Item &item) {
+    const std::string attempts = whole(item.number("attempts"));
+    return attempts + (item.raw("error").empty() ? "" : ": " + item.text("error"));
+}
+
+Table tasks_of(const Item &view) {
+    Table table({"TASK", "TYPE", "STATUS", "SINCE", "FAILURES"});
+    for (const Item &task : view.list("tasks")) {
+        table.add(
+            {},
+            {task.text("name"), task.text("type"), task.text("status"), moment(task.text("since")), attempts_of(task)},
+            task.number("attempts") > 0 ? Tone::warning : Tone::plain);
+    }
+    return table;
+}
+
+// The first column of a reminder is its name. That of a post is its id, which `motet state retry` takes.
+Table messages_of(const Item &view, const char *list, const char *title) {
+    const bool is_sent = std::string_view(list) == "sent";
+    Table table({title, is_sent ? "TO" : "STORED", "DUE", "TYPE", "VALUE", "FAILURES"});
+    for (const Item &message : view.list(list)) {
+        const std::string path = message.text("path"), key = message.text("key") + message.text("key_hex");
+        const std::string to = key.empty() ? path : path.substr(path.rfind('/') + 1) + "/" + key;
+        const std::string schedule = message.raw("schedule").empty() ? "" : " (" + message.text("schedule") + ")";
+        table.add({},
+                  {message.text(message.raw("reminder").empty() ? "id" : "reminder"),
+                   is_sent ? to : moment(message.text("stored")), moment(message.text("due")) + schedule,
+                   message.text("type"), harmless(payload_of(message)), attempts_of(message)},
+                  message.number("attempts") > 0 ? Tone::warning : Tone::plain);
+    }
+    return table;
+}
+
 }  // namespace
+
+std::vector<Line> key_lines(const json &value, const std::string &name) {
+    const Item view(value);
+    std::vector<Line> lines{{name, Tone::heading}};
+    add_live_facts(view, lines);
+    add_state(view, lines);
+    for (const Table &table : {calls_of(view), tasks_of(view), messages_of(view, "reminders", "REMINDER"),
+                               messages_of(view, "waiting", "WAITING POST"), messages_of(view, "sent", "SENT POST")}) {
+        table.print(lines, SIZE_MAX);
+    }
+    for (const Item &collection : view.list("rows")) {
+        Table table({"LATEST ROWS OF " + collection.text("collection"), "VALUE"});
+        for (const Item &row : collection.list("latest")) {
+            table.add({}, {row.field("id").is_string() ? row.text("id") : harmless(row.field("id").dump()),
+                           harmless(payload_of(row))});
+        }
+        table.print(lines, SIZE_MAX);
+    }
+    std::string more;
+    for (const Item &list : view.list("more")) {
+        more += (more.empty() ? "the store has more: " : ", ") + list.text();
+    }
+    if (!more.empty()) {
+        lines.insert(lines.end(), {{}, {more}});
+    }
+    return lines;
+}
 
 std::vector<Line> overview_lines(const json &value, size_t rows) {
     const Item snapshot(value);
@@ -322,7 +477,7 @@ std::vector<Line> overview_lines(const json &value, size_t rows) {
         lines[i].wraps = true;  // an error ends with its cause
     }
     for (const Table &table : {places_of(snapshot), nodes_of(snapshot), stores_of(answering), groups_of(answering),
-                               actors_of(answering), lost_of(snapshot), events_of(snapshot)}) {
+                               actors_of(answering), history_of(snapshot), lost_of(snapshot), events_of(snapshot)}) {
         table.print(lines, rows);
     }
     return lines;

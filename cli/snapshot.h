@@ -1,5 +1,5 @@
-// Reads the snapshot of a cluster, and makes lines for a terminal from it. Other nodes have written its values: a
-// value of a wrong type counts as empty, and no text can control the terminal.
+// Reads the snapshot of a cluster or the view of a key, and makes lines for a terminal from it. Other nodes have
+// written its values: a value of a wrong type counts as empty, and no text can control the terminal.
 // Knows: the fields of a snapshot. Must never know: where it comes from.
 #pragma once
 
@@ -24,6 +24,9 @@ std::vector<Line> overview_lines(const nlohmann::json &snapshot, size_t rows);
 
 // The output of `motet stuck`.
 std::vector<Line> problem_lines(const nlohmann::json &snapshot);
+
+// The output of `motet show`. name: of the key, which must be harmless.
+std::vector<Line> key_lines(const nlohmann::json &view, const std::string &name);
 
 // Escapes control characters, and those that change the direction of a text. The text must be valid UTF-8.
 std::string harmless(std::string_view text);

@@ -239,7 +239,8 @@ Status Node::begin(std::unique_ptr<Transport> transport) {
                       {[this] { return metrics(); }, [this] { return Contracts::of(*system_).catalog(); },
                        [this](std::string_view key) { return console_->snapshot(key); },
                        [this](const StateCommand &command) { return run_on_node(command, *system_); },
-                       [this](const ReplaceCommand &command) { return command.run(*system_); }, system_.get()});
+                       [this](const ReplaceCommand &command) { return command.run(*system_); }, system_.get(),
+                       [this](const StateCommand &command) { return console_->show(command); }});
     if (opened.ok() && cluster_ && table_keys_ && !system_->driver()) {
         control_.serve_operators(*system_, *remoting_, table_keys_);
     }

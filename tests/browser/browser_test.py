@@ -3,7 +3,7 @@ up.
 
   browser_test.py BUILD_FOLDER
 
-It leaves the picture of README.md in BUILD_FOLDER/console.png.
+It leaves the pictures of docs/console.md in BUILD_FOLDER.
 """
 
 import json
@@ -24,13 +24,14 @@ from selenium.webdriver.chrome.service import Service
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests/cli"))
 
-from nodes import PATIENCE, Scratch, reserve_port  # noqa: E402
-from snapshots import HOSTILE, SNAPSHOT, with_each_value  # noqa: E402
+from nodes import PATIENCE, reserve_port  # noqa: E402
+from shops import TOKEN, Shops  # noqa: E402
+from snapshots import HOSTILE, SNAPSHOT, VIEW, with_each_value  # noqa: E402
 
 MARKUP = "<img src=x onerror=alert(1)><script>alert(2)</script>"
 
 
-class Browser(Scratch):
+class Browser(Shops):
     @classmethod
     def setUpClass(cls):
         options = webdriver.ChromeOptions()
@@ -100,6 +101,18 @@ class Browser(Scratch):
     def press(self, *keys):
         ActionChains(self.browser).send_keys(*keys).perform()
 
+    def click(self, selector):
+        self.wait(lambda: self.texts(selector))
+        self.value("document.querySelector(arguments[0]).click()", selector)
+
+    def take_picture(self, name, height):
+        """height: an expression."""
+        self.value("(document.activeElement.blur(), scrollTo(0, 0))")
+        self.screen(1200, 900, scale=1.5)
+        self.screen(1200, self.value(f"Math.floor({height})"), scale=1.5)
+        self.browser.execute_async_script("requestAnimationFrame(() => requestAnimationFrame(arguments[0]))")
+        self.browser.save_screenshot(f"{sys.build}/{name}.png")
+
     def tab_to(self, text):
         for _ in range(60):
             self.press(Keys.TAB)
@@ -114,10 +127,12 @@ class Page(Browser):
         self.node, _ = self.start_node("node", **{"http.enabled": "on", "http.port": port, **settings})
         self.browser.get(f"http://{host}:{port}/")
 
-    def show(self, snapshot):
+    def show(self, snapshot, view=VIEW):
         """Replaces the answers of the node, and waits until the page has drawn the first."""
         self.browser.execute_script(
-            "window.calls = 0; window.fetch = async () => (calls++, new Response(arguments[0]))", json.dumps(snapshot)
+            "window.calls = 0; window.fetch = async (url) => (calls++, new Response(arguments[+url.includes('show')]))",
+            json.dumps(snapshot),
+            json.dumps(view),
         )
         self.wait(lambda: self.value("calls") > 0 and self.texts(".top .status") != ["offline"])
 
@@ -148,8 +163,12 @@ class Page(Browser):
 
     def test_texts_of_other_nodes_stay_texts(self):
         self.open()
-        self.show(with_each_value(SNAPSHOT, str, MARKUP + HOSTILE))
-        for section in "problems", "nodes", "actors", "busiest", "keys", "lost", "events":
+        self.show(with_each_value(SNAPSHOT, str, MARKUP + HOSTILE), with_each_value(VIEW, str, MARKUP + HOSTILE))
+        for section in "problems", "history", "nodes", "actors", "busiest", "keys", "lost", "events":
+            self.see(f"#{section}", re.escape(MARKUP) + r"\\u001b.*\\u202e")
+        self.assertEqual(self.texts("main img, main script"), [])
+        self.click("#busiest a")
+        for section in "key-title", "state", "calls", "tasks", "reminders", "waiting", "sent":
             self.see(f"#{section}", re.escape(MARKUP) + r"\\u001b.*\\u202e")
         self.assertEqual(self.texts("main img, main script"), [])
         with self.assertRaisesRegex(Exception, "TrustedHTML"):
@@ -161,9 +180,31 @@ class Page(Browser):
         for number, (kind, value) in enumerate(
             [(str, {"type": "img"}), (str, "constructor"), (float, "text"), (float, 1e308), (float, -1), (list, 7)]
         ):
-            self.show({**with_each_value(SNAPSHOT, kind, value), "system": f"round {number}"})
+            self.show(
+                {**with_each_value(SNAPSHOT, kind, value), "system": f"round {number}"},
+                with_each_value(VIEW, kind, value),
+            )
             self.see("h1", f"round {number}")
-            self.assertNotRegex(self.texts("main")[0], "NaN|undefined|object|∞")
+            for address, section in ("#/accounts/c17", "#calls"), ("#", "#nodes"):
+                self.value("location.hash = arguments[0]", address)
+                self.see(section, ".")
+                self.assertNotRegex(self.texts("main")[0], "NaN|undefined|object|∞")
+
+    def test_each_key_is_a_link_and_the_charts_count_direct_asks_once(self):
+        self.open()
+        self.show(SNAPSHOT)
+        self.see("#problems", "1 earlier problem in the last hour")
+        self.assertEqual(
+            self.value("[...document.querySelectorAll('a.key')].map(each => each.hash)"),
+            ["#/accounts/c17", "#/accounts/a%2Fb", "#/accounts/c17", "#/accounts/c17"],
+        )
+        self.assertEqual(self.texts("#asks b, #failed_asks b, #latency b"), ["150", "2", "5 s p99 200 µs median"])
+        self.screen(360, 700, "dark")
+        self.click("#problems a.key")
+        self.see("#sent", "the store has more.*accounts/c18.*20 failures closed")
+        self.assertEqual(self.value("document.documentElement.scrollWidth"), 360)
+        self.browser.back()
+        self.see("#nodes", "Java")
 
     def test_the_keyboard_reaches_all(self):
         self.open()
@@ -211,6 +252,49 @@ class Page(Browser):
         self.assertLess(
             max(map(int, re.findall(r"\d+", self.value("getComputedStyle(document.body).backgroundColor")))), 50
         )
+
+
+class Shop(Browser):
+    def open(self, has_token, address=""):
+        settings = self.http(has_token)
+        shop = self.start_shop("shop", **settings)
+        self.browser.get(f"http://127.0.0.1:{settings['http.port']}/{address}")
+        return shop
+
+    def test_an_order_is_seen_at_its_address_with_the_token(self):
+        self.place_order(self.open(True, "#/orders/4711"), "orders/4711")
+        self.see("h2", "needs a token")
+        self.browser.find_element("name", "token").send_keys(TOKEN, Keys.ENTER)
+        self.see("#state", f'"customer": "ada@example.com", "payment": {2**62 + 1}')
+        self.see("#calls tbody tr", "orders.add ask SoldOut: no unicorn is left refused .* 4bf92f35")
+        self.see("#calls tbody tr", "orders.mailed task outcome ok")
+        self.see("#rows-items tbody tr", '^2 .*"green tea"')
+        self.see("#tasks tbody tr", "^ship couriers.book")
+        self.see("#reminders tbody tr", "^cancel unpaid .* in 23 h")
+        self.see("#sent tbody tr", "^invoices/4711 .*no tax rate")
+        self.take_picture("console-key", "document.querySelector('#one-key').getBoundingClientRect().bottom + 20")
+        self.click("#sent a")
+        self.see("#waiting tbody tr", "^invoices.write .*4370")
+
+    def test_without_a_token_an_odd_key_is_found_but_its_payloads_are_hidden(self):
+        self.place_order(self.open(False), "orders/a%2Fb%20%23%25%3F")
+        self.see("#keys", "orders")
+        self.press("/", "orders/a/b #%?", Keys.ENTER)
+        self.see("#one-key", r"^orders/a/b #%\? running .*set http.token-file")
+        self.see("#calls tbody tr", "orders.add ask refused")
+        self.assertNotRegex(self.browser.page_source, "ada@|teapot|unicorn|tax rate")
+        self.value("location.hash = '#/orders'")
+        self.see("[role=alert]", "such as orders/4711")
+
+    def test_asks_that_all_time_out_are_charted_and_lead_to_their_key(self):
+        shop = self.open(False)
+        self.order(shop, "send", "orders/7", "hang")
+        self.order(shop, "flood", "orders/7", "add", "teapot", 1, 1)
+        self.see("#failed_asks b", r"^\d\d")
+        self.see("#latency b", r"^[1-4]\d\d ms p99")
+        self.see("#history li", "(?i)^asks .* now .*TIMEOUT")
+        self.click("#problems a.key")
+        self.see("#one-key", "^orders/7 busy .*orders.hang")
 
 
 class Cluster(Browser):
@@ -273,19 +357,12 @@ class Cluster(Browser):
         self.press("/", "c42", Keys.ENTER)
         self.see(".places li", rf"/user/accounts c42 is in partition \d+, on Python {node}")
         self.assertEqual(len(self.texts(".cells .found")), 3)  # one each in accounts, paragraphs and words
-        self.take_picture()
+        self.take_picture("console", "document.querySelector('#busiest').offsetTop")
 
         demo.send_signal(signal.SIGINT)
         self.assertEqual(demo.wait(PATIENCE), 0)
         for pid in members.values():
             self.assertRaises(ProcessLookupError, os.kill, pid, 0)
-
-    def take_picture(self):
-        self.value("(document.activeElement.blur(), scrollTo(0, 0))")
-        self.screen(1200, 900, scale=1.5)
-        self.screen(1200, self.value("Math.floor(document.querySelector('#busiest').offsetTop)"), scale=1.5)
-        self.browser.execute_async_script("requestAnimationFrame(() => requestAnimationFrame(arguments[0]))")
-        self.browser.save_screenshot(f"{sys.build}/console.png")
 
 
 if __name__ == "__main__":

@@ -39,6 +39,9 @@ GROUP           ACTORS  MSG/S  WAITING  HANDLER P99  OLDEST  FAILURES/S
 ACTOR         NODE           MSG/S  BUSY  WAITING  HANDLER
 accounts/c17  10.0.0.1:2552      0  100%     8412  bank.Pay for 4 min
 
+EARLIER  FROM      UNTIL
+asks     00:10:00  00:15:00  9 of 9 asks to /user/accounts fail with TIMEOUT: accounts/a%2Fb: no answer
+
 LOST FOR     NODE           TYPE        CAUSE         COUNT  LAST
 /user/audit  10.0.0.1:2552  bank.Entry  MAILBOX_FULL      9  00:00:02
 

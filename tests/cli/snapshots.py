@@ -51,6 +51,16 @@ SNAPSHOT = {
             "stack": "main.pay\n\tbank.go:41",
         },
     ],
+    "history": [
+        {
+            "nodes": [address(2)],
+            "kind": "asks",
+            "text": "9 of 9 asks to /user/accounts fail with TIMEOUT: accounts/a%2Fb: no answer",
+            "first_ms": 600_000,
+            "last_ms": 900_000,
+            "lasts": False,
+        }
+    ],
     "places": [{"group": "/user/accounts", "key": "c17", "partition": 3, "node": address(1)}],
     "nodes": [
         node(
@@ -64,6 +74,8 @@ SNAPSHOT = {
             memory=39_000_000,
             paused=0,
             lost_rate=1.5,
+            failed_asks=2,
+            ended_asks=[{"time": 5, "rate": 2}, {"time": 0.002, "rate": 48}],
             groups=[accounts(waiting=8412, oldest_handler=252)],
             actors=[{**C17, "waiting": 8412, "rate": 0, "busy": 1}],
             handlers=[{**C17, "type": "bank.Pay", "age": 252, "waiting": 8412, "waits": False}],
@@ -90,12 +102,35 @@ SNAPSHOT = {
             memory=200_000_000,
             paused=3,
             lost_rate=0,
+            handled_asks=[{"time": 0.0002, "rate": 150}],
             groups=[accounts(failure_rate=2, p99=0.03)],
             partitions=[{"group": "/user/accounts", "count": 5, "here": [1]}],
             events=[{"time_ms": 2000, "level": "warning", "text": "the second"}],
         ),
         node(3, reachable=False, silent=True),
     ],
+}
+
+POST = {"id": "1-2", "path": "/user/accounts", "key": "c18", "type": "bank.Pay", "due": "parked", "attempts": 20}
+VIEW = {
+    "path": "/user/accounts",
+    "key": "c17",
+    "values": True,
+    "host": address(1),
+    "partition": 3,
+    "running": True,
+    "mailbox": 8412,
+    "handler": {"type": "bank.Pay", "age": 252, "trace": "4bf92f35", "stack": "main.pay"},
+    "unanswered": [address(3)],
+    "calls": [{"time": "1970-01-01T00:59:00Z", "kind": "ask", "type": "bank.Pay", "duration": 0.1, "outcome": "OK"}],
+    "last_step": "1970-01-01T00:59:00Z",
+    "state": {"type": "bank.Account", "version": 1, "size": 9, "value": {"owner": "ada"}},
+    "rows": [{"collection": "entries", "latest": [{"id": 1, "value": ["first"]}]}],
+    "tasks": [{"name": "check", "type": "bank.Check", "status": "waiting", "attempts": 1, "error": "no"}],
+    "reminders": [{**POST, "reminder": "interest", "schedule": "daily"}],
+    "waiting": [{**POST, "value": "five"}],
+    "sent": [{**POST, "error": "closed"}],
+    "more": ["sent"],
 }
 
 

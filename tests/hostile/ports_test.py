@@ -13,6 +13,7 @@ MAX_GROWTH = 20  # MB
 MAX_LINES = 30
 GET = b"GET /metrics HTTP/1.1\r\nHost: a\r\n"
 SNAPSHOT = b"GET /console/snapshot?key=%b HTTP/1.1\r\nHost: localhost\r\n\r\n"
+SHOW = SNAPSHOT.replace(b"snapshot", b"show")
 
 
 def drip(connection):
@@ -46,6 +47,7 @@ REQUESTS = {
     "many requests": send_all((GET + b"\r\n") * 200),
     "answers that are not read": lambda connection: connection.sendall((GET + b"\r\n") * 10_000),
     "many snapshots": send_all(*(SNAPSHOT % key for key in (b"", b"%00", b"%ff%1b%22", b"%", b"a" * 8000) * 4)),
+    "many keys": send_all(*(SHOW % key for key in (b"", b"/", b"/../*", b"a/%25", b"%ff/%2500", b"a/" + b"a" * 8000))),
     "snapshots that are not awaited": lambda connection: connection.sendall(SNAPSHOT % b"a" * 100),
 }
 COMMANDS = {

@@ -91,7 +91,7 @@ class Http(Scratch):
         self.assertEqual(status, 404)
         self.assertEqual(
             re.findall(r"^(/\S*) ", paths, re.MULTILINE),
-            ["/", SNAPSHOT, "/alive", "/ready", "/metrics", "/cluster/members"],
+            ["/", SNAPSHOT, "/console/show", "/alive", "/ready", "/metrics", "/cluster/members"],
         )
 
     def test_the_page_is_in_the_library(self):

@@ -36,6 +36,7 @@ typedef struct motet_control_reply motet_control_reply_t;
  *   metrics                               returns the text of motet_system_metrics()
  *   types                                 returns the message types that the node has declared
  *   snapshot [KEY]                        returns the JSON of motet_console_snapshot()
+ *   show path=PATH [key=KEY] [values=on]  returns the JSON of one key: its host, its last calls, and what the store has
  *   join ADDRESS[,ADDRESS...]             the node joins a cluster through these seed nodes
  *   leave [ADDRESS]                       a member leaves the cluster; without an address, this node
  *   down ADDRESS                          declares a member down

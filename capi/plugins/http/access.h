@@ -22,6 +22,9 @@ class Access {
     // Returns the answer to a request that is not allowed. Reads the file each time, so the token can change.
     std::optional<Answer> refusal(const Request &request) const;
 
+    // Every user of the machine can reach a loopback address, so only a request with the token may see payloads.
+    bool shows_payloads() const { return !token_file_.empty(); }
+
   private:
     Result<std::string> read_token() const;
 

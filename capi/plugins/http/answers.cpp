@@ -5,10 +5,13 @@
 
 #include "capi/plugins/http/page.h"
 #include "capi/src/objects.h"
+#include "core/local/actor/entity_ref.h"
+#include "core/local/actor/path.h"
 
 namespace motet::http {
 namespace {
 
+constexpr int kBadRequest = 400;
 constexpr int kNotFound = 404;
 constexpr int kUnavailable = 503;
 constexpr size_t kFirstCapacity = 1 << 17;  // most texts are then made only once
@@ -16,6 +19,7 @@ constexpr size_t kFirstCapacity = 1 << 17;  // most texts are then made only onc
 constexpr std::string_view kConsole = "/console/";
 constexpr const char *kPaths = "/                  the console: a page that shows the whole cluster\n"
                                "/console/snapshot  what it shows, as JSON\n"
+                               "/console/show      one key, such as ?key=orders/4711, as JSON\n"
                                "/alive             whether the process still works, or must be restarted\n"
                                "/ready             whether this node can receive work\n"
                                "/metrics           the metrics of the node, for Prometheus\n"
@@ -97,6 +101,31 @@ Answer snapshot_later(motet_system_t *system, const Access &access, const Reques
     return access.refusal(request).value_or(later);
 }
 
+// target: "orders/4711", whose key can have %XX for a byte, or the path of an actor without a key.
+Answer show(motet_system_t *system, std::string_view target, bool with_values) {
+    const size_t slash = target.starts_with('/') ? std::string_view::npos : target.find('/');
+    const std::string path = target.starts_with('/') ? std::string(target) : host_path(target.substr(0, slash));
+    const std::string key = slash == std::string_view::npos ? "" : unescape_name(target.substr(slash + 1));
+    Result<StateCommand> command = StateCommand::parse(
+        "show path=" + name_of_key(path) + " key=" + name_of_key(key) + (with_values ? " values=on" : ""), true);
+    Result<Ptr<Node>> node = capi::find_node(system);
+    if (!node.ok()) {
+        return {kUnavailable, node.status().message() + "\n"};
+    }
+    Result<std::string> view =
+        command.ok() ? node.value()->console().show(command.value()) : std::move(command.status());
+    return view.ok() ? Answer{200, std::move(view.value()), "application/json"}
+                     : Answer{kBadRequest, view.status().message() + "\n"};
+}
+
+Answer show_later(motet_system_t *system, const Access &access, const Request &request) {
+    Answer later;
+    later.slow = [system, target = std::string(request.key), with_values = access.shows_payloads()] {
+        return show(system, target, with_values);
+    };
+    return access.refusal(request).value_or(later);
+}
+
 // These files are the same in every node, so they need no token.
 Answer file(std::string_view name) {
     Answer answer{200, std::string(page_file(name))};
@@ -120,6 +149,7 @@ Answer answer(motet_system_t *system, const Access &access, const Request &reque
            : path == "/metrics"          ? metrics(system, access, request)
            : path == "/cluster/members"  ? members(system, access, request)
            : path == "/console/snapshot" ? snapshot_later(system, access, request)
+           : path == "/console/show"     ? show_later(system, access, request)
            : path == "/"                 ? file("index.html")
                                          : file(path.starts_with(kConsole) ? path.substr(kConsole.size()) : "");
 }

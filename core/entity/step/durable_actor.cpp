@@ -139,8 +139,9 @@ void abandon_last_step(RefCounted &object, int64_t, uint64_t) {
 
 DurableActor::DurableActor(Cell &cell, WriterQueue &queue, std::shared_ptr<ClaimGroup> of, std::string key)
     : partition(std::move(of)), id{partition->id.first, std::move(key)}, cell_(cell),
-      tag_(RecentCalls::tag_of(id.path, id.key)), outer_gate_(cell.props().input_gate), queue_(queue),
-      output_(cell, queue), posts_(cell, queue) {}
+      outer_gate_(cell.props().input_gate), queue_(queue), output_(cell, queue), posts_(cell, queue) {
+    turns_.tag = RecentCalls::tag_of(id.path, id.key);
+}
 
 DurableActor::~DurableActor() {
     while (Envelope *tick = ticks_.pop_front()) {
@@ -302,7 +303,7 @@ void DurableActor::begin(const Envelope *message) {
     held.step = std::allocate_shared<Step>(PoolAllocator<Step>());
     held.bytes = sizeof(HeldStep) + sizeof(Step) + (message ? message->payload().size() : 0);
     const TraceContext trace = message ? message->trace() : TraceContext();
-    held.tag = tag_;
+    held.tag = turns_.tag;
     held.call = {cell_.system().clock().mono(), -1, trace.trace_high, trace.trace_low, type};
     const std::lock_guard lock(mutex_);
     MOTET_ASSERT(open_.empty());                             // steps never overlap

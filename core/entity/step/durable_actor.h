@@ -111,7 +111,6 @@ class DurableActor final : public InputGate, public OutputGate {
     bool is_settled() const;
 
     Cell &cell_;
-    const uint64_t tag_;                           // see RecentCalls
     const std::shared_ptr<InputGate> outer_gate_;  // of its props, such as the quorum lease; optional
     WriterQueue &queue_;
     Output output_;
@@ -128,6 +127,7 @@ class DurableActor final : public InputGate, public OutputGate {
         bool has_failed = false;  // its last handler has, or was cut short, so its fields may hold a dropped change
         std::unique_ptr<Timer> last_step_limit;  // the handler sets it, so it is used under the lock
 
+        uint64_t tag = 0;  // see RecentCalls
         MailTurn mail;
     } turns_;
 

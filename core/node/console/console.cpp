@@ -6,6 +6,7 @@
 #include "core/entity/durable/durables.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/path.h"
+#include "core/node/console/key_viewer.h"
 #include "core/node/manage/drain_command.h"
 #include "core/node/manage/problems.h"
 
@@ -36,6 +37,9 @@ Console::Console(System &system, Ptr<Cluster> cluster, const Health &health)
 Result<Ptr<Console>> Console::open(System &system, Ptr<Cluster> cluster, const Health &health) {
     const auto console = Ptr<Console>::adopt(new Console(system, cluster, health));
     system.extensions().add(console);
+    if (!system.driver()) {
+        system.monitor().add_source([console](std::vector<Problem> &) { console->keep_history(); });
+    }
     if (!cluster || system.driver()) {
         return console;
     }
@@ -68,6 +72,14 @@ void Console::close(Nanos) {
 }
 
 Code Console::receive(Context &context, const Envelope &envelope) {
+    const std::string_view text(reinterpret_cast<const char *>(envelope.payload().data()), envelope.payload().size());
+    if (envelope.type() == types::console_question && envelope.sender() && !text.empty()) {
+        const auto reply = [asker = hold(envelope.sender()), self = hold(&context.self())](const std::string &part) {
+            (void)asker->tell(types::console_answer, {reinterpret_cast<const uint8_t *>(part.data()), part.size()},
+                              self.get(), {});
+        };
+        return console::answer_key_question(system_, text, reply).ok() ? Code::OK : Code::UNHANDLED;
+    }
     if (envelope.type() == types::console_question && envelope.sender()) {
         const std::string part = own_part();
         (void)context.reply(types::console_answer, {reinterpret_cast<const uint8_t *>(part.data()), part.size()});
@@ -77,15 +89,54 @@ Code Console::receive(Context &context, const Envelope &envelope) {
         return Code::UNHANDLED;
     }
     const std::optional<Address> node = node_in(envelope.sender()->path());
-    const Bytes payload = envelope.payload();
-    std::optional<std::string> part =
-        console::check_part({reinterpret_cast<const char *>(payload.data()), payload.size()});
+    std::optional<std::string> part = console::check_part(text);
     const std::lock_guard lock(mutex_);
     if (const auto asked = node && part ? answers_.find(*node) : answers_.end(); asked != answers_.end()) {
         asked->second = {std::move(*part)};
         answered_.notify_all();
     }
     return Code::OK;
+}
+
+ClusterSnapshot Console::cluster_state() {
+    std::unique_lock lock(mutex_);
+    const Ptr<Cluster> cluster = cluster_;
+    lock.unlock();
+    return cluster ? cluster->snapshot() : ClusterSnapshot();
+}
+
+// A member that exits becomes unreachable in each rolling update, which is not a problem.
+std::vector<Problem> Console::own_problems(ClusterSnapshot state, const MonitorReport &report,
+                                           const ProcessUsage &usage) {
+    for (const Member &member : state.members) {
+        if (member.status == MemberStatus::exiting) {
+            state.unreachable.erase(member.uid());
+        }
+    }
+    std::vector<Problem> problems = find_problems(system_, *health_, state, report, usage);
+    const Now now = system_.clock().now();
+    history_.update(problems, now);
+    history_at_ = now.mono;
+    return problems;
+}
+
+// The monitor calls it once a second, and must not wait for a reader. That one updates the history anyway.
+// Counting the open files of a busy server takes milliseconds, so that is done less often.
+void Console::keep_history() {
+    constexpr Nanos kHistoryInterval = 1500 * kMillisecond;
+    constexpr Nanos kUsageInterval = 10 * kSecond;
+    const ClusterSnapshot state = cluster_state();
+    const Nanos now = system_.clock().mono();
+    if (own_mutex_.try_lock()) {
+        const std::lock_guard lock(own_mutex_, std::adopt_lock);
+        if (now - usage_at_ >= kUsageInterval) {
+            usage_ = process_usage();
+            usage_at_ = now;
+        }
+        if (health_ && now - history_at_ >= kHistoryInterval) {
+            (void)own_problems(state, system_.monitor().report(), usage_);
+        }
+    }
 }
 
 console::NodeReport Console::report_own_node(const ClusterSnapshot &state) {
@@ -105,7 +156,8 @@ console::NodeReport Console::report_own_node(const ClusterSnapshot &state) {
         report.store = durables->report();
         report.store_wait = report.store.wait(now.mono);
     }
-    report.actors.problems = find_problems(system_, *health_, state, report.actors, usage);
+    report.actors.problems = own_problems(state, report.actors, usage);
+    report.history = history_.episodes();
     // The snapshot has one problem for each unreachable member, and not one for each node that misses it.
     std::erase_if(report.actors.problems,
                   [](const Problem &problem) { return problem.kind == ProblemKind::unreachable; });
@@ -195,6 +247,10 @@ std::vector<console::MemberPart> Console::member_parts(const ClusterSnapshot &st
         }
     }
     return parts;
+}
+
+Result<std::string> Console::show(const StateCommand &command) {
+    return console::gather_key_view(system_, cluster_state(), command);
 }
 
 Result<std::string> Console::snapshot(std::string_view key) {

@@ -1,5 +1,6 @@
-// Console gathers the snapshot of the whole cluster, which the page, `motet top` and `motet stuck` show. It works only
-// while it is read, and waits for no handler of the program and not for the log. Any thread can use it.
+// Console gathers the snapshot of the whole cluster, which the page, `motet top` and `motet stuck` show. Only its
+// history of problems is kept while it is not read. It waits for no handler of the program and not for the log. Any
+// thread can use it.
 #pragma once
 
 #include <condition_variable>
@@ -9,9 +10,11 @@
 #include <string>
 
 #include "core/base/lock_check.h"
+#include "core/base/process_usage.h"
 #include "core/cluster/driver/cluster.h"
 #include "core/node/console/snapshot.h"
 #include "core/node/manage/health.h"
+#include "core/node/manage/state_command.h"
 
 namespace motet {
 
@@ -25,6 +28,9 @@ class Console final : public Extension {
     // other members. Errors: CLOSED.
     Result<std::string> snapshot(std::string_view key);
 
+    // Returns the view of the key of a `state show`; see console::gather_key_view().
+    Result<std::string> show(const StateCommand &command);
+
     void close(Nanos) override;
 
   private:
@@ -37,6 +43,10 @@ class Console final : public Extension {
 
     Console(System &system, Ptr<Cluster> cluster, const Health &health);
     Code receive(Context &context, const Envelope &envelope);
+    ClusterSnapshot cluster_state();
+    void keep_history();
+    std::vector<Problem> own_problems(ClusterSnapshot state, const MonitorReport &report, const ProcessUsage &usage)
+        MOTET_REQUIRES(own_mutex_);
     std::string own_part();
     console::NodeReport report_own_node(const ClusterSnapshot &state) MOTET_REQUIRES(own_mutex_);
     void ask_members(const ClusterSnapshot &state, const Ref &sender);
@@ -50,6 +60,10 @@ class Console final : public Extension {
     std::string own_part_ MOTET_GUARDED_BY(own_mutex_);
     Nanos own_at_ MOTET_GUARDED_BY(own_mutex_);
     Nanos processor_time_ MOTET_GUARDED_BY(own_mutex_) = 0;
+    console::ProblemHistory history_ MOTET_GUARDED_BY(own_mutex_);
+    Nanos history_at_ MOTET_GUARDED_BY(own_mutex_) = 0;
+    ProcessUsage usage_ MOTET_GUARDED_BY(own_mutex_);  // for the history
+    Nanos usage_at_ MOTET_GUARDED_BY(own_mutex_) = 0;
 
     std::mutex mutex_;
     std::condition_variable answered_;

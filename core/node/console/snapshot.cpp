@@ -4,9 +4,9 @@
 #include <cmath>
 #include <map>
 #include <nlohmann/json.hpp>
-#include <sstream>
 
 #include "core/base/hash.h"
+#include "core/local/actor/path.h"
 
 namespace motet::console {
 
@@ -21,13 +21,16 @@ constexpr size_t kLongestText = 4096;
 const Json &part_shape() {
     static const Json *const kShape = new Json(Json::parse(R"({
         "language": "", "time_ms": 0, "uptime": 0, "cpu": 0, "memory": 0, "paused": 0, "lost_rate": 0,
-        "problems": [{"kind": "", "text": "", "actor": "", "group": "", "key": "", "age": 0, "type": "", "trace": "",
-                      "stack": ""}],
+        "failed_asks": 0, "ended_asks": [{"time": 0, "rate": 0}], "handled_asks": [{"time": 0, "rate": 0}],
+        "problems": [{"kind": "", "text": "", "actor": "", "group": "", "key": "", "entity": "", "age": 0, "type": "",
+                      "trace": "", "stack": ""}],
+        "history": [{"kind": "", "text": "", "group": "", "key": "", "entity": "", "type": "", "first_ms": 0,
+                     "last_ms": 0, "lasts": false}],
         "groups": [{"name": "", "actors": 0, "messages": 0, "rate": 0, "failures": 0, "failure_rate": 0, "waiting": 0,
                     "oldest_handler": 0, "p99": 0}],
-        "actors": [{"actor": "", "group": "", "key": "", "waiting": 0, "rate": 0, "busy": 0}],
-        "handlers": [{"actor": "", "group": "", "key": "", "type": "", "trace": "", "age": 0, "waiting": 0,
-                      "waits": false}],
+        "actors": [{"actor": "", "group": "", "key": "", "entity": "", "waiting": 0, "rate": 0, "busy": 0}],
+        "handlers": [{"actor": "", "group": "", "key": "", "entity": "", "type": "", "trace": "", "age": 0,
+                      "waiting": 0, "waits": false}],
         "partitions": [{"group": "", "count": 0, "here": [0]}],
         "stores": [{"name": "", "status": "", "steps": 0, "commit_time": 0, "wait": 0, "lag": 0, "parked": 0,
                     "waiting": 0, "oldest_age": 0, "oldest": ""}],
@@ -87,29 +90,13 @@ void keep_most_serious(std::vector<Json> &problems, size_t most) {
     }
 }
 
-// Returns what equal problems have in common. Counts and times differ between nodes, but digits in a name matter.
-std::string subject_of(const Json &problem) {
-    switch (traits_of(kind_of_problem(problem)).equal) {
-    case ProblemTraits::by_kind:
-        return {};
-    case ProblemTraits::by_group:
-        return problem["group"];
-    case ProblemTraits::by_type:
-        return problem["type"];
-    case ProblemTraits::by_text:
-        break;
-    }
-    std::string subject;
-    std::istringstream words(problem["text"].get<std::string>());
-    for (std::string word; words >> word;) {
-        subject += word.find_first_not_of("0123456789") == std::string::npos ? " " : word + " ";
-    }
-    return subject;
+std::string subject_in(const Json &problem) {
+    return subject_of(kind_of_problem(problem), problem["group"], problem["type"], problem["text"]);
 }
 
 // An equal problem only adds its node. The line keeps the text of the first one.
 void merge_problem(Json problem, const std::string &node, std::vector<Json> &problems) {
-    const Json subject = problem["kind"].get<std::string>() + " " + subject_of(problem);
+    const Json subject = subject_in(problem);
     const auto equal = std::ranges::find_if(problems, [&](const Json &other) { return other["subject"] == subject; });
     if (equal == problems.end()) {
         problem.update({{"subject", subject},
@@ -122,11 +109,37 @@ void merge_problem(Json problem, const std::string &node, std::vector<Json> &pro
     }
 }
 
+// The episodes of several nodes are one line if their problems are equal, and their times meet.
+void merge_episode(Json episode, const std::string &node, std::vector<Json> &history) {
+    constexpr size_t kMaxEpisodes = 100;
+    constexpr double kPause = ProblemHistory::kLongestPause / kMillisecond;
+    const ProblemKind kind = kind_of_problem(episode);
+    const Json subject = kind == ProblemKind::unreachable ? episode["text"] : Json(subject_in(episode));
+    const double first = episode["first_ms"], last = episode["last_ms"];
+    const auto equal = std::ranges::find_if(history, [&](const Json &other) {
+        return other["subject"] == subject && other["first_ms"] <= last + kPause && other["last_ms"] >= first - kPause;
+    });
+    if (equal == history.end()) {
+        episode.update({{"subject", subject}, {"severity", traits_of(kind).severity}, {"nodes", Json::array({node})}});
+        history.push_back(std::move(episode));
+        return keep_most_serious(history, kMaxEpisodes);
+    }
+    Json &line = *equal;
+    line["first_ms"] = std::min(line["first_ms"], episode["first_ms"]);
+    line["last_ms"] = std::max(line["last_ms"], episode["last_ms"]);
+    line["lasts"] = line["lasts"] == true || episode["lasts"] == true;
+    if (line["nodes"].back() != node) {
+        line["nodes"].push_back(node);
+    }
+}
+
 double rounded(double number) { return std::round(number * 1000) / 1000; }
 double in_seconds(Nanos time) { return static_cast<double>(time / kMicrosecond) / 1e6; }
 
+// JSON has only text, so the field "entity" is the one that names every key exactly.
 Json about(const ActorId &id, Json fields) {
-    fields.update({{"actor", id.path}, {"group", id.group}, {"key", id.key}});
+    const std::string entity = id.key.empty() ? "" : ActorId{{}, id.group, name_of_key(id.key)}.text();
+    fields.update({{"actor", id.path}, {"group", id.group}, {"key", id.key}, {"entity", entity}});
     return fields;
 }
 
@@ -180,6 +193,15 @@ void add_actors(const MonitorReport &report, Json &part) {
     }
 }
 
+// The slowest come first, so that a list that is shortened still has them.
+Json to_json(const std::vector<AskRates::Bucket> &buckets) {
+    Json list = Json::array();
+    for (auto each = buckets.rbegin(); each != buckets.rend(); ++each) {
+        list.push_back({{"time", in_seconds(each->time)}, {"rate", rounded(each->rate)}});
+    }
+    return list;
+}
+
 // The problems in the last part of a member that does not answer may have ended.
 std::vector<Json> problems_of(const MemberPart &member, const Json &part) {
     const bool comes_or_goes = member.status == "joining" || member.status == "leaving";
@@ -223,8 +245,17 @@ std::string encode_part(const NodeReport &report, size_t largest) {
                  {"cpu", rounded(report.cpu)},
                  {"memory", report.memory},
                  {"paused", in_seconds(report.actors.paused)},
-                 {"lost_rate", rounded(report.actors.lost_rate)}};
+                 {"lost_rate", rounded(report.actors.lost_rate)},
+                 {"failed_asks", rounded(report.actors.asks.failed)},
+                 {"ended_asks", to_json(report.actors.asks.ended)},
+                 {"handled_asks", to_json(report.actors.asks.handled)}};
     add_actors(report.actors, part);
+    for (auto each = report.history.rbegin(); each != report.history.rend(); ++each) {
+        part["history"].push_back(to_json(each->problem));
+        part["history"].back().update({{"first_ms", each->first.wall / kMillisecond},
+                                       {"last_ms", each->last.wall / kMillisecond},
+                                       {"lasts", each->lasts}});
+    }
     for (const PartitionsReport &each : report.partitions) {
         part["partitions"].push_back({{"group", each.group}, {"count", each.count}, {"here", each.here}});
     }
@@ -261,7 +292,7 @@ std::string encode_snapshot(const std::string &system, const std::string &own_ad
     constexpr size_t kMaxProblems = 100;
     constexpr size_t kMaxDetails = size_t{4} * 1024 * 1024;  // bytes; further members have only their numbers
     std::string nodes;                                       // as text, which takes far less memory
-    std::vector<Json> problems;
+    std::vector<Json> problems, history;
     std::map<std::string, Json> places;
     for (const MemberPart &member : members) {
         Json node = member.part.empty() ? Json::object() : Json::parse(member.part);
@@ -269,6 +300,10 @@ std::string encode_snapshot(const std::string &system, const std::string &own_ad
             merge_problem(std::move(problem), member.address, problems);
         }
         keep_most_serious(problems, kMaxProblems);
+        for (Json &episode : node.value("history", std::vector<Json>())) {
+            episode["lasts"] = episode["lasts"] == true && member.silence == 0 && member.is_reachable;
+            merge_episode(std::move(episode), member.address, history);
+        }
         if (!key.empty()) {
             add_places(node, member, key, places);
         }
@@ -276,6 +311,7 @@ std::string encode_snapshot(const std::string &system, const std::string &own_ad
             node = conform(node, part_shape(), 0);
         }
         node.erase("problems");
+        node.erase("history");
         node.update({{"address", member.address},
                      {"status", member.status},
                      {"version", member.version},
@@ -286,14 +322,15 @@ std::string encode_snapshot(const std::string &system, const std::string &own_ad
                      {"silent", member.silence > 0 || !member.is_reachable}});
         nodes += (nodes.empty() ? "" : ",") + text_of(node);
     }
-    for (Json &problem : problems) {
-        problem.erase("subject");
+    for (std::vector<Json> *list : {&problems, &history}) {
+        for (Json &problem : *list) {
+            problem.erase("subject");
+        }
     }
-    Json head = {{"system", system},
-                 {"node", own_address},
-                 {"time_ms", time_ms},
-                 {"problems", problems},
-                 {"places", Json::array()}};
+    std::stable_sort(history.begin(), history.end(),
+                     [](const Json &a, const Json &b) { return a["first_ms"] > b["first_ms"]; });
+    Json head = {{"system", system},     {"node", own_address}, {"time_ms", time_ms},
+                 {"problems", problems}, {"history", history},  {"places", Json::array()}};
     for (auto &[group, place] : places) {
         head["places"].push_back(std::move(place));
     }

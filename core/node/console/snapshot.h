@@ -11,6 +11,7 @@
 #include "core/entity/partition/report.h"
 #include "core/entity/step/store_report.h"
 #include "core/local/actor/monitor/report.h"
+#include "core/node/console/history.h"
 
 namespace motet::console {
 
@@ -28,6 +29,7 @@ struct NodeReport {
     std::vector<LogLine> events;  // the oldest first
     durable::StoreReport store = {};
     Nanos store_wait = 0;
+    std::vector<ProblemHistory::Episode> history = {};
 };
 
 // Returns the part of a node. Its lists are shortened until it has at most so many bytes, or they are empty.

@@ -127,10 +127,11 @@ std::string error_json(const Status &status) {
 
 Result<StateCommand> state_command_of(std::string_view line) {
     const std::string_view first = take_word(line);
-    if ((first == "json" ? take_word(line) : first) != "state") {
-        return Status(Code::INVALID, "only the command state works without a node");
+    const std::string_view command = first == "json" ? take_word(line) : first;
+    if (command != "state" && command != "show") {
+        return Status(Code::INVALID, "only the commands state and show work without a node");
     }
-    return StateCommand::parse(line, first == "json");
+    return StateCommand::parse((command == "show" ? "show " : "") + std::string(line), first == "json");
 }
 
 Result<std::string> confirmation(Status status, bool json) {
@@ -203,6 +204,10 @@ Result<std::string> ControlService::carry_out(std::string_view command, const st
     if (command == "snapshot") {
         return sources_.snapshot(argument);
     }
+    if (command == "show") {
+        Result<StateCommand> state = StateCommand::parse("show " + argument, json);
+        return state.ok() ? sources_.show(state.value()) : std::move(state.status());
+    }
     if (command == "state") {
         Result<StateCommand> state = StateCommand::parse(argument, json);
         return state.ok() ? sources_.state(state.value()) : std::move(state.status());
@@ -223,7 +228,7 @@ Result<std::string> ControlService::carry_out(std::string_view command, const st
         return Status(Code::INVALID_STATE,
                       "command " + excerpt(command) +
                           ": this node cannot be a member, because cluster.enabled or remote.enabled is off or it is a "
-                          "client; expected alive, ready, metrics, types, snapshot, log-level, state or replace");
+                          "client; expected alive, ready, metrics, types, snapshot, show, log-level, state or replace");
     }
     return carry_out_in_cluster(command, argument, json);
 }
@@ -274,8 +279,8 @@ Result<std::string> ControlService::carry_out_in_cluster(std::string_view comman
         return Status(Code::INVALID,
                       "command \"" + std::string(command.substr(0, 64)) +
                           "\": expected status, members, leader, unreachable, is-singleton, alive, ready, metrics, "
-                          "types, snapshot, state, replace, log-level, drain, drain-status, undrain, join, leave, "
-                          "down, dead or prepare-for-full-shutdown");
+                          "types, snapshot, show, state, replace, log-level, drain, drain-status, undrain, join, "
+                          "leave, down, dead or prepare-for-full-shutdown");
     }
     return confirmation(std::move(status), json);
 }

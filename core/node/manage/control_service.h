@@ -35,6 +35,7 @@ class ControlService {
         std::function<Result<std::string>(const StateCommand &)> state = {};
         std::function<Result<std::string>(const ReplaceCommand &)> replace = {};
         System *system = nullptr;  // for its log and its partitions
+        std::function<Result<std::string>(const StateCommand &)> show = {};
     };
 
     // cluster: nullptr if the node cannot be a member.

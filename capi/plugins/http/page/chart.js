@@ -1,4 +1,4 @@
-// A figure of the cluster, with a chart of its last minutes in which the nodes are stacked.
+// A figure of the cluster, with a chart of its last minutes in which the nodes are stacked, or which has some lines.
 import { Component, createRef } from "./libraries/preact/preact.mjs";
 import { clock, compact } from "./format.js";
 import { COLORS } from "./model.js";
@@ -12,7 +12,10 @@ const color = (name, opacity = "") => () => getComputedStyle(document.documentEl
 const layers = Array.from({ length: COLORS }, (_, layer) => layer);
 const total = (values) => values.reduce((a, b) => a + b, 0);
 
-function options({ least, tick = compact }, onPoint) {
+const line = (_, index) => ({ width: 1.5, stroke: color(index === 0 ? "--accent" : "--muted"), points: { show: false } });
+const area = (layer) => ({ width: 0, fill: color(`--color-${layer}`, "c0"), points: { show: false } });
+
+function options({ least, lines, tick = compact }, onPoint) {
   const axis = { stroke: color("--muted"), font: `10px ${color("--sans")()}`, ticks: { show: false } };
   return {
     width: 0, height: HEIGHT, padding: [6, 0, 0, 0], legend: { show: false },
@@ -23,15 +26,16 @@ function options({ least, tick = compact }, onPoint) {
     },
     axes: [
       { ...axis, size: 18, gap: 4, space: 80, incrs: [15, 30, 60, 120, 300], grid: { show: false }, values: (_, times) => times.map((time) => clock(time * 1000)) },
-      { ...axis, size: 36, gap: 4, space: 26, grid: { stroke: color("--line"), width: 1 }, values: (_, values) => values.map(tick) },
+      { ...axis, size: lines ? 48 : 36, gap: 4, space: 26, grid: { stroke: color("--line"), width: 1 }, values: (_, values) => values.map(tick) },
     ],
-    series: [{}, ...layers.map((layer) => ({ width: 0, fill: color(`--color-${layer}`, "c0"), points: { show: false } }))],
-    bands: layers.slice(1).map((layer) => ({ series: [layer + 1, layer] })),
+    series: [{}, ...(lines ? lines.map(line) : layers.map(area))],
+    bands: lines ? [] : layers.slice(1).map((layer) => ({ series: [layer + 1, layer] })),
     hooks: { setCursor: [(plot) => onPoint(plot.cursor.idx)] },
   };
 }
 
-// field: of the samples in the history. least: the lowest top of the scale.
+// field: of the samples in the history. least: the lowest top of the scale. lines: the names of the values of a field
+// that is not one of each node.
 export class Chart extends Component {
   box = createRef();
 
@@ -52,17 +56,21 @@ export class Chart extends Component {
   }
 
   data() {
-    const { history, field } = this.props;
+    const { history, field, lines } = this.props;
+    const alone = (_, index) => history.map((sample) => sample[field]?.[index] ?? null);
     const stacked = (layer) => history.map((sample) => (sample[field] ? total(sample[field].slice(0, layer + 1)) : null));
-    return [history.map((sample) => sample.time), ...layers.map(stacked)];
+    return [history.map((sample) => sample.time), ...(lines ? lines.map(alone) : layers.map(stacked))];
   }
 
-  render({ title, history, field, format }, { index }) {
+  render({ title, history, field, format, lines, tone }, { index }) {
     const pointed = history[index];
     const values = (pointed ?? history.at(-1))[field];
+    const figure = !values ? "–" : lines ? lines.map((name, at) => html`<span>${format(values[at])} <small>${name}</small></span>`) : format(total(values));
     return html`
-      <figure class="card chart">
-        <figcaption><span>${title}</span><time>${pointed && clock(pointed.time * 1000)}</time><b>${values ? format(total(values)) : "–"}</b></figcaption>
+      <figure id=${field} class="card chart">
+        <figcaption>
+          <span>${title}</span><time>${pointed && clock(pointed.time * 1000)}</time><b class=${values && total(values) > 0 ? tone : ""}>${figure}</b>
+        </figcaption>
         <div ref=${this.box} aria-hidden="true" />
       </figure>`;
   }

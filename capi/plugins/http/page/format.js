@@ -12,6 +12,21 @@ export const counted = (count, noun) => `${number(count)} ${noun}${count === 1 ?
 export const bytes = (count) => (count < 1e9 ? `${whole.format(count / 1e6)} MB` : `${fine.format(count / 1e9)} GB`);
 export const clock = (ms) => (ms > 0 && ms < 8e15 ? time.format(ms) : "");
 
+const day = new Intl.DateTimeFormat("en", { dateStyle: "medium" });
+
+// Returns the time of day, after its date unless that is today.
+export const moment = (ms) => (day.format(ms) === day.format(Date.now()) ? clock(ms) : `${day.format(ms)}, ${clock(ms)}`);
+
+// Returns "5 s ago" or "in 3 min".
+export function relative(ms, now) {
+  const seconds = Math.abs(now - ms) / 1000;
+  return seconds < 1 ? "now" : ms < now ? `${duration(seconds)} ago` : `in ${duration(seconds)}`;
+}
+
+// Unlike a duration, it has a decimal.
+export const latency = (seconds) =>
+  seconds >= 1 ? `${number(seconds)} s` : seconds >= 1e-3 ? `${number(seconds * 1e3)} ms` : seconds > 0 ? `${number(seconds * 1e6)} µs` : "0";
+
 export function duration(seconds) {
   const units = [[172800, 86400, "d"], [7200, 3600, "h"], [120, 60, "min"], [1, 1, "s"], [1e-3, 1e-3, "ms"], [1e-6, 1e-6, "µs"]];
   const [, size, unit] = units.find(([from]) => seconds >= from) ?? [0, 1, "s"];

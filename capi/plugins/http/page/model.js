@@ -4,14 +4,18 @@
 export const COLORS = 8; // --color-0 to --color-7 in style.css
 export const HISTORY_SECONDS = 300;
 
-const ACTOR = { actor: "", group: "", key: "", waiting: 0 };
+const KEY = { group: "", key: "", entity: "" };
+const ACTOR = { ...KEY, actor: "", waiting: 0 };
+const BUCKETS = [{ time: 0, rate: 0 }];
 const SNAPSHOT = {
-  system: "", node: "",
-  problems: [{ node: "", nodes: [""], kind: "", severity: "", text: "", actor: "", key: "", age: 0, trace: "", stack: "" }],
+  system: "", node: "", time_ms: 0,
+  problems: [{ node: "", nodes: [""], kind: "", severity: "", text: "", ...KEY, actor: "", age: 0, trace: "", stack: "" }],
+  history: [{ nodes: [""], kind: "", severity: "", text: "", ...KEY, first_ms: 0, last_ms: 0, lasts: false }],
   places: [{ group: "", key: "", partition: 0, node: "" }],
   nodes: [{
     address: "", status: "", reachable: false, leader: false, silent: false, roles: [""],
     language: "", version: "", motet_version: "", uptime: 0, cpu: 0, memory: 0, paused: 0, lost_rate: 0,
+    failed_asks: 0, ended_asks: BUCKETS, handled_asks: BUCKETS,
     groups: [{ name: "", actors: 0, rate: 0, failure_rate: 0, waiting: 0, oldest_handler: 0, p99: 0 }],
     actors: [{ ...ACTOR, rate: 0, busy: 0 }],
     handlers: [{ ...ACTOR, type: "", age: 0, waits: false }],
@@ -25,14 +29,17 @@ const SNAPSHOT = {
 // Control characters, and those that change the direction of a text: they could disguise a name.
 const INVISIBLE = /[\0-\x08\x0b-\x1f\x7f-\x9f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/g;
 const escaped = (letter) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, "0")}`;
+export const visible = (text) => text.replace(INVISIBLE, escaped);
 
 // Returns a value with exactly the fields and types of a shape. Other nodes have written it, so it can be anything.
-function checked(value, shape) {
+// A function in a shape converts its value.
+export function checked(value, shape) {
+  if (typeof shape === "function") return shape(value);
   if (Array.isArray(shape)) return Array.isArray(value) ? value.map((item) => checked(item, shape[0])) : [];
   if (typeof shape === "object") return Object.fromEntries(Object.keys(shape).map((name) => [name, checked(value?.[name], shape[name])]));
   if (typeof value !== typeof shape) return shape;
   if (typeof value === "number") return Math.min(Math.max(value, 0), Number.MAX_SAFE_INTEGER);
-  return typeof value === "string" ? value.replace(INVISIBLE, escaped) : value;
+  return typeof value === "string" ? visible(value) : value;
 }
 
 export const sum = (items, field) => items.reduce((total, item) => total + item[field], 0);
@@ -81,9 +88,21 @@ const partitionsOf = (nodes) => grouped(gathered(nodes, "partitions"), (part) =>
   owners: new Map(parts.flatMap((part) => part.here.map((index) => [index, part.node]))),
 }));
 
+// The callers see all asks but the direct ones, which stay within Python, Java or Go. The receivers see all that they
+// begin. So what the receivers have counted beyond the callers are direct asks, which take as long as their handlers.
+function asksOf(nodes) {
+  const [ended, handled] = [gathered(nodes, "ended_asks"), gathered(nodes, "handled_asks")];
+  const [called, begun] = [sum(ended, "rate"), sum(handled, "rate")];
+  const direct = begun > called * 1.05 ? 1 - called / begun : 0; // the nodes do not count at the same moment
+  nodes.forEach((node) => (node.asks = sum(node.ended_asks, "rate") + direct * sum(node.handled_asks, "rate")));
+  const buckets = [...ended, ...handled.map(({ time, rate }) => ({ time, rate: rate * direct }))].sort((a, b) => a.time - b.time);
+  const quantile = (share, left = share * sum(buckets, "rate")) => buckets.find(({ rate }) => rate > 0 && (left -= rate) <= 0)?.time;
+  return called + begun > 0 ? [quantile(0.99) ?? 0, quantile(0.5) ?? 0] : null;
+}
+
 // Returns what the page shows of a snapshot. earlier: the result for the snapshot before it, if any.
 export function summarize(json, earlier) {
-  const { system, node: self, problems, places, nodes } = checked(json, SNAPSHOT);
+  const { system, node: self, time_ms, problems, history, places, nodes } = checked(json, SNAPSHOT);
   paint(nodes, earlier?.byAddress);
   for (const node of nodes) {
     for (const field of ["actors", "rate", "waiting", "failure_rate"]) node[`total_${field}`] = sum(node.groups, field);
@@ -91,7 +110,10 @@ export function summarize(json, earlier) {
   }
   const answering = nodes.filter((node) => !node.silent); // the figures of the others are old
   return {
-    system, self, problems, places, nodes, answering,
+    system, self, time_ms, problems, places, nodes, answering,
+    episodes: history,
+    latency: asksOf(answering),
+    names: new Set(gathered(nodes, "partitions").filter(({ count }) => count > 0).map(({ group }) => group.split("/").pop())),
     byAddress: new Map(nodes.map((node) => [node.address, node])),
     groups: groupsOf(answering).filter((group) => group.actors + group.rate + group.failure_rate > 0).sort((a, b) => a.name.localeCompare(b.name)),
     actors: actorsOf(answering),
@@ -106,10 +128,11 @@ export function summarize(json, earlier) {
 export function extended(history, cluster, time) {
   const sample = { time };
   if (cluster) {
-    for (const field of ["total_rate", "total_waiting", "errors", "cpu"]) {
+    for (const field of ["total_rate", "total_waiting", "errors", "cpu", "asks", "failed_asks"]) {
       sample[field] = Array(COLORS).fill(0);
       cluster.answering.forEach((node) => (sample[field][node.color] += node[field]));
     }
+    sample.latency = cluster.latency;
     sample.groups = new Map(cluster.groups.map((group) => [group.name, group.rate]));
   }
   return [...history.filter((old) => old.time > time - HISTORY_SECONDS && old.time < time), sample];

@@ -19,8 +19,26 @@ export const NodeName = ({ node, address = node.address }) => html`
     <${Dot} node=${node} />${node?.language && html`<b>${language(node.language)}</b>`}<span>${host(address) || "this node"}</span>
   </span>`;
 
+// An entity is named as in the log, "orders/4711". In its key, % and two hexadecimal digits stand for a byte.
+export const entityOf = ({ group, key, entity }) => entity || `${group.split("/").pop()}/${encodeURIComponent(key.toWellFormed?.() ?? key)}`;
+export const linkTo = (entity) => `#/${entity}`;
+
 export const ActorName = ({ actor }) =>
-  actor.key ? html`<code title=${actor.actor}>${actor.group.split("/").pop()}/<mark>${actor.key}</mark></code>` : html`<code>${actor.actor}</code>`;
+  actor.key
+    ? html`<a class="key" href=${linkTo(entityOf(actor))}><code>${actor.group.split("/").pop()}/<mark>${actor.key}</mark></code></a>`
+    : html`<code>${actor.actor}</code>`;
+
+// A text in which each entity is a link. names: those that have entities. about: the actor of the text, whose key is
+// written as it is, and so can have any letters.
+export function Linked({ text, names, about }) {
+  const link = (entity, label) => html`<a class="key" href=${linkTo(entity)}>${label}</a>`;
+  const linked = (part) =>
+    part.split(/((?<![\w/.@-])[\w-]+\/[\w@%.-]*[\w@%-])/).map((word, at) => (at % 2 && names.has(word.split("/")[0]) ? link(word, word) : word));
+  const own = about?.key ? `${about.group.split("/").pop()}/${about.key}` : "";
+  const at = own ? text.indexOf(own) : -1;
+  if (at < 0 || /[\w%]/.test(text[at + own.length] ?? "")) return linked(text);
+  return [linked(text.slice(0, at)), link(entityOf(about), own), linked(text.slice(at + own.length))];
+}
 
 // A figure that is normally 0.
 export const Unusual = ({ value, format = number, tone = "warning" }) =>
@@ -51,10 +69,10 @@ export class Limited extends Component {
 }
 
 // A column has a title, and a function `cell` of a row. With a `field`, it has numbers, and can sort the rows.
-// A narrow screen hides the columns that are `extra`.
+// A narrow screen hides the columns that are `extra`. One that `wraps` has long texts.
 export class Table extends Component {
   render({ label, columns, rows, rowClass, limit = 10, empty }, { order }) {
-    const classOf = (column) => `${column.field ? "number" : ""} ${column.extra ? "extra" : ""}`;
+    const classOf = (column) => `${column.field ? "number" : ""} ${column.extra ? "extra" : ""} ${column.wraps ? "wraps" : ""}`;
     const heading = (column) => {
       const sorted = order && column.field === order;
       return html`

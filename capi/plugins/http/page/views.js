@@ -1,22 +1,25 @@
 // The sections of the page. Each draws a part of what summarize() returns.
 import { Chart } from "./chart.js";
-import { bytes, clock, counted, duration, number, percent } from "./format.js";
+import { bytes, clock, counted, duration, latency, number, percent } from "./format.js";
 import { sum } from "./model.js";
-import { ActorName, Bar, Dot, html, Limited, NodeName, Section, Sparkline, Table, Unusual } from "./parts.js";
+import { ActorName, Bar, Dot, entityOf, html, Limited, Linked, linkTo, NodeName, Section, Sparkline, Table, Unusual } from "./parts.js";
 
 const MOST_CELLS = 500; // more partitions are shown only as shares
+const HOUR_MS = 3_600_000;
 const MOST_NODES = 3; // of one problem
 export const toneOf = (problem) => (problem.severity === "warning" ? "warning" : "danger");
 
-const Problem = ({ problem, cluster }) => html`
+const Where = ({ nodes, cluster }) => html`
+  <div class="where">
+    ${nodes.slice(0, MOST_NODES).map((address) => html`<${NodeName} node=${cluster.byAddress.get(address)} address=${address} />`)}
+    ${nodes.length > MOST_NODES && html`<span title=${nodes.slice(MOST_NODES).join("\n")}>and ${nodes.length - MOST_NODES} more</span>`}
+  </div>`;
+
+export const Problem = ({ problem, cluster }) => html`
   <li class="problem ${toneOf(problem)}">
     <span class="badge">${problem.kind}</span>
-    <p>${problem.text}</p>
-    <div class="where">
-      ${problem.nodes.slice(0, MOST_NODES).map((address) => html`<${NodeName} node=${cluster.byAddress.get(address)} address=${address} />`)}
-      ${problem.nodes.length > MOST_NODES && html`
-        <span title=${problem.nodes.slice(MOST_NODES).join("\n")}>and ${problem.nodes.length - MOST_NODES} more</span>`}
-    </div>
+    <p><${Linked} text=${problem.text} names=${cluster.names} about=${problem} /></p>
+    <${Where} nodes=${problem.nodes} cluster=${cluster} />
     ${(problem.stack || problem.trace) && html`
       <details>
         <summary>${problem.stack ? "Stack" : "Trace"}</summary>
@@ -26,6 +29,7 @@ const Problem = ({ problem, cluster }) => html`
 
 export function Problems({ cluster }) {
   const { problems, answering } = cluster;
+  const ended = cluster.episodes.filter((episode) => !episode.lasts).length;
   const seen = new Map(); // a problem keeps its element, and so its open stack, while others come and go
   const keyOf = ({ node, kind, actor }, name = node + kind + actor) => name + seen.set(name, (seen.get(name) ?? 0) + 1).get(name);
   return html`
@@ -33,6 +37,7 @@ export function Problems({ cluster }) {
       <header class=${problems.length ? toneOf(problems[0]) : "good"}>
         <h2 id="problems-title" aria-live="polite">${problems.length ? counted(problems.length, "problem") : "No problems"}</h2>
         <p>${counted(answering.length, "node")} with ${counted(sum(answering, "total_actors"), "actor")}</p>
+        ${ended > 0 && html`<a href="#history">${counted(ended, "earlier problem")} in the last hour</a>`}
       </header>
       ${problems.length > 0 && html`
         <${Limited} items=${problems} limit=${6}>
@@ -43,11 +48,33 @@ export function Problems({ cluster }) {
 
 export const Charts = ({ history }) => html`
   <div class="charts">
+    <${Chart} history=${history} title="Asks a second" field="asks" format=${number} least=${10} />
+    <${Chart} history=${history} title="Failed asks a second" field="failed_asks" format=${number} least=${1} tone="danger" />
+    <${Chart} history=${history} title="Latency of asks" field="latency" lines=${["p99", "median"]} format=${latency} tick=${latency} least=${0.001} />
     <${Chart} history=${history} title="Messages a second" field="total_rate" format=${number} least=${10} />
     <${Chart} history=${history} title="Waiting messages" field="total_waiting" format=${number} least=${10} />
     <${Chart} history=${history} title="Failed or lost a second" field="errors" format=${number} least=${1} />
     <${Chart} history=${history} title="CPU, of one core" field="cpu" format=${percent} tick=${percent} least=${0.1} />
   </div>`;
+
+// Each bar shows when in the last hour its problem has lasted.
+export function History({ cluster }) {
+  const place = (ms) => 100 * Math.min(Math.max(1 - (cluster.time_ms - ms) / HOUR_MS, 0), 1);
+  const line = (episode) => html`
+    <li class=${toneOf(episode)}>
+      <span class="badge">${episode.kind}</span>
+      <time>${clock(episode.first_ms)} – ${episode.lasts ? "now" : clock(episode.last_ms)}</time>
+      <span class="span" aria-hidden="true">
+        <i style=${{ right: `${100 - place(episode.last_ms)}%`, width: `${place(episode.last_ms) - place(episode.first_ms)}%` }} />
+      </span>
+      <p><${Linked} text=${episode.text} names=${cluster.names} about=${episode} /></p>
+      <${Where} nodes=${episode.nodes} cluster=${cluster} />
+    </li>`;
+  return html`
+    <${Section} id="history" title="Problems of the last hour" note="the latest first">
+      <${Limited} items=${cluster.episodes} limit=${5} empty="No node has had a problem.">${(shown) => html`<ol>${shown.map(line)}</ol>`}<//>
+    <//>`;
+}
 
 function Status({ node }) {
   const trouble = !node.reachable ? "unreachable" : node.silent ? "silent" : "";
@@ -146,22 +173,24 @@ function Partitions({ partitions: { group, count, shares, owners }, found }) {
     </div>`;
 }
 
-// onKey: gets the key that the user has entered. The next snapshot has its places.
+// onKey: gets the key that the user has entered without a name. The next snapshot has its places.
 export function Keys({ cluster, onKey }) {
   const { places } = cluster;
   const submit = (event) => {
     event.preventDefault();
-    onKey(event.target.elements.key.value.trim());
+    const entered = event.target.elements.key.value.trim();
+    if (/^[\w-]*\/./.test(entered)) location.hash = linkTo(entered);
+    else onKey(entered);
   };
   const place = ({ group, key, partition, node }) => html`
     <li>
-      <code>${group} <mark>${key}</mark></code> is in partition ${partition}${node ? ", on " : ", which has no node now"}
+      <a class="key" href=${linkTo(entityOf({ group, key }))}><code>${group} <mark>${key}</mark></code></a> is in partition ${partition}${node ? ", on " : ", which has no node now"}
       ${node && html`<${NodeName} node=${cluster.byAddress.get(node)} address=${node} />`}
     </li>`;
   return html`
     <${Section} id="keys" title="Keys">
       <form role="search" onSubmit=${submit}>
-        <input id="key" name="key" aria-label="Key" aria-keyshortcuts="/" placeholder="Where is this key?" maxlength="256" autocomplete="off" spellcheck=${false} />
+        <input id="key" name="key" aria-label="Key" aria-keyshortcuts="/" placeholder="orders/4711, or only a key" maxlength="1800" autocomplete="off" spellcheck=${false} />
         <button>Find</button>
       </form>
       <ul class="places" aria-live="polite">${places.map(place)}</ul>
@@ -173,7 +202,7 @@ export function Keys({ cluster, onKey }) {
 
 export function Lost({ cluster }) {
   const columns = [
-    { title: "Target", cell: (lost) => html`<code>${lost.target}</code>` },
+    { title: "Target", cell: (lost) => html`<code><${Linked} text=${lost.target} names=${cluster.names} /></code>` },
     { title: "Type", extra: true, cell: (lost) => html`<code>${lost.type}</code>` },
     { title: "Cause", cell: (lost) => html`<code>${lost.cause}</code>` },
     { title: "Node", extra: true, cell: (lost) => html`<${NodeName} node=${lost.node} />` },
@@ -189,7 +218,9 @@ export function Lost({ cluster }) {
 
 export function Events({ cluster }) {
   const line = ({ time_ms, level, text, node }) => html`
-    <li><time>${clock(time_ms)}</time><${NodeName} node=${node} /><p class=${level === "error" ? "danger" : level === "warning" ? level : ""}>${text}</p></li>`;
+    <li><time>${clock(time_ms)}</time><${NodeName} node=${node} /><p class=${level === "error" ? "danger" : level === "warning" ? level : ""}>
+      <${Linked} text=${text} names=${cluster.names} />
+    </p></li>`;
   return html`
     <${Section} id="events" title="Events" note="the latest first">
       <${Limited} items=${cluster.events} limit=${8} empty="Nothing has happened yet.">${(shown) => html`<ol>${shown.map(line)}</ol>`}<//>

@@ -1,0 +1,190 @@
+#include "core/node/console/key_viewer.h"
+
+#include <algorithm>
+#include <future>
+
+#include "core/base/hash.h"
+#include "core/base/text.h"
+#include "core/entity/durable/durables.h"
+#include "core/local/actor/ask/ask.h"
+#include "core/local/actor/cell.h"
+#include "core/local/actor/entity_ref.h"
+#include "core/local/actor/path.h"
+#include "core/node/console/key_view.h"
+
+namespace motet::console {
+
+namespace {
+
+constexpr Nanos kTimeForMembers = kSecond;
+constexpr Nanos kTimeForStore = 2 * kSecond;
+
+// The directory keeps each name that it is asked for, so it gets only those that this node has.
+Ptr<Cell> find_instance(System &system, const std::string &path, const std::string &key, const KeyReport &report) {
+    const std::string name = path.substr(path.rfind('/') + 1);
+    if (EntityProvider *entities = system.extensions().entities(); report.has_keys) {
+        const bool can_exist = entities && !key.empty() && path == host_path(name) && check_entities_name(name).ok();
+        return can_exist ? entities->group(name)->local_instance(name_of_key(key)) : Ptr<Cell>();
+    }
+    const Result<ActorPath> parsed = ActorPath::parse(path);
+    if (!key.empty() || !path.starts_with("/user/") || !parsed.ok() || !parsed.value().exact()) {
+        return {};
+    }
+    const Result<Ref> actor = system.resolve(path);
+    return Ptr<Cell>(actor.ok() ? Cell::from(actor.value().get()) : nullptr);
+}
+
+KeyReport report_key(System &system, const std::string &path, const std::string &key) {
+    KeyReport report{.now = system.clock().now()};
+    bool is_store_slow = false;  // each step waits for the store for a moment, which is usual
+    if (auto *durables = system.extensions().find<durable::Durables>()) {
+        const durable::StoreReport store = durables->report();
+        is_store_slow = store.wait(report.now.mono) >= kSecond;
+        report.has_store = !store.name.empty();
+        report.is_durable = durables->queue().find_layout(path) != nullptr;
+    }
+    bool is_singleton = false;
+    for (const PartitionsReport &each : partition_reports(system)) {
+        if (each.group == path) {
+            is_singleton = each.count == 0;
+            report.has_keys = !is_singleton;
+            const size_t number = is_singleton ? 0 : stable_hash(key) % static_cast<size_t>(each.count);
+            report.partition = is_singleton ? std::nullopt : std::optional(number);
+            report.is_host = std::ranges::count(each.here, number) > 0;
+        }
+    }
+    // The path of a singleton leads to its proxy, which all its nodes have.
+    const Ptr<Cell> actor = is_singleton ? Ptr<Cell>() : find_instance(system, path, key, report);
+    report.is_running = is_singleton ? report.is_host : actor && !actor->stopped();
+    if (actor && report.is_running) {
+        report.mailbox = system.monitor().top_actors().waiting(*actor);
+        const bool may_wait = actor->input_gate() && (is_store_slow || !actor->allows_handlers());
+        report.hindrance = may_wait ? actor->input_gate()->describe_wait(true) : "";
+    }
+    for (const HandlerReport &handler : system.monitor().report().handlers) {
+        if (report.is_running && handler.id.key == key && (key.empty() ? handler.id.path : handler.id.group) == path) {
+            report.handler = handler;
+        }
+    }
+    for (RecentCalls::Found &found : system.monitor().calls().find(RecentCalls::tag_of(path, key))) {
+        const char *type = found.call.type == 0 ? nullptr : system.types().name(found.call.type);
+        report.calls.push_back({std::move(found), type ? type : ""});
+    }
+    return report;
+}
+
+// A page repeats its question. So none is queued while the store hangs, or they would crowd out other commands.
+void read_key(System &system, const StateCommand &command, const std::function<void(std::string)> &reply) {
+    durable::Durables &durables = durable::Durables::of(system);
+    const durable::StoreReport report = durables.report();
+    const Nanos now = system.clock().mono();
+    const auto refuse = [reply, name = report.name](const std::string &why) {
+        reply(encode_store_error("the store " + name + ": " + why));
+    };
+    if (report.wait(now) >= kTimeForStore) {
+        return refuse(report.error.empty() ? "it does not answer" : report.error);
+    }
+    const Status queued = durables.with_store([&system, command, reply, refuse, now](store::Store *store) -> Status {
+        if (!store || system.clock().mono() - now >= kTimeForStore) {
+            refuse(store ? "it is too slow" : "it is not open");
+            return {};
+        }
+        Result<std::string> found = Status(Code::NO_MEMORY);
+        Status status = command.run(*store, found);
+        status.ok() && found.ok() ? reply(std::move(found.value()))
+                                  : refuse(status.ok() ? found.status().message() : status.message());
+        return status;
+    });
+    if (!queued.ok()) {
+        refuse(queued.message());
+    }
+}
+
+// A request that cannot be answered gives an empty text, or a broken promise.
+std::future<std::string> ask_about_key(System &system, const std::string &member, const std::string &question,
+                                       Nanos timeout) {
+    const auto answer = std::make_shared<std::promise<std::string>>();
+    std::future<std::string> future = answer->get_future();
+    if (member == system.address().text()) {
+        (void)answer_key_question(system, question, [answer](std::string text) { answer->set_value(std::move(text)); });
+    } else if (const Result<Ref> there = system.resolve(member + "/system/console"); there.ok()) {
+        const auto done = [answer](const Status &, Envelope *reply) {
+            const std::unique_ptr<Envelope, void (*)(Envelope *)> held(reply, [](Envelope *own) { own->destroy(); });
+            const bool fits = reply && reply->payload().size() <= kLargestKeyPart;
+            answer->set_value(fits ? std::string(reply->payload().begin(), reply->payload().end()) : "");
+        };
+        (void)Ask::send(system, *there.value(), types::console_question,
+                        {reinterpret_cast<const uint8_t *>(question.data()), question.size()},
+                        AskOptions(timeout).without_caller(), {}, done);
+    }
+    return future;
+}
+
+std::string await_part(std::future<std::string> &answer, std::chrono::steady_clock::time_point until,
+                       bool with_values) {
+    try {
+        const bool is_ready = answer.valid() && answer.wait_until(until) == std::future_status::ready;
+        return is_ready ? check_key_part(answer.get(), with_values).value_or("") : "";
+    } catch (const std::future_error &) {
+        return {};
+    }
+}
+
+}  // namespace
+
+Status answer_key_question(System &system, std::string_view question, std::function<void(std::string)> reply) {
+    constexpr size_t kLongestQuestion = 16384;
+    const std::string_view subject = take_command_word(question);
+    if ((subject != "memory" && subject != "store") || question.size() > kLongestQuestion) {
+        return {Code::INVALID, "expected a short question about the memory or the store"};
+    }
+    Result<StateCommand> parsed = StateCommand::parse("show " + std::string(question), true);
+    if (!parsed.ok()) {
+        return std::move(parsed.status());
+    }
+    const StateCommand &command = parsed.value();
+    if (subject == "store") {
+        read_key(system, command, reply);
+    } else {
+        reply(encode_key_part(report_key(system, command.path, command.key.value_or("")), command.with_values));
+    }
+    return {};
+}
+
+Result<std::string> gather_key_view(System &system, const ClusterSnapshot &cluster, const StateCommand &command) {
+    const std::string key = command.key.value_or("");
+    if (!command.path.starts_with('/') || command.path.size() > kMaxPathSize || key.size() > kMaxKeySize) {
+        return Status(Code::INVALID, "show: expected an entity such as orders/4711, with a key of at most " +
+                                         std::to_string(kMaxKeySize) + " bytes, or a path such as /user/till");
+    }
+    const std::string arguments = " path=" + name_of_key(command.path) +
+                                  (key.empty() ? "" : " key=" + name_of_key(key)) +
+                                  (command.with_values ? " values=on" : "");
+    const auto after = [](Nanos time) { return std::chrono::steady_clock::now() + std::chrono::nanoseconds(time); };
+    std::vector<KeyPart> members{{system.address().text(), {}}};
+    std::vector<std::future<std::string>> answers;
+    answers.push_back(ask_about_key(system, members[0].address, "memory" + arguments, kTimeForMembers));
+    for (const Member &member : cluster.members) {
+        if (member.node.address != system.address() && member.status < MemberStatus::exiting) {
+            members.push_back({member.node.address.text(), {}});
+            answers.push_back(
+                cluster.unreachable.contains(member.uid())
+                    ? std::future<std::string>()
+                    : ask_about_key(system, members.back().address, "memory" + arguments, kTimeForMembers));
+        }
+    }
+    const auto until = after(kTimeForMembers);
+    for (size_t i = 0; i < members.size(); ++i) {
+        members[i].part = await_part(answers[i], until, command.with_values);
+    }
+    std::string stored;
+    if (const std::optional<size_t> reader = choose_reader(members)) {
+        const std::string &address = members[*reader].address;
+        std::future<std::string> answer = ask_about_key(system, address, "store" + arguments, kTimeForStore);
+        stored = await_part(answer, after(kTimeForStore), command.with_values);
+        stored = stored.empty() ? encode_store_error(address + " has not read its store within 2 s") : stored;
+    }
+    return encode_key_view(command.path, key, command.with_values, members, stored);
+}
+
+}  // namespace motet::console

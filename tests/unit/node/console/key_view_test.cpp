@@ -1,0 +1,133 @@
+// What the console keeps and shows beside its snapshot: the view of a key, its calls, and the problems of an hour.
+#include <gtest/gtest.h>
+
+#include <nlohmann/json.hpp>
+
+#include "core/local/actor/monitor/ask_counts.h"
+#include "core/node/console/key_view.h"
+#include "core/node/console/snapshot.h"
+
+namespace motet::console {
+namespace {
+
+nlohmann::json view_of(const std::vector<KeyPart> &members, const std::string &stored = "{}") {
+    return nlohmann::json::parse(encode_key_view("/user/orders", "1", true, members, stored).value());
+}
+
+TEST(KeyView, AMemberOfAnEarlierReleaseCountsAsOneThatHasNotAnswered) {
+    const std::vector<KeyPart> members = {{"old", *check_key_part(encode_part({}), true)},
+                                          {"new", encode_key_part({.has_store = true}, true)}};
+    EXPECT_EQ(view_of(members)["unanswered"].dump(), R"(["old"])");
+    EXPECT_EQ(choose_reader(members), 1u);
+}
+
+TEST(KeyView, DuringAMoveTheHostIsTheMemberWithTheInstanceAndCallsComeFromAll) {
+    const auto call_at = [](Nanos time) { return KeyReport::Call{{{.begun_at = time}, ""}, std::to_string(time)}; };
+    const nlohmann::json view =
+        view_of({{"next", encode_key_part({.is_host = true, .calls = {call_at(2 * kSecond)}}, true)},
+                 {"former", encode_key_part({.is_running = true, .calls = {call_at(3 * kSecond), call_at(1)}}, true)}});
+    EXPECT_EQ(view["host"], "former");
+    ASSERT_EQ(view["calls"].size(), 3u);
+    EXPECT_EQ(view["calls"][1]["node"], "next");
+}
+
+TEST(KeyView, PayloadsThatAMemberSendsUnaskedAndDeepValuesAreDropped) {
+    const std::string part = R"({"state":{"size":1,"value":"x"},"rows":[{"latest":[{"id":"x"}]}],"host":"x",
+        "calls":[{"error":"x"}],"tasks":[{"error":"x"}],"sent":[{"base64":"x","error":"x"}]})";
+    EXPECT_EQ(check_key_part(part, false)->find('x'), std::string::npos);
+    EXPECT_FALSE(check_key_part(R"({"state":{"value":)" + std::string(1e5, '[') + std::string(1e5, ']') + "}}", true));
+}
+
+TEST(RecentCalls, AHotKeyDisplacesNoOtherAndManyKeysDisplaceTheOldest) {
+    RecentCalls calls(true);
+    const auto tag = [](size_t key) { return RecentCalls::tag_of("/user/orders", std::to_string(key)); };
+    calls.add(tag(0), {.code = Code::FAILED}, std::string(1000, 'e'));
+    for (Nanos time = 0; time < 100'000; ++time) {
+        calls.add(tag(1), {time, 1}, {});
+    }
+    ASSERT_EQ(calls.find(tag(0)).size(), 1u);
+    EXPECT_EQ(calls.find(tag(0))[0].error.size(), RecentCalls::kLongestError);
+    ASSERT_EQ(calls.find(tag(1)).size(), RecentCalls::kCallsOfKey);
+    EXPECT_EQ(calls.find(tag(1))[0].call.begun_at, 99'999);
+
+    constexpr size_t kAll = 10 * RecentCalls::kKeys;
+    for (size_t key = 2; key < kAll; ++key) {
+        calls.add(tag(key), {static_cast<Nanos>(key) * 2 * kMillisecond, 1}, {});
+    }
+    EXPECT_TRUE(calls.find(tag(0)).empty());
+    for (size_t key = kAll - 1000; key < kAll; ++key) {
+        ASSERT_EQ(calls.find(tag(key)).size(), 1u);
+    }
+}
+
+TEST(RecentCalls, TheTimeAndTheErrorOfAHandlerAreOneCallInEitherOrder) {
+    RecentCalls calls(true);
+    const uint64_t tag = RecentCalls::tag_of("/user/carts", "a");
+    calls.add_timed(tag, {.begun_at = 10, .duration = 5, .type = 200});
+    calls.add_error(tag, {.begun_at = 16, .type = 200, .code = Code::FAILED}, "after", true);
+    calls.add_error(tag, {.begun_at = 22, .type = 201, .code = Code::UNHANDLED}, "before", true);
+    calls.add_timed(tag, {.begun_at = 20, .duration = 3, .type = 201});
+    const std::vector<RecentCalls::Found> found = calls.find(tag);
+    ASSERT_EQ(found.size(), 2u);
+    EXPECT_EQ(found[0].error + std::to_string(found[0].call.duration), "before3");
+    EXPECT_EQ(found[1].error + std::to_string(found[1].call.duration), "after5");
+}
+
+TEST(AskCounts, ALatencyIsOffByAtMostAnEighthAndARefusalIsAnAnswer) {
+    for (Nanos time = 8 * kMicrosecond; time < 3600 * kSecond; time += time / 7) {
+        AskCounts counts;
+        counts.add(time, Code::TIMEOUT);
+        counts.add(time, Code::REFUSAL);
+        const AskRates rates = AskCounts::rates(2 * kSecond, {}, counts, {}, {});
+        ASSERT_EQ(rates.ended.size(), 1u);
+        EXPECT_LE(std::abs(rates.ended[0].time - time), time / 8);
+        EXPECT_EQ(rates.failed, 0.5);
+    }
+}
+
+TEST(ProblemHistory, AProblemIsOneEpisodeUntilItPausesAndIsKeptForAnHour) {
+    ProblemHistory history;
+    const auto at = [&history](Nanos seconds, const std::vector<Problem> &problems) {
+        history.update(problems, {seconds * kSecond, seconds * kSecond});
+        return history.episodes().size();
+    };
+    const ActorId key{"", "/user/a", "1"};
+    at(0, {{ProblemKind::stuck, "a/1 for 10 s", key}});
+    EXPECT_EQ(at(20, {{ProblemKind::stuck, "a/1 for 30 s, and 3 messages wait", key}}), 1u);
+    EXPECT_EQ(at(60, {{ProblemKind::stuck, "a/1 for 10 s", key}}), 2u);
+    EXPECT_EQ(at(3619, {}), 2u);
+    EXPECT_FALSE(history.episodes()[1].lasts);
+    EXPECT_EQ(at(3620, {}), 1u);
+}
+
+TEST(ProblemHistory, AFloodPushesOutNeitherItsCauseNorItsBeginning) {
+    ProblemHistory history;
+    history.update({{ProblemKind::store, "the cause"}}, {});
+    for (Nanos second = 1; second < 1000; ++second) {
+        history.update({{ProblemKind::lost, "type" + std::to_string(second) + std::string(5000, 'x')}},
+                       {second * kSecond, second * kSecond});
+    }
+    const std::vector<ProblemHistory::Episode> &kept = history.episodes();
+    EXPECT_LT(kept.size() * 600, ProblemHistory::kMostBytes);
+    EXPECT_EQ(kept[0].problem.text, "the cause");
+    EXPECT_EQ(kept[1].first.mono, kSecond);
+    EXPECT_EQ(kept.back().first.mono, 999 * kSecond);
+}
+
+TEST(ProblemHistory, EqualEpisodesOfSeveralNodesAreOneLineIfTheirTimesMeet) {
+    const auto part = [](Nanos first, Nanos last) {
+        return encode_part({.history = {{"", {ProblemKind::asks, "they fail"}, {0, first}, {0, last}, false}}});
+    };
+    const nlohmann::json history =
+        nlohmann::json::parse(encode_snapshot("shop", "a", 0,
+                                              {{.address = "a", .part = part(kSecond, 50 * kSecond)},
+                                               {.address = "b", .part = part(2 * kSecond, 60 * kSecond)},
+                                               {.address = "c", .part = part(200 * kSecond, 210 * kSecond)}},
+                                              {}))["history"];
+    ASSERT_EQ(history.size(), 2u);
+    EXPECT_EQ(history[1]["nodes"].dump() + history[1]["first_ms"].dump() + history[1]["last_ms"].dump(),
+              R"(["a","b"]100060000)");
+}
+
+}  // namespace
+}  // namespace motet::console
