@@ -33,16 +33,17 @@ def is_alive(system):
 @pytest.mark.settings({"health.stalled-after": "50ms"})
 async def test_a_blocked_event_loop_is_noticed(system):
     """The handler blocks the loop until another thread has noticed it. Meanwhile, messages wait for another actor."""
-    seen = threading.Event()
+    begun, seen, errors = threading.Event(), threading.Event(), []
 
     def watch(system):
+        begun.wait(PATIENCE)
         deadline = time.monotonic() + PATIENCE
         while time.monotonic() < deadline and not seen.is_set():
             try:
                 system.check_alive()
             except motet.Error as error:
-                assert '"polled"' in str(error)
-                if "/user/blocker with test.Block" in str(error):  # the engine names it after a second
+                errors.append(str(error))
+                if "/user/blocker with test.Block" in str(error):  # the engine knows the type after a second
                     seen.set()
             time.sleep(0.01)
 
@@ -50,6 +51,7 @@ async def test_a_blocked_event_loop_is_noticed(system):
 
     def block(context, message):
         neighbour.tell(motet.Message("test.Wait"))
+        begun.set()
         seen.wait(PATIENCE)
 
     watcher = threading.Thread(target=watch, args=(system,))
@@ -57,6 +59,7 @@ async def test_a_blocked_event_loop_is_noticed(system):
     system.spawn(block, "blocker").tell(motet.Message("test.Block"))
     await until(seen.is_set, "that the loop was blocked")
     watcher.join()
+    assert all('"polled"' in each and "/user/blocker" in each for each in errors), errors
     await until(lambda: is_alive(system), "the recovery")
 
 

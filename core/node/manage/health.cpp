@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/features/worker/worker_processes.h"
+#include "core/local/actor/cell.h"
 
 namespace motet {
 
@@ -19,12 +20,23 @@ bool is_text(const std::string &text, size_t max) {
     return text.size() <= max && std::none_of(text.begin(), text.end(), [](char c) { return c >= 0 && c < ' '; });
 }
 
-// Lists the handlers that block a dispatcher; any dispatcher if its name is empty.
+// Lists the handlers that block a dispatcher; any dispatcher if its name is empty. The report has a handler only after
+// two ticks of the monitor, so this adds the actors that are busy now. A long report leaves out some that only await.
 std::string name_blocking(System &system, const std::string &dispatcher) {
+    constexpr size_t kLongReport = 50;
+    const std::vector<HandlerReport> handlers = system.monitor().report().handlers;
     std::vector<std::string> actors;
-    for (const HandlerReport &handler : system.monitor().report().handlers) {
+    for (const HandlerReport &handler : handlers) {
         if (!handler.waits && (dispatcher.empty() || handler.dispatcher == dispatcher)) {
             actors.push_back(handler.id.text() + " with " + handler.type);
+        }
+    }
+    for (const Ptr<Cell> &actor : system.monitor().meters().busy_actors()) {
+        const ActorId id = ActorMonitor::id_of(*actor);
+        const auto is_reported = [&id](const HandlerReport &handler) { return handler.id.path == id.path; };
+        if (dispatcher == (actor->polled() ? "polled" : system.dispatchers().name_of(actor->dispatcher())) &&
+            handlers.size() < kLongReport && std::ranges::none_of(handlers, is_reported)) {
+            actors.push_back(id.text());
         }
     }
     std::string text;
