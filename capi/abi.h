@@ -412,6 +412,7 @@ int32_t motet_meter_group(const motet_ref_t *actor);
 void motet_meter_record(uint64_t meter, const motet_ref_t *actor, int64_t duration_ns);
 void motet_meter_describe(uint64_t meter, uint64_t sequence, const char *stack);
 void motet_meter_backlog(const motet_ref_t *actor, int64_t waiting);
+void motet_meter_heap(motet_dispatcher_t *dispatcher, int64_t live, int64_t limit);
 typedef struct motet_bytes motet_bytes_t;
 int32_t motet_utf8_valid(const uint8_t *data, size_t size);
 motet_error_t *motet_msgpack_check(const uint8_t *data, size_t size);

@@ -295,6 +295,7 @@ class TYPE: ...
 %ignore motet_meter_group;
 %ignore motet_meter_record;
 %ignore motet_meter_backlog;
+%ignore motet_meter_heap;
 %ignore motet_console_snapshot;
 
 /* Functions that never block keep the lock. */

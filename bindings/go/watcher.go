@@ -2,6 +2,7 @@ package motet
 
 import (
 	"regexp"
+	"runtime/metrics"
 	"runtime/pprof"
 	"strings"
 	"sync/atomic"
@@ -13,6 +14,8 @@ import (
 const (
 	// watchInterval is the time between two ticks, each of which reads the meters.
 	watchInterval = 250 * time.Millisecond
+	// heapInterval is the time between two reports of the heap.
+	heapInterval = 2 * time.Second
 	// profilePause is the least time between two profiles. It is also profileShare times as long as the last one took.
 	profilePause = 3 * time.Second
 	profileShare = 20
@@ -37,6 +40,7 @@ type watched struct {
 type handlerWatcher struct {
 	system      *System
 	nextProfile time.Time
+	nextHeap    time.Time
 }
 
 // watchHandlers runs until the system is done.
@@ -49,8 +53,34 @@ func (s *System) watchHandlers() {
 			return
 		case <-ticker.C:
 			w.tick()
+			w.reportHeap()
 		}
 	}
+}
+
+// reportHeap tells the engine how much of GOMEMLIMIT the collector cannot free. Go before 1.21 lacks these metrics.
+func (w *handlerWatcher) reportHeap() {
+	if time.Now().Before(w.nextHeap) {
+		return
+	}
+	w.nextHeap = time.Now().Add(heapInterval)
+	samples := []metrics.Sample{
+		{Name: "/gc/gomemlimit:bytes"},
+		{Name: "/gc/heap/live:bytes"},
+		{Name: "/memory/classes/heap/stacks:bytes"},
+		{Name: "/memory/classes/metadata/other:bytes"},
+	}
+	metrics.Read(samples)
+	var live uint64
+	for i, sample := range samples {
+		if sample.Value.Kind() != metrics.KindUint64 {
+			return
+		}
+		if i > 0 {
+			live += sample.Value.Uint64()
+		}
+	}
+	raw.Meter_heap(w.system.dispatcher, int64(live), int64(samples[0].Value.Uint64()))
 }
 
 func (w *handlerWatcher) tick() {

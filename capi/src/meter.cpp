@@ -7,6 +7,7 @@
 #include "core/local/actor/cell.h"
 #include "core/local/actor/polled/polled_dispatcher.h"
 #include "core/local/actor/system.h"
+#include "core/node/manage/problems.h"
 
 using motet::MeterWords;
 using namespace motet::capi;
@@ -67,4 +68,14 @@ void motet_meter_backlog(const motet_ref_t *actor, int64_t waiting) {
     if (motet::Cell *cell = metered_cell(actor)) {
         cell->system().monitor().top_actors().note_direct(*cell, std::max<int64_t>(waiting, 0));
     }
+}
+
+void motet_meter_heap(motet_dispatcher_t *dispatcher, int64_t live, int64_t limit) {
+    (void)guard_or(false, [&] {
+        const motet::Ptr<motet::PolledDispatcher> polled = dispatchers().find(dispatcher);
+        if (polled && live >= 0 && limit >= 0) {
+            motet::note_heap(polled->system(), static_cast<uint64_t>(live), static_cast<uint64_t>(limit));
+        }
+        return true;
+    });
 }

@@ -53,6 +53,8 @@ class Member:
             "MOTET_ACTOR__SLOW_HANDLER_AFTER": "3s",
             "MOTET_HEALTH__STALLED_AFTER": "3s",
             "MOTET_ACTOR__BLOCKING_THREADS": "64",
+            "JAVA_TOOL_OPTIONS": "-Xmx256m -XX:+UseG1GC",
+            "GOMEMLIMIT": "256MiB",
         }
         with self.log.open("w") as log:
             self.process = subprocess.Popen(
@@ -179,6 +181,18 @@ async def direct_ask_without_a_reply(cluster):
     await cluster.named("waits", cluster.second, f"accounts/{mute} ", "still owes the reply")
 
 
+async def full_heap(cluster):
+    async def has_room():
+        return all(each["kind"] != "memory" for each in await cluster.first.problems())
+
+    if setting := {"java": "-Xmx", "go": "GOMEMLIMIT"}.get(LANGUAGE):
+        front = cluster.system.ref(cluster.second.address + "/user/front")
+        front.tell(Do("", "hoard", "", 93))
+        await cluster.named("memory", cluster.second, "of its 256 MiB", setting)
+        front.tell(Do("", "hoard", "", 0))
+        await until("the heap has room again", has_room)
+
+
 async def overload_and_faults(cluster):
     first, second = cluster.first, cluster.second
     (hot,), (near,), (far, failing) = [
@@ -256,7 +270,7 @@ async def main():
                 await member.started()
             cluster = Cluster(system, *members)
             try:
-                for stage in (healthy_load, direct_ask_without_a_reply, overload_and_faults, stuck_handlers):
+                for stage in (healthy_load, direct_ask_without_a_reply, full_heap, overload_and_faults, stuck_handlers):
                     await stage(cluster)
             except BaseException:
                 print(

@@ -103,9 +103,12 @@ void check_types(System &system, std::vector<Problem> &problems) {
     }
 }
 
+// Trouble with the tables of one group explains no other problem.
+bool is_outage(const Problem &problem) { return problem.kind == ProblemKind::store && problem.actor.group.empty(); }
+
 bool is_effect_of(const Problem &problem, const Problem &cause) {
     const ProblemKind kind = problem.kind;
-    if (cause.kind == ProblemKind::store) {
+    if (is_outage(cause)) {
         return kind == ProblemKind::unready || kind == ProblemKind::partition || kind == ProblemKind::waits;
     }
     if (cause.kind == ProblemKind::throttled) {  // a handler that is stopped halfway looks busy
@@ -125,10 +128,26 @@ bool is_effect_of(const Problem &problem, const Problem &cause) {
 
 }  // namespace
 
+// A runtime without memory can stop reporting, so the problem stays until a report ends it.
+void note_heap(System &system, uint64_t live, uint64_t limit) {
+    constexpr Nanos kYear = 365 * 24 * 3600 * kSecond;
+    const bool is_full = limit > 0 && live >= limit / 10 * 9;
+    std::string text;
+    if (is_full) {
+        const std::string language = system.config().text("system.language");
+        text = "the heap is full: " + std::to_string(live >> 20) + " of its " + std::to_string(limit >> 20) +
+               " MiB are in use after a garbage collection; look for a leak, or raise " +
+               (language == "java" ? "-Xmx"
+                : language == "go" ? "GOMEMLIMIT"
+                                   : "its limit");
+    }
+    system.monitor().note_problem("heap", "", {ProblemKind::memory, text}, is_full ? kYear : 0);
+}
+
 // Without its database, a node has one line for that, and one for the asks to all its targets.
 void remove_effects(std::vector<Problem> &problems) {
     const std::vector<Problem> all = std::exchange(problems, {});
-    const bool lacks_store = std::ranges::count(all, ProblemKind::store, &Problem::kind) > 0;
+    const bool lacks_store = std::ranges::any_of(all, is_outage);
     for (const Problem &problem : all) {
         const bool is_repeated = lacks_store &&
                                  (problem.kind == ProblemKind::store || problem.kind == ProblemKind::asks) &&

@@ -14,6 +14,10 @@ namespace motet {
 std::vector<Problem> find_problems(System &system, const Health &health, const ClusterSnapshot &cluster,
                                    const MonitorReport &report, const ProcessUsage &usage);
 
+// Takes how much of its heap the runtime of a language cannot free. It collects garbage without a pause long before the
+// process reaches its own limit.
+void note_heap(System &system, uint64_t live, uint64_t limit);
+
 // Removes the problems of a node that only repeat another one, or blame an innocent actor for it.
 void remove_effects(std::vector<Problem> &problems);
 

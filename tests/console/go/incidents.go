@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"log"
+	"runtime"
+	"runtime/debug"
 	"sync"
 	"time"
 
@@ -20,6 +22,8 @@ type do struct {
 }
 
 func blockForever() { select {} }
+
+var hoard []byte
 
 // actors has the *motet.Ref of each name.
 var actors sync.Map
@@ -39,6 +43,9 @@ func handle(ctx *motet.Context, message any) error {
 		}
 	case "block":
 		blockForever()
+	case "hoard":
+		hoard = make([]byte, debug.SetMemoryLimit(-1)/100*order.Count)
+		runtime.GC()
 	case "fail":
 		return errors.New("no money")
 	case "relay":

@@ -8,6 +8,8 @@ import dev.motet.MessageType;
 import dev.motet.Partitions;
 import dev.motet.Props;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -18,8 +20,21 @@ public final class Incidents {
     record Do(String key, String action, String other, long count) {}
 
     private static final Map<String, ActorRef> ACTORS = new ConcurrentHashMap<>();
+    private static final Deque<byte[]> HOARD = new ArrayDeque<>();
 
     private Incidents() {}
+
+    private static void hoard(long percent) {
+        Runtime runtime = Runtime.getRuntime();
+        HOARD.clear();
+        System.gc();
+        for (long held = runtime.totalMemory() - runtime.freeMemory();
+                held < runtime.maxMemory() / 100 * percent;
+                held += 4096) {
+            HOARD.add(new byte[4096 - 24]);
+        }
+        System.gc();
+    }
 
     private static void blockForever() throws InterruptedException {
         new CountDownLatch(1).await();
@@ -36,6 +51,7 @@ public final class Incidents {
                 }
             }
             case "block" -> blockForever();
+            case "hoard" -> hoard(order.count());
             case "fail" -> throw new IllegalStateException("no money");
             case "relay" -> {
                 for (long i = 0; i < order.count(); i++) {

@@ -3752,6 +3752,20 @@ void _wrap_meter_backlog_raw(motet_ref_t *_swig_go_0, long long _swig_go_1) {
 }
 
 
+void _wrap_meter_heap_raw(motet_dispatcher_t *_swig_go_0, long long _swig_go_1, long long _swig_go_2) {
+  motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
+  int64_t arg2 ;
+  int64_t arg3 ;
+  
+  arg1 = *(motet_dispatcher_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  arg3 = (int64_t)_swig_go_2; 
+  
+  motet_meter_heap(arg1,arg2,arg3);
+  
+}
+
+
 void _wrap_log_add_raw(motet_log_t *_swig_go_0, intgo _swig_go_1, _gostring_ _swig_go_2, _gostring_ _swig_go_3, _gostring_ _swig_go_4, long long _swig_go_5) {
   motet_log_t *arg1 = (motet_log_t *) 0 ;
   int32_t arg2 ;

@@ -77,6 +77,10 @@ MOTET_API void motet_meter_describe(uint64_t meter, uint64_t sequence, const cha
  * it with 0 when it becomes idle. Since 0.1. */
 MOTET_API void motet_meter_backlog(const motet_ref_t *actor, int64_t waiting);
 
+/* Reports how many bytes of the language's heap were in use after its last garbage collection, and how many it can
+ * have; 0: it has no limit. The console shows a heap that is nearly full, until a later call ends that. Since 0.1. */
+MOTET_API void motet_meter_heap(motet_dispatcher_t *dispatcher, int64_t live, int64_t limit);
+
 #ifdef __cplusplus
 }
 #endif

@@ -12,7 +12,7 @@ import java.util.concurrent.locks.LockSupport;
  * The meters of one system. A thread of its pool keeps one for its life. Any other thread borrows one for a slice.
  *
  * <p>The watcher is a thread that tells the engine about slow handlers: their stacks, and the direct messages that wait behind
- * them. It needs no lock that a handler can hold.
+ * them. It also reports the heap. It needs no lock that a handler can hold.
  */
 final class Meters {
     private static final int SPARE = 64; // A power of two.
@@ -120,10 +120,12 @@ final class Meters {
     }
 
     private void watch() {
+        Heap heap = new Heap();
         while (!ended) {
             LockSupport.parkNanos(TICK_NANOS);
             Thread.interrupted(); // It would end each pause at once.
             try {
+                heap.report(dispatcher);
                 open.forEach(this::tick);
             } catch (OutOfMemoryError noMemory) {
                 // The next tick may have more.
