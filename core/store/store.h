@@ -13,6 +13,7 @@
 
 #include "core/base/clock.h"
 #include "core/base/status.h"
+#include "core/store/inspection.h"
 #include "core/store/rows.h"
 #include "core/store/tasks.h"
 
@@ -492,6 +493,13 @@ class Store {
     // Counts what waits in these partitions. A backlog costs as little as one message.
     virtual Result<Survey> survey(std::span<const Claim> claims, Millis now) = 0;
 
+    // Returns what is due under each of these paths, and the oldest snapshot that this login can see.
+    virtual Result<Inspection> inspect(std::span<const std::string> paths, Millis now) = 0;
+
+    // Returns what keeps other connections with this URL from committing, the root cause first. It waits for no lock.
+    // The store need not be open, and must be opened again afterwards.
+    virtual Result<std::vector<Holder>> find_blockers() { return std::vector<Holder>(); }
+
     // Writes a durable copy of a SQLite store to a new file. Errors: ALREADY_EXISTS, IO; INVALID for other stores.
     virtual Status backup(const std::string &file) = 0;
 
@@ -501,8 +509,7 @@ class Store {
     // Returns whether the heartbeat of a node lasts.
     virtual Result<bool> has_node(const std::string &node, Millis now) = 0;
 
-    // Returns the paths that have states or messages and were ever claimed, in their order. The number of their states
-    // and messages does not add to its cost.
+    // Returns the paths that have states or messages, in their order. The number of these does not add to its cost.
     virtual Result<std::vector<StoredPath>> list_paths(const PathQuery &query) = 0;
 
     // Returns the rival whose heartbeat lasts longest.

@@ -115,14 +115,22 @@ struct ExchangedTasks {
 
 // The tasks of one kind in the whole store.
 struct TasksOfKind {
+    struct Example {
+        std::string path;  // this and the next: of its actor
+        std::string key;
+        int32_t attempts = 0;
+    };
+
     std::string kind;
     int64_t waiting = 0;  // that are due
     int64_t running = 0;
     int64_t since = 0;  // when the oldest that waits was due
     int64_t failing = 0;
     int64_t failing_since = 0;  // the start of the oldest with an error
-    std::string error = {};     // of one of these
+    std::string error = {};     // of `failed`
     bool has_host = false;
+    Example oldest = {};  // that waits
+    Example failed = {};  // the oldest that has failed more than once, or else the oldest with an error
 };
 
 constexpr const char *kTaskLostItsNode = "its node was lost while the handler ran";

@@ -77,7 +77,7 @@ groups:
         expr: max_over_time(motet_problems{kind="slow-store"}[30s]) > 0
         for: 5m
         labels: {severity: warning}
-        annotations: {summary: "{{ $labels.instance }}: the store is slow; see motet stuck"}
+        annotations: {summary: "{{ $labels.instance }}: the store is slow, or has an old snapshot; see motet stuck"}
 
       - alert: MotetClockDiffers
         expr: max_over_time(motet_problems{kind="clock"}[30s]) > 0
@@ -89,7 +89,7 @@ groups:
         expr: max_over_time(motet_problems{kind="mismatch"}[30s]) > 0
         for: 5m
         labels: {severity: critical}
-        annotations: {summary: "{{ $labels.instance }}: a message type does not match; see motet stuck"}
+        annotations: {summary: "{{ $labels.instance }}: a message or state does not match its type; see motet stuck"}
 
       - alert: MotetAskCycle
         expr: max_over_time(motet_problems{kind="cycle"}[30s]) > 0
@@ -118,7 +118,7 @@ groups:
         expr: max_over_time(motet_problems{kind="post"}[30s]) > 0
         for: 5m
         labels: {severity: critical}
-        annotations: {summary: "{{ $labels.instance }}: a stored message keeps failing; see motet stuck"}
+        annotations: {summary: "{{ $labels.instance }}: a stored message or task keeps failing; see motet stuck"}
 
       - alert: MotetActorsFailing
         expr: max_over_time(motet_problems{kind="failures"}[30s]) > 0
@@ -136,7 +136,7 @@ groups:
         expr: max by (job) (max_over_time(motet_problems{kind="unhosted"}[30s])) > 0
         for: 5m
         labels: {severity: warning}
-        annotations: {summary: "{{ $labels.job }}: no node hosts a stored path; see motet stuck"}
+        annotations: {summary: "{{ $labels.job }}: stored work has no node; see motet stuck"}
 
       - alert: MotetPartitionWaiting
         expr: max_over_time(motet_problems{kind="partition"}[30s]) > 0

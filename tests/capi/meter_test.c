@@ -37,7 +37,9 @@ static void a_handler_in_a_meter_is_counted_and_named(void) {
 
     motet_meter_backlog(actor, 0);
     motet_meter_close(meter);
-    CHECK_SOON(!snapshot_has(polled.system, "\"stuck\""));
+    CHECK_SOON(snapshot_has(polled.system, "\"problems\":[]"));
+    motet_meter_heap(polled.dispatcher, 95 << 20, 100 << 20);
+    CHECK_SOON(snapshot_has(polled.system, "\"kind\":\"memory\""));
     CHECK(snapshot_has(polled.system, "\"messages\":41,\"name\":\"/user/worker-*\""));
 
     const uint64_t late = motet_meter_open(polled.dispatcher);

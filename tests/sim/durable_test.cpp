@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <set>
 
+#include "core/base/text.h"
 #include "core/local/actor/actor_timers.h"
 #include "tests/sim/durable_notes.h"
 
@@ -440,7 +441,7 @@ TEST(Durable, RollingUpdateThatRaisesTheVersionFailsNoAsk) {
 
 TEST(Durable, PathThatNoNodeHostsIsReportedUntilItMoves) {
     Notes notes(1, 2);
-    const auto problem = [&notes] { return durable::Durables::of(notes.system()).report().unhosted; };
+    const auto problem = [&notes] { return joined(notes.report().findings, "; ", std::mem_fn(&Problem::text)); };
     notes.more_actors = [&notes](uint8_t number, System &system) {
         if (number == 2) {
             spawn(system, "old", {{"durable", "on"}}, std::bind_front(&Notes::receive, &notes));

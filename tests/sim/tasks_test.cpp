@@ -264,7 +264,7 @@ TEST(Tasks, WaitVisiblyUntilTheyAreServedInTheirOrderWithinTheLimit) {
         tasks.send(text);
     }
     tasks.notes.run_for(45 * kSecond);
-    EXPECT_TRUE(tasks.problems().starts_with("5 tasks of the kind workers have waited for ")) << tasks.problems();
+    EXPECT_TRUE(tasks.problems().starts_with("5 tasks of the kind workers have waited for up to ")) << tasks.problems();
     const Ptr<Cell> server = tasks.serve(1, 2);
     tasks.work = [&](const Job &job) { tasks.reply_after(10 * kSecond, job); };
     tasks.notes.run_for(9 * kSecond);

@@ -3,8 +3,16 @@
 #include <algorithm>
 
 #include "core/base/text.h"
+#include "core/entity/step/data_faults.h"
 
 namespace motet::durable {
+
+std::string describe_waiting(int64_t count, const ActorId &oldest, Nanos age, const char *about_path) {
+    return std::to_string(count) + (count == 1 ? " stored message waits for " : " stored messages wait for ") +
+           printable(oldest.group) + about_path + "; the oldest" +
+           (oldest.key.empty() ? "" : ", with the key " + printable(oldest.key) + ",") + " has waited for " +
+           std::to_string(age / kSecond) + " s";
+}
 
 void WaitingMessages::add(const Layout &layout, const store::Waiting &partition, store::Millis now) {
     if (partition.count == 0) {
@@ -16,7 +24,7 @@ void WaitingMessages::add(const Layout &layout, const store::Waiting &partition,
     const store::Millis since = partition.since == 0 ? now : std::clamp<store::Millis>(partition.since, 0, now);
     if (const Nanos age = (now - since) * kMillisecond; age > path.age) {
         path.age = age;
-        path.key = layout.has_entities() ? printable(partition.key) : "";
+        path.key = layout.has_entities() ? partition.key : "";
         path.error = printable(partition.error);
     }
 }
@@ -26,18 +34,15 @@ void WaitingMessages::write_to(StoreReport &report) const {
     constexpr size_t kMaxProblems = 10;
     report.waiting = {};
     for (const auto &[name, path] : paths_) {
-        const ActorId oldest{name, name, path.key};
+        const ActorId oldest = id_in_console({name, path.key});
         report.waiting.count += path.count;
         report.waiting.size += path.size;
         if (path.age > report.waiting.age) {
             report.waiting.age = path.age;
-            report.waiting.oldest = oldest;
+            report.waiting.oldest = {name, name, printable(path.key)};
         }
         if (path.age >= kOld) {
-            std::string text = std::to_string(path.count) +
-                               (path.count == 1 ? " stored message waits for " : " stored messages wait for ") + name +
-                               "; the oldest" + (path.key.empty() ? "" : ", with the key " + path.key + ",") +
-                               " has waited for " + std::to_string(path.age / kSecond) + " s" +
+            std::string text = describe_waiting(path.count, oldest, path.age) +
                                (path.error.empty() ? "" : ", and has failed: " + path.error);
             report.waiting.problems.push_back(
                 {path.error.empty() ? ProblemKind::backlog : ProblemKind::post, std::move(text), oldest, path.age});

@@ -10,6 +10,9 @@
 
 namespace motet::durable {
 
+// Returns a sentence about the messages of the group of `oldest`. about_path: follows the name of that group.
+std::string describe_waiting(int64_t count, const ActorId &oldest, Nanos age, const char *about_path = "");
+
 class WaitingMessages {
   public:
     void add(const Layout &layout, const store::Waiting &partition, store::Millis now);

@@ -6,6 +6,7 @@
 
 #include "core/base/text.h"
 #include "core/base/thread.h"
+#include "core/entity/durable/onlooker.h"
 #include "core/entity/step/stored_message.h"
 #include "core/entity/task/task_runner.h"
 #include "core/entity/writer/writer.h"
@@ -69,16 +70,19 @@ class Durables::Endpoint final : public Behavior {
     Durables &durables_;
 };
 
-Durables::Durables(std::unique_ptr<store::Store> store, int64_t cache_size)
-    : queue_([this] { notify(); }, cache_size), store_(std::move(store)),
+Durables::Durables(std::unique_ptr<store::Store> store, int64_t cache_size, Onlooker::Connect connect)
+    : queue_([this] { notify(); }, cache_size), store_(std::move(store)), connect_(std::move(connect)),
       task_inbox_(std::make_shared<TaskInbox>([this] { notify(); })) {}
 
 Durables::~Durables() = default;
 
 Status Durables::start(System &system) {
     system_ = &system;
-    system.monitor().add_source(
-        [this](std::vector<Problem> &problems) { report().add_problems(system_->clock().mono(), problems); });
+    onlooker_ = std::make_unique<Onlooker>(system, queue_, system.driver() ? nullptr : connect_);
+    system.monitor().add_source([this](std::vector<Problem> &problems) {
+        onlooker_->tick(report(), problems);
+        queue_.faults().add_problems(system_->clock().mono(), problems);
+    });
     return {};
 }
 
@@ -388,6 +392,9 @@ void Durables::close(Nanos patience) {
         lock.unlock();
         store_->interrupt();
         thread.join();
+    }
+    if (onlooker_) {
+        onlooker_->close();
     }
     witnesses_.close();
     task_inbox_->close();

@@ -13,12 +13,15 @@
 
 namespace motet::durable {
 
+class Onlooker;
 class TaskRunner;
 class Writer;
 
 class Durables final : public Extension {
   public:
-    Durables(std::unique_ptr<store::Store> store, int64_t cache_size);
+    // connect: returns a further connection to the store, for the Onlooker. It is empty for a store in memory.
+    Durables(std::unique_ptr<store::Store> store, int64_t cache_size,
+             std::function<std::unique_ptr<store::Store>()> connect = {});
     ~Durables() override;
 
     static Durables &of(System &system) { return *system.extensions().find<Durables>(); }
@@ -78,7 +81,9 @@ class Durables final : public Extension {
     WriterQueue queue_;
     Witnesses witnesses_;
     std::unique_ptr<store::Store> store_;
-    std::unique_ptr<Writer> writer_;  // from open() until close()
+    const std::function<std::unique_ptr<store::Store>()> connect_;
+    std::unique_ptr<Onlooker> onlooker_;  // from start()
+    std::unique_ptr<Writer> writer_;      // from open() until close()
     const std::shared_ptr<TaskInbox> task_inbox_;
     std::unique_ptr<TaskRunner> tasks_;  // the same
     std::atomic<bool> serves_tasks_{false};

@@ -16,13 +16,15 @@
 
 namespace motet::durable {
 
-static std::string describe_state(const store::ActorId &id, const store::State &state) {
-    return "the stored " + printable(state.type) + " of " + name_in_text(id);
+static std::string unreadable(std::string_view reason) {
+    return "cannot be read, and stays as it is: " + std::string(reason);
 }
 
-static Status unreadable_state(const store::ActorId &id, const store::State &state, std::string_view reason) {
-    return {Code::TYPE_MISMATCH,
-            describe_state(id, state) + " cannot be read, and stays as it is: " + std::string(reason)};
+// Returns the error about a state that does not fit the program, and lets the console show it.
+Status StepRef::unfit(const store::State &state, const std::string &how) const {
+    const std::string text = "the stored " + printable(state.type) + " of " + name_in_text(actor_.id) + " " + how;
+    actor_.queue_.faults().note_unreadable(actor_.id, state, text, system().clock().mono());
+    return {Code::TYPE_MISMATCH, text};
 }
 
 Status StepRef::has_ended() const {
@@ -65,9 +67,8 @@ Status StepRef::check_readable() const {
         return {Code::INVALID_STATE, name_in_text(actor_.id) + " has not loaded its state"};
     }
     if (actor_.state_ && actor_.state_->version > version) {
-        return unreadable_state(actor_.id, *actor_.state_,
-                                "it has the version " + std::to_string(actor_.state_->version) +
-                                    ", but durable.version of this program is " + std::to_string(version));
+        return unfit(*actor_.state_, unreadable("it has the version " + std::to_string(actor_.state_->version) +
+                                                ", but durable.version of this program is " + std::to_string(version)));
     }
     return actor_.rejection_.ok() ? Status() : Status(actor_.rejection_.code(), actor_.rejection_.message());
 }
@@ -84,7 +85,7 @@ Status StepRef::survey_fields(std::unique_lock<std::mutex> &lock) const {
                                  actor_.partition->layout->settings.retired_fields);
     lock.lock();
     if (actor_.state_ == loaded && !kept.ok()) {
-        actor_.rejection_ = unreadable_state(actor_.id, *loaded, kept.status().message());
+        actor_.rejection_ = unfit(*loaded, unreadable(kept.status().message()));
     } else if (actor_.state_ == loaded) {
         actor_.of_state_.kept = std::move(kept.value());
         actor_.of_state_.is_surveyed = true;
@@ -117,7 +118,7 @@ Status StepRef::reject_state(std::string_view reason) const {
                             : std::move(present.status());
     }
     const std::lock_guard lock(actor_.mutex_);
-    actor_.rejection_ = unreadable_state(actor_.id, *present.value(), reason);
+    actor_.rejection_ = unfit(*present.value(), unreadable(reason));
     return {actor_.rejection_.code(), actor_.rejection_.message()};
 }
 
@@ -132,14 +133,13 @@ Status StepRef::check_replacement(const store::State &loaded, bool was_read, con
                                 ? Status(Code::TYPE_MISMATCH, "read it before a " + next->type + " replaces it")
                                 : contracts.check(loaded.type, view_of(loaded.data));
         if (!fits.ok()) {
-            return unreadable_state(actor_.id, loaded, fits.message());
+            return unfit(loaded, unreadable(fits.message()));
         }
     }
     const std::string loss = next ? describe_erased_fields(contracts.reader_of(loaded.type), loaded, *next,
                                                            actor_.partition->layout->settings.retired_fields)
                                   : "";
-    return loss.empty() ? Status()
-                        : Status(Code::TYPE_MISMATCH, describe_state(actor_.id, loaded) + " stays as it is: " + loss);
+    return loss.empty() ? Status() : unfit(loaded, "stays as it is: " + loss);
 }
 
 // The numbers of a list that can be followed go on, or a follower that returns would take new rows for ones that it

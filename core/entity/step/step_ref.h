@@ -75,6 +75,7 @@ class StepRef {
     friend class RowsRef;
 
     Status has_ended() const;
+    Status unfit(const store::State &state, const std::string &how) const;
     void delete_rows(Step &step) const MOTET_REQUIRES(actor_.mutex_);
     Result<Step *> writable(size_t more) const MOTET_REQUIRES(actor_.mutex_);
     Step *open_step() const MOTET_REQUIRES(actor_.mutex_);  // nullptr: it has ended

@@ -31,13 +31,13 @@ std::string StoreReport::trouble(Nanos now) const {
                : "the store " + name + " has not answered for " + std::to_string(wait(now) / kSecond) + " s";
 }
 
-void StoreReport::add_problems(Nanos now, std::vector<Problem> &problems) const {
+void StoreReport::add_problems(Nanos now, std::vector<Problem> &problems, const std::string &blocker) const {
     constexpr Nanos kSlowRound = 250 * kMillisecond;
     constexpr Nanos kIsShown = 30 * kSecond;
     constexpr Nanos kLateReminder = 60 * kSecond;
     if (const std::string text = trouble(now); !text.empty()) {
         problems.push_back({text == rival ? ProblemKind::split : ProblemKind::store,
-                            "durable actors wait, because " + text,
+                            "durable actors wait, because " + (text == rival || blocker.empty() ? text : blocker),
                             {},
                             wait(now)});
     } else if (const Nanos time = latency.usual(); time >= kSlowRound) {
@@ -51,17 +51,17 @@ void StoreReport::add_problems(Nanos now, std::vector<Problem> &problems) const 
     if (lag >= kLateReminder) {
         problems.push_back({ProblemKind::backlog, "reminders are up to " + std::to_string(lag / kSecond) + " s late"});
     }
-    if (!tables.empty()) {
-        problems.push_back({ProblemKind::store, tables});
+    if (!tables.text.empty()) {
+        problems.push_back(tables);
     }
-    if (!unhosted.empty()) {
-        problems.push_back({ProblemKind::unhosted, unhosted});
-    }
+    problems.insert(problems.end(), findings.begin(), findings.end());
     problems.insert(problems.end(), waiting.problems.begin(), waiting.problems.end());
     if (parked > 0) {
-        problems.push_back({ProblemKind::parked, "the store " + name + " has " + std::to_string(parked) +
-                                                     (parked == 1 ? " parked message" : " parked messages") +
-                                                     "; `motet state parked` shows the errors"});
+        problems.push_back({ProblemKind::parked,
+                            "the store " + name + " has " + std::to_string(parked) +
+                                (parked == 1 ? " parked message" : " parked messages") +
+                                "; `motet state parked` shows the errors",
+                            first_parked});
     }
 }
 

@@ -28,17 +28,18 @@ class StoreLatency {
 };
 
 struct StoreReport {
-    std::string name;      // empty: this node uses no store
-    std::string id;        // empty until it was open once
-    std::string error;     // of the last request; empty: it has succeeded
-    std::string unhosted;  // a sentence about the paths that no node hosts; empty: there are none
-    std::string rival;     // a sentence about another cluster that runs a path of this node; empty: there is none
-    std::string tables;    // a sentence about work on the tables of rows that the store rejects; empty: there is none
+    std::string name;   // empty: this node uses no store
+    std::string id;     // empty until it was open once
+    std::string error;  // of the last request; empty: it has succeeded
+    std::string rival;  // a sentence about another cluster that runs a path of this node; empty: there is none
+    Problem tables;     // about work on the tables of rows that the store rejects; without a text: there is none
+    std::vector<Problem> findings;  // about the paths that no node hosts, and an old snapshot
     Nanos failing_since = 0;
     std::optional<Nanos> busy_since;  // of the requests that run now
     int64_t unconfirmed_bytes = 0;
     int64_t parked = 0;  // messages in the whole store
-    Nanos lag = 0;       // how late it has read reminders recently, at most
+    ActorId first_parked;
+    Nanos lag = 0;  // how late it has read reminders recently, at most
 
     std::string lost_claim;  // a sentence about the last one; empty: there was none
     Nanos lost_claim_at = 0;
@@ -74,7 +75,8 @@ struct StoreReport {
     // otherwise an empty text.
     std::string trouble(Nanos now) const;
 
-    void add_problems(Nanos now, std::vector<Problem> &problems) const;
+    // blocker: a clause about what keeps the store from answering, if that is known.
+    void add_problems(Nanos now, std::vector<Problem> &problems, const std::string &blocker = {}) const;
 };
 
 }  // namespace motet::durable

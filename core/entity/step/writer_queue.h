@@ -6,6 +6,7 @@
 #include <mutex>
 #include <set>
 
+#include "core/entity/step/data_faults.h"
 #include "core/entity/step/residents.h"
 #include "core/entity/step/step.h"
 #include "core/entity/step/store_report.h"
@@ -94,6 +95,7 @@ class WriterQueue {
     }
 
     Residents &residents() { return residents_; }
+    DataFaults &faults() { return faults_; }
 
     StoreReport report() const;
     void set_report(const StoreReport &report);
@@ -105,6 +107,7 @@ class WriterQueue {
     std::atomic<int64_t> serial_{0};
     int64_t awaited_ = 0;
     Residents residents_;
+    DataFaults faults_;
 
     mutable std::mutex mutex_;
     bool is_closed_ MOTET_GUARDED_BY(mutex_) = false;

@@ -1,30 +1,70 @@
 #include "core/entity/task/task_report.h"
 
 #include "core/base/text.h"
+#include "core/entity/step/data_faults.h"
+#include "core/entity/step/stored_message.h"
 
 namespace motet::durable {
 
-void report_tasks(std::span<const store::TasksOfKind> kinds, store::Millis now, StoreReport &report) {
-    constexpr Nanos kOld = 10 * kSecond;
+TaskReport::Queue TaskReport::advance(Queue queue, const store::TasksOfKind &kind, store::Millis now) {
+    constexpr store::Millis kPeriod = 15'000;
+    if (now - queue.counted_at >= kPeriod) {
+        queue.rises = queue.counted_at != 0 && kind.waiting > queue.count ? queue.rises + 1 : 0;
+        queue.counted_at = now;
+        queue.count = kind.waiting;
+    }
+    if (std::exchange(queue.first_due, kind.since) != kind.since || kind.running > 0 || !kind.has_host) {
+        queue.idle_since = now;
+    }
+    return queue;
+}
+
+// All nodes report these, and the console joins equal texts. So a text names no key that changes while a queue moves.
+std::optional<Problem> TaskReport::judge(const Queue &queue, const store::TasksOfKind &kind, store::Millis now) {
+    constexpr store::Millis kOld = 10'000, kVeryOld = 30'000;
+    constexpr int kRises = 3;
+    const auto have = [&](int64_t count) {
+        return std::to_string(count) + (count == 1 ? " task" : " tasks") + " of the kind " + printable(kind.kind) +
+               (count == 1 ? " has " : " have ");
+    };
+    const store::Millis age = kind.waiting > 0 ? now - kind.since : 0;
+    const auto waiting = [&](ProblemKind as, const std::string &why) {
+        return Problem{as, have(kind.waiting) + "waited for up to " + std::to_string(age / 1000) + " s, " + why,
+                       id_in_console({kind.oldest.path, kind.oldest.key}), age * kMillisecond};
+    };
+    if (!kind.has_host && age >= kOld) {
+        return waiting(ProblemKind::unhosted, "and no node serves it");
+    }
+    if (const store::Millis failing = now - kind.failing_since; kind.failed.attempts > 1 && failing >= kOld) {
+        const store::ActorId actor{kind.failed.path, kind.failed.key};
+        return Problem{ProblemKind::post,
+                       have(kind.failing) + "failed, and not ended after up to " + std::to_string(failing / 1000) +
+                           " s; that of " + name_in_text(actor) + " has failed " +
+                           std::to_string(kind.failed.attempts) + " times: " + printable(kind.error),
+                       id_in_console(actor), failing * kMillisecond};
+    }
+    if (age >= kVeryOld && now - queue.idle_since >= kVeryOld) {
+        return waiting(ProblemKind::backlog, "and the nodes that serve it take none; see whether they are ready");
+    }
+    if (age >= kVeryOld && queue.rises >= kRises) {
+        return waiting(ProblemKind::backlog, "and their number keeps growing, with " + std::to_string(kind.running) +
+                                                 " running; serve it with a higher limit, or on more nodes");
+    }
+    return std::nullopt;
+}
+
+void TaskReport::add(std::span<const store::TasksOfKind> kinds, store::Millis now, StoreReport &report) {
     constexpr size_t kMaxProblems = 20;
-    std::vector<Problem> &problems = report.waiting.problems;
+    std::map<std::string, Queue> queues;
     report.tasks = {};
-    for (const store::TasksOfKind &each : kinds) {
-        const auto have = [&](int64_t count) {
-            return std::to_string(count) + (count == 1 ? " task" : " tasks") + " of the kind " + printable(each.kind) +
-                   (count == 1 ? " has " : " have ");
-        };
-        const Nanos age = each.waiting > 0 ? (now - each.since) * kMillisecond : 0;
-        const Nanos failing = each.failing > 0 ? (now - each.failing_since) * kMillisecond : 0;
-        report.tasks = {report.tasks.waiting + each.waiting, report.tasks.running + each.running};
-        if (problems.size() < kMaxProblems && !each.has_host && age >= kOld) {
-            const std::string text = "waited for " + std::to_string(age / kSecond) + " s, and no node serves it";
-            problems.push_back({ProblemKind::unhosted, have(each.waiting) + text, {}, age});
-        } else if (problems.size() < kMaxProblems && failing >= kOld) {
-            const std::string text = "failed, and not ended after up to " + std::to_string(failing / kSecond) + " s: ";
-            problems.push_back({ProblemKind::post, have(each.failing) + text + printable(each.error), {}, failing});
+    for (const store::TasksOfKind &kind : kinds) {
+        report.tasks = {report.tasks.waiting + kind.waiting, report.tasks.running + kind.running};
+        const Queue &queue = queues[kind.kind] = advance(queues_[kind.kind], kind, now);
+        if (auto problem = judge(queue, kind, now); problem && report.waiting.problems.size() < kMaxProblems) {
+            report.waiting.problems.push_back(std::move(*problem));
         }
     }
+    queues_.swap(queues);
 }
 
 }  // namespace motet::durable

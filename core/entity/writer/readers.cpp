@@ -205,6 +205,9 @@ Status Readers::scan(Round &round, Work &work) {
         return std::move(found.status());
     }
     for (size_t at = 0; at < std::min(found.value().size(), request.ranges.size()); ++at) {
+        if (const std::string &error = found.value()[at].error; !error.empty()) {
+            faults_.note_rejected(*request.ranges[at].table, request.ranges[at].key, {Code::INVALID, error}, round.now);
+        }
         if (at < work.reads.size()) {
             answer_read(*work.reads[at]->question, found.value()[at]);
             reads_.erase(work.reads[at]);

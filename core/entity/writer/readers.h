@@ -18,6 +18,8 @@ struct Round {
 
 class Readers {
   public:
+    explicit Readers(DataFaults &faults) : faults_(faults) {}
+
     void take(Request &request, Hosted &hosted, Nanos now);
     void confirmed(PartitionWriter &hosted, const std::string &key, const Step &step);
     void tick(PartitionWriter &hosted, Nanos now);
@@ -41,6 +43,7 @@ class Readers {
     Status scan(Round &round, Work &work);
     Status load_states(Round &round, Work &work);
 
+    DataFaults &faults_;
     std::list<Request> reads_;
     std::set<PartitionId> followed_;  // whose followers have work
     uint64_t turn_ = 0;

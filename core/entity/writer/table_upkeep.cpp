@@ -180,17 +180,20 @@ void TableUpkeep::rejected(const Status &why, Nanos now) {
     }
 }
 
-std::string TableUpkeep::problem() const {
+Problem TableUpkeep::problem() const {
+    const auto about = [](const store::ActorId &actor, const std::string &text) {
+        return Problem{ProblemKind::store, text, id_in_console(actor)};
+    };
     if (!conflicts_.empty()) {
-        return conflicts_.begin()->second;
+        return about({conflicts_.begin()->first, ""}, conflicts_.begin()->second);
     }
     for (const auto &[actor, clearing] : clears_) {
         if (!clearing.stuck.why.empty()) {
-            return clearing.stuck.why;
+            return about(actor, clearing.stuck.why);
         }
     }
     const auto fill = std::ranges::find_if(fills_, [](const auto &each) { return !each.second.stuck.why.empty(); });
-    return fill == fills_.end() ? "" : fill->second.stuck.why;
+    return fill == fills_.end() ? Problem() : about({fill->first, ""}, fill->second.stuck.why);
 }
 
 // A release that changes the fields of the state fills the table again, so that all rows have the same names.

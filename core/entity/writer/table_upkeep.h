@@ -44,8 +44,8 @@ class TableUpkeep {
 
     Nanos next_time() const { return needs_list_ ? 0 : clears_.empty() && fills_.empty() ? INT64_MAX : next_at_; }
 
-    // Returns a sentence while the store rejects this work; otherwise an empty text.
-    std::string problem() const;
+    // It has a text while the store rejects this work.
+    Problem problem() const;
 
   private:
     struct Stuck {

@@ -5,16 +5,39 @@
 #include "core/base/assertion.h"
 #include "core/base/hash.h"
 #include "core/base/text.h"
-#include "core/entity/delivery/waiting_messages.h"
 #include "core/entity/step/origin.h"
 #include "core/entity/step/stored_message.h"
-#include "core/entity/task/task_report.h"
 #include "core/store/keys.h"
 #include "core/store/rules.h"
 
 namespace motet::durable {
 
 constexpr const char *kHasLeft = "its receiver has stopped or moved before it had handled the post";
+
+static std::set<const store::Table *> tables_written_by(const Request &request) {
+    std::set<const store::Table *> tables;
+    if (request.step->rows) {
+        const Layout &layout = *DurableActor::of(request.cell.get())->partition->layout;
+        for (const auto &[place, row] : request.step->rows->changes) {
+            tables.insert(layout.tables[place.first].get());
+        }
+        for (const auto &[table, through] : request.step->rows->cleared) {
+            tables.insert(layout.tables[table].get());
+        }
+    }
+    return tables;
+}
+
+// The error of the store begins with the name of the table, unless a deferred constraint has failed.
+static void note_rejection(const Request &request, const Status &why, DataFaults &faults, Nanos now) {
+    const std::set<const store::Table *> tables = tables_written_by(request);
+    const auto is_named = [&why](const store::Table *table) { return why.message().starts_with(table->name + ":"); };
+    for (const store::Table *table : tables) {
+        if (is_named(table) || std::ranges::none_of(tables, is_named)) {
+            faults.note_rejected(*table, DurableActor::of(request.cell.get())->id.key, why, now);
+        }
+    }
+}
 
 Writer::Writer(System &system, WriterQueue &queue, store::Store &store)
     : system_(system), queue_(queue), store_(store),
@@ -78,7 +101,7 @@ void Writer::with_store(const std::function<Status(store::Store *)> &work, bool 
         link_.is_open = false;
     }
     if (!is_routine) {
-        survey_ = {std::min(survey_.at, next_.tick), survey_.not_before};
+        surveyor_.hasten(next_.tick);
     }
     report_.busy_since.reset();
     queue_.set_report(report_);
@@ -186,7 +209,7 @@ Status Writer::poll() {
             hosted.wake();
         }
         next_.partitions = 0;
-        survey_.is_idle = false;
+        surveyor_.wake();
     }
     poll_ = {false, revision.value()};
     return {};
@@ -332,8 +355,7 @@ Status Writer::recall() {
 
 Status Writer::watch_paths() {
     report_.rival = paths_.describe_rival();
-    Status status = hosted_.empty() ? Status() : paths_.heartbeat(node_);
-    return status.ok() ? paths_.survey(report_.unhosted) : std::move(status);
+    return hosted_.empty() ? Status() : paths_.heartbeat(node_);
 }
 
 // Each attempt has a new owner, because an earlier one without an answer can still arrive.
@@ -538,41 +560,7 @@ void Writer::note_lag(const store::Message &message, store::Millis now) {
     }
 }
 
-// By this request, a node without partitions also detects that its store is away. Counting many messages or tasks
-// takes long, so the pause after a survey grows with its cost.
-Status Writer::survey() {
-    constexpr Nanos kPauseForEachRow = 100'000;
-    constexpr Nanos kWhileIdle = 25 * kSecond;
-    if (now_ < std::max(survey_.at + (survey_.is_idle ? kWhileIdle : 0), survey_.not_before)) {
-        return {};
-    }
-    std::vector<store::Claim> claims;
-    std::vector<std::shared_ptr<const Layout>> layouts;
-    for (const std::shared_ptr<const Layout> &layout : queue_.layouts()) {
-        for (int32_t number = 0; layout->can_run && number < layout->count; ++number) {
-            if (layout->is_plain() || layout->owner_of(number) == system_.address()) {  // also if its actor has ended
-                claims.push_back({layout->path, number});
-                layouts.push_back(layout);
-            }
-        }
-    }
-    const store::Millis now = wall_time(system_);
-    Result<store::Survey> survey = store_.survey(claims, now);
-    if (!survey.ok()) {
-        return std::move(survey.status());
-    }
-    WaitingMessages waiting;
-    for (size_t i = 0; i < std::min(claims.size(), survey.value().partitions.size()); ++i) {
-        waiting.add(*layouts[i], survey.value().partitions[i], now);
-    }
-    waiting.write_to(report_);
-    report_tasks(survey.value().tasks, now, report_);
-    report_.parked = survey.value().parked;
-    survey_.at = now_ + 5 * kSecond;
-    survey_.is_idle = poll_.revision != 0 && report_.waiting.count == 0 && report_.tasks.waiting == 0;
-    survey_.not_before = now_ + (survey.value().cost + std::ssize(claims)) * kPauseForEachRow;
-    return {};
-}
+Status Writer::survey() { return surveyor_.run(store_, poll_.revision != 0, report_); }
 
 // ---- Committing a batch, and settling one whose answer was lost
 
@@ -706,6 +694,7 @@ Status Writer::reject(const Status &why) {
     } else if (of_batch_.steps == 0 || (is_alone && steps_.front().step->is_rejection)) {
         return {Code::IO, why.message()};  // no table of a user is to blame
     } else if (Request &first = steps_.front(); is_alone) {
+        note_rejection(first, why, queue_.faults(), now_);
         first.upload = 0;
         first.step = find(*first.cell)->reject(*first.cell, why, now_);
         of_batch_.suspects = 0;
@@ -801,6 +790,11 @@ void Writer::confirm_steps(Now now) {
         Output &output = DurableActor::of(&cell)->output();
         MOTET_ASSERT(!DurableActor::of(&cell)->is_void(step.load));
         report_.failed_messages += step.error || step.frees_id ? 1 : 0;
+        if (queue_.faults().has_rejections()) {
+            for (const store::Table *table : tables_written_by(steps_.front())) {
+                queue_.faults().note_written(*table);
+            }
+        }
         const bool clears = step.rows && step.rows->has_long_clear;
         if (PartitionWriter *hosted = clears || readers_.load.feeds > 0 ? find(cell) : nullptr) {
             readers_.confirmed(*hosted, DurableActor::of(&cell)->id.key, step);
@@ -826,7 +820,9 @@ void Writer::confirm(bool has_repeats) {
     report_.task_changes += batch_->tasks.size();
     report_.commit_time += now.mono - now_;
     if (std::ranges::any_of(batch_->attempts, [](auto &each) { return each.then == store::Attempt::Then::parks; })) {
-        survey_ = {std::min(survey_.at, next_.tick), survey_.not_before};
+        surveyor_.hasten(next_.tick);
+    } else if (!batch_->tasks.empty()) {
+        surveyor_.wake();
     }
     for (const store::Claim &claim : batch_->claims) {
         if (const auto found = hosted_.find({claim.path, claim.partition});

@@ -5,6 +5,7 @@
 
 #include "core/entity/writer/load_limit.h"
 #include "core/entity/writer/path_watch.h"
+#include "core/entity/writer/surveyor.h"
 #include "core/entity/writer/suspects.h"
 #include "core/entity/writer/table_upkeep.h"
 #include "core/entity/writer/uploads.h"
@@ -77,7 +78,7 @@ class Writer {
     WriterQueue &queue_;
     store::Store &store_;
     const std::string node_;
-    PathWatch paths_{system_, queue_, store_};
+    PathWatch paths_{system_, store_};
     StoreReport report_;
     Nanos now_ = 0;
     struct {
@@ -85,11 +86,7 @@ class Writer {
         Nanos partitions = 0;  // until then, no partition needs more than the commit of its steps
         Nanos lag_reset = 0;
     } next_;
-    struct {
-        Nanos at = 0;
-        Nanos not_before = 0;
-        bool is_idle = false;  // the last one and all polls since have found nothing
-    } survey_;
+    Surveyor surveyor_{system_, queue_};
     struct {
         bool is_due = false;
         int64_t revision = 0;  // see Store::revision_if_idle()
@@ -105,7 +102,7 @@ class Writer {
 
     std::deque<Request> requests_;
     int64_t known_ids_ = 0;
-    Readers readers_;
+    Readers readers_{queue_.faults()};
     Hosted hosted_;
     TableUpkeep upkeep_{system_};
     std::set<PartitionId> posted_;

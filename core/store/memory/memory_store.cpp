@@ -291,6 +291,10 @@ class MemoryStore final : public Store {
         return request([&](Store &sql) { return sql.survey(claims, now); });
     }
 
+    Result<Inspection> inspect(std::span<const std::string> paths, Millis now) override {
+        return request([&](Store &sql) { return sql.inspect(paths, now); });
+    }
+
     Status backup(const std::string &) override {
         return {Code::INVALID, "only a SQLite store can write a backup, and this one is in memory"};
     }

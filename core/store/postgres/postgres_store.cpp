@@ -10,6 +10,7 @@
 #include "core/base/random.h"
 #include "core/store/postgres/postgres_connection.h"
 #include "core/store/postgres/postgres_floors.h"
+#include "core/store/postgres/postgres_inspection.h"
 #include "core/store/postgres/postgres_keys.h"
 #include "core/store/postgres/postgres_rows.h"
 #include "core/store/postgres/postgres_schema.h"
@@ -505,6 +506,16 @@ class PostgresStore final : public Store {
         return result_of(status.ok() ? pg_survey_tasks(connection_, now, survey) : std::move(status), survey);
     }
 
+    Result<Inspection> inspect(std::span<const std::string> paths, Millis now) override {
+        Inspection found;
+        return result_of(pg_inspect(connection_, paths, now, found), found);
+    }
+
+    Result<std::vector<Holder>> find_blockers() override {
+        std::vector<Holder> found;
+        return result_of(pg_find_blockers(connection_, found), found);
+    }
+
     Status backup(const std::string &) override {
         return {Code::INVALID, "only a SQLite store can write a backup; for PostgreSQL, use pg_dump --schema=motet"};
     }
@@ -515,12 +526,7 @@ class PostgresStore final : public Store {
 
     Result<std::vector<StoredPath>> list_paths(const PathQuery &query) override {
         std::vector<StoredPath> page;
-        Status status = connection_.run("SELECT * FROM motet.paths($1, $2::bigint <> 0, $3)",
-                                        {query.after, pg_bigint(query.only_unhosted), pg_bigint(query.most)},
-                                        [&](const PgRow &row) {
-                                            page.push_back({row.bytes(0), row.bytes(1)});
-                                        });
-        return result_of(std::move(status), page);
+        return result_of(pg_list_paths(connection_, query, page), page);
     }
 
     Result<Rival> find_rival(const RivalQuery &query) override {

@@ -196,13 +196,12 @@ DECLARE
 END $$;
 
 CREATE FUNCTION motet.survey_tasks(now bigint) RETURNS TABLE (its_kind text, waiting bigint, running bigint,
-    since bigint, failing bigint, failing_since bigint, its_error bytea, has_host bool, cost bigint)
+    since bigint, failing bigint, failing_since bigint, has_host bool, cost bigint)
 {read settings} AS $$
 BEGIN
     RETURN QUERY SELECT t.kind::text COLLATE "default", count(*) FILTER (WHERE node = '' AND due <= now),
             count(*) FILTER (WHERE node <> ''), min(due) FILTER (WHERE node = '' AND due <= now),
             count(*) FILTER (WHERE error <> ''), min(started) FILTER (WHERE error <> ''),
-            decode(max(encode(error, 'hex')) FILTER (WHERE error <> ''), 'hex'),
             EXISTS (SELECT FROM motet.task_hosts h WHERE h.kind = t.kind AND expires > now()), count(*)
         FROM motet.tasks t WHERE node >= '' AND t.kind <> '' GROUP BY t.kind ORDER BY t.kind;
 END $$;
@@ -322,10 +321,21 @@ Status pg_exchange_tasks(PostgresConnection &connection, const TaskExchange &req
 }
 
 Status pg_survey_tasks(PostgresConnection &connection, Millis now, Survey &survey) {
-    return connection.run("SELECT * FROM motet.survey_tasks($1)", {pg_bigint(now)}, [&](const PgRow &row) {
-        survey.tasks.push_back({row.bytes(0), row.number(1), row.number(2), row.number(3), row.number(4), row.number(5),
-                                row.bytes(6), row.number(7) != 0});
-        survey.cost += row.number(8);
+    constexpr const char *kSurvey = R"(
+        SELECT s.*, oldest.*, failed.* FROM motet.survey_tasks($1) s
+        LEFT JOIN LATERAL (SELECT path, key FROM motet.tasks WHERE waiting > 0 AND node = '' AND kind = its_kind
+            AND due >= since ORDER BY due, serial LIMIT 1) oldest ON true
+        LEFT JOIN LATERAL (SELECT path, key, runs - (node <> '')::int AS ended, error FROM motet.tasks
+            WHERE failing > 0 AND kind = its_kind AND error <> ''
+            ORDER BY runs - (node <> '')::int < 2, started, serial LIMIT 1) failed ON true
+        ORDER BY its_kind COLLATE "C")";
+    return connection.run(kSurvey, {pg_bigint(now)}, [&](const PgRow &row) {
+        TasksOfKind &each = survey.tasks.emplace_back();
+        each = {row.bytes(0),  row.number(1), row.number(2), row.number(3),
+                row.number(4), row.number(5), row.bytes(13), row.number(6) != 0};
+        each.oldest = {row.bytes(8), row.bytes(9)};
+        each.failed = {row.bytes(10), row.bytes(11), row.small(12)};
+        survey.cost += row.number(7);
     });
 }
 

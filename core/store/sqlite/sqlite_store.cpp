@@ -9,6 +9,7 @@
 #include "core/base/text.h"
 #include "core/store/rules.h"
 #include "core/store/sqlite/sqlite_file.h"
+#include "core/store/sqlite/sqlite_inspection.h"
 #include "core/store/sqlite/sqlite_keys.h"
 #include "core/store/sqlite/sqlite_members.h"
 #include "core/store/sqlite/sqlite_messages.h"
@@ -286,6 +287,12 @@ class SqliteStore final : public Store {
         return finish(std::move(survey));
     }
 
+    Result<Inspection> inspect(std::span<const std::string> paths, Millis now) override {
+        return finish(sqlite_inspect(file_, paths, now));
+    }
+
+    Result<std::vector<Holder>> find_blockers() override { return sqlite_blockers(file_.path()); }
+
     Status backup(const std::string &file) override { return file_.copy_to(file); }
 
     Status heartbeat(const Heartbeat &heartbeat) override {
@@ -402,7 +409,9 @@ class SqliteStore final : public Store {
 
     // Returns an empty text after the last path.
     std::string path_after(const std::string &path) {
-        Rows row = file_.query("SELECT path FROM claims WHERE path > ? ORDER BY path LIMIT 1", path);
+        Rows row = file_.query("SELECT min(path) FROM (SELECT min(path) AS path FROM claims WHERE path > ?1 "
+                               "UNION ALL SELECT min(path) FROM messages WHERE path > ?1)",
+                               path);
         return row.next() ? row.bytes(0) : "";
     }
 

@@ -198,14 +198,34 @@ void SqliteTasks::list(const TaskExchange &request, ExchangedTasks &result) {
 void SqliteTasks::add_to(Survey &survey, Millis now) {
     for (auto rows = file_.query(
              "SELECT kind, count(*) FILTER (WHERE node = '' AND due <= ?1), count(*) FILTER (WHERE node <> ''), "
-             "min(due) FILTER (WHERE node = '' AND due <= ?1), count(*) FILTER (WHERE length(error) > 0), "
-             "min(started) FILTER (WHERE length(error) > 0), max(error) FILTER (WHERE length(error) > 0), "
+             "min(due) FILTER (WHERE node = '' AND due <= ?1), count(*) FILTER (WHERE error <> ''), "
+             "min(started) FILTER (WHERE error <> ''), "
              "kind IN (SELECT kind FROM task_hosts WHERE expires > ?1), count(*) "
              "FROM tasks WHERE kind <> '' GROUP BY kind ORDER BY kind",
              now);
-         rows.next(); survey.cost += rows.number(8)) {
-        survey.tasks.push_back({rows.bytes(0), rows.number(1), rows.number(2), rows.number(3), rows.number(4),
-                                rows.number(5), rows.bytes(6), rows.number(7) != 0});
+         rows.next(); survey.cost += rows.number(7)) {
+        survey.tasks.push_back({rows.bytes(0),
+                                rows.number(1),
+                                rows.number(2),
+                                rows.number(3),
+                                rows.number(4),
+                                rows.number(5),
+                                {},
+                                rows.number(6) != 0});
+    }
+    for (TasksOfKind &each : survey.tasks) {
+        if (auto row =
+                file_.query("SELECT path, key FROM tasks WHERE node = '' AND kind = ? ORDER BY due, serial", each.kind);
+            each.waiting > 0 && row.next()) {
+            each.oldest = {row.bytes(0), row.bytes(1)};
+        }
+        if (auto row = file_.query("SELECT path, key, runs - (node <> '') AS ended, error FROM tasks "
+                                   "WHERE kind = ? AND error <> '' ORDER BY ended < 2, started, serial LIMIT 1",
+                                   each.kind);
+            each.failing > 0 && row.next()) {
+            each.failed = {row.bytes(0), row.bytes(1), row.small(2)};
+            each.error = row.bytes(3);
+        }
     }
 }
 

@@ -94,6 +94,22 @@ TEST_P(StorePaths, PathIsHostedWhileItsNodeSendsHeartbeats) {
     EXPECT_EQ(paths(), "/user/accounts= /user/wallets= ");
 }
 
+TEST_P(StorePaths, PathThatWasNeverClaimedIsListedWithItsDueMessages) {
+    start(3);
+    Batch batch{.saves = {save("a", "1")}, .now = 50};
+    for (int number = 0; number < DueOfPath::kMaxCounted + 3; ++number) {
+        batch.posts.push_back(post(std::to_string(number), "p"));
+        batch.posts.back().message.actor.path = number == 0 ? "/user/a" : number == 1 ? "/user/b" : "/user/c";
+    }
+    commit(std::move(batch));
+    EXPECT_EQ(paths(), "/user/a= /user/accounts= /user/b= /user/c= ");
+    EXPECT_EQ(paths({0, "/user/a", true, 2}), "/user/accounts= /user/b= ");
+    const Inspection found = must(store->inspect(std::vector<std::string>{"/user/b", kPath, "/user/c"}, 100));
+    EXPECT_EQ(std::tie(found.paths.at(0).count, found.paths[0].since, found.paths[0].key), std::tuple(1, 50, "1"));
+    EXPECT_EQ(found.paths.at(1).count, 0);
+    EXPECT_EQ(found.paths.at(2).count, DueOfPath::kMaxCounted);
+}
+
 TEST_P(StorePaths, ForkPausesAllMessagesOfAStoreThatNoNodeUses) {
     start();
     const std::string id = reopen();

@@ -1,0 +1,100 @@
+#include "core/entity/step/data_faults.h"
+
+#include <algorithm>
+
+#include "core/base/hash.h"
+#include "core/base/text.h"
+#include "core/entity/step/stored_message.h"
+
+namespace motet::durable {
+
+namespace {
+
+constexpr size_t kMaxFaultText = 500;
+constexpr size_t kKeysOfRejections = 3;
+
+uint64_t digest_of_state(const store::State &state) {
+    return stable_hash(state.data) + stable_hash(state.type) * 3 + static_cast<uint64_t>(state.version);
+}
+
+}  // namespace
+
+ActorId id_in_console(const store::ActorId &actor) { return {name_in_text(actor), actor.path, actor.key}; }
+
+void DataFaults::note_unreadable(const store::ActorId &actor, const store::State &state, std::string_view why,
+                                 Nanos now) {
+    constexpr size_t kMaxStates = 10 * kMaxProblemsOfGroup;
+    const std::lock_guard lock(mutex_);
+    const size_t of_path = std::ranges::count(states_, actor.path, [](const auto &each) { return each.first.path; });
+    if (states_.contains(actor) || (states_.size() < kMaxStates && of_path < kMaxProblemsOfGroup)) {
+        Unreadable &known = states_.try_emplace(actor, Unreadable{0, {}, {}, now}).first->second;
+        known = {digest_of_state(state), printable(state.type), printable(why.substr(0, kMaxFaultText)), known.first,
+                 now};
+    }
+}
+
+std::vector<store::ActorId> DataFaults::unreadable() const {
+    std::vector<store::ActorId> actors;
+    const std::lock_guard lock(mutex_);
+    for (const auto &[actor, known] : states_) {
+        actors.push_back(actor);
+    }
+    return actors;
+}
+
+void DataFaults::recheck(const store::ActorId &actor, const store::State *state) {
+    const std::optional<uint64_t> digest = state ? std::optional(digest_of_state(*state)) : std::nullopt;
+    const std::lock_guard lock(mutex_);
+    if (const auto known = states_.find(actor); known != states_.end() && known->second.digest != digest) {
+        states_.erase(known);
+    }
+}
+
+void DataFaults::note_rejected(const store::Table &table, const std::string &key, const Status &why, Nanos now) {
+    const std::lock_guard lock(mutex_);
+    Rejections &known = tables_[table.name];
+    known.first = known.count++ == 0 ? now : known.first;
+    known.last = now;
+    if (known.keys.size() < kKeysOfRejections) {
+        known.keys.insert(key);
+    }
+    known.is_broken = why.code() != Code::REFUSAL;
+    known.actor = {table.path, key};
+    known.why = printable(std::string_view(why.message()).substr(0, kMaxFaultText));
+    has_rejections_ = true;
+}
+
+void DataFaults::note_written(const store::Table &table) {
+    const std::lock_guard lock(mutex_);
+    tables_.erase(table.name);
+    has_rejections_ = !tables_.empty();
+}
+
+// A constraint is there to reject some steps, and a customer may well try the same address a few times.
+void DataFaults::add_problems(Nanos now, std::vector<Problem> &problems) {
+    constexpr Nanos kStateIsShown = 24 * 3600 * kSecond;
+    constexpr Nanos kTableIsShown = 60 * kSecond;
+    constexpr int64_t kOfSeveralKeys = 5, kOfOneKey = 20;
+    const std::lock_guard lock(mutex_);
+    std::erase_if(states_, [now](const auto &each) { return now - each.second.last >= kStateIsShown; });
+    std::erase_if(tables_, [now](const auto &each) { return now - each.second.last >= kTableIsShown; });
+    has_rejections_ = !tables_.empty();
+    for (const auto &[actor, known] : states_) {
+        problems.push_back({ProblemKind::mismatch, known.why + "; change the program, or use `motet put`",
+                            id_in_console(actor), now - known.first, known.type});
+    }
+    for (const auto &[name, known] : tables_) {
+        const std::string last = ", last for " + name_in_text(known.actor) + ": " + known.why;
+        if (known.is_broken) {
+            problems.push_back({ProblemKind::failures, "the table " + name + " cannot be used" + last,
+                                id_in_console(known.actor), now - known.first});
+        } else if (known.count >= (known.keys.size() == kKeysOfRejections ? kOfSeveralKeys : kOfOneKey)) {
+            problems.push_back({ProblemKind::failures,
+                                "a constraint has rejected all of the last " + std::to_string(known.count) +
+                                    " steps that write to " + name + last,
+                                id_in_console(known.actor), now - known.first});
+        }
+    }
+}
+
+}  // namespace motet::durable

@@ -1,0 +1,170 @@
+#include "core/entity/writer/surveyor.h"
+
+#include <algorithm>
+
+#include "core/base/text.h"
+#include "core/entity/delivery/waiting_messages.h"
+#include "core/entity/step/stored_message.h"
+
+namespace motet::durable {
+
+bool Surveyor::is_due(const Pace &pace, Nanos longer_if_idle) const {
+    return system_.clock().mono() >= std::max(pace.at + (is_idle_ ? longer_if_idle : 0), pace.not_before);
+}
+
+Status Surveyor::run(store::Store &store, bool is_quiet, StoreReport &report) {
+    const bool counts = is_due(count_, 25 * kSecond), inspects = is_due(inspection_, 20 * kSecond);
+    Status status = counts ? count(store, report) : Status();
+    if (status.ok() && inspects) {
+        status = inspect(store, report);
+    }
+    if (counts || inspects) {
+        is_idle_ = status.ok() && is_quiet && report.waiting.count == 0 && !has_open_tasks_ && unhosted_.empty() &&
+                   report.findings.empty() && queue_.faults().unreadable().empty();
+    }
+    return status;
+}
+
+// By this request, a node without partitions also detects that its store is away.
+Status Surveyor::count(store::Store &store, StoreReport &report) {
+    constexpr Nanos kPauseForEachRow = 100'000;
+    const Nanos begin = system_.clock().mono();
+    std::vector<store::Claim> claims;
+    std::vector<std::shared_ptr<const Layout>> layouts;
+    for (const std::shared_ptr<const Layout> &layout : queue_.layouts()) {
+        for (int32_t number = 0; layout->can_run && number < layout->count; ++number) {
+            // Also if its actor has ended, or the partition has no owner.
+            if (layout->is_plain() || layout->owner_of(number).value_or(system_.address()) == system_.address()) {
+                claims.push_back({layout->path, number});
+                layouts.push_back(layout);
+            }
+        }
+    }
+    const store::Millis now = wall_time(system_);
+    Result<store::Survey> found = store.survey(claims, now);
+    if (!found.ok()) {
+        return std::move(found.status());
+    }
+    const store::Survey &survey = found.value();
+    WaitingMessages waiting;
+    for (size_t i = 0; i < std::min(claims.size(), survey.partitions.size()); ++i) {
+        waiting.add(*layouts[i], survey.partitions[i], now);
+    }
+    waiting.write_to(report);
+    tasks_.add(survey.tasks, now, report);
+    has_open_tasks_ = std::ranges::any_of(
+        survey.tasks, [](const store::TasksOfKind &kind) { return kind.waiting + kind.running + kind.failing > 0; });
+    count_ = {begin + 5 * kSecond, begin + (survey.cost + std::ssize(claims)) * kPauseForEachRow};
+    return survey.parked == report.parked ? Status() : name_parked(store, survey.parked, report);
+}
+
+Status Surveyor::name_parked(store::Store &store, int64_t count, StoreReport &report) {
+    store::MessageQuery first;
+    first.only_parked = true;
+    first.most = 1;
+    Result<std::vector<store::StoredMessage>> found = store.list_messages(first);
+    if (found.ok()) {
+        report.parked = count;
+        report.first_parked = found.value().empty() ? ActorId() : id_in_console(found.value()[0].message.actor);
+    }
+    return std::move(found.status());
+}
+
+// A path that this node can run is left to count().
+Status Surveyor::inspect(store::Store &store, StoreReport &report) {
+    constexpr Nanos kPauseForItsTime = 100;
+    const Nanos begin = system_.clock().mono();
+    // The paths below /archive come before /user, and are meant to have no node.
+    Result<std::vector<store::StoredPath>> listed = store.list_paths({wall_time(system_), "/user", true});
+    if (!listed.ok()) {
+        return std::move(listed.status());
+    }
+    std::vector<std::string> paths;
+    for (store::StoredPath &each : listed.value()) {
+        if (const auto layout = queue_.find_layout(each.path); !layout || !layout->can_run) {
+            paths.push_back(std::move(each.path));
+        }
+    }
+    Result<store::Inspection> found = store.inspect(paths, wall_time(system_));
+    if (!found.ok()) {
+        return std::move(found.status());
+    }
+    for (const store::ActorId &actor : queue_.faults().unreadable()) {
+        auto states = store.load({{}, {actor}});
+        if (!states.ok()) {
+            return std::move(states.status());
+        }
+        if (!states.value().empty()) {
+            queue_.faults().recheck(actor, states.value()[0].get());
+        }
+    }
+    report.findings.clear();
+    judge_paths(paths, found.value().paths, report);
+    judge_snapshot(found.value().snapshot, report);
+    // One slow answer must not end the search for long, since it may only have waited for a lock.
+    const Nanos pause = std::min(system_.clock().mono() - begin, kSecond) * kPauseForItsTime;
+    inspection_ = {begin + 10 * kSecond, begin + pause};
+    return {};
+}
+
+// A path has no node for a moment while a cluster starts, or while its only node restarts. So its messages are reported
+// after 10 s, and its states after a minute. These times are counted in inspections, because no node can send
+// heartbeats while the store is away.
+void Surveyor::judge_paths(std::span<const std::string> paths, std::span<const store::DueOfPath> due,
+                           StoreReport &report) {
+    constexpr int kUntilMessages = 2, kUntilStates = 7;
+    constexpr size_t kNamed = 3, kMaxProblems = 10;
+    std::map<std::string, int> unhosted;
+    std::vector<std::string> quiet;
+    bool has_news = false;
+    for (size_t i = 0; i < std::min(paths.size(), due.size()); ++i) {
+        const auto &[count, since, key] = due[i];
+        const int times = unhosted[paths[i]] = std::min(unhosted_[paths[i]], kUntilStates) + 1;
+        const Nanos age = count > 0 ? (wall_time(system_) - since) * kMillisecond : 0;
+        has_news = has_news || times == kUntilStates;
+        if (times >= kUntilMessages && age >= 10 * kSecond && report.findings.size() < kMaxProblems) {
+            const ActorId oldest = id_in_console({paths[i], key});
+            report.findings.push_back({ProblemKind::unhosted,
+                                       (count == store::DueOfPath::kMaxCounted ? "at least " : "") +
+                                           describe_waiting(count, oldest, age, ", which no node hosts") +
+                                           "; start its host, or correct the name with `motet state move`",
+                                       oldest, age});
+        } else if (times >= kUntilStates) {
+            quiet.push_back(printable(paths[i]));
+        }
+    }
+    unhosted_.swap(unhosted);
+    if (const size_t all = quiet.size(); all > 0) {
+        quiet.resize(std::min(all, kNamed));
+        report.findings.push_back(
+            {ProblemKind::unhosted,
+             "the store " + report.name + " has states or messages under " + joined(quiet) +
+                 (all > kNamed ? " and " + std::to_string(all - kNamed) + " more" : "") +
+                 ", which no node hosts; if a release has changed the path, use `motet state move`"});
+    }
+    for (size_t i = 0; has_news && i < report.findings.size(); ++i) {
+        system_.log().warning(report.findings[i].text);
+    }
+}
+
+// A snapshot costs nothing while nothing changes. If the database hides its age, this node times it.
+void Surveyor::judge_snapshot(const std::optional<store::OldestSnapshot> &snapshot, StoreReport &report) {
+    constexpr Nanos kLong = 60 * kSecond;
+    constexpr int64_t kFewestChanges = 100;
+    const Nanos now = system_.clock().mono();
+    if (const std::string id = snapshot ? snapshot->id : ""; std::exchange(snapshot_, id) != id) {
+        snapshot_since_ = now;
+    }
+    const Nanos age = snapshot ? std::max(now - snapshot_since_, snapshot->holder.age * kMillisecond) : 0;
+    if (age >= kLong && snapshot->changes >= kFewestChanges) {
+        report.findings.push_back({ProblemKind::slow_store,
+                                   snapshot->holder.name + " has kept a snapshot of the store " + report.name +
+                                       " open for " + (snapshot->holder.age > 0 ? "" : "at least ") +
+                                       std::to_string(age / kSecond) + " s, so " + snapshot->effect + "; " +
+                                       snapshot->holder.remedy,
+                                   {},
+                                   age});
+    }
+}
+
+}  // namespace motet::durable
