@@ -1,5 +1,7 @@
 #include "core/entity/step/step_tasks.h"
 
+#include <sodium.h>
+
 #include <msgpack.hpp>
 
 #include "core/base/text.h"
@@ -62,6 +64,21 @@ store::Task task_named(const DurableActor &actor, std::string_view name) {
     return {actor.id.path, actor.id.key, actor.partition->layout->count, kTaskPrefix + std::string(name)};
 }
 
+// After a restore, or a failover that loses commits, a stored message is handled again although its task may have run.
+// The task must then get the same id, or a provider would take it for a new one. So the id comes from the message.
+// Returns an empty text if the step handles none.
+std::string repeatable_task_id(const Step *step, const std::string &name) {
+    if (!step || !step->handled) {
+        return "";
+    }
+    const auto earlier = std::ranges::count(step->tasks, name, [](const auto &task) { return task->name; });
+    const std::string input = message_id_of(*step->handled) + ' ' + std::to_string(earlier) + ' ' + name;
+    unsigned char hash[16];
+    char digits[2 * sizeof hash + 1];
+    crypto_generichash(hash, sizeof hash, view_of(input).data(), input.size(), nullptr, 0);
+    return sodium_bin2hex(digits, sizeof digits, hash, sizeof hash);
+}
+
 }  // namespace
 
 TaskTerms TaskTerms::of(const store::Task &task) {
@@ -114,6 +131,11 @@ Status StepRef::start_task(const TaskStart &start, TypeId type, Bytes payload, c
     TaskTerms terms{std::string(start.retry_of), start.is_stream, layout.has_entities(),
                     start.attempts > 0 ? start.attempts : layout.settings.attempts,
                     start.timeout > 0 ? now + std::min(start.timeout, kLongestTaskWait) : 0};
+    store::Task task = task_named(actor_, start.name);
+    if (terms.id.empty()) {
+        const std::lock_guard lock(actor_.mutex_);
+        terms.id = repeatable_task_id(open_step(), task.name);
+    }
     if (terms.id.empty()) {
         terms.id = half_of_id();
         terms.id += half_of_id();
@@ -123,7 +145,6 @@ Status StepRef::start_task(const TaskStart &start, TypeId type, Bytes payload, c
             return fits;
         }
     }
-    store::Task task = task_named(actor_, start.name);
     task.kind = start.kind;
     task.serial = actor_.queue_.next_serial(system().secret_number());
     task.started = now;
