@@ -137,6 +137,19 @@ def test_the_attempts_and_the_retry_of_a_failed_task_keep_its_id():
     simulate(story)
 
 
+def test_a_close_cancels_a_task_that_outlasts_the_grace_period():
+    async def whole():
+        async with motet.System(MEMBER) as system:
+            system.host(Order, partitions=1)
+            system.serve(motet.Props(Provider, log := []), limit=1)
+            await motet.call(system.entity(Order, "first").begin("long", "hang"), timeout=60)
+            await await_until(lambda: log)
+            began = asyncio.get_running_loop().time()
+        assert log[1:] == ["canceled"] and 30 <= asyncio.get_running_loop().time() - began < 35
+
+    TestKit(1).run(whole())
+
+
 def test_a_cancel_and_a_timeout_cancel_the_coroutine():
     async def story(order, log):
         await order.begin("stopped", "hang")

@@ -19,8 +19,17 @@ void TaskRunner::serve(std::shared_ptr<TaskServer> server) {
     }
 }
 
+// An actor stops only when its handler has returned, so the cancel cannot wait for leave().
+void TaskRunner::drain() {
+    if (std::exchange(attempts_.is_closing, true)) {
+        for (const std::shared_ptr<TaskServer> &server : servers_) {
+            attempts_.release(server.get());
+        }
+    }
+}
+
 void TaskRunner::leave(std::shared_ptr<void> hold) {
-    drain();
+    attempts_.is_closing = true;
     leave_ = {true, poll_at_ == INT64_MAX ? nullptr : std::move(hold)};
     attempts_.release(nullptr);
     servers_.clear();

@@ -19,8 +19,9 @@ class TaskRunner {
     // Another node has started or canceled tasks.
     void wake() { has_news_ = true; }
 
-    // The node closes, and takes no further tasks.
-    void drain() { attempts_.is_closing = true; }
+    // The node closes, and takes no further tasks. The second call follows the grace period, and cancels those that
+    // run.
+    void drain();
 
     // The handlers have stopped, so other nodes get the tasks that are left. It keeps the hold until it has tried that.
     void leave(std::shared_ptr<void> hold);
