@@ -75,6 +75,7 @@ nav:
           - production.md
           - kubernetes.md
           - stores.md
+          - maintenance.md
           - security.md
           - shutdown.md
       - Observe:

@@ -44,7 +44,7 @@ async def run(*command, **options):
 class Copies(unittest.IsolatedAsyncioTestCase):
     async def asyncSetUp(self):
         asyncio.get_running_loop().set_debug(False)  # it would report each call of psql
-        self.server = self.enterContext(Postgres(wal_level="logical"))
+        self.server = self.enterContext(Postgres())
 
     async def start(self, url, **settings):
         system = await self.enterAsyncContext(motet.System({"log.level": "off", "cluster.url": url, **settings}))
@@ -56,10 +56,10 @@ class Copies(unittest.IsolatedAsyncioTestCase):
         asks = (system.entity("accounts", key).ask(message, PATIENCE) for key in range(KEYS))
         return {reply.amount for reply in await asyncio.gather(*asks)}
 
-    async def copy(self, *options):
+    async def copy(self):
         self.server.sql("CREATE DATABASE copy")
         url = self.server.url.rpartition("/")[0] + "/copy"
-        dump = await run(self.server.programs / "pg_dump", "--schema=motet", *options, self.server.url)
+        dump = await run(self.server.programs / "pg_dump", "--schema=motet", self.server.url)
         await run(self.server.programs / "psql", "-Xq", "-v", "ON_ERROR_STOP=1", url, input=dump)
         return url
 
@@ -121,33 +121,6 @@ class Copies(unittest.IsolatedAsyncioTestCase):
 
     async def test_staging_without_keys_acts_only_after_a_fork(self):
         await self.check_staging(**{"remote.curve.enabled": "off"})
-
-    async def test_a_store_moves_by_logical_replication(self):
-        async with motet.System({"log.level": "off", "cluster.url": self.server.url}) as old:
-            old.host("accounts", motet.durable(account), partitions=KEYS)
-            await self.add(old, Add(1))
-            copy = await self.copy("--schema-only")
-            self.server.sql("CREATE PUBLICATION everything FOR ALL TABLES")
-            self.server.sql("SELECT pg_create_logical_replication_slot('move', 'pgoutput')")
-            psql = self.server.programs / "psql", "-XAtq", copy, "-c"
-            subscribe = f"CREATE SUBSCRIPTION move CONNECTION '{self.server.url}' PUBLICATION everything"
-            await run(*psql, subscribe + " WITH (create_slot = false)")
-            for key in range(KEYS):
-                await old.entity("accounts", key).post(Add(100, is_later=True), timeout=PATIENCE)
-            await self.add(old, Add(1))
-        self.server.sql("UPDATE motet.store_formats SET motet_version = 'last'")
-
-        async def has_caught_up():
-            is_copied = await run(*psql, "SELECT bool_and(srsubstate = 'r') FROM pg_subscription_rel") == "t\n"
-            return is_copied and await run(*psql, "SELECT DISTINCT motet_version FROM motet.store_formats") == "last\n"
-
-        await await_until(has_caught_up, PATIENCE)
-        await run(*psql, "ALTER SUBSCRIPTION move DISABLE")
-        new = await self.start(copy)
-        for key in range(KEYS):
-            await new.entity("accounts", key).post(Add(1), timeout=PATIENCE)
-        self.assertEqual(await self.add(new, Add(0)), {103})
-        self.assertEqual(await run(*psql, f"SELECT last_value >= {3 * KEYS} FROM motet.messages_id_seq"), "t\n")
 
 
 if __name__ == "__main__":

@@ -36,6 +36,22 @@ def find_programs():
     raise RuntimeError("PostgreSQL is missing; run scripts/lib/setup test")
 
 
+def hand_over(folder, programs):
+    """The server refuses to run as root, so root gives the folder to another account.
+
+    Returns the options of subprocess for that account, and a folder of the programs to which it has access.
+    """
+    if os.geteuid() != 0:
+        return {}, programs
+    if programs.is_relative_to(TOOLS):
+        for part in "usr/lib/postgresql", "usr/share/postgresql":
+            shutil.copytree(TOOLS / part, folder / part, symlinks=True, ignore=shutil.ignore_patterns("bitcode", "man"))
+        programs = folder / programs.relative_to(TOOLS)
+    account = pwd.getpwuid(65534)
+    os.chown(folder, account.pw_uid, account.pw_gid)
+    return {"user": account.pw_uid, "group": account.pw_gid, "extra_groups": []}, programs
+
+
 def free_port(host):
     """Returns a port below those of outgoing connections, which could take it while the server is stopped."""
     for port in random.SystemRandom().sample(range(10000, 20000), 100):
@@ -97,19 +113,9 @@ class Postgres:
         shutil.rmtree(self.folder)
 
     def _create(self):
-        self._account = {}
+        self._account, self.programs = hand_over(self.folder, self.programs)
         (self.folder / "password").write_text(self.password)
         (self.folder / "password").chmod(0o644)
-        if os.geteuid() == 0:  # the server refuses to run as root
-            account = pwd.getpwuid(65534)
-            self._account = {"user": account.pw_uid, "group": account.pw_gid, "extra_groups": []}
-            if self.programs.is_relative_to(TOOLS):  # that account may have no access to the repository
-                for part in "usr/lib/postgresql", "usr/share/postgresql":
-                    shutil.copytree(
-                        TOOLS / part, self.folder / part, symlinks=True, ignore=shutil.ignore_patterns("bitcode", "man")
-                    )
-                self.programs = self.folder / self.programs.relative_to(TOOLS)
-            os.chown(self.folder, account.pw_uid, account.pw_gid)
         if self._origin:
             self.follow(self._origin)
             return

@@ -71,9 +71,9 @@ if(MOTET_BINDINGS)
     endforeach()
 endif()
 
-# Payments between durable actors of three languages, under faults; failovers behind connection poolers; old stores, and copies.
+# Payments between durable actors of three languages, under faults; failovers behind connection poolers; old stores, copies and maintenance.
 if(MOTET_BINDINGS)
-    foreach(name payments poolers failover age copies)
+    foreach(name payments poolers failover age copies maintenance)
         add_test(NAME durable/${name} COMMAND /usr/bin/python3 ${PROJECT_SOURCE_DIR}/tests/durable/${name}_test.py ${PROJECT_BINARY_DIR})
         set_tests_properties(durable/${name} PROPERTIES LABELS postgres TIMEOUT 1200)
     endforeach()
