@@ -58,10 +58,11 @@ void watch_cluster(const ControlOptions &options, nlohmann::json snapshot) {
 // this command may be able to.
 ExitCode show_key(const std::string &entity, ControlOptions options) {
     const bool as_json = options.json;
+    options.reach = Reach::member_or_store;
     const Target target = parse_target(entity);
     const std::string key = command_argument("key", target.key.value_or(""));
     const std::string arguments =
-        command_argument("path", target.path) + key + (options.node.empty() ? " values=on" : "");
+        command_argument("path", target.path) + key + (options.key.empty() ? " values=on" : "");
     Reply reply;
     if (motet_error_t *error = call_node("show" + arguments, options, reply); error != nullptr || !reply.done) {
         return print_reply(error, reply, as_json);

@@ -135,7 +135,7 @@ class Tutorial(unittest.TestCase):
         self.start_bank(FIRST)
         self.new_receipt()
         looked = self.execute(LOOK.replace("amount=5", "amount=0"))
-        self.assertRegex(looked, r'(?is)"balance":[1-9].*"key":"ada".*"balance":[1-9].*/user/accounts')
+        self.assertRegex(looked, r'(?is)"balance":[1-9].*accounts/ada.*"balance": [1-9].*/user/accounts')
         self.stop_all(signal.SIGINT)
         self.assertNotRegex(self.teller.output(), "Traceback|Exception in|panic:")
         balances = [int(receipt["balance"]) for receipt in self.receipts()]
