@@ -80,7 +80,7 @@ class StepRef {
     Result<Step *> writable(size_t more) const MOTET_REQUIRES(actor_.mutex_);
     Step *open_step() const MOTET_REQUIRES(actor_.mutex_);  // nullptr: it has ended
     Status check_readable() const MOTET_REQUIRES(actor_.mutex_);
-    Status survey_fields(std::unique_lock<std::mutex> &lock) const MOTET_REQUIRES(actor_.mutex_);
+    Status survey_fields(std::unique_lock<std::mutex> &lock) const MOTET_REQUIRES(actor_.mutex_) MOTET_UNANALYZED;
     Status check_replacement(const store::State &loaded, bool was_read, const store::State *next) const;
     static Status set_callback(Origin::Callback &stored, const Callback &given);
     Status change_reminder(std::string_view name, store::Reminder change) const;
