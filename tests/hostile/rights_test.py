@@ -112,7 +112,8 @@ class Rights(world.World):
         with new_peer() as peer:
             self.assertEqual(peer.hello(), WELCOME)
             for name, needed in NEEDED.items():
-                allowed = rights >= needed
+                # A client can follow only what a host has opened to it, which tests/sim/rows_test.cpp covers.
+                allowed = rights >= needed and (rights, name) != (CLIENT, "motet.Follow")
                 payload = WRAPPED if name in WRAPPERS else b"\xc0"
                 self.check(name, allowed, peer, envelope(NOBODY, name, payload, sender="/user/a"))
                 if not allowed:
