@@ -59,14 +59,29 @@ std::string arguments_of_key(const std::string &text) {
     return command_argument("path", target.path) + command_argument("key", target.key.value_or(""));
 }
 
+// During a rolling update, the members have different schemas, and that of the key's host counts. The other members
+// need not answer either. Returns an empty text if no member names a host.
+std::string host_of_key(const std::string &target, const ControlOptions &options) {
+    Reply reply;
+    motet_error_free(call_node("show" + arguments_of_key(target), options, reply));
+    const nlohmann::json view = nlohmann::json::parse(reply.text, nullptr, false);
+    return reply.done && view.contains("host") && view["host"].is_string() ? view["host"].get<std::string>() : "";
+}
+
 // A state that was saved before its type was renamed still has the former name.
-nlohmann::json schema_of_state(const std::string &type, ControlOptions options) {
+nlohmann::json schema_of_state(const std::string &target, const std::string &type, ControlOptions options) {
     const std::string advice = "; --unchecked stores the JSON without a check";
     options.json = true;
     options.store.clear();
     Reply reply;
     try {
-        throw_if(call_node("types", options, reply));
+        if (options.node.empty() && options.socket.empty()) {
+            ControlOptions at_host = options;
+            if (at_host.node = host_of_key(target, options); !at_host.node.empty()) {
+                motet_error_free(call_node("types", at_host, reply));
+            }
+        }
+        throw_if(reply.done ? nullptr : call_node("types", options, reply));
     } catch (const std::runtime_error &error) {
         throw Failure(MOTET_E_UNREACHABLE,
                       "the schema of " + type + " comes from a running node: " + error.what() + advice);
@@ -97,9 +112,10 @@ std::string type_of_state(const std::string &target, const ControlOptions &optio
 ExitCode replace_state(const PutOptions &put, const ControlOptions &options) {
     const std::string stored = type_of_state(put.target, options);
     std::string type = put.type.empty() ? stored : put.type;
-    const nlohmann::json schema = put.unchecked ? nlohmann::json() : schema_of_state(type, options);
+    const nlohmann::json schema = put.unchecked ? nlohmann::json() : schema_of_state(put.target, type, options);
     type = schema.is_null() ? type : schema["name"].get<std::string>();
-    const std::string payload = payload_from_json(type, schema, put.json == "-" ? read_file("/dev/stdin") : put.json);
+    const std::string json = put.json == "-" ? read_file("/dev/stdin") : put.json;
+    const std::string payload = payload_from_json(type, schema, with_defaults(schema, json));
     const std::string arguments = arguments_of_key(put.target);
     const auto former = nlohmann::json::parse(
         text_of_reply("state put" + arguments + command_argument("type", type) + command_argument("value", payload) +
@@ -117,7 +133,8 @@ ExitCode replace_state(const PutOptions &put, const ControlOptions &options) {
     return finish_edit(arguments, options);
 }
 
-// A key without data is not an error, so that a script can erase a list of keys again after a restore.
+// A key without data is not an error, so that a script can erase a list of keys again after a restore. A path
+// without any state is one, because it is probably mistyped.
 ExitCode erase_in_rounds(const std::string &target, const ControlOptions &options) {
     const std::string arguments = arguments_of_key(target);
     std::string reply = run_round("state erase" + arguments, options);
@@ -125,6 +142,13 @@ ExitCode erase_in_rounds(const std::string &target, const ControlOptions &option
         reply = run_round("state erase" + arguments + " " + reply, options);
     }
     const ExitCode code = finish_edit(arguments, options);
+    if (const Target named = parse_target(target);
+        reply != "erased" &&
+        (!named.key || text_of_reply("state list" + command_argument("path", named.path), options).empty())) {
+        throw Failure(MOTET_E_NOT_FOUND, "nothing was erased, because the store has no state at the path " +
+                                             quote_argument(named.path) +
+                                             "; name an entity as in orders/4711. `motet state paths` lists the paths");
+    }
     if (code == kDone && options.json) {
         std::cout << (reply == "erased" ? R"({"found":true})" : R"({"found":false})") << '\n';
     } else if (code == kDone) {

@@ -7,6 +7,7 @@
 #include <set>
 
 #include <msgpack.hpp>
+#include <set>
 
 #include "commands.h"
 #include "generate/model.h"
@@ -263,6 +264,29 @@ std::string payload_from_json(const std::string &type, const Json &schema, const
                                     payload.size()));
     }
     return codec == "json" ? converted(motet_json_from_msgpack, payload, type) : payload;
+}
+
+std::string with_defaults(const Json &schema, const std::string &json) {
+    if (!schema.is_object() || !schema["type"].contains("record")) {
+        return json;
+    }
+    converted(motet_json_to_msgpack, json, schema["name"].get<std::string>());  // as in payload_from_json()
+    Json value = Json::parse(json);
+    if (!value.is_object()) {
+        throw Failure(MOTET_E_TYPE_MISMATCH,
+                      schema["name"].get<std::string>() + ": an object with its fields is expected");
+    }
+    const Json &fields = schema["records"][schema["type"]["record"].get<std::string>()];
+    std::set<const Json *> given;
+    for (const auto &[key, item] : value.items()) {
+        given.insert(find_field(fields, key));
+    }
+    for (const Json &field : fields) {
+        if (field.contains("default") && !given.contains(&field)) {
+            value[field["name"].get<std::string>()] = field["default"];
+        }
+    }
+    return value.dump();
 }
 
 std::string json_from_payload(const std::string &type, std::string_view payload) {

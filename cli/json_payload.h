@@ -31,4 +31,8 @@ std::optional<std::string> json_from_result(std::string_view payload);
 // Returns the payload of a MOTET_TYPE_POST that waits for the reply to a message.
 std::string post_for_reply(const std::string &key, const std::string &type, std::string_view payload);
 
+// Adds the fields that the JSON of a record leaves out, if the schema has their defaults. A state that lacks one field
+// and has a new one would look like a rename to an older release.
+std::string with_defaults(const nlohmann::json &schema, const std::string &json);
+
 }  // namespace motet::cli

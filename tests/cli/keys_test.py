@@ -142,6 +142,8 @@ class OfEachStore:
         self.assertEqual(self.sql("SELECT key FROM rows_orders WHERE value->>'mail' = 'new'"), "ada")
         self.assertEqual(await self.order("ada").add(0), 5)
 
+        await self.output("put", "orders/ada", '{"mail": "only"}')
+        self.assertEqual(json.loads(await self.output("put", "orders/ada", "{}"))["total"], 0)
         await self.output("put", "orders/ada", was)  # the node is idle, so only its poll finds this one
         self.assertEqual(await self.order("ada").add(0), 0)
         self.assertEqual(json.loads(await self.direct("put", "orders/ada", "{}", "--unchecked")), json.loads(was))
@@ -156,6 +158,7 @@ class OfEachStore:
             ("orders/eve", "{}", 'no state of "orders/eve"'),
             ("orders/ada", '{"totl": 1}', "orders.totl: there is no such field; the fields are mail, total"),
             ("orders/ada", '{"total": "many"}', "total"),
+            ("orders/ada", "null", "an object with its fields is expected"),
             ("orders/ada", '{"mail": "bob", "total": 1}', "one_mail"),
         ):
             self.assertIn(error, await self.output("put", target, value, code=1))
@@ -179,6 +182,8 @@ class OfEachStore:
             await motet.call(self.order("ada").place("secret@example.org"), idempotency_key="place")
         await self.system.close()
         self.assertEqual(await self.direct("erase", "orders/ada", "--json"), '{"found":false}\n')
+        for mistyped in "ordrs/stuck", "/user/orders/stuck", "orders":
+            self.assertIn("nothing was erased", await self.direct("erase", mistyped, code=1))
 
 
 class Sqlite(OfEachStore, WithOrders):

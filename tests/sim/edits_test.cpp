@@ -125,6 +125,16 @@ TEST_F(EditsTest, ErasureTellsEachSenderAndKeepsTheIds) {
     EXPECT_EQ(count("messages") + count("backlogs") + count("edits"), 0);
 }
 
+TEST_F(EditsTest, CallThatRanDuringAnErasureIsNotRepeated) {
+    notes.add("a", "old");
+    const Ptr<Future> awaited = notes.begin_request({"a", "slow"}, "x").value();
+    notes.run_for(100 * kMillisecond);
+    admin.erase("a");
+    EXPECT_EQ(Notes::reply(awaited), "FAILED");
+    notes.run_for(10 * kSecond);
+    EXPECT_EQ(notes.get("a"), "");
+}
+
 TEST_F(EditsTest, NeitherAStartNorAnOutcomeBringsAnErasedKeyBack) {
     bool is_broken = true;
     notes.script = [&](Turn &turn) -> std::optional<Code> {

@@ -87,7 +87,7 @@ void AwaitedReplies::fail(const std::string &once, const std::string &why) {
     }
 }
 
-void AwaitedReplies::fail_all(const std::string &why, std::string_view prefix_of_ids) {
+void AwaitedReplies::end_all(Code code, const std::string &why, std::string_view prefix_of_ids) {
     std::vector<Waiter> failed;
     for (auto next = waiters_.begin(); next != waiters_.end();) {
         if (const auto each = next++; each->first.starts_with(prefix_of_ids)) {
@@ -95,7 +95,7 @@ void AwaitedReplies::fail_all(const std::string &why, std::string_view prefix_of
         }
     }
     for (const Waiter &each : failed) {
-        Ask::fail(each.ask.get(), each.trace, Code::OUTCOME_UNKNOWN, why, each.receiver.get());
+        Ask::fail(each.ask.get(), each.trace, code, why, each.receiver.get());
     }
 }
 

@@ -31,7 +31,10 @@ class AwaitedReplies {
 
     // Make the callers repeat their posts. If such a call times out, its error has the last of these texts.
     void fail(const std::string &once, const std::string &why) MOTET_OUTWARD;
-    void fail_all(const std::string &why, std::string_view prefix_of_ids = {}) MOTET_OUTWARD;
+    void fail_all(const std::string &why) MOTET_OUTWARD { end_all(Code::OUTCOME_UNKNOWN, why, {}); }
+
+    // Fails the asks whose ids begin like this. With FAILED, their callers do not repeat them.
+    void end_all(Code code, const std::string &why, std::string_view prefix_of_ids) MOTET_OUTWARD;
 
     // Forgets the asks whose callers have given up.
     void sweep();

@@ -109,8 +109,8 @@ void PartitionWriter::edited(const std::string &key, bool is_erased, Nanos now) 
     if (is_erased) {
         Step deletion;
         deletion.reminders.push_back({store::Reminder::Change::cancel, {}});
-        followers.confirmed(key, deletion);  // ends the progress of its tasks
-        replies.fail_all(why, prefix_of_ids(key));
+        followers.confirmed(key, deletion);                      // ends the progress of its tasks
+        replies.end_all(Code::FAILED, why, prefix_of_ids(key));  // a repetition would bring the data back
     } else if (const store::Receipt *unstored = deliveries->find_unstored(key)) {
         replies.fail(unstored->once, why);
     }
