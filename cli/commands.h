@@ -58,7 +58,7 @@ struct AskOptions {
     std::string key;                  // for idempotency
     std::string cluster;              // a URL, or addresses of members
     NodeOptions node;                 // the settings
-    int timeout = 10;                 // seconds
+    int timeout = 30;                 // seconds
     bool unchecked = false;           // the type needs no schema
 };
 // Calls a method or sends a request, and prints the reply.

@@ -64,7 +64,7 @@ void add_settings(CLI::App *command, NodeOptions &options) {
 }
 
 void add_timeout(CLI::App *command, int &seconds) {
-    command->add_option("--timeout", seconds, "how long to wait for the answer; default: 10")
+    command->add_option("--timeout", seconds, "how long to wait for the answer; default: " + std::to_string(seconds))
         ->type_name("SECONDS")
         ->check(CLI::Range(1, 3600));
 }

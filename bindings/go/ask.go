@@ -13,8 +13,9 @@ import (
 	"motet.dev/motet/internal/simulation"
 )
 
-// DefaultAskTimeout is how long Ask waits if its context has no deadline.
-const DefaultAskTimeout = 5 * time.Second
+// DefaultTimeout is how long Ask and every other request waits if its context has no deadline. It outlasts a join, and the
+// takeover after a crash.
+const DefaultTimeout = 30 * time.Second
 
 // rounding is how much later than the context of an ask the engine usually times it out.
 const rounding = 2 * time.Millisecond
@@ -123,12 +124,12 @@ func (a *asks) close() {
 // Ask sends a message and returns the reply. Reply is the type of the reply: a registered type, a pointer to one,
 // Message, or any. Another reply is ErrTypeMismatch.
 //
-// Ask waits until the deadline of ctx, or for DefaultAskTimeout if it has none. A timeout is both ErrTimeout and
+// Ask waits until the deadline of ctx, or for DefaultTimeout if it has none. A timeout is both ErrTimeout and
 // context.DeadlineExceeded. If the reply is an *Error, Ask returns it as the error. In a handler, Ask blocks only
 // its own actor.
 //
 // The receiver knows the deadline, and the ask is canceled when ctx ends. Its handler is not begun after either. With the
-// Context of a handler, Ask inherits both from the ask that is being handled; DefaultAskTimeout does not apply then.
+// Context of a handler, Ask inherits both from the ask that is being handled; DefaultTimeout does not apply then.
 func Ask[Reply any](ctx context.Context, target *Ref, message any) (Reply, error) {
 	value, err := target.request(ctx, message)
 	if err != nil {
@@ -160,7 +161,7 @@ func (r *Ref) request(ctx context.Context, message any) (any, error) {
 	if err := r.checkQuestion(ctx, message); err != nil {
 		return nil, err
 	}
-	l, inherited, err := r.limitsOf(ctx, message, DefaultAskTimeout)
+	l, inherited, err := r.limitsOf(ctx, message, DefaultTimeout)
 	if err != nil {
 		return nil, err
 	}
@@ -185,13 +186,13 @@ func (r *Ref) request(ctx context.Context, message any) (any, error) {
 // GracefulStop stops an actor on any node, and waits until it has stopped. message makes the actor stop. Usually
 // this is PoisonPill{}, which the actor handles after the messages that it already has.
 //
-// GracefulStop waits until the deadline of ctx, or for DefaultAskTimeout if it has none. After ErrTimeout, the
+// GracefulStop waits until the deadline of ctx, or for DefaultTimeout if it has none. After ErrTimeout, the
 // actor may still stop later.
 func (r *Ref) GracefulStop(ctx context.Context, message any) error {
 	err := r.checkQuestion(ctx, message)
 	if err == nil {
 		defer beginWait(ctx).end()
-		_, err = r.question(ctx, message, limits{timeout: r.system.world.Left(ctx, DefaultAskTimeout)}, func(q question, correlation uint64) error {
+		_, err = r.question(ctx, message, limits{timeout: r.system.world.Left(ctx, DefaultTimeout)}, func(q question, correlation uint64) error {
 			return takeError(raw.Dispatcher_graceful_stop(
 				r.system.dispatcher, q.target, correlation, q.number, q.data, q.timeout, q.trace))
 		})

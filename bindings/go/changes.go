@@ -4,21 +4,16 @@ import (
 	"context"
 	"fmt"
 	"sync"
-	"time"
 
 	"motet.dev/motet/internal/simulation"
 )
-
-// DefaultRequestTimeout is how long a method of a Topic, a Service or a ReplicatedMap waits if its context has no
-// deadline. A map explains a missing majority after 10 s.
-const DefaultRequestTimeout = 30 * time.Second
 
 // mostUnread is the number of keys with unread changes at which Changes fail.
 const mostUnread = 1_000_000
 
 // requestOf asks on behalf of a handle.
 func requestOf[Reply any](ctx context.Context, target *Ref, message any) (Reply, error) {
-	ctx, cancel := withDefaultTimeout(ctx, DefaultRequestTimeout)
+	ctx, cancel := withDefaultTimeout(ctx, DefaultTimeout)
 	defer cancel()
 	return Ask[Reply](ctx, target, message)
 }

@@ -144,7 +144,7 @@ func (c *Context) Attempt() int {
 }
 
 // Post stores a message for a durable actor, and waits until it is in the store. The receiver handles it
-// later. It waits until the deadline of ctx, or for DefaultRequestTimeout, and has the errors of Ask. A durable actor uses
+// later. It waits until the deadline of ctx, or for DefaultTimeout, and has the errors of Ask. A durable actor uses
 // Context.Post instead.
 //
 // After an error, the message may be stored or not. So repeat the call with the same id, of at most 256 bytes: the receiver

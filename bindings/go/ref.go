@@ -244,9 +244,9 @@ func (s *System) sizeOf(message any) (int64, error) {
 //
 // A nil error is not a reservation: another sender can use the space first. Other errors say that the actor will
 // not accept it: ErrTooLarge, ErrStopped, ErrGated, ErrQuarantined, ErrClosed and others. If ctx has no deadline,
-// it waits for DefaultAskTimeout.
+// it waits for DefaultTimeout.
 func (r *Ref) WaitWritable(ctx context.Context, message any) error {
-	ctx, cancel := withDefaultTimeout(ctx, DefaultAskTimeout)
+	ctx, cancel := withDefaultTimeout(ctx, DefaultTimeout)
 	defer cancel()
 	handle, err := r.use()
 	if err != nil {

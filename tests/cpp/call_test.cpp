@@ -333,7 +333,7 @@ TEST_F(CppCall, WithinChangesTheInheritedCall) {
         }));
     outer.ask<Ping>(Ping{}).get();
     outer.ask<Number>(Square{}, 7s).get();
-    EXPECT_EQ(left, (std::vector<std::chrono::nanoseconds>{1h, 5s, 1h, 1h, 7s}));
+    EXPECT_EQ(left, (std::vector<std::chrono::nanoseconds>{1h, 30s, 1h, 1h, 7s}));
 }
 
 TEST(CppCallWithThreads, BusyHandlerSeesTheCancel) {

@@ -21,7 +21,7 @@ TEST(CppFuture, IsLookedAtAndWaitedFor) {
     EXPECT_EQ(future.get().number, 7);
     auto lost = probe.ref().ask<Number>(Ping{});
     EXPECT_TRUE(lost.wait_for(1h));
-    EXPECT_EQ(kit.now(), 15s);
+    EXPECT_EQ(kit.now(), 40s);
     EXPECT_THROW((void)lost.get(), motet::Error);
     std::move(lost).then(
         [](const motet::Outcome<Number> &outcome) { EXPECT_EQ(outcome.error().code(), motet::Code::timeout); });

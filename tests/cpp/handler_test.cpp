@@ -102,7 +102,7 @@ TEST_F(CppHandler, ReturnedValueIsTheReply) {
     EXPECT_EQ(actor.ask<Number>(Number{3}).get().number, 3);
     EXPECT_EQ(error_of([&] { return actor.ask<Number>(Number{-3}).get(); }), "INVALID: negative");
     EXPECT_EQ(actor.ask<Text>(Text{"la"}).get().text, "la");
-    EXPECT_PRED2(contains, error_of([&] { return actor.ask<Text>(Text{}).get(); }), "no answer within 5000 ms");
+    EXPECT_PRED2(contains, error_of([&] { return actor.ask<Text>(Text{}).get(); }), "no answer within 30000 ms");
 }
 
 TEST_F(CppHandler, BatchReturnsAReplyForEachMember) {

@@ -102,7 +102,7 @@ TEST(CppTestKit, AutoPilotsAnswer) {
     EXPECT_EQ(probe.ref().ask<Text>(Text{"la"}).get(), Text{"la?"});
     probe.auto_reply();
     EXPECT_THROW((void)probe.ref().ask<Text>(Text{"la"}).get(), motet::Error);
-    EXPECT_EQ(kit.now(), 5s);
+    EXPECT_EQ(kit.now(), 30s);
     system.close(patience);
 }
 

@@ -1,7 +1,7 @@
 /* Ask: sends a message and returns a future of the reply.
  *
  *     motet_future_t *future = NULL;
- *     motet_error_t *error = motet_ref_ask(target, type, data, size, 5000, NULL, 0, &future);
+ *     motet_error_t *error = motet_ref_ask(target, type, data, size, 30000, NULL, 0, &future);
  *     if (error == NULL) {
  *         error = motet_future_wait(future);
  *     }
@@ -59,7 +59,8 @@ typedef int32_t (*motet_continue_fn)(motet_context_t *context, int32_t code, MOT
 /* Sends a message and returns a future of the reply. The sender of the message is a temporary reference. The first
  * message to it completes the future.
  *
- * timeout_ms: above 0. Free the future with motet_future_free(). The future fails
+ * timeout_ms: above 0. The other languages use 30000 by default, which outlasts a join and the takeover after a crash.
+ * Free the future with motet_future_free(). The future fails
  *
  *   with TIMEOUT       if there is no reply in this time. The message names the target and the type. A later reply is a
  *                      dead letter

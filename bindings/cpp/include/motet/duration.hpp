@@ -8,7 +8,8 @@
 namespace motet {
 
 namespace detail {
-inline constexpr std::chrono::seconds usual_timeout{5};  // of a request, as in the other languages
+// The default of every request, as in the other languages. It outlasts a join and the takeover after a crash.
+inline constexpr std::chrono::seconds usual_timeout{30};
 // The timeout of what has no time limit, such as a wait for the store. It is nearly the longest that an ask accepts.
 inline constexpr std::chrono::hours endless{100 * 365 * 24};
 }  // namespace detail

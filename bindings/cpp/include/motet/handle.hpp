@@ -82,7 +82,7 @@ struct Requests {
 
     SystemView system;
     Ref ref;
-    Duration timeout = std::chrono::seconds(30);  // a map explains a missing majority after 10 s
+    Duration timeout = usual_timeout;
     Trace trace;
 };
 

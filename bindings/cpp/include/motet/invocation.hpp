@@ -32,7 +32,7 @@ struct CallOptions {
     // it fails with Code::already_exists. The receiver must be durable. At most 256 bytes; empty: each call counts.
     // This is only a view, so its text must exist until the call is sent.
     std::string_view idempotency_key = {};
-    // Default: 5 s for an ask without a key, and 30 s for a call that is stored.
+    // Default: 30 s.
     std::optional<Duration> timeout = {};
     // Without it, the call belongs to the trace of the running handler.
     Trace trace = {};
@@ -65,7 +65,7 @@ struct EncodedCall {
         message.payload.assign(data(), data() + payload.size());
         message.wants_reply = wants_reply;
         return encode_message(message, [&](Bytes bytes) {
-            return send(MOTET_TYPE_POST, bytes, options.timeout.value_or(std::chrono::seconds(30)), options.trace);
+            return send(MOTET_TYPE_POST, bytes, options.timeout.value_or(usual_timeout), options.trace);
         });
     }
 

@@ -141,7 +141,7 @@ class Ref {
     // id: the idempotency key, of at most 256 bytes. Only the first post with this id counts, and another message with
     // it fails with Code::already_exists. Empty: each post counts.
     template <class T>
-    [[nodiscard]] auto post(T &&message, const std::string &id, Duration timeout = std::chrono::seconds(30)) const;
+    [[nodiscard]] auto post(T &&message, const std::string &id, Duration timeout = detail::usual_timeout) const;
 
     // Posts a message, and returns a Future of the reply of its handler; that is a store::Posted if it sends none. Name
     // the type of the reply as for an ask.
@@ -151,7 +151,7 @@ class Ref {
     // message may still take effect: call again with the same id.
     template <class Reply = void, class T>
     [[nodiscard]] auto post_for_reply(T &&message, const std::string &id,
-                                      Duration timeout = std::chrono::seconds(30)) const;
+                                      Duration timeout = detail::usual_timeout) const;
 
     // Stops the actor after its current message. It must be on this node.
     Code stop() const { return static_cast<Code>(motet_ref_stop(ref_, nullptr, 0)); }

@@ -19,8 +19,8 @@ from typing import TYPE_CHECKING, Any, Generic, TypeVar, overload
 
 from motet._base.codes import Code
 from motet._base.errors import make_error
-from motet._features.changes import TIMEOUT, changes
-from motet._refs.refs import ActorRef
+from motet._features.changes import changes
+from motet._refs.refs import TIMEOUT, ActorRef
 from motet._signals import map_messages
 from motet._signals.map_messages import *  # noqa: F403
 

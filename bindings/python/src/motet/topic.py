@@ -15,8 +15,8 @@ from dataclasses import dataclass
 from typing import Any
 
 from motet._base.codes import Code
-from motet._features.changes import TIMEOUT, changes
-from motet._refs.refs import ActorRef
+from motet._features.changes import changes
+from motet._refs.refs import TIMEOUT, ActorRef
 from motet._signals import topic_messages
 from motet._signals.topic_messages import *  # noqa: F403
 

@@ -25,8 +25,6 @@ from motet.signals import Failure, Terminated
 _M = TypeVar("_M")
 _T = TypeVar("_T")
 
-#: The seconds that a request of a handle waits by default. A map explains a missing majority after 10 s.
-TIMEOUT = 30.0
 #: The number of keys with unread changes at which an iterator fails.
 MOST_UNREAD = 1_000_000
 

@@ -15,7 +15,7 @@ import motet  # only for annotations: typing.get_type_hints() must find Entity
 from motet import _native
 from motet._base.codes import Code
 from motet._base.errors import make_error
-from motet._refs.refs import ActorRef
+from motet._refs.refs import TIMEOUT, ActorRef
 from motet._refs.scope import current
 from motet._refs.streams import Stream
 
@@ -25,8 +25,8 @@ if TYPE_CHECKING:
 _T = TypeVar("_T")
 _E = TypeVar("_E", bound="motet.Entity")
 
-#: The default timeouts in seconds, as those of ActorRef.
-_ASK, _POST, _STREAM = 5.0, 30.0, 60.0
+#: The seconds that a whole stream may take by default, as with ActorRef.
+_STREAM = 60.0
 
 #: The method or hook to which the present code belongs: its Instance and context. Its tasks inherit them, so none acts
 #: in a later step.
@@ -94,7 +94,7 @@ class Call(Invocation):
 
     def __await__(self) -> Generator[Any, Any, Any]:
         self.is_used = True
-        future = self.target._ask(self.message, _ASK)
+        future = self.target._ask(self.message, TIMEOUT)
         try:
             reply = yield from future
         except asyncio.CancelledError:
@@ -242,31 +242,31 @@ def untyped(reference: motet.Entity) -> ActorRef:
 
 
 def call(
-    call: Coroutine[Any, Any, _T], /, *, idempotency_key: str | None = None, timeout: float | None = None
+    call: Coroutine[Any, Any, _T], /, *, idempotency_key: str | None = None, timeout: float = TIMEOUT
 ) -> Coroutine[Any, Any, _T]:
     """Does the same as `await call`, with options. Raises the method's Refusal, and the errors of `ActorRef.ask`.
 
-        await motet.call(account.deposit(10), idempotency_key=request_id, timeout=60)
+        await motet.call(account.deposit(10), idempotency_key=request_id)
 
     idempotency_key: makes the call take effect once, however often it is repeated with this key. Each repetition gets
     the same result or refusal, as with `ActorRef.post_for_reply`. The receiver must be durable.
-    timeout: in seconds. Default: 5, or 30 with an idempotency key.
+    timeout: in seconds.
     """
     invocation = invocation_of(call)
     return _in_place_of(invocation, _send_call(invocation, idempotency_key, timeout))
 
 
-async def _send_call(invocation: Invocation, idempotency_key: str | None, timeout: float | None) -> Any:
+async def _send_call(invocation: Invocation, idempotency_key: str | None, timeout: float) -> Any:
     target, message = invocation.take()
     if idempotency_key is None:
-        reply = await target.ask(message, _ASK if timeout is None else timeout)
+        reply = await target.ask(message, timeout)
     else:
-        reply = await target.post_for_reply(message, idempotency_key, _POST if timeout is None else timeout)
+        reply = await target.post_for_reply(message, idempotency_key, timeout)
     return invocation.method.result_of(reply)
 
 
 def post(
-    call: Coroutine[Any, Any, object], /, *, idempotency_key: str | None = None, timeout: float = _POST
+    call: Coroutine[Any, Any, object], /, *, idempotency_key: str | None = None, timeout: float = TIMEOUT
 ) -> Coroutine[Any, Any, None]:
     """Stores a call for a durable entity, and waits until it is in the store. Its method runs later.
 

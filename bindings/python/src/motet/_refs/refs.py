@@ -23,6 +23,8 @@ else:
     R, R_co = TypeVar("R"), TypeVar("R_co", covariant=True)
 
 _OK = Code.OK
+#: The seconds that every request waits by default. They outlast a join, and the takeover after a crash.
+TIMEOUT = 30.0
 #: How often, in seconds, a coroutine looks at what the engine does not tell the event loop.
 LOOK = 0.002
 #: What a call was refused for when the caller is to blame; anything else is the weather.
@@ -78,7 +80,7 @@ class ActorRef(_native.RefBase):
             return refusal(error.code)
         return outcome(_native.ref_tell(self._handle, sender, number, data, trace))
 
-    async def ask(self, message: Any, timeout: float = 5.0) -> Any:
+    async def ask(self, message: Any, timeout: float = TIMEOUT) -> Any:
         """Sends a message, and returns the first reply. Waits at most timeout seconds.
 
         Raises motet.TimeoutError if there is no reply in this time; the message names the target and the type. Raises
@@ -112,7 +114,7 @@ class ActorRef(_native.RefBase):
             raise make_error(Code.INVALID, f"window: {window} is not allowed; use 1 to {_native.STREAM_MAX_WINDOW}")
         return Stream(self._node, *self._node.asks.stream(self._handle, message, timeout, window, silence))
 
-    async def post(self, message: Any, id: str | None = None, timeout: float = 30.0) -> None:
+    async def post(self, message: Any, id: str | None = None, timeout: float = TIMEOUT) -> None:
         """Stores a message for a durable actor, and waits until it is in the store.
 
         The receiver handles it later. The errors are those of `ask`. A durable actor uses `Context.post` instead.
@@ -123,7 +125,7 @@ class ActorRef(_native.RefBase):
         """
         await self._node.post(self, message, "" if id is None else id, timeout, wants_reply=False)
 
-    async def post_for_reply(self, message: Any, id: str, timeout: float = 30.0) -> Any:
+    async def post_for_reply(self, message: Any, id: str, timeout: float = TIMEOUT) -> Any:
         """Posts a message, and returns the reply of its handler; motet.store.Posted if that sends none.
 
         The reply is stored with the id. So the message takes effect once, and each call with this id returns the same
@@ -132,7 +134,7 @@ class ActorRef(_native.RefBase):
         """
         return await self._node.post(self, message, id, timeout, wants_reply=True)
 
-    async def wait_writable(self, message: Any, timeout: float = 5.0) -> Code:
+    async def wait_writable(self, message: Any, timeout: float = TIMEOUT) -> Code:
         """Waits until the actor can accept this message, at most timeout seconds.
 
         Call it after `tell` has returned QUEUE_FULL.
@@ -167,7 +169,7 @@ class ActorRef(_native.RefBase):
             )
         refusal(code)
 
-    async def graceful_stop(self, timeout: float = 5.0, message: Any = None) -> None:
+    async def graceful_stop(self, timeout: float = TIMEOUT, message: Any = None) -> None:
         """Stops an actor on any node, and waits until it has stopped, at most timeout seconds.
 
         message: makes the actor stop. By default this is a motet.PoisonPill, which it handles after the messages that

@@ -27,13 +27,12 @@ from motet._actors.kinds import tasks
 from motet._base.codes import Code
 from motet._base.config import make_config
 from motet._base.errors import Error, make_error
-from motet._features.changes import TIMEOUT
 from motet._features.events import Events
 from motet._features.shutdown import Shutdown, ShutdownReason
 from motet._features.trace import Span, TraceBridge
 from motet._messages.messages import all_types, read
 from motet._refs.methods import typed, untyped
-from motet._refs.refs import LOOK, ActorRef, R
+from motet._refs.refs import LOOK, TIMEOUT, ActorRef, R
 from motet._refs.scope import outside_spans, running_loop
 from motet._runtime.log import LogReader
 from motet._runtime.node import Node
@@ -247,7 +246,7 @@ class System(Hosting):
         return ActorRef(self._node, _native.system_entity(self._node.handle, name, key))
 
     async def stored_keys(
-        self, name: type[Entity] | str, prefix: str = "", page_token: str = "", limit: int = 1000, timeout: float = 5.0
+        self, name: type[Entity] | str, prefix: str = "", page_token: str = "", limit: int = 1000, timeout: float = TIMEOUT
     ) -> KeyPage:
         """Returns a page of the keys of durable entities that have a state and begin with the prefix, on any member.
 
@@ -274,7 +273,7 @@ class System(Hosting):
         """
         return self._node.ref(path)
 
-    async def resolve(self, path: str, timeout: float = 5.0) -> ActorRef:
+    async def resolve(self, path: str, timeout: float = TIMEOUT) -> ActorRef:
         """Returns a reference to the actor that exists at a path on any node.
 
         If several actors match, it is the first one that replies. Raises motet.Error with Code.NOT_FOUND if there is

@@ -3,6 +3,7 @@ package dev.motet;
 import dev.motet.internal.ffi.Motet;
 import dev.motet.store.Post;
 import dev.motet.store.Posted;
+import dev.motet.internal.Target;
 import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.Objects;
@@ -16,13 +17,11 @@ import java.util.function.LongToIntFunction;
  * become dead letters.
  */
 public final class ActorRef {
-    static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
     static final Duration STREAM_TIMEOUT = Duration.ofSeconds(60);
 
     private static final Object ELSEWHERE = new Object();
     private static final Object PROXY = new Object(); // The engine finds the receiver of each message.
     private static final byte[] NO_KEY = {};
-    static final Duration POST_TIMEOUT = Duration.ofSeconds(30);
 
     private final ActorSystem system;
     private final long handle; // 0 for a direct ask, and for most entities.
@@ -88,9 +87,9 @@ public final class ActorRef {
         return system.runner().asks().ask(this, message, timeout);
     }
 
-    /** Does the same with a timeout of 5 s. */
+    /** Does the same with a timeout of 30 s. */
     public CompletableFuture<Object> ask(Object message) {
-        return ask(message, ASK_TIMEOUT);
+        return ask(message, Target.TIMEOUT);
     }
 
     /**
@@ -102,9 +101,9 @@ public final class ActorRef {
         return ask(message, timeout).thenApply(value -> checked(value, answer));
     }
 
-    /** Does the same with a timeout of 5 s. */
+    /** Does the same with a timeout of 30 s. */
     public <T> CompletableFuture<T> ask(Object message, Class<T> answer) {
-        return ask(message, ASK_TIMEOUT, answer);
+        return ask(message, Target.TIMEOUT, answer);
     }
 
     /**
@@ -116,7 +115,7 @@ public final class ActorRef {
      *     message with it fails with {@link Code#ALREADY_EXISTS}. Empty: each post counts
      */
     public CompletableFuture<Void> post(Object message, String id) {
-        return post(message, id, POST_TIMEOUT);
+        return post(message, id, Target.TIMEOUT);
     }
 
     /** Does the same with another timeout. */
@@ -132,7 +131,7 @@ public final class ActorRef {
      * may still take effect: call again with the same id.
      */
     public <T> CompletableFuture<T> postForReply(Object message, String id, Class<T> answer) {
-        return postForReply(message, id, POST_TIMEOUT, answer);
+        return postForReply(message, id, Target.TIMEOUT, answer);
     }
 
     /** Does the same with another timeout. */
@@ -215,9 +214,9 @@ public final class ActorRef {
         return code[0];
     }
 
-    /** Does the same with a timeout of 5 s. */
+    /** Does the same with a timeout of 30 s. */
     public Code waitWritable(Object message) {
-        return waitWritable(message, ASK_TIMEOUT);
+        return waitWritable(message, Target.TIMEOUT);
     }
 
     /** Sends a {@link Writable} to an actor of this node as soon as {@link #waitWritable} would return. */
@@ -248,9 +247,9 @@ public final class ActorRef {
         return gracefulStop(timeout, new PoisonPill());
     }
 
-    /** Does the same with a timeout of 5 s. */
+    /** Does the same with a timeout of 30 s. */
     public CompletableFuture<Void> gracefulStop() {
-        return gracefulStop(ASK_TIMEOUT);
+        return gracefulStop(Target.TIMEOUT);
     }
 
     /** Does the same with another message that makes the actor stop. */

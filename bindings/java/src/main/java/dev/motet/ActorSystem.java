@@ -8,6 +8,7 @@ import dev.motet.store.KeyPage;
 import dev.motet.store.ListKeys;
 import dev.motet.topic.Service;
 import dev.motet.topic.Topic;
+import dev.motet.internal.Target;
 import java.lang.ref.Reference;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -334,9 +335,9 @@ public final class ActorSystem implements AutoCloseable {
         });
     }
 
-    /** Does the same with a timeout of 5 s. */
+    /** Does the same with a timeout of 30 s. */
     public CompletableFuture<ActorRef> resolve(String path) {
-        return resolve(path, ActorRef.ASK_TIMEOUT);
+        return resolve(path, Target.TIMEOUT);
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.motet;
 
 import dev.motet.store.Post;
+import dev.motet.internal.Target;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
@@ -62,8 +63,8 @@ public final class Invocation<R> {
     }
 
     /**
-     * Returns a copy with another timeout. The default is that of the reference. If that has none, it is 5 s for an ask, 30 s for a
-     * post or with an idempotency key, and 60 s for a whole stream.
+     * Returns a copy with another timeout. The default is that of the reference. If that has none, it is 30 s, or 60 s for a
+     * whole stream.
      */
     public Invocation<R> withTimeout(Duration timeout) {
         return new Invocation<>(target, method, message, Objects.requireNonNull(timeout, "timeout"), key);
@@ -110,8 +111,8 @@ public final class Invocation<R> {
     public CompletableFuture<R> ask() {
         refuseStream("a future");
         CompletableFuture<Object> reply = key.isEmpty()
-                ? target.ask(message, timeoutOr(ActorRef.ASK_TIMEOUT))
-                : target.ask(new Post(key, message, true), timeoutOr(ActorRef.POST_TIMEOUT));
+                ? target.ask(message, timeoutOr(Target.TIMEOUT))
+                : target.ask(new Post(key, message, true), timeoutOr(Target.TIMEOUT));
         return reply.thenApply(value -> (R) method.resultOf(value));
     }
 
@@ -130,7 +131,7 @@ public final class Invocation<R> {
                     method.title + ": post() is not a part of this step, so it would take effect with each attempt."
                             + " Use context().post, or an idempotency key");
         }
-        return target.post(message, key, timeoutOr(ActorRef.POST_TIMEOUT));
+        return target.post(message, key, timeoutOr(Target.TIMEOUT));
     }
 
     /** Sends the call at most once and gets no reply, as {@link ActorRef#tell(Object)} does. It cannot have an idempotency key. */

@@ -7,9 +7,11 @@ import java.util.concurrent.CompletableFuture;
 
 /** The receiver of the requests of a handle, such as a topic, and how long each request waits. */
 public record Target(ActorSystem system, ActorRef ref, Duration timeout) {
-    /** A map explains a missing majority after 10 s. */
+    /** The default of every request. It outlasts a join, and the takeover after a crash. */
+    public static final Duration TIMEOUT = Duration.ofSeconds(30);
+
     public Target(ActorSystem system, ActorRef ref) {
-        this(system, ref, Duration.ofSeconds(30));
+        this(system, ref, TIMEOUT);
     }
 
     public Target withTimeout(Duration other) {
