@@ -96,12 +96,14 @@ TEST(PostReplies, FailuresAreOutcomesToo) {
                         return turn.step().reply(nullptr, types::failure, encode_failure(Code::UNREACHABLE, "no"), {});
                     }
                     if (turn.text == "large") {
-                        turn.reply(std::string(2 << 20, 'x'));
+                        (void)turn.step().reply(nullptr, note_type(), Note{"", std::string(2 << 20, 'x')}.bytes(), {});
                     }
                     return std::nullopt;
                 },
                 {{"durable.attempts", "6"}});
     EXPECT_EQ(notes.request({"a", "no"}, "1") + notes.request({"a", "no"}, "1"), "UNREACHABLEUNREACHABLE");
+    EXPECT_EQ(notes.request({"a", "large"}, "2"), "FAILED");
+    EXPECT_TRUE(notes.post({"a", "large"}, "2").value()->wait().ok());
     EXPECT_EQ(notes.request({"a", "large"}, "2"), "TOO_LARGE");
     EXPECT_EQ(notes.get("a"), "large");
     EXPECT_TRUE(notes.post({"a", "bad"}, "3").value()->wait().ok());

@@ -248,6 +248,25 @@ def test_fields_follow_the_engine_if_it_drops_a_step_after_its_method():
     simulate(story)
 
 
+def test_a_call_whose_result_is_too_large_for_its_idempotency_key_has_no_effect():
+    class Printer(motet.Entity, name="printers"):
+        jobs: int = 0
+
+        async def render(self, size: int) -> str:
+            self.jobs += 1
+            return str(self.jobs) * size
+
+    async def story(kit, system):
+        system.host(Printer)
+        printer = system.entity(Printer, "a")
+        with pytest.raises(motet.Error, match="at most 1 MiB") as failure:
+            await motet.call(printer.render(2 << 20), idempotency_key="k")
+        assert failure.value.code is motet.Code.FAILED
+        assert await motet.call(printer.render(1), idempotency_key="k") == "1"
+
+    simulate(story)
+
+
 @every_kind
 def test_a_method_whose_caller_has_given_up_is_stored_unless_it_fails(kind):
     async def look_and_return(self):

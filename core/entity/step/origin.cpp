@@ -144,8 +144,8 @@ store::Post post_of(store::Message message) {
             origin.digest, origin.client};
 }
 
-// A durable sender takes a failure to mean that it must compensate, so a reply that cannot be stored fails the step.
-// For a caller, the step stands, as it does when the reply to an ask is too large for the network.
+// A sender takes a failure to mean that its post has had no effect, so a reply that cannot be stored fails the step.
+// The step stands only if its caller has just been told that the post is stored, and may never want the reply.
 Result<store::Message> make_reply(const store::Message &post, TypeId type, Bytes payload, const TraceContext &trace) {
     const Origin::Kind kind = Origin::kind_of(post);
     if (type == types::failure) {
@@ -163,7 +163,7 @@ Result<store::Message> make_reply(const store::Message &post, TypeId type, Bytes
             : make_row(type, payload);
     if (row.ok()) {
         row.value().trace = stored_trace(trace);
-    } else if (kind == Origin::Kind::caller) {
+    } else if (kind == Origin::Kind::caller && !Origin::of(post).is_awaited()) {
         return make_failure(row.status().code(),
                             "the post has taken effect, but its reply cannot be stored: " + row.status().message());
     }
