@@ -1,5 +1,6 @@
 #include <motet/cluster.h>
 
+#include <algorithm>
 #include <map>
 #include <msgpack.hpp>
 #include <string>
@@ -11,6 +12,7 @@
 #include "core/cluster/driver/cluster.h"
 #include "core/cluster/state/event_body.h"
 #include "core/cluster/state/snapshot_json.h"
+#include "core/entity/durable/durables.h"
 
 using motet::Address;
 using motet::Cluster;
@@ -181,13 +183,24 @@ motet_error_t *motet_cluster_down(motet_system_t *system, const char *address) {
 
 motet_error_t *motet_cluster_wait_up(motet_system_t *system, int64_t timeout_ms) {
     return guard([&]() -> Status {
-        if (const Ptr<Node> node = systems().find(system); node && node->closed() && node->cluster()) {
+        const Ptr<Node> node = systems().find(system);
+        if (node && node->closed() && node->cluster()) {
             if (Status ended = node->cluster()->wait_up(0); ended.code() == Code::JOIN_REFUSED) {
                 return ended;  // the refusal has closed it
             }
         }
         Result<Ptr<Cluster>> cluster = find_cluster(system);
-        return cluster.ok() ? cluster.value()->wait_up(from_milliseconds(timeout_ms)) : std::move(cluster.status());
+        if (!cluster.ok()) {
+            return std::move(cluster.status());
+        }
+        motet::System &own = node->system();
+        const motet::Nanos begin = own.clock().mono(), timeout = from_milliseconds(timeout_ms);
+        if (Status up = cluster.value()->wait_up(timeout); !up.ok()) {
+            return up;
+        }
+        const motet::Nanos left =
+            timeout < 0 ? timeout : std::max<motet::Nanos>(timeout - (own.clock().mono() - begin), 0);
+        return motet::durable::Durables::of(own).wait_for_tables(left);
     });
 }
 

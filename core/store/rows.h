@@ -27,6 +27,12 @@ struct Table {
     Kind kind = Kind::state;
 };
 
+// A table that a path has had.
+struct FormerTable {
+    Table table;
+    bool exists = false;  // false: a user has dropped it
+};
+
 using TableRef = std::shared_ptr<const Table>;
 
 // A number in a list, and a text in a map. A row of a state has the number 0.

@@ -424,8 +424,9 @@ class Store {
     virtual Result<std::vector<Recalled>> recall(const Recall &recall) = 0;
 
     // Creates the tables that are missing, and notes them for their paths. A new table of a state has no Published.
+    // Returns those that were noted before for the path of the first one. REQUIRES: there is at least one.
     // Error that leaves the store open: INVALID if a name is in use for another kind, path or collection.
-    virtual Status create_tables(std::span<const TableRef> tables) = 0;
+    virtual Result<std::vector<FormerTable>> create_tables(std::span<const TableRef> tables) = 0;
 
     // Reads the first ranges, at least one. Like load(), it returns nothing if an owner or the last commit differs.
     virtual Result<std::vector<FoundRows>> scan(const Scan &scan) = 0;

@@ -158,6 +158,22 @@ def test_a_key_with_rows_is_listed_until_its_state_is_deleted():
     simulate(story)
 
 
+def test_wait_up_waits_for_the_tables_and_says_why_they_are_missing():
+    kit = TestKit(1)
+
+    async def story():
+        async with motet.System(MEMBER) as system:
+            await system.cluster.wait_up()
+            kit.store_away()
+            system.host(Chat)
+            with pytest.raises(TimeoutError, match="the tables of /user/chats are not ready, because the store"):
+                await system.cluster.wait_up(1)
+            kit.store_away(False)
+            await system.cluster.wait_up()
+
+    kit.run(story())
+
+
 def test_a_stream_reads_rows_but_cannot_change_them():
     async def story(kit, system, chat):
         await chat.say("a")

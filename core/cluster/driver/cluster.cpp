@@ -513,7 +513,7 @@ Status Cluster::wait_up(Nanos timeout) {
     if (std::optional<Status> outcome = readiness_.outcome(stopped_)) {
         return std::move(*outcome);
     }
-    return Status(Code::TIMEOUT, "this node was not up after " + std::to_string(timeout / kMillisecond) + " ms");
+    return Status(Code::TIMEOUT, instance_.address.text() + " is not up in a cluster");
 }
 
 ClusterSnapshot Cluster::snapshot() const {

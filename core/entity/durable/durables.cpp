@@ -152,6 +152,23 @@ Status Durables::with_store(std::function<Status(store::Store *)> work) {
     return {};
 }
 
+Status Durables::wait_for_tables(Nanos timeout) {
+    std::unique_lock lock(mutex_);
+    system_->await(lock, has_run_, timeout,
+                   [this]() MOTET_REQUIRES(mutex_) { return state_ == State::closed || !queue_.first_unprepared(); });
+    if (state_ == State::closed) {
+        return {Code::CLOSED, "the system is closed"};
+    }
+    const std::shared_ptr<const Layout> layout = queue_.first_unprepared();
+    lock.unlock();
+    if (!layout) {
+        return {};
+    }
+    const std::string trouble = hindrance();
+    return {Code::TIMEOUT,
+            "the tables of " + layout->path + " are not ready" + (trouble.empty() ? "" : ", because " + trouble)};
+}
+
 Result<Ptr<Cell>> Durables::serve_tasks(Cell &parent, const Props &props, ActorName name,
                                         const TaskSettings &settings) {
     if (Status opened = open(); !opened.ok()) {
@@ -249,6 +266,7 @@ Nanos Durables::run() {
     decltype(queued_work_) queued_work;
     {
         const std::lock_guard lock(mutex_);
+        has_run_.notify_all();
         queued_work.swap(queued_work_);
         if (!writer_->report().id.empty()) {
             on_open.swap(on_open_);
@@ -378,6 +396,7 @@ void Durables::close(Nanos patience) {
     {
         const std::lock_guard lock(mutex_);
         state_ = State::closed;
+        has_run_.notify_all();
         system_->timers().cancel(timer_);
         thread.swap(thread_);
         endpoint = std::move(endpoint_);

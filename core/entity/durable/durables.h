@@ -46,6 +46,9 @@ class Durables final : public Extension {
     // (this node uses no store), QUEUE_FULL, CLOSED.
     Status with_store(std::function<Status(store::Store *)> work);
 
+    // Waits until the tables of all that this node hosts exist. Negative: no limit. Errors: TIMEOUT, CLOSED.
+    Status wait_for_tables(Nanos timeout);
+
     // Creates an actor that serves tasks. Errors: those of open(), and of TaskServer::spawn().
     Result<Ptr<Cell>> serve_tasks(Cell &parent, const Props &props, ActorName name, const TaskSettings &settings);
 
@@ -89,7 +92,8 @@ class Durables final : public Extension {
     std::atomic<bool> serves_tasks_{false};
 
     std::mutex mutex_;
-    std::condition_variable changed_;
+    std::condition_variable changed_;  // for the thread, and for the close
+    std::condition_variable has_run_;  // after each round of the writer
     enum class State { unused, open, closed };
     State state_ MOTET_GUARDED_BY(mutex_) = State::unused;
     bool has_finished_ MOTET_GUARDED_BY(mutex_) = false;  // the thread

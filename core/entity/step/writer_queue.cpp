@@ -35,19 +35,37 @@ void WriterQueue::take(std::deque<Request> &requests, std::set<PartitionId> &wok
 }
 
 void WriterQueue::close() {
-    std::deque<Request> requests;  // both are destroyed after the lock is released
+    std::deque<Request> requests;  // these are destroyed after the lock is released
     decltype(layouts_) layouts;
+    decltype(unprepared_) unprepared;
     const std::lock_guard lock(mutex_);
     is_closed_ = true;
     requests.swap(requests_);
     layouts.swap(layouts_);
+    unprepared.swap(unprepared_);
 }
 
 void WriterQueue::add_layout(std::shared_ptr<const Layout> layout) {
-    const std::lock_guard lock(mutex_);
-    if (!is_closed_) {
+    const bool needs_tables = layout->can_run && !layout->tables.empty();
+    if (const std::lock_guard lock(mutex_); !is_closed_) {
+        if (needs_tables) {
+            unprepared_.push_back(layout);
+        }
         layouts_[layout->path].swap(layout);
     }
+    if (needs_tables) {
+        notify_();
+    }
+}
+
+std::shared_ptr<const Layout> WriterQueue::first_unprepared() const {
+    const std::lock_guard lock(mutex_);
+    return unprepared_.empty() ? nullptr : unprepared_.front();
+}
+
+void WriterQueue::note_prepared(const std::shared_ptr<const Layout> &layout) {
+    const std::lock_guard lock(mutex_);
+    std::erase(unprepared_, layout);
 }
 
 std::shared_ptr<const Layout> WriterQueue::find_layout(std::string_view path) const {

@@ -78,6 +78,10 @@ class WriterQueue {
     std::shared_ptr<const Layout> find_layout(std::string_view path) const;  // nullptr: there is none
     std::vector<std::shared_ptr<const Layout>> layouts() const;
 
+    // A layout that can run here is unprepared until the writer has created its tables. nullptr: there is none.
+    std::shared_ptr<const Layout> first_unprepared() const;
+    void note_prepared(const std::shared_ptr<const Layout> &layout);
+
     void add_unconfirmed(int64_t bytes) { unconfirmed_.fetch_add(bytes, std::memory_order_relaxed); }
     bool is_full() const { return unconfirmed_.load(std::memory_order_relaxed) >= kMaxUnconfirmed; }
 
@@ -114,6 +118,7 @@ class WriterQueue {
     std::deque<Request> requests_ MOTET_GUARDED_BY(mutex_);
     std::set<PartitionId> woken_ MOTET_GUARDED_BY(mutex_);
     std::map<std::string, std::shared_ptr<const Layout>, std::less<>> layouts_ MOTET_GUARDED_BY(mutex_);
+    std::vector<std::shared_ptr<const Layout>> unprepared_ MOTET_GUARDED_BY(mutex_);
     StoreReport report_ MOTET_GUARDED_BY(mutex_);
 };
 

@@ -27,10 +27,48 @@ const Layout *find_hosted_layout(const Hosted &all, const std::string &path) {
     return first == all.end() || first->first.first != path ? nullptr : first->second.partition->layout.get();
 }
 
+// Returns why a table that has just been created lacks rows that its users can expect; empty if there is no reason.
+// As with the fields of a state, a new collection beside one that is no longer declared looks like a renaming.
+std::string explain_new_table(const store::Table &table, const Layout &layout,
+                              const std::vector<store::FormerTable> &former) {
+    const auto same = std::ranges::find(former, table.name, [](const auto &each) { return each.table.name; });
+    if (same != former.end()) {
+        return same->exists ? "" : "it was dropped, and its rows are lost unless you restore them from a backup";
+    }
+    for (const auto &[old, exists] : former) {
+        const auto is_old = [&name = old.collection](const std::string &field) { return equal_folded(field, name); };
+        const Durability &declared = layout.settings;
+        if (exists && old.kind == table.kind && std::ranges::none_of(declared.row_lists, is_old) &&
+            std::ranges::none_of(declared.row_maps, is_old)) {
+            return "the table " + old.name +
+                   " belongs to no field any longer. If you have renamed that field, its rows "
+                   "are still there, and its former name brings them back. If you have removed it, drop that table";
+        }
+    }
+    return {};
+}
+
 }  // namespace
 
+// The table of a state needs no warning, because it is filled again.
+Status TableUpkeep::create_and_warn(store::Store &store, const Layout &layout) {
+    Result<std::vector<store::FormerTable>> former = store.create_tables(layout.tables);
+    for (const store::TableRef &table : layout.tables) {
+        const bool has_rows = former.ok() && table->kind != store::Table::Kind::state;
+        if (const std::string why = has_rows ? explain_new_table(*table, layout, former.value()) : ""; !why.empty()) {
+            system_.log().warning(layout.path + " begins with an empty table " + table->name + ": " + why);
+        }
+    }
+    return std::move(former.status());
+}
+
+Status TableUpkeep::prepare_tables(store::Store &store, const Layout &layout) {
+    Status created = create_and_warn(store, layout);
+    return created.code() == Code::INVALID ? Status() : std::move(created);
+}
+
 Result<bool> TableUpkeep::create_tables(store::Store &store, const Layout &layout) {
-    Status created = layout.tables.empty() ? Status() : store.create_tables(layout.tables);
+    Status created = layout.tables.empty() ? Status() : create_and_warn(store, layout);
     if (created.code() != Code::INVALID) {
         conflicts_.erase(layout.path);
         return created.ok() ? Result<bool>(true) : std::move(created);

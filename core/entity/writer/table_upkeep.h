@@ -18,6 +18,10 @@ class TableUpkeep {
   public:
     explicit TableUpkeep(System &system) : system_(system) {}
 
+    // Creates the tables of a path that this node has just begun to host, even if it never gets a partition. Only a
+    // claim reports that they cannot be created.
+    Status prepare_tables(store::Store &store, const Layout &layout);
+
     // Precedes each claim, so that a restored or dropped table comes back. Returns false if the path must not be
     // claimed.
     Result<bool> create_tables(store::Store &store, const Layout &layout);
@@ -77,6 +81,7 @@ class TableUpkeep {
         Stuck stuck;
     };
 
+    Status create_and_warn(store::Store &store, const Layout &layout);
     static void release(const Clearing &clearing, PartitionWriter &hosted);
     Status begin_fill(Round &round, const std::string &path, Fill &fill);
     Status add_deletions(Round &round, const Layout &layout, Fill &fill, store::Batch &batch);

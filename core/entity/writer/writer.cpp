@@ -232,8 +232,9 @@ Nanos Writer::partitions_due() const {
 Status Writer::make_requests() {
     report_.busy_since = now_;
     queue_.set_report(report_);
-    for (const auto request : {&Writer::open, &Writer::commit, &Writer::recall, &Writer::watch_paths, &Writer::poll,
-                               &Writer::serve_partitions, &Writer::serve_tables, &Writer::survey}) {
+    for (const auto request :
+         {&Writer::open, &Writer::commit, &Writer::recall, &Writer::prepare_tables, &Writer::watch_paths, &Writer::poll,
+          &Writer::serve_partitions, &Writer::serve_tables, &Writer::survey}) {
         if (Status status = (this->*request)(); !status.ok()) {
             return status;
         }
@@ -351,6 +352,16 @@ Status Writer::recall() {
         }
     }
     return status;
+}
+
+Status Writer::prepare_tables() {
+    while (const std::shared_ptr<const Layout> layout = queue_.first_unprepared()) {
+        if (Status status = upkeep_.prepare_tables(store_, *layout); !status.ok()) {
+            return status;
+        }
+        queue_.note_prepared(layout);
+    }
+    return {};
 }
 
 Status Writer::watch_paths() {

@@ -49,6 +49,7 @@ class Writer {
     void note_result(const Status &status);
     Status open();
     Status recall();
+    Status prepare_tables();
     Status watch_paths();
     Status poll();
     Status claim();

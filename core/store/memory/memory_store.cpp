@@ -207,7 +207,7 @@ class MemoryStore final : public Store {
         return request([&](Store &) { return database_->commit(batch, has_repeats); }, unanswered);
     }
 
-    Status create_tables(std::span<const TableRef> tables) override {
+    Result<std::vector<FormerTable>> create_tables(std::span<const TableRef> tables) override {
         const auto unanswered = [&] {
             write_unanswered([copy = std::vector(tables.begin(), tables.end())](MemoryDatabase &database) {
                 (void)database.sql().create_tables(copy);

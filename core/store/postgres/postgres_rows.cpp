@@ -398,7 +398,19 @@ PgRowChanges::PgRowChanges(const RowChanges &changes) {
     }
 }
 
-Status PostgresRows::create_tables(std::span<const TableRef> tables) {
+Status PostgresRows::create_tables(std::span<const TableRef> tables, std::vector<FormerTable> &former) {
+    const std::string &path = tables.front()->path;
+    const auto on_row = [&](const PgRow &row) {
+        former.push_back(
+            {{path, row.bytes(0), row.bytes(1), static_cast<Table::Kind>(row.small(2))}, row.small(3) != 0});
+    };
+    if (Status status =
+            connection_.run("SELECT collection, name, array_position(ARRAY['state', 'list', 'map'], kind) - 1, "
+                            "motet.has_table(name)::int FROM motet.row_tables WHERE path = $1",
+                            {path}, on_row);
+        !status.ok()) {
+        return status;
+    }
     PgArray wanted;
     for (const TableRef &table : tables) {
         wanted.add_row(PgText{table->name}, PgText{table->path}, PgText{table->collection}, pg_kind(*table));

@@ -348,7 +348,10 @@ class PostgresStore final : public Store {
         return status;
     }
 
-    Status create_tables(std::span<const TableRef> tables) override { return rows_.create_tables(tables); }
+    Result<std::vector<FormerTable>> create_tables(std::span<const TableRef> tables) override {
+        std::vector<FormerTable> former;
+        return result_of(rows_.create_tables(tables, former), former);
+    }
 
     Result<std::vector<FoundRows>> scan(const Scan &scan) override {
         std::vector<FoundRows> all;

@@ -63,6 +63,14 @@ std::vector<Table> SqliteRows::tables_of(const std::string &path) {
     return tables;
 }
 
+std::vector<FormerTable> SqliteRows::former_tables(const std::string &path) {
+    std::vector<FormerTable> former;
+    for (const Table &table : tables_of(path)) {
+        former.push_back({table, exists(table.name)});
+    }
+    return former;
+}
+
 bool SqliteRows::is_noted(const Table &table) {
     return file_.number("SELECT 1 FROM row_tables WHERE (name, path, collection, kind) = (?, ?, ?, ?)", table.name,
                         table.path, table.collection, static_cast<int64_t>(table.kind)) != 0;

@@ -15,6 +15,7 @@ class SqliteRows {
     explicit SqliteRows(SqliteFile &file) : file_(file) {}
 
     bool has_table(const Table &table);
+    std::vector<FormerTable> former_tables(const std::string &path);
     Status create_table(const Table &table);
 
     Status write(const RowChanges &changes, Millis now);

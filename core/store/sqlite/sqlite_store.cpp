@@ -152,10 +152,11 @@ class SqliteStore final : public Store {
         return finish(true);
     }
 
-    Status create_tables(std::span<const TableRef> tables) override {
+    Result<std::vector<FormerTable>> create_tables(std::span<const TableRef> tables) override {
+        std::vector<FormerTable> former = rows_.former_tables(tables.front()->path);
         if (std::ranges::all_of(tables, [&](const TableRef &table) { return rows_.has_table(*table); }) ||
             !file_.is_ok()) {
-            return file_.finish();
+            return finish(std::move(former));
         }
         file_.begin_write();
         for (const TableRef &table : tables) {
@@ -163,7 +164,7 @@ class SqliteStore final : public Store {
                 return reject(std::move(rejection));
             }
         }
-        return file_.finish();
+        return finish(std::move(former));
     }
 
     Result<std::vector<FoundRows>> scan(const Scan &scan) override {

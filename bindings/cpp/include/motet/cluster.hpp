@@ -80,7 +80,7 @@ class Cluster {
         detail::check(motet_cluster_subscribe(system_, subscriber.get(), static_cast<std::int32_t>(initial)));
     }
 
-    // Calls a function once: on_up() when wait_up() would return, on_removed() when this node was removed from its
+    // Calls a function once: on_up() when this node is up and may act, on_removed() when this node was removed from its
     // cluster or its system has ended. If that has happened already, the function is called at once. Otherwise it runs
     // on a thread of the engine, so it must not block.
     template <class = void> void on_up(std::function<void()> call) const {
@@ -98,8 +98,8 @@ class Cluster {
     [[nodiscard]] QuorumLease quorum_lease() const { return QuorumLease(system_); }
 
     // Waits until this node is up and may act (motet/quorum_lease.hpp). If the node is up but may not act yet, the call
-    // waits for that too, but at most 2 s longer. Do not call it in a handler. Throws Code::timeout; join_refused with
-    // the reason; or closed.
+    // waits for that too, but at most 2 s longer. It also waits until the tables of the rows that this node hosts
+    // exist. Do not call it in a handler. Throws Code::timeout; join_refused with the reason; or closed.
     void wait_up(std::chrono::milliseconds timeout = std::chrono::seconds(20)) const {
         detail::check(motet_cluster_wait_up(system_, timeout.count()));
     }

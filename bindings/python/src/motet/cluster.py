@@ -121,7 +121,7 @@ class Cluster:
         return QuorumLease(self._node)
 
     async def wait_up(self, timeout: float = 20.0) -> None:
-        """Waits until this node is up and may act (see `quorum_lease`).
+        """Waits until this node is up and may act (see `quorum_lease`), and the tables of the rows that it hosts exist.
 
         If the node is up but may not act yet, the call waits for that too, but at most 2 s longer. Raises
         motet.TimeoutError after timeout seconds, or the reason if the cluster refused the node.
@@ -131,9 +131,9 @@ class Cluster:
             try:
                 _native.cluster_wait_up(self._node.handle, 0)
                 return
-            except TimeoutError:
+            except TimeoutError as reason:
                 if asyncio.get_running_loop().time() >= deadline:
-                    raise TimeoutError(Code.TIMEOUT, f"this node was not Up after {timeout:g} s") from None
+                    raise TimeoutError(Code.TIMEOUT, f"after {timeout:g} s, {reason}") from None
             await asyncio.sleep(LOOK)
 
     def on_up(self, call: Callable[[], object]) -> None:

@@ -246,7 +246,12 @@ class System(Hosting):
         return ActorRef(self._node, _native.system_entity(self._node.handle, name, key))
 
     async def stored_keys(
-        self, name: type[Entity] | str, prefix: str = "", page_token: str = "", limit: int = 1000, timeout: float = TIMEOUT
+        self,
+        name: type[Entity] | str,
+        prefix: str = "",
+        page_token: str = "",
+        limit: int = 1000,
+        timeout: float = TIMEOUT,
     ) -> KeyPage:
         """Returns a page of the keys of durable entities that have a state and begin with the prefix, on any member.
 

@@ -1,9 +1,9 @@
 package dev.motet;
 
+import dev.motet.internal.Target;
 import dev.motet.internal.ffi.Motet;
 import dev.motet.store.Post;
 import dev.motet.store.Posted;
-import dev.motet.internal.Target;
 import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.Objects;

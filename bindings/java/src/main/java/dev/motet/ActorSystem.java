@@ -2,13 +2,13 @@ package dev.motet;
 
 import dev.motet.internal.Changes;
 import dev.motet.internal.Simulation;
+import dev.motet.internal.Target;
 import dev.motet.internal.ffi.Motet;
 import dev.motet.map.ReplicatedMap;
 import dev.motet.store.KeyPage;
 import dev.motet.store.ListKeys;
 import dev.motet.topic.Service;
 import dev.motet.topic.Topic;
-import dev.motet.internal.Target;
 import java.lang.ref.Reference;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The membership of a system in a cluster: which nodes belong to it, which of them are up, and which can be reached.
@@ -66,15 +65,15 @@ public final class Cluster {
 
     /**
      * Waits until this node is up and may act (see {@link #quorumLease}). If the node is up but may not act yet, the
-     * call waits for that too, but at most 2 s longer. Do not call it in a handler.
+     * call waits for that too, but at most 2 s longer. It also waits until the tables of the rows that this node
+     * hosts exist. Do not call it in a handler.
      *
      * <p>Fails with a {@link MotetException.Timeout} after this time, and at once if the cluster refuses the node or
      * its system closes. An interrupt ends the wait with a {@link java.util.concurrent.CancellationException}.
      */
     public void waitUp(Duration timeout) {
         if (!Wait.until(this::isUp, timeout)) {
-            long millis = TimeUnit.MILLISECONDS.convert(timeout);
-            throw MotetException.of(Code.TIMEOUT, system.address() + " was not Up after " + millis + " ms");
+            Motet.cluster_wait_up(system.handle(), 0); // Fails with the reason.
         }
     }
 

@@ -1,7 +1,7 @@
 package dev.motet;
 
-import dev.motet.store.Post;
 import dev.motet.internal.Target;
+import dev.motet.store.Post;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
