@@ -232,9 +232,8 @@ Nanos Writer::partitions_due() const {
 Status Writer::make_requests() {
     report_.busy_since = now_;
     queue_.set_report(report_);
-    for (const auto request :
-         {&Writer::open, &Writer::commit, &Writer::recall, &Writer::prepare_tables, &Writer::watch_paths, &Writer::poll,
-          &Writer::serve_partitions, &Writer::serve_tables, &Writer::survey}) {
+    for (const auto request : {&Writer::open, &Writer::commit, &Writer::recall, &Writer::watch_paths, &Writer::poll,
+                               &Writer::serve_partitions, &Writer::serve_tables, &Writer::survey}) {
         if (Status status = (this->*request)(); !status.ok()) {
             return status;
         }
@@ -258,6 +257,12 @@ Status Writer::serve_partitions() {
 }
 
 Status Writer::serve_tables() {
+    while (const std::shared_ptr<const Layout> layout = queue_.first_unprepared()) {
+        if (Status status = upkeep_.prepare_tables(store_, *layout); !status.ok()) {
+            return status;
+        }
+        queue_.note_prepared(layout);
+    }
     Round round{hosted_, store_, last_.commit, now_};
     Status status = readers_.serve(round);
     if (status.ok() && round.doubted.empty() && now_ >= upkeep_.next_time()) {
@@ -352,16 +357,6 @@ Status Writer::recall() {
         }
     }
     return status;
-}
-
-Status Writer::prepare_tables() {
-    while (const std::shared_ptr<const Layout> layout = queue_.first_unprepared()) {
-        if (Status status = upkeep_.prepare_tables(store_, *layout); !status.ok()) {
-            return status;
-        }
-        queue_.note_prepared(layout);
-    }
-    return {};
 }
 
 Status Writer::watch_paths() {

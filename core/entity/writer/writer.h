@@ -49,7 +49,6 @@ class Writer {
     void note_result(const Status &status);
     Status open();
     Status recall();
-    Status prepare_tables();
     Status watch_paths();
     Status poll();
     Status claim();
