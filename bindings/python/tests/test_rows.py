@@ -193,6 +193,45 @@ def test_a_blocking_method_reads_rows(tmp_path):
         assert system.run(motet.call(chat.first(), timeout=60)) == Line("a")
 
 
+def test_an_old_release_cannot_erase_a_newer_field_of_a_row(tmp_path):
+    @dataclasses.dataclass
+    class Tagged:
+        text: str
+        tag: str | None = None
+
+    class Newer(motet.Entity, name="chats"):
+        lines: motet.RowList[Tagged]
+
+        async def fill(self) -> None:
+            for tag in "kept", None, "replaced", "retired":
+                self.lines.append(Tagged("old", tag))
+
+        async def all(self) -> list[Tagged]:
+            return [row.value for row in await self.lines.range()]
+
+    class Older(motet.Entity, name="chats"):
+        lines: motet.RowList[Line]
+
+        async def edit(self, number: int, reads: bool) -> None:
+            if reads:
+                await self.lines.range()
+            self.lines.put(number, Line("new"))
+
+    def call(cls, method, *arguments, **options):
+        with motet.System({"store.url": f"sqlite:{tmp_path}/store.db", "log.level": "off"}) as system:
+            system.host(motet.durable(cls, **options), partitions=1)
+            return system.run(motet.call(getattr(system.entity(cls, "lobby"), method)(*arguments)))
+
+    call(Newer, "fill")
+    with pytest.raises(motet.Error, match='row "1" in the lines of chats/lobby .* would erase "lines.tag"') as failure:
+        call(Older, "edit", 1, True)
+    assert failure.value.code == Code.TYPE_MISMATCH
+    call(Older, "edit", 2, True)
+    call(Older, "edit", 3, False)
+    call(Older, "edit", 4, True, retired_fields=["lines.tag"])
+    assert call(Newer, "all") == [Tagged("old", "kept"), Tagged("new"), Tagged("new"), Tagged("new")]
+
+
 def test_misuse_of_rows_says_what_to_do():
     async def misuse(chat):
         with pytest.raises(AttributeError, match="cannot be replaced"):

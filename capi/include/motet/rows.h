@@ -37,7 +37,10 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_append_row(const 
  * after an error. Since 0.1. */
 MOTET_API int64_t motet_step_last_row(const motet_ref_t *actor, int64_t step, const char *collection);
 
-/* Adds or replaces a row. In a list, its number must have been appended, and not been cleared. Since 0.1. */
+/* Adds or replaces a row. In a list, its number must have been appended, and not been cleared.
+ *
+ * It fails with TYPE_MISMATCH if this step has read the row, and would now erase a field that the schema of its type
+ * lacks. For that check, name the type of the rows NAME.row, and ask their reader with a NAME.page. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_put_row(const motet_ref_t *actor, int64_t step,
                                                                        const char *collection, const char *id,
                                                                        motet_type_t type, const uint8_t *data,

@@ -6,6 +6,7 @@
 #include "core/base/json.h"
 #include "core/base/text.h"
 #include "core/entity/step/stored_message.h"
+#include "core/entity/step/unknown_fields.h"
 #include "core/features/contract/contracts.h"
 #include "core/features/contract/sql_json.h"
 #include "core/local/actor/ask/open_asks.h"
@@ -112,8 +113,8 @@ Status RowsRef::put(std::optional<std::string_view> id, TypeId type, Bytes paylo
     if (!made.ok()) {
         return std::move(made.status());
     }
-    Result<std::string> json =
-        contract::sql_json(Contracts::of(step_.system()).reader_of(made.value().type), payload, "value");
+    const contract::Schema *schema = Contracts::of(step_.system()).reader_of(made.value().type);
+    Result<std::string> json = contract::sql_json(schema, payload, "value");
     if (!json.ok()) {
         return invalid("a row is the MessagePack map {\"value\": X}, but " + json.status().message());
     }
@@ -133,6 +134,17 @@ Status RowsRef::put(std::optional<std::string_view> id, TypeId type, Bytes paylo
         return invalid("the row " + std::to_string(*number) +
                        (*number > now.last ? " was never appended" : " was cleared") +
                        ", so it cannot be replaced; append a new one");
+    }
+    const UnknownRowFields *unknown = step_.open_step()->unknown_in_rows.get();
+    const bool is_replaced = rows.value()->changes.contains({index_, place.value()}) ||
+                             (!is_list() && rows.value()->cleared.contains(index_));
+    if (id && unknown && !is_replaced) {
+        const std::string loss = unknown->describe_erased(table(), place.value(), schema, row->data,
+                                                          actor_.partition->layout->settings.retired_fields);
+        if (!loss.empty()) {
+            return {Code::TYPE_MISMATCH, "the row " + excerpt(*id) + " in the " + table().collection + " of " +
+                                             name_in_text(actor_.id) + " stays as it is: " + loss};
+        }
     }
     rows.value()->changes[{index_, std::move(place.value())}] = std::move(row);
     return {};
@@ -210,8 +222,12 @@ Result<Ref> RowsRef::make_reader(RowRead read) const {
     if (!actor_.history_.is_current(step_.number_)) {
         return step_.has_ended();
     }
-    const Step *step = step_.open_step();
+    Step *step = step_.open_step();
     read.load = step ? step->load : actor_.load_.load();
+    if (step) {
+        read.unknown = step->unknown_in_rows =
+            step->unknown_in_rows ? step->unknown_in_rows : std::make_shared<UnknownRowFields>();
+    }
     int64_t cleared = 0;
     if (const StepRows *rows = step ? step->rows.get() : nullptr) {
         for (auto each = rows->changes.lower_bound({index_, range.first.value_or(0)});

@@ -15,6 +15,8 @@
 
 namespace motet::durable {
 
+class UnknownRowFields;
+
 struct Step {
     static constexpr size_t kMaxBytes = size_t{16} << 20;
 
@@ -22,8 +24,9 @@ struct Step {
     uint32_t load = 0;                                        // how often its actor had lost its state before
     std::optional<std::shared_ptr<const store::State>> save;  // nullptr deletes the state
     std::vector<store::Post> posts;
-    std::unique_ptr<StepRows> rows;           // nullptr: it changes none
-    std::vector<store::Reminder> reminders;   // in their order
+    std::unique_ptr<StepRows> rows;                     // nullptr: it changes none
+    std::shared_ptr<UnknownRowFields> unknown_in_rows;  // nullptr: it has read none
+    std::vector<store::Reminder> reminders;             // in their order
     std::vector<store::TaskChange> tasks;     // in their order; each comes with a reminder or a handled message
     std::forward_list<std::string> task_ids;  // for which its handler has asked
     std::unique_ptr<store::Message> handled;  // the stored message that caused it

@@ -6,7 +6,7 @@
 
 #include "core/base/text.h"
 #include "core/entity/step/stored_message.h"
-#include "core/features/contract/payload_check.h"
+
 #include "core/local/message/body.h"
 #include "core/local/message/codec.h"
 #include "core/local/message/fields.h"
@@ -100,6 +100,27 @@ Result<std::shared_ptr<const KeptFields>> find_kept_fields(const contract::Schem
     return kept.entries.empty() ? nullptr : std::make_shared<const KeptFields>(std::move(kept));
 }
 
+// passed: the unknown fields that the new value has too. act: what would erase the others.
+static std::string describe_loss(contract::SkippedFields erased, const contract::SkippedFields &passed,
+                                 const std::vector<std::string> &retired, std::string_view act, bool has_schema) {
+    for (const std::string &name : retired) {
+        erased.erase(folded(name));
+    }
+    std::vector<std::string> names;
+    for (const auto &[key, name] : erased) {
+        if (!passed.contains(key)) {
+            names.push_back(excerpt(name));
+        }
+    }
+    if (names.empty()) {
+        return {};
+    }
+    return "this " + std::string(act) + " would erase " + contract::listed(names) +
+           (has_schema ? ", which this program does not know. Keep the field, or give a renamed one its former name"
+                       : ". Write the field, if only as nil, or declare a schema for this type") +
+           "; if its values are no longer needed, list it in durable.retired-fields";
+}
+
 // The stored state is compared with the schema, and not with the next state. So the keys of a map can vanish, and a
 // writer can leave out a field that is empty. The next state matters only if it has fields that the schema lacks: the
 // program then passes unknown fields through, or has no schema.
@@ -110,25 +131,49 @@ std::string describe_erased_fields(const contract::Schema *reader, const store::
         return {};
     }
     contract::SkippedFields erased = skipped_in_state(reader, stored, false);
-    for (const std::string &name : retired) {
-        erased.erase(folded(name));
-    }
-    if (!erased.empty() && is_same_type) {
-        for (const auto &[key, name] : skipped_in_state(reader, next, true)) {
-            erased.erase(key);
+    const contract::SkippedFields passed =
+        !erased.empty() && is_same_type ? skipped_in_state(reader, next, true) : contract::SkippedFields();
+    return describe_loss(std::move(erased), passed, retired, "save", reader != nullptr);
+}
+
+// The payload of a row is {"value": X}. A user knows X by the name of its collection.
+static contract::SkippedFields skipped_in_row(const store::Table &table, const contract::Schema *reader,
+                                              std::string_view row, bool with_nil) {
+    contract::SkippedFields named;
+    for (const auto &[key, name] : contract::skipped_fields(reader, view_of(row), with_nil)) {
+        if (const size_t dot = name.find('.'); dot != std::string::npos) {
+            const std::string whole = table.collection + name.substr(dot);
+            named.emplace(folded(whole), whole);
         }
     }
-    if (erased.empty()) {
+    return named;
+}
+
+void UnknownRowFields::note(const store::Table &table, const store::RowId &id, const contract::Schema &reader,
+                            std::string_view row) {
+    contract::SkippedFields fields = skipped_in_row(table, &reader, row, false);
+    if (fields.empty()) {
+        return;
+    }
+    const std::lock_guard lock(mutex_);
+    OfCollection &noted = collections_[table.collection];
+    if (noted.ids.size() < kMaxNoted) {
+        noted.ids.insert(id);
+    }
+    if (noted.fields.size() < kMaxNoted) {
+        noted.fields.merge(fields);
+    }
+}
+
+std::string UnknownRowFields::describe_erased(const store::Table &table, const store::RowId &id,
+                                              const contract::Schema *reader, std::string_view next,
+                                              const std::vector<std::string> &retired) const {
+    const std::lock_guard lock(mutex_);
+    const auto noted = collections_.find(table.collection);
+    if (noted == collections_.end() || (noted->second.ids.size() < kMaxNoted && !noted->second.ids.contains(id))) {
         return {};
     }
-    std::vector<std::string> names;
-    for (const auto &[key, name] : erased) {
-        names.push_back(excerpt(name));
-    }
-    return "this save would erase " + contract::listed(names) +
-           (reader ? ", which this program does not know. Keep the field, or give a renamed one its former name"
-                   : ". Write the field, if only as nil, or declare a schema for this type") +
-           "; if its values are no longer needed, list it in durable.retired-fields";
+    return describe_loss(noted->second.fields, skipped_in_row(table, reader, next, true), retired, "put", true);
 }
 
 }  // namespace motet::durable

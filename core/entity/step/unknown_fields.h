@@ -1,12 +1,17 @@
 // A stored state can have fields that the program does not know: an older release meets the state of a newer one, or a
-// field was renamed or removed. A save keeps those at the top of the state, and must not erase any others.
+// field was renamed or removed. A save keeps those at the top of the state, and must not erase any others. A row counts
+// as a nested record.
 #pragma once
 
+#include <map>
 #include <memory>
+#include <mutex>
+#include <set>
 #include <string>
 #include <vector>
 
-#include "core/features/contract/schema.h"
+#include "core/base/lock_check.h"
+#include "core/features/contract/payload_check.h"
 #include "core/store/store.h"
 
 namespace motet::durable {
@@ -29,5 +34,28 @@ Result<std::shared_ptr<const KeptFields>> find_kept_fields(const contract::Schem
 // are none. reader: the schema with which this program reads the stored state; nullptr if it has declared none.
 std::string describe_erased_fields(const contract::Schema *reader, const store::State &stored, const store::State &next,
                                    const std::vector<std::string> &retired);
+
+// The rows with unknown fields that one step has read. A put of such a row would erase them. A put without a read is
+// meant to replace the whole row, and so needs no check. The writer's thread adds rows, and the handler's checks them.
+class UnknownRowFields {
+  public:
+    void note(const store::Table &table, const store::RowId &id, const contract::Schema &reader, std::string_view row);
+
+    // Returns a text as describe_erased_fields() does. A field is retired under the name of its collection, as in
+    // lines.note.
+    std::string describe_erased(const store::Table &table, const store::RowId &id, const contract::Schema *reader,
+                                std::string_view next, const std::vector<std::string> &retired) const;
+
+  private:
+    static constexpr size_t kMaxNoted = 10'000;  // a collection with more such rows is treated as if all were
+
+    struct OfCollection {
+        std::set<store::RowId> ids;
+        contract::SkippedFields fields;  // of all of these rows
+    };
+
+    mutable std::mutex mutex_;
+    std::map<std::string, OfCollection> collections_ MOTET_GUARDED_BY(mutex_);
+};
 
 }  // namespace motet::durable

@@ -26,6 +26,7 @@ struct RowRead {
     std::map<store::RowId, std::shared_ptr<const store::Row>> own = {};  // these replace the stored ones
     uint32_t load = 0;                                                   // of its step
     std::string task = {};
+    std::shared_ptr<UnknownRowFields> unknown = nullptr;  // of its step
 };
 
 // An ask that the writer answers: a read of an actor, or a message for the Followers of a partition.

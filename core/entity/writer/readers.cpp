@@ -3,12 +3,25 @@
 #include <algorithm>
 
 #include "core/entity/step/stored_message.h"
+#include "core/entity/step/unknown_fields.h"
+#include "core/features/contract/contracts.h"
 
 namespace motet::durable {
 
 namespace {
 
 constexpr size_t kMaxRanges = 512;
+
+// The reader of NAME.page has its rows as NAME.row. Returns nullptr if it has declared no such type.
+const contract::Schema *row_schema_of(const Question &question) {
+    constexpr std::string_view kPage = ".page";
+    const char *name = TypeTable::of_process().name(question.message->type());
+    const std::string_view page = name ? name : "";
+    return question.read->unknown && page.ends_with(kPage)
+               ? Contracts::of(question.message->sender()->system())
+                     .reader_of(std::string(page.substr(0, page.size() - kPage.size())) + ".row")
+               : nullptr;
+}
 
 // Replaces the stored rows by those of the step itself, and sends the page.
 void answer_read(const Question &question, const store::FoundRows &found) {
@@ -33,9 +46,13 @@ void answer_read(const Question &question, const store::FoundRows &found) {
     if (stored >= read.range.most_bytes && std::ssize(found.rows) < read.range.most) {
         return refuse(question, Code::TOO_LARGE, name + ": these rows have more than 16 MiB; read fewer at once");
     }
+    const contract::Schema *schema = row_schema_of(question);
     std::vector<std::string> items;
     for (const auto &[id, data] : rows) {
         items.push_back(make_item(id, data));
+        if (schema) {
+            read.unknown->note(*read.range.table, id, *schema, data);
+        }
     }
     answer(question, question.message->type(), make_page(items));
 }
