@@ -31,45 +31,53 @@ markdown_extensions:
 nav:
   - Home: README.md
   - Tutorial: tutorial.md
+  - Entities:
+      - What an entity can do:
+          - methods.md
+          - posts.md
+          - reminders.md
+          - rows.md
+          - tasks.md
+          - follow.md
+      - Where it runs:
+          - entities.md
+          - cluster.md
+          - changes.md
+          - promises.md
   - Guides:
       - Build:
           - guides/saga.md
+          - guides/marketplace.md
           - guides/chat.md
           - guides/game.md
           - guides/language-model.md
-      - Test and integrate:
+      - Develop and test:
+          - developing.md
           - testkit.md
           - services.md
-          - event-loops.md
-          - coming-from-akka.md
       - Examples:
           - source/examples/README.md
           - source/examples/search/README.md
-  - Concepts:
-      - Keys and state:
-          - methods.md
-          - rows.md
-          - follow.md
-          - tasks.md
-          - entities.md
-          - durable-actors.md
-          - promises.md
+  - Actors:
       - Actors and messages:
           - actors.md
           - values.md
           - calls.md
           - contracts.md
+          - durable-actors.md
       - Sharing work:
           - routers.md
           - worker-processes.md
           - topics.md
       - Cluster:
-          - cluster.md
+          - membership.md
           - partitions.md
           - singleton.md
           - replicated-map.md
-          - membership.md
           - remoting.md
+      - Integrate:
+          - event-loops.md
+          - coming-from-akka.md
   - Operations:
       - Deploy:
           - production.md

@@ -1,9 +1,6 @@
 import dev.motet.*;
-import java.time.Duration;
 
 public class Main {
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
-
     @MessageType("bank.Deposit")
     record Deposit(long amount) {}
 
@@ -24,8 +21,7 @@ public class Main {
             try (var system = ActorSystem.start(config)) {
                 system.host("accounts", durable);
                 ActorRef ada = system.entity("accounts", "Ada");
-                Balance balance =
-                        ada.ask(new Deposit(10), TIMEOUT, Balance.class).join();
+                Balance balance = ada.ask(new Deposit(10), Balance.class).join();
                 System.out.println("Ada has " + balance.amount());
             }
         }

@@ -2,8 +2,6 @@
 
 #include <iostream>
 
-using namespace std::chrono_literals;
-
 struct Deposit {
     std::int64_t amount = 0;
     MOTET_FIELDS(amount)
@@ -31,6 +29,6 @@ int main() {
         motet::System system(config);
         system.host("accounts", motet::durable(account()));
         motet::Ref ada = system.entity("accounts", "Ada");
-        std::cout << "Ada has " << ada.ask<Balance>(Deposit{10}, 60s).get().amount << "\n";
+        std::cout << "Ada has " << ada.ask<Balance>(Deposit{10}).get().amount << "\n";
     }
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"log"
-	"time"
 
 	"motet.dev/motet"
 )
@@ -28,8 +27,7 @@ func account(ctx *motet.Context, deposit any) error {
 func main() {
 	motet.Register[Deposit]("bank.Deposit")
 	motet.Register[Balance]("bank.Balance")
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
+	ctx := context.Background()
 	settings := map[string]string{"log.level": "error"}
 	durable := motet.Durable(motet.Func(account), motet.DurableOptions{})
 	for run := 0; run < 2; run++ {

@@ -25,7 +25,7 @@ async def main():
     for _ in range(2):
         async with motet.System(settings) as system:
             system.host("accounts", motet.durable(account))
-            balance = await system.entity("accounts", "Ada").ask(Deposit(10), timeout=60)
+            balance = await system.entity("accounts", "Ada").ask(Deposit(10))
             print("Ada has", balance.amount)
 
 

@@ -2,38 +2,25 @@
 
 #include <iostream>
 
-using namespace std::chrono_literals;
-
-struct Payment {
-    std::int64_t amount = 0;
-    MOTET_FIELDS(amount)
-};
-struct Balance {
-    std::int64_t amount = 0;
-    MOTET_FIELDS(amount)
-};
-MOTET_MESSAGE(Payment, "bank.Payment");
-MOTET_MESSAGE(Balance, "bank.Balance");
-
-struct Account {
-    using Messages = motet::Messages<Payment>;
+struct Account : motet::Entity {
     std::int64_t balance = 0;
+    MOTET_FIELDS(balance)
 
-    void receive(motet::Context &context, const Payment &payment) {
-        balance += payment.amount;
-        context.reply(Balance{balance});
-    }
+    std::int64_t deposit(std::int64_t amount) { return balance += amount; }
+
+    MOTET_METHODS(Account, "accounts", (deposit, amount))
 };
 
 int main() {
     motet::Config config;
-    config.set("log.level", "error");
-    motet::System first(config);
-    first.host("accounts", motet::actor<Account>());
-    motet::System second(config.set("cluster.seed-nodes", first.address()));
-    for (const auto &[customer, amount] : {std::pair{"Ada", 10}, std::pair{"Bob", 25}}) {
-        Balance once = first.entity("accounts", customer).ask<Balance>(Payment{amount}, 60s).get();
-        Balance twice = second.entity("accounts", customer).ask<Balance>(Payment{amount}, 60s).get();
-        std::cout << customer << " " << once.amount << " " << twice.amount << "\n";
+    config.set("cluster.url", "sqlite:bank.db").set("log.level", "error");
+    motet::System staying(config);
+    auto ada = staying.entity<Account>("ada");
+    {
+        motet::System leaving(config);
+        leaving.host<Account>();
+        std::cout << "Ada has " << ada.call<&Account::deposit>(10).ask().get() << "\n";  // on the node that will leave
+        staying.host<Account>();
     }
+    std::cout << "Ada has " << ada.call<&Account::deposit>(10).ask().get() << "\n";  // on the node that has stayed
 }

@@ -3,34 +3,23 @@ import asyncio
 import motet
 
 
-@motet.message("bank.Payment")
-class Payment:
-    amount: int
+class Account(motet.Entity, name="accounts"):
+    balance: int = 0
 
-
-@motet.message("bank.Balance")
-class Balance:
-    amount: int
-
-
-class Account(motet.Actor):
-    def __init__(self):
-        self.balance = 0
-
-    def receive(self, context, payment):
-        self.balance += payment.amount
-        context.reply(Balance(self.balance))
+    async def deposit(self, amount: int) -> int:
+        self.balance += amount
+        return self.balance
 
 
 async def main():
-    settings = {"log.level": "error"}
-    async with motet.System(settings) as first:
-        first.host("accounts", Account)
-        async with motet.System({**settings, "cluster.seed-nodes": first.address}) as second:
-            for customer, amount in ("Ada", 10), ("Bob", 25):
-                once = await first.entity("accounts", customer).ask(Payment(amount), timeout=60)
-                twice = await second.entity("accounts", customer).ask(Payment(amount), timeout=60)
-                print(customer, once.amount, twice.amount)
+    settings = {"cluster.url": "sqlite:bank.db", "log.level": "error"}
+    async with motet.System(settings) as staying:
+        ada = staying.entity(Account, "ada")
+        async with motet.System(settings) as leaving:
+            leaving.host(Account)
+            print("Ada has", await ada.deposit(10))  # on the node that will leave
+            staying.host(Account)
+        print("Ada has", await ada.deposit(10))  # on the node that has stayed
 
 
 asyncio.run(main())

@@ -24,7 +24,7 @@ int main() {
     motet::System system(motet::Config().set("log.level", "error"));
     system.host<Chat>({.store = {.followed = {"lines"}}});
     auto lobby = system.entity<Chat>("lobby");
-    lobby.call<&Chat::say>("ada", "Hello").ask(std::chrono::minutes(1)).get();
+    lobby.call<&Chat::say>("ada", "Hello").ask().get();
     lobby.call<&Chat::say>("bob", "Hi").ask().get();
 
     auto lines = motet::follow<&Chat::lines>(lobby, 1);

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"log"
-	"time"
 
 	"motet.dev/motet"
 )
@@ -17,8 +16,7 @@ type Line struct{ Author, Text string }
 func (c *Chat) Say(ctx *motet.Context, line Line) (int64, error) { return c.Lines.Append(ctx, line) }
 
 func main() {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
+	ctx := context.Background()
 	system := must(motet.Start(ctx, motet.Config{Settings: map[string]string{"log.level": "error"}}))
 	defer system.Close(ctx)
 	if err := Chats.Host(system, nil, motet.DurableOptions{Followed: []string{"lines"}}); err != nil {

@@ -21,7 +21,7 @@ async def main():
     async with motet.System({"log.level": "error"}) as system:
         system.host(motet.durable(Chat, followed=["lines"]))
         lobby = system.entity(Chat, "lobby")
-        await motet.call(lobby.say("ada", "Hello"), timeout=60)
+        await lobby.say("ada", "Hello")
         await lobby.say("bob", "Hi")
         async for row in motet.follow(lobby.lines, after=1):
             print(f"{row.id} {row.value.author}: {row.value.text}")

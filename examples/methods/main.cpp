@@ -17,33 +17,21 @@ struct Account : motet::Entity {
         return balance -= amount;
     }
 
-    std::int64_t get_balance() const { return balance; }
-
-    void transfer(const std::string &to, std::int64_t amount) {
-        withdraw(amount);
-        context().post(context().entity<Account>(to).call<&Account::deposit>(amount),
-                       {.failed = context().self<Account>().call<&Account::deposit>(amount)});
-    }
-
-    MOTET_METHODS(Account, "accounts", (deposit, amount), (withdraw, amount), (get_balance), (transfer, to, amount))
+    MOTET_METHODS(Account, "accounts", (deposit, amount), (withdraw, amount))
 };
 
 int main() {
     motet::System system(motet::Config().set("log.level", "error"));
     system.host<Account>();
-    auto ada = system.entity<Account>("ada"), bob = system.entity<Account>("bob");
+    auto ada = system.entity<Account>("ada");
 
-    std::cout << "Ada has " << ada.call<&Account::deposit>(100).ask(std::chrono::minutes(1)).get() << "\n";
+    std::cout << "Ada has " << ada.call<&Account::deposit>(100).ask().get() << "\n";
     try {
         ada.call<&Account::withdraw>(500).ask().get();
     } catch (const NoFunds &refusal) {
         std::cout << "refused: " << refusal.text() << "\n";
     }
-
-    ada.call<&Account::transfer>("bob", 30).ask().get();
-    std::int64_t received = 0;
-    while (received == 0) {  // the post arrives a moment later
-        received = bob.call<&Account::get_balance>().ask().get();
+    for (int i = 0; i < 2; ++i) {  // a retry with the same key counts once
+        std::cout << "Ada has " << ada.call<&Account::withdraw>(30).ask({.idempotency_key = "rent"}).get() << "\n";
     }
-    std::cout << "Ada has " << ada.call<&Account::get_balance>().ask().get() << ", and Bob has " << received << "\n";
 }

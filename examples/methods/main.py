@@ -19,28 +19,18 @@ class Account(motet.Entity, name="accounts"):
         self.balance -= amount
         return self.balance
 
-    async def get_balance(self) -> int:
-        return self.balance
-
-    async def transfer(self, to: str, amount: int) -> None:
-        await self.withdraw(amount)
-        other = self.context.entity(Account, to)
-        self.context.post(other.deposit(amount), failed=self.deposit(amount))
-
 
 async def main():
     async with motet.System({"log.level": "error"}) as system:
         system.host(Account)
-        ada, bob = system.entity(Account, "ada"), system.entity(Account, "bob")
-        print("Ada has", await motet.call(ada.deposit(100), timeout=60))
+        ada = system.entity(Account, "ada")
+        print("Ada has", await ada.deposit(100))
         try:
             await ada.withdraw(500)
         except NoFunds as refusal:
             print("refused:", refusal)
-        await ada.transfer("bob", 30)
-        while await bob.get_balance() == 0:  # the post is on its way
-            await asyncio.sleep(0.01)
-        print(f"Ada has {await ada.get_balance()}, and Bob has {await bob.get_balance()}")
+        for _ in range(2):  # a retry with the same key counts once
+            print("Ada has", await motet.call(ada.withdraw(30), idempotency_key="rent"))
 
 
 asyncio.run(main())

@@ -29,7 +29,7 @@ int main() {
     system.host<Chat>();
     auto lobby = system.entity<Chat>("lobby");
 
-    lobby.call<&Chat::say>("ada", "Hello").ask(std::chrono::minutes(1)).get();
+    lobby.call<&Chat::say>("ada", "Hello").ask().get();
     lobby.call<&Chat::say>("bob", "Hi").ask().get();
     std::cout << "line " << lobby.call<&Chat::say>("ada", "Lunch?").ask().get() << "\n";
     for (const Line &line : lobby.call<&Chat::recent>(2).ask().get()) {

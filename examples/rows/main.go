@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"log"
-	"time"
 
 	"motet.dev/motet"
 )
@@ -26,8 +25,7 @@ func (c *Chat) Recent(ctx *motet.Context, page Page) (lines []Line, _ error) {
 }
 
 func main() {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
+	ctx := context.Background()
 	system := must(motet.Start(ctx, motet.Config{Settings: map[string]string{"log.level": "error"}}))
 	defer system.Close(ctx)
 	if err := Chats.Host(system, nil); err != nil {

@@ -24,7 +24,7 @@ async def main():
     async with motet.System({"log.level": "error"}) as system:
         system.host(Chat)
         lobby = system.entity(Chat, "lobby")
-        await motet.call(lobby.say("ada", "Hello"), timeout=60)
+        await lobby.say("ada", "Hello")
         await lobby.say("bob", "Hi")
         print("line", await lobby.say("ada", "Lunch?"))
         for line in await lobby.recent(2):

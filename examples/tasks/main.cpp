@@ -30,7 +30,7 @@ int main() {
     motet::System system(motet::Config().set("log.level", "error"));
     system.host<Signup>();
     auto ada = system.entity<Signup>("ada");
-    ada.call<&Signup::register_>().ask(std::chrono::minutes(1)).get();
+    ada.call<&Signup::register_>().ask().get();
     std::string status = ada.call<&Signup::get_status>().ask().get();
     std::cout << status << "\n";  // no node serves the task yet
 

@@ -41,8 +41,7 @@ func (s *Signup) GaveUp(_ *motet.Context, none motet.None) (motet.None, error) {
 func (s *Signup) GetStatus(*motet.Context, motet.None) (string, error) { return s.Status, nil }
 
 func main() {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
+	ctx := context.Background()
 	system := must(motet.Start(ctx, motet.Config{Settings: map[string]string{"log.level": "error"}}))
 	defer system.Close(ctx)
 	if err := Signups.Host(system, nil); err != nil {

@@ -30,7 +30,7 @@ async def main():
     async with motet.System({"log.level": "error"}) as system:
         system.host(Signup)
         ada = system.entity(Signup, "ada")
-        await motet.call(ada.register(), timeout=60)
+        await ada.register()
         print(await ada.get_status())  # the task waits, because no node serves it yet
         system.serve(Mailer, limit=10)
         while await ada.get_status() == "mailing":

@@ -1,10 +1,7 @@
 import dev.motet.*;
 import dev.motet.testkit.TestKit;
-import java.time.Duration;
 
 public class AccountTest {
-    static final Duration TIMEOUT = Duration.ofMinutes(10);
-
     static ActorSystem startNode() {
         Config config = new Config().set("cluster.url", "sqlite:test.db").set("log.level", "off");
         return ActorSystem.start(config.register(Account.class));
@@ -33,7 +30,7 @@ public class AccountTest {
         try (var bank = startNode();
                 var teller = startNode()) { // nodes 1 and 2
             bank.host(Account.class, Account.Stored::new);
-            Account ada = teller.entity(Account.class, "ada", TIMEOUT);
+            Account ada = teller.entity(Account.class, "ada");
             kit.storeFaults(0.1);
             expectBalance(ada, "first", 10);
             expectNoFunds(ada);

@@ -1,12 +1,11 @@
 import dev.motet.*;
-import java.time.Duration;
 import java.util.UUID;
 
 public class Teller {
     public static void main(String[] arguments) throws InterruptedException {
         Config config = new Config().register(Account.class);
         try (var system = ActorSystem.start(config.set("log.level", "warning"))) {
-            Account ada = system.entity(Account.class, "ada", Duration.ofMinutes(10));
+            Account ada = system.entity(Account.class, "ada");
             while (true) {
                 String key = UUID.randomUUID().toString();
                 var receipt = Invocation.of(ada, a -> a.deposit(10))

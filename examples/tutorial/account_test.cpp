@@ -5,10 +5,8 @@
 #include <cstdlib>
 #include <iostream>
 
-using namespace std::chrono_literals;
-
 void expect_balance(const motet::RefTo<Account> &ada, const std::string &key, std::int64_t expected) {
-    Receipt receipt = ada.call<&Account::deposit>(10).ask({.idempotency_key = key, .timeout = 10min}).get();
+    Receipt receipt = ada.call<&Account::deposit>(10).ask({.idempotency_key = key}).get();
     if (receipt.balance != expected) {
         std::cerr << "Ada has " << receipt.balance << ", not " << expected << "\n";
         std::exit(1);
@@ -17,7 +15,7 @@ void expect_balance(const motet::RefTo<Account> &ada, const std::string &key, st
 
 void expect_refusal(const motet::RefTo<Account> &ada) {
     try {
-        ada.call<&Account::withdraw>(1000).ask({.idempotency_key = "too much", .timeout = 10min}).get();
+        ada.call<&Account::withdraw>(1000).ask({.idempotency_key = "too much"}).get();
     } catch (const NoFunds &) {
         return;
     }

@@ -9,13 +9,13 @@ def start_node():
 
 
 async def expect_balance(ada, key, expected):
-    receipt = await motet.call(ada.deposit(10), idempotency_key=key, timeout=600)
+    receipt = await motet.call(ada.deposit(10), idempotency_key=key)
     assert receipt.balance == expected, f"Ada has {receipt.balance}, not {expected}"
 
 
 async def expect_refusal(ada):
     try:
-        await motet.call(ada.withdraw(1000), idempotency_key="too much", timeout=600)
+        await motet.call(ada.withdraw(1000), idempotency_key="too much")
     except NoFunds:
         return
     raise AssertionError("Ada has overdrawn her account")

@@ -12,7 +12,7 @@ int main() {
     std::random_device random;
     while (true) {
         std::string key = std::to_string(random()) + "-" + std::to_string(random());
-        Receipt receipt = ada.call<&Account::deposit>(10).ask({.idempotency_key = key, .timeout = 10min}).get();
+        Receipt receipt = ada.call<&Account::deposit>(10).ask({.idempotency_key = key}).get();
         std::cout << "Ada has " << receipt.balance << " (" << receipt.served_by << ")" << std::endl;
         std::this_thread::sleep_for(1s);
     }

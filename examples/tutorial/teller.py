@@ -11,9 +11,7 @@ async def main():
     async with motet.System({"log.level": "warning"}) as system:
         ada = system.entity(Account, "ada")
         while True:
-            receipt = await motet.call(
-                ada.deposit(10), idempotency_key=str(uuid.uuid4()), timeout=600
-            )
+            receipt = await motet.call(ada.deposit(10), idempotency_key=str(uuid.uuid4()))
             print(f"Ada has {receipt.balance} ({receipt.served_by})", flush=True)
             await asyncio.sleep(1)
 
