@@ -1,4 +1,4 @@
-"""A worker process, which answers with a language model. The variable MODEL names the model."""
+"""A node that answers with a language model. The variable MODEL names the model."""
 
 import asyncio
 import os
@@ -12,9 +12,8 @@ import motet
 
 class Model(motet.Entity, name="models"):
     @motet.blocking
-    def generate(self, lines: list) -> Iterator[str]:
-        chat = [{"role": "system", "content": "Be brief."}]
-        chat += [{"role": row["Value"]["Role"], "content": row["Value"]["Text"]} for row in lines]
+    def generate(self, lines: list[dict[str, str]]) -> Iterator[str]:
+        chat = [{"role": "system", "content": "Be brief."}, *lines]
         prompt = tokenizer.apply_chat_template(chat, add_generation_prompt=True)["input_ids"]
         ids, cache, answer, sent = prompt[-512:], None, [], 0  # more would delay the first word
         while len(answer) < int(os.getenv("TOKENS", "100")):
@@ -32,7 +31,7 @@ class Model(motet.Entity, name="models"):
 name = os.getenv("MODEL", "HuggingFaceTB/SmolLM2-135M-Instruct")
 model = AutoModelForCausalLM.from_pretrained(name, dtype=torch.float32).requires_grad_(False)
 tokenizer = AutoTokenizer.from_pretrained(name)
-torch.set_num_threads(1)  # the pool uses the other processors
+torch.set_num_threads(1)  # start one process for each processor
 with motet.System() as system:
-    system.register_actor("Model", Model)
+    system.serve(Model, limit=1)
     asyncio.run(system.run_until_terminated())

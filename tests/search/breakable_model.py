@@ -1,8 +1,8 @@
-"""Runs the worker of examples/language-model unchanged, but watches and disturbs its model.
+"""Runs model.py of examples/language-model unchanged, but watches and disturbs its model.
 
-It notes each load in the file `loads`, and each answer that begins in `begun`. A load waits while the file `hold`
-exists. While `pause` exists, an answer waits after its second token, and notes that in `paused`. The model fails, as
-with a broken GPU, while the file `broken-PID` exists. The question "poison" always fails.
+It notes each answer that begins in the file `begun`. While `pause` exists, an answer waits after its second token, and
+notes that in `paused`. The model fails, as with a broken GPU, while the file `broken-PID` exists. The question "poison"
+always fails.
 """
 
 import os
@@ -20,11 +20,6 @@ def note(name):
         print(os.getpid(), file=notes)
 
 
-def wait_while(name):
-    while os.path.exists(name):
-        time.sleep(0.1)
-
-
 def check_device(module, arguments):
     if os.path.exists(f"broken-{os.getpid()}"):
         raise RuntimeError("the device is lost")
@@ -33,8 +28,6 @@ def check_device(module, arguments):
 def load_breakable(*arguments, **options):
     model = load(*arguments, **options)
     model.register_forward_pre_hook(check_device)
-    wait_while("hold")
-    note("loads")
     return model
 
 
@@ -52,7 +45,8 @@ class WatchedTokenizer:
     def decode(self, ids):
         if len(ids) == 3 and os.path.exists("pause"):
             note("paused")
-            wait_while("pause")
+            while os.path.exists("pause"):
+                time.sleep(0.1)
         return self.tokenizer.decode(ids)
 
 

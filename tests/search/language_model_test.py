@@ -1,6 +1,6 @@
-"""Runs two servers of examples/language-model. An answer gets a second tab, and another one is stopped. Then, under
-load, the servers meet a sick worker, bad requests, a new model and a rolling restart. Only the sick worker may cut a
-good answer.
+"""Runs two servers and two models of examples/language-model. An answer gets a second tab, and another one is stopped.
+Then, under load, they meet a broken model, bad requests, and rolling restarts of the servers and of the models. None of
+these may cut a good answer.
 
 Usage: language_model_test.py BUILD [--stand-in]. The stand-in replaces PyTorch and the model, and needs no download.
 """
@@ -23,9 +23,6 @@ import urllib.parse
 from multiprocessing.pool import ThreadPool
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.append(str(ROOT / "tests/durable"))
-from postgres import state_and_parent  # noqa: E402
-
 EXAMPLE = ROOT / "examples/language-model"
 BUILD = pathlib.Path(sys.argv[1]).resolve()
 OUT = BUILD / "language-model"
@@ -48,25 +45,15 @@ def install_libraries():
     """Installs the requirements of the example, for this process and its children."""
     OUT.mkdir(exist_ok=True)
     folders = [f"{BUILD}/python", f"{ROOT}/tests/search/stand_in" if HAS_STAND_IN else f"{OUT}/python"]
-    if not HAS_STAND_IN:
+    if HAS_STAND_IN:
+        folders.append(f"{ROOT}/build/tools/python")  # for FastAPI
+    else:
         make = "make", "-s", "-C", OUT, "-f", ROOT / "examples/search/Makefile"
         subprocess.run([*make, f"VPATH={EXAMPLE}", "python/requirements.txt"], check=True)
-        sys.dont_write_bytecode = False  # the workers start much faster when the libraries have been compiled
+        sys.dont_write_bytecode = False  # the models start much faster when the libraries have been compiled
     os.environ["PYTHONPATH"] = ":".join(folders)
-    os.environ["OMP_NUM_THREADS"] = "1"  # as in the workers, so that the expected answers have the same rounding
+    os.environ["OMP_NUM_THREADS"] = "1"  # as in model.py, so that the expected answers have the same rounding
     sys.path[:0] = folders
-
-
-def build():
-    install_libraries()
-    (OUT / "go.work").write_text(f"go 1.19\n\nuse {ROOT}/bindings/go\n")
-    os.environ |= {
-        "PATH": f"/usr/bin:{os.environ['PATH']}",
-        "GOWORK": f"{OUT}/go.work",
-        "PKG_CONFIG_PATH": f"{BUILD}/pkgconfig",
-        "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{BUILD}/capi",
-    }
-    subprocess.run(["go", "build", "-o", OUT / "server", EXAMPLE / "server.go"], check=True)
 
 
 def make_models():
@@ -105,73 +92,57 @@ def expected(name, history, question):
     return tokenizer.decode(ids[prompt["input_ids"].shape[1] :], skip_special_tokens=True)
 
 
-class Server:
-    def __init__(self, number):
-        self.name, self.port, self.process = f"server-{number}", PORT + number, None
+def motet(*arguments):
+    return subprocess.run([BUILD / "cli/motet", *arguments], capture_output=True, text=True, timeout=300)
 
-    def start(self, model):
-        settings = {
-            "MOTET_CLUSTER__URL": "sqlite:chat.db",
-            "MOTET_CONTROL__SOCKET": f"{self.name}.sock",
-            # The test holds loads back, and the import of PyTorch alone can take a minute on a busy machine.
-            'MOTET_ACTOR__DEPLOYMENT__"/MODELS"__PROCESS__START_TIMEOUT': "5m",
-        }
+
+class Node:
+    def __init__(self, name):
+        self.name, self.process = name, None
+
+    def run(self, *arguments, **variables):
+        environment = os.environ | variables | {"MOTET_CONTROL__SOCKET": f"{self.name}.sock"}
         with open(f"{self.name}.log", "a") as log:
-            self.process = subprocess.Popen(
-                [OUT / "server", f"127.0.0.1:{self.port}"],
-                env=os.environ | settings | {"MODEL": model, "TOKENS": str(TOKENS)},
-                stdout=log,
-                stderr=log,
-                process_group=0,
-            )
+            self.process = subprocess.Popen([sys.executable, "-B", *arguments], env=environment, stdout=log, stderr=log)
 
-    def stop(self):
-        workers = self.workers()
-        self.terminate()
-        self.wait(workers)
+    def is_ready(self):
+        assert self.process.poll() is None, f"{self.name} has ended"
+        return motet("ready", "--socket", f"{self.name}.sock").returncode == 0
 
-    def terminate(self):
-        """Signals the process group. Also signals the workers, which may have their own, as systemd does."""
-        workers = self.workers()
-        os.killpg(self.process.pid, signal.SIGTERM)
-        for worker in workers:
-            with contextlib.suppress(ProcessLookupError):
-                os.kill(worker, signal.SIGTERM)
-
-    def wait(self, workers):
-        assert self.process.wait(300) == 0, self.name
-        wait_until(lambda: all(state_and_parent(worker)[0] == "Z" for worker in workers), "the end of the workers")
+    def wait(self):
+        """After its shutdown, uvicorn ends itself with the signal that it has received."""
+        assert self.process.wait(300) in (0, -signal.SIGTERM), self.name
 
     def close(self):
         if self.process:
             self.process.kill()
             self.process.wait()
 
-    def workers(self):
-        processes = filter(str.isdigit, os.listdir("/proc"))
-        return {int(name) for name in processes if state_and_parent(name)[1] == self.process.pid}
 
-    def motet(self, command, *arguments):
-        line = [BUILD / "cli/motet", command, "--socket", f"{self.name}.sock", *arguments]
-        return subprocess.run(line, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=300)
+class Server(Node):
+    def __init__(self, number):
+        super().__init__(f"server-{number}")
+        self.port = PORT + number
 
-    def is_ready(self):
-        assert self.process.poll() is None, f"{self.name} has ended"
-        return self.motet("ready").returncode == 0 and len(self.workers() & set(loads())) == 2
+    def start(self):
+        options = f"--app-dir={EXAMPLE}", f"--port={self.port}", "--timeout-graceful-shutdown=1"
+        self.run("-m", "uvicorn", "server:app", *options)
 
-    def partitions(self):
-        """Returns how many partitions each member runs."""
-        nodes = json.loads(self.motet("top", "--json").stdout)["nodes"]
-        return [sum(len(group["here"]) for group in node.get("partitions", [])) for node in nodes]
+
+class Model(Node):
+    def start(self, version):
+        self.run(ROOT / "tests/search/breakable_model.py", MODEL=version, TOKENS=str(TOKENS))
+
+
+def partitions():
+    """Returns how many partitions each member runs that has any."""
+    nodes = json.loads(motet("top", "--json").stdout or "{}").get("nodes", [])
+    return list(filter(None, (sum(len(group["here"]) for group in node.get("partitions", [])) for node in nodes)))
 
 
 def notes(name):
     """Returns the process ids in a file of breakable_model.py."""
     return [int(line) for line in pathlib.Path(name).read_text().split()]
-
-
-def loads():
-    return notes("loads")
 
 
 @contextlib.contextmanager
@@ -185,9 +156,12 @@ def pause():
 
 def events(response):
     """Yields the id and the value of each server-sent event."""
-    while (line := response.readline()).startswith(b"id: "):
-        yield int(line[4:]), json.loads(response.readline().removeprefix(b"data: "))
-        response.readline()
+    fields = {}
+    for text in response:
+        name, _, value = text.decode().partition(": ")
+        fields[name] = value
+        if text == b"\n" and "id" in fields:
+            yield int(fields.pop("id")), json.loads(fields["data"])
 
 
 def take(stream, count):
@@ -195,33 +169,32 @@ def take(stream, count):
 
 
 def line(role, text, status="whole"):
-    return {"Role": role, "Text": text, "Status": status}
+    return {"role": role, "content": text, "status": status}
 
 
 @dataclasses.dataclass
 class Turn:
     question: str
     answer: dict[str, str]  # its line
-    models: set[str]  # those that may have given the answer
+    versions: set[str]  # of the models that may have given the answer
 
 
 class Scenario:
-    def __init__(self, servers):
-        self.servers, self.order = servers, itertools.count()
-        self.models = {"v1"}
+    def __init__(self, servers, models):
+        self.servers, self.models, self.order = servers, models, itertools.count()
+        self.versions = {"v1"}
         self.conversations = {}  # the turns of each
         self.answers = [0] * CLIENTS
-        self.has_sick_worker = False
         self.tasks = []
 
     @contextlib.contextmanager
-    def request(self, method, path, after=0, **fields):
+    def request(self, method, path, chat, after=0, **fields):
         """Like a load balancer, it takes turns, and passes over a server that takes no requests."""
         first = next(self.order) % 2
         for server in self.servers[first], self.servers[1 - first]:
             with contextlib.closing(http.client.HTTPConnection("127.0.0.1", server.port, timeout=300)) as connection:
                 try:
-                    target = f"/{path}?{urllib.parse.urlencode(fields)}"
+                    target = f"/{chat}/{path}?{urllib.parse.urlencode(fields)}"
                     connection.request(method, target, headers={"Last-Event-ID": after})
                     response = connection.getresponse()
                 except ConnectionError:
@@ -235,7 +208,7 @@ class Scenario:
         key = next(self.order)
 
         def is_accepted():
-            with self.request("POST", path, chat=chat, id=key, **fields) as response:
+            with self.request("POST", path, chat, id=key, **fields) as response:
                 return response.status == 200
 
         wait_until(is_accepted, f"{path} in {chat}")
@@ -245,7 +218,7 @@ class Scenario:
         found = []
 
         def has_all():
-            with self.request("GET", "lines", after + len(found), chat=chat) as response:
+            with self.request("GET", "lines", chat, after + len(found)) as response:
                 with contextlib.suppress(ConnectionError, http.client.IncompleteRead):
                     found.extend(itertools.islice(events(response), count - len(found)))
             return len(found) == count
@@ -255,12 +228,12 @@ class Scenario:
         return [value for _, value in found]
 
     def say(self, chat, question):
-        had_sick_worker, models = self.has_sick_worker, self.models
+        versions = self.versions
         turns = self.conversations.setdefault(chat, [])
         self.post("say", chat, text=question)
         (answer,) = self.lines(chat, 2 * len(turns) + 1, 1)
-        assert answer["Status"] == "whole" or had_sick_worker or self.has_sick_worker, (chat, answer)
-        turns.append(Turn(question, answer, models | self.models))
+        assert answer["status"] == "whole", (chat, answer)
+        turns.append(Turn(question, answer, versions | self.versions))
 
     def talk(self, client, ending):
         while True:
@@ -298,28 +271,18 @@ class Scenario:
         self.wait_until(lambda: all(map(int.__ge__, self.answers, goals)), "the clients")
 
     def wait_for_cluster(self):
-        for server in self.servers:
-            self.wait_until(server.is_ready, server.name)
-        self.wait_until(lambda: self.servers[0].partitions() == [128, 128], "half of the partitions on each server")
-
-    @contextlib.contextmanager
-    def same_workers(self):
-        def workers():
-            return [server.workers() for server in self.servers], loads()
-
-        before = workers()
-        yield
-        self.progress()
-        assert workers() == before, (before, workers())
+        for node in *self.servers, *self.models:
+            self.wait_until(node.is_ready, node.name)
+        self.wait_until(lambda: partitions() == [128, 128], "half of the partitions on each server")
 
     def second_tab(self):
         """Consecutive requests go to different servers."""
         with contextlib.ExitStack() as tabs:
             with pause():
                 self.post("say", "tabs", text=QUESTIONS[0])
-                first = events(tabs.enter_context(self.request("GET", "answer", chat="tabs")))
+                first = events(tabs.enter_context(self.request("GET", "answer", "tabs")))
                 beginning = take(filter(any, first), 2)
-                second = events(tabs.enter_context(self.request("GET", "answer", chat="tabs")))
+                second = events(tabs.enter_context(self.request("GET", "answer", "tabs")))
                 assert take(second, 2) == beginning
                 assert self.lines("tabs", 0, 1) == [line("user", QUESTIONS[0])]
             answer = expected("v1", (), QUESTIONS[0])
@@ -332,7 +295,7 @@ class Scenario:
     def stop_button(self):
         with pause():
             self.post("say", "stop", text=QUESTIONS[0])
-            with self.request("GET", "answer", chat="stop") as response:
+            with self.request("GET", "answer", "stop") as response:
                 words = events(response)
                 half = "".join(word for _, word in take(filter(any, words), 2))
                 self.post("stop", "stop")
@@ -343,62 +306,48 @@ class Scenario:
         self.say("stop", QUESTIONS[1])
 
     def bad_requests(self):
-        with self.same_workers():
-            for number in range(20):
-                self.post("say", f"bad-{number}", text="poison")
-            for number in range(20):
-                assert self.lines(f"bad-{number}", 1, 1) == [line("assistant", "", "cut")]
-
-    def sick_worker(self):
-        server, other = self.servers
-        before, count = server.workers(), len(loads())
-        sick = min(before)
-        self.has_sick_worker = True
-        pathlib.Path(f"broken-{sick}").touch()
-
-        def find_problem():
-            problems = json.loads(other.motet("stuck", "--json").stdout)["problems"]
-            return [each["text"] for each in problems if each["kind"] == "sick"]
-
-        (problem,) = self.wait_until(find_problem, "the console to name the sick worker")
-        assert str(sick) in problem, problem
-        self.wait_until(lambda: sick not in server.workers() and server.is_ready(), "its successor")
-        self.has_sick_worker = False
+        for number in range(20):
+            self.post("say", f"bad-{number}", text="poison")
+        for number in range(20):
+            assert self.lines(f"bad-{number}", 1, 1) == [line("assistant", "", "cut")]
         self.progress()
-        assert server.workers() & before == before - {sick} and len(loads()) == count + 1, loads()
 
-    def model_that_cannot_start(self):
-        """Its libraries are missing."""
-        with self.same_workers():
-            result = self.servers[0].motet("replace", "/user/models", "--env", "PYTHONPATH=.")
-            assert result.returncode == 1 and "cannot start" in result.stdout, result
+    def broken_model(self):
+        """The other model must take over the attempts that fail."""
+        pid = self.models[0].process.pid
+        count = notes("begun").count(pid)
+        pathlib.Path(f"broken-{pid}").touch()
+        self.wait_until(lambda: notes("begun").count(pid) >= count + 3, "the broken model to fail")
+        self.progress()
+        os.remove(f"broken-{pid}")
 
-    def new_model(self):
-        server, before = self.servers[0], self.servers[0].workers()
-        self.models = {"v1", "v2"}
-        result = server.motet("replace", "/user/models", "--env", "MODEL=v2")
-        assert result.returncode == 0, result
-        assert len(server.workers()) == 2 and not server.workers() & before, (before, server.workers())
+    def wait_for_paused_answer(self, model):
+        self.wait_until(lambda: model.process.pid in notes("paused"), "an answer to pause")
 
-    def rolling_restart(self):
-        """Begins with the server that has the old model, so that all later answers must come from the new one."""
-        for server, other in self.servers[::-1], self.servers:
-            workers = server.workers()
-            with pause():  # The server must end its answers although its chats have moved.
-                self.wait_until(lambda workers=workers: workers & set(notes("paused")), "an answer to pause")
-                server.terminate()
-                self.wait_until(lambda other=other: 256 in other.partitions(), "the move of all chats")
-                assert server.process.poll() is None, "the server has not waited for its answer"
-            server.wait(workers)
-            self.models = {"v2"}
-            pathlib.Path("hold").touch()
-            server.start("v2")
-            self.wait_until(lambda other=other: other.motet("members").stdout.split().count("up") == 2, "the join")
-            self.progress()
-            assert sorted(other.partitions()) == [0, 256], "a server without a model has taken conversations"
-            os.remove("hold")
+    def restart_servers(self):
+        for server in self.servers:
+            with pause():  # The chats must move although their answers are under way.
+                for model in self.models:
+                    self.wait_for_paused_answer(model)
+                server.process.terminate()
+                server.wait()
+                self.wait_until(lambda: partitions() == [256], "the move of all chats")
+            server.start()
             self.wait_for_cluster()
             self.progress()
+
+    def replace_models(self):
+        self.versions = {"v1", "v2"}
+        for model in self.models:
+            with pause():
+                self.wait_for_paused_answer(model)
+                model.process.terminate()
+                self.wait_until(lambda model=model: not model.is_ready(), "the model to begin its shutdown")
+            model.wait()
+            model.start("v2")
+            self.wait_for_cluster()
+        self.versions = {"v2"}
+        self.progress()
 
     def check_histories(self):
         """Both servers have restarted since most of these turns, so the histories come from the store."""
@@ -410,8 +359,11 @@ class Scenario:
         for chat, turns in self.conversations.items():
             history = ()
             for turn in turns:
-                text, wholes = turn.answer["Text"], [expected(each, history, turn.question) for each in turn.models]
-                is_cut = turn.answer["Status"] == "cut"
+                text, wholes = (
+                    turn.answer["content"],
+                    [expected(each, history, turn.question) for each in turn.versions],
+                )
+                is_cut = turn.answer["status"] == "cut"
                 assert any(whole.startswith(text) if is_cut else whole == text for whole in wholes), (chat, turn)
                 history += turn.question, text
         print(f"All {sum(self.answers)} answers of {len(self.conversations)} conversations are right, and stored.")
@@ -427,24 +379,27 @@ class Scenario:
 
     def run(self):
         for server in self.servers:
-            server.start("v1")
+            server.start()
+        for model in self.models:
+            model.start("v1")
         self.wait_for_cluster()
         self.measure(self.second_tab, self.stop_button)
         with self.clients():
-            self.measure(self.sick_worker, self.bad_requests, self.model_that_cannot_start, self.new_model)
+            self.measure(self.broken_model, self.bad_requests)
         begun, answers = len(notes("begun")), sum(self.answers)
         with self.clients():
-            self.measure(self.rolling_restart)
+            self.measure(self.restart_servers, self.replace_models)
         assert len(notes("begun")) - begun == sum(self.answers) - answers, "an answer has begun twice"
         self.check_histories()
-        for server in self.servers:
-            server.stop()
+        for node in *self.servers, *self.models:
+            node.process.terminate()
+            node.wait()
         self.check_answers()
 
 
 def main():
-    signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that the servers end with the test
-    build()
+    signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that the nodes end with the test
+    install_libraries()
     folder = OUT / "test"
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir()
@@ -453,11 +408,14 @@ def main():
     if not HAS_STAND_IN:
         make_models()
     assert expected("v1", (), QUESTIONS[0]) != expected("v2", (), QUESTIONS[0])
-    for name in "loads", "begun":
-        pathlib.Path(name).touch()
-    pathlib.Path("model.py").symlink_to(ROOT / "tests/search/breakable_model.py")
-    with contextlib.closing(Server(0)) as first, contextlib.closing(Server(1)) as second:
-        Scenario([first, second]).run()
+    pathlib.Path("begun").touch()
+    os.environ["MOTET_CLUSTER__URL"] = "sqlite:chat.db"
+    servers, models = [Server(0), Server(1)], [Model("model-0"), Model("model-1")]
+    try:
+        Scenario(servers, models).run()
+    finally:
+        for node in *servers, *models:
+            node.close()
 
 
 if __name__ == "__main__":

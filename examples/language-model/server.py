@@ -1,0 +1,70 @@
+"""A chat server. Run it with: uvicorn server:app --timeout-graceful-shutdown 1"""
+
+import contextlib
+from collections.abc import AsyncIterator
+from typing import Annotated
+
+from fastapi import FastAPI, Header
+from fastapi.sse import EventSourceResponse, ServerSentEvent
+
+import motet
+
+
+class Model(motet.Entity, name="models"):
+    def generate(self, lines: list[dict[str, str]]) -> AsyncIterator[str]: ...  # see model.py
+
+
+class Chat(motet.Entity, name="chats"):
+    answering: bool = False
+    lines: motet.RowList[dict[str, str]]
+
+    async def say(self, text: str) -> None:
+        await self.stop()
+        self.lines.append({"role": "user", "content": text, "status": "whole"})
+        answer = motet.task(Model).generate([row.value for row in await self.lines.last(20)])
+        self.context.start("answer", answer, done=self.answered(), failed=self.stop(), attempts=3)
+        self.answering = True
+
+    async def answered(self) -> None:
+        self._end(self.context.outcome, "whole")
+
+    async def stop(self) -> None:
+        if self.answering:
+            self._end(await self.context.progress("answer", str), "cut")
+            self.context.cancel("answer")
+
+    def _end(self, words, status):
+        self.lines.append({"role": "assistant", "content": "".join(words), "status": status})
+        self.answering = False
+
+
+@contextlib.asynccontextmanager
+async def lifespan(app):
+    async with motet.System() as app.state.system:
+        app.state.system.host(motet.durable(Chat, followed=["lines", "progress"]))
+        yield
+
+
+app = FastAPI(lifespan=lifespan)
+
+
+@app.post("/{key}/say")
+async def say(key: str, text: str, id: str):
+    await motet.call(app.state.system.entity(Chat, key).say(text), idempotency_key=id)
+
+
+@app.post("/{key}/stop")
+async def stop(key: str):
+    await app.state.system.entity(Chat, key).stop()
+
+
+@app.get("/{key}/lines", response_class=EventSourceResponse)
+async def lines(key: str, last_event_id: Annotated[int, Header()] = 0):
+    async for row in motet.follow(app.state.system.entity(Chat, key).lines, after=last_event_id):
+        yield ServerSentEvent(id=str(row.id), data=row.value)
+
+
+@app.get("/{key}/answer", response_class=EventSourceResponse)
+async def answer(key: str):
+    async for word in motet.follow_progress(app.state.system.entity(Chat, key), "answer", str):
+        yield ServerSentEvent(id=str(word.id), data=word.value or "")
