@@ -162,10 +162,8 @@ func command[T, P, R any](system *motet.System, entity *motet.Entity[T], method 
 			http.Error(w, err.Error(), http.StatusBadRequest)
 			return
 		}
-		ctx, cancel := context.WithTimeout(r.Context(), 30*time.Second)
-		defer cancel()
 		call := motet.Call(entity.Get(system, r.FormValue("key")), method, parameters)
-		if _, err := call.PostForReply(ctx, r.Header.Get("Idempotency-Key")); errors.As(err, new(*motet.Refusal)) {
+		if _, err := call.PostForReply(r.Context(), r.Header.Get("Idempotency-Key")); errors.As(err, new(*motet.Refusal)) {
 			http.Error(w, err.Error(), http.StatusConflict)
 		} else if err != nil {
 			http.Error(w, err.Error(), http.StatusServiceUnavailable)
@@ -227,9 +225,7 @@ func main() {
 	}
 	db := must(sql.Open(driver, source))
 	// The answer to any call says that the table exists. The index must exist before the first user registers.
-	starting, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
-	must(motet.Call(Users.Get(system, "any"), (*User).Address, none).Ask(starting))
+	must(motet.Call(Users.Get(system, "any"), (*User).Address, none).Ask(context.Background()))
 	must(db.Exec(`CREATE UNIQUE INDEX IF NOT EXISTS one_user_for_each_address ON rows_users ((lower(value->>'email')))`))
 
 	ending, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
