@@ -1,32 +1,30 @@
 import dev.motet.*;
 
-/** Hosts a durable entity for each word. words.cpp and words.go do the same, so the three share the words. */
+/** Hosts an entity for each word. words.cpp and words.go do the same, so the three share the words. */
 public class Words {
-    @MessageType("demo.Add")
-    record Add(long times) {}
+    @EntityName("words")
+    interface Word {
+        void add(long times);
 
-    @MessageType("demo.Get")
-    record Get() {}
+        String language();
+    }
 
-    @MessageType("demo.Total")
-    record Total(long times, String host) {}
+    static class WordEntity extends Entity<Word> implements Word {
+        long count;
 
-    @MessageType("demo.Count")
-    record Count(long times) {} // the state
-
-    static void word(Context context, Object message) {
-        long times = context.state(Count.class).map(Count::times).orElse(0L);
-        if (message instanceof Add add) {
-            times += add.times();
-            context.save(new Count(times));
+        public void add(long times) {
+            count += times;
         }
-        context.reply(new Total(times, "Java"));
+
+        public String language() {
+            return "Java";
+        }
     }
 
     public static void main(String[] arguments) {
-        Config config = new Config().register(Add.class, Get.class, Total.class, Count.class);
-        try (var system = ActorSystem.start(config)) {
-            system.host("words", Props.durable(Props.of(() -> Words::word), Durable.of()));
+        try (var system = ActorSystem.start(new Config())) {
+            Props words = Props.of(Word.class, WordEntity::new);
+            system.host(Props.durable(words, Durable.of().publishState()), Entities.of());
             system.waitClosed();
         }
     }

@@ -1,4 +1,4 @@
-/* Sends each line of its input to the entity paragraphs/NUMBER. For each it prints "counted", or the error. */
+/* Calls count(text) of the entity paragraphs/NUMBER for each line of its input. It ends if a call fails. */
 #define _POSIX_C_SOURCE 200809L
 #include <motet/motet.h>
 
@@ -18,8 +18,24 @@ static void check(motet_error_t *error) {
 static void on_reply(int32_t code, const char *error, const motet_message_t *reply, void *span) {
     (void)reply;
     motet_span_end(span, code, error);
-    puts(code == MOTET_OK ? "counted" : error);
-    fflush(stdout);
+    if (code != MOTET_OK) {
+        fprintf(stderr, "%s\n", error);
+        _Exit(1);
+    }
+}
+
+/* C has no entity classes, so it encodes the parameters by hand: the map {"text": text} in MessagePack. */
+static uint8_t *encode(const char *text, size_t *size) {
+    const size_t length = strlen(text);
+    const uint8_t head[] = {0x81, 0xa4, 't', 'e', 'x', 't', 0xdb, length >> 24, length >> 16, length >> 8, length};
+    *size = sizeof head + length;
+    uint8_t *data = malloc(*size);
+    if (data == NULL) {
+        abort();
+    }
+    memcpy(data, head, sizeof head);
+    memcpy(data + sizeof head, text, length);
+    return data;
 }
 
 static void send_paragraph(motet_system_t *system, long number, const char *text) {
@@ -32,10 +48,13 @@ static void send_paragraph(motet_system_t *system, long number, const char *text
     motet_span_t *span = NULL;
     check(motet_span_start(system, "read", NULL, 0, &span));
 
+    size_t size = 0;
+    uint8_t *parameters = encode(text, &size);
     motet_future_t *reply = NULL;
-    check(motet_ref_ask(paragraph, motet_system_type(system, "demo.Text+utf8"), (const uint8_t *)text, strlen(text),
-                        TIMEOUT_MS, motet_span_trace(span), MOTET_TRACE_SIZE, &reply));
+    check(motet_ref_ask(paragraph, motet_system_type(system, "paragraphs.count"), parameters, size, TIMEOUT_MS,
+                        motet_span_trace(span), MOTET_TRACE_SIZE, &reply));
     motet_future_then(reply, on_reply, span);
+    free(parameters);
     motet_ref_free(paragraph);
 }
 

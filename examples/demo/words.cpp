@@ -1,38 +1,18 @@
-// Hosts a durable entity for each word. Words.java and words.go do the same, so the three share the words.
+// Hosts an entity for each word. Words.java and words.go do the same, so the three share the words.
 #include <motet/motet.hpp>
 
-struct Add {
-    std::int64_t times = 0;
-    MOTET_FIELDS(times)
-};
-struct Get {};
-struct Total {
-    std::int64_t times = 0;
-    std::string host;
-    MOTET_FIELDS(times, host)
-};
-struct Count {  // the state
-    std::int64_t times = 0;
-    MOTET_FIELDS(times)
-};
-MOTET_MESSAGE(Add, "demo.Add");
-MOTET_MESSAGE(Get, "demo.Get");
-MOTET_MESSAGE(Total, "demo.Total");
-MOTET_MESSAGE(Count, "demo.Count");
+struct Word : motet::Entity {
+    std::int64_t count = 0;
+    MOTET_FIELDS(count)
 
-void add(motet::Context &context, const Add &message) {
-    Count count = context.state<Count>().value_or(Count{});
-    count.times += message.times;
-    context.save(count);
-    context.reply(Total{count.times, "C++"});
-}
+    void add(std::int64_t times) { count += times; }
+    std::string language() const { return "C++"; }
 
-void get(motet::Context &context, const Get &) {
-    context.reply(Total{context.state<Count>().value_or(Count{}).times, "C++"});
-}
+    MOTET_METHODS(Word, "words", (add, times), (language))
+};
 
 int main() {
     motet::System system;
-    system.host("words", motet::durable(motet::actor(add, get)));
+    system.host<Word>({.store = {.publish_state = true}});
     system.wait_closed();
 }

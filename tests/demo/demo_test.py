@@ -34,6 +34,7 @@ class Demo(unittest.TestCase):
         self.assertEqual(run.returncode, 0, run.stderr)
         self.assertRegex(run.stdout, r"50 %\n  kill -9 of the Java program")
         self.assertRegex(run.stdout, r"The [1-9]\d+ lost keys answered again .*: \d+ in C\+\+ and \d+ in Go\.")
+        self.assertRegex(run.stdout, r"SELECT .* FROM rows_words .*\n.*\n  \w+ +(\d+) +\1  (C\+\+|Go)")
         self.assertIn("All 693 counts equal a plain count of the 1,928 words.", run.stdout)
         traced = {line.split()[0] for line in run.stdout.splitlines() if line.endswith(" ms")}
         self.assertEqual(traced, {"C", "C++", "Python", "Java", "Go"})

@@ -1,5 +1,5 @@
 """Programs in five languages form a cluster from one SQLite file, and count the words of a book
-in durable entities, exactly, although one of them is killed halfway."""
+in entities, exactly, although one of them is killed halfway."""
 
 import argparse
 import asyncio
@@ -38,7 +38,8 @@ def arguments():
         lines = options.text.read_text(encoding="utf-8").splitlines()
     except (OSError, UnicodeDecodeError) as error:
         parser.error(f"{options.text}: {error}")
-    options.paragraphs = [line for line in lines if line.strip()]
+    # A paragraph without words would change no field, so it would get no row to wait for.
+    options.paragraphs = [line for line in lines if any(map(str.isalnum, line))]
     if len(options.paragraphs) < 100:
         parser.error(f"{options.text} has {len(options.paragraphs)} paragraphs; 100 are needed")
     return options
@@ -56,7 +57,7 @@ def main():
         motet = programs.from_build(build)
     commands = programs.build(motet, build / "demo")
 
-    # This process joins the cluster too, to read the counts. Only now can it import Motet.
+    # This process joins the cluster too, to ask where a word is. Only now can it import Motet.
     os.environ["PYTHONPATH"] = str(motet.python)
     sys.path[:0] = str(motet.python), str(DEMO)
     import scenario
@@ -73,7 +74,7 @@ def main():
             raise Failed(f"interrupted; the logs are in {folder}") from None
     except Failed as error:
         raise Failed(f"{error}\nThe logs and the database are in {folder}.") from None
-    shutil.rmtree(folder)
+    shutil.rmtree(folder, ignore_errors=True)  # a node that the user has added can still write here
 
 
 if __name__ == "__main__":

@@ -1,12 +1,14 @@
-"""Runs the five programs, and is a sixth member of their cluster, which reads the counts."""
+"""Runs the five programs, queries their database, and is a sixth member of their cluster."""
 
 import asyncio
 import contextlib
 import logging
 import os
 import signal
+import sqlite3
 import time
 
+from paragraphs import Word
 from programs import Failed
 
 import motet
@@ -26,11 +28,6 @@ HOST_IS_LOST = (
 PATIENCE = 120  # seconds. Only a failure makes a wait take this long
 
 
-@motet.message("demo.Get")
-class Get:
-    pass
-
-
 class Cluster:
     def __init__(self, commands, folder, system):
         self.commands, self.folder, self.system = commands, folder, system
@@ -42,7 +39,7 @@ class Cluster:
                 *self.commands[language],
                 env=os.environ | {"MOTET_TRACE__FILE": self.folder / f"{language}.spans"},
                 stdin=asyncio.subprocess.PIPE,
-                stdout=asyncio.subprocess.PIPE if language == "C" else log,
+                stdout=log,
                 stderr=log,
                 start_new_session=True,  # Ctrl-C is for this process, which then ends the others
             )
@@ -69,38 +66,28 @@ class Cluster:
     def send(self, *paragraphs):
         self.processes["C"].stdin.writelines(f"{each}\n".encode() for each in paragraphs)
 
-    async def counted(self):
-        """Waits until the words of one more paragraph are counted."""
-        line = (await self.processes["C"].stdout.readline()).decode().strip()
-        if line != "counted":
-            raise Failed(line or "the C program has ended")
+    def query(self, sql, *parameters):
+        url = f"{(self.folder / 'words.db').as_uri()}?mode=ro"
+        with contextlib.closing(sqlite3.connect(url, timeout=PATIENCE, uri=True)) as database:
+            return database.execute(sql, parameters).fetchall()
 
-    async def total(self, word):
-        """An ask fails if it was sent to a host that has died. Reading is safe to repeat."""
+    async def host(self, word):
+        """A call fails if it was sent to a host that has died. Reading is safe to repeat."""
         deadline = time.monotonic() + PATIENCE
         while True:
             try:
-                return await self.system.entity("words", word).ask(Get(), timeout=PATIENCE)
+                return await motet.call(self.system.entity(Word, word).language(), timeout=PATIENCE)
             except motet.Error as error:
                 if error.code not in HOST_IS_LOST or time.monotonic() > deadline:
                     raise
                 await asyncio.sleep(0.05)
 
-    async def totals(self, words):
-        return dict(zip(words, await asyncio.gather(*map(self.total, words)), strict=True))
-
-    async def stored_totals(self):
-        """Asks each word that the database has."""
-        totals, token = {}, ""
-        while True:
-            page = await self.system.stored_keys("words", page_token=token, timeout=PATIENCE)
-            totals |= await self.totals(page.keys)
-            if not (token := page.next_page_token):
-                return totals
+    async def hosts(self, words):
+        return dict(zip(words, await asyncio.gather(*map(self.host, words)), strict=True))
 
     async def all_host(self):
-        totals = await self.totals(range(60))
-        return {total.host for total in totals.values()} == set(HOSTS)
+        hosts = await self.hosts([str(number) for number in range(60)])
+        return set(hosts.values()) == set(HOSTS)
 
 
 @contextlib.asynccontextmanager

@@ -99,7 +99,7 @@ def build(motet, folder):
         return [program]
 
     def java():
-        run("javac", "-cp", motet.jars, "-d", folder, DEMO / "Words.java")
+        run("javac", "-parameters", "-cp", motet.jars, "-d", folder, DEMO / "Words.java")
         # The demo ends before the optimizing compiler of the JVM would pay off.
         options = ["-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED"]
         return ["java", *options, "-cp", f"{motet.jars}:{folder}", "Words"]

@@ -13,34 +13,48 @@ from paragraphs import words_of
 from programs import Failed
 
 WINDOW = 100  # paragraphs that are being counted at the same time
+COUNTS = "SELECT key, value->>'count' FROM rows_words ORDER BY 2 DESC"
+FINISHED = "SELECT count(*) FROM rows_paragraphs WHERE value->>'pending' = 0"
+
+
+def finished(cluster):
+    """Returns how many paragraphs are counted. Their table may not exist before the first call."""
+    has_table = cluster.query("SELECT 1 FROM sqlite_master WHERE name = 'rows_paragraphs'")
+    return cluster.query(FINISHED)[0][0] if has_table else 0
 
 
 async def finish(cluster, paragraphs, begin, end):
     """Counts a part of the text whose first window has been sent, and shows the progress."""
-    for index in range(begin, end):
-        await cluster.counted()
-        if index + WINDOW < end:
-            cluster.send(paragraphs[index + WINDOW])
-        if (tenths := 10 * (index + 1) // len(paragraphs)) > 10 * index // len(paragraphs):
-            print(f"  {'██' * tenths:·<20} {10 * tenths:3} %")
+    done = begin
+
+    async def progress():
+        return finished(cluster) - done
+
+    while done < end:
+        more = await cluster.until("a paragraph to be counted", progress, pause=0.05)
+        cluster.send(*paragraphs[:end][done + WINDOW :][:more])
+        for tenths in range(10 * done // len(paragraphs), 10 * (done + more) // len(paragraphs)):
+            print(f"  {'██' * (tenths + 1):·<20} {10 * (tenths + 1):3} %")
+        done += more
 
 
-async def wait_until_busy(cluster, totals, paragraphs):
+async def wait_until_busy(cluster, counts, paragraphs):
     """Waits until these words have begun to count these paragraphs."""
-    word = next((word for word in words_of("\n".join(paragraphs)) if word in totals), None)
+    word = next((word for word in words_of("\n".join(paragraphs)) if word in counts), None)
+    sql = "SELECT 1 FROM rows_words WHERE key = ? AND value->>'count' > ?"
 
     async def has_grown():
-        return word is None or (await cluster.total(word)).times > totals[word].times
+        return word is None or cluster.query(sql, word, counts[word])
 
     await cluster.until(f"the count of {word!r} to grow", has_grown, pause=0.005)
 
 
 async def kill(cluster, language, lost):
-    """Kills a host, and asks each of its words. Returns a sentence about their answers."""
+    """Kills a host, and calls each of its words. Returns a sentence about their answers."""
     print(f"  kill -9 of the {language} program, which holds the counts of {len(lost):,} words")
     killed_at = time.monotonic()
     await cluster.kill(language)
-    hosts = collections.Counter(total.host for total in (await cluster.totals(lost)).values())
+    hosts = collections.Counter((await cluster.hosts(lost)).values())
     shares = " and ".join(f"{keys:,} in {host}" for host, keys in sorted(hosts.items()))
     seconds = time.monotonic() - killed_at
     return f"The {len(lost):,} lost keys answered again {seconds:.1f} s after the kill: {shares}."
@@ -65,8 +79,9 @@ async def count(commands, folder, options):
         half = (size + 1) // 2
         cluster.send(*paragraphs[:half][:WINDOW])
         await finish(cluster, paragraphs, 0, half)
-        totals = await cluster.stored_totals()
-        lost = {word: total for word, total in totals.items() if total.host == options.kill}
+        counts = dict(cluster.query(COUNTS))
+        hosts = await cluster.hosts(counts)
+        lost = {word: times for word, times in counts.items() if hosts[word] == options.kill}
 
         # The kill comes when the host is counting again, so that it interrupts real work.
         cluster.send(*paragraphs[half:][:WINDOW])
@@ -74,18 +89,18 @@ async def count(commands, folder, options):
         recovered, _ = await asyncio.gather(
             kill(cluster, options.kill, lost), finish(cluster, paragraphs, half, size)
         )
-        totals = await cluster.stored_totals()
+        counts = collections.Counter(dict(cluster.query(COUNTS)))
+        hosts = await cluster.hosts(list(counts)[:10])
         trace = await cluster.until(
             "a trace through all languages",
             lambda: asyncio.to_thread(waterfall.shortest_trace, folder, set(commands)),
         )
 
-    counts = collections.Counter({word: total.times for word, total in totals.items()})
     expected = collections.Counter(words_of("\n".join(paragraphs)))
-    print(f"\n{'The commonest words':22} entities  plain count  host")
-    for word, times in counts.most_common(10):
+    print(f"\n{COUNTS}\n  {'key':20} {'count':>8}  plain count  host")
+    for word, host in hosts.items():
         moved = f", taken over from {options.kill}" if word in lost else ""
-        print(f"  {word:20} {times:8,} {expected[word]:12,}  {totals[word].host}{moved}")
+        print(f"  {word:20} {counts[word]:8,} {expected[word]:12,}  {host}{moved}")
     print("\nThe trace of one paragraph", *waterfall.draw(trace), sep="\n  ")
     print(f"\n{recovered}")
     compare(counts, expected)
@@ -108,7 +123,9 @@ async def stay(commands, folder, paragraphs, command):
         async def read():
             for paragraph in itertools.cycle(paragraphs):
                 cluster.send(paragraph)
-                await asyncio.gather(cluster.counted(), asyncio.sleep(0.2))
+                await asyncio.sleep(0.2)
+                if cluster.processes["C"].returncode is not None:
+                    raise Failed("the C program has ended")
 
         print(f"\nThe console:     http://127.0.0.1:{port}/")
         print(f"In a terminal:   {command} top --socket {folder}/socket")
