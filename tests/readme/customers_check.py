@@ -1,5 +1,5 @@
 """Runs the shell lines of README.md in the working directory, which has its two programs. The caller has done what
-their first line does. They must print what their comments say."""
+their first line does. They must print what the page shows."""
 
 import contextlib
 import os
@@ -9,9 +9,10 @@ import signal
 import subprocess
 
 page = (pathlib.Path(__file__).resolve().parents[2] / "README.md").read_text()
-lines = re.search(r"^```sh\n\. scripts/activate.*?\n(.*?)^```", page, re.DOTALL | re.MULTILINE)[1]
-expected = re.findall(r"# (visit \d+)", lines)
-assert "visit 2" in expected and "kill -9" in lines, lines
+session = re.search(r"^```console\n\$ \. scripts/activate.*?\n(.*?)^```", page, re.DOTALL | re.MULTILINE)[1]
+lines = "\n".join(re.findall(r"^\$ (.*)", session, re.MULTILINE))
+expected = [line for line in session.splitlines() if not line.startswith("$ ")]
+assert "visit 2" in expected and "kill -9" in lines and "SELECT" in lines, session
 
 environment = {**os.environ, "PATH": f"/usr/bin:{os.environ['PATH']}", "PYTHONWARNINGS": "error"}
 with subprocess.Popen(

@@ -112,11 +112,10 @@ class Readme(unittest.TestCase):
 
     def test_customers_survive_a_kill(self):
         """Runs the programs as the page says, in the environment of scripts/activate."""
-        for language, name in ("go", "visit.go"), ("python", "customers.py"):
+        for language, name in ("java", "Visit.java"), ("python", "customers.py"):
             self.take(language, name)
             self.assertEqual((self.folder / name).read_text(), (ROOT / "examples/customers" / name).read_text())
-        (self.folder / "go.work").write_text(f"go 1.19\n\nuse {ROOT}/bindings/go\n")
-        self.environment["GOWORK"] = f"{self.folder}/go.work"
+        self.environment["CLASSPATH"] = f"{sys.build}/java/lib/*:."
         self.run_program("/usr/bin/python3", ROOT / "tests/readme/customers_check.py")
 
     def start(self, *command):
