@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"log"
-	"time"
 
 	"motet.dev/motet"
 )
@@ -20,8 +19,7 @@ func showReadiness(system *motet.System) {
 }
 
 func main() {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
+	ctx := context.Background()
 	settings := map[string]string{"cluster.enabled": "off", "log.level": "error"}
 	system, err := motet.Start(ctx, motet.Config{Settings: settings})
 	check(err)

@@ -2,10 +2,8 @@
 
 #include <iostream>
 
-using namespace std::chrono_literals;
-
 int main() {
     motet::Log log([](const motet::LogLine &line) { std::cout << line.system << ": " << line.text << "\n"; });
     motet::System system(motet::Config().set("system.name", "shop").set("remote.enabled", "off").set_log(log));
-    system.close(60s);
+    system.close();
 }

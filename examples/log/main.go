@@ -4,14 +4,12 @@ import (
 	"context"
 	"fmt"
 	"log"
-	"time"
 
 	"motet.dev/motet"
 )
 
 func main() {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
+	ctx := context.Background()
 	system, err := motet.Start(ctx, motet.Config{
 		Settings: map[string]string{"system.name": "shop", "remote.enabled": "off"},
 		Log:      func(line motet.LogLine) { fmt.Printf("%s: %s\n", line.System, line.Text) },

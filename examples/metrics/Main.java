@@ -1,11 +1,10 @@
 import dev.motet.*;
-import java.time.Duration;
 
 public class Main {
     public static void main(String[] arguments) {
-        try (var system = ActorSystem.start(new Config().set("log.level", "error"))) {
-            system.cluster().join(system.address());
-            system.cluster().waitUp(Duration.ofSeconds(60));
+        Config config = new Config().set("log.level", "error").set("cluster.url", "memory");
+        try (var system = ActorSystem.start(config)) {
+            system.cluster().waitUp();
 
             system.metrics()
                     .lines()

@@ -3,12 +3,9 @@
 #include <iostream>
 #include <sstream>
 
-using namespace std::chrono_literals;
-
 int main() {
-    motet::System system(motet::Config().set("log.level", "error"));
-    system.cluster().join(system.address());
-    system.cluster().wait_up(60s);
+    motet::System system(motet::Config().set("log.level", "error").set("cluster.url", "memory"));
+    system.cluster().wait_up();
 
     std::istringstream metrics(system.metrics());
     for (std::string line; std::getline(metrics, line);) {

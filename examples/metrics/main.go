@@ -5,19 +5,16 @@ import (
 	"fmt"
 	"log"
 	"strings"
-	"time"
 
 	"motet.dev/motet"
 )
 
 func main() {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
-	settings := map[string]string{"log.level": "error"}
+	ctx := context.Background()
+	settings := map[string]string{"log.level": "error", "cluster.url": "memory"}
 	system, err := motet.Start(ctx, motet.Config{Settings: settings})
 	check(err)
 	defer func() { check(system.Close(ctx)) }()
-	check(system.Cluster().Join(system.Address()))
 	check(system.Cluster().WaitUp(ctx))
 
 	for _, line := range strings.Split(system.Metrics(), "\n") {

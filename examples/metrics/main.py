@@ -4,8 +4,7 @@ import motet
 
 
 async def main():
-    async with motet.System({"log.level": "error"}) as system:
-        system.cluster.join(system.address)
+    async with motet.System({"log.level": "error", "cluster.url": "memory"}) as system:
         await system.cluster.wait_up()
 
         for line in system.metrics().splitlines():

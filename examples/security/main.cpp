@@ -1,28 +1,29 @@
 #include <motet/motet.hpp>
 
-#include <filesystem>
-#include <fstream>
 #include <iostream>
 
-using namespace std::chrono_literals;
-namespace fs = std::filesystem;
+struct Account : motet::Entity {
+    std::int64_t balance = 100;
+    MOTET_FIELDS(balance)
+
+    void deposit(std::int64_t amount) { balance += amount; }
+    std::int64_t get_balance() const { return balance; }
+
+    MOTET_METHODS(Account, "accounts", (deposit, amount), (get_balance))
+};
 
 int main() {
-    if (!fs::exists("node.key")) {
-        motet::create_keys("node.key");
-        std::string key;
-        std::ifstream("node.key.pub") >> key;
-        std::ofstream("authorized-keys") << key << " 127.0.0.1\n";
-        fs::permissions("authorized-keys", fs::perms::owner_read | fs::perms::owner_write);
-    }
-
     motet::Config config;
-    config.set("log.level", "error");
-    config.set("remote.curve.key-file", "node.key").set("remote.curve.authorized-keys-file", "authorized-keys");
-    motet::System first(config);
-    first.cluster().join(first.address());
-    first.cluster().wait_up(60s);
-    motet::System second(config.set("cluster.seed-nodes", first.address()));
-    second.cluster().wait_up(60s);
-    std::cout << second.cluster().state().members.size() << " members\n";
+    config.set("log.level", "error").set("cluster.url", "sqlite:bank.db");
+    motet::System member(config);
+    member.host<Account>({.entities = {.open_to_clients = {"get_balance"}}});
+
+    motet::System client(config.set("cluster.client.enabled", "on"));
+    auto ada = client.entity<Account>("ada");
+    std::cout << "Ada has " << ada.call<&Account::get_balance>().ask().get() << "\n";
+    try {
+        ada.call<&Account::deposit>(1000).ask().get();
+    } catch (const motet::Error &error) {
+        std::cout << "deposit: " << error.name() << "\n";
+    }
 }

@@ -2,47 +2,50 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log"
-	"os"
-	"strings"
-	"time"
 
 	"motet.dev/motet"
 )
 
-func main() {
-	if _, err := os.Stat("node.key"); err != nil {
-		check(motet.CreateKeys("node.key"))
-		key, err := os.ReadFile("node.key.pub")
-		check(err)
-		check(os.WriteFile("authorized-keys", []byte(strings.TrimSpace(string(key))+" 127.0.0.1\n"), 0o600))
-	}
+var Accounts = motet.NewEntity[*Account]("accounts")
 
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
-	settings := map[string]string{
-		"log.level":                         "error",
-		"remote.curve.key-file":             "node.key",
-		"remote.curve.authorized-keys-file": "authorized-keys",
-	}
-	first, err := motet.Start(ctx, motet.Config{Settings: settings})
-	check(err)
-	defer func() { check(first.Close(ctx)) }()
-	check(first.Cluster().Join(first.Address()))
-	check(first.Cluster().WaitUp(ctx))
-	settings["cluster.seed-nodes"] = first.Address()
-	second, err := motet.Start(ctx, motet.Config{Settings: settings})
-	check(err)
-	defer func() { check(second.Close(ctx)) }()
-	check(second.Cluster().WaitUp(ctx))
-	state, err := second.Cluster().State()
-	check(err)
-	fmt.Println(len(state.Members), "members")
+type Account struct {
+	Balance int64 `default:"100"`
+}
+type Sum struct{ Amount int64 }
+
+func (a *Account) Deposit(_ *motet.Context, s Sum) (motet.None, error) {
+	a.Balance += s.Amount
+	return motet.None{}, nil
 }
 
-func check(err error) {
+func (a *Account) GetBalance(*motet.Context, motet.None) (int64, error) { return a.Balance, nil }
+
+func main() {
+	ctx := context.Background()
+	settings := map[string]string{"log.level": "error", "cluster.url": "sqlite:bank.db"}
+	member := must(motet.Start(ctx, motet.Config{Settings: settings}))
+	defer member.Close(ctx)
+	if err := Accounts.Host(member, nil, motet.EntityOptions{OpenToClients: []string{"GetBalance"}}); err != nil {
+		log.Fatal(err)
+	}
+
+	settings["cluster.client.enabled"] = "on"
+	client := must(motet.Start(ctx, motet.Config{Settings: settings}))
+	defer client.Close(ctx)
+	ada := Accounts.Get(client, "ada")
+	fmt.Println("Ada has", must(motet.Call(ada, (*Account).GetBalance, motet.None{}).Ask(ctx)))
+	var failure *motet.Error
+	if _, err := motet.Call(ada, (*Account).Deposit, Sum{1000}).Ask(ctx); errors.As(err, &failure) {
+		fmt.Println("deposit:", failure.Code)
+	}
+}
+
+func must[T any](value T, err error) T {
 	if err != nil {
 		log.Fatal(err)
 	}
+	return value
 }

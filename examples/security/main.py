@@ -1,27 +1,29 @@
 import asyncio
-from pathlib import Path
 
 import motet
 
 
-async def main():
-    if not Path("node.key").exists():
-        motet.create_keys("node.key")
-        key = Path("node.key.pub").read_text().strip()
-        Path("authorized-keys").write_text(f"{key} 127.0.0.1\n")
-        Path("authorized-keys").chmod(0o600)
+class Account(motet.Entity, name="accounts"):
+    balance: int = 100
 
-    settings = {
-        "log.level": "error",
-        "remote.curve.key-file": "node.key",
-        "remote.curve.authorized-keys-file": "authorized-keys",
-    }
-    async with motet.System(settings) as first:
-        first.cluster.join(first.address)
-        await first.cluster.wait_up()
-        async with motet.System({**settings, "cluster.seed-nodes": first.address}) as second:
-            await second.cluster.wait_up()
-            print(len(second.cluster.state().members), "members")
+    async def deposit(self, amount: int) -> None:
+        self.balance += amount
+
+    async def get_balance(self) -> int:
+        return self.balance
+
+
+async def main():
+    settings = {"log.level": "error", "cluster.url": "sqlite:bank.db"}
+    async with motet.System(settings) as member:
+        member.host(Account, open_to_clients=["get_balance"])
+        async with motet.System({**settings, "cluster.client.enabled": True}) as client:
+            ada = client.entity(Account, "ada")
+            print("Ada has", await ada.get_balance())
+            try:
+                await ada.deposit(1000)
+            except motet.Error as error:
+                print("deposit:", error.code.name)
 
 
 asyncio.run(main())

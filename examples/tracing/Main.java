@@ -1,31 +1,25 @@
 import dev.motet.*;
-import java.time.Duration;
 
 public class Main {
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
+    @EntityName("tills")
+    interface Till {
+        String sell(String what);
+    }
 
-    @MessageType("shop.Order")
-    record Order(String what) {}
-
-    @MessageType("shop.Receipt")
-    record Receipt(String text) {}
-
-    static void sell(Context context, Object order) {
-        String customer = context.system().baggage("customer");
-        context.reply(new Receipt(((Order) order).what() + " for " + customer));
+    static class TillEntity extends Entity<Till> implements Till {
+        public String sell(String what) {
+            return what + " for " + context().actor().system().baggage("customer");
+        }
     }
 
     public static void main(String[] arguments) {
-        Config config = new Config().set("log.level", "error").register(Order.class, Receipt.class);
+        Config config = new Config().set("log.level", "error");
         try (var shop = ActorSystem.start(config);
                 var office = ActorSystem.start(config)) {
-            shop.spawn(Props.of(() -> Main::sell), "till");
-            ActorRef till = office.ref(shop.address() + "/user/till");
+            shop.host(Till.class, TillEntity::new);
             try (Span span = office.span("buy")) {
                 span.setBaggage("customer", "Ada");
-                System.out.println(till.ask(new Order("bread"), TIMEOUT, Receipt.class)
-                        .join()
-                        .text());
+                System.out.println(office.entity(Till.class, "front").sell("bread"));
             }
         }
     }

@@ -42,11 +42,10 @@ async def main():
             traceparent.split("-")[1] == span.traceparent.split("-")[1],
         )
 
-    async with motet.System({"log.level": "error"}) as office:
-        office.cluster.join(office.address)
-        async with motet.System(
-            {"log.level": "error", "cluster.seed-nodes": office.address}
-        ) as shop:
+    settings = {"log.level": "error", "cluster.url": "sqlite:shop.db"}
+    async with motet.System(settings) as office:
+        await office.cluster.wait_up()
+        async with motet.System(settings) as shop:
             await shop.cluster.wait_up()
             prices, copy = office.replicated_map("prices"), shop.replicated_map("prices")
             with shop.span("open") as span:

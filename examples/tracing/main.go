@@ -4,28 +4,22 @@ import (
 	"context"
 	"fmt"
 	"log"
-	"time"
 
 	"motet.dev/motet"
 )
 
+var Tills = motet.NewEntity[*Till]("tills")
+
+type Till struct{}
 type Order struct{ What string }
 
-type Receipt struct{ Text string }
-
-func sell(ctx *motet.Context, order any) error {
+func (*Till) Sell(ctx *motet.Context, order Order) (string, error) {
 	customer, err := ctx.System().Baggage(ctx, "customer")
-	if err != nil {
-		return err
-	}
-	return ctx.Reply(Receipt{order.(Order).What + " for " + customer})
+	return order.What + " for " + customer, err
 }
 
 func main() {
-	motet.Register[Order]("shop.Order")
-	motet.Register[Receipt]("shop.Receipt")
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
+	ctx := context.Background()
 	settings := map[string]string{"log.level": "error"}
 	shop, err := motet.Start(ctx, motet.Config{Settings: settings})
 	check(err)
@@ -33,19 +27,16 @@ func main() {
 	office, err := motet.Start(ctx, motet.Config{Settings: settings})
 	check(err)
 	defer func() { check(office.Close(ctx)) }()
-	_, err = shop.Spawn(motet.Func(sell), "till")
-	check(err)
-	till, err := office.Ref(shop.Address() + "/user/till")
-	check(err)
+	check(Tills.Host(shop, nil))
 
 	traced, span, err := office.StartSpan(ctx, "buy")
 	check(err)
 	traced, err = span.SetBaggage(traced, "customer", "Ada")
 	check(err)
-	receipt, err := motet.Ask[Receipt](traced, till, Order{"bread"})
+	receipt, err := motet.Call(Tills.Get(office, "front"), (*Till).Sell, Order{"bread"}).Ask(traced)
 	span.End(err)
 	check(err)
-	fmt.Println(receipt.Text)
+	fmt.Println(receipt)
 }
 
 func check(err error) {
