@@ -1,11 +1,8 @@
 import dev.motet.*;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 
 public class Main {
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
-
     @MessageType("shop.Order")
     record Order(long count) {}
 
@@ -33,8 +30,7 @@ public class Main {
             ActorRef till = system.spawn(props, "till");
             for (int count : List.of(2, 3, 0, 1)) {
                 try {
-                    Total total =
-                            till.ask(new Order(count), TIMEOUT, Total.class).join();
+                    Total total = till.ask(new Order(count), Total.class).join();
                     System.out.println(total.count() + " sold");
                 } catch (CompletionException failed) {
                     System.out.println(((MotetException) failed.getCause()).code());

@@ -3,8 +3,6 @@
 #include <iostream>
 #include <stdexcept>
 
-using namespace std::chrono_literals;
-
 struct Order {
     std::int64_t count = 0;
     MOTET_FIELDS(count)
@@ -34,7 +32,7 @@ int main() {
     motet::Ref till = system.spawn(motet::supervised(motet::actor<Till>(), {.max_retries = 3}), "till");
     for (int count : {2, 3, 0, 1}) {
         try {
-            std::cout << till.ask<Total>(Order{count}, 60s).get().count << " sold\n";
+            std::cout << till.ask<Total>(Order{count}).get().count << " sold\n";
         } catch (const motet::Error &error) {
             std::cout << error.name() << "\n";
         }

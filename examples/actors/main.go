@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"log"
-	"time"
 
 	"motet.dev/motet"
 )
@@ -28,8 +27,7 @@ func (t *Till) Receive(ctx *motet.Context, message any) error {
 func main() {
 	motet.Register[Order]("shop.Order")
 	motet.Register[Total]("shop.Total")
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
+	ctx := context.Background()
 	settings := map[string]string{"log.level": "off"}
 	system, err := motet.Start(ctx, motet.Config{Settings: settings})
 	check(err)

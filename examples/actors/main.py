@@ -29,7 +29,7 @@ async def main():
         till = system.spawn(motet.Props(Till).supervised(max_retries=3), "till")
         for count in 2, 3, 0, 1:
             try:
-                print((await till.ask(Order(count), timeout=60)).count, "sold")
+                print((await till.ask(Order(count))).count, "sold")
             except motet.Error as error:
                 print(error.code.name)
 

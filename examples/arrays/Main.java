@@ -1,9 +1,6 @@
 import dev.motet.*;
-import java.time.Duration;
 
 public class Main {
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
-
     @MessageType("model.Image")
     record Image(NdArray pixels) {}
 
@@ -25,7 +22,7 @@ public class Main {
             server.spawn(Props.of(() -> Main::count), "model");
             ActorRef model = camera.ref(server.address() + "/user/model");
             Image image = new Image(NdArray.of(new float[1000 * 1000]).reshape(1000, 1000));
-            System.out.println(model.ask(image, TIMEOUT, Dark.class).join().count() + " dark pixels");
+            System.out.println(model.ask(image, Dark.class).join().count() + " dark pixels");
         }
     }
 }

@@ -4,8 +4,6 @@
 #include <iostream>
 #include <vector>
 
-using namespace std::chrono_literals;
-
 struct Image {
     motet::Array<float> pixels;
     MOTET_FIELDS(pixels)
@@ -27,5 +25,5 @@ int main() {
     server.spawn(motet::actor(count), "model");
     motet::Ref model = camera.ref(server.address() + "/user/model");
     Image image{motet::Array<float>({1000, 1000}, std::vector<float>(1000 * 1000))};
-    std::cout << model.ask<Dark>(image, 60s).get().count << " dark pixels\n";
+    std::cout << model.ask<Dark>(image).get().count << " dark pixels\n";
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"log"
-	"time"
 
 	"motet.dev/motet"
 )
@@ -26,8 +25,7 @@ func count(ctx *motet.Context, image any) error {
 func main() {
 	motet.Register[Image]("model.Image")
 	motet.Register[Dark]("model.Dark")
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
+	ctx := context.Background()
 	settings := map[string]string{"log.level": "error"}
 	server, err := motet.Start(ctx, motet.Config{Settings: settings})
 	check(err)

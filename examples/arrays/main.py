@@ -25,7 +25,7 @@ async def main():
         server.spawn(count, "model")
         model = camera.ref(f"{server.address}/user/model")
         image = Image(numpy.zeros((1000, 1000), numpy.float32))
-        print((await model.ask(image, timeout=60)).count, "dark pixels")
+        print((await model.ask(image)).count, "dark pixels")
 
 
 asyncio.run(main())

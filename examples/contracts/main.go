@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"log"
 	"os"
-	"time"
 
 	"motet.dev/motet"
 )
@@ -17,8 +16,7 @@ type Order struct {
 
 func main() {
 	motet.Register[Order]("shop.Order")
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
+	ctx := context.Background()
 	settings := map[string]string{"remote.enabled": "off", "log.level": "error"}
 	system, err := motet.Start(ctx, motet.Config{Settings: settings})
 	check(err)

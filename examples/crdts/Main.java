@@ -1,30 +1,24 @@
 import dev.motet.*;
 import dev.motet.map.Consistency;
-import java.time.Duration;
 
 public class Main {
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
-
     public static void main(String[] arguments) {
-        Config config = new Config().set("log.level", "error");
-        try (var first = ActorSystem.start(config)) {
-            first.cluster().join(first.address());
-            first.cluster().waitUp(TIMEOUT);
-            try (var second = ActorSystem.start(config.set("cluster.seed-nodes", first.address()))) {
-                second.cluster().waitUp(TIMEOUT);
+        Config config = new Config().set("cluster.url", "sqlite:cluster.db").set("log.level", "error");
+        try (var first = ActorSystem.start(config);
+                var second = ActorSystem.start(config)) {
+            first.cluster().waitUp();
+            second.cluster().waitUp();
 
-                var here = first.replicatedMap("shop");
-                var there = second.replicatedMap("shop");
-                here.counter("cart/cents").add(250).join();
-                there.counter("cart/cents").add(110).join();
-                here.set("cart/items").add("bread").join();
-                there.set("cart/items").add("milk").join();
+            var here = first.replicatedMap("shop");
+            var there = second.replicatedMap("shop");
+            here.counter("cart/cents").add(250).join();
+            there.counter("cart/cents").add(110).join();
+            here.set("cart/items").add("bread").join();
+            there.set("cart/items").add("milk").join();
 
-                System.out.println(
-                        there.counter("cart/cents").get(Consistency.ALL).join() + " cents");
-                System.out.println(
-                        there.set("cart/items").get(Consistency.ALL).join().size() + " items");
-            }
+            System.out.println(there.counter("cart/cents").get(Consistency.ALL).join() + " cents");
+            System.out.println(
+                    there.set("cart/items").get(Consistency.ALL).join().size() + " items");
         }
     }
 }

@@ -2,16 +2,12 @@
 
 #include <iostream>
 
-using namespace std::chrono_literals;
-
 int main() {
     motet::Config config;
-    config.set("log.level", "error");
-    motet::System first(config);
-    first.cluster().join(first.address());
-    first.cluster().wait_up(60s);
-    motet::System second(config.set("cluster.seed-nodes", first.address()));
-    second.cluster().wait_up(60s);
+    config.set("cluster.url", "sqlite:cluster.db").set("log.level", "error");
+    motet::System first(config), second(config);
+    first.cluster().wait_up();
+    second.cluster().wait_up();
 
     auto here = first.replicated_map("shop");
     auto there = second.replicated_map("shop");

@@ -4,24 +4,20 @@ import (
 	"context"
 	"fmt"
 	"log"
-	"time"
 
 	"motet.dev/motet"
 )
 
 func main() {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
-	settings := map[string]string{"log.level": "error"}
+	ctx := context.Background()
+	settings := map[string]string{"cluster.url": "sqlite:cluster.db", "log.level": "error"}
 	first, err := motet.Start(ctx, motet.Config{Settings: settings})
 	check(err)
 	defer func() { check(first.Close(ctx)) }()
-	check(first.Cluster().Join(first.Address()))
-	check(first.Cluster().WaitUp(ctx))
-	settings["cluster.seed-nodes"] = first.Address()
 	second, err := motet.Start(ctx, motet.Config{Settings: settings})
 	check(err)
 	defer func() { check(second.Close(ctx)) }()
+	check(first.Cluster().WaitUp(ctx))
 	check(second.Cluster().WaitUp(ctx))
 
 	here, err := first.ReplicatedMap("shop")

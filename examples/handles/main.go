@@ -4,14 +4,12 @@ import (
 	"context"
 	"fmt"
 	"log"
-	"time"
 
 	"motet.dev/motet"
 )
 
 func main() {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
+	ctx := context.Background()
 	settings := map[string]string{"remote.enabled": "off", "log.level": "error"}
 	system, err := motet.Start(ctx, motet.Config{Settings: settings})
 	check(err)

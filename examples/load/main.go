@@ -10,19 +10,14 @@ import (
 )
 
 func main() {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
-	settings := map[string]string{"log.level": "error", "cluster.load.interval": "100ms"}
+	ctx := context.Background()
+	settings := map[string]string{"cluster.url": "sqlite:cluster.db", "log.level": "error", "cluster.load.interval": "100ms"}
 	first, err := motet.Start(ctx, motet.Config{Settings: settings})
 	check(err)
 	defer func() { check(first.Close(ctx)) }()
-	check(first.Cluster().Join(first.Address()))
-	check(first.Cluster().WaitUp(ctx))
-	settings["cluster.seed-nodes"] = first.Address()
 	second, err := motet.Start(ctx, motet.Config{Settings: settings})
 	check(err)
 	defer func() { check(second.Close(ctx)) }()
-	check(second.Cluster().WaitUp(ctx))
 
 	there, err := second.Ref("/system/load")
 	check(err)

@@ -1,16 +1,13 @@
 import dev.motet.*;
-import java.time.Duration;
 
 public class Main {
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
-
     public static void main(String[] arguments) {
         Config config = new Config().set("log.level", "error").set("cluster.roles", "backend");
         try (var first = ActorSystem.start(config)) {
             first.cluster().join(first.address());
-            first.cluster().waitUp(TIMEOUT);
+            first.cluster().waitUp();
             try (var second = ActorSystem.start(config.set("cluster.seed-nodes", first.address()))) {
-                second.cluster().waitUp(TIMEOUT);
+                second.cluster().waitUp();
 
                 for (var member : second.cluster().state().members()) {
                     System.out.println(member.status() + " " + String.join(" ", member.roles()));

@@ -4,14 +4,12 @@ import (
 	"context"
 	"fmt"
 	"log"
-	"time"
 
 	"motet.dev/motet"
 )
 
 func main() {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
+	ctx := context.Background()
 	settings := map[string]string{"log.level": "error", "cluster.roles": "backend"}
 	first, err := motet.Start(ctx, motet.Config{Settings: settings})
 	check(err)

@@ -1,11 +1,8 @@
 import dev.motet.*;
 import dev.motet.partition.PartitionShare;
 import dev.motet.partition.SetPartitionShare;
-import java.time.Duration;
 
 public class Main {
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
-
     @MessageType("demo.Locate")
     record Locate(long key) {}
 
@@ -13,32 +10,28 @@ public class Main {
     record Location(String node) {}
 
     static ActorRef spawnLocators(ActorSystem system, String node) {
-        system.cluster().waitUp(TIMEOUT);
         Actor locate = (context, message) -> context.reply(new Location(node));
         return system.spawn(
                 Props.partitions(Props.of(() -> locate), Partitions.of(20).key("key")), "locators");
     }
 
     public static void main(String[] arguments) throws InterruptedException {
-        Config config = new Config().set("log.level", "error").register(Locate.class, Location.class);
-        try (var first = ActorSystem.start(config)) {
-            first.cluster().join(first.address());
+        Config config = new Config()
+                .set("cluster.url", "sqlite:cluster.db")
+                .set("log.level", "error")
+                .register(Locate.class, Location.class);
+        try (var first = ActorSystem.start(config);
+                var second = ActorSystem.start(config)) {
             ActorRef here = spawnLocators(first, "first");
-            try (var second = ActorSystem.start(config.set("cluster.seed-nodes", first.address()))) {
-                spawnLocators(second, "second");
+            spawnLocators(second, "second");
 
-                here.ask(new SetPartitionShare(0, ""), TIMEOUT, PartitionShare.class)
-                        .join();
-                for (int key = 0; key < 20; key++) {
-                    while (!here.ask(new Locate(key), TIMEOUT, Location.class)
-                            .join()
-                            .node()
-                            .equals("second")) {
-                        Thread.sleep(100);
-                    }
+            here.ask(new SetPartitionShare(0, ""), PartitionShare.class).join();
+            for (int key = 0; key < 20; key++) {
+                while (!here.ask(new Locate(key), Location.class).join().node().equals("second")) {
+                    Thread.sleep(100);
                 }
-                System.out.println("all keys are on the second node");
             }
+            System.out.println("all keys are on the second node");
         }
     }
 }

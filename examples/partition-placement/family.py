@@ -27,29 +27,23 @@ def spawn_family(system, node, weight):
 
     family = ["/user/accounts", "/user/orders"]
     accounts = motet.partitions(reply, 50, key="customer", family=family, weight=weight)
-    orders = motet.partitions(
-        reply, 50, key="customer", family=family
-    )  # they have no weight of their own
+    orders = motet.partitions(reply, 50, key="customer", family=family)  # no weight of their own
     return system.spawn(accounts, "accounts"), system.spawn(orders, "orders")
 
 
 async def locate(partitions):
-    return {(await partitions.ask(Locate(customer), timeout=60)).node for customer in range(20)}
+    return {(await partitions.ask(Locate(customer))).node for customer in range(20)}
 
 
 async def main():
-    async with motet.System({"log.level": "error"}) as first:
-        first.cluster.join(first.address)
-        async with motet.System(
-            {"log.level": "error", "cluster.seed-nodes": first.address}
-        ) as second:
-            await second.cluster.wait_up()
-            accounts, orders = spawn_family(first, "first", "0")
-            spawn_family(second, "second", "100")
-            for name, partitions in ("accounts:", accounts), ("orders:", orders):
-                while "first" in (nodes := await locate(partitions)):  # some may still have to move
-                    await asyncio.sleep(0.1)
-                print(name, *nodes)
+    settings = {"cluster.url": "sqlite:cluster.db", "log.level": "error"}
+    async with motet.System(settings) as first, motet.System(settings) as second:
+        accounts, orders = spawn_family(first, "first", "0")
+        spawn_family(second, "second", "100")
+        for name, partitions in ("accounts:", accounts), ("orders:", orders):
+            while "first" in (nodes := await locate(partitions)):  # some may still have to move
+                await asyncio.sleep(0.1)
+            print(name, *nodes)
 
 
-asyncio.run(asyncio.wait_for(main(), 60))
+asyncio.run(main())

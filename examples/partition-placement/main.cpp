@@ -17,23 +17,21 @@ MOTET_MESSAGE(Locate, "demo.Locate");
 MOTET_MESSAGE(Location, "demo.Location");
 
 motet::Ref spawn_locators(motet::System &system, const std::string &node) {
-    system.cluster().wait_up(60s);
     auto locate = [node](motet::Context &context, const Locate &) { context.reply(Location{node}); };
     return system.spawn(motet::partitions(motet::actor(locate), 20, {.key = "key"}), "locators");
 }
 
 int main() {
     motet::Config config;
-    config.set("log.level", "error");
+    config.set("cluster.url", "sqlite:cluster.db").set("log.level", "error");
     motet::System first(config);
-    first.cluster().join(first.address());
     motet::Ref here = spawn_locators(first, "first");
-    motet::System second(config.set("cluster.seed-nodes", first.address()));
+    motet::System second(config);
     spawn_locators(second, "second");
 
-    here.ask<motet::partition::PartitionShare>(motet::partition::SetPartitionShare{0, ""}, 60s).get();
+    here.ask<motet::partition::PartitionShare>(motet::partition::SetPartitionShare{0, ""}).get();
     for (int key = 0; key < 20; ++key) {
-        while (here.ask<Location>(Locate{key}, 60s).get().node != "second") {
+        while (here.ask<Location>(Locate{key}).get().node != "second") {
             std::this_thread::sleep_for(100ms);
         }
     }

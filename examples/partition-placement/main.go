@@ -13,8 +13,7 @@ type Locate struct{ Key int64 }
 
 type Location struct{ Node string }
 
-func spawnLocators(ctx context.Context, system *motet.System, node string) *motet.Ref {
-	check(system.Cluster().WaitUp(ctx))
+func spawnLocators(system *motet.System, node string) *motet.Ref {
 	locate := motet.Func(func(ctx *motet.Context, _ any) error { return ctx.Reply(Location{node}) })
 	locators, err := system.Spawn(motet.Partitions(locate, 20, motet.PartitionOptions{Key: "key"}), "locators")
 	check(err)
@@ -24,19 +23,16 @@ func spawnLocators(ctx context.Context, system *motet.System, node string) *mote
 func main() {
 	motet.Register[Locate]("demo.Locate")
 	motet.Register[Location]("demo.Location")
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
-	settings := map[string]string{"log.level": "error"}
+	ctx := context.Background()
+	settings := map[string]string{"cluster.url": "sqlite:cluster.db", "log.level": "error"}
 	first, err := motet.Start(ctx, motet.Config{Settings: settings})
 	check(err)
 	defer func() { check(first.Close(ctx)) }()
-	check(first.Cluster().Join(first.Address()))
-	here := spawnLocators(ctx, first, "first")
-	settings["cluster.seed-nodes"] = first.Address()
+	here := spawnLocators(first, "first")
 	second, err := motet.Start(ctx, motet.Config{Settings: settings})
 	check(err)
 	defer func() { check(second.Close(ctx)) }()
-	spawnLocators(ctx, second, "second")
+	spawnLocators(second, "second")
 
 	_, err = motet.Ask[motet.PartitionShare](ctx, here, motet.SetPartitionShare{Weight: 0})
 	check(err)

@@ -35,22 +35,15 @@ async def take_turns(system, name, position):
 
 
 async def main():
-    async with motet.System({"log.level": "error"}) as first:
-        first.cluster.join(first.address)
-        await first.cluster.wait_up()
-        async with motet.System(
-            {"log.level": "error", "cluster.seed-nodes": first.address}
-        ) as second:
-            await second.cluster.wait_up()
-            partitions = await take_turns(first, "even", 0)
-            await take_turns(second, "odd", 1)
-            for key in range(4):
-                while (found := await partitions.ask(Locate(key), timeout=60)).node != (
-                    "even",
-                    "odd",
-                )[found.number % 2]:
-                    await asyncio.sleep(0.1)
-            print("each partition is where the strategy wants it")
+    settings = {"cluster.url": "sqlite:cluster.db", "log.level": "error"}
+    async with motet.System(settings) as first, motet.System(settings) as second:
+        partitions = await take_turns(first, "even", 0)
+        await take_turns(second, "odd", 1)
+        names = "even", "odd"
+        for key in range(4):
+            while (found := await partitions.ask(Locate(key))).node != names[found.number % 2]:
+                await asyncio.sleep(0.1)
+        print("each partition is where the strategy wants it")
 
 
 asyncio.run(main())

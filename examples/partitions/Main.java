@@ -1,12 +1,9 @@
 import dev.motet.*;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 public class Main {
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
-
     @MessageType("bank.Payment")
     record Payment(String customer, long amount) {}
 
@@ -25,22 +22,23 @@ public class Main {
     }
 
     public static void main(String[] arguments) {
-        Config config = new Config().set("log.level", "error").register(Payment.class, Balance.class);
-        try (var first = ActorSystem.start(config)) {
-            first.cluster().join(first.address());
-            first.cluster().waitUp(TIMEOUT);
-            try (var second = ActorSystem.start(config.set("cluster.seed-nodes", first.address()))) {
-                second.cluster().waitUp(TIMEOUT);
+        Config config = new Config()
+                .set("cluster.url", "sqlite:cluster.db")
+                .set("log.level", "error")
+                .register(Payment.class, Balance.class);
+        try (var first = ActorSystem.start(config);
+                var second = ActorSystem.start(config)) {
+            first.cluster().waitUp();
+            second.cluster().waitUp();
 
-                Partitions partitions = Partitions.of(50).key("customer");
-                Props props = Props.partitions(Props.of(Accounts::new), partitions);
-                ActorRef here = first.spawn(props, "accounts");
-                ActorRef there = second.spawn(props, "accounts");
-                for (Payment payment : List.of(new Payment("Ada", 10), new Payment("Bob", 25))) {
-                    Balance once = here.ask(payment, TIMEOUT, Balance.class).join();
-                    Balance twice = there.ask(payment, TIMEOUT, Balance.class).join();
-                    System.out.println(payment.customer() + " " + once.amount() + " " + twice.amount());
-                }
+            Partitions partitions = Partitions.of(50).key("customer");
+            Props props = Props.partitions(Props.of(Accounts::new), partitions);
+            ActorRef here = first.spawn(props, "accounts");
+            ActorRef there = second.spawn(props, "accounts");
+            for (Payment payment : List.of(new Payment("Ada", 10), new Payment("Bob", 25))) {
+                Balance once = here.ask(payment, Balance.class).join();
+                Balance twice = there.ask(payment, Balance.class).join();
+                System.out.println(payment.customer() + " " + once.amount() + " " + twice.amount());
             }
         }
     }

@@ -39,7 +39,7 @@ async def main():
         backend.host("customers", Customer)
         for key, path in ("Ada", "cart"), ("Bob", "wishlist"):
             envelope = motet.partition.ChildEnvelope(key, path, Describe())
-            print((await backend.entity("customers", key).ask(envelope, timeout=60)).text)
+            print((await backend.entity("customers", key).ask(envelope)).text)
 
 
 asyncio.run(main())

@@ -3,8 +3,6 @@
 #include <iostream>
 #include <map>
 
-using namespace std::chrono_literals;
-
 struct Payment {
     std::string customer;
     std::int64_t amount = 0;
@@ -29,19 +27,17 @@ struct Accounts {
 
 int main() {
     motet::Config config;
-    config.set("log.level", "error");
-    motet::System first(config);
-    first.cluster().join(first.address());
-    first.cluster().wait_up(60s);
-    motet::System second(config.set("cluster.seed-nodes", first.address()));
-    second.cluster().wait_up(60s);
+    config.set("cluster.url", "sqlite:cluster.db").set("log.level", "error");
+    motet::System first(config), second(config);
+    first.cluster().wait_up();
+    second.cluster().wait_up();
 
     auto props = motet::partitions(motet::actor<Accounts>(), 50, {.key = "customer"});
     motet::Ref here = first.spawn(props, "accounts");
     motet::Ref there = second.spawn(props, "accounts");
     for (const Payment &payment : {Payment{"Ada", 10}, Payment{"Bob", 25}}) {
-        Balance once = here.ask<Balance>(payment, 60s).get();
-        Balance twice = there.ask<Balance>(payment, 60s).get();
+        Balance once = here.ask<Balance>(payment).get();
+        Balance twice = there.ask<Balance>(payment).get();
         std::cout << payment.customer << " " << once.amount << " " << twice.amount << "\n";
     }
 }

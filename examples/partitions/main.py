@@ -26,19 +26,17 @@ class Accounts(motet.Actor):
 
 
 async def main():
-    settings = {"log.level": "error"}
-    async with motet.System(settings) as first:
-        first.cluster.join(first.address)
+    settings = {"cluster.url": "sqlite:cluster.db", "log.level": "error"}
+    async with motet.System(settings) as first, motet.System(settings) as second:
         await first.cluster.wait_up()
-        async with motet.System({**settings, "cluster.seed-nodes": first.address}) as second:
-            await second.cluster.wait_up()
+        await second.cluster.wait_up()
 
-            props = motet.partitions(Accounts, 50, key="customer")
-            here, there = first.spawn(props, "accounts"), second.spawn(props, "accounts")
-            for payment in Payment("Ada", 10), Payment("Bob", 25):
-                once = await here.ask(payment, timeout=60)
-                twice = await there.ask(payment, timeout=60)
-                print(payment.customer, once.amount, twice.amount)
+        props = motet.partitions(Accounts, 50, key="customer")
+        here, there = first.spawn(props, "accounts"), second.spawn(props, "accounts")
+        for payment in Payment("Ada", 10), Payment("Bob", 25):
+            once = await here.ask(payment)
+            twice = await there.ask(payment)
+            print(payment.customer, once.amount, twice.amount)
 
 
 asyncio.run(main())

@@ -43,7 +43,7 @@ async def main(host):
         store = system.spawn(motet.Props(Store, host, closed), "store")
         for amount in 30, 80, 10, 95:
             try:
-                print("stock:", (await store.ask(Take(amount), timeout=30)).amount)
+                print("stock:", (await store.ask(Take(amount))).amount)
             except motet.FailedError as error:
                 print("failed:", error)
         await closed.wait()

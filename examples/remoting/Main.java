@@ -1,9 +1,6 @@
 import dev.motet.*;
-import java.time.Duration;
 
 public class Main {
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
-
     @MessageType("shop.Order")
     record Order(String what) {}
 
@@ -21,7 +18,7 @@ public class Main {
             shop.spawn(Props.of(() -> Main::sell), "till");
             ActorRef till = office.ref(shop.address() + "/user/till");
             System.out.println(
-                    till.ask(new Order("bread"), TIMEOUT, Receipt.class).join().text());
+                    till.ask(new Order("bread"), Receipt.class).join().text());
         }
     }
 }

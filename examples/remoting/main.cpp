@@ -2,8 +2,6 @@
 
 #include <iostream>
 
-using namespace std::chrono_literals;
-
 struct Order {
     std::string what;
     MOTET_FIELDS(what)
@@ -22,5 +20,5 @@ int main() {
     auto sell = [](motet::Context &context, const Order &order) { context.reply(Receipt{order.what + ", sold"}); };
     shop.spawn(motet::actor(sell), "till");
     motet::Ref till = office.ref(shop.address() + "/user/till");
-    std::cout << till.ask<Receipt>(Order{"bread"}, 60s).get().text << "\n";
+    std::cout << till.ask<Receipt>(Order{"bread"}).get().text << "\n";
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"log"
-	"time"
 
 	"motet.dev/motet"
 )
@@ -20,8 +19,7 @@ func sell(ctx *motet.Context, order any) error {
 func main() {
 	motet.Register[Order]("shop.Order")
 	motet.Register[Receipt]("shop.Receipt")
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
+	ctx := context.Background()
 	settings := map[string]string{"log.level": "error"}
 	shop, err := motet.Start(ctx, motet.Config{Settings: settings})
 	check(err)

@@ -22,7 +22,7 @@ async def main():
     async with motet.System(settings) as shop, motet.System(settings) as office:
         shop.spawn(sell, "till")
         till = office.ref(f"{shop.address}/user/till")
-        print((await till.ask(Order("bread"), timeout=60)).text)
+        print((await till.ask(Order("bread"))).text)
 
 
 asyncio.run(main())

@@ -2,8 +2,6 @@
 
 #include <iostream>
 
-using namespace std::chrono_literals;
-
 struct Price {
     std::int64_t cents = 0;
     MOTET_FIELDS(cents)
@@ -12,12 +10,10 @@ MOTET_MESSAGE(Price, "shop.Price");
 
 int main() {
     motet::Config config;
-    config.set("log.level", "error");
-    motet::System first(config);
-    first.cluster().join(first.address());
-    first.cluster().wait_up(60s);
-    motet::System second(config.set("cluster.seed-nodes", first.address()));
-    second.cluster().wait_up(60s);
+    config.set("cluster.url", "sqlite:cluster.db").set("log.level", "error");
+    motet::System first(config), second(config);
+    first.cluster().wait_up();
+    second.cluster().wait_up();
 
     auto prices = first.replicated_map("prices");
     prices.put("bread", Price{250}).get();
@@ -25,6 +21,6 @@ int main() {
     std::cout << "bread " << copy.get<Price>("bread").get().value().cents << "\n";
 
     prices.put("milk", Price{110}).get();
-    first.close(60s);
+    first.close();
     std::cout << "milk " << copy.get<Price>("milk").get().value().cents << "\n";
 }

@@ -9,21 +9,19 @@ class Price:
 
 
 async def main():
-    settings = {"log.level": "error"}
-    async with motet.System(settings) as first:
-        first.cluster.join(first.address)
+    settings = {"cluster.url": "sqlite:cluster.db", "log.level": "error"}
+    async with motet.System(settings) as first, motet.System(settings) as second:
         await first.cluster.wait_up()
-        async with motet.System({**settings, "cluster.seed-nodes": first.address}) as second:
-            await second.cluster.wait_up()
+        await second.cluster.wait_up()
 
-            prices = first.replicated_map("prices")
-            await prices.put("bread", Price(250))
-            copy = second.replicated_map("prices")
-            print("bread", (await copy.get("bread", Price)).cents)
+        prices = first.replicated_map("prices")
+        await prices.put("bread", Price(250))
+        copy = second.replicated_map("prices")
+        print("bread", (await copy.get("bread", Price)).cents)
 
-            await prices.put("milk", Price(110))
-            await first.close()
-            print("milk", (await copy.get("milk", Price)).cents)
+        await prices.put("milk", Price(110))
+        await first.close()
+        print("milk", (await copy.get("milk", Price)).cents)
 
 
 asyncio.run(main())

@@ -1,12 +1,9 @@
 import dev.motet.*;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 public class Main {
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
-
     @MessageType("shop.Order")
     record Order(String customer, long count) {}
 
@@ -29,7 +26,7 @@ public class Main {
             var logic = new Routing.ConsistentHashing("customer");
             ActorRef tills = system.spawn(Props.pool(Props.of(Till::new), logic, 3), "tills");
             for (Order order : List.of(new Order("Ada", 1), new Order("Bob", 2), new Order("Ada", 3))) {
-                Total total = tills.ask(order, TIMEOUT, Total.class).join();
+                Total total = tills.ask(order, Total.class).join();
                 System.out.println(order.customer() + " " + total.count());
             }
         }

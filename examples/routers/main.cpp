@@ -3,8 +3,6 @@
 #include <iostream>
 #include <map>
 
-using namespace std::chrono_literals;
-
 struct Order {
     std::string customer;
     std::int64_t count = 0;
@@ -32,6 +30,6 @@ int main() {
     motet::routing::ConsistentHashing logic{"customer"};
     motet::Ref tills = system.spawn(motet::pool(motet::actor<Till>(), logic, 3), "tills");
     for (const Order &order : {Order{"Ada", 1}, Order{"Bob", 2}, Order{"Ada", 3}}) {
-        std::cout << order.customer << " " << tills.ask<Total>(order, 60s).get().count << "\n";
+        std::cout << order.customer << " " << tills.ask<Total>(order).get().count << "\n";
     }
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"log"
-	"time"
 
 	"motet.dev/motet"
 	"motet.dev/motet/routing"
@@ -28,8 +27,7 @@ func (t *Till) Receive(ctx *motet.Context, message any) error {
 func main() {
 	motet.Register[Order]("shop.Order")
 	motet.Register[Total]("shop.Total")
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
+	ctx := context.Background()
 	settings := map[string]string{"log.level": "error"}
 	system, err := motet.Start(ctx, motet.Config{Settings: settings})
 	check(err)

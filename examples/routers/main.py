@@ -29,7 +29,7 @@ async def main():
         logic = routing.ConsistentHashing(hash_key="customer")
         tills = system.spawn(motet.pool(Till, logic, 3), "tills")
         for order in Order("Ada", 1), Order("Bob", 2), Order("Ada", 3):
-            print(order.customer, (await tills.ask(order, timeout=60)).count)
+            print(order.customer, (await tills.ask(order)).count)
 
 
 asyncio.run(main())

@@ -1,9 +1,6 @@
 import dev.motet.*;
-import java.time.Duration;
 
 public class Main {
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
-
     @MessageType("shop.Order")
     record Order(String what) {}
 
@@ -17,23 +14,20 @@ public class Main {
     }
 
     static void buy(ActorRef till, String what) {
-        System.out.println(
-                till.ask(new Order(what), TIMEOUT, Receipt.class).join().text());
+        System.out.println(till.ask(new Order(what), Receipt.class).join().text());
     }
 
     public static void main(String[] arguments) {
-        Config config = new Config().set("log.level", "error").register(Order.class, Receipt.class);
+        Config config = new Config()
+                .set("cluster.url", "sqlite:cluster.db")
+                .set("log.level", "error")
+                .register(Order.class, Receipt.class);
         try (var first = ActorSystem.start(config)) {
-            first.cluster().join(first.address());
-            first.cluster().waitUp(TIMEOUT);
-            try (var second = ActorSystem.start(config.set("cluster.seed-nodes", first.address()))) {
-                second.cluster().waitUp(TIMEOUT);
-
-                ActorRef here = openTill(first, "first");
-                buy(here, "tea");
+            buy(openTill(first, "first"), "tea");
+            try (var second = ActorSystem.start(config)) {
                 ActorRef there = openTill(second, "second");
                 buy(there, "bread");
-                first.close(TIMEOUT);
+                first.close();
                 buy(there, "milk");
             }
         }

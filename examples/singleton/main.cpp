@@ -2,8 +2,6 @@
 
 #include <iostream>
 
-using namespace std::chrono_literals;
-
 struct Order {
     std::string what;
     MOTET_FIELDS(what)
@@ -24,17 +22,14 @@ motet::Ref open_till(motet::System &system, const std::string &node) {
 
 int main() {
     motet::Config config;
-    config.set("log.level", "error");
+    config.set("cluster.url", "sqlite:cluster.db").set("log.level", "error");
     motet::System first(config);
-    first.cluster().join(first.address());
-    first.cluster().wait_up(60s);
-    motet::System second(config.set("cluster.seed-nodes", first.address()));
-    second.cluster().wait_up(60s);
-
     motet::Ref here = open_till(first, "first");
-    std::cout << here.ask<Receipt>(Order{"tea"}, 60s).get().text << "\n";
+    std::cout << here.ask<Receipt>(Order{"tea"}).get().text << "\n";
+
+    motet::System second(config);
     motet::Ref there = open_till(second, "second");
-    std::cout << there.ask<Receipt>(Order{"bread"}, 60s).get().text << "\n";
-    first.close(60s);
-    std::cout << there.ask<Receipt>(Order{"milk"}, 60s).get().text << "\n";
+    std::cout << there.ask<Receipt>(Order{"bread"}).get().text << "\n";
+    first.close();
+    std::cout << there.ask<Receipt>(Order{"milk"}).get().text << "\n";
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"log"
-	"time"
 
 	"motet.dev/motet"
 )
@@ -31,22 +30,16 @@ func buy(ctx context.Context, till *motet.Ref, what string) {
 func main() {
 	motet.Register[Order]("shop.Order")
 	motet.Register[Receipt]("shop.Receipt")
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
-	settings := map[string]string{"log.level": "error"}
+	ctx := context.Background()
+	settings := map[string]string{"cluster.url": "sqlite:cluster.db", "log.level": "error"}
 	first, err := motet.Start(ctx, motet.Config{Settings: settings})
 	check(err)
 	defer func() { check(first.Close(ctx)) }()
-	check(first.Cluster().Join(first.Address()))
-	check(first.Cluster().WaitUp(ctx))
-	settings["cluster.seed-nodes"] = first.Address()
+	buy(ctx, openTill(first, "first"), "tea")
+
 	second, err := motet.Start(ctx, motet.Config{Settings: settings})
 	check(err)
 	defer func() { check(second.Close(ctx)) }()
-	check(second.Cluster().WaitUp(ctx))
-
-	here := openTill(first, "first")
-	buy(ctx, here, "tea")
 	there := openTill(second, "second")
 	buy(ctx, there, "bread")
 	check(first.Close(ctx))

@@ -21,19 +21,15 @@ def open_till(system, node):
 
 
 async def main():
-    settings = {"log.level": "error"}
+    settings = {"cluster.url": "sqlite:cluster.db", "log.level": "error"}
     async with motet.System(settings) as first:
-        first.cluster.join(first.address)
-        await first.cluster.wait_up()
-        async with motet.System({**settings, "cluster.seed-nodes": first.address}) as second:
-            await second.cluster.wait_up()
-
-            here = open_till(first, "first")
-            print((await here.ask(Order("tea"), timeout=60)).text)
+        here = open_till(first, "first")
+        print((await here.ask(Order("tea"))).text)
+        async with motet.System(settings) as second:
             there = open_till(second, "second")
-            print((await there.ask(Order("bread"), timeout=60)).text)
+            print((await there.ask(Order("bread"))).text)
             await first.close()
-            print((await there.ask(Order("milk"), timeout=60)).text)
+            print((await there.ask(Order("milk"))).text)
 
 
 asyncio.run(main())

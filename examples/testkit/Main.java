@@ -1,50 +1,54 @@
 import dev.motet.*;
-import dev.motet.testkit.*;
+import dev.motet.testkit.TestKit;
 import java.time.Duration;
 
 public class Main {
-    @MessageType("bar.Order")
-    public record Order(String drink) {}
+    @EntityName("seats")
+    interface Seat {
+        void hold();
 
-    @MessageType("bar.Served")
-    public record Served(String drink) {}
+        void release();
 
-    /** The actor under test: it serves after five minutes. */
-    static class Barkeeper implements Actor {
-        private ActorRef guest;
+        boolean isHeld();
+    }
 
-        @Override
-        public void receive(Context context, Object message) {
-            if (message instanceof Order order) {
-                guest = context.sender();
-                context.timer("served", Duration.ofMinutes(5), new Served(order.drink()));
-            } else {
-                context.tell(guest, message);
-            }
+    static class SeatEntity extends Entity<Seat> implements Seat {
+        boolean held;
+
+        public void hold() {
+            held = true;
+            context().remind("release", self -> self.release(), Schedule.after(Duration.ofMinutes(5)));
+        }
+
+        public void release() {
+            held = false;
+        }
+
+        public boolean isHeld() {
+            return held;
         }
     }
 
-    static ActorSystem start() {
-        return ActorSystem.start(new Config().set("log.level", "off").register(Order.class, Served.class));
+    static void aHoldEndsAfterACrash(TestKit kit) {
+        Config config = new Config().set("cluster.url", "sqlite:test.db").set("log.level", "off");
+        try (var first = ActorSystem.start(config);
+                var second = ActorSystem.start(config)) {
+            first.host(Seat.class, SeatEntity::new);
+            Seat seat = second.entity(Seat.class, "12a");
+            seat.hold();
+
+            kit.crash(1);
+            second.host(Seat.class, SeatEntity::new);
+            kit.advance(Duration.ofSeconds(290));
+            if (!seat.isHeld()) throw new AssertionError("the seat was released too early");
+            kit.advance(Duration.ofSeconds(20));
+            if (seat.isHeld()) throw new AssertionError("the seat is still held");
+        }
     }
 
     public static void main(String[] arguments) throws Exception {
         for (int seed = 0; seed < 10; seed++) {
-            TestKit.run(seed, kit -> {
-                try (ActorSystem bar = start();
-                        ActorSystem street = start()) {
-                    ActorRef barkeeper = street.ref(
-                            bar.spawn(Props.of(Barkeeper::new), "barkeeper").path());
-                    Probe guest = new Probe(street, "guest");
-                    guest.tell(barkeeper, new Order("coffee"));
-                    guest.expectNone(Duration.ofSeconds(299));
-                    guest.expect(new Served("coffee"));
-                    guest.watch(barkeeper);
-                    guest.expectNone(Duration.ofMinutes(1));
-                    kit.crash(1);
-                    guest.expectTerminated(barkeeper);
-                }
-            });
+            TestKit.run(seed, Main::aHoldEndsAfterACrash);
         }
         System.out.println("10 seeds passed");
     }

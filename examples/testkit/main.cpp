@@ -1,47 +1,47 @@
+#include <motet/motet.hpp>
 #include <motet/testkit.hpp>
 
+#include <cassert>
 #include <iostream>
 
 using namespace std::chrono_literals;
 
-struct Order {
-    std::string drink;
-    MOTET_FIELDS(drink)
-};
-struct Served {
-    std::string drink;
-    MOTET_FIELDS(drink)
-};
-MOTET_MESSAGE(Order, "bar.Order");
-MOTET_MESSAGE(Served, "bar.Served");
+struct Seat : motet::Entity {
+    bool held = false;
+    MOTET_FIELDS(held)
 
-// The actor under test: it serves after five minutes.
-struct Barkeeper {
-    using Messages = motet::Messages<Order, Served>;
-    motet::Ref guest;
-
-    void receive(motet::Context &context, const Order &order) {
-        guest = context.sender();
-        context.timer(1, 5min, Served{order.drink});
+    void hold() {
+        held = true;
+        context().remind("release", context().self<Seat>().call<&Seat::release>(), motet::after(5min));
     }
-    void receive(motet::Context &, const Served &served) { guest.tell(served); }
+
+    void release() { held = false; }
+
+    bool is_held() const { return held; }
+
+    MOTET_METHODS(Seat, "seats", (hold), (release), (is_held))
 };
+
+void a_hold_ends_after_a_crash(motet::TestKit &kit) {
+    motet::Config config;
+    config.set("cluster.url", "sqlite:test.db").set("log.level", "off");
+    motet::System first = kit.start(config, 1), second = kit.start(config, 2);
+    first.host<Seat>();
+    auto seat = second.entity<Seat>("12a");
+    seat.call<&Seat::hold>().ask().get();
+
+    kit.crash(1);
+    second.host<Seat>();
+    kit.advance(290s);
+    assert(seat.call<&Seat::is_held>().ask().get());
+    kit.advance(20s);
+    assert(!seat.call<&Seat::is_held>().ask().get());
+}
 
 int main() {
-    motet::Config config;
-    config.set("log.level", "off");
     for (std::uint64_t seed = 0; seed < 10; ++seed) {
         motet::TestKit kit(seed);
-        motet::System bar = kit.start(config, 1), street = kit.start(config, 2);
-        motet::Ref barkeeper = street.ref(bar.spawn(motet::actor<Barkeeper>(), "barkeeper").path());
-        motet::Probe guest(street, "guest");
-        guest.tell(barkeeper, Order{"coffee"});
-        guest.expect_none(299s);
-        guest.expect(Served{"coffee"});
-        guest.watch(barkeeper);
-        guest.expect_none(60s);
-        kit.crash(1);
-        guest.expect_terminated(barkeeper, 30s);
+        a_hold_ends_after_a_crash(kit);
     }
     std::cout << "10 seeds passed\n";
 }

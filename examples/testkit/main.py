@@ -1,41 +1,40 @@
 import asyncio
 
 import motet
-from motet.testkit import Probe, TestKit
+from motet.testkit import TestKit
+
+SETTINGS = {"cluster.url": "sqlite:test.db", "log.level": "off"}
 
 
-@motet.message("bar.Order")
-class Order:
-    drink: str
+class Seat(motet.Entity, name="seats"):
+    held: bool = False
+
+    async def hold(self) -> None:
+        self.held = True
+        self.context.remind("release", self.release(), after=300)
+
+    async def release(self) -> None:
+        self.held = False
+
+    async def is_held(self) -> bool:
+        return self.held
 
 
-@motet.message("bar.Served")
-class Served:
-    drink: str
+async def a_hold_ends_after_a_crash(kit):
+    async with motet.System(SETTINGS) as first, motet.System(SETTINGS) as second:
+        first.host(Seat)
+        seat = second.entity(Seat, "12a")
+        await seat.hold()
 
-
-async def barkeeper(context, message):  # the actor under test: it serves after five minutes
-    await asyncio.sleep(300)
-    context.reply(Served(message.drink))
-
-
-async def story(kit):
-    async with (
-        motet.System({"log.level": "off"}) as bar,
-        motet.System({"log.level": "off"}) as street,
-    ):
-        keeper = bar.spawn(barkeeper, "barkeeper")
-        guest = Probe(street, "guest")
-        guest.tell(street.ref(keeper.path), Order("coffee"))
-        await guest.expect_none(299)
-        await guest.expect(Served("coffee"), within=2)
-        guest.watch(street.ref(keeper.path))
-        await guest.expect_none(60)
         kit.crash(1)
-        await guest.expect_terminated(keeper)
+        second.host(Seat)
+        await asyncio.sleep(290)
+        assert await seat.is_held()
+        await asyncio.sleep(20)
+        assert not await seat.is_held()
 
 
 for seed in range(10):
     kit = TestKit(seed)
-    kit.run(story(kit))
+    kit.run(a_hold_ends_after_a_crash(kit))
 print("10 seeds passed")

@@ -10,54 +10,55 @@ import (
 	"motet.dev/motet/motettest"
 )
 
-type Order struct{ Drink string }
-type Served struct{ Drink string }
+var Seats = motet.NewEntity[*Seat]("seats")
 
-func init() {
-	motet.Register[Order]("bar.Order")
-	motet.Register[Served]("bar.Served")
+type Seat struct{ Held bool }
+
+func (s *Seat) Hold(ctx *motet.Context, _ motet.None) (motet.None, error) {
+	s.Held = true
+	release := motet.Call(Seats.Self(ctx), (*Seat).Release, motet.None{})
+	return motet.None{}, ctx.Remind("release", release, motet.After(5*time.Minute))
 }
 
-// Barkeeper is the actor under test: it serves after five minutes.
-type Barkeeper struct{ guest *motet.Ref }
-
-func (b *Barkeeper) Receive(ctx *motet.Context, message any) error {
-	if order, ok := message.(Order); ok {
-		b.guest = ctx.Sender()
-		return ctx.Timer(1, 5*time.Minute, Served{order.Drink})
-	}
-	return b.guest.Tell(ctx, message)
+func (s *Seat) Release(*motet.Context, motet.None) (motet.None, error) {
+	s.Held = false
+	return motet.None{}, nil
 }
 
-func start(t *testing.T, ctx context.Context) *motet.System {
-	system, err := motet.Start(ctx, motet.Config{Settings: map[string]string{"log.level": "off"}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return system
-}
+func (s *Seat) IsHeld(*motet.Context, motet.None) (bool, error) { return s.Held, nil }
 
-func TestCoffeeTakesFiveMinutes(t *testing.T) {
+func TestAHoldEndsAfterACrash(t *testing.T) {
+	config := motet.Config{Settings: map[string]string{"cluster.url": "sqlite:test.db", "log.level": "off"}}
 	for seed := uint64(0); seed < 10; seed++ {
 		motettest.Run(t, seed, func(ctx context.Context, kit *motettest.Kit) {
-			bar, street := start(t, ctx), start(t, ctx)
-			spawned, err := bar.Spawn(motet.Props{New: func() motet.Actor { return &Barkeeper{} }}, "barkeeper")
-			if err != nil {
-				t.Fatal(err)
-			}
-			barkeeper, err := street.Ref(spawned.String())
-			if err != nil {
-				t.Fatal(err)
-			}
-			guest := motettest.NewProbe(t, street, "guest")
-			guest.Tell(barkeeper, Order{"coffee"})
-			guest.ExpectNone(299 * time.Second)
-			guest.ExpectMessage(Served{"coffee"})
-			guest.Watch(barkeeper)
-			guest.ExpectNone(time.Minute)
+			first, second := must(motet.Start(ctx, config)), must(motet.Start(ctx, config))
+			check(Seats.Host(first, nil))
+			seat := Seats.Get(second, "12a")
+			must(motet.Call(seat, (*Seat).Hold, motet.None{}).Ask(ctx))
+
 			kit.Crash(1)
-			guest.ExpectTerminated(barkeeper)
+			check(Seats.Host(second, nil))
+			isHeld := motet.Call(seat, (*Seat).IsHeld, motet.None{})
+			kit.Advance(290 * time.Second)
+			if !must(isHeld.Ask(ctx)) {
+				t.Fatal("the seat was released too early")
+			}
+			kit.Advance(20 * time.Second)
+			if must(isHeld.Ask(ctx)) {
+				t.Fatal("the seat is still held")
+			}
 		})
 	}
 	fmt.Println("10 seeds passed")
+}
+
+func check(err error) {
+	if err != nil {
+		panic(err)
+	}
+}
+
+func must[T any](value T, err error) T {
+	check(err)
+	return value
 }

@@ -3,8 +3,6 @@
 #include <future>
 #include <iostream>
 
-using namespace std::chrono_literals;
-
 struct Order {
     std::string what;
     MOTET_FIELDS(what)
@@ -20,12 +18,8 @@ void subscribe(motet::System &system, std::promise<Order> &received) {
 
 int main() {
     motet::Config config;
-    config.set("log.level", "error");
-    motet::System first(config);
-    first.cluster().join(first.address());
-    first.cluster().wait_up(60s);
-    motet::System second(config.set("cluster.seed-nodes", first.address()));
-    second.cluster().wait_up(60s);
+    config.set("cluster.url", "sqlite:cluster.db").set("log.level", "error");
+    motet::System first(config), second(config);
 
     subscribe(first, packed);
     subscribe(second, billed);

@@ -16,17 +16,12 @@ async def subscribe(system):
 
 
 async def main():
-    settings = {"log.level": "error"}
-    async with motet.System(settings) as first:
-        first.cluster.join(first.address)
-        await first.cluster.wait_up()
-        async with motet.System({**settings, "cluster.seed-nodes": first.address}) as second:
-            await second.cluster.wait_up()
-
-            packed, billed = await subscribe(first), await subscribe(second)
-            first.topic("orders").publish(Order("bread"))
-            print("the first node packs", (await packed.get()).what)
-            print("the second node bills", (await billed.get()).what)
+    settings = {"cluster.url": "sqlite:cluster.db", "log.level": "error"}
+    async with motet.System(settings) as first, motet.System(settings) as second:
+        packed, billed = await subscribe(first), await subscribe(second)
+        first.topic("orders").publish(Order("bread"))
+        print("the first node packs", (await packed.get()).what)
+        print("the second node bills", (await billed.get()).what)
 
 
 asyncio.run(main())

@@ -19,24 +19,19 @@ class Order:
 
 
 async def main():
-    async with motet.System({"log.level": "error"}) as first:
-        first.cluster.join(first.address)
-        await first.cluster.wait_up()
-        async with motet.System(
-            {"log.level": "error", "cluster.seed-nodes": first.address}
-        ) as second:
-            await second.cluster.wait_up()
-            tills = first.service("tills")
-            listings = tills.changes()
-            print(len(await anext(listings)), "tills")
+    settings = {"cluster.url": "sqlite:cluster.db", "log.level": "error"}
+    async with motet.System(settings) as first, motet.System(settings) as second:
+        tills = first.service("tills")
+        listings = tills.changes()
+        print(len(await anext(listings)), "tills")
 
-            till = second.spawn(lambda context, order: context.reply(order))
-            await second.service("tills").add(till)
-            print(len(await anext(listings)), "till")
-            print((await tills.ref.ask(Order("bread"))).what, "is sold")
+        till = second.spawn(lambda context, order: context.reply(order))
+        await second.service("tills").add(till)
+        print(len(await anext(listings)), "till")
+        print((await tills.ref.ask(Order("bread"))).what, "is sold")
 
-            till.stop()
-            print(len(await anext(listings)), "tills")
+        till.stop()
+        print(len(await anext(listings)), "tills")
 
 
 asyncio.run(main())

@@ -1,23 +1,38 @@
 import dev.motet.*;
 import java.math.BigDecimal;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 public class Main {
-    @MessageType("shop.Payment")
     record Payment(Instant at, BigDecimal amount, List<String> items) {}
 
-    public static void main(String[] arguments) {
-        Config config = new Config().set("log.level", "error").register(Payment.class);
-        try (var shop = ActorSystem.start(config);
-                var office = ActorSystem.start(config)) {
-            shop.spawn(Props.of(() -> (context, payment) -> context.reply(payment)), "echo");
-            ActorRef echo = office.ref(shop.address() + "/user/echo");
+    @EntityName("orders")
+    interface Order {
+        void pay(Payment payment);
 
-            Payment sent = new Payment(Instant.now(), new BigDecimal("3.60"), List.of("bread", "milk"));
-            Payment back = echo.ask(sent, Duration.ofSeconds(60), Payment.class).join();
-            System.out.println(back.amount() + " for " + back.items().size() + " items");
+        Optional<Payment> getPayment();
+    }
+
+    static class OrderEntity extends Entity<Order> implements Order {
+        Optional<Payment> payment = Optional.empty();
+
+        public void pay(Payment payment) {
+            this.payment = Optional.of(payment);
+        }
+
+        public Optional<Payment> getPayment() {
+            return payment;
+        }
+    }
+
+    public static void main(String[] arguments) {
+        try (var system = ActorSystem.start(new Config().set("log.level", "error"))) {
+            system.host(Order.class, OrderEntity::new);
+            Order order = system.entity(Order.class, "17");
+            order.pay(new Payment(Instant.now(), new BigDecimal("3.60"), List.of("bread", "milk")));
+            Payment payment = order.getPayment().orElseThrow();
+            System.out.println(payment.amount() + " for " + payment.items().size() + " items");
         }
     }
 }

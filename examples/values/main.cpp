@@ -2,24 +2,29 @@
 
 #include <iostream>
 
-using namespace std::chrono_literals;
-
 struct Payment {
     std::chrono::system_clock::time_point at;
     std::string amount;
     std::vector<std::string> items;
     MOTET_FIELDS(at, amount, items)
 };
-MOTET_MESSAGE(Payment, "shop.Payment");
+
+struct Order : motet::Entity {
+    std::optional<Payment> payment;
+    MOTET_FIELDS(payment)
+
+    void pay(const Payment &received) { payment = received; }
+
+    std::optional<Payment> get_payment() const { return payment; }
+
+    MOTET_METHODS(Order, "orders", (pay, payment), (get_payment))
+};
 
 int main() {
-    motet::Config config;
-    config.set("log.level", "error");
-    motet::System shop(config), office(config);
-    shop.spawn(motet::actor([](motet::Context &context, const Payment &payment) { context.reply(payment); }), "echo");
-    motet::Ref echo = office.ref(shop.address() + "/user/echo");
-
-    Payment sent{std::chrono::system_clock::now(), "3.60", {"bread", "milk"}};
-    Payment back = echo.ask<Payment>(sent, 60s).get();
-    std::cout << back.amount << " for " << back.items.size() << " items\n";
+    motet::System system(motet::Config().set("log.level", "error"));
+    system.host<Order>();
+    auto order = system.entity<Order>("17");
+    order.call<&Order::pay>(Payment{std::chrono::system_clock::now(), "3.60", {"bread", "milk"}}).ask().get();
+    Payment payment = order.call<&Order::get_payment>().ask().get().value();
+    std::cout << payment.amount << " for " << payment.items.size() << " items\n";
 }

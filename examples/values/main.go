@@ -9,36 +9,40 @@ import (
 	"motet.dev/motet"
 )
 
+var Orders = motet.NewEntity[*Order]("orders")
+
 type Payment struct {
 	At     time.Time
 	Amount string
 	Items  []string
 }
 
-func main() {
-	motet.Register[Payment]("shop.Payment")
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
-	settings := map[string]string{"log.level": "error"}
-	shop, err := motet.Start(ctx, motet.Config{Settings: settings})
-	check(err)
-	defer func() { check(shop.Close(ctx)) }()
-	office, err := motet.Start(ctx, motet.Config{Settings: settings})
-	check(err)
-	defer func() { check(office.Close(ctx)) }()
-	_, err = shop.Spawn(motet.Func(func(ctx *motet.Context, payment any) error { return ctx.Reply(payment) }), "echo")
-	check(err)
-	echo, err := office.Ref(shop.Address() + "/user/echo")
-	check(err)
+type Order struct{ Payment *Payment }
+type Paying struct{ Payment Payment }
 
-	sent := Payment{time.Now(), "3.60", []string{"bread", "milk"}}
-	back, err := motet.Ask[Payment](ctx, echo, sent)
-	check(err)
-	fmt.Println(back.Amount, "for", len(back.Items), "items")
+func (o *Order) Pay(_ *motet.Context, p Paying) (motet.None, error) {
+	o.Payment = &p.Payment
+	return motet.None{}, nil
 }
 
-func check(err error) {
+func (o *Order) GetPayment(*motet.Context, motet.None) (*Payment, error) { return o.Payment, nil }
+
+func main() {
+	ctx := context.Background()
+	system := must(motet.Start(ctx, motet.Config{Settings: map[string]string{"log.level": "error"}}))
+	defer system.Close(ctx)
+	if err := Orders.Host(system, nil); err != nil {
+		log.Fatal(err)
+	}
+	order := Orders.Get(system, "17")
+	must(motet.Call(order, (*Order).Pay, Paying{Payment{time.Now(), "3.60", []string{"bread", "milk"}}}).Ask(ctx))
+	payment := must(motet.Call(order, (*Order).GetPayment, motet.None{}).Ask(ctx))
+	fmt.Println(payment.Amount, "for", len(payment.Items), "items")
+}
+
+func must[T any](value T, err error) T {
 	if err != nil {
 		log.Fatal(err)
 	}
+	return value
 }

@@ -1,26 +1,35 @@
 import asyncio
+from dataclasses import dataclass
 from datetime import UTC, datetime
 from decimal import Decimal
 
 import motet
 
 
-@motet.message("shop.Payment")
+@dataclass
 class Payment:
     at: datetime
     amount: Decimal
     items: list[str]
 
 
-async def main():
-    settings = {"log.level": "error"}
-    async with motet.System(settings) as shop, motet.System(settings) as office:
-        shop.spawn(lambda context, payment: context.reply(payment), "echo")
-        echo = office.ref(f"{shop.address}/user/echo")
+class Order(motet.Entity, name="orders"):
+    payment: Payment | None = None
 
-        sent = Payment(datetime.now(UTC), Decimal("3.60"), ["bread", "milk"])
-        back = await echo.ask(sent, timeout=60)
-        print(back.amount, "for", len(back.items), "items")
+    async def pay(self, payment: Payment) -> None:
+        self.payment = payment
+
+    async def get_payment(self) -> Payment | None:
+        return self.payment
+
+
+async def main():
+    async with motet.System({"log.level": "error"}) as system:
+        system.host(Order)
+        order = system.entity(Order, "17")
+        await order.pay(Payment(datetime.now(UTC), Decimal("3.60"), ["bread", "milk"]))
+        payment = await order.get_payment()
+        print(payment.amount, "for", len(payment.items), "items")
 
 
 asyncio.run(main())

@@ -1,9 +1,6 @@
 import dev.motet.*;
-import java.time.Duration;
 
 public class Main {
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
-
     @MessageType("text.Line")
     record Line(String text) {}
 
@@ -20,8 +17,7 @@ public class Main {
             WorkerProcess command = WorkerProcess.of("java", "-cp", classes, "Main", "worker");
             Props props = Props.workerProcess(Props.ofType("text.Shouter", null), command);
             ActorRef shouter = system.spawn(props, "shouter");
-            System.out.println(
-                    shouter.ask(new Line("hello"), TIMEOUT, Line.class).join().text());
+            System.out.println(shouter.ask(new Line("hello"), Line.class).join().text());
         }
     }
 }

@@ -2,8 +2,6 @@
 
 #include <iostream>
 
-using namespace std::chrono_literals;
-
 struct Line {
     std::string text;
     MOTET_FIELDS(text)
@@ -20,5 +18,5 @@ int main(int count, char **arguments) {
     }
     auto props = motet::worker_process(motet::Props::of_type("text.Shouter"), {arguments[0], "worker"});
     motet::Ref shouter = system.spawn(props, "shouter");
-    std::cout << shouter.ask<Line>(Line{"hello"}, 60s).get().text << "\n";
+    std::cout << shouter.ask<Line>(Line{"hello"}).get().text << "\n";
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"log"
 	"os"
-	"time"
 
 	"motet.dev/motet"
 )
@@ -18,8 +17,7 @@ func shout(ctx *motet.Context, line any) error {
 
 func main() {
 	motet.Register[Line]("text.Line")
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
+	ctx := context.Background()
 	settings := map[string]string{"log.level": "error"}
 	system, err := motet.Start(ctx, motet.Config{Settings: settings})
 	check(err)

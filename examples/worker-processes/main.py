@@ -23,7 +23,7 @@ async def main():
         command = [sys.executable, __file__, "worker"]
         props = motet.worker_process(motet.Props.of_type("text.Shouter"), command)
         shouter = system.spawn(props, "shouter")
-        print((await shouter.ask(Line("hello"), timeout=60)).text)
+        print((await shouter.ask(Line("hello"))).text)
 
 
 asyncio.run(main())
