@@ -44,8 +44,6 @@ func (u *User) Register(_ *motet.Context, a Address) (motet.None, error) {
 	return none, nil
 }
 
-func (u *User) Address(*motet.Context, motet.None) (Address, error) { return Address{u.Email}, nil }
-
 type Seller struct{ Products motet.RowMap[Product] }
 type Product struct {
 	Name         string
@@ -224,8 +222,7 @@ func main() {
 		driver, source = "sqlite3", strings.TrimPrefix(url, "sqlite:")
 	}
 	db := must(sql.Open(driver, source))
-	// The answer to any call says that the table exists. The index must exist before the first user registers.
-	must(motet.Call(Users.Get(system, "any"), (*User).Address, none).Ask(context.Background()))
+	must(none, system.Cluster().WaitUp(context.Background())) // The tables exist now.
 	must(db.Exec(`CREATE UNIQUE INDEX IF NOT EXISTS one_user_for_each_address ON rows_users ((lower(value->>'email')))`))
 
 	ending, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
