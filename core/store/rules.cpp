@@ -12,7 +12,7 @@ namespace motet::store {
 int64_t purge_limit(const Batch &batch) {
     const int64_t added = std::ssize(batch.receipts) +
                           std::ranges::count_if(batch.posts, [](const Post &post) { return !post.once.empty(); });
-    return added == 0 ? 0 : 2 * added + 100;
+    return 2 * added + 100;
 }
 
 std::string end_of_prefix(std::string prefix) {

@@ -377,6 +377,15 @@ TEST_P(StoreContract, ExpiredValuesArePurgedInPieces) {
     EXPECT_EQ(data_of(due()).size(), 300u + 102u);
 }
 
+TEST_P(StoreContract, ExpiredValuesArePurgedByBatchesThatAddNone) {
+    start();
+    const Batch batch{.posts = {post("a", "1", "first")}};
+    commit(batch);
+    commit({.posts = {post("b", "2")}, .now = 1001});
+    commit(batch);
+    EXPECT_EQ(data_of(due()).size(), 3u);
+}
+
 TEST_P(StoreContract, ParkedMessagesAreRetriedOrDiscarded) {
     start();
     commit({.reminders = {reminder("r", 9, "R")}, .posts = {post("a", "1"), post("a", "2"), post("a", "3")}});
