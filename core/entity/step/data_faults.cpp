@@ -70,10 +70,11 @@ void DataFaults::note_written(const store::Table &table) {
     has_rejections_ = !tables_.empty();
 }
 
+constexpr Nanos kStateIsShown = 24 * 3600 * kSecond;
+constexpr Nanos kTableIsShown = 60 * kSecond;
+
 // A constraint is there to reject some steps, and a customer may well try the same address a few times.
 void DataFaults::add_problems(Nanos now, std::vector<Problem> &problems) {
-    constexpr Nanos kStateIsShown = 24 * 3600 * kSecond;
-    constexpr Nanos kTableIsShown = 60 * kSecond;
     constexpr int64_t kOfSeveralKeys = 5, kOfOneKey = 20;
     const std::lock_guard lock(mutex_);
     std::erase_if(states_, [now](const auto &each) { return now - each.second.last >= kStateIsShown; });

@@ -289,8 +289,8 @@ void TaskAttempts::confirm_ends(size_t count, std::set<PartitionId> &posted) {
 
 // A suspect that never ends must not keep the others waiting for ever.
 store::TaskExchange::Suspects TaskAttempts::wanted_suspects(Nanos now) const {
-    using Suspects = store::TaskExchange::Suspects;
-    return suspects_ == 0 ? Suspects::one : now < all_suspects_at_ ? Suspects::none : Suspects::all;
+    using Wanted = store::TaskExchange::Suspects;
+    return suspects_ == 0 ? Wanted::one : now < all_suspects_at_ ? Wanted::none : Wanted::all;
 }
 
 void TaskAttempts::log(LogLevel level, const Attempt &attempt, const std::string &what) {

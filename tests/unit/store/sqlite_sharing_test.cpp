@@ -264,7 +264,7 @@ TEST_F(SqliteSharing, DeletedLogOrIndexLosesNoCommitOfAnyProcess) {
     for (const std::string suffix : {"-wal", "-shm"}) {
         const auto first = connect_file(), second = connect_file();
         must(append(*first));
-        const int64_t last = must(append(*second));
+        const int64_t newest = must(append(*second));
         ASSERT_TRUE(std::filesystem::remove(file + suffix));
         for (SqliteFile *each : {first.get(), second.get()}) {
             SqliteFile newcomer(file);
@@ -272,7 +272,7 @@ TEST_F(SqliteSharing, DeletedLogOrIndexLosesNoCommitOfAnyProcess) {
             EXPECT_TRUE(fails(each->finish(), suffix + " was deleted"));
         }
         must(reconnect(*first));
-        EXPECT_EQ(must(append(*first)), last + 1);
+        EXPECT_EQ(must(append(*first)), newest + 1);
     }
 }
 

@@ -441,10 +441,10 @@ class Context {
     }
 
     template <class T, class Start>
-    void start_timer(Start start, std::int64_t key, std::int64_t delay, std::optional<std::int64_t> interval,
+    void start_timer(Start begin, std::int64_t key, std::int64_t delay, std::optional<std::int64_t> interval,
                      const T &message) {
         const Code code = interval == 0 ? Code::invalid : send(message, [&](motet_type_t type, Bytes bytes) {
-            return start(context_, key, delay, interval.value_or(0), type, bytes.data(), bytes.size());
+            return begin(context_, key, delay, interval.value_or(0), type, bytes.data(), bytes.size());
         });
         if (code == Code::invalid) {
             throw Error(code, "timer " + std::to_string(key) + " with a delay of " + std::to_string(delay) + " ns" +

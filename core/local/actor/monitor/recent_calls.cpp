@@ -18,6 +18,12 @@ namespace {
 
 constexpr size_t kLogsOfSet = 8;
 
+uint64_t tag_of_names(std::string_view name, const ActorName &key) { return stable_hash(name) ^ key.hash(); }
+
+size_t first_log_of(uint64_t tag) { return tag % (RecentCalls::kKeys / kLogsOfSet) * kLogsOfSet; }
+
+}  // namespace
+
 struct CallError {
     void set(std::string_view text) { size = static_cast<uint8_t>(text.copy(bytes.data(), bytes.size())); }
 
@@ -25,12 +31,6 @@ struct CallError {
     std::array<char, RecentCalls::kLongestError> bytes;
 };
 using CallErrors = std::array<CallError, RecentCalls::kCallsOfKey>;
-
-uint64_t tag_of_names(std::string_view name, const ActorName &key) { return stable_hash(name) ^ key.hash(); }
-
-size_t first_log_of(uint64_t tag) { return tag % (RecentCalls::kKeys / kLogsOfSet) * kLogsOfSet; }
-
-}  // namespace
 
 struct alignas(64) RecentCalls::Log {
     size_t last() const { return (count - 1) % kCallsOfKey; }
