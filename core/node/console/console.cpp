@@ -128,7 +128,7 @@ void Console::keep_history() {
     const ClusterSnapshot state = cluster_state();
     const Nanos now = system_.clock().mono();
     if (own_mutex_.try_lock()) {
-        const std::lock_guard lock(own_mutex_, std::adopt_lock);
+        const std::scoped_lock lock(std::adopt_lock, own_mutex_);
         if (now - usage_at_ >= kUsageInterval) {
             usage_ = process_usage();
             usage_at_ = now;

@@ -44,7 +44,7 @@ class Console final : public Extension {
     Console(System &system, Ptr<Cluster> cluster, const Health &health);
     Code receive(Context &context, const Envelope &envelope);
     ClusterSnapshot cluster_state();
-    void keep_history();
+    void keep_history() MOTET_UNANALYZED;
     std::vector<Problem> own_problems(ClusterSnapshot state, const MonitorReport &report, const ProcessUsage &usage)
         MOTET_REQUIRES(own_mutex_);
     std::string own_part();
