@@ -124,7 +124,7 @@ class Peer final : public AskHolder {
     void forget_received(Now now);
     void count_lost(wire::Lane lane, uint64_t sent);
 
-    bool is_client_ = false;
+    std::atomic<bool> is_client_{false};  // the threads of handlers read it when they reply
     bool has_crashed_ = false;
     uint64_t resets_ = 0;  // of the peer's last HELLO; see wire::Hello
     Timer last_replies_;   // until it fires, replies of a peer that has shut down may still arrive
