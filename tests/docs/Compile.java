@@ -20,7 +20,7 @@ public class Compile {
                             "--release",
                             "17",
                             "-parameters",
-                            "-Xlint:all,-serial",
+                            "-Xlint:all,-serial,-try", // some programs close a node early on purpose
                             "-Werror",
                             "-d",
                             classes.toString(),

@@ -34,7 +34,7 @@ class Site(unittest.TestCase):
             self.assertIn(part, text)
         self.assertEqual(
             re.findall(r'class="md-tabs__link"[^>]*>\s*(\w+)', text),
-            ["Home", "Tutorial", "Guides", "Concepts", "Operations", "Reference", "Internals"],
+            ["Home", "Tutorial", "Entities", "Guides", "Actors", "Operations", "Reference", "Internals"],
         )
 
     def test_each_page_of_the_references_leads_back(self):
