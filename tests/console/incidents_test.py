@@ -188,10 +188,10 @@ async def full_heap(cluster):
     if LANGUAGE == "go" and subprocess.check_output(["go", "env", "GOVERSION"]).startswith((b"go1.19", b"go1.20")):
         return  # these do not tell how much of the heap is live
     if setting := {"java": "-Xmx", "go": "GOMEMLIMIT"}.get(LANGUAGE):
-        front = cluster.system.ref(cluster.second.address + "/user/front")
-        front.tell(Do("", "hoard", "", 93))
+        back = cluster.system.ref(cluster.second.address + "/user/back")
+        back.tell(Do("", "hoard", "", 93))
         await cluster.named("memory", cluster.second, "of its 256 MiB", setting)
-        front.tell(Do("", "hoard", "", 0))
+        back.tell(Do("", "hoard", "", 0))
         await until("the heap has room again", has_room)
 
 
