@@ -11,7 +11,7 @@ namespace motet {
 
 namespace {
 
-constexpr Nanos kPause = 1 * kMillisecond;
+constexpr Nanos kRetryPause = 1 * kMillisecond;
 
 // Polls the mailbox, so that handling a message needs no check for waiting senders.
 class WritableWatch final : public RefCounted {
@@ -25,7 +25,7 @@ class WritableWatch final : public RefCounted {
             return;
         }
         const auto again = [](RefCounted &watch, int64_t, uint64_t) { static_cast<WritableWatch &>(watch).check(); };
-        actor_->system().timers().schedule(timer_, kPause, {again, Ptr<RefCounted>(this)});
+        actor_->system().timers().schedule(timer_, kRetryPause, {again, Ptr<RefCounted>(this)});
     }
 
   private:
@@ -48,7 +48,7 @@ Code wait_writable(const Cell &actor, size_t size, Nanos timeout) {
     } else {
         const Nanos start = actor.system().clock().mono();
         while (!due() && (timeout < 0 || actor.system().clock().mono() - start < timeout)) {
-            std::this_thread::sleep_for(std::chrono::nanoseconds(kPause));
+            std::this_thread::sleep_for(std::chrono::nanoseconds(kRetryPause));
         }
     }
     return actor.stopped() ? Code::STOPPED : MailboxLoad(actor).is_writable(size) ? Code::OK : Code::TIMEOUT;
