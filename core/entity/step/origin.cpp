@@ -121,6 +121,13 @@ int64_t digest_of(const store::Message &message, const contract::Schema *reader)
     return static_cast<int64_t>(exact << 32 | (reader ? half(reader) : exact));
 }
 
+std::string derived_id(const std::string &input) {
+    unsigned char hash[16];
+    char digits[2 * sizeof hash + 1];
+    crypto_generichash(hash, sizeof hash, view_of(input).data(), input.size(), nullptr, 0);
+    return sodium_bin2hex(digits, sizeof digits, hash, sizeof hash);
+}
+
 // The handler of a post that wants a reply can begin without a row, and a crash then leaves nothing of it. The
 // repetition must get the same id, so that comes from the post itself. A client must not be able to find two posts with
 // one id, which needs a cryptographic hash.
@@ -131,11 +138,7 @@ std::string message_id_of(const store::Message &message) {
     }
     const std::string text = store::store_id_of(origin.seed) +
                              store::store_id_of(hash_with_type(message, contract::loose_hash_of_content)) + origin.key;
-    unsigned char hash[16];
-    char digits[2 * sizeof hash + 1];
-    const std::string input = message.actor.path + '\0' + text;
-    crypto_generichash(hash, sizeof hash, view_of(input).data(), input.size(), nullptr, 0);
-    return sodium_bin2hex(digits, sizeof digits, hash, sizeof hash);
+    return derived_id(message.actor.path + '\0' + text);
 }
 
 store::Post post_of(store::Message message) {

@@ -79,6 +79,9 @@ inline std::string prefix_of_ids(const std::string &key) { return std::to_string
 // Returns the bytes by which the store finds the posts that an actor has sent; see store::kBytesBeforeMark.
 std::string mark_of_sender(const store::ActorId &actor);
 
+// Returns a cryptographic hash of the input, as 32 hexadecimal digits.
+std::string derived_id(const std::string &input);
+
 // Returns the id that the handler of a post or reminder sees.
 std::string message_id_of(const store::Message &message);
 

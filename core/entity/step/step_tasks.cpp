@@ -1,7 +1,5 @@
 #include "core/entity/step/step_tasks.h"
 
-#include <sodium.h>
-
 #include <msgpack.hpp>
 
 #include "core/base/text.h"
@@ -72,11 +70,7 @@ std::string repeatable_task_id(const Step *step, const std::string &name) {
         return "";
     }
     const auto earlier = std::ranges::count(step->tasks, name, [](const auto &task) { return task->name; });
-    const std::string input = message_id_of(*step->handled) + ' ' + std::to_string(earlier) + ' ' + name;
-    unsigned char hash[16];
-    char digits[2 * sizeof hash + 1];
-    crypto_generichash(hash, sizeof hash, view_of(input).data(), input.size(), nullptr, 0);
-    return sodium_bin2hex(digits, sizeof digits, hash, sizeof hash);
+    return derived_id(message_id_of(*step->handled) + ' ' + std::to_string(earlier) + ' ' + name);
 }
 
 }  // namespace
