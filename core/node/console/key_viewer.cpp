@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <future>
 
-#include "core/base/hash.h"
 #include "core/base/text.h"
 #include "core/entity/durable/durables.h"
 #include "core/local/actor/ask/ask.h"
@@ -11,6 +10,7 @@
 #include "core/local/actor/entity_ref.h"
 #include "core/local/actor/path.h"
 #include "core/node/console/key_view.h"
+#include "core/store/rules.h"
 
 namespace motet::console {
 
@@ -48,7 +48,7 @@ KeyReport report_key(System &system, const std::string &path, const std::string 
         if (each.group == path) {
             is_singleton = each.count == 0;
             report.has_keys = !is_singleton;
-            const size_t number = is_singleton ? 0 : stable_hash(key) % static_cast<size_t>(each.count);
+            const size_t number = is_singleton ? 0 : static_cast<size_t>(store::partition_of_key(key, each.count));
             report.partition = is_singleton ? std::nullopt : std::optional(number);
             report.is_host = std::ranges::count(each.here, number) > 0;
         }
