@@ -224,10 +224,10 @@ Result<Ref> RowsRef::make_reader(RowRead read) const {
     }
     Step *step = step_.open_step();
     read.load = step ? step->load : actor_.load_.load();
-    if (step) {
-        read.unknown = step->unknown_in_rows =
-            step->unknown_in_rows ? step->unknown_in_rows : std::make_shared<UnknownRowFields>();
+    if (step && !step->unknown_in_rows) {
+        step->unknown_in_rows = std::make_shared<UnknownRowFields>();
     }
+    read.unknown = step ? step->unknown_in_rows : nullptr;
     int64_t cleared = 0;
     if (const StepRows *rows = step ? step->rows.get() : nullptr) {
         for (auto each = rows->changes.lower_bound({index_, range.first.value_or(0)});

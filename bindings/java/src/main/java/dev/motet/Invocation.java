@@ -110,10 +110,8 @@ public final class Invocation<R> {
     @SuppressWarnings("unchecked")
     public CompletableFuture<R> ask() {
         refuseStream("a future");
-        CompletableFuture<Object> reply = key.isEmpty()
-                ? target.ask(message, timeoutOr(Target.TIMEOUT))
-                : target.ask(new Post(key, message, true), timeoutOr(Target.TIMEOUT));
-        return reply.thenApply(value -> (R) method.resultOf(value));
+        Object request = key.isEmpty() ? message : new Post(key, message, true);
+        return target.ask(request, timeoutOr(Target.TIMEOUT)).thenApply(value -> (R) method.resultOf(value));
     }
 
     /**
