@@ -118,7 +118,7 @@ class OfEachStore:
             [[("ada", {"text": "ada@example.org"})]] * 2 + [[("stuck", {"text": "greeting"})]],
         )
         self.assertNotRegex(json.dumps(await self.view("ada", "off")), '"(value|base64)"')
-        self.assertEqual([(await self.view("nobody"))[name] for name in ("state", "last_step")], [None, None])
+        self.assertEqual([(await self.view("unknown"))[name] for name in ("state", "last_step")], [None, None])
 
     async def test_put_reaches_the_entity_its_table_and_its_followers_and_fails_no_neighbor(self):
         await self.host()

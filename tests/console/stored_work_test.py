@@ -131,7 +131,7 @@ class Incidents:
         for key in "ada", "bob":
             await shop(key).pay()
             await shop(key).work("fax", 0)
-            await asyncio.sleep(0.01)
+            await asyncio.sleep(0.01)  # the store counts milliseconds, and Ada's work must be the oldest
         await shop("eve").work("mail", -1)
         keys = itertools.count()
         self.repeat(lambda: motet.call(shop(next(keys)).work("print", 5)), pause=0.2)
