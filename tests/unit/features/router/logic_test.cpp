@@ -81,7 +81,7 @@ TEST_F(LogicTest, SmallestMailboxPrefersTheLeastBusy) {
     latch->lock();
     std::vector<Ptr<Cell>> actors;
     Routees routees;
-    for (int waiting : {3, 0, 2}) {
+    for (int waiting : {6, 0, 2}) {  // far apart, because an actor that has not had its turn yet counts for more
         Ptr<Cell> actor = spawn([latch](Context &, const Envelope &envelope) {
             if (envelope.type() >= types::first_user) {
                 std::lock_guard wait(*latch);
@@ -100,7 +100,7 @@ TEST_F(LogicTest, SmallestMailboxPrefersTheLeastBusy) {
     for (int i = 0; i < 8; ++i) {
         EXPECT_EQ(choose(*smallest, routees), 1u);
     }
-    for (int i = 0; i < 9; ++i) {
+    for (int i = 0; i < 12; ++i) {
         tell(actors[1], "x");
     }
     for (int i = 0; i < 8; ++i) {
