@@ -1,5 +1,7 @@
 #include "core/base/json.h"
 
+#include "core/base/text.h"
+
 namespace motet {
 
 // Source: Unicode 15, table 3-7.
@@ -45,9 +47,7 @@ void put_json_text(std::string &out, std::string_view text) {
         if (length == 0) {
             out += "\\ufffd";
         } else if (c < 0x20) {
-            out += "\\u00";
-            out += "0123456789abcdef"[c >> 4];
-            out += "0123456789abcdef"[c & 15];
+            out += "\\u" + hex(c, 4);
         } else {
             if (c == '"' || c == '\\') {
                 out += '\\';

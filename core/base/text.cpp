@@ -9,8 +9,6 @@ namespace motet {
 
 namespace {
 
-constexpr char kDigits[] = "0123456789abcdef";
-
 uint32_t character_of(std::string_view bytes) {
     const auto byte = [&](size_t i) { return static_cast<uint32_t>(static_cast<unsigned char>(bytes[i])); };
     switch (bytes.size()) {
@@ -38,9 +36,7 @@ void escape(std::string &out, uint32_t character) {
     }
     const bool is_short = character <= 0xff;
     out += is_short ? "\\x" : "\\u";
-    for (int shift = is_short ? 4 : 12; shift >= 0; shift -= 4) {
-        out += kDigits[character >> shift & 15];
-    }
+    out += hex(character, is_short ? 2 : 4);
 }
 
 // Returns whether a URL with this beginning can contain secrets. Addresses of nodes cannot:
@@ -84,6 +80,14 @@ std::string printable(std::string_view text) {
         text.remove_prefix(std::max<size_t>(length, 1));
     }
     return out;
+}
+
+std::string hex(uint64_t number, size_t digits) {
+    std::string text(digits, '0');
+    for (size_t i = digits; i-- > 0; number >>= 4) {
+        text[i] = "0123456789abcdef"[number & 15];
+    }
+    return text;
 }
 
 std::string excerpt(std::string_view text) {

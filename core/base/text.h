@@ -1,6 +1,7 @@
 // Prepares text from any source for people.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <string>
 #include <string_view>
@@ -22,6 +23,12 @@ std::string joined(const Range &items, std::string_view separator = ", ", TextOf
         text.append(text.empty() ? "" : separator).append(text_of(item));
     }
     return text;
+}
+
+// Return the last digits of a number, or two digits for each byte, in lower-case hexadecimal.
+std::string hex(uint64_t number, size_t digits);
+template <typename Bytes> std::string hex(const Bytes &bytes) {
+    return joined(bytes, "", [](auto byte) { return hex(static_cast<uint8_t>(byte), 2); });
 }
 
 // Returns a name in ASCII lower case, without _ and -. Names of fields are compared in this form.

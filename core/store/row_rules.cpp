@@ -31,12 +31,7 @@ std::string sql_key(std::string_view key) {
     if (!key.starts_with(kEscapedKey) && key.find('\0') == key.npos && is_utf8(key)) {
         return std::string(key);
     }
-    constexpr const char *kDigits = "0123456789abcdef";
-    std::string text(kEscapedKey);
-    for (const unsigned char byte : key) {
-        text += {kDigits[byte >> 4], kDigits[byte & 15]};
-    }
-    return text;
+    return std::string(kEscapedKey) + hex(key);
 }
 
 std::optional<std::string> raw_key(std::string_view text) {

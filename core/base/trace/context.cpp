@@ -1,5 +1,7 @@
 #include "core/base/trace/context.h"
 
+#include "core/base/text.h"
+
 namespace motet {
 namespace {
 
@@ -17,14 +19,6 @@ uint64_t get_number(const uint8_t *bytes) {
         number = (number << 8) | bytes[i];
     }
     return number;
-}
-
-std::string hex(uint64_t number, size_t digits) {
-    std::string text(digits, '0');
-    for (size_t i = digits; i-- > 0; number >>= 4) {
-        text[i] = "0123456789abcdef"[number & 15];
-    }
-    return text;
 }
 
 // Parses at most 16 digits. W3C allows only lower case.

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "core/base/text.h"
+
 namespace motet {
 
 namespace {
@@ -24,16 +26,7 @@ std::optional<MemberStatus> status_of(std::string_view name) {
     return std::nullopt;
 }
 
-std::string Id128::text() const {
-    static const char digits[] = "0123456789abcdef";
-    std::string out;
-    for (const uint64_t word : {high, low}) {
-        for (int shift = 60; shift >= 0; shift -= 4) {
-            out += digits[word >> shift & 15];
-        }
-    }
-    return out;
-}
+std::string Id128::text() const { return hex(high, 16) + hex(low, 16); }
 
 bool Member::has_role(std::string_view role) const {
     return std::find(roles.begin(), roles.end(), role) != roles.end();

@@ -1,8 +1,6 @@
 #include "core/local/message/wire_text.h"
 
-#include <cinttypes>
-#include <cstdio>
-
+#include "core/base/text.h"
 #include "core/base/trace/context.h"
 #include "core/local/message/handshake.h"
 
@@ -16,20 +14,14 @@ constexpr const char *kFrames[] = {"", "HELLO", "WELCOME", "REJECT", "RECORDS", 
 constexpr const char *kLaneNames[] = {"control", "ordinary", "large"};
 constexpr const char *kSystems[] = {"", "watch", "unwatch", "terminated", "create", "order", "report"};
 
-std::string hex(uint64_t number) {
-    char digits[17];
-    std::snprintf(digits, sizeof(digits), "%016" PRIx64, number);
-    return digits;
-}
-
 // Returns the first bytes in hexadecimal, and as text if they are printable.
 std::string shown(Bytes bytes) {
     const Bytes first = bytes.first(std::min(bytes.size(), kShown));
     std::string text = std::to_string(bytes.size()) + " bytes";
-    static const char digits[] = "0123456789abcdef";
+
     for (size_t i = 0; i < first.size(); ++i) {
         text += i == 0 ? ": " : " ";
-        text += {digits[first[i] >> 4], digits[first[i] & 15]};
+        text += hex(first[i], 2);
     }
     if (first.size() < bytes.size()) {
         text += " ...";
@@ -252,7 +244,8 @@ std::string describe(Bytes frame) {
     }
     std::string text = std::string(kFrames[static_cast<size_t>(header.kind)]) + " on lane " +
                        kLaneNames[static_cast<size_t>(header.lane)] + ", version " + std::to_string(header.version) +
-                       ", from instance " + hex(header.from) + " to " + (header.to == 0 ? "any" : hex(header.to));
+                       ", from instance " + hex(header.from, 16) + " to " +
+                       (header.to == 0 ? "any" : hex(header.to, 16));
     if (header.kind < FrameKind::records) {
         return text + "\n" + handshake_text(header, body);
     }

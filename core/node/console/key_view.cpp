@@ -199,12 +199,9 @@ Result<std::string> encode_key_view(const std::string &path, const std::string &
     } else if (view.value("durable", Json()) != false) {
         view["store_error"] = "no member that has answered uses a store";
     }
-    std::string digits;
-    for (const char byte : key) {
-        digits += {"0123456789abcdef"[byte >> 4 & 15], "0123456789abcdef"[byte & 15]};
-    }
+
     view.update({{"path", path},
-                 {is_utf8(key) ? "key" : "key_hex", is_utf8(key) ? key : digits},
+                 {is_utf8(key) ? "key" : "key_hex", is_utf8(key) ? key : hex(key)},
                  {"values", with_values},
                  {"calls", latest_calls(std::move(calls))}});
     return dumped(view);

@@ -5,6 +5,7 @@
 #include <msgpack.hpp>
 #include <sstream>
 
+#include "core/base/text.h"
 #include "core/local/message/actor_ref.h"
 
 namespace motet {
@@ -31,14 +32,7 @@ std::string as_message_pack(Bytes payload) {
     return {};
 }
 
-std::string in_hexadecimal(Bytes payload) {
-    static constexpr char kDigits[] = "0123456789abcdef";
-    std::string text = "0x";
-    for (const uint8_t byte : payload.first(std::min(payload.size(), kLongest / 2))) {
-        text += {kDigits[byte >> 4], kDigits[byte & 15]};
-    }
-    return text;
-}
+std::string in_hexadecimal(Bytes payload) { return "0x" + hex(payload.first(std::min(payload.size(), kLongest / 2))); }
 
 std::string describe(Bytes payload) {
     if (payload.empty()) {

@@ -3,6 +3,7 @@
 #include <unistd.h>
 #include <zmq.h>
 
+#include "core/base/text.h"
 #include "core/remote/keys/guarded_file.h"
 
 namespace motet {
@@ -26,15 +27,7 @@ CurveKey decode(const Z85 &text) {
 
 }  // namespace
 
-std::string key_text(const CurveKey &key) {
-    constexpr std::string_view kDigits = "0123456789abcdef";
-    std::string text;
-    for (const uint8_t byte : key) {
-        text += kDigits[byte >> 4];
-        text += kDigits[byte & 15];
-    }
-    return text;
-}
+std::string key_text(const CurveKey &key) { return hex(key); }
 
 std::optional<CurveKey> parse_key(std::string_view text) {
     CurveKey key = {};

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/base/assertion.h"
+#include "core/base/text.h"
 #include "core/store/postgres/postgres_keys.h"
 #include "core/store/postgres/postgres_rows.h"
 #include "core/store/postgres/postgres_tasks.h"
@@ -877,12 +878,7 @@ END $$;
 )";
 
 std::string pg_literal(std::string_view text) {
-    constexpr const char *kDigits = "0123456789abcdef";
-    std::string literal = "E'";
-    for (const unsigned char byte : text) {
-        literal += {'\\', 'x', kDigits[byte >> 4], kDigits[byte & 15]};
-    }
-    return literal + "'";
+    return "E'" + joined(text, "", [](unsigned char byte) { return "\\x" + hex(byte, 2); }) + "'";
 }
 
 using PgParts = std::initializer_list<std::pair<std::string_view, std::string>>;
