@@ -12,7 +12,6 @@
 #include "core/cluster/driver/cluster.h"
 #include "core/cluster/state/event_body.h"
 #include "core/cluster/state/snapshot_json.h"
-#include "core/entity/durable/durables.h"
 
 using motet::Address;
 using motet::Cluster;
@@ -190,17 +189,7 @@ motet_error_t *motet_cluster_wait_up(motet_system_t *system, int64_t timeout_ms)
             }
         }
         Result<Ptr<Cluster>> cluster = find_cluster(system);
-        if (!cluster.ok()) {
-            return std::move(cluster.status());
-        }
-        motet::System &own = node->system();
-        const motet::Nanos begin = own.clock().mono(), timeout = from_milliseconds(timeout_ms);
-        if (Status up = cluster.value()->wait_up(timeout); !up.ok()) {
-            return up;
-        }
-        const motet::Nanos left =
-            timeout < 0 ? timeout : std::max<motet::Nanos>(timeout - (own.clock().mono() - begin), 0);
-        return motet::durable::Durables::of(own).wait_for_tables(left);
+        return cluster.ok() ? node->wait_up(from_milliseconds(timeout_ms)) : std::move(cluster.status());
     });
 }
 

@@ -514,6 +514,15 @@ Status Node::end(Nanos deadline) {
     return !stopped.ok() ? std::move(stopped) : ended.ok() && maps ? maps->losses() : std::move(ended);
 }
 
+Status Node::wait_up(Nanos timeout) const {
+    const Nanos begin = system_->clock().mono();
+    if (Status up = cluster_->wait_up(timeout); !up.ok()) {
+        return up;
+    }
+    const Nanos left = timeout < 0 ? timeout : std::max<Nanos>(timeout - (system_->clock().mono() - begin), 0);
+    return durable::Durables::of(*system_).wait_for_tables(left);
+}
+
 Status Node::wait_closed(Nanos timeout) {
     if (timeout < 0 && system_->driver()) {
         timeout = 3600 * kSecond;  // of simulated time, so that a test fails instead of waiting forever

@@ -39,6 +39,10 @@ class Node final : public RefCounted {
     // Returns its membership; nullptr if cluster.enabled or remote.enabled is off.
     Ptr<Cluster> cluster() const { return cluster_; }
 
+    // Waits until it is up in its cluster, and the tables of the entities that it hosts exist. Negative: without limit.
+    // REQUIRES: it has a cluster(). Errors: those of Cluster::wait_up() and Durables::wait_for_tables().
+    Status wait_up(Nanos timeout) const;
+
     // Returns all other known nodes. For members, the suspicion is that of the cluster. Errors: INVALID_STATE (no
     // remoting), CLOSED.
     Result<std::vector<PeerReport>> peers() const;
