@@ -27,14 +27,15 @@ struct Step {
     std::unique_ptr<StepRows> rows;                     // nullptr: it changes none
     std::shared_ptr<UnknownRowFields> unknown_in_rows;  // nullptr: it has read none
     std::vector<store::Reminder> reminders;             // in their order
-    std::vector<store::TaskChange> tasks;     // in their order; each comes with a reminder or a handled message
-    std::forward_list<std::string> task_ids;  // for which its handler has asked
-    std::unique_ptr<store::Message> handled;  // the stored message that caused it
-    std::unique_ptr<store::Message> reply;    // to that message; see make_reply()
-    std::optional<std::string> error;         // with which that message has failed
-    std::string message_id;                   // of that message, once its handler has asked for it
-    bool is_excused = false;                  // the failure does not count as an attempt
-    bool frees_id = false;                    // its reply is a failure, which the id of its message does not keep
+    std::vector<store::TaskChange> tasks;        // in their order; each comes with a reminder or a handled message
+    std::map<std::string, int32_t> task_starts;  // by name; only counted if it has a handled message
+    std::forward_list<std::string> task_ids;     // for which its handler has asked
+    std::unique_ptr<store::Message> handled;     // the stored message that caused it
+    std::unique_ptr<store::Message> reply;       // to that message; see make_reply()
+    std::optional<std::string> error;            // with which that message has failed
+    std::string message_id;                      // of that message, once its handler has asked for it
+    bool is_excused = false;                     // the failure does not count as an attempt
+    bool frees_id = false;                       // its reply is a failure, which the id of its message does not keep
     bool parks = false;
     bool ignores_reply = false;  // its message is the reply to a post, and the actor does not handle that
     bool starts_instance = false;

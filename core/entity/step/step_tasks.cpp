@@ -65,11 +65,11 @@ store::Task task_named(const DurableActor &actor, std::string_view name) {
 // After a restore, or a failover that loses commits, a stored message is handled again although its task may have run.
 // The task must then get the same id, or a provider would take it for a new one. So the id comes from the message.
 // Returns an empty text if the step handles none.
-std::string repeatable_task_id(const Step *step, const std::string &name) {
+std::string repeatable_task_id(Step *step, const std::string &name) {
     if (!step || !step->handled) {
         return "";
     }
-    const auto earlier = std::ranges::count(step->tasks, name, [](const auto &task) { return task->name; });
+    const int32_t earlier = step->task_starts[name]++;
     return derived_id(message_id_of(*step->handled) + ' ' + std::to_string(earlier) + ' ' + name);
 }
 
