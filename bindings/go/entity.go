@@ -26,7 +26,7 @@ type Entity[T any] struct{ class *class }
 // the hooks of an Actor, and Receive for other messages. Their changes are saved in the same way. A field of the type RowList or
 // RowMap is a collection that is stored beside the state.
 //
-// The option Was lists former names of the type of the state. NewEntity panics if a method has another form. If a message
+// The option Was lists former names of the entities, or of the type of their state. NewEntity panics if a method has another form. If a message
 // cannot contain a parameter or a result, Start returns ErrInvalid; while a system runs, NewEntity panics.
 func NewEntity[T any](name string, options ...TypeOption) *Entity[T] {
 	wanted := registration{name: name, goType: typeFor[T]()}

@@ -16,8 +16,15 @@ constexpr int64_t kFormatOfKeys = 9;  // which these requests need
 // Each owner from make_owner() is odd.
 constexpr int64_t suspended(int64_t owner) { return owner & ~int64_t{1}; }
 
-// A post was sent by an actor if its origin has the mark of that actor after this many bytes.
+// A post was sent by an actor if its origin has the mark of that actor after this many bytes. The mark is its key and
+// then its path, each as a text of MessagePack.
 constexpr int32_t kBytesBeforeMark = 2;
+
+// Returns a key or a path as it is in a mark. It has less than 64 KiB.
+std::string part_of_mark(std::string_view text);
+
+// Returns the part of an origin that has the key of its sender. It is shorter if the origin is damaged.
+std::string_view key_in_mark(std::string_view origin);
 
 // No index finds the posts of a key, or those that it has sent, since each post would pay for that. So a view looks at
 // a limited number of the posts that wait.

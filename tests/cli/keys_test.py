@@ -68,6 +68,41 @@ class Order(motet.Entity, name="orders"):
         self.context.post(self.context.system.entity(Order, other).note("greeting"), done=self.note(self.mail))
 
 
+FORMER_RELEASE = """
+import asyncio, motet, sys
+
+class Order(motet.Entity, name="orders"):
+    async def add(self, amount: int) -> int: ...
+
+class Till(motet.Entity, name="tills"):
+    notes: list[str] = []
+
+    async def note(self, text: str) -> None: ...
+
+    async def plan(self) -> None:
+        self.notes.append("state")
+        self.context.remind("next", self.note("reminder"), on_start=True)
+        self.context.post(self.context.entity(Order, "ada").add(7), done=self.note("outcome"))
+
+async def main():
+    async with motet.System({"system.name": "shop", "store.url": sys.argv[1]}) as system:
+        system.host(Till)
+        await system.entity(Till, "first").plan()
+
+asyncio.run(main())
+"""
+
+
+class Register(motet.Entity, name="registers", was="tills"):
+    notes: list[str] = []  # noqa: RUF012
+
+    async def note(self, text: str) -> None:
+        self.notes.append(f"{text} {self.context.outcome}" if text == "outcome" else text)
+
+    async def read(self) -> list[str]:
+        return sorted(self.notes)
+
+
 class WithOrders(WithNodes):
     async def host(self, *arguments, attempts=100, **settings):
         self.addCleanup(BROKEN.clear)
@@ -165,6 +200,15 @@ class OfEachStore:
         self.assertEqual(await self.order("ada").add(0), 0)
         await self.system.close()
         self.assertIn("--unchecked", await self.direct("put", "orders/ada", "{}", code=3))
+
+    async def test_renamed_entities_get_their_reminders_and_the_outcomes_of_their_posts(self):
+        await asyncio.to_thread(
+            subprocess.check_call, [sys.executable, "-c", FORMER_RELEASE, self.url], cwd=self.folder
+        )
+        await self.direct("state", "move", "tills", "registers")
+        await self.host()
+        self.system.host(Register)
+        await self.expect("['outcome 7', 'reminder', 'state']", self.system.entity(Register, "first").read)
 
     async def test_erase_leaves_only_the_ids_and_the_sent_posts(self):
         await self.host()

@@ -6,6 +6,7 @@
 #include "core/entity/step/schedule.h"
 #include "core/entity/step/step_tasks.h"
 #include "core/entity/step/stored_message.h"
+#include "core/features/contract/contracts.h"
 #include "core/local/actor/ask/call.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
@@ -219,7 +220,7 @@ Inbox::Popped DurableActor::take_own(bool yields) {
         }
         store::Message &first = stored_.front();
         is_reminder = first.due != store::kPost;
-        message = make_envelope(first);
+        message = make_envelope(first, &Contracts::of(cell_.system()));
         next_ = std::make_unique<store::Message>(std::move(first));
         stored_.pop_front();
     }

@@ -8,6 +8,7 @@
 #include "core/local/message/body.h"
 #include "core/local/message/decode.h"
 #include "core/local/message/post.h"
+#include "core/store/keys.h"
 #include "core/store/rules.h"
 
 namespace motet::durable {
@@ -108,9 +109,7 @@ std::string Origin::encode() const {
 }
 
 std::string mark_of_sender(const store::ActorId &actor) {
-    ByteSink sink;
-    BodyPacker(sink).pack(actor.key).pack(actor.path);
-    return string_of(sink.bytes);
+    return store::part_of_mark(actor.key) + store::part_of_mark(actor.path);
 }
 
 int64_t digest_of(const store::Message &message, const contract::Schema *reader) {

@@ -342,7 +342,8 @@ std::optional<store::State> StepRef::outcome(bool with_data) const {
     if (!step || !step->handled || Origin::kind_of(*step->handled) != Origin::Kind::outcome) {
         return std::nullopt;
     }
-    return store::State{step->handled->type, 0, with_data ? step->handled->data : ""};
+    return store::State{Contracts::of(system()).present_name(step->handled->type), 0,
+                        with_data ? step->handled->data : ""};
 }
 
 const char *StepRef::message_id() const {

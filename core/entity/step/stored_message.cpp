@@ -131,9 +131,9 @@ Result<OpenedPost> open_post(System &system, const Layout &layout, const std::st
                       fields->is_repeated};
 }
 
-Envelope *make_envelope(const store::Message &message) {
-    const auto make = [trace = view_of(message.trace)](const std::string &name, const std::string &data) {
-        const TypeId type = learn_type(name);
+Envelope *make_envelope(const store::Message &message, const Contracts *contracts) {
+    const auto make = [contracts, trace = view_of(message.trace)](const std::string &name, const std::string &data) {
+        const TypeId type = learn_type(contracts ? contracts->present_name(name) : name);
         return Envelope::certain(is_engines(name) && type != types::post_failed ? 0 : type, view_of(data), nullptr,
                                  TraceContext::from_bytes(trace.data(), trace.size()));
     };

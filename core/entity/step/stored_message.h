@@ -6,6 +6,10 @@
 #include "core/local/actor/system.h"
 #include "core/store/store.h"
 
+namespace motet {
+class Contracts;
+}
+
 namespace motet::durable {
 
 constexpr size_t kMaxStoredNameSize = 256;  // of a reminder, and of the id of a post
@@ -50,6 +54,7 @@ std::string stored_trace(const TraceContext &trace);
 TypeId learn_type(std::string_view name);
 
 // Returns the message of a row, without a sender. Its type is 0 if this process can learn no further names.
-Envelope *make_envelope(const store::Message &message);
+// contracts: unless nullptr, they give the type its present name.
+Envelope *make_envelope(const store::Message &message, const Contracts *contracts = nullptr);
 
 }  // namespace motet::durable

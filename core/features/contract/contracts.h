@@ -46,6 +46,10 @@ class Contracts final : public Extension {
     // as long as this object.
     const contract::Schema *reader_of(std::string_view type) const;
 
+    // Returns the name that a stored call or result has now: wallets.deposit for accounts.deposit, if the state of
+    // wallets has the former name accounts. Any other name stays.
+    std::string present_name(const std::string &type) const;
+
     // See ClusterHooks::vet.
     void vet(const Member &joiner, std::function<void(Status)> answer);
 

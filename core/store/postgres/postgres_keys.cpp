@@ -223,6 +223,33 @@ BEGIN
         WHERE mark <> '' AND substr(origin, {before mark} + 1, length(mark)) = mark);
 END $$;
 
+CREATE FUNCTION motet.packed(path text) RETURNS bytea LANGUAGE sql STABLE AS $$
+    SELECT CASE WHEN size < 32 THEN set_byte('0', 0, 160 + size)
+        WHEN size < 256 THEN set_byte(decode('d900', 'hex'), 1, size)
+        ELSE decode('da', 'hex') || substr(int4send(size), 3) END || bytes
+    FROM convert_to(path, 'UTF8') bytes, length(bytes) size $$;
+
+-- It follows the move of the states. A message that is not parked can be in the memory of its owner.
+CREATE FUNCTION motet.move_senders(source text, target text) RETURNS void LANGUAGE plpgsql SET enable_seqscan = on AS $$
+DECLARE
+    mark bytea := motet.packed(source);
+    m record;
+    head int;  -- the bytes before the key
+    bytes int;
+BEGIN
+    FOR m IN SELECT ctid, path, part, due, origin FROM motet.messages WHERE position(mark IN origin) > {before mark} + 1 LOOP
+        bytes := get_byte(m.origin, {before mark});
+        head := {before mark} + CASE bytes WHEN 217 THEN 2 WHEN 218 THEN 3 ELSE 1 END;
+        bytes := CASE bytes WHEN 217 THEN get_byte(m.origin, head - 1)
+            WHEN 218 THEN get_byte(m.origin, head - 2) * 256 + get_byte(m.origin, head - 1) ELSE bytes & 31 END;
+        CONTINUE WHEN substr(m.origin, head + bytes + 1, length(mark)) <> mark OR EXISTS (SELECT FROM motet.states
+            WHERE (path, key) = (source, motet.short(substr(m.origin, head + 1, bytes))));
+        UPDATE motet.messages SET origin = overlay(origin PLACING motet.packed(target) FROM head + bytes + 1 FOR length(mark))
+            WHERE ctid = m.ctid;
+        UPDATE motet.claims SET owner = 0 WHERE (path, part) = (m.path, m.part) AND m.due <> {parked};
+    END LOOP;
+END $$;
+
 -- A canceled task keeps its row until its node has learned of that, which a lost node never does.
 CREATE PROCEDURE motet.erase(its_path text, its_key bytea, its_hash bigint, row_key bytea, mark bytea, anonymous bytea,
     lowest bytea, highest bytea, is_exact bigint, new_type bytea, new_data bytea, most bigint, INOUT place bytea,
@@ -310,6 +337,8 @@ std::string pg_keys_migration(std::string_view earlier) {
     std::string sql =
         std::string(kPgKeyTables) + kPgKeyViews + kPgKeyEdits +
         pg_amend(earlier, "write_rows", {{"last = excluded.last", kSaved}}) +
+        pg_amend(earlier, "move_path",
+                 {{"DELETE FROM motet.messages m", "PERFORM motet.move_senders(source, target);\n        "}}) +
         pg_amend(earlier, "retry_or_discard", {{"UPDATE motet.messages SET due = {parked}", kPgDiscardTasks}});
     for (const char *name : {"commit", "commit_rows", "commit_tasks_and_rows"}) {
         sql += pg_amend(earlier, name, {{"type = excluded.type", kSaved}});

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <unordered_set>
 
+#include "core/store/keys.h"
 #include "core/store/rules.h"
 
 namespace motet::store {
@@ -432,12 +433,37 @@ int64_t SqliteMessages::retry(const Selection &selection) {
     return count;
 }
 
+void SqliteMessages::move_senders(const Move &move) {
+    const std::string from = part_of_mark(move.from), to = part_of_mark(move.to);
+    std::vector<std::pair<int64_t, std::string>> sent;
+    for (auto rows = file_.query("SELECT id, origin FROM messages WHERE instr(origin, ?)", SqliteFile::Blob{from});
+         rows.next();) {
+        sent.emplace_back(rows.number(0), rows.bytes(1));
+    }
+    for (auto &[id, origin] : sent) {
+        const std::string_view key = key_in_mark(origin);
+        const size_t end = static_cast<size_t>(key.data() - origin.data()) + key.size();
+
+        if (std::string_view(origin).substr(end).starts_with(from) &&
+            !file_.number("SELECT 1 FROM states WHERE path = ? AND key = ?", move.from, SqliteFile::Blob{key})) {
+            origin.replace(end, from.size(), to);
+            file_.run("UPDATE messages SET origin = ? WHERE id = ?", SqliteFile::Blob{origin}, id);
+            revoke_claim_of(id);
+        }
+    }
+}
+
+// A message that is not parked can be in the memory of its owner.
+void SqliteMessages::revoke_claim_of(int64_t id) {
+    file_.run("UPDATE claims SET owner = 0 WHERE (path, part) = "
+              "(SELECT path, part FROM messages WHERE id = ? AND due <> ?)",
+              id, kParked);
+}
+
 int64_t SqliteMessages::discard(const Selection &selection) {
     const std::vector<int64_t> ids = select(selection);
     for (const int64_t id : ids) {
-        file_.run("UPDATE claims SET owner = 0 WHERE (path, part) = "
-                  "(SELECT path, part FROM messages WHERE id = ? AND due <> ?)",
-                  id, kParked);
+        revoke_claim_of(id);
         discard_row(id);
     }
     return std::ssize(ids);

@@ -35,12 +35,16 @@ class SqliteMessages {
     std::vector<StoredMessage> list(const MessageQuery &query);
     int64_t retry(const Selection &selection);
     int64_t discard(const Selection &selection);
+
+    // Follows the move of the states.
+    void move_senders(const Move &move);
     void discard_row(int64_t id);  // leaves the claim alone
     Message find(int64_t id);
     int64_t pause_all();  // returns their number
     Survey survey(std::span<const Claim> claims, Millis now);
 
   private:
+    void revoke_claim_of(int64_t id);
     bool has_backlogs(const Claim &claim);
     bool has_backlog(const std::string &path, int64_t backlog);
     SqliteFile::Rows rows_of(const std::string &path, int32_t partition, int64_t backlog, Millis first, Millis last);

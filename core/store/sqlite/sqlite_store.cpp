@@ -438,6 +438,7 @@ class SqliteStore final : public Store {
                   "AND NOT EXISTS (SELECT 1 FROM states WHERE path = ?1 AND key = messages.key)",
                   move.from);
         tasks_.move(move, count);
+        messages_.move_senders(move);
         if (moved.states + moved.messages > 0 || has_moved_rows) {
             file_.run("INSERT OR IGNORE INTO once (path, value, expires, digest, client, type, data) "
                       "SELECT ?, value, expires, digest, client, type, data FROM once WHERE path = ?",

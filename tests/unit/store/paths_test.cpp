@@ -2,6 +2,8 @@
 #include <numeric>
 #include <set>
 
+#include "core/entity/step/origin.h"
+#include "core/store/keys.h"
 #include "tests/unit/store/fixture.h"
 
 namespace motet::store {
@@ -166,6 +168,37 @@ TEST_P(StorePaths, MoveNeverReplacesAState) {
     EXPECT_EQ(must(store->move_path({0, kPath, kTarget, true})).states, 1);
     EXPECT_EQ(rows(kPath), "a<p a<r a=1 ");
     EXPECT_EQ(rows(kTarget), "a<s a=new b<q b=2 ");
+}
+
+TEST_P(StorePaths, OutcomesFollowTheirSenders) {
+    const std::string from = "/user/" + std::string(40, 's');
+    const auto sent_by = [](const std::string &path, const std::string &key) {
+        return durable::Origin{.kind = durable::Origin::Kind::call, .key = key, .path = path, .done = {"a", "b"}}
+            .encode();
+    };
+    const auto state_of = [](const std::string &path, const std::string &key) {
+        return Save{{path, key}, save("", "1").state};
+    };
+    const std::vector<std::pair<std::string, std::string>> before_and_after{
+        {sent_by(from, "a"), sent_by(kTarget, "a")},
+        {sent_by(from, std::string(32, 'k')), sent_by(kTarget, std::string(32, 'k'))},
+        {sent_by(from, std::string(300, 'k')), sent_by(kTarget, std::string(300, 'k'))},
+        {sent_by(from, "stays"), sent_by(from, "stays")},
+        {sent_by("/user/other", part_of_mark(from)), sent_by("/user/other", part_of_mark(from))},
+        {"", ""}};
+    start(1);
+    Batch batch{.saves = {state_of(from, "a"), state_of(from, "stays"), state_of(kTarget, "stays")}};
+    for (const auto &[before, after] : before_and_after) {
+        batch.posts.emplace_back(post("receiver", "p")).message.origin = before;
+    }
+    commit(batch);
+    EXPECT_EQ(must(store->move_path({0, from, kTarget, true})).states, 1);
+    EXPECT_FALSE(must(store->commit({claims}))) << "the owner of the receiver can have read the posts";
+    const std::vector<StoredMessage> rows = must(store->list_messages({.path = kPath}));
+    ASSERT_EQ(rows.size(), before_and_after.size());
+    for (size_t i = 0; i < rows.size(); ++i) {
+        EXPECT_EQ(rows[i].message.origin, before_and_after[i].second) << i;
+    }
 }
 
 TEST_P(StorePaths, TargetThatWasNeverClaimedIsListed) {

@@ -60,8 +60,8 @@
         return {__VA_ARGS__};                                                                                          \
     }
 
-// Lets a class take over states that were stored with up to 8 other types, such as by a handler that it replaces. Use
-// it inside the class: MOTET_STATE_WAS("bank.Balance").
+// Lets a class take over states that were stored with up to 8 other types, such as by a handler that it replaces, or
+// under a former name of its entities. Use it inside the class: MOTET_STATE_WAS("bank.Balance").
 #define MOTET_STATE_WAS(...) static constexpr ::motet::detail::FormerNames motet_state_was{__VA_ARGS__};
 
 #define MOTET_DETAIL_PARAMETER(method, parameter)                                                                      \

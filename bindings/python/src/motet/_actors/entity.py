@@ -55,7 +55,7 @@ class Entity:
         await system.entity(Account, "ada").deposit(10)
 
     name: the same in all languages; it names the hosted entities and their message types. A derived class inherits it.
-    was: former names of the type of the state, such as that of a message which a plain handler has saved.
+    was: former names of the entities, or of a message that a plain handler has saved as their state.
 
     The attributes with hints are the state, and need defaults. After each method they are saved if they have changed,
     and only then does the caller get the result. If the method raises a `motet.Refusal`, they are restored. Any other

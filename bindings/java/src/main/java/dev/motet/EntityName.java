@@ -22,6 +22,6 @@ public @interface EntityName {
     /** The name under which the entities are hosted, in every language. It is also the message type of their state. */
     String value();
 
-    /** Former types of the state, such as the record that a handler has saved. These states are read too. */
+    /** Former names of the entities, or of a record that a handler has saved as their state. These states are read too. */
     String[] stateWas() default {};
 }
