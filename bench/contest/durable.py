@@ -19,6 +19,7 @@ UNITS |= {"few-replies": "replies/s", "large": "us", "memory": "bytes"}
 UNITS |= {"tasks": "us", "asks-beside-tasks": "asks/s"}
 UNITS |= {f"rows-{count}": "appends/s" for count in (10_000, 100_000)}
 TESTS = programs.SOURCES.parents[1] / "tests/durable"
+tempfile.tempdir = os.environ.get("TMPDIR", "/var/tmp")  # /tmp can be in memory, where a commit costs nothing.
 
 # The path is absolute, so that an older commit runs the present scenarios too.
 motet_cpp = functools.partial(programs.motet_cpp, path=programs.SOURCES / "cpp/durable.cpp")
@@ -62,7 +63,6 @@ def measure(contest, store, build, turns, seconds, other):
         theirs = (contests.command_of(contest.program, other[1]), contest.scenario)
     else:
         theirs = (contests.command_of(contest.yardstick, build), contest.yardstick_scenario or contest.scenario)
-    tempfile.tempdir = os.environ.get("TMPDIR", "/var/tmp")  # /tmp can be in memory, where a commit costs nothing.
     with store() as urls, contextlib.ExitStack() as processes:
         sides = [
             processes.enter_context(contextlib.closing(contests.Side([*command, url], scenario)))
@@ -149,13 +149,13 @@ def methods(name, program, build, turns, seconds, _other):
     """Yields the calls per second of an entity with methods, against a handler that reads, saves and replies itself."""
     command = program(build)
 
-    def rate(kind, size):
-        with sqlite() as urls:
+    def rate(kind, size, store):
+        with store() as urls:
             settings = [f"MOTET_CLUSTER__URL={urls[0]}", "MOTET_LOG__LEVEL=off"]
             return float(programs.execute("env", *settings, *command, kind, size, str(max(round(seconds), 2))))
 
-    for suffix, size in ("", "100"), (".large", "10000"):
-        sides = (functools.partial(rate, kind, size) for kind in ("method", "handler"))
+    for suffix, size, store in ("", "100", sqlite), (".large", "10000", sqlite), (".postgres", "100", postgres):
+        sides = (functools.partial(rate, kind, size, store) for kind in ("method", "handler"))
         value, ratio = console.in_turns(*sides, turns or 5)
         yield f"figure {name}{suffix} {value:.0f} calls/s ratio {ratio:.2f} of a-handler"
 
