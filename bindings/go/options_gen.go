@@ -146,8 +146,9 @@ type DurableOptions struct {
 	// that an older program cannot save, such as a new nested field, so that a rolling update moves no state back.
 	// Accepted: 0 to 1000000. Default: 0.
 	Version int
-	// RetiredFields: fields of stored states that a save may erase, such as bonus or address.fax. A save keeps any
-	// other unknown field at the top of the state, and is refused if it would erase a nested one.
+	// RetiredFields: fields of stored states that a save may erase, such as bonus or address.fax, and collections of
+	// rows that were removed. A save keeps any other unknown field at the top of the state, and is refused if it would
+	// erase a nested one.
 	RetiredFields []string
 	// Attempts: how often the handler of a post or reminder may fail or end its process, before that message is parked.
 	// Accepted: 1 to 1000000. Default: 20.

@@ -123,6 +123,7 @@ struct FoundRows {
     std::vector<Found> rows = {};  // in the order in which they were read
     Counter counter = {};          // of a list
     std::string error = {};        // the table cannot be read, as after a DROP TABLE
+    bool is_locked = false;        // by another session, so nothing was read. No further range follows
 };
 
 }  // namespace motet::store

@@ -410,23 +410,24 @@ class Store {
     virtual Result<std::vector<Due>> read(const Read &read) = 0;
 
     // Returns true when the batch is durable. Returns false, and changes nothing, if an owner or the last commit
-    // differs. has_repeats: is set if a post was left out because of its `once`.
+    // differs. has_repeats: unless nullptr, it is set if a post was left out because of its `once`.
     //
     // Users can add constraints to the tables of rows. Two errors say that these have rejected the batch, so it has had
-    // no effect and the store is still open: REFUSAL if a value is to blame, and INVALID if the table is.
-    virtual Result<bool> commit(const Batch &batch, bool &has_repeats) = 0;
-    Result<bool> commit(const Batch &batch) {
-        bool ignored = false;
-        return commit(batch, ignored);
-    }
+    // no effect and the store is still open: REFUSAL if a value is to blame, and INVALID if the table is. The same goes
+    // for NOT_BEGUN, if another session has locked one of these tables.
+    virtual Result<bool> commit(const Batch &batch, bool *has_repeats = nullptr) = 0;
 
     // Answers the first ids, at least one. Like load(), it returns nothing if an owner or the last commit differs.
     virtual Result<std::vector<Recalled>> recall(const Recall &recall) = 0;
 
     // Creates the tables that are missing, and notes them for their paths. A new table of a state has no Published.
-    // Returns those that were noted before for the path of the first one. REQUIRES: there is at least one.
+    // One that exists without a note was renamed by a user, and takes the place of those of its kind that are gone.
     // Error that leaves the store open: INVALID if a name is in use for another kind, path or collection.
-    virtual Result<std::vector<FormerTable>> create_tables(std::span<const TableRef> tables) = 0;
+    virtual Status create_tables(std::span<const TableRef> tables) = 0;
+
+    // Returns the tables that are noted for the path of these, and those of these that exist without a note.
+    // REQUIRES: there is at least one.
+    virtual Result<std::vector<FormerTable>> list_tables(std::span<const TableRef> tables) = 0;
 
     // Reads the first ranges, at least one. Like load(), it returns nothing if an owner or the last commit differs.
     virtual Result<std::vector<FoundRows>> scan(const Scan &scan) = 0;
@@ -518,7 +519,8 @@ class Store {
 
     // Moves the states, messages, tasks and receipts of a path that is not hosted, and revokes the claims of both
     // paths in the same transaction. It never replaces a state. Of two reminders with one name, that of Move::to
-    // remains.
+    // remains. The posts that the moved actors have sent get the new path in their origins, which revokes the claims of
+    // their receivers.
     virtual Result<Moved> move_path(const Move &move) = 0;
 
     // Gives a copy of a store another id, unless a node uses it. It forgets the claims and members of the original, and

@@ -296,6 +296,15 @@ class Postgresql(Incidents, Nodes):
         await self.end(report)
         await change
 
+    async def test_the_session_that_builds_an_index_is_named_with_its_table(self):
+        system, shop = await self.shops()
+        index = await self.session("BEGIN", "CREATE INDEX ON motet.rows_shops_lines (value)")
+        self.repeat(lambda: motet.call(shop("ada").say("hello"), timeout=PATIENCE))
+        text = await self.find("store", "has blocked the commits to the table rows_shops_lines")
+        self.assertRegex(text, "some steps wait, because " + self.name_of(index))
+        await self.end(index)
+        await self.gone("rows_shops_lines")
+
     async def test_a_prepared_transaction_and_a_slot(self):
         system, shop = await self.shops()
         self.server.sql("SELECT pg_create_logical_replication_slot('forgotten', 'pgoutput')")

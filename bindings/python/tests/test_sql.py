@@ -1,12 +1,14 @@
 """Queries with a real driver. They run on PostgreSQL below tests/durable/postgres.py, and otherwise on SQLite."""
 
+import asyncio
 import contextlib
 import dataclasses
 import os
+import re
 import sqlite3
 
 import pytest
-from conftest import PATIENCE
+from conftest import PATIENCE, until
 
 import motet
 
@@ -71,29 +73,90 @@ async def test_a_query_sees_each_answered_step_and_an_index_refuses_one(tmp_path
             assert [number for _, _, number, _ in expected] == [1, 1, 2]
 
 
-async def test_the_log_says_when_a_dropped_or_renamed_collection_begins_empty(tmp_path, caplog):
+async def test_a_collection_is_renamed_with_its_table_and_never_begins_empty_unnoticed(tmp_path, caplog):
     file = tmp_path / "store.db"
     settings = {"store.url": POSTGRES or f"sqlite:{file}", "log.level": "warning"}
 
-    async def warnings_of_release(*lists):
+    @contextlib.asynccontextmanager
+    async def release(*lists, **options):
+        """Yields a function that appends to the first list, and returns the numbers of its rows."""
+
         class Cart(motet.Entity, name="carts"):
             __annotations__ = dict.fromkeys(lists, motet.RowList[Order])
 
-            async def look(self) -> None: ...
+            async def add(self) -> list[int]:
+                rows = getattr(self, lists[0])
+                rows.append(Order("tea"))
+                return [row.id for row in await rows.last(10)]
 
         caplog.clear()
         async with motet.System(settings) as system:
-            system.host(motet.durable(Cart, publish_state=True), partitions=2)
-            await system.entity(Cart, "ada").look()
-        return [text for text in caplog.messages if "begins with an empty table" in text]
+            system.host(motet.durable(Cart, publish_state=True, **options), partitions=2)
+            yield lambda: motet.call(system.entity(Cart, "ada").add(), timeout=PATIENCE)
 
-    assert await warnings_of_release("items") == []
-    assert await warnings_of_release("items", "gifts") == []
-    assert await warnings_of_release("items") == []  # a rollback
-    [renamed] = await warnings_of_release("goods", "gifts")
-    assert "rows_carts_goods: the table rows_carts_items belongs to no field" in renamed
-    with contextlib.closing(connect(file)) as owner:
-        for table in "rows_carts", "rows_carts_items", "rows_carts_gifts":
-            owner.execute(f"DROP TABLE {table}")
-    [dropped] = await warnings_of_release("goods", "gifts", "notes")
-    assert "rows_carts_gifts: it was dropped" in dropped
+    def sql(statement):
+        with contextlib.closing(connect(file)) as owner:
+            owner.execute(statement)
+
+    for number, lists in enumerate([["items"], ["items", "gifts"], ["items"]], 1):  # the last one is a rollback
+        async with release(*lists) as add:
+            assert (await add())[-1] == number
+        assert "empty" not in caplog.text
+    async with release("goods", "gifts") as add:
+        waiting = asyncio.ensure_future(add())
+        await until(lambda: "rows_carts_goods would begin empty, while rows_carts_items" in caplog.text, "the error")
+        assert not waiting.done()
+        sql("ALTER TABLE rows_carts_items RENAME TO rows_carts_goods")
+        assert await waiting == [1, 2, 3, 4]
+    async with release("notes", "gifts", retired_fields=["goods"]) as add:
+        assert await add() == [1]
+    sql("DROP TABLE rows_carts")
+    sql("DROP TABLE rows_carts_gifts")
+    async with release("notes", "gifts") as add:
+        assert await add() == [1, 2]
+    assert "an empty table rows_carts_gifts: it was dropped" in caplog.text
+
+
+@pytest.mark.skipif(not POSTGRES, reason="SQLite has no locks for single tables")
+@pytest.mark.parametrize("mode", ["SHARE", "ACCESS EXCLUSIVE"])  # those of CREATE INDEX, and of ALTER TABLE
+async def test_a_locked_table_holds_up_only_the_steps_that_need_it(mode):
+    class Desk(motet.Entity, name="desks"):
+        visits: int = 0
+        orders: motet.RowList[Order]
+        notes: motet.RowList[Order]
+
+        async def order(self) -> int:
+            return self.orders.append(Order("tea"))
+
+        async def note(self) -> int:
+            self.visits += 1
+            return self.notes.append(Order("tea"))
+
+        async def count(self) -> int:
+            return len(await self.orders.last(1000))
+
+    async with motet.System({"store.url": POSTGRES, "log.level": "off"}) as system:
+        system.host(motet.durable(Desk, followed=["orders"]), partitions=1)
+
+        def desk(key):
+            return system.entity(Desk, f"{mode} {key}")
+
+        def begin(call):
+            return asyncio.ensure_future(motet.call(call, timeout=PATIENCE))
+
+        async def first_row():
+            async for row in motet.follow(desk("reader").orders):
+                return row.id
+
+        await begin(desk("reader").order())
+        with contextlib.closing(connect(None)) as owner, owner.transaction():
+            owner.execute(f"LOCK rows_desks_orders IN {mode} MODE")
+            writes = [begin(call) for call in (desk("writer").order(), desk("writer").note(), desk("writer").order())]
+            reads = [begin(desk("reader").count()), asyncio.ensure_future(first_row())]
+            if mode == "SHARE":
+                await asyncio.gather(*reads)
+            for number in range(1, 200):
+                assert await begin(desk("neighbor").note()) == number
+            assert not any(each.done() for each in writes + (reads if mode != "SHARE" else []))
+        assert await asyncio.gather(*writes, *reads) == [1, 1, 2, 1, 1]
+        assert "motet_store_errors_total 0" in re.sub(r"{.*}", "", system.metrics())

@@ -182,9 +182,10 @@ motet_system_register_actor(motet_system_t *system, const char *type, const mote
  *   durable.version (0)           the version of its state. It refuses a state that was saved with a higher one. Raise
  *                                 it for a change that an older program cannot save, such as a new nested field, so
  *                                 that a rolling update moves no state back. Needs durable. Accepted: 0 to 1000000
- *   durable.retired-fields        fields of stored states that a save may erase, such as bonus or address.fax. A save
- *                                 keeps any other unknown field at the top of the state, and is refused if it would
- *                                 erase a nested one. Needs durable. Accepted: the name of a field
+ *   durable.retired-fields        fields of stored states that a save may erase, such as bonus or address.fax, and
+ *                                 collections of rows that were removed. A save keeps any other unknown field at the
+ *                                 top of the state, and is refused if it would erase a nested one. Needs durable.
+ *                                 Accepted: the name of a field
  *   durable.attempts (20)         how often the handler of a post or reminder may fail or end its process, before that
  *                                 message is parked. Needs durable. Accepted: 1 to 1000000
  *   durable.remember-ids (168h)   the least time for which the idempotency key of a post is remembered, with its reply.

@@ -10,8 +10,10 @@ namespace motet::durable {
 static std::string describe_blockers(const std::vector<store::Holder> &blockers, const StoreReport &report, Nanos now) {
     const store::Holder &first = blockers.front();
     const std::string others = joined(std::span(blockers).subspan(1), " and ", std::mem_fn(&store::Holder::name));
-    return first.name + " has blocked the commits to the store " + report.name + " for " +
-           std::to_string(report.wait(now) / kSecond) + " s" +
+    const bool is_table = report.trouble(now).empty();
+    return first.name + " has blocked the commits to the " +
+           (is_table ? "table " + report.locked.name : "store " + report.name) + " for " +
+           std::to_string((is_table ? report.locked.wait(now) : report.wait(now)) / kSecond) + " s" +
            (first.age > 0 ? ", in a transaction that is " + std::to_string(first.age / 1000) + " s old" : "") + "; " +
            first.remedy + (others.empty() ? "" : "; also in the way: " + others);
 }
@@ -37,7 +39,8 @@ void Onlooker::tick(const StoreReport &of_writer, std::vector<Problem> &problems
         surveyed_ = {};
     }
     const bool is_survey_due = surveys && now >= survey_at_;
-    const bool is_due = is_survey_due || (of_writer.wait(now) >= kSuspiciousWait && now >= blockers_at_);
+    const Nanos wait = std::max(of_writer.wait(now), of_writer.locked.wait(now));
+    const bool is_due = is_survey_due || (wait >= kSuspiciousWait && now >= blockers_at_);
     if (is_due && !is_closed_ && !store_ && connect_) {
         lock.unlock();
         begin(is_survey_due ? &Onlooker::survey : &Onlooker::find_blockers);

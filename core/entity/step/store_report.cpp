@@ -18,8 +18,11 @@ Nanos StoreReport::wait(Nanos now) const {
     return std::max<Nanos>(now - (error.empty() ? busy_since.value_or(now) : failing_since), 0);
 }
 
+std::string StoreReport::LockedTable::describe(Nanos now) const {
+    return "another session has locked the table " + name + " for " + std::to_string(wait(now) / kSecond) + " s";
+}
+
 std::string StoreReport::trouble(Nanos now) const {
-    constexpr Nanos kSlowAfter = 5 * kSecond;
     if (!error.empty()) {
         return "the store " + name + " fails: " + error;
     }
@@ -40,6 +43,11 @@ void StoreReport::add_problems(Nanos now, std::vector<Problem> &problems, const 
                             "durable actors wait, because " + (text == rival || blocker.empty() ? text : blocker),
                             {},
                             wait(now)});
+    } else if (locked.wait(now) >= kSlowAfter) {
+        problems.push_back({ProblemKind::store,
+                            "some steps wait, because " + (blocker.empty() ? locked.describe(now) : blocker),
+                            {},
+                            locked.wait(now)});
     } else if (const Nanos time = latency.usual(); time >= kSlowRound) {
         problems.push_back({ProblemKind::slow_store, "the store " + name + " is slow: its requests take " +
                                                          std::to_string(time / kMillisecond) +

@@ -28,6 +28,8 @@ class StoreLatency {
 };
 
 struct StoreReport {
+    static constexpr Nanos kSlowAfter = 5 * kSecond;  // a wait is worth a report from then on
+
     std::string name;   // empty: this node uses no store
     std::string id;     // empty until it was open once
     std::string error;  // of the last request; empty: it has succeeded
@@ -53,6 +55,15 @@ struct StoreReport {
         ActorId oldest = {};
         std::vector<Problem> problems = {};
     } waiting;
+
+    // A table of rows for which some steps wait.
+    struct LockedTable {
+        std::string name;  // empty: there is none
+        Nanos since = 0;
+
+        Nanos wait(Nanos now) const { return name.empty() ? 0 : now - since; }
+        std::string describe(Nanos now) const;
+    } locked;
 
     struct Tasks {  // in the whole store, at the last survey
         int64_t waiting = 0;

@@ -158,7 +158,8 @@ void Readers::add_reads(Round &round, Work &work) {
         const auto matters = [&](const auto &step) { return step->rows || !read.task.empty(); };
         if (found == round.hosted.end() || !found->second.claim || each->cell->stopped() || actor.is_void(read.load)) {
             refuse(*each->question, Code::NOT_STORED, name_in_text(actor.id) + " has lost the step that reads");
-        } else if (std::ranges::any_of(actor.output().unconfirmed(), matters)) {
+        } else if (std::ranges::any_of(actor.output().unconfirmed(), matters) ||
+                   (read.range.most > 0 && locks_.is_locked(*read.range.table, TableLocks::Use::read))) {
             ++each;
             continue;
         } else if (!read.task.empty()) {
@@ -186,9 +187,11 @@ void Readers::add_followers(Round &round, Work &work) {
         PartitionWriter *hosted = found == round.hosted.end() ? nullptr : &found->second;
         if (hosted && hosted->claim) {
             for (Followers::Need &need : hosted->followers.serve(round.now)) {
-                (need.range ? work.lists : work.states).emplace_back(hosted, std::move(need));
+                if (!need.range || !locks_.is_locked(*need.range->table, TableLocks::Use::read)) {
+                    (need.range ? work.lists : work.states).emplace_back(hosted, std::move(need));
+                    has_more_ = true;
+                }
             }
-            has_more_ = has_more_ || hosted->followers.has_work();
         }
         each = hosted && hosted->followers.has_work() ? std::next(each) : followed_.erase(each);
     }
@@ -222,6 +225,10 @@ Status Readers::scan(Round &round, Work &work) {
         return std::move(found.status());
     }
     for (size_t at = 0; at < std::min(found.value().size(), request.ranges.size()); ++at) {
+        if (found.value()[at].is_locked) {
+            locks_.note(*request.ranges[at].table, TableLocks::Use::read);
+            continue;
+        }
         if (const std::string &error = found.value()[at].error; !error.empty()) {
             faults_.note_rejected(*request.ranges[at].table, request.ranges[at].key, {Code::INVALID, error}, round.now);
         }

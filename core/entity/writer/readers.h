@@ -4,6 +4,7 @@
 #pragma once
 
 #include "core/entity/writer/partition_writer.h"
+#include "core/entity/writer/table_locks.h"
 
 namespace motet::durable {
 
@@ -18,7 +19,7 @@ struct Round {
 
 class Readers {
   public:
-    explicit Readers(DataFaults &faults) : faults_(faults) {}
+    Readers(DataFaults &faults, TableLocks &locks) : faults_(faults), locks_(locks) {}
 
     void take(Request &request, Hosted &hosted, Nanos now);
     void confirmed(PartitionWriter &hosted, const std::string &key, const Step &step);
@@ -44,6 +45,7 @@ class Readers {
     Status load_states(Round &round, Work &work);
 
     DataFaults &faults_;
+    TableLocks &locks_;
     std::list<Request> reads_;
     std::set<PartitionId> followed_;  // whose followers have work
     uint64_t turn_ = 0;

@@ -27,22 +27,21 @@ const Layout *find_hosted_layout(const Hosted &all, const std::string &path) {
     return first == all.end() || first->first.first != path ? nullptr : first->second.partition->layout.get();
 }
 
-// Returns why a table that has just been created lacks rows that its users can expect; empty if there is no reason.
-// As with the fields of a state, a new collection beside one that is no longer declared looks like a renaming.
-std::string explain_new_table(const store::Table &table, const Layout &layout,
-                              const std::vector<store::FormerTable> &former) {
-    const auto same = std::ranges::find(former, table.name, [](const auto &each) { return each.table.name; });
-    if (same != former.end()) {
-        return same->exists ? "" : "it was dropped, and its rows are lost unless you restore them from a backup";
-    }
+// As with the fields of a state, a new collection beside one that is no longer declared looks like a renaming. It would
+// begin empty, and nothing could join its rows with the old ones afterwards.
+Status check_new_table(const store::Table &table, const Layout &layout, const std::vector<store::FormerTable> &former) {
+    const Durability &declared = layout.settings;
     for (const auto &[old, exists] : former) {
-        const auto is_old = [&name = old.collection](const std::string &field) { return equal_folded(field, name); };
-        const Durability &declared = layout.settings;
-        if (exists && old.kind == table.kind && std::ranges::none_of(declared.row_lists, is_old) &&
-            std::ranges::none_of(declared.row_maps, is_old)) {
-            return "the table " + old.name +
-                   " belongs to no field any longer. If you have renamed that field, its rows "
-                   "are still there, and its former name brings them back. If you have removed it, drop that table";
+        const auto has_old = [&name = old.collection](const std::vector<std::string> &fields) {
+            return std::ranges::any_of(fields, [&](const std::string &field) { return equal_folded(field, name); });
+        };
+        if (exists && old.kind == table.kind && !has_old(declared.row_lists) && !has_old(declared.row_maps) &&
+            !has_old(declared.retired_fields)) {
+            return {Code::INVALID,
+                    table.name + " would begin empty, while " + old.name +
+                        " belongs to no field any longer. If you have renamed the field, rename its table too. "
+                        "If you have removed it, add " +
+                        old.collection + " to the retired fields"};
         }
     }
     return {};
@@ -50,25 +49,39 @@ std::string explain_new_table(const store::Table &table, const Layout &layout,
 
 }  // namespace
 
-// The table of a state needs no warning, because it is filled again.
-Status TableUpkeep::create_and_warn(store::Store &store, const Layout &layout) {
-    Result<std::vector<store::FormerTable>> former = store.create_tables(layout.tables);
+// The table of a state needs no check, because it is filled again.
+Status TableUpkeep::check_and_create(store::Store &store, const Layout &layout) {
+    Result<std::vector<store::FormerTable>> former = store.list_tables(layout.tables);
+    if (!former.ok()) {
+        return std::move(former.status());
+    }
+    std::vector<std::string> dropped;
     for (const store::TableRef &table : layout.tables) {
-        const bool has_rows = former.ok() && table->kind != store::Table::Kind::state;
-        if (const std::string why = has_rows ? explain_new_table(*table, layout, former.value()) : ""; !why.empty()) {
-            system_.log().warning(layout.path + " begins with an empty table " + table->name + ": " + why);
+        const auto same = std::ranges::find(former.value(), table->name, [](auto &each) { return each.table.name; });
+        if (table->kind == store::Table::Kind::state || (same != former.value().end() && same->exists)) {
+            continue;
+        }
+        if (same != former.value().end()) {
+            dropped.push_back(table->name);
+        } else if (Status status = check_new_table(*table, layout, former.value()); !status.ok()) {
+            return status;
         }
     }
-    return std::move(former.status());
+    Status created = store.create_tables(layout.tables);
+    if (created.ok() && !dropped.empty()) {
+        system_.log().warning(layout.path + " begins with an empty table " + joined(dropped, " and ") +
+                              ": it was dropped, and its rows are lost unless you restore them from a backup");
+    }
+    return created;
 }
 
 Status TableUpkeep::prepare_tables(store::Store &store, const Layout &layout) {
-    Status created = create_and_warn(store, layout);
+    Status created = check_and_create(store, layout);
     return created.code() == Code::INVALID ? Status() : std::move(created);
 }
 
 Result<bool> TableUpkeep::create_tables(store::Store &store, const Layout &layout) {
-    Status created = layout.tables.empty() ? Status() : create_and_warn(store, layout);
+    Status created = layout.tables.empty() ? Status() : check_and_create(store, layout);
     if (created.code() != Code::INVALID) {
         conflicts_.erase(layout.path);
         return created.ok() ? Result<bool>(true) : std::move(created);

@@ -81,7 +81,7 @@ class TableUpkeep {
         Stuck stuck;
     };
 
-    Status create_and_warn(store::Store &store, const Layout &layout);
+    Status check_and_create(store::Store &store, const Layout &layout);
     static void release(const Clearing &clearing, PartitionWriter &hosted);
     Status begin_fill(Round &round, const std::string &path, Fill &fill);
     Status add_deletions(Round &round, const Layout &layout, Fill &fill, store::Batch &batch);

@@ -14,29 +14,17 @@ namespace motet::durable {
 
 constexpr const char *kHasLeft = "its receiver has stopped or moved before it had handled the post";
 
-static std::set<const store::Table *> tables_written_by(const Request &request) {
+// Returns the tables of the first steps that an error of the store is about. It begins with the name of the table,
+// unless a deferred constraint has failed.
+static std::set<const store::Table *> tables_to_blame(const std::deque<Request> &steps, size_t count,
+                                                      const Status &why) {
     std::set<const store::Table *> tables;
-    if (request.step->rows) {
-        const Layout &layout = *DurableActor::of(request.cell.get())->partition->layout;
-        for (const auto &[place, row] : request.step->rows->changes) {
-            tables.insert(layout.tables[place.first].get());
-        }
-        for (const auto &[table, through] : request.step->rows->cleared) {
-            tables.insert(layout.tables[table].get());
-        }
+    for (size_t at = 0; at < count; ++at) {
+        tables.merge(tables_written_by(steps[at]));
     }
-    return tables;
-}
-
-// The error of the store begins with the name of the table, unless a deferred constraint has failed.
-static void note_rejection(const Request &request, const Status &why, DataFaults &faults, Nanos now) {
-    const std::set<const store::Table *> tables = tables_written_by(request);
     const auto is_named = [&why](const store::Table *table) { return why.message().starts_with(table->name + ":"); };
-    for (const store::Table *table : tables) {
-        if (is_named(table) || std::ranges::none_of(tables, is_named)) {
-            faults.note_rejected(*table, DurableActor::of(request.cell.get())->id.key, why, now);
-        }
-    }
+    const auto named = std::ranges::find_if(tables, is_named);
+    return named == tables.end() ? tables : std::set{*named};
 }
 
 Writer::Writer(System &system, WriterQueue &queue, store::Store &store)
@@ -69,7 +57,8 @@ Nanos Writer::run() {
     note_result(status);
     next_.partitions = now_ < next_.partitions && status.ok() ? next_.partitions : partitions_due();
     const Nanos next = std::min({steps_.empty() && link_.is_open ? next_.tick : std::max(now_, awaited_.until),
-                                 next_.partitions, readers_.has_more() ? now_ : std::max(now_, upkeep_.next_time())});
+                                 next_.partitions, std::max(now_, tables_.locks.next_time()),
+                                 tables_.readers.has_more() ? now_ : std::max(now_, tables_.upkeep.next_time())});
     return std::max(next, std::min(link_.retry_at, next_.tick));
 }
 
@@ -146,7 +135,7 @@ void Writer::take(Request &request) {
         }
         break;
     case Request::Kind::question:
-        readers_.take(request, hosted_, now_);
+        tables_.readers.take(request, hosted_, now_);
         break;
     case Request::Kind::close:
         if (PartitionWriter *hosted = find(*request.cell)) {
@@ -163,7 +152,7 @@ PartitionWriter &Writer::host(const std::shared_ptr<ClaimGroup> &partition) {
         old->second.fail_asks(kHasLeft);
         hosted_.erase(old);
     }
-    return hosted_.try_emplace(partition->id, partition, queue_, known_ids_, readers_.load).first->second;
+    return hosted_.try_emplace(partition->id, partition, queue_, known_ids_, tables_.readers.load).first->second;
 }
 
 PartitionWriter *Writer::find(const Cell &actor) {
@@ -181,14 +170,15 @@ void Writer::tick() {
             continue;
         }
         hosted.replies.sweep();
-        readers_.tick(hosted, now_);
+        tables_.readers.tick(hosted, now_);
         if (link_.failures > 0) {
             hosted.release_unloaded();
         }
         ++each;
     }
     queue_.residents().review();
-    report_.tables = upkeep_.problem();
+    report_.tables = tables_.upkeep.problem();
+    report_.locked = tables_.locks.report(now_);
     report_.lag = now_ < next_.lag_reset ? report_.lag : 0;
     next_.tick = now_ + kSecond;
     poll_.is_due = true;
@@ -258,17 +248,17 @@ Status Writer::serve_partitions() {
 
 Status Writer::serve_tables() {
     while (const std::shared_ptr<const Layout> layout = queue_.first_unprepared()) {
-        if (Status status = upkeep_.prepare_tables(store_, *layout); !status.ok()) {
+        if (Status status = tables_.upkeep.prepare_tables(store_, *layout); !status.ok()) {
             return status;
         }
         queue_.note_prepared(layout);
     }
     Round round{hosted_, store_, last_.commit, now_};
-    Status status = readers_.serve(round);
-    if (status.ok() && round.doubted.empty() && now_ >= upkeep_.next_time()) {
+    Status status = tables_.readers.serve(round);
+    if (status.ok() && round.doubted.empty() && now_ >= tables_.upkeep.next_time()) {
         next_.partitions = 0;  // for the actors that have waited for a clear
-        status = upkeep_.list_clears(round);
-        auto batch = status.ok() ? upkeep_.next_batch(round) : std::move(status);
+        status = tables_.upkeep.list_clears(round);
+        auto batch = status.ok() ? tables_.upkeep.next_batch(round) : std::move(status);
         if (batch.ok() && batch.value()) {
             batch_ = std::move(batch.value());
             batch_->now = wall_time(system_);
@@ -392,7 +382,7 @@ Status Writer::claim() {
             may_claim = paths_.admits(id.first, cluster);
         }
         if (may_claim.ok() && may_claim.value() && (claims.empty() || claims.back().path != id.first)) {
-            may_claim = upkeep_.create_tables(store_, layout);
+            may_claim = tables_.upkeep.create_tables(store_, layout);
         }
         if (!may_claim.ok()) {
             return std::move(may_claim.status());
@@ -415,7 +405,7 @@ Status Writer::claim() {
     for (size_t i = 0; claimed.ok() && i < claims.size(); ++i) {
         PartitionWriter &hosted = hosted_.at({claims[i].path, claims[i].partition});
         hosted.claimed(system_, std::move(claims[i]));
-        upkeep_.claimed(*hosted.partition->layout);
+        tables_.upkeep.claimed(*hosted.partition->layout);
         hosted.claim_at = now_ + kAgain;
     }
     return claimed;
@@ -440,7 +430,7 @@ Status Writer::send_claims(std::span<const store::Claim> claims) {
 // The store can return only the first states. So the partitions take turns in the request, and any can be the first.
 Status Writer::load() {
     Round round{hosted_, store_, last_.commit, now_};
-    if (Status listed = upkeep_.list_clears(round); !listed.ok()) {
+    if (Status listed = tables_.upkeep.list_clears(round); !listed.ok()) {
         return listed;
     }
     std::vector<PartitionWriter *> waiting;
@@ -484,7 +474,7 @@ Status Writer::load() {
     owners.resize(std::min(states.value().size(), owners.size()));
     auto counters = Readers::read_counters(round, request, owners);
     for (size_t i = 0; counters.ok() && round.doubted.empty() && i < owners.size(); ++i) {
-        if (const Ptr<Cell> &cell = owners[i]->unloaded.front(); !upkeep_.delays_load(cell)) {
+        if (const Ptr<Cell> &cell = owners[i]->unloaded.front(); !tables_.upkeep.delays_load(cell)) {
             DurableActor::of(cell.get())->loaded(std::move(states.value()[i]), std::move(counters.value()[i]));
         }
         owners[i]->unloaded.pop_front();
@@ -579,8 +569,9 @@ Status Writer::commit() {
     }
     batch_->nonce = static_cast<int64_t>(system_.secret_number());  // an earlier request may have used the same ids
     bool has_repeats = false;
-    Result<bool> stored = store_.commit(*batch_, has_repeats);
-    if (const Code code = stored.status().code(); code == Code::REFUSAL || code == Code::INVALID) {
+    Result<bool> stored = store_.commit(*batch_, &has_repeats);
+    if (const Code code = stored.status().code();
+        code == Code::REFUSAL || code == Code::INVALID || (code == Code::NOT_BEGUN && !of_batch_.is_in_doubt)) {
         return reject(stored.status());
     }
     if (!stored.ok()) {
@@ -639,9 +630,11 @@ static bool repeats_id(const store::Batch &batch, const store::Message &failed) 
 void Writer::build_batch() {
     constexpr size_t kMaxSteps = 4096;
     constexpr size_t kMaxBytes = size_t{4} << 20;
+    tables_.locks.advance(steps_, now_);
     std::erase_if(steps_, [](const Request &each) {
         return DurableActor::of(each.cell.get())->is_void(each.step->load) || each.cell->stopped();
     });
+    tables_.locks.set_aside(steps_);
     BatchBuilder builder(wall_time(system_));
     std::set<const PartitionWriter *> touched = add_changes(builder.batch(), kMaxBytes);
     if (gathers(!touched.empty())) {
@@ -684,6 +677,7 @@ void Writer::build_batch() {
 
 // A constraint of the user has rejected the batch, and its error names no step. So the next batches have half of the
 // suspects each, until one step fails alone. That keeps the order of all steps, and the first of two rivals wins.
+// If a table was only locked, its steps wait instead.
 Status Writer::reject(const Status &why) {
     if (of_batch_.is_in_doubt) {  // an earlier attempt could still pass
         begin_anew("the store has rejected a batch whose first attempt has had no answer");
@@ -695,12 +689,20 @@ Status Writer::reject(const Status &why) {
     }
     batch_.reset();
     next_.partitions = 0;
+    const std::set<const store::Table *> tables = tables_to_blame(steps_, of_batch_.steps, why);
     if (of_batch_.is_upkeep) {
-        upkeep_.rejected(why, now_);
-    } else if (of_batch_.steps == 0 || (is_alone && steps_.front().step->is_rejection)) {
+        tables_.upkeep.rejected(why, now_);
+    } else if (why.code() == Code::NOT_BEGUN && !tables.empty()) {
+        for (const store::Table *table : tables) {
+            tables_.locks.note(*table, TableLocks::Use::write);
+        }
+    } else if (why.code() == Code::NOT_BEGUN || of_batch_.steps == 0 ||
+               (is_alone && steps_.front().step->is_rejection)) {
         return {Code::IO, why.message()};  // no table of a user is to blame
     } else if (Request &first = steps_.front(); is_alone) {
-        note_rejection(first, why, queue_.faults(), now_);
+        for (const store::Table *table : tables) {
+            queue_.faults().note_rejected(*table, DurableActor::of(first.cell.get())->id.key, why, now_);
+        }
         first.upload = 0;
         first.step = find(*first.cell)->reject(*first.cell, why, now_);
         of_batch_.suspects = 0;
@@ -781,7 +783,7 @@ Result<bool> Writer::resume(PartitionWriter &hosted) {
             const auto &[key, is_erased] = edits[static_cast<size_t>(request.known)];
             const store::ActorId actor{request.claim.path, key};
             hosted.edited(key, is_erased, now_);
-            upkeep_.edited(actor);
+            tables_.upkeep.edited(actor);
             system_.log().info(std::string("an operator has ") + (is_erased ? "erased " : "replaced the state of ") +
                                name_in_text(actor));
         }
@@ -802,10 +804,10 @@ void Writer::confirm_steps(Now now) {
             }
         }
         const bool clears = step.rows && step.rows->has_long_clear;
-        if (PartitionWriter *hosted = clears || readers_.load.feeds > 0 ? find(cell) : nullptr) {
-            readers_.confirmed(*hosted, DurableActor::of(&cell)->id.key, step);
+        if (PartitionWriter *hosted = clears || tables_.readers.load.feeds > 0 ? find(cell) : nullptr) {
+            tables_.readers.confirmed(*hosted, DurableActor::of(&cell)->id.key, step);
             if (clears) {
-                upkeep_.await_clear(steps_.front().cell, *hosted);
+                tables_.upkeep.await_clear(steps_.front().cell, *hosted);
             }
         }
         output.confirm(step);
@@ -839,10 +841,10 @@ void Writer::confirm(bool has_repeats) {
             next_.partitions = found->second.has_unsettled() ? 0 : next_.partitions;
         }
     }
-    of_batch_.is_upkeep ? upkeep_.confirmed(now_, now.mono) : confirm_steps(now);
+    of_batch_.is_upkeep ? tables_.upkeep.confirmed(now_, now.mono) : confirm_steps(now);
     for (const store::Receipt &receipt : batch_->receipts) {
         if (const auto found = hosted_.find({receipt.path, receipt.partition});
-            found != hosted_.end() && !upkeep_.delays(receipt)) {
+            found != hosted_.end() && !tables_.upkeep.delays(receipt)) {
             found->second.replies.answer(receipt);
         }
     }

@@ -102,14 +102,17 @@ class Writer {
 
     std::deque<Request> requests_;
     int64_t known_ids_ = 0;
-    Readers readers_{queue_.faults()};
+    struct {
+        TableLocks locks;
+        Readers readers;
+        TableUpkeep upkeep;
+    } tables_{TableLocks(system_), {queue_.faults(), tables_.locks}, TableUpkeep(system_)};
     Hosted hosted_;
-    TableUpkeep upkeep_{system_};
     std::set<PartitionId> posted_;
     Suspects suspects_;
     Uploads uploads_{queue_, store_};
 
-    std::deque<Request> steps_;          // that are not confirmed
+    std::deque<Request> steps_;          // that are not confirmed, except those that wait for a lock
     std::optional<store::Batch> batch_;  // of the first ones
     struct {
         size_t steps = 0;

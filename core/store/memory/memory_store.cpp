@@ -138,7 +138,7 @@ Result<std::vector<Due>> MemoryDatabase::read(const Read &read) {
     return sql().read(unchecked);
 }
 
-Result<bool> MemoryDatabase::commit(const Batch &batch, bool &has_repeats) {
+Result<bool> MemoryDatabase::commit(const Batch &batch, bool *has_repeats) {
     if (checks_claims_) {
         return sql().commit(batch, has_repeats);
     }
@@ -197,23 +197,24 @@ class MemoryStore final : public Store {
         return request([&](Store &) { return database_->read(read); });
     }
 
-    Result<bool> commit(const Batch &batch, bool &has_repeats) override {
+    Result<bool> commit(const Batch &batch, bool *has_repeats) override {
         const auto unanswered = [&] {
-            write_unanswered([batch](MemoryDatabase &database) {
-                bool ignored = false;
-                (void)database.commit(batch, ignored);
-            });
+            write_unanswered([batch](MemoryDatabase &database) { (void)database.commit(batch, nullptr); });
         };
         return request([&](Store &) { return database_->commit(batch, has_repeats); }, unanswered);
     }
 
-    Result<std::vector<FormerTable>> create_tables(std::span<const TableRef> tables) override {
+    Status create_tables(std::span<const TableRef> tables) override {
         const auto unanswered = [&] {
             write_unanswered([copy = std::vector(tables.begin(), tables.end())](MemoryDatabase &database) {
                 (void)database.sql().create_tables(copy);
             });
         };
         return request([&](Store &sql) { return sql.create_tables(tables); }, unanswered);
+    }
+
+    Result<std::vector<FormerTable>> list_tables(std::span<const TableRef> tables) override {
+        return request([&](Store &sql) { return sql.list_tables(tables); });
     }
 
     Result<std::vector<FoundRows>> scan(const Scan &scan) override {

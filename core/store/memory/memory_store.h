@@ -66,7 +66,7 @@ class MemoryDatabase {
     Result<std::vector<Recalled>> recall(Recall recall);
     Result<std::vector<FoundRows>> scan(Scan scan);
     Result<std::vector<Due>> read(const Read &read);
-    Result<bool> commit(const Batch &batch, bool &has_repeats);
+    Result<bool> commit(const Batch &batch, bool *has_repeats);
 
     std::mutex mutex_;
     Random random_;

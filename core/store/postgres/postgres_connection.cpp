@@ -393,8 +393,10 @@ Status PostgresConnection::receive(const OnRow &on_row) {
             }
         } else if (const std::string_view state = pg_error_field(result.get(), PG_DIAG_SQLSTATE); state == "MT001") {
             rejection = Status(Code::REFUSED);
-        } else if (state == "MT002" || state == "MT003") {
-            rejection = {state == "MT002" ? Code::REFUSAL : Code::INVALID,
+        } else if (state == "MT002" || state == "MT003" || state == "MT004") {
+            rejection = {state == "MT002"   ? Code::REFUSAL
+                         : state == "MT003" ? Code::INVALID
+                                            : Code::NOT_BEGUN,
                          pg_error(pg_error_field(result.get(), PG_DIAG_MESSAGE_PRIMARY)).message()};
         } else {
             const std::string_view reason = pg_error_field(result.get(), PG_DIAG_MESSAGE_PRIMARY);
@@ -413,7 +415,8 @@ Status PostgresConnection::begin_request() {
 Status PostgresConnection::end_request(bool is_sent, const OnRow &on_row) {
     Status status = is_sent ? receive(on_row) : last_error();
     const Code code = status.code();
-    if (code != Code::OK && code != Code::REFUSED && code != Code::REFUSAL && code != Code::INVALID) {
+    if (code != Code::OK && code != Code::REFUSED && code != Code::REFUSAL && code != Code::INVALID &&
+        code != Code::NOT_BEGUN) {
         close();
     }
     return status;

@@ -71,12 +71,18 @@ constexpr const char *kPgOldestSlot = R"(
 
 // A pooler hides which session the writer has. So this begins with all that have its user and application, and follows
 // their locks to the sessions that wait for none. Those come first. The number 0 stands for a prepared transaction.
+// The writer does not wait for a public table. So if no session waits, it begins with those that lock such a table.
 constexpr const char *kPgBlockers = R"(
     SELECT kind, name, login, application, state, (extract(epoch FROM now() - began) * 1000)::bigint FROM (
         WITH RECURSIVE own AS (SELECT * FROM pg_stat_activity WHERE datname = current_database()
                 AND usename = session_user AND application_name = current_setting('application_name')),
             waiting AS (SELECT pid FROM own WHERE pid IN (SELECT pid FROM pg_locks WHERE NOT granted)),
             chain(pid) AS (SELECT pid FROM waiting
+                UNION SELECT coalesce(pid, 0) FROM pg_locks JOIN pg_class c ON c.oid = relation
+                    WHERE database = (SELECT oid FROM pg_database WHERE datname = current_database())
+                        AND relnamespace = to_regnamespace('motet') AND starts_with(relname, 'rows_')
+                        AND mode IN ('ShareLock', 'ShareRowExclusiveLock', 'ExclusiveLock', 'AccessExclusiveLock')
+                        AND NOT EXISTS (SELECT FROM waiting)
                 UNION SELECT blocker FROM chain, unnest(pg_blocking_pids(pid)) blocker)
         SELECT CASE wait_event WHEN 'SyncRep' THEN 'standby' ELSE 'session' END AS kind, pid::text AS name,
             usename::text AS login, application_name AS application, state, xact_start AS began,

@@ -58,11 +58,16 @@ CREATE FUNCTION motet.table_name(path text) RETURNS text LANGUAGE sql IMMUTABLE 
     SELECT 'rows_' || lower(regexp_replace(regexp_replace(path COLLATE "C", '^/(user/)?', ''),
         '[^A-Za-z0-9]|(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z](?:[a-rt-z]|s[a-z]))', '_', 'g')) $$;
 
--- Returns the SQLSTATE for an error of a public table. It is NULL if trying again can help, MT003 if the table is to
--- blame, and otherwise MT002, since a trigger can raise any code.
+-- Returns the SQLSTATE for an error of a public table. It is MT004 for a lock, NULL if trying again can help,
+-- MT003 if the table is to blame, and otherwise MT002, since a trigger can raise any code.
 CREATE FUNCTION motet.blame(code text) RETURNS text LANGUAGE sql IMMUTABLE AS $$
-    SELECT CASE WHEN code ~ '^(08|25|40|53|55P03|57|58|72|XX)' THEN NULL
+    SELECT CASE WHEN code = '55P03' THEN 'MT004' WHEN code ~ '^(08|25|40|53|57|58|72|XX)' THEN NULL
         WHEN code ~ '^(0A|3F|42|55)' THEN 'MT003' ELSE 'MT002' END $$;
+
+CREATE FUNCTION motet.forget_table(its_name text) RETURNS void LANGUAGE sql AS $$
+    DELETE FROM motet.row_tables WHERE name = its_name;
+    DELETE FROM motet.row_counters WHERE name = its_name;
+    DELETE FROM motet.row_clears WHERE name = its_name $$;
 
 CREATE FUNCTION motet.create_table(t motet.row_table) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
@@ -84,9 +89,17 @@ BEGIN
             RAISE '%: % already has the table % with another kind or spelling; choose another name, or drop that table',
                 t.name, other.path, other.name USING ERRCODE = 'MT003';
         END IF;
-        DELETE FROM motet.row_tables WHERE name = other.name;
-        DELETE FROM motet.row_counters WHERE name = other.name;
-        DELETE FROM motet.row_clears WHERE name = other.name;
+        PERFORM motet.forget_table(other.name);
+    END LOOP;
+    -- A user has renamed one of these. Another may have been dropped, so no number of any is used again.
+    FOR other IN SELECT * FROM motet.row_tables WHERE (path, kind) = (t.path, t.kind)
+            AND motet.has_table(t.name) AND NOT motet.has_table(name) LOOP
+        INSERT INTO motet.row_counters AS own (name, key, last, trimmed)
+            SELECT t.name, key, last, trimmed FROM motet.row_counters WHERE name = other.name ON CONFLICT (name, key)
+            DO UPDATE SET last = greatest(own.last, excluded.last), trimmed = least(own.trimmed, excluded.trimmed);
+        INSERT INTO motet.row_clears SELECT t.name, key, through, spared FROM motet.row_clears WHERE name = other.name
+            ON CONFLICT DO NOTHING;
+        PERFORM motet.forget_table(other.name);
     END LOOP;
     INSERT INTO motet.row_tables VALUES (t.name, t.path, t.collection, t.kind) ON CONFLICT (name) DO NOTHING;
     DELETE FROM motet.row_marks WHERE t.kind = 'state' AND path = t.path;
@@ -224,8 +237,11 @@ BEGIN
 END $$;
 )";
 
+// Users can lock a public table for hours, and all other commits of the node wait behind this one. So it gives up soon.
 constexpr const char *kPgRowsInCommit = R"(IF cardinality(writes) + cardinality(counters) > 0 THEN
+        SET LOCAL lock_timeout = '50ms';
         PERFORM motet.write_rows(writes, counters);
+        SET LOCAL lock_timeout = '10s';
     END IF;
     IF cardinality(marks) > 0 THEN
         PERFORM motet.mark(marks);
@@ -237,7 +253,7 @@ constexpr const char *kPgRowReads = R"(
 -- bounds: 1 for a first id, plus 2 for a last one.
 CREATE FUNCTION motet.scan(held motet.claims[], its_writer bigint, its_number bigint, ranges motet.row_range[],
     bytes bigint) RETURNS TABLE (what text, its_last bigint, its_trimmed bigint, its_id text, its_data bytea)
-{read settings} SET enable_sort = off SET lock_timeout = '10s' AS $$
+{read settings} SET enable_sort = off SET lock_timeout = '50ms' AS $$
 DECLARE
     r motet.row_range;
 BEGIN
@@ -267,6 +283,10 @@ BEGIN
         EXCEPTION WHEN OTHERS THEN
             IF motet.blame(SQLSTATE) IS NULL THEN
                 RAISE;
+            ELSIF motet.blame(SQLSTATE) = 'MT004' THEN
+                what := 'locked';
+                RETURN NEXT;
+                RETURN;
             END IF;
             what := 'error';
             its_data := convert_to(r.name || ': ' || SQLERRM, 'UTF8');
@@ -277,7 +297,7 @@ BEGIN
 END $$;
 
 CREATE FUNCTION motet.row_keys(its_name text, after bytea, most bigint) RETURNS SETOF text
-{read settings} SET enable_sort = off SET lock_timeout = '10s' AS $$
+{read settings} SET enable_sort = off SET lock_timeout = '50ms' AS $$
 BEGIN
     RETURN QUERY EXECUTE format('SELECT key FROM motet.%I %s ORDER BY key LIMIT $2', its_name,
         CASE WHEN after IS NOT NULL THEN 'WHERE key > $1' END) USING motet.text_of(after), most;
@@ -350,6 +370,14 @@ PgText pg_kind(const Table &table) {
     return {kKinds[static_cast<size_t>(table.kind)]};
 }
 
+PgArray pg_tables(std::span<const TableRef> tables) {
+    PgArray array;
+    for (const TableRef &table : tables) {
+        array.add_row(PgText{table->name}, PgText{table->path}, PgText{table->collection}, pg_kind(*table));
+    }
+    return array;
+}
+
 }  // namespace
 
 std::string pg_rows_migration(std::string_view earlier) {
@@ -398,24 +426,20 @@ PgRowChanges::PgRowChanges(const RowChanges &changes) {
     }
 }
 
-Status PostgresRows::create_tables(std::span<const TableRef> tables, std::vector<FormerTable> &former) {
+Status PostgresRows::create_tables(std::span<const TableRef> tables) {
+    return connection_.run("CALL motet.create_tables($1)", {pg_tables(tables)});
+}
+
+Status PostgresRows::list_tables(std::span<const TableRef> tables, std::vector<FormerTable> &former) {
     const std::string &path = tables.front()->path;
     const auto on_row = [&](const PgRow &row) {
         former.push_back(
             {{path, row.bytes(0), row.bytes(1), static_cast<Table::Kind>(row.small(2))}, row.small(3) != 0});
     };
-    if (Status status =
-            connection_.run("SELECT collection, name, array_position(ARRAY['state', 'list', 'map'], kind) - 1, "
-                            "motet.has_table(name)::int FROM motet.row_tables WHERE path = $1",
-                            {path}, on_row);
-        !status.ok()) {
-        return status;
-    }
-    PgArray wanted;
-    for (const TableRef &table : tables) {
-        wanted.add_row(PgText{table->name}, PgText{table->path}, PgText{table->collection}, pg_kind(*table));
-    }
-    return connection_.run("CALL motet.create_tables($1)", {wanted});
+    return connection_.run("SELECT collection, name, array_position(ARRAY['state', 'list', 'map'], kind) - 1, "
+                           "motet.has_table(name)::int FROM (SELECT * FROM motet.row_tables WHERE path = $1 UNION "
+                           "SELECT * FROM unnest($2::motet.row_table[]) WHERE motet.has_table(name)) former",
+                           {path, pg_tables(tables)}, on_row);
 }
 
 Status PostgresRows::scan(const Scan &scan, const PgArray &claims, std::vector<FoundRows> &all) {
@@ -431,6 +455,8 @@ Status PostgresRows::scan(const Scan &scan, const PgArray &claims, std::vector<F
             if (row.view(0) == "row") {
                 all.back().rows.push_back(
                     {raw_id(row.bytes(3), scan.ranges[all.size() - 1].table->kind), row.bytes(4)});
+            } else if (row.view(0) == "locked") {
+                all.back().is_locked = true;
             } else {
                 all.back().error = printable(row.view(4));
             }

@@ -310,7 +310,7 @@ class PostgresStore final : public Store {
         return result_of(std::move(status), result.finish());
     }
 
-    Result<bool> commit(const Batch &batch, bool &has_repeats) override {
+    Result<bool> commit(const Batch &batch, bool *has_repeats) override {
         floors_.before_commit(batch);
         const PgBatch rows(batch, floors_);
         const int64_t purge_limit = purge_.limit(batch);
@@ -318,7 +318,9 @@ class PostgresStore final : public Store {
             if (purge_limit > 0) {
                 purge_.advance(row.number(0), batch.now);
             }
-            has_repeats = row.number(1) != 0;
+            if (has_repeats) {
+                *has_repeats = row.number(1) != 0;
+            }
             floors_.add_horizon(row.view(2), row.number(3), row.number(4));
         };
         const auto call = [&](const char *sql, const auto &...more) {
@@ -348,9 +350,11 @@ class PostgresStore final : public Store {
         return status;
     }
 
-    Result<std::vector<FormerTable>> create_tables(std::span<const TableRef> tables) override {
+    Status create_tables(std::span<const TableRef> tables) override { return rows_.create_tables(tables); }
+
+    Result<std::vector<FormerTable>> list_tables(std::span<const TableRef> tables) override {
         std::vector<FormerTable> former;
-        return result_of(rows_.create_tables(tables, former), former);
+        return result_of(rows_.list_tables(tables, former), former);
     }
 
     Result<std::vector<FoundRows>> scan(const Scan &scan) override {

@@ -63,10 +63,15 @@ std::vector<Table> SqliteRows::tables_of(const std::string &path) {
     return tables;
 }
 
-std::vector<FormerTable> SqliteRows::former_tables(const std::string &path) {
+std::vector<FormerTable> SqliteRows::former_tables(std::span<const TableRef> tables) {
     std::vector<FormerTable> former;
-    for (const Table &table : tables_of(path)) {
+    for (const Table &table : tables_of(tables.front()->path)) {
         former.push_back({table, exists(table.name)});
+    }
+    for (const TableRef &table : tables) {
+        if (!is_noted(*table) && exists(table->name)) {
+            former.push_back({*table, true});
+        }
     }
     return former;
 }
@@ -77,6 +82,22 @@ bool SqliteRows::is_noted(const Table &table) {
 }
 
 bool SqliteRows::has_table(const Table &table) { return is_noted(table) && exists(table.name); }
+
+// If a user has also dropped a table, nothing tells which one was renamed. So no number of either is used again.
+void SqliteRows::take_over(const Table &gone, const Table &table) {
+    file_.run("INSERT INTO row_counters (name, key, last, trimmed) SELECT ?2, key, last, trimmed FROM row_counters "
+              "WHERE name = ?1 ON CONFLICT (name, key) DO UPDATE "
+              "SET last = max(last, excluded.last), trimmed = min(trimmed, excluded.trimmed)",
+              gone.name, table.name);
+    file_.run("UPDATE OR IGNORE row_clears SET name = ?2 WHERE name = ?1", gone.name, table.name);
+    forget(gone.name);
+}
+
+void SqliteRows::forget(const std::string &name) {
+    file_.run("DELETE FROM row_tables WHERE name = ?", name);
+    file_.run("DELETE FROM row_counters WHERE name = ?", name);
+    file_.run("DELETE FROM row_clears WHERE name = ?", name);
+}
 
 Status SqliteRows::create_table(const Table &table) {
     if (has_table(table)) {
@@ -97,9 +118,12 @@ Status SqliteRows::create_table(const Table &table) {
                 return {Code::INVALID, table.name + ": " + printable(path) + " already has the table " + name +
                                            " with another kind or spelling; choose another name, or drop that table"};
             }
-            file_.run("DELETE FROM row_tables WHERE name = ?", name);
-            file_.run("DELETE FROM row_counters WHERE name = ?", name);
-            file_.run("DELETE FROM row_clears WHERE name = ?", name);
+            forget(name);
+        }
+        for (const Table &gone : exists(table.name) ? tables_of(table.path) : std::vector<Table>()) {
+            if (gone.kind == table.kind && !exists(gone.name)) {
+                take_over(gone, table);
+            }
         }
         file_.run("INSERT INTO row_tables (name, path, collection, kind) VALUES (?, ?, ?, ?)", table.name, table.path,
                   table.collection, static_cast<int64_t>(table.kind));

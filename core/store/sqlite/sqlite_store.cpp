@@ -128,7 +128,7 @@ class SqliteStore final : public Store {
         return finish(std::move(all));
     }
 
-    Result<bool> commit(const Batch &batch, bool &has_repeats) override {
+    Result<bool> commit(const Batch &batch, bool *has_repeats) override {
         file_.begin_write();
         if (!is_current(batch.last, batch.claims)) {
             file_.run("ROLLBACK");
@@ -148,15 +148,16 @@ class SqliteStore final : public Store {
             return reject(std::move(rejection));
         }
         tasks_.write(batch.tasks);
-        has_repeats = messages_.write(batch);
+        if (const bool repeats = messages_.write(batch); has_repeats) {
+            *has_repeats = repeats;
+        }
         return finish(true);
     }
 
-    Result<std::vector<FormerTable>> create_tables(std::span<const TableRef> tables) override {
-        std::vector<FormerTable> former = rows_.former_tables(tables.front()->path);
+    Status create_tables(std::span<const TableRef> tables) override {
         if (std::ranges::all_of(tables, [&](const TableRef &table) { return rows_.has_table(*table); }) ||
             !file_.is_ok()) {
-            return finish(std::move(former));
+            return file_.finish();
         }
         file_.begin_write();
         for (const TableRef &table : tables) {
@@ -164,7 +165,11 @@ class SqliteStore final : public Store {
                 return reject(std::move(rejection));
             }
         }
-        return finish(std::move(former));
+        return file_.finish();
+    }
+
+    Result<std::vector<FormerTable>> list_tables(std::span<const TableRef> tables) override {
+        return finish(rows_.former_tables(tables));
     }
 
     Result<std::vector<FoundRows>> scan(const Scan &scan) override {

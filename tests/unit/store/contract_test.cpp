@@ -309,7 +309,7 @@ TEST_P(StoreContract, ReceiptGetsTheReplyOfItsPost) {
     first.message.attempts = 1;
     for (const bool is_repeat : {false, true}) {
         bool has_repeats = !is_repeat;
-        EXPECT_TRUE(must(store->commit({.posts = {first}}, has_repeats)));
+        EXPECT_TRUE(must(store->commit({.posts = {first}}, &has_repeats)));
         EXPECT_EQ(has_repeats, is_repeat);
     }
     EXPECT_TRUE(due().at(0).origin == first.message.origin && due().at(0).attempts == 1);

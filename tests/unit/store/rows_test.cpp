@@ -223,9 +223,9 @@ TEST_P(StoreRows, NameBelongsToOneCollection) {
     for (const TableRef &other :
          {table("lines", Table::Kind::map), table("", Table::Kind::state, "/user/accounts-lines"),
           table("teammembers", Table::Kind::map), table(std::string(50, 'x'), Table::Kind::map)}) {
-        const auto created = store->create_tables(std::vector{fresh, other});
-        EXPECT_EQ(created.status().code(), Code::INVALID);
-        EXPECT_TRUE(fails(created.status(), other->name));
+        const Status created = store->create_tables(std::vector{fresh, other});
+        EXPECT_EQ(created.code(), Code::INVALID);
+        EXPECT_TRUE(fails(created, other->name));
     }
     EXPECT_NE(find({fresh, "a", {}, {}, false, 1}).error, "");
 }

@@ -74,8 +74,9 @@ def durable(
     version: the version of its state. It refuses a state that was saved with a higher one. Raise it for a change that
         an older program cannot save, such as a new nested field, so that a rolling update moves no state back.
         Accepted: 0 to 1000000. Default: 0.
-    retired_fields: fields of stored states that a save may erase, such as bonus or address.fax. A save keeps any other
-        unknown field at the top of the state, and is refused if it would erase a nested one.
+    retired_fields: fields of stored states that a save may erase, such as bonus or address.fax, and collections of rows
+        that were removed. A save keeps any other unknown field at the top of the state, and is refused if it would
+        erase a nested one.
     attempts: how often the handler of a post or reminder may fail or end its process, before that message is parked.
         Accepted: 1 to 1000000. Default: 20.
     remember_ids: the least time for which the idempotency key of a post is remembered, with its reply. Default: 168h. A

@@ -31,8 +31,9 @@ public final class Durable {
     }
 
     /**
-     * Sets durable.retired-fields: fields of stored states that a save may erase, such as bonus or address.fax. A save
-     * keeps any other unknown field at the top of the state, and is refused if it would erase a nested one.
+     * Sets durable.retired-fields: fields of stored states that a save may erase, such as bonus or address.fax, and
+     * collections of rows that were removed. A save keeps any other unknown field at the top of the state, and is
+     * refused if it would erase a nested one.
      */
     public Durable retiredFields(String... retiredFields) {
         return new Durable(PropertyText.added(settings, "durable.retired-fields", retiredFields));
