@@ -43,8 +43,8 @@ void Stragglers::advance(Nanos now) {
 
 // A thread that is blocked does not notice its interruption, and must not keep the partition for ever.
 bool Stragglers::is_working(const Straggler &straggler, Nanos now) const {
-    const durable::DurableActor *stored = durable::DurableActor::of(straggler.actor.get());
-    return stored && !stored->is_stopping.load() &&
+    durable::DurableActor *stored = durable::DurableActor::of(straggler.actor.get());
+    return stored && (!stored->is_stopping.load() || stored->output().is_locked_out(now)) &&
            now - straggler.since < grace_period_ + kTimeToCleanUp + kSecond / 2;
 }
 

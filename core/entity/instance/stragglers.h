@@ -35,8 +35,8 @@ class Stragglers {
     // Interrupts those whose time is over, and names slow ones in the log. Call it often.
     void advance(Nanos now);
 
-    // Returns whether a durable one can still commit a step. If it is working, that may take long. Otherwise it only
-    // makes its last step, or waits for the store.
+    // Returns whether a durable one can still commit a step. If it is working, or waits for a locked table, that may
+    // take long. Otherwise it only makes its last step, or waits for the store.
     bool need_claim(Nanos now) const;
     bool are_working(Nanos now) const;
 

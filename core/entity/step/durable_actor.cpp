@@ -562,9 +562,15 @@ std::string DurableActor::describe_wait(bool in_detail) const {
     if (!in_detail) {
         return "waits for the database";
     }
+    const Nanos now = cell_.system().clock().mono();
+    const bool is_locked_out = output_.is_locked_out(now) && !report.locked.name.empty();
+    const std::string why = !report.error.empty()                  ? report.error
+                            : is_locked_out                        ? report.locked.describe(now)
+                            : report.tables.actor.group == id.path ? report.tables.text
+                                                                   : "";
     return "waits for the store " + report.name +
            (phase_ == Phase::loading ? " to load its state" : " to confirm steps, which can still be stored") +
-           (report.error.empty() ? "" : ": " + report.error);
+           (why.empty() ? "" : ": " + why);
 }
 
 void DurableActor::loaded(std::shared_ptr<const store::State> state, std::unique_ptr<store::Counter[]> counters) {

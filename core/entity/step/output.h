@@ -64,6 +64,10 @@ class Output {
     // While it is paused, nothing leaves. The caller then calls flush(). take_unconfirmed() ends a pause too.
     void set_paused(bool is_paused);
 
+    // Notes that its steps wait for a locked table. That holds until the given time, unless it is noted again.
+    void set_locked_out(Nanos until) { locked_out_until_.store(until); }
+    bool is_locked_out(Nanos now) const { return now < locked_out_until_.load(); }
+
     // Removes the unconfirmed steps, and all behind them.
     HeldSteps take_unconfirmed();
 
@@ -84,6 +88,7 @@ class Output {
 
     Cell &actor_;
     WriterQueue &queue_;
+    std::atomic<Nanos> locked_out_until_{0};
 
     mutable std::mutex mutex_;
     HeldSteps held_ MOTET_GUARDED_BY(mutex_);

@@ -41,6 +41,7 @@ void TableLocks::set_aside(std::deque<Request> &steps) {
     for (Request &each : std::exchange(steps, {})) {
         if (actors_.contains(each.cell.get()) || std::ranges::any_of(tables_written_by(each), is_stopped)) {
             actors_.insert(each.cell.get());
+            DurableActor::of(each.cell.get())->output().set_locked_out(until_ + kSecond);
             steps_.push_back(std::move(each));
         } else {
             steps.push_back(std::move(each));
