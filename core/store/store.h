@@ -421,13 +421,12 @@ class Store {
     virtual Result<std::vector<Recalled>> recall(const Recall &recall) = 0;
 
     // Creates the tables that are missing, and notes them for their paths. A new table of a state has no Published.
-    // One that exists without a note was renamed by a user, and takes the place of those of its kind that are gone.
+    // A list that exists without a note, as after a renaming by a user, goes on behind the last row of each key.
     // Error that leaves the store open: INVALID if a name is in use for another kind, path or collection.
     virtual Status create_tables(std::span<const TableRef> tables) = 0;
 
-    // Returns the tables that are noted for the path of these, and those of these that exist without a note.
-    // REQUIRES: there is at least one.
-    virtual Result<std::vector<FormerTable>> list_tables(std::span<const TableRef> tables) = 0;
+    // Returns the tables that are noted for a path.
+    virtual Result<std::vector<FormerTable>> list_tables(const std::string &path) = 0;
 
     // Reads the first ranges, at least one. Like load(), it returns nothing if an owner or the last commit differs.
     virtual Result<std::vector<FoundRows>> scan(const Scan &scan) = 0;
@@ -518,9 +517,9 @@ class Store {
     virtual Result<Rival> find_rival(const RivalQuery &query) = 0;
 
     // Moves the states, messages, tasks and receipts of a path that is not hosted, and revokes the claims of both
-    // paths in the same transaction. It never replaces a state. Of two reminders with one name, that of Move::to
-    // remains. The posts that the moved actors have sent get the new path in their origins, which revokes the claims of
-    // their receivers.
+    // paths in the same transaction. A table is renamed, and so keeps its indexes, unless Move::to has one or a key
+    // stays. It never replaces a state. Of two reminders with one name, that of Move::to remains. The posts that the
+    // moved actors have sent get the new path in their origins, which revokes the claims of their receivers.
     virtual Result<Moved> move_path(const Move &move) = 0;
 
     // Gives a copy of a store another id, unless a node uses it. It forgets the claims and members of the original, and

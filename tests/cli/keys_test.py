@@ -79,15 +79,17 @@ class Till(motet.Entity, name="tills"):
 
     async def note(self, text: str) -> None: ...
 
-    async def plan(self) -> None:
+    async def plan(self) -> str:
         self.notes.append("state")
         self.context.remind("next", self.note("reminder"), on_start=True)
         self.context.post(self.context.entity(Order, "ada").add(7), done=self.note("outcome"))
+        return "planned"
+
 
 async def main():
     async with motet.System({"system.name": "shop", "store.url": sys.argv[1]}) as system:
-        system.host(Till)
-        await system.entity(Till, "first").plan()
+        system.host(motet.durable(Till, publish_state=True))
+        await motet.call(system.entity(Till, "first").plan(), idempotency_key="plan")
 
 asyncio.run(main())
 """
@@ -98,6 +100,9 @@ class Register(motet.Entity, name="registers", was="tills"):
 
     async def note(self, text: str) -> None:
         self.notes.append(f"{text} {self.context.outcome}" if text == "outcome" else text)
+
+    async def plan(self) -> str:
+        return "planned again"
 
     async def read(self) -> list[str]:
         return sorted(self.notes)
@@ -201,14 +206,20 @@ class OfEachStore:
         await self.system.close()
         self.assertIn("--unchecked", await self.direct("put", "orders/ada", "{}", code=3))
 
-    async def test_renamed_entities_get_their_reminders_and_the_outcomes_of_their_posts(self):
+    async def test_renamed_entities_keep_their_reminders_outcomes_results_and_indexes(self):
         await asyncio.to_thread(
             subprocess.check_call, [sys.executable, "-c", FORMER_RELEASE, self.url], cwd=self.folder
         )
+        self.sql("CREATE UNIQUE INDEX own_notes ON rows_tills ((value->>'notes'))")
         await self.direct("state", "move", "tills", "registers")
         await self.host()
-        self.system.host(Register)
-        await self.expect("['outcome 7', 'reminder', 'state']", self.system.entity(Register, "first").read)
+        self.system.host(motet.durable(Register, publish_state=True))
+        first, second, third = (self.system.entity(Register, key) for key in ("first", "second", "third"))
+        await self.expect("['outcome 7', 'reminder', 'state']", first.read)
+        self.assertEqual(await motet.call(first.plan(), idempotency_key="plan"), "planned")
+        await second.note("same")
+        with self.assertRaisesRegex(motet.ConstraintViolation, "own_notes"):
+            await third.note("same")
 
     async def test_erase_leaves_only_the_ids_and_the_sent_posts(self):
         await self.host()

@@ -6,6 +6,8 @@ import dataclasses
 import os
 import re
 import sqlite3
+from typing import Annotated
+
 
 import pytest
 from conftest import PATIENCE, until
@@ -73,16 +75,16 @@ async def test_a_query_sees_each_answered_step_and_an_index_refuses_one(tmp_path
             assert [number for _, _, number, _ in expected] == [1, 1, 2]
 
 
-async def test_a_collection_is_renamed_with_its_table_and_never_begins_empty_unnoticed(tmp_path, caplog):
+async def test_a_renamed_collection_keeps_its_table_and_never_begins_empty_unnoticed(tmp_path, caplog):
     file = tmp_path / "store.db"
     settings = {"store.url": POSTGRES or f"sqlite:{file}", "log.level": "warning"}
 
     @contextlib.asynccontextmanager
-    async def release(*lists, **options):
+    async def release(*lists, first=motet.RowList[Order], **options):
         """Yields a function that appends to the first list, and returns the numbers of its rows."""
 
         class Cart(motet.Entity, name="carts"):
-            __annotations__ = dict.fromkeys(lists, motet.RowList[Order])
+            __annotations__ = dict.fromkeys(lists, motet.RowList[Order]) | {lists[0]: first}
 
             async def add(self) -> list[int]:
                 rows = getattr(self, lists[0])
@@ -102,12 +104,18 @@ async def test_a_collection_is_renamed_with_its_table_and_never_begins_empty_unn
         async with release(*lists) as add:
             assert (await add())[-1] == number
         assert "empty" not in caplog.text
+    hint = Annotated[motet.RowList[Order], motet.field(name="items")]
+    for number, first in enumerate([hint, 'Annotated[motet.RowList[Order], motet.field(name="items")]'], 4):
+        async with release("goods", "gifts", first=first) as add:
+            assert (await add())[-1] == number
+    with pytest.raises(TypeError, match=r"Cart.goods cannot have former names.*motet.field\(name="):
+        await release("goods", first=Annotated[motet.RowList[Order], motet.field(was="items")]).__aenter__()
     async with release("goods", "gifts") as add:
         waiting = asyncio.ensure_future(add())
         await until(lambda: "rows_carts_goods would begin empty, while rows_carts_items" in caplog.text, "the error")
         assert not waiting.done()
         sql("ALTER TABLE rows_carts_items RENAME TO rows_carts_goods")
-        assert await waiting == [1, 2, 3, 4]
+        assert await waiting == [1, 2, 3, 4, 5, 6]
     async with release("notes", "gifts", retired_fields=["goods"]) as add:
         assert await add() == [1]
     sql("DROP TABLE rows_carts")
@@ -160,3 +168,34 @@ async def test_a_locked_table_holds_up_only_the_steps_that_need_it(mode):
             assert not any(each.done() for each in writes + (reads if mode != "SHARE" else []))
         assert await asyncio.gather(*writes, *reads) == [1, 1, 2, 1, 1]
         assert "motet_store_errors_total 0" in re.sub(r"{.*}", "", system.metrics())
+
+
+@pytest.mark.skipif(not POSTGRES, reason="SQLite has no locks for single tables")
+async def test_keys_that_wait_for_a_locked_table_do_not_hold_up_the_others_of_a_moving_partition():
+    class Booth(motet.Entity, name="booths"):
+        visits: int = 0
+        orders: motet.RowList[Order]
+
+        async def order(self) -> int:
+            return self.orders.append(Order("tea"))
+
+        async def visit(self) -> int:
+            self.visits += 1
+            return self.visits
+
+    settings = {"cluster.url": POSTGRES, "log.level": "off", "actor.grace-period": f"{int(2 * PATIENCE)}s"}
+    async with motet.System(settings) as staying, motet.System(settings) as leaving:
+        leaving.host(Booth, partitions=1)
+        writer, neighbor = staying.entity(Booth, "writer"), staying.entity(Booth, "neighbor")
+        await motet.call(writer.order(), timeout=PATIENCE)
+        with contextlib.closing(connect(None)) as owner, owner.transaction():
+            owner.execute("LOCK rows_booths_orders IN SHARE MODE")
+            order = asyncio.ensure_future(motet.call(writer.order(), timeout=PATIENCE))
+            await motet.call(neighbor.visit(), timeout=PATIENCE)
+            staying.host(Booth, partitions=1)
+            closing = asyncio.ensure_future(leaving.close())
+            for number in range(2, 1000):
+                assert await motet.call(neighbor.visit(), timeout=PATIENCE) == number
+            assert not order.done() and not closing.done()
+        assert await order == 2
+        await closing

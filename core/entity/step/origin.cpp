@@ -22,10 +22,12 @@ std::string name_of_type(TypeId type) { return TypeTable::of_process().name(type
 
 std::string string_of(const ByteVector &bytes) { return {bytes.begin(), bytes.end()}; }
 
-uint64_t hash_with_type(const store::Message &message, const auto &hash_of_msgpack) {
+// unhashed: the number of bytes at the beginning of the type that do not count.
+uint64_t hash_with_type(const store::Message &message, const auto &hash_of_msgpack, size_t unhashed = 0) {
     const bool is_msgpack = message.type.find('+') == std::string::npos;
     const std::optional<uint64_t> hash = is_msgpack ? hash_of_msgpack(view_of(message.data)) : std::nullopt;
-    return Random::mix(stable_hash(message.type) + (hash ? *hash : stable_hash(message.data)));
+    return Random::mix(stable_hash(std::string_view(message.type).substr(unhashed)) +
+                       (hash ? *hash : stable_hash(message.data)));
 }
 
 void post_back(store::Batch &batch, const Origin &origin, store::Message outcome) {
@@ -114,7 +116,9 @@ std::string mark_of_sender(const store::ActorId &actor) {
 
 int64_t digest_of(const store::Message &message, const contract::Schema *reader) {
     const auto half = [&message](const contract::Schema *schema) {
-        return hash_with_type(message, [schema](Bytes data) { return contract::hash_of_content(schema, data); }) >> 32;
+        const auto of_content = [schema](Bytes data) { return contract::hash_of_content(schema, data); };
+        const size_t entities = schema && schema->is_method ? message.type.rfind('.') + 1 : 0;  // their name can change
+        return hash_with_type(message, of_content, entities) >> 32;
     };
     const uint64_t exact = half(nullptr);
     return static_cast<int64_t>(exact << 32 | (reader ? half(reader) : exact));

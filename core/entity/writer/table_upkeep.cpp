@@ -39,9 +39,8 @@ Status check_new_table(const store::Table &table, const Layout &layout, const st
             !has_old(declared.retired_fields)) {
             return {Code::INVALID,
                     table.name + " would begin empty, while " + old.name +
-                        " belongs to no field any longer. If you have renamed the field, rename its table too. "
-                        "If you have removed it, add " +
-                        old.collection + " to the retired fields"};
+                        " belongs to no field any longer. If you have renamed the field, keep " + old.collection +
+                        " as its stored name. If you have removed it, list it in durable.retired-fields"};
         }
     }
     return {};
@@ -51,7 +50,7 @@ Status check_new_table(const store::Table &table, const Layout &layout, const st
 
 // The table of a state needs no check, because it is filled again.
 Status TableUpkeep::check_and_create(store::Store &store, const Layout &layout) {
-    Result<std::vector<store::FormerTable>> former = store.list_tables(layout.tables);
+    Result<std::vector<store::FormerTable>> former = store.list_tables(layout.path);
     if (!former.ok()) {
         return std::move(former.status());
     }

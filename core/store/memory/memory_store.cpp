@@ -213,8 +213,8 @@ class MemoryStore final : public Store {
         return request([&](Store &sql) { return sql.create_tables(tables); }, unanswered);
     }
 
-    Result<std::vector<FormerTable>> list_tables(std::span<const TableRef> tables) override {
-        return request([&](Store &sql) { return sql.list_tables(tables); });
+    Result<std::vector<FormerTable>> list_tables(const std::string &path) override {
+        return request([&](Store &sql) { return sql.list_tables(path); });
     }
 
     Result<std::vector<FoundRows>> scan(const Scan &scan) override {

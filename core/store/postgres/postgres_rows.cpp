@@ -91,16 +91,10 @@ BEGIN
         END IF;
         PERFORM motet.forget_table(other.name);
     END LOOP;
-    -- A user has renamed one of these. Another may have been dropped, so no number of any is used again.
-    FOR other IN SELECT * FROM motet.row_tables WHERE (path, kind) = (t.path, t.kind)
-            AND motet.has_table(t.name) AND NOT motet.has_table(name) LOOP
-        INSERT INTO motet.row_counters AS own (name, key, last, trimmed)
-            SELECT t.name, key, last, trimmed FROM motet.row_counters WHERE name = other.name ON CONFLICT (name, key)
-            DO UPDATE SET last = greatest(own.last, excluded.last), trimmed = least(own.trimmed, excluded.trimmed);
-        INSERT INTO motet.row_clears SELECT t.name, key, through, spared FROM motet.row_clears WHERE name = other.name
-            ON CONFLICT DO NOTHING;
-        PERFORM motet.forget_table(other.name);
-    END LOOP;
+    IF t.kind = 'list' AND motet.has_table(t.name) THEN
+        EXECUTE format('INSERT INTO motet.row_counters SELECT $1, key, max(id), 0 FROM motet.%I GROUP BY key', t.name)
+            USING t.name;
+    END IF;
     INSERT INTO motet.row_tables VALUES (t.name, t.path, t.collection, t.kind) ON CONFLICT (name) DO NOTHING;
     DELETE FROM motet.row_marks WHERE t.kind = 'state' AND path = t.path;
     EXECUTE format('CREATE TABLE IF NOT EXISTS motet.%I (key text COLLATE "C", %s) '
@@ -347,6 +341,12 @@ BEGIN
         IF new_name = t.name AND NOT leaves_keys THEN  -- the paths differ only in their spelling
             UPDATE motet.row_tables SET path = target WHERE name = t.name;
             has_moved := true;
+        ELSIF NOT leaves_keys AND motet.has_table(t.name) AND NOT motet.has_table(new_name) AND length(new_name) <= 63 THEN
+            PERFORM motet.forget_table(new_name);
+            EXECUTE format('ALTER TABLE motet.%I RENAME TO %I', t.name, new_name);
+            UPDATE motet.row_counters SET name = new_name WHERE name = t.name;
+            UPDATE motet.row_tables SET name = new_name, path = target WHERE name = t.name;
+            has_moved := true;
         ELSIF motet.has_table(t.name) THEN
             PERFORM motet.create_table(ROW(new_name, target, t.collection, t.kind));
             EXECUTE format('WITH gone AS (DELETE FROM motet.%1$I own WHERE %2$s RETURNING %3$s) '
@@ -368,14 +368,6 @@ END $$;
 PgText pg_kind(const Table &table) {
     constexpr std::string_view kKinds[] = {"state", "list", "map"};
     return {kKinds[static_cast<size_t>(table.kind)]};
-}
-
-PgArray pg_tables(std::span<const TableRef> tables) {
-    PgArray array;
-    for (const TableRef &table : tables) {
-        array.add_row(PgText{table->name}, PgText{table->path}, PgText{table->collection}, pg_kind(*table));
-    }
-    return array;
 }
 
 }  // namespace
@@ -427,19 +419,22 @@ PgRowChanges::PgRowChanges(const RowChanges &changes) {
 }
 
 Status PostgresRows::create_tables(std::span<const TableRef> tables) {
-    return connection_.run("CALL motet.create_tables($1)", {pg_tables(tables)});
+    PgArray wanted;
+    for (const TableRef &table : tables) {
+        wanted.add_row(PgText{table->name}, PgText{table->path}, PgText{table->collection}, pg_kind(*table));
+    }
+    return connection_.run("CALL motet.create_tables($1)", {wanted});
 }
 
-Status PostgresRows::list_tables(std::span<const TableRef> tables, std::vector<FormerTable> &former) {
-    const std::string &path = tables.front()->path;
+Status PostgresRows::list_tables(const std::string &path, std::vector<FormerTable> &former) {
+
     const auto on_row = [&](const PgRow &row) {
         former.push_back(
             {{path, row.bytes(0), row.bytes(1), static_cast<Table::Kind>(row.small(2))}, row.small(3) != 0});
     };
     return connection_.run("SELECT collection, name, array_position(ARRAY['state', 'list', 'map'], kind) - 1, "
-                           "motet.has_table(name)::int FROM (SELECT * FROM motet.row_tables WHERE path = $1 UNION "
-                           "SELECT * FROM unnest($2::motet.row_table[]) WHERE motet.has_table(name)) former",
-                           {path, pg_tables(tables)}, on_row);
+                           "motet.has_table(name)::int FROM motet.row_tables WHERE path = $1",
+                           {path}, on_row);
 }
 
 Status PostgresRows::scan(const Scan &scan, const PgArray &claims, std::vector<FoundRows> &all) {

@@ -26,7 +26,7 @@ class PostgresRows {
     explicit PostgresRows(PostgresConnection &connection) : connection_(connection) {}
 
     Status create_tables(std::span<const TableRef> tables);
-    Status list_tables(std::span<const TableRef> tables, std::vector<FormerTable> &former);
+    Status list_tables(const std::string &path, std::vector<FormerTable> &former);
     Status scan(const Scan &scan, const PgArray &claims, std::vector<FoundRows> &all);
     Status list_clears(std::vector<Clear> &clears);
     Status list_published(const std::string &path, std::vector<Published> &marks);

@@ -352,9 +352,9 @@ class PostgresStore final : public Store {
 
     Status create_tables(std::span<const TableRef> tables) override { return rows_.create_tables(tables); }
 
-    Result<std::vector<FormerTable>> list_tables(std::span<const TableRef> tables) override {
+    Result<std::vector<FormerTable>> list_tables(const std::string &path) override {
         std::vector<FormerTable> former;
-        return result_of(rows_.list_tables(tables, former), former);
+        return result_of(rows_.list_tables(path, former), former);
     }
 
     Result<std::vector<FoundRows>> scan(const Scan &scan) override {

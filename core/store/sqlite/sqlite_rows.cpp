@@ -63,16 +63,12 @@ std::vector<Table> SqliteRows::tables_of(const std::string &path) {
     return tables;
 }
 
-std::vector<FormerTable> SqliteRows::former_tables(std::span<const TableRef> tables) {
+std::vector<FormerTable> SqliteRows::former_tables(const std::string &path) {
     std::vector<FormerTable> former;
-    for (const Table &table : tables_of(tables.front()->path)) {
+    for (const Table &table : tables_of(path)) {
         former.push_back({table, exists(table.name)});
     }
-    for (const TableRef &table : tables) {
-        if (!is_noted(*table) && exists(table->name)) {
-            former.push_back({*table, true});
-        }
-    }
+
     return former;
 }
 
@@ -82,16 +78,6 @@ bool SqliteRows::is_noted(const Table &table) {
 }
 
 bool SqliteRows::has_table(const Table &table) { return is_noted(table) && exists(table.name); }
-
-// If a user has also dropped a table, nothing tells which one was renamed. So no number of either is used again.
-void SqliteRows::take_over(const Table &gone, const Table &table) {
-    file_.run("INSERT INTO row_counters (name, key, last, trimmed) SELECT ?2, key, last, trimmed FROM row_counters "
-              "WHERE name = ?1 ON CONFLICT (name, key) DO UPDATE "
-              "SET last = max(last, excluded.last), trimmed = min(trimmed, excluded.trimmed)",
-              gone.name, table.name);
-    file_.run("UPDATE OR IGNORE row_clears SET name = ?2 WHERE name = ?1", gone.name, table.name);
-    forget(gone.name);
-}
 
 void SqliteRows::forget(const std::string &name) {
     file_.run("DELETE FROM row_tables WHERE name = ?", name);
@@ -120,10 +106,10 @@ Status SqliteRows::create_table(const Table &table) {
             }
             forget(name);
         }
-        for (const Table &gone : exists(table.name) ? tables_of(table.path) : std::vector<Table>()) {
-            if (gone.kind == table.kind && !exists(gone.name)) {
-                take_over(gone, table);
-            }
+        if (table.kind == Table::Kind::list && exists(table.name)) {
+            file_.run(sql(table.name, "INSERT INTO row_counters (name, key, last, trimmed) SELECT ?, key, max(id), 0 "
+                                      "FROM @ GROUP BY key"),
+                      table.name);
         }
         file_.run("INSERT INTO row_tables (name, path, collection, kind) VALUES (?, ?, ?, ?)", table.name, table.path,
                   table.collection, static_cast<int64_t>(table.kind));
@@ -359,6 +345,15 @@ int64_t SqliteRows::move_table(const Table &from, const Table &to) {
                      to.path, to.name, from.name);
 }
 
+void SqliteRows::rename_table(const Table &from, const Table &to) {
+    if (to.name != from.name) {
+        forget(to.name);
+        file_.run_script(("ALTER TABLE \"" + from.name + "\" RENAME TO \"" + to.name + "\"").c_str());
+        file_.run("UPDATE row_counters SET name = ? WHERE name = ?", to.name, from.name);
+    }
+    file_.run("UPDATE row_tables SET name = ?, path = ? WHERE name = ?", to.name, to.path, from.name);
+}
+
 // An unfinished clear of either path must not meet the rows of the other one.
 bool SqliteRows::move(const Move &move, bool leaves_keys) {
     if (!exists("row_tables")) {
@@ -376,8 +371,10 @@ bool SqliteRows::move(const Move &move, bool leaves_keys) {
         if (const auto same = std::ranges::find(known, to.collection, &Table::collection); same != known.end()) {
             to.name = same->name;
         }
-        if (to.name == from.name && !leaves_keys) {  // the paths differ only in their spelling
-            count += file_.run("UPDATE row_tables SET path = ? WHERE name = ?", to.path, to.name);
+        const bool is_free = exists(from.name) && !exists(to.name) && to.name.size() <= kMaxTableName;
+        if (!leaves_keys && (is_free || to.name == from.name)) {  // the paths can differ only in their spelling
+            rename_table(from, to);
+            ++count;
         } else if (exists(from.name)) {
             file_.fail(create_table(to));
             count += move_table(from, to);

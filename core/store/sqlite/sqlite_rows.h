@@ -15,7 +15,7 @@ class SqliteRows {
     explicit SqliteRows(SqliteFile &file) : file_(file) {}
 
     bool has_table(const Table &table);
-    std::vector<FormerTable> former_tables(std::span<const TableRef> tables);
+    std::vector<FormerTable> former_tables(const std::string &path);
     Status create_table(const Table &table);
 
     Status write(const RowChanges &changes, Millis now);
@@ -38,7 +38,7 @@ class SqliteRows {
     std::vector<Table> tables_of(const std::string &path);
     const char *sql(const std::string &table, const char *text);
     Status blame(const std::string &table);
-    void take_over(const Table &gone, const Table &table);
+    void rename_table(const Table &from, const Table &to);
     void forget(const std::string &name);
     Status clear(const Clear &clear);
     int64_t clear_table(const Table &table, const std::string &key, int64_t through, const std::string &spared,

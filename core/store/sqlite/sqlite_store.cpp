@@ -168,8 +168,8 @@ class SqliteStore final : public Store {
         return file_.finish();
     }
 
-    Result<std::vector<FormerTable>> list_tables(std::span<const TableRef> tables) override {
-        return finish(rows_.former_tables(tables));
+    Result<std::vector<FormerTable>> list_tables(const std::string &path) override {
+        return finish(rows_.former_tables(path));
     }
 
     Result<std::vector<FoundRows>> scan(const Scan &scan) override {

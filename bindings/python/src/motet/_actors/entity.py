@@ -166,7 +166,7 @@ class Description:
         members = {key: vars(source)[key] for key, source in sources.items()}
         hints = {key: (hint, each) for each in classes for key, hint in own_annotations(each).items()}
         self.collections = self._collections(members, hints)
-        rows = {each.name: each for each in self.collections}
+        rows = {each.attribute: each for each in self.collections}
         members |= rows
         fields = self._fields(members, {key: hint for key, hint in hints.items() if key not in rows})
         self.defaults = [(each.name, each.declared) for each in fields]

@@ -24,7 +24,9 @@ _T = TypeVar("_T")
 
 _ALL = 2**63 - 1
 #: A hint can be a text that names a later class, so it is recognized before it can be evaluated.
-_HINT = re.compile(r"""(?:<class |ForwardRef\()?['"]*[\w.]*\bRow(List|Map)\b""")
+_HINT = re.compile(r"""(?:<class |ForwardRef\()?['"]*(?:[\w.]*Annotated\[)?[\w.]*\bRow(List|Map)\b""")
+_MARK = re.compile(r""".*\b(?:field|Names)\((.*)\)\]['")]*$""")
+_NAME = re.compile(r"""name=['"](\w+)['"](, was=\(\))?""")
 
 
 class _Rows(Generic[_Id, _T]):
@@ -159,11 +161,22 @@ class RowMap(_Rows[str, _T]):
 class Collection:
     """The attribute that stands for such a field, in an entity class and in the class of its references."""
 
-    def __init__(self, owner: type, source: type, entity_name: str, name: str, hint: Any) -> None:
-        self.name, self.title = name, f"{owner.__name__}.{name}"
+    def __init__(self, owner: type, source: type, entity_name: str, attribute: str, hint: Any) -> None:
+        self.attribute, self.title = attribute, f"{owner.__name__}.{attribute}"
+        self.name = self._name_in(str(hint))
         self.is_list = self.kind_of(hint) == "List"
-        self.page = f"{entity_name}.{fold(name)}.page"
-        self.row = methods.row_type(owner, source, f"{entity_name}.{fold(name)}.row", name, hint)
+        self.page = f"{entity_name}.{fold(self.name)}.page"
+        self.row = methods.row_type(owner, source, f"{entity_name}.{fold(self.name)}.row", attribute, hint)
+
+    def _name_in(self, hint: str) -> str:
+        if not (mark := _MARK.match(hint)):
+            return self.attribute
+        if not (name := _NAME.fullmatch(mark[1])):
+            raise TypeError(
+                f"{self.title} cannot have former names, because its table is named after it: "
+                'keep that name with motet.field(name="...")'
+            )
+        return name[1]
 
     @staticmethod
     def kind_of(hint: Any) -> str | None:
