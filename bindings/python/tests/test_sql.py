@@ -8,7 +8,6 @@ import re
 import sqlite3
 from typing import Annotated
 
-
 import pytest
 from conftest import PATIENCE, until
 
@@ -168,6 +167,36 @@ async def test_a_locked_table_holds_up_only_the_steps_that_need_it(mode):
             assert not any(each.done() for each in writes + (reads if mode != "SHARE" else []))
         assert await asyncio.gather(*writes, *reads) == [1, 1, 2, 1, 1]
         assert "motet_store_errors_total 0" in re.sub(r"{.*}", "", system.metrics())
+
+
+@pytest.mark.skipif(not POSTGRES, reason="SQLite has no locks for single tables")
+async def test_steps_that_wait_for_two_locked_tables_keep_their_order():
+    class Shelf(motet.Entity, name="shelves"):
+        last: str = ""
+        upper: motet.RowList[int]
+        lower: motet.RowList[int]
+
+        async def put(self, place: str) -> None:
+            self.last = place
+            if place != "floor":
+                getattr(self, place).append(1)
+
+    async with motet.System({"store.url": POSTGRES, "log.level": "off"}) as system:
+        system.host(motet.durable(Shelf, publish_state=True), partitions=1)
+
+        def put(key, place):
+            return asyncio.ensure_future(motet.call(system.entity(Shelf, key).put(place), timeout=PATIENCE))
+
+        await asyncio.gather(*(put(key, "floor") for key in "ab"))
+        with contextlib.closing(connect(None)) as owner:
+            with owner.transaction():
+                owner.execute("LOCK rows_shelves_upper, rows_shelves_lower IN SHARE MODE")
+                steps = [put("a", "upper"), put("a", "lower"), put("b", "lower"), put("b", "upper")]
+                for key in range(20):  # these commit only after both locks have been met
+                    await put(f"c{key}", "floor")
+            await asyncio.gather(*steps)
+            query = "SELECT value->>'last' FROM rows_shelves WHERE key < 'c' ORDER BY key"
+            assert owner.execute(query).fetchall() == [("lower",), ("upper",)]
 
 
 @pytest.mark.skipif(not POSTGRES, reason="SQLite has no locks for single tables")

@@ -33,14 +33,20 @@ void TableLocks::note(const store::Table &table, Use use) {
     }
 }
 
+// An earlier step that stayed behind could meet another lock, and would then lose its place before the later ones.
 void TableLocks::set_aside(std::deque<Request> &steps) {
     if (locked_.empty()) {
         return;
     }
     const auto is_stopped = [this](const store::Table *table) { return is_locked(*table, Use::write); };
-    for (Request &each : std::exchange(steps, {})) {
-        if (actors_.contains(each.cell.get()) || std::ranges::any_of(tables_written_by(each), is_stopped)) {
+    for (const Request &each : steps) {
+        if (std::ranges::any_of(tables_written_by(each), is_stopped)) {
             actors_.insert(each.cell.get());
+        }
+    }
+    for (Request &each : std::exchange(steps, {})) {
+        if (actors_.contains(each.cell.get())) {
+
             DurableActor::of(each.cell.get())->output().set_locked_out(until_ + kSecond);
             steps_.push_back(std::move(each));
         } else {

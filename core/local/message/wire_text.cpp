@@ -18,7 +18,6 @@ constexpr const char *kSystems[] = {"", "watch", "unwatch", "terminated", "creat
 std::string shown(Bytes bytes) {
     const Bytes first = bytes.first(std::min(bytes.size(), kShown));
     std::string text = std::to_string(bytes.size()) + " bytes";
-
     for (size_t i = 0; i < first.size(); ++i) {
         text += i == 0 ? ": " : " ";
         text += hex(first[i], 2);

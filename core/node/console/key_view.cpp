@@ -199,7 +199,6 @@ Result<std::string> encode_key_view(const std::string &path, const std::string &
     } else if (view.value("durable", Json()) != false) {
         view["store_error"] = "no member that has answered uses a store";
     }
-
     view.update({{"path", path},
                  {is_utf8(key) ? "key" : "key_hex", is_utf8(key) ? key : hex(key)},
                  {"values", with_values},
