@@ -80,7 +80,7 @@ store::Counter RowsRef::counter() const {
     if (const Step *step = step_.open_step(); step && step->rows && step->rows->counters.contains(index_)) {
         return step->rows->counters.at(index_);
     }
-    return actor_.of_state_.counters ? actor_.of_state_.counters[index_] : store::Counter();
+    return is_list() && actor_.of_state_.counters ? actor_.of_state_.counters[index_] : store::Counter();
 }
 
 Result<StepRows *> RowsRef::writable(size_t more) const {
