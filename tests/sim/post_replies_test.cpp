@@ -197,7 +197,8 @@ TEST(PostReplies, PostIsNotConfirmedWhileTheCallWithItsIdCanStillBeWithdrawn) {
     (void)notes.begin_request({"a", "slow"}, "s");
     const Ptr<Future> call = notes.begin_request({"a", "bug"}, "x").value();
     notes.run_for(kSecond / 4);
-    EXPECT_EQ(Notes::reply(notes.post({"a", "bug"}, "x").value()) + Notes::reply(call), "FAILEDFAILED");
+    EXPECT_EQ(Notes::reply(notes.post({"a", "bug"}, "x").value()), "FAILED");
+    EXPECT_EQ(Notes::reply(call), "FAILED");
 }
 
 // The handler succeeds at its second run. So a repetition that runs after the caller has got the failure would count.

@@ -228,7 +228,8 @@ TEST_F(RowsTest, FollowerIsToldOfAGap) {
     run("say a; say b; say c; clear 2");
     Follow behind(notes.system(), "a", {"lines", 1}), ahead(notes.system(), "a", {"lines", 4});
     Follow all(notes.system(), "a", {"lines"}), closed(notes.system(), "a", {"users"});
-    EXPECT_EQ(later(behind) + ahead.take() + all.take() + closed.take(), "NOT_FOUND NOT_FOUND 3=c UNTRUSTED ");
+    EXPECT_EQ(later(behind), "NOT_FOUND ");
+    EXPECT_EQ(ahead.take() + all.take() + closed.take(), "NOT_FOUND 3=c UNTRUSTED ");
     run("delete");
     run("say d");
     EXPECT_EQ(later(all), "4=d ");
