@@ -76,6 +76,9 @@ public class Bench {
                     repeat(() -> plain.ask(new Add(1), TIMEOUT, Count.class));
                 }
             }
+            while (CALLS.sum() == 0) { // A new cluster on PostgreSQL waits for some seconds.
+                Thread.sleep(10);
+            }
             Thread.sleep(millis / 2);
             long before = CALLS.sum();
             long began = System.nanoTime();

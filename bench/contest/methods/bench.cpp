@@ -99,6 +99,9 @@ int main(int argc, char **argv) {
         }
     }
 
+    while (replies == 0) {  // a new cluster on PostgreSQL waits for some seconds
+        std::this_thread::sleep_for(10ms);
+    }
     std::this_thread::sleep_for(time / 2);
     const std::int64_t before = replies;
     const auto start = std::chrono::steady_clock::now();

@@ -67,6 +67,8 @@ async def main():
             system.host("counters", motet.durable(counter))
         for key in range(CALLERS):
             callers.create_task(keep_calling(key))
+        while calls == 0:  # a new cluster on PostgreSQL waits for some seconds
+            await asyncio.sleep(0.01)
         await asyncio.sleep(SECONDS / 2)
         now = asyncio.get_running_loop().time
         calls, start = 0, now()
