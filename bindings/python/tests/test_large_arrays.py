@@ -1,6 +1,7 @@
 """Large arrays: views of payloads, shared memory between processes, and the copy in its place."""
 
 import asyncio
+import contextlib
 import copy
 import ctypes
 import os
@@ -243,11 +244,11 @@ async def test_an_array_outlasts_the_crash_of_its_worker(system):
     os.kill(process, signal.SIGKILL)
     await until(lambda: not os.path.exists(f"/proc/{process}"), "the end of the worker")
     assert numpy.array_equal(kept, filled(5))
-    segments = {
-        file.stat().st_ino
-        for file in pathlib.Path("/proc/self/fd").iterdir()
-        if "motet-segment" in os.path.realpath(file)
-    }
+    segments = set()
+    for file in pathlib.Path("/proc/self/fd").iterdir():
+        with contextlib.suppress(FileNotFoundError):  # the node is closing its files of the dead worker
+            if "motet-segment" in os.readlink(file):
+                segments.add(file.stat().st_ino)
     assert segments and not any(f":{inode} " in pathlib.Path("/proc/locks").read_text() for inode in segments)
 
 
