@@ -5,6 +5,7 @@
 #include <string>
 
 #include "core/local/message/message.h"
+#include "core/local/message/signals.h"
 
 namespace motet::durable {
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/entity/step/durable_actor.h"
+#include "core/local/actor/system.h"
 
 namespace motet::durable {
 
