@@ -117,11 +117,12 @@ async def test_a_renamed_collection_keeps_its_table_and_never_begins_empty_unnot
         assert await waiting == [1, 2, 3, 4, 5, 6]
     async with release("notes", "gifts", retired_fields=["goods"]) as add:
         assert await add() == [1]
-    sql("DROP TABLE rows_carts")
-    sql("DROP TABLE rows_carts_gifts")
-    async with release("notes", "gifts") as add:
+    for table in "rows_carts", "rows_carts_goods", "rows_carts_gifts":
+        sql(f"DROP TABLE {table}")
+    async with release("notes", "gifts", "tips") as add:  # a table that is gone is not taken for a renamed one
         assert await add() == [1, 2]
-    assert "an empty table rows_carts_gifts: it was dropped" in caplog.text
+    [dropped] = [text for text in caplog.messages if "begins with an empty table" in text]
+    assert "an empty table rows_carts_gifts: it was dropped" in dropped
 
 
 @pytest.mark.skipif(not POSTGRES, reason="SQLite has no locks for single tables")
