@@ -147,7 +147,7 @@ class SqlJson {
             } else if (text[0] >= 0x20 || text[0] == '\n') {
                 out_ += {'\\', text[0] == '\n' ? 'n' : text[0]};
             } else {
-                out_ += {'\\', 'u', '0', '0', text[0] < 16 ? '0' : '1', "0123456789abcdef"[text[0] & 15]};
+                out_ += "\\u" + hex(static_cast<uint8_t>(text[0]), 4);
             }
             text.remove_prefix(std::max<size_t>(length, 1));
         }
