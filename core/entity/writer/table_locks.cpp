@@ -47,7 +47,6 @@ void TableLocks::set_aside(std::deque<Request> &steps) {
     }
     for (Request &each : std::exchange(steps, {})) {
         if (actors_.contains(each.cell.get())) {
-
             DurableActor::of(each.cell.get())->output().set_locked_out(until_ + kSecond);
             steps_.push_back(std::move(each));
         } else {

@@ -1,6 +1,8 @@
 // TableLocks sets aside the work that needs a table which another session has locked, as CREATE INDEX or ALTER TABLE
 // do. The store gives up on such a lock after a moment, so all other work goes on. After a pause, that work tries
-// again. Knows: which tables to leave alone, and until when. Must never know: the store, how a batch is committed.
+// again.
+//
+// Knows: which tables to leave alone, and until when. Must never know: the store, how a batch is committed.
 #pragma once
 
 #include <deque>
@@ -25,8 +27,8 @@ class TableLocks {
 
     bool is_locked(const store::Table &table, Use use) const { return locked_.contains({table.name, use}); }
 
-    // Takes the steps that write to a locked table out of these, with all later steps of their actors. No batch is
-    // open.
+    // Takes the steps that write to a locked table out of these, with all other steps of their actors.
+    // No batch is open.
     void set_aside(std::deque<Request> &steps);
 
     // Ends the pause if it is time, and puts those steps back in front. No batch is open.

@@ -427,7 +427,6 @@ Status PostgresRows::create_tables(std::span<const TableRef> tables) {
 }
 
 Status PostgresRows::list_tables(const std::string &path, std::vector<FormerTable> &former) {
-
     const auto on_row = [&](const PgRow &row) {
         former.push_back(
             {{path, row.bytes(0), row.bytes(1), static_cast<Table::Kind>(row.small(2))}, row.small(3) != 0});

@@ -443,7 +443,6 @@ void SqliteMessages::move_senders(const Move &move) {
     for (auto &[id, origin] : sent) {
         const std::string_view key = key_in_mark(origin);
         const size_t end = static_cast<size_t>(key.data() - origin.data()) + key.size();
-
         if (std::string_view(origin).substr(end).starts_with(from) &&
             !file_.number("SELECT 1 FROM states WHERE path = ? AND key = ?", move.from, SqliteFile::Blob{key})) {
             origin.replace(end, from.size(), to);

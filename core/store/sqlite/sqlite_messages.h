@@ -35,10 +35,8 @@ class SqliteMessages {
     std::vector<StoredMessage> list(const MessageQuery &query);
     int64_t retry(const Selection &selection);
     int64_t discard(const Selection &selection);
-
-    // Follows the move of the states.
-    void move_senders(const Move &move);
-    void discard_row(int64_t id);  // leaves the claim alone
+    void discard_row(int64_t id);         // leaves the claim alone
+    void move_senders(const Move &move);  // follows the move of the states
     Message find(int64_t id);
     int64_t pause_all();  // returns their number
     Survey survey(std::span<const Claim> claims, Millis now);

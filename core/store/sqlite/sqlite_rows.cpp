@@ -68,7 +68,6 @@ std::vector<FormerTable> SqliteRows::former_tables(const std::string &path) {
     for (const Table &table : tables_of(path)) {
         former.push_back({table, exists(table.name)});
     }
-
     return former;
 }
 

@@ -25,6 +25,7 @@ _T = TypeVar("_T")
 _ALL = 2**63 - 1
 #: A hint can be a text that names a later class, so it is recognized before it can be evaluated.
 _HINT = re.compile(r"""(?:<class |ForwardRef\()?['"]*(?:[\w.]*Annotated\[)?[\w.]*\bRow(List|Map)\b""")
+#: The arguments of a motet.field() at the end of such a hint, as they are written, or as its result prints them.
 _MARK = re.compile(r""".*\b(?:field|Names)\((.*)\)\]['")]*$""")
 _NAME = re.compile(r"""name=['"](\w+)['"](, was=\(\))?""")
 
