@@ -166,6 +166,36 @@ class Trying(Planned):
     async def test_one_at_a_time_it_gets_no_further_than_the_first_worker(self):
         await self.fail_a_rollout(one_at_a_time=True)
 
+    async def test_a_pool_with_little_traffic_gives_it_to_the_new_model(self):
+        pool, _ = await self.pool(routing.Balancing(), 3, OLD)
+        replaced = self.replace(pool, environment=NEW, one_at_a_time=True)
+        await until(lambda: self.loads() == 4)
+        stream, _ = await open_stream((await routees(pool))[0])
+        await ask(pool)  # goes to another worker, and the pool prefers the one that it has chosen last
+        self.release()
+        await count(stream)
+        for index in range(3):
+            (self.folder / f"broken.new {index}").touch()
+        while not replaced.done():
+            await asyncio.gather(ask(pool), return_exceptions=True)
+            await asyncio.sleep(0.05)
+        with self.assertRaisesRegex(motet.Error, "with the index 0 has failed"):
+            await replaced
+
+    async def test_the_successor_of_a_process_without_jobs_is_compared_with_the_rest_of_the_pool(self):
+        pool = self.start().spawn(motet.pool(self.props(OLD), routing.RoundRobin(), 2))
+        unused, used = await routees(pool)
+        self.assertEqual((await ask(used)).device, "old 1")
+        await until(lambda: self.loads() == 2)
+        (self.folder / "broken.new 0").touch()
+        replaced = self.replace(pool, environment=NEW, one_at_a_time=True)
+        await until(lambda: self.loads() == 3)
+        while not replaced.done():
+            await asyncio.gather(ask(unused), return_exceptions=True)
+        with self.assertRaisesRegex(motet.Error, "with the index 0 has failed"):
+            await replaced
+        self.assertEqual(await devices(pool), ["old 0", "old 1"])
+
 
 class BehindAMappedPort(Models):
     async def test_the_parent_and_other_nodes_get_replies_and_streams(self):

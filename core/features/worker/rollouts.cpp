@@ -147,6 +147,7 @@ class Rollouts::Rollout final : public Behavior {
             after = after + step.progress.after;
             is_busy = is_busy || step.progress.is_busy;
         }
+        before = before.all() > 0 ? before : tally_of_others();
         if (!batch_.empty() && trial_.fails(now, before, after, is_busy)) {
             fail(batch_.front(), "has failed too many jobs: " + std::to_string(after.failed) + " of " +
                                      std::to_string(after.all()) + " have failed with the new model, and " +
@@ -154,6 +155,17 @@ class Rollouts::Rollout final : public Behavior {
                                      " with the old one");
         }
         return trial_.has_passed();
+    }
+
+    // An old process may have had no job, or may not have run. The rest of the pool then shows what is usual.
+    JobTally tally_of_others() const {
+        JobTally all;
+        for (const RolloutStep &other : workers_at(*target_)) {
+            if (std::ranges::find(batch_, other.worker, &RolloutStep::worker) == batch_.end()) {
+                all = all + other.worker->tally();
+            }
+        }
+        return all;
     }
 
     void fail(const RolloutStep &step, const std::string &failure) {

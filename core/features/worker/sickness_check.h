@@ -50,7 +50,13 @@ class SicknessCheck {
     SicknessCheck &operator=(const SicknessCheck &) = delete;
 
     const std::shared_ptr<PoolHealth> &pool() const { return pool_; }
-    Preference preference() const { return preference_.load(); }
+    Preference preference() const {
+        const Preference standing = preference_.load();
+        return standing == Preference::normal && wants_job_.load() ? Preference::next : standing;
+    }
+
+    // While this is set, the process should get the next job of its pool, unless it is avoided.
+    void request_job(bool wants_job) { wants_job_.store(wants_job); }
 
     // Returns whether the process is in a pool, and no job has ended well in it yet.
     bool is_unproven() const { return pool_ && !is_proven_; }
@@ -90,6 +96,7 @@ class SicknessCheck {
     Ptr<WorkerProcess> process_;
     std::string evidence_;  // against it
     JobTally tally_;
+    std::atomic<bool> wants_job_{false};
     Nanos sick_since_ = 0;  // 0: it is not sick
     Nanos crash_counts_until_ = 0;
     bool is_due_ = false;

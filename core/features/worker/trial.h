@@ -14,10 +14,11 @@ namespace motet {
 
 class ModelTrial {
   public:
+    static constexpr int64_t kEnough = 20;  // jobs
+
     // Returns true if the new model must go. Call it often, until then or until it has passed. is_busy: a job is under
     // way.
     bool fails(Nanos now, const JobTally &before, const JobTally &after, bool is_busy) {
-        constexpr int64_t kEnough = 20;
         constexpr int64_t kEnoughFailures = 8;  // without a success
         constexpr Nanos kIdle = 2 * kSecond;
         constexpr Nanos kLongest = 60 * kSecond;

@@ -6,6 +6,7 @@
 #include "core/base/text.h"
 #include "core/features/worker/relay.h"
 #include "core/features/worker/rollouts.h"
+#include "core/features/worker/trial.h"
 #include "core/features/worker/worker_processes.h"
 #include "core/local/actor/system.h"
 #include "core/remote/peer/remote_ref.h"
@@ -54,6 +55,11 @@ bool Worker::replace(std::shared_ptr<const WorkerSettings> settings, bool exits_
     }
     replacement_ = {.progress = {Stage::waiting}, .settings = std::move(settings), .exits_first = exits_first};
     return true;
+}
+
+JobTally Worker::tally() const {
+    const std::lock_guard lock(mutex_);
+    return health_.tally(current_.get());
 }
 
 Worker::Progress Worker::follow_replacement(Permission permission) {
@@ -298,10 +304,12 @@ void Worker::remove_ended(Effects &effects, Nanos now) {
 }
 
 // A successor gets its first job when the old process has finished its last one, so that jobs stay in order.
-bool Worker::is_between_jobs() { return !holds_message_ && current_->jobs().unfinished() == 0; }
+static bool is_between_jobs(WorkerProcess &process, bool holds_message) {
+    return !holds_message && process.jobs().unfinished() == 0;
+}
 
 void Worker::recycle(Effects &effects, const WorkerProcess::State &current, Nanos now) {
-    if (successor_ && successor_->state().intake && is_between_jobs()) {
+    if (successor_ && successor_->state().intake && is_between_jobs(*current_, holds_message_)) {
         retired_.take(current_, now + kLongestRetirement);
         current_ = std::exchange(successor_, nullptr);
     } else if (!successor_ && retired_.empty() && current.intake && !current.wear.empty() && now >= recycle_at_ &&
@@ -349,6 +357,7 @@ void Worker::continue_replacement(Effects &effects, Nanos now) {
     } else if (stage == Stage::waiting) {
         begin_replacement(effects, now);
     } else if (stage == Stage::draining && has_drained(now)) {
+        replacement_.progress.before = health_.tally(current_.get());  // outcomes come later than their replies
         retired_.take(current_, now + kLongestRetirement);
         stage = Stage::starting;
     } else if (replacement_.starts_in_place() && takes_jobs(current_)) {
@@ -356,7 +365,8 @@ void Worker::continue_replacement(Effects &effects, Nanos now) {
     } else if (stage == Stage::starting && takes_jobs(successor_)) {
         stage = Stage::ready;
     } else if (stage == Stage::ready && replacement_.may_take_over &&
-               (is_between_jobs() || now - replacement_.since >= settings_->grace_period)) {  // a handler can hang
+               (is_between_jobs(*current_, holds_message_) ||
+                now - replacement_.since >= settings_->grace_period)) {  // a handler can hang
         replacement_.progress.before = health_.tally(current_.get());
         replacement_.previous = std::exchange(current_, std::exchange(successor_, nullptr));
         stage = Stage::trying;
@@ -477,6 +487,9 @@ void Worker::publish(Effects &effects, Nanos now) {
          replacement_.is(Stage::trying))) {  // a pool compares the work of its routees
         current_->watch_jobs();
     }
+    // A pool with little traffic can give all of it to one worker, and the new model would then pass without a job.
+    health_.request_job(replacement_.is(Stage::trying) && jobs + streams == 0 &&
+                        current_->jobs().given() < ModelTrial::kEnough);
     const State next = runs                ? (replacement_.is(Stage::draining) ? State::starting : State::running)
                        : !failure_.empty() ? State::failed
                        : phase_ == Phase::dormant ? State::dormant

@@ -87,6 +87,9 @@ class Worker final : public Offload, public std::enable_shared_from_this<Worker>
     // Returns the settings with which the next process would start.
     std::shared_ptr<const WorkerSettings> launch_settings() const;
 
+    // Returns the outcomes of the jobs of the present process.
+    JobTally tally() const;
+
     // Begins to replace the process by one with these settings. Returns false if another replacement is under way.
     bool replace(std::shared_ptr<const WorkerSettings> settings, bool exits_first);
 
@@ -163,7 +166,6 @@ class Worker final : public Offload, public std::enable_shared_from_this<Worker>
     void fail_replacement(std::string failure) MOTET_REQUIRES(mutex_);
 
     void eject(Effects &effects, const std::string &reason, Nanos now) MOTET_REQUIRES(mutex_);
-    bool is_between_jobs() MOTET_REQUIRES(mutex_);
     void drop_successor() MOTET_REQUIRES(mutex_);
     void end_if_unneeded(Effects &effects, Nanos now) MOTET_REQUIRES(mutex_);
     void check_health(Effects &effects, Nanos now) MOTET_REQUIRES(mutex_);
