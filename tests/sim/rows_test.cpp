@@ -131,6 +131,21 @@ TEST_F(RowsTest, NextHostFinishesAClearBeforeTheEntityStarts) {
     EXPECT_EQ(run("read-user - - 10"), "u6999=spared");
 }
 
+TEST_F(RowsTest, CallerGetsNoReplyBeforeTheRowsHaveGoneIfTheClaimIsLost) {
+    for (int i = 0; i < 3; ++i) {
+        run("fill 4000");
+    }
+    const Ptr<Future> deletion = notes.ask({"a", "delete"});
+    while (count("rows_notes_lines") == 12000) {
+        notes.run_for(kMillisecond / 4);
+    }
+    notes.store().revoke("/user/notes", store::partition_of_key("a", 5));
+    EXPECT_EQ(Notes::reply(deletion), "OUTCOME_UNKNOWN");
+    EXPECT_GT(count("rows_notes_lines"), 0);
+    EXPECT_EQ(run("delete"), "");
+    EXPECT_EQ(count("rows_notes_lines"), 0);
+}
+
 TEST_F(RowsTest, StepThatViolatesAnIndexFailsAloneWithThoseThatBuildOnIt) {
     make_users_unique();
     run("put-user mail taken", "first");

@@ -503,7 +503,7 @@ void DurableActor::close() {
             stored_.clear();
         }
     }
-    output_.flush();  // the replies of stored steps that have waited for a long clear
+    output_.flush();  // the messages of stored steps that have waited for a long clear
     for (HeldStep &held : lost) {
         held.lose(cell_, Code::OUTCOME_UNKNOWN,
                   cell_.public_path() + " has ended before the store had confirmed its step");

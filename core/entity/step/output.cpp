@@ -65,6 +65,16 @@ void HeldStep::lose(Cell &actor, Code code, const std::string &text) {
     }
 }
 
+void HeldStep::withhold_reply(const Cell &actor, std::string_view text) {
+    const ActorRef *asker = cause ? cause->sender() : nullptr;
+    for (Send &send : sends) {
+        if (asker && asker->is_ask() && send.target.get() == asker) {
+            send.message.reset(
+                Envelope::certain(types::failure, encode_failure(Code::OUTCOME_UNKNOWN, text), &actor, cause->trace()));
+        }
+    }
+}
+
 void HeldStep::release(System &system) {
     const bool is_hook = call.kind == CallRecord::Kind::start || call.kind == CallRecord::Kind::stop;
     if (tag != 0 && (!is_hook || call.code != Code::OK)) {
@@ -141,7 +151,11 @@ HeldSteps Output::take_unconfirmed() {
     const std::lock_guard lock(mutex_);
     taken.splice(taken.end(), held_, first_unconfirmed(), held_.end());
     count(taken, -1);
-    is_paused_ = false;
+    if (std::exchange(is_paused_, false)) {
+        for (HeldStep &held : held_) {
+            held.withhold_reply(actor_, actor_.public_path() + " has left this node before its rows were all deleted");
+        }
+    }
     return taken;
 }
 

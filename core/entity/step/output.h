@@ -38,6 +38,9 @@ struct HeldStep {
     // Fails these asks now, because the step is lost. Its cause becomes a dead letter.
     void lose(Cell &actor, Code code, const std::string &text) MOTET_OUTWARD;
 
+    // Replaces only the reply by a failure. The step is stored, so its other messages still leave.
+    void withhold_reply(const Cell &actor, std::string_view text);
+
     void release(System &system) MOTET_OUTWARD;
 };
 
@@ -61,14 +64,15 @@ class Output {
     // Sends the messages that wait for no step.
     void flush() MOTET_OUTWARD;
 
-    // While it is paused, nothing leaves. The caller then calls flush(). take_unconfirmed() ends a pause too.
+    // While it is paused for a long clear, nothing leaves. The caller then calls flush().
     void set_paused(bool is_paused);
 
     // Notes that its steps wait for a locked table. That holds until the given time, unless it is noted again.
     void set_locked_out(Nanos until) { locked_out_until_.store(until); }
     bool is_locked_out(Nanos now) const { return now < locked_out_until_.load(); }
 
-    // Removes the unconfirmed steps, and all behind them.
+    // Removes the unconfirmed steps, and all behind them. It also ends a pause. A reply would then promise that the
+    // rows have gone, so the callers that have waited are told that the outcome is unknown, as after a crash.
     HeldSteps take_unconfirmed();
 
     // Return whether nothing is held, and whether another step may begin. After false, the actor gets a wake-up.
