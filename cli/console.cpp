@@ -72,6 +72,7 @@ ExitCode show_key(const std::string &entity, ControlOptions options) {
         throw std::runtime_error("the answer of the node is not the view of a key");
     }
     if (view.contains("store_error") && options.node.empty() && options.socket.empty()) {
+        options.reach = Reach::usual;  // which tries the store before any member
         Reply stored;
         motet_error_free(call_node("state show" + arguments, options, stored));
         if (const auto part = nlohmann::json::parse(stored.text, nullptr, false); stored.done && part.is_object()) {

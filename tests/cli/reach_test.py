@@ -173,6 +173,12 @@ class Reach(Scratch):
         self.assertIn("no node runs", self.error(3, "ask", "accounts/ada", "deposit", "amount=1"))
         self.assertEqual(json.loads(self.output("state", "export", "accounts/ada"))["value"], {"balance": 7})
 
+    def test_a_key_is_shown_while_only_a_caller_runs(self):
+        bank = self.bank()
+        bank.run(bank.close())
+        self.node("caller")
+        self.assertEqual(json.loads(self.output("show", "accounts/ada", "--json"))["state"]["value"], {"balance": 7})
+
     def test_a_command_for_one_member_needs_its_name(self):
         (_, first), bank = self.node("first"), self.bank()
         for command in "drain", "log-level", "metrics", "alive", "leave":
