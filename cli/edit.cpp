@@ -94,7 +94,7 @@ nlohmann::json schema_of_state(const std::string &target, const std::string &typ
         }
     }
     throw Failure(MOTET_E_NOT_FOUND, "the node has not declared the type " + type +
-                                         "; use --socket with a node that hosts the actor, or name another --type" +
+                                         "; start a host of it, use --socket with one, or name another --type" +
                                          advice);
 }
 

@@ -59,7 +59,9 @@ Status check_store_system(const std::string &stored, const std::string &own) {
                                     excerpt(own) + "; give each system its own store.url"};
 }
 
-Status store_is_empty() { return {Code::NOT_FOUND, "no node has created a store there; check store.url"}; }
+Status store_is_empty() {
+    return {Code::NOT_FOUND, "no node has created a store there; check cluster.url, and store.url if you set it"};
+}
 
 Status store_lacks_keys() {
     return {Code::INCOMPATIBLE, "it has the format of an earlier release; start a node of this release on it first"};

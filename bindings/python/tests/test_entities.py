@@ -42,7 +42,9 @@ def test_a_single_node_needs_no_setting():
     async def story(kit):
         system = motet.System(QUIET)
         room = system.entity("rooms", "a b")
-        assert "has not joined a cluster; set cluster.url" in str(await failure(room.ask(Note(), 1)))
+        assert "has not joined a cluster; start a host" in str(await failure(room.ask(Note(), 1)))
+        keyed = str(await failure(room.post_for_reply(Note(), id="once", timeout=1)))
+        assert "Note to rooms/" in keyed and "repeat it with the same idempotency key" in keyed
         early = asyncio.ensure_future(room.ask(Note(1), 60))
         await asyncio.sleep(1)
         system.host("rooms", echo)

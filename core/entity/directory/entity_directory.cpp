@@ -186,9 +186,10 @@ std::string EntityDirectory::describe_missing_host(const std::string &name) cons
     if (peers.standing != Standing::up) {
         return is_client ? "no member answers this client: none is up and reachable, or none opens entities to clients "
                            "(entities.open-to-clients)"
-               : peers.standing == Standing::alone
-                   ? "this node does not host \"" + name + "\" and has not joined a cluster; set cluster.url"
-                   : "this node is not a member of a cluster that is up";
+               : peers.standing == Standing::alone ? "this node does not host \"" + name +
+                                                         "\" and has not joined a cluster; start a host in the same "
+                                                         "working directory, or set cluster.url"
+                                                   : "this node is not a member of a cluster that is up";
     }
     std::set<std::string> names;
     {

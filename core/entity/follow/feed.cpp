@@ -36,7 +36,8 @@ News ListFeed::news(const FollowFields &cursor) const {
     if (news.after > last) {
         return {.kind = News::Kind::gap,
                 .type = "the last row has the number " + std::to_string(last) + ", but the follower has had " +
-                        std::to_string(news.after) + "; the store may have been restored, so begin again at 0"};
+                        std::to_string(news.after) +
+                        "; the entity may have been erased or the store restored, so begin again at 0"};
     }
     // A follower that was there already still gets rows that were removed just after their commit.
     const bool is_in_memory = last - news.after <= std::ssize(items_);

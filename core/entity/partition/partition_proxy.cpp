@@ -530,9 +530,11 @@ void PartitionProxy::report_slow(Context &context) {
     if (machine_.state() == Machine::State::draining) {
         senders_.report(context, partition_->describe());
     } else if (!partition_->ends()) {  // otherwise the parent of the entities names the slow ones
-        context.system().log().warning(
-            partition_->describe() + " must stop, because it moves to another node, but still runs after " +
-            std::to_string(Machine::kPatience / kSecond) + " s: the next one waits for that");
+        Logger &log = context.system().log();
+        if (const std::optional<std::string> more = log.admit("slow partitions", context.system().clock().mono())) {
+            log.warning(partition_->describe() + " must leave this node, but still runs after " +
+                        std::to_string(Machine::kPatience / kSecond) + " s; its next host waits for that" + *more);
+        }
     }
 }
 

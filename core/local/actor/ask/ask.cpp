@@ -603,7 +603,7 @@ void Ask::on_timer() {
 Status Ask::time_out(std::string_view what, Nanos time) {
     std::string text;
     const char *name = system_->types().name(type_);
-    const std::string message = name ? name : "unknown";
+    const std::string message = repeater_ ? repeater_->type() : name ? name : "unknown";
     const std::string duration = std::to_string(time / kMillisecond) + " ms";
     if (kind_ == Kind::wait) {
         text = "the deadline of the call has passed";

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/text.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/system.h"
 #include "core/local/message/decode.h"
@@ -74,9 +75,11 @@ bool PostRepeater::overcomes(const Status &error) {
     return true;
 }
 
+std::string PostRepeater::type() const { return printable(decode<PostFields>(post_).value().type); }
+
 std::string PostRepeater::explain() const {
     const std::lock_guard lock(mutex_);
-    return "; the post may still take effect, so repeat it with the same id" +
+    return "; the call may still take effect, so repeat it with the same idempotency key" +
            (last_error_.empty() ? "" : ". Its last error was: " + last_error_);
 }
 

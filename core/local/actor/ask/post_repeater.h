@@ -31,6 +31,9 @@ class PostRepeater final : public RefCounted {
     // Returns whether an error only means that the receiver cannot be reached now.
     static bool can_pass(Code code, bool is_first_try);
 
+    // Returns the type of the message in the post.
+    std::string type() const;
+
     // Returns the end of the text of a timeout.
     std::string explain() const;
 
