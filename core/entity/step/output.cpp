@@ -153,7 +153,7 @@ HeldSteps Output::take_unconfirmed() {
     count(taken, -1);
     if (std::exchange(is_paused_, false)) {
         for (HeldStep &held : held_) {
-            held.withhold_reply(actor_, actor_.public_path() + " has left this node before its rows were all deleted");
+            held.withhold_reply(actor_, actor_.public_path() + " was interrupted before all its rows were deleted");
         }
     }
     return taken;
