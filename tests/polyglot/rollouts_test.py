@@ -178,7 +178,7 @@ class Trying(Planned):
             (self.folder / f"broken.new {index}").touch()
         while not replaced.done():
             await asyncio.gather(ask(pool), return_exceptions=True)
-            await asyncio.sleep(0.05)
+            await asyncio.sleep(0.05)  # paces the traffic; a pool that is kept busy uses all its workers anyway
         with self.assertRaisesRegex(motet.Error, "with the index 0 has failed"):
             await replaced
 
