@@ -80,7 +80,7 @@ struct Put {
 // One round. Other commits wait for it, so it only thins out the posts or the replies of a key that has very many. The
 // last round removes all the rest at once, and leaves long clears to finish_edit() and to the owner.
 //
-// A post whose sender can still be waiting is parked as kDiscarded, as in Store::discard().
+// A post whose sender can still be waiting is parked as kDiscarded, as in StoreAdmin::discard().
 struct Erasure {
     ActorId actor;
     std::string mark = {};       // unless it is empty, the posts that the actor has sent get the next origin instead

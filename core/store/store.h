@@ -29,7 +29,7 @@ constexpr Millis kParked = INT64_MAX;
 
 // Values of Message::starts of a parked message that can never run again.
 constexpr int32_t kFinal = -1;      // its sender knows that
-constexpr int32_t kDiscarded = -2;  // its sender must still be told; see Store::discard()
+constexpr int32_t kDiscarded = -2;  // its sender must still be told; see StoreAdmin::discard()
 
 // The right to write for the actors of one partition. A singleton or plain actor is partition 0 of 1.
 struct Claim {
@@ -104,7 +104,7 @@ struct MessageId {
 struct Save {
     ActorId actor;
     std::shared_ptr<const State> state;  // nullptr deletes it
-    int64_t upload = 0;                  // unless 0, the store already has its data; see Store::upload()
+    int64_t upload = 0;                  // unless 0, the store already has its data; see StoreQueries::upload()
 };
 
 // Replaces these fields of a message.
@@ -376,20 +376,9 @@ enum class Unfinished : uint8_t;
 struct Resume;
 struct Resumed;
 
-// Each call is one request, and blocks. One thread makes all calls, except interrupt(). After an error, the next call
-// is open(). An error leaves open whether a write has happened, or still will. Its text says why, and has no password.
-class Store {
+// The requests that set or present the fence. Their order among the commits matters, so a writer makes them in turn.
+class StoreCommits {
   public:
-    virtual ~Store() = default;
-
-    // Returns a name for people, such as "sqlite:/srv/motet.db", without a password. Any thread can call it.
-    virtual std::string name() const = 0;
-
-    // Connects, and creates or migrates the schema. Returns the id of the store, which is random and constant.
-    // Fails if it belongs to a system with another name, or its format does not fit. An empty name fits each store,
-    // and neither creates nor migrates.
-    virtual Result<std::string> open(const std::string &system) = 0;
-
     // Writes owner and node of each claim, which are sorted. Messages and backlogs that are due kAtClaim become
     // kOverdue. Another count ends all earlier claims and backlogs of the path, and moves its messages.
     // new_writer: unless 0, the store gets this writer, with the number 0. No other request may bring the same one.
@@ -397,17 +386,6 @@ class Store {
 
     // Returns these claims as they are stored, after each commit that had locked them has ended and is durable.
     virtual Result<Checked> check(std::span<const Claim> claims, int64_t writer) = 0;
-
-    // Returns the states of the first actors, at least one; nullptr for an actor that has none. Returns nothing if an
-    // owner or the last commit differs. It reads these and the states in one snapshot, so the states are current.
-    virtual Result<std::vector<std::shared_ptr<const State>>> load(const Load &load) = 0;
-
-    // Lets a node that has nothing to do leave out its reads. Returns 0 if any message may be due, or the last commit
-    // differs. Otherwise it returns a number that changes with each claim, and with each change by an operator.
-    virtual Result<int64_t> revision_if_idle(LastCommit, Millis) { return int64_t{0}; }
-
-    // Returns the due messages of each partition. It fills them in their order.
-    virtual Result<std::vector<Due>> read(const Read &read) = 0;
 
     // Returns true when the batch is durable. Returns false, and changes nothing, if an owner or the last commit
     // differs. has_repeats: unless nullptr, it is set if a post was left out because of its `once`.
@@ -417,8 +395,52 @@ class Store {
     // for NOT_BEGUN, if another session has locked one of these tables.
     virtual Result<bool> commit(const Batch &batch, bool *has_repeats = nullptr) = 0;
 
+    // Gives a suspended claim its owner back, if that knows all edits. This counts as a commit, which fences each
+    // earlier attempt of one, and each snapshot from before the edits.
+    virtual Result<Resumed> resume(const Resume &resume) = 0;
+
+    // Returns the due messages of each partition. It fills them in their order.
+    virtual Result<std::vector<Due>> read(const Read &read) = 0;
+
+    // Lets a node that has nothing to do leave out its reads. Returns 0 if any message may be due, or the last commit
+    // differs. Otherwise it returns a number that changes with each claim, and with each change by an operator.
+    virtual Result<int64_t> revision_if_idle(LastCommit, Millis) { return int64_t{0}; }
+
+    // Returns the rival whose heartbeat lasts longest.
+    virtual Result<Rival> find_rival(const RivalQuery &query) = 0;
+
+    // Returns the clears that no commit has finished, each for one table. They are rare, so it returns all of them.
+    virtual Result<std::vector<Clear>> list_clears() = 0;
+
+  protected:
+    ~StoreCommits() = default;
+};
+
+// The other requests of a running node. None of them changes what a claim protects.
+class StoreQueries {
+  public:
+    // Returns the states of the first actors, at least one; nullptr for an actor that has none. Returns nothing if an
+    // owner or the last commit differs. It reads these and the states in one snapshot, so the states are current.
+    virtual Result<std::vector<std::shared_ptr<const State>>> load(const Load &load) = 0;
+
     // Answers the first ids, at least one. Like load(), it returns nothing if an owner or the last commit differs.
     virtual Result<std::vector<Recalled>> recall(const Recall &recall) = 0;
+
+    // Reads the first ranges, at least one. Like load(), it returns nothing if an owner or the last commit differs.
+    virtual Result<std::vector<FoundRows>> scan(const Scan &scan) = 0;
+
+    // Sends the data of large states ahead, under the random numbers in Save::upload. That changes no state. A commit
+    // fails with an error if an upload is gone, as it is after kUploadLife or a failover.
+    virtual Status upload(std::span<const Save>) { return Status(Code::INVALID); }
+
+    // Stores the ends of tasks, and takes further ones. It depends on no claim and no commit.
+    virtual Result<ExchangedTasks> exchange_tasks(const TaskExchange &request) = 0;
+
+    // Notes that a node runs, and forgets the nodes whose heartbeats have expired. It need not be durable.
+    virtual Status heartbeat(const Heartbeat &heartbeat) = 0;
+
+    // Returns whether the heartbeat of a node lasts.
+    virtual Result<bool> has_node(const std::string &node, Millis now) = 0;
 
     // Creates the tables that are missing, and notes them for their paths. A new table of a state has no Published.
     // A list that exists without a note, as after a renaming by a user, goes on behind the last row of each key.
@@ -428,12 +450,6 @@ class Store {
     // Returns the tables that are noted for a path.
     virtual Result<std::vector<FormerTable>> list_tables(const std::string &path) = 0;
 
-    // Reads the first ranges, at least one. Like load(), it returns nothing if an owner or the last commit differs.
-    virtual Result<std::vector<FoundRows>> scan(const Scan &scan) = 0;
-
-    // Returns the clears that no commit has finished, each for one table. They are rare, so it returns all of them.
-    virtual Result<std::vector<Clear>> list_clears() = 0;
-
     virtual Result<std::vector<Published>> list_published(const std::string &path) = 0;
 
     // Returns the next keys in the table of a state, in any fixed order. after: the last one of the previous page.
@@ -441,23 +457,29 @@ class Store {
     virtual Result<std::vector<std::string>> list_row_keys(const Table &table, const std::optional<std::string> &after,
                                                            int32_t most) = 0;
 
-    // Returns a further connection for upload(), which is not open yet; nullptr if the store writes one thing at a
-    // time. Any thread can call it.
-    virtual std::unique_ptr<Store> connect_again() const { return nullptr; }
-
-    // Sends the data of large states ahead, under the random numbers in Save::upload. That changes no state. A commit
-    // fails with an error if an upload is gone, as it is after kUploadLife or a failover.
-    virtual Status upload(std::span<const Save>) { return Status(Code::INVALID); }
-
-    // Stores the ends of tasks, and takes further ones. It depends on no claim and no commit.
-    virtual Result<ExchangedTasks> exchange_tasks(const TaskExchange &request) = 0;
-
     // Returns states by path and key.
     virtual Result<std::vector<StoredState>> list_states(const StateQuery &query) = 0;
 
     // Returns the first keys of a path that have a state and are not less than `first`, in the order of their bytes.
     virtual Result<std::vector<std::string>> list_keys(const ActorId &first, int32_t most) = 0;
 
+    // Counts what waits in these partitions. A backlog costs as little as one message.
+    virtual Result<Survey> survey(std::span<const Claim> claims, Millis now) = 0;
+
+    // Returns what is due under each of these paths, and the oldest snapshot that this login can see.
+    virtual Result<Inspection> inspect(std::span<const std::string> paths, Millis now) = 0;
+
+    // Returns what keeps other connections with this URL from committing, the root cause first. It waits for no lock.
+    // The store need not be open, and must be opened again afterwards.
+    virtual Result<std::vector<Holder>> find_blockers() { return std::vector<Holder>(); }
+
+  protected:
+    ~StoreQueries() = default;
+};
+
+// The requests of operators. Those that change data suspend or revoke the claims that it belongs to.
+class StoreAdmin {
+  public:
     // This and the next three fail with INCOMPATIBLE in a store that no node has migrated to kFormatOfKeys.
     virtual Result<KeyView> view_key(const KeyQuery &query) = 0;
 
@@ -473,10 +495,6 @@ class Store {
     // has no heartbeat.
     virtual Result<Unfinished> finish_edit(const ActorId &actor, Millis now) = 0;
 
-    // Gives a suspended claim its owner back, if that knows all edits. This counts as a commit, which fences each
-    // earlier attempt of one, and each snapshot from before the edits.
-    virtual Result<Resumed> resume(const Resume &resume) = 0;
-
     // Returns messages by path, partition, backlog, due and id.
     virtual Result<std::vector<StoredMessage>> list_messages(const MessageQuery &query) = 0;
 
@@ -491,30 +509,11 @@ class Store {
     // A selection without an id also deletes and counts the tasks that fork() has paused.
     virtual Result<int64_t> discard(const Selection &selection) = 0;
 
-    // Counts what waits in these partitions. A backlog costs as little as one message.
-    virtual Result<Survey> survey(std::span<const Claim> claims, Millis now) = 0;
-
-    // Returns what is due under each of these paths, and the oldest snapshot that this login can see.
-    virtual Result<Inspection> inspect(std::span<const std::string> paths, Millis now) = 0;
-
-    // Returns what keeps other connections with this URL from committing, the root cause first. It waits for no lock.
-    // The store need not be open, and must be opened again afterwards.
-    virtual Result<std::vector<Holder>> find_blockers() { return std::vector<Holder>(); }
-
-    // Writes a durable copy of a SQLite store to a new file. Errors: ALREADY_EXISTS, IO; INVALID for other stores.
-    virtual Status backup(const std::string &file) = 0;
-
-    // Notes that a node runs, and forgets the nodes whose heartbeats have expired. It need not be durable.
-    virtual Status heartbeat(const Heartbeat &heartbeat) = 0;
-
-    // Returns whether the heartbeat of a node lasts.
-    virtual Result<bool> has_node(const std::string &node, Millis now) = 0;
+    // Commits a batch that has no claims and no writer. It replaces discarded messages by their outcomes.
+    virtual Status commit_outcomes(const Batch &batch) = 0;
 
     // Returns the paths that have states or messages, in their order. The number of these does not add to its cost.
     virtual Result<std::vector<StoredPath>> list_paths(const PathQuery &query) = 0;
-
-    // Returns the rival whose heartbeat lasts longest.
-    virtual Result<Rival> find_rival(const RivalQuery &query) = 0;
 
     // Moves the states, messages, tasks and receipts of a path that is not hosted, and revokes the claims of both
     // paths in the same transaction. A table is renamed, and so keeps its indexes, unless Move::to has one or a key
@@ -525,6 +524,36 @@ class Store {
     // Gives a copy of a store another id, unless a node uses it. It forgets the claims and members of the original, and
     // parks all messages and tasks, which retry() makes due at their former times.
     virtual Result<Fork> fork(Millis now) = 0;
+
+    // Writes a durable copy of a SQLite store to a new file. Errors: ALREADY_EXISTS, IO; INVALID for other stores.
+    virtual Status backup(const std::string &file) = 0;
+
+  protected:
+    ~StoreAdmin() = default;
+};
+
+// One connection to a store. Each call of its three parts is one request, and blocks. One thread makes all calls,
+// except interrupt(). After an error, the next call is open(). An error leaves open whether a write has happened, or
+// still will. Its text says why, and has no password.
+class Store {
+  public:
+    virtual ~Store() = default;
+
+    // Returns a name for people, such as "sqlite:/srv/motet.db", without a password. Any thread can call it.
+    virtual std::string name() const = 0;
+
+    // Connects, and creates or migrates the schema. Returns the id of the store, which is random and constant.
+    // Fails if it belongs to a system with another name, or its format does not fit. An empty name fits each store,
+    // and neither creates nor migrates.
+    virtual Result<std::string> open(const std::string &system) = 0;
+
+    virtual StoreCommits &commits() = 0;
+    virtual StoreQueries &queries() = 0;
+    virtual StoreAdmin &admin() = 0;
+
+    // Returns a further connection for upload(), which is not open yet; nullptr if the store writes one thing at a
+    // time. Any thread can call it.
+    virtual std::unique_ptr<Store> connect_again() const { return nullptr; }
 
     // Makes the running call and all later ones fail soon. Any thread can call it.
     virtual void interrupt() {}

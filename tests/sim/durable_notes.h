@@ -150,7 +150,7 @@ class Notes final : public TroubledCluster {
     std::vector<store::StoredMessage> rows() {
         const auto own = store::connect(simulation.database);
         (void)own->open("");
-        return own->list_messages({.most = INT32_MAX, .most_bytes = INT64_MAX}).value();
+        return own->admin().list_messages({.most = INT32_MAX, .most_bytes = INT64_MAX}).value();
     }
     durable::StoreReport report() { return durable::Durables::of(system()).report(); }
 

@@ -466,7 +466,8 @@ TEST(Durable, PathThatNoNodeHostsIsReportedUntilItMoves) {
     EXPECT_NE(problem().find("under /user/old, which no node hosts"), std::string::npos) << problem();
     const auto store = store::connect(notes.simulation.database);
     ASSERT_TRUE(store->open("").ok());
-    EXPECT_EQ(store->move_path({durable::wall_time(notes.system()), "/user/old", "/user/new"}).value().states, 1);
+    EXPECT_EQ(store->admin().move_path({durable::wall_time(notes.system()), "/user/old", "/user/new"}).value().states,
+              1);
     notes.run_for(15 * kSecond);
     EXPECT_EQ(problem(), "");
     EXPECT_EQ(Notes::reply(notes.ask({"", "2"}, "/user/new", 2)), "12");

@@ -15,15 +15,17 @@ class Operator {
 
     void put(const std::string &key, const std::string &text) {
         const ByteVector bytes = Note{"", text}.bytes();
-        EXPECT_TRUE(open()->put({{kPath, key}, "test.DurableNote", {}, {bytes.begin(), bytes.end()}, "{}"}).value());
+        EXPECT_TRUE(
+            open()->admin().put({{kPath, key}, "test.DurableNote", {}, {bytes.begin(), bytes.end()}, "{}"}).value());
     }
 
     void erase(const std::string &key) {
-        EXPECT_FALSE(durable::erase_and_tell(*open(), {kPath, key}, {}, now()).value().has_more);
+        EXPECT_FALSE(durable::erase_and_tell(open()->admin(), {kPath, key}, {}, now()).value().has_more);
     }
 
     void finish(const std::string &key, double faults = 0) {
-        for (int round = 0; open()->finish_edit({kPath, key}, now()).value() != store::Unfinished::nothing; ++round) {
+        for (int round = 0; open()->admin().finish_edit({kPath, key}, now()).value() != store::Unfinished::nothing;
+             ++round) {
             ASSERT_LT(round, 3000) << "the owner has not noticed the edit";
             notes_.store().set_faults(faults);
             notes_.run_for(20 * kMillisecond);

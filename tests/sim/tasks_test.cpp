@@ -82,7 +82,7 @@ class Tasks {
     int64_t stored() {
         const auto own = store::connect(notes.simulation.database);
         (void)own->open("");
-        return own->survey({}, 0).value().cost + std::ssize(notes.rows());
+        return own->queries().survey({}, 0).value().cost + std::ssize(notes.rows());
     }
 
     StepRef::TaskStart options{"", "workers"};

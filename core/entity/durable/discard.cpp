@@ -10,7 +10,7 @@ namespace motet::durable {
 
 // Replaces the discarded messages by their outcomes, and returns their number. Two operators can find the same rows, so
 // each outcome has an id.
-static Result<int64_t> tell_senders(store::Store &store, store::MessageQuery query, const char *why,
+static Result<int64_t> tell_senders(store::StoreAdmin &store, store::MessageQuery query, const char *why,
                                     store::Millis now) {
     constexpr store::Millis kDay = 86'400'000;
     const store::Message failure = make_failure(Code::FAILED, why);
@@ -39,14 +39,14 @@ static Result<int64_t> tell_senders(store::Store &store, store::MessageQuery que
                 }
             }
         }
-        if (Result<bool> stored = batch.handled.empty() ? true : store.commit(batch); !stored.ok()) {
-            return std::move(stored.status());
+        if (Status stored = batch.handled.empty() ? Status() : store.commit_outcomes(batch); !stored.ok()) {
+            return stored;
         }
         count += std::ssize(batch.handled);
     }
 }
 
-Result<int64_t> discard_and_tell(store::Store &store, const store::Selection &selection, store::Millis now) {
+Result<int64_t> discard_and_tell(store::StoreAdmin &store, const store::Selection &selection, store::Millis now) {
     Result<int64_t> count = store.discard(selection);
     Result<int64_t> told =
         count.ok() ? tell_senders(store, {"", {}, true, {}}, "an operator has discarded the post", now) : 0;
@@ -54,7 +54,7 @@ Result<int64_t> discard_and_tell(store::Store &store, const store::Selection &se
 }
 
 // One text fits a post that was handled and one that was not, because a receipt does not say which it was.
-Result<store::Erased> erase_and_tell(store::Store &store, const store::ActorId &actor,
+Result<store::Erased> erase_and_tell(store::StoreAdmin &store, const store::ActorId &actor,
                                      const std::optional<std::string> &after, store::Millis now) {
     constexpr const char *kWhy = "an operator has erased the data of the receiver, with this post and any reply to it; "
                                  "a post with the same id has no effect";

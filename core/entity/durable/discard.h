@@ -7,10 +7,10 @@ namespace motet::durable {
 
 // Discards messages for an operator, and gives each sender that still waits a failure. Returns their number. After an
 // error, the next call also tells the senders that are left.
-Result<int64_t> discard_and_tell(store::Store &store, const store::Selection &selection, store::Millis now);
+Result<int64_t> discard_and_tell(store::StoreAdmin &store, const store::Selection &selection, store::Millis now);
 
 // Does the same for one round of an erasure. after: from the previous round; none for the first.
-Result<store::Erased> erase_and_tell(store::Store &store, const store::ActorId &actor,
+Result<store::Erased> erase_and_tell(store::StoreAdmin &store, const store::ActorId &actor,
                                      const std::optional<std::string> &after, store::Millis now);
 
 }  // namespace motet::durable

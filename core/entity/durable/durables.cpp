@@ -320,7 +320,7 @@ void Durables::ask_witnesses() {
     for (const UniqueAddress &member : to_ask) {
         writer_->with_store([&](store::Store *store) {
             Status status =
-                store ? store->heartbeat({writer_->node(), wall_time(*system_), kHeartbeatLasts}) : Status();
+                store ? store->queries().heartbeat({writer_->node(), wall_time(*system_), kHeartbeatLasts}) : Status();
             if (store && status.ok()) {
                 send(member.address.text(), types::durable_witness,
                      encode_fields(WitnessFields{instance_of(member.uid), writer_->node(), {}}));
@@ -343,7 +343,7 @@ void Durables::on_witness(WitnessFields fields, Ref sender) {
         return;
     }
     (void)with_store([this, fields, sender](store::Store *store) mutable {
-        Result<bool> is_found = store ? store->has_node(fields.node, wall_time(*system_)) : Status(Code::IO);
+        Result<bool> is_found = store ? store->queries().has_node(fields.node, wall_time(*system_)) : Status(Code::IO);
         if (is_found.ok()) {
             fields = {fields.witness, fields.node, writer_->report().id, is_found.value(), witnesses_.is_copy()};
             (void)sender->tell(types::durable_witness, encode_fields(fields), endpoint().get(), {});

@@ -42,7 +42,7 @@ struct KeyListing {
         }
         Result<std::vector<std::string>> found = Status(Code::IO, "it is not open: " + durables.report().error);
         if (store) {
-            found = store->list_keys(first, limit + 1);
+            found = store->queries().list_keys(first, limit + 1);
         }
         if (!found.ok()) {
             Ask::fail(*request, Code::IO, "the store " + durables.report().name + ": " + found.status().message(),

@@ -75,7 +75,7 @@ void Onlooker::begin(void (Onlooker::*look)(store::Store &)) {
 }
 
 void Onlooker::find_blockers(store::Store &store) {
-    Result<std::vector<store::Holder>> found = store.find_blockers();
+    Result<std::vector<store::Holder>> found = store.queries().find_blockers();
     const Nanos now = system_.clock().mono();
     const std::lock_guard lock(mutex_);
     blockers_at_ = now + (found.ok() ? 2 : 10) * kSecond;
@@ -92,7 +92,7 @@ void Onlooker::survey(store::Store &store) {
     StoreReport report = surveyed_;
     lock.unlock();
     report.name = store.name();
-    Result<store::Inspection> found = store.open("").ok() ? store.inspect({}, 0) : Status(Code::IO);
+    Result<store::Inspection> found = store.open("").ok() ? store.queries().inspect({}, 0) : Status(Code::IO);
     const bool is_own = found.ok() && found.value().system == system_.name();
     const bool has_looked = is_own && surveyor_.run(store, true, report).ok();
     lock.lock();

@@ -114,7 +114,7 @@ Status TaskRunner::exchange(store::Store *store) {
         return {};
     }
     const store::TaskExchange request = make_request(now);
-    Result<store::ExchangedTasks> result = store->exchange_tasks(request);
+    Result<store::ExchangedTasks> result = store->queries().exchange_tasks(request);
     if (!result.ok()) {
         note_error(result.status());
         return std::move(result.status());

@@ -17,14 +17,14 @@ Status PathWatch::heartbeat(const std::string &node) {
     if (now < heartbeat_at_) {
         return {};
     }
-    Status status = store_.heartbeat({node, wall_time(system_), kHeartbeatLasts});
+    Status status = store_.queries().heartbeat({node, wall_time(system_), kHeartbeatLasts});
     heartbeat_at_ = status.ok() ? now + interval : now;
     return status;
 }
 
 void PathWatch::withdraw(const std::string &node) {
     if (is_in_cluster_) {
-        (void)store_.heartbeat({node, wall_time(system_), kHeartbeatLasts - kFreshHeartbeat});
+        (void)store_.queries().heartbeat({node, wall_time(system_), kHeartbeatLasts - kFreshHeartbeat});
     }
 }
 
@@ -41,7 +41,7 @@ Result<bool> PathWatch::admits(const std::string &path, int32_t cluster) {
     if (known != refusals_.end() && now - known->second.checked_at < kBetweenChecks) {
         return false;
     }
-    Result<store::Rival> rival = store_.find_rival({wall_time(system_), path, cluster});
+    Result<store::Rival> rival = store_.commits().find_rival({wall_time(system_), path, cluster});
     if (!rival.ok()) {
         return std::move(rival.status());
     }

@@ -136,7 +136,7 @@ Result<Readers::Counters> Readers::read_counters(Round &round, const store::Load
         return counters;
     }
     request.claims = load.claims;
-    Result<std::vector<store::FoundRows>> found = round.store.scan(request);
+    Result<std::vector<store::FoundRows>> found = round.store.queries().scan(request);
     if (!found.ok()) {
         return std::move(found.status());
     }
@@ -220,7 +220,7 @@ Status Readers::scan(Round &round, Work &work) {
     if (request.ranges.empty()) {
         return {};
     }
-    Result<std::vector<store::FoundRows>> found = round.store.scan(request);
+    Result<std::vector<store::FoundRows>> found = round.store.queries().scan(request);
     if (!found.ok()) {
         return std::move(found.status());
     }
@@ -255,7 +255,7 @@ Status Readers::load_states(Round &round, Work &work) {
     for (const auto &[hosted, need] : work.states) {
         request.actors.push_back({hosted->partition->id.first, need.feed.first});
     }
-    auto found = round.store.load(request);
+    auto found = round.store.queries().load(request);
     if (!found.ok()) {
         return std::move(found.status());
     }

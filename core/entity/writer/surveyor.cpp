@@ -41,7 +41,7 @@ Status Surveyor::count(store::Store &store, StoreReport &report) {
         }
     }
     const store::Millis now = wall_time(system_);
-    Result<store::Survey> found = store.survey(claims, now);
+    Result<store::Survey> found = store.queries().survey(claims, now);
     if (!found.ok()) {
         return std::move(found.status());
     }
@@ -62,7 +62,7 @@ Status Surveyor::name_parked(store::Store &store, int64_t count, StoreReport &re
     store::MessageQuery first;
     first.only_parked = true;
     first.most = 1;
-    Result<std::vector<store::StoredMessage>> found = store.list_messages(first);
+    Result<std::vector<store::StoredMessage>> found = store.admin().list_messages(first);
     if (found.ok()) {
         report.parked = count;
         report.first_parked = found.value().empty() ? ActorId() : id_in_console(found.value()[0].message.actor);
@@ -75,7 +75,7 @@ Status Surveyor::inspect(store::Store &store, StoreReport &report) {
     constexpr Nanos kPauseForItsTime = 100;
     const Nanos begin = system_.clock().mono();
     // The paths below /archive come before /user, and are meant to have no node.
-    Result<std::vector<store::StoredPath>> listed = store.list_paths({wall_time(system_), "/user", true});
+    Result<std::vector<store::StoredPath>> listed = store.admin().list_paths({wall_time(system_), "/user", true});
     if (!listed.ok()) {
         return std::move(listed.status());
     }
@@ -85,12 +85,12 @@ Status Surveyor::inspect(store::Store &store, StoreReport &report) {
             paths.push_back(std::move(each.path));
         }
     }
-    Result<store::Inspection> found = store.inspect(paths, wall_time(system_));
+    Result<store::Inspection> found = store.queries().inspect(paths, wall_time(system_));
     if (!found.ok()) {
         return std::move(found.status());
     }
     for (const store::ActorId &actor : queue_.faults().unreadable()) {
-        auto states = store.load({{}, {actor}});
+        auto states = store.queries().load({{}, {actor}});
         if (!states.ok()) {
             return std::move(states.status());
         }

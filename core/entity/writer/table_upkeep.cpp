@@ -50,7 +50,7 @@ Status check_new_table(const store::Table &table, const Layout &layout, const st
 
 // The table of a state needs no check, because it is filled again.
 Status TableUpkeep::check_and_create(store::Store &store, const Layout &layout) {
-    Result<std::vector<store::FormerTable>> former = store.list_tables(layout.path);
+    Result<std::vector<store::FormerTable>> former = store.queries().list_tables(layout.path);
     if (!former.ok()) {
         return std::move(former.status());
     }
@@ -66,7 +66,7 @@ Status TableUpkeep::check_and_create(store::Store &store, const Layout &layout) 
             return status;
         }
     }
-    Status created = store.create_tables(layout.tables);
+    Status created = store.queries().create_tables(layout.tables);
     if (created.ok() && !dropped.empty()) {
         system_.log().warning(layout.path + " begins with an empty table " + joined(dropped, " and ") +
                               ": it was dropped, and its rows are lost unless you restore them from a backup");
@@ -153,7 +153,7 @@ Status TableUpkeep::list_clears(Round &round) {
     if (!needs_list_) {
         return {};
     }
-    Result<std::vector<store::Clear>> found = round.store.list_clears();
+    Result<std::vector<store::Clear>> found = round.store.commits().list_clears();
     if (!found.ok()) {
         return std::move(found.status());
     }
@@ -257,7 +257,7 @@ std::string TableUpkeep::form_of(const Layout &layout) const {
 }
 
 Status TableUpkeep::begin_fill(Round &round, const std::string &path, Fill &fill) {
-    Result<std::vector<store::Published>> marks = round.store.list_published(path);
+    Result<std::vector<store::Published>> marks = round.store.queries().list_published(path);
     if (!marks.ok()) {
         return std::move(marks.status());
     }
@@ -313,7 +313,7 @@ Result<std::optional<store::Batch>> TableUpkeep::next_of_fill(Round &round, cons
 }
 
 Status TableUpkeep::add_deletions(Round &round, const Layout &layout, Fill &fill, store::Batch &batch) {
-    auto keys = round.store.list_row_keys(*layout.tables.back(), fill.cursor.after, kKeysOfBatch);
+    auto keys = round.store.queries().list_row_keys(*layout.tables.back(), fill.cursor.after, kKeysOfBatch);
     if (!keys.ok()) {
         return std::move(keys.status());
     }
@@ -328,7 +328,7 @@ Status TableUpkeep::add_deletions(Round &round, const Layout &layout, Fill &fill
     if (load.actors.empty()) {
         return {};
     }
-    auto states = round.store.load(load);
+    auto states = round.store.queries().load(load);
     if (!states.ok() || states.value().empty()) {
         round.doubted = states.ok() ? batch.claims : round.doubted;
         return std::move(states.status());
@@ -346,7 +346,8 @@ Status TableUpkeep::add_deletions(Round &round, const Layout &layout, Fill &fill
 
 Status TableUpkeep::add_states(Round &round, const Layout &layout, Fill &fill, store::Batch &batch) {
     const store::ActorId after = fill.cursor.after ? store::ActorId{layout.path, *fill.cursor.after} : store::ActorId();
-    Result<std::vector<store::StoredState>> page = round.store.list_states({layout.path, after, kKeysOfBatch});
+    Result<std::vector<store::StoredState>> page =
+        round.store.queries().list_states({layout.path, after, kKeysOfBatch});
     if (!page.ok()) {
         return std::move(page.status());
     }

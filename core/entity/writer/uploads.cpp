@@ -99,7 +99,7 @@ void Uploads::upload(std::deque<Request> &steps, store::Store &store) {
             }
         }
         if (!saves.empty() || steps.empty()) {
-            is_open_ = (is_open_ || store.open("").ok()) && store.upload(saves).ok();
+            is_open_ = (is_open_ || store.open("").ok()) && store.queries().upload(saves).ok();
         }
     } catch (const std::bad_alloc &) {
         is_open_ = false;

@@ -190,7 +190,8 @@ Status Writer::poll() {
     if (!poll_.is_due) {
         return {};
     }
-    Result<int64_t> revision = hosted_.empty() ? int64_t{0} : store_.revision_if_idle(last_.commit, wall_time(system_));
+    Result<int64_t> revision =
+        hosted_.empty() ? int64_t{0} : store_.commits().revision_if_idle(last_.commit, wall_time(system_));
     if (!revision.ok()) {
         return std::move(revision.status());
     }
@@ -334,7 +335,7 @@ Status Writer::recall() {
         if (waiting.empty()) {
             return {};
         }
-        auto found = store_.recall(request);
+        auto found = store_.queries().recall(request);
         if (!found.ok() || found.value().empty()) {
             status = found.ok() ? recheck(request.claims) : std::move(found.status());
         }
@@ -420,7 +421,7 @@ Status Writer::send_claims(std::span<const store::Claim> claims) {
         last_ = {};
     }
     const int64_t new_writer = last_.commit.writer == 0 ? static_cast<int64_t>(system_.secret_number() | 1) : 0;
-    Status status = store_.claim(claims, new_writer);
+    Status status = store_.commits().claim(claims, new_writer);
     if (status.ok() && new_writer != 0) {
         last_ = {{new_writer, 0}, now_};
     }
@@ -460,7 +461,7 @@ Status Writer::load() {
         std::erase_if(waiting, [&](const PartitionWriter *hosted) { return hosted->unloaded.size() == turn + 1; });
     }
     const Nanos begin = system_.clock().mono();
-    auto states = store_.load(request);
+    auto states = store_.queries().load(request);
     if (!states.ok()) {
         const store::ActorId &actor = request.actors[0];
         const std::string which =
@@ -485,7 +486,7 @@ Status Writer::load() {
 // A load or read has found another owner for one of these claims, or another last commit. Either the claim or the
 // commit is lost, or the answer came from an outdated copy of the store. A check can tell, because it locks.
 Status Writer::recheck(std::span<const store::Claim> claims) {
-    Result<store::Checked> found = store_.check(claims, last_.commit.writer);
+    Result<store::Checked> found = store_.commits().check(claims, last_.commit.writer);
     if (!found.ok()) {
         return std::move(found.status());
     }
@@ -530,7 +531,7 @@ Status Writer::read() {
     for (const auto &[hosted, load] : due) {
         request.partitions.push_back(hosted->deliveries->begin_read(*hosted->claim, *load, now_));
     }
-    Result<std::vector<store::Due>> results = store_.read(request);
+    Result<std::vector<store::Due>> results = store_.commits().read(request);
     std::vector<store::Claim> doubted;
     for (size_t i = 0; i < due.size(); ++i) {
         const auto &[hosted, load] = due[i];
@@ -569,7 +570,7 @@ Status Writer::commit() {
     }
     batch_->nonce = static_cast<int64_t>(system_.secret_number());  // an earlier request may have used the same ids
     bool has_repeats = false;
-    Result<bool> stored = store_.commit(*batch_, &has_repeats);
+    Result<bool> stored = store_.commits().commit(*batch_, &has_repeats);
     if (const Code code = stored.status().code();
         code == Code::REFUSAL || code == Code::INVALID || (code == Code::NOT_BEGUN && !of_batch_.is_in_doubt)) {
         return reject(stored.status());
@@ -720,7 +721,7 @@ Status Writer::reject(const Status &why) {
 Status Writer::settle() {
     next_.partitions = 0;
     const std::vector<store::Claim> own = batch_->claims;
-    Result<store::Checked> checked = store_.check(own, last_.commit.writer);
+    Result<store::Checked> checked = store_.commits().check(own, last_.commit.writer);
     if (!checked.ok()) {
         return std::move(checked.status());
     }
@@ -767,7 +768,7 @@ Result<bool> Writer::resume(PartitionWriter &hosted) {
     next_.partitions = 0;
     hosted.wake();
     for (store::Resume request{*hosted.claim, 0, last_.commit};;) {
-        Result<store::Resumed> answer = store_.resume(request);
+        Result<store::Resumed> answer = store_.commits().resume(request);
         if (!answer.ok() && request.known > 0) {  // it may count as a commit
             begin_anew("the store has not answered after an operator had changed it");
         }

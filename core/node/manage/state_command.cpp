@@ -336,9 +336,9 @@ Status put_state(const StateCommand &command, store::Store &store, store::Millis
                                               " bytes, but at most 16 MiB are accepted");
         return {};
     }
-    auto former =
-        store.put({actor, state.type, state.version < 0 ? std::nullopt : std::optional(state.version), state.data,
-                   durable::published_json(schema.ok() ? &schema.value() : nullptr, state), !schema.ok(), now});
+    auto former = store.admin().put(
+        {actor, state.type, state.version < 0 ? std::nullopt : std::optional(state.version), state.data,
+         durable::published_json(schema.ok() ? &schema.value() : nullptr, state), !schema.ok(), now});
     if (former.ok() && former.value()) {
         StateCommand with_value;
         with_value.with_values = true;
@@ -359,12 +359,12 @@ bool is_empty(const store::KeyView &view) {
 Status erase_key(const StateCommand &command, store::Store &store, store::Millis now, Result<std::string> &outcome) {
     const store::ActorId actor{command.path, command.key.value_or("")};
     Result<store::KeyView> before =
-        command.continues ? store::KeyView() : store.view_key({actor, durable::mark_of_sender(actor), 0});
+        command.continues ? store::KeyView() : store.admin().view_key({actor, durable::mark_of_sender(actor), 0});
     if (!before.ok()) {
         return std::move(before.status());
     }
-    Result<store::Erased> erased =
-        durable::erase_and_tell(store, actor, command.continues ? std::optional(command.after_key) : std::nullopt, now);
+    Result<store::Erased> erased = durable::erase_and_tell(
+        store.admin(), actor, command.continues ? std::optional(command.after_key) : std::nullopt, now);
     if (!erased.ok()) {
         return std::move(erased.status());
     }
@@ -514,40 +514,40 @@ Status StateCommand::run(store::Store &store, Result<std::string> &outcome) cons
     const store::Millis now = SystemClock().now().wall / kMillisecond;
     switch (verb) {
     case Verb::paths:
-        return answer(store.list_paths({now, after.path}), page);
+        return answer(store.admin().list_paths({now, after.path}), page);
     case Verb::move:
-        return answer(store.move_path({now, path, target, skips_existing}),
+        return answer(store.admin().move_path({now, path, target, skips_existing}),
                       [this](const store::Moved &moved) { return outcome_of_move(*this, moved); });
     case Verb::list:
     case Verb::export_:
         if (key) {
-            return answer(store.load({{}, {actor}}), [&](const auto &states) {
+            return answer(store.queries().load({{}, {actor}}), [&](const auto &states) {
                 const bool has_page = after.path.empty() && !states.empty() && states[0];
                 return has_page ? page(std::vector<store::StoredState>{{actor, *states[0]}}) : "";
             });
         }
-        return answer(store.list_states({path, {after.path, after_key}}), page);
+        return answer(store.queries().list_states({path, {after.path, after_key}}), page);
     case Verb::messages:
     case Verb::parked:
-        return answer(store.list_messages({path, key, verb == Verb::parked, after}), page);
+        return answer(store.admin().list_messages({path, key, verb == Verb::parked, after}), page);
     case Verb::show:
         return answer(
-            store.view_key({actor, durable::mark_of_sender(actor), kMostShown, with_values ? kMostOfValue : 0}),
+            store.admin().view_key({actor, durable::mark_of_sender(actor), kMostShown, with_values ? kMostOfValue : 0}),
             [&](const store::KeyView &view) { return json_of_view(*this, actor, view, now); });
     case Verb::put:
         return unless_rejected(put_state(*this, store, now, outcome), outcome);
     case Verb::erase:
         return unless_rejected(erase_key(*this, store, now, outcome), outcome);
     case Verb::finish:
-        return unless_rejected(answer(store.finish_edit(actor, now), name_of_unfinished), outcome);
+        return unless_rejected(answer(store.admin().finish_edit(actor, now), name_of_unfinished), outcome);
     case Verb::retry:
-        return answer(store.retry({true, id}), count);
+        return answer(store.admin().retry({true, id}), count);
     case Verb::discard:
-        return answer(durable::discard_and_tell(store, {!id, id}, now), count);
+        return answer(durable::discard_and_tell(store.admin(), {!id, id}, now), count);
     case Verb::purge:
-        return answer(durable::discard_and_tell(store, {.path = path}, now), count);
+        return answer(durable::discard_and_tell(store.admin(), {.path = path}, now), count);
     case Verb::fork:
-        return answer(store.fork(now), [this](const store::Fork &forked) {
+        return answer(store.admin().fork(now), [this](const store::Fork &forked) {
             return forked.host.empty() ? count_of_messages(*this, forked.paused) : store_in_use(forked.host);
         });
     case Verb::backup:
@@ -556,7 +556,7 @@ Status StateCommand::run(store::Store &store, Result<std::string> &outcome) cons
         break;
     }
     outcome = done;
-    return verb == Verb::backup ? store.backup(name) : Status();
+    return verb == Verb::backup ? store.admin().backup(name) : Status();
 }
 
 Result<std::string> StateCommand::run_at(const std::string &url, Nanos timeout) const {

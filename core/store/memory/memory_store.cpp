@@ -74,9 +74,10 @@ int64_t MemoryDatabase::run_sql(const std::string &statement) {
 void MemoryDatabase::revoke(const std::string &path, int32_t partition) {
     const std::lock_guard lock(mutex_);
     const Claim claim{path, partition};
-    if (Result<Checked> stored = sql().check({&claim, 1}, 0); stored.ok() && stored.value().claims[0].owner != 0) {
+    if (Result<Checked> stored = sql().commits().check({&claim, 1}, 0);
+        stored.ok() && stored.value().claims[0].owner != 0) {
         stored.value().claims[0].owner = 0;
-        (void)sql().claim(stored.value().claims, 0);
+        (void)sql().commits().claim(stored.value().claims, 0);
     }
 }
 
@@ -96,7 +97,7 @@ Result<std::vector<std::shared_ptr<const State>>> MemoryDatabase::load(Load load
         load.claims.clear();
         load.last = {};
     }
-    auto states = (standby_ ? *standby_ : sql()).load(load);
+    auto states = (standby_ ? *standby_ : sql()).queries().load(load);
     int64_t bytes = 0;
     for (size_t at = 0; states.ok() && at < states.value().size(); ++at) {
         bytes += states.value()[at] ? std::ssize(states.value()[at]->data) : 0;
@@ -112,7 +113,7 @@ Result<std::vector<Recalled>> MemoryDatabase::recall(Recall recall) {
         recall.claims.clear();
         recall.last = {};
     }
-    return (standby_ ? *standby_ : sql()).recall(recall);
+    return (standby_ ? *standby_ : sql()).queries().recall(recall);
 }
 
 Result<std::vector<FoundRows>> MemoryDatabase::scan(Scan scan) {
@@ -120,35 +121,35 @@ Result<std::vector<FoundRows>> MemoryDatabase::scan(Scan scan) {
         scan.claims.clear();
         scan.last = {};
     }
-    return (standby_ ? *standby_ : sql()).scan(scan);
+    return (standby_ ? *standby_ : sql()).queries().scan(scan);
 }
 
 // To ignore claims, each request presents the claims that are stored, even those of another node.
 Result<std::vector<Due>> MemoryDatabase::read(const Read &read) {
     if (checks_claims_) {
-        return (standby_ ? *standby_ : sql()).read(read);
+        return (standby_ ? *standby_ : sql()).commits().read(read);
     }
     Read unchecked = read;
     unchecked.last = {};
     for (Read::Partition &partition : unchecked.partitions) {
-        if (Result<Checked> stored = sql().check({&partition.claim, 1}, 0); stored.ok()) {
+        if (Result<Checked> stored = sql().commits().check({&partition.claim, 1}, 0); stored.ok()) {
             partition.claim = stored.value().claims[0];
         }
     }
-    return sql().read(unchecked);
+    return sql().commits().read(unchecked);
 }
 
 Result<bool> MemoryDatabase::commit(const Batch &batch, bool *has_repeats) {
     if (checks_claims_) {
-        return sql().commit(batch, has_repeats);
+        return sql().commits().commit(batch, has_repeats);
     }
     Batch unchecked = batch;
     unchecked.claims.clear();
     unchecked.last = {};
-    return sql().commit(unchecked, has_repeats);
+    return sql().commits().commit(unchecked, has_repeats);
 }
 
-class MemoryStore final : public Store {
+class MemoryStore final : public Store, StoreCommits, StoreQueries, StoreAdmin {
   public:
     explicit MemoryStore(std::shared_ptr<MemoryDatabase> database) : database_(std::move(database)) {}
 
@@ -175,18 +176,18 @@ class MemoryStore final : public Store {
     Status claim(std::span<const Claim> claims, int64_t new_writer) override {
         const auto unanswered = [&] {
             write_unanswered([copy = std::vector(claims.begin(), claims.end()), new_writer](MemoryDatabase &database) {
-                (void)database.sql().claim(copy, new_writer);
+                (void)database.sql().commits().claim(copy, new_writer);
             });
         };
-        return request([&](Store &sql) { return sql.claim(claims, new_writer); }, unanswered);
+        return request([&](Store &sql) { return sql.commits().claim(claims, new_writer); }, unanswered);
     }
 
     Result<Checked> check(std::span<const Claim> claims, int64_t writer) override {
-        return request([&](Store &sql) { return sql.check(claims, writer); });
+        return request([&](Store &sql) { return sql.commits().check(claims, writer); });
     }
 
     Result<int64_t> revision_if_idle(LastCommit last, Millis now) override {
-        return request([&](Store &sql) { return sql.revision_if_idle(last, now); });
+        return request([&](Store &sql) { return sql.commits().revision_if_idle(last, now); });
     }
 
     Result<std::vector<std::shared_ptr<const State>>> load(const Load &load) override {
@@ -207,14 +208,14 @@ class MemoryStore final : public Store {
     Status create_tables(std::span<const TableRef> tables) override {
         const auto unanswered = [&] {
             write_unanswered([copy = std::vector(tables.begin(), tables.end())](MemoryDatabase &database) {
-                (void)database.sql().create_tables(copy);
+                (void)database.sql().queries().create_tables(copy);
             });
         };
-        return request([&](Store &sql) { return sql.create_tables(tables); }, unanswered);
+        return request([&](Store &sql) { return sql.queries().create_tables(tables); }, unanswered);
     }
 
     Result<std::vector<FormerTable>> list_tables(const std::string &path) override {
-        return request([&](Store &sql) { return sql.list_tables(path); });
+        return request([&](Store &sql) { return sql.queries().list_tables(path); });
     }
 
     Result<std::vector<FoundRows>> scan(const Scan &scan) override {
@@ -222,58 +223,59 @@ class MemoryStore final : public Store {
     }
 
     Result<std::vector<Clear>> list_clears() override {
-        return request([&](Store &sql) { return sql.list_clears(); });
+        return request([&](Store &sql) { return sql.commits().list_clears(); });
     }
 
     Result<std::vector<Published>> list_published(const std::string &path) override {
-        return request([&](Store &sql) { return sql.list_published(path); });
+        return request([&](Store &sql) { return sql.queries().list_published(path); });
     }
 
     Result<std::vector<std::string>> list_row_keys(const Table &table, const std::optional<std::string> &after,
                                                    int32_t most) override {
-        return request([&](Store &sql) { return sql.list_row_keys(table, after, most); });
+        return request([&](Store &sql) { return sql.queries().list_row_keys(table, after, most); });
     }
 
     Result<ExchangedTasks> exchange_tasks(const TaskExchange &exchange) override {
         const auto unanswered = [&] {
-            write_unanswered([exchange](MemoryDatabase &database) { (void)database.sql().exchange_tasks(exchange); });
+            write_unanswered(
+                [exchange](MemoryDatabase &database) { (void)database.sql().queries().exchange_tasks(exchange); });
         };
-        return request([&](Store &sql) { return sql.exchange_tasks(exchange); }, unanswered);
+        return request([&](Store &sql) { return sql.queries().exchange_tasks(exchange); }, unanswered);
     }
 
     Result<std::vector<StoredState>> list_states(const StateQuery &query) override {
-        return request([&](Store &sql) { return sql.list_states(query); });
+        return request([&](Store &sql) { return sql.queries().list_states(query); });
     }
 
     Result<std::vector<std::string>> list_keys(const ActorId &first, int32_t most) override {
-        return request([&](Store &sql) { return sql.list_keys(first, most); });
+        return request([&](Store &sql) { return sql.queries().list_keys(first, most); });
     }
 
     Result<KeyView> view_key(const KeyQuery &query) override {
-        return request([&](Store &sql) { return sql.view_key(query); });
+        return request([&](Store &sql) { return sql.admin().view_key(query); });
     }
 
     Result<std::shared_ptr<const State>> put(const Put &put) override {
-        return request([&](Store &sql) { return sql.put(put); });
+        return request([&](Store &sql) { return sql.admin().put(put); });
     }
 
     Result<Erased> erase(const Erasure &erasure) override {
-        return request([&](Store &sql) { return sql.erase(erasure); });
+        return request([&](Store &sql) { return sql.admin().erase(erasure); });
     }
 
     Result<Unfinished> finish_edit(const ActorId &actor, Millis now) override {
-        return request([&](Store &sql) { return sql.finish_edit(actor, now); });
+        return request([&](Store &sql) { return sql.admin().finish_edit(actor, now); });
     }
 
     Result<Resumed> resume(const Resume &resume) override {
         const auto unanswered = [&] {
-            write_unanswered([resume](MemoryDatabase &database) { (void)database.sql().resume(resume); });
+            write_unanswered([resume](MemoryDatabase &database) { (void)database.sql().commits().resume(resume); });
         };
-        return request([&](Store &sql) { return sql.resume(resume); }, unanswered);
+        return request([&](Store &sql) { return sql.commits().resume(resume); }, unanswered);
     }
 
     Result<std::vector<StoredMessage>> list_messages(const MessageQuery &query) override {
-        return request([&](Store &sql) { return sql.list_messages(query); });
+        return request([&](Store &sql) { return sql.admin().list_messages(query); });
     }
 
     Result<std::vector<Recalled>> recall(const Recall &recall) override {
@@ -281,19 +283,19 @@ class MemoryStore final : public Store {
     }
 
     Result<int64_t> retry(const Selection &selection) override {
-        return request([&](Store &sql) { return sql.retry(selection); });
+        return request([&](Store &sql) { return sql.admin().retry(selection); });
     }
 
     Result<int64_t> discard(const Selection &selection) override {
-        return request([&](Store &sql) { return sql.discard(selection); });
+        return request([&](Store &sql) { return sql.admin().discard(selection); });
     }
 
     Result<Survey> survey(std::span<const Claim> claims, Millis now) override {
-        return request([&](Store &sql) { return sql.survey(claims, now); });
+        return request([&](Store &sql) { return sql.queries().survey(claims, now); });
     }
 
     Result<Inspection> inspect(std::span<const std::string> paths, Millis now) override {
-        return request([&](Store &sql) { return sql.inspect(paths, now); });
+        return request([&](Store &sql) { return sql.queries().inspect(paths, now); });
     }
 
     Status backup(const std::string &) override {
@@ -301,26 +303,32 @@ class MemoryStore final : public Store {
     }
 
     Status heartbeat(const Heartbeat &heartbeat) override {
-        return request([&](Store &sql) { return sql.heartbeat(heartbeat); });
+        return request([&](Store &sql) { return sql.queries().heartbeat(heartbeat); });
     }
 
     Result<std::vector<StoredPath>> list_paths(const PathQuery &query) override {
-        return request([&](Store &sql) { return sql.list_paths(query); });
+        return request([&](Store &sql) { return sql.admin().list_paths(query); });
     }
 
     Result<Rival> find_rival(const RivalQuery &query) override {
-        return request([&](Store &sql) { return sql.find_rival(query); });
+        return request([&](Store &sql) { return sql.commits().find_rival(query); });
     }
 
     Result<Moved> move_path(const Move &move) override {
-        return request([&](Store &sql) { return sql.move_path(move); });
+        return request([&](Store &sql) { return sql.admin().move_path(move); });
     }
 
     Result<bool> has_node(const std::string &node, Millis now) override {
-        return request([&](Store &sql) { return sql.has_node(node, now); });
+        return request([&](Store &sql) { return sql.queries().has_node(node, now); });
     }
 
     Result<Fork> fork(Millis) override { return Status(Code::INVALID, "a store in memory has no copies"); }
+
+    StoreCommits &commits() override { return *this; }
+    StoreQueries &queries() override { return *this; }
+    StoreAdmin &admin() override { return *this; }
+
+    Status commit_outcomes(const Batch &batch) override { return std::move(commit(batch, nullptr).status()); }
 
     void interrupt() override { is_interrupted_ = true; }
 

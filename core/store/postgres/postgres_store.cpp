@@ -223,7 +223,7 @@ class PgPurge {
     bool is_complete_ = false;
 };
 
-class PostgresStore final : public Store {
+class PostgresStore final : public Store, StoreCommits, StoreQueries, StoreAdmin {
   public:
     PostgresStore(std::string name, const std::string &url, Nanos timeout)
         : name_(std::move(name)), url_(url), timeout_(timeout), connection_(url, timeout) {}
@@ -567,6 +567,12 @@ class PostgresStore final : public Store {
                                         });
         return result_of(std::move(status), forked);
     }
+
+    StoreCommits &commits() override { return *this; }
+    StoreQueries &queries() override { return *this; }
+    StoreAdmin &admin() override { return *this; }
+
+    Status commit_outcomes(const Batch &batch) override { return std::move(commit(batch, nullptr).status()); }
 
     void interrupt() override { connection_.interrupt(); }
 

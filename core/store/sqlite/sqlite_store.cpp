@@ -35,7 +35,7 @@ constexpr int64_t kSqliteApplication = 0x4d6f7465;
 constexpr const char *kSqliteFormat5 =
     "CREATE TABLE formats (format INTEGER PRIMARY KEY, needs INTEGER, motet_version TEXT)";
 
-class SqliteStore final : public Store {
+class SqliteStore final : public Store, StoreCommits, StoreQueries, StoreAdmin {
   public:
     explicit SqliteStore(std::shared_ptr<SqliteFile> file) : shared_file_(std::move(file)), file_(*shared_file_) {}
 
@@ -368,6 +368,12 @@ class SqliteStore final : public Store {
         }
         return finish(std::move(forked));
     }
+
+    StoreCommits &commits() override { return *this; }
+    StoreQueries &queries() override { return *this; }
+    StoreAdmin &admin() override { return *this; }
+
+    Status commit_outcomes(const Batch &batch) override { return std::move(commit(batch, nullptr).status()); }
 
     void interrupt() override { file_.interrupt(); }
 

@@ -25,7 +25,7 @@ class StoreContract : public StoreFixture, public testing::WithParamInterface<co
     // Return the data of all pages, with a bar after each.
     std::string state_pages(StateQuery query) {
         std::string all;
-        for (std::vector<StoredState> page; !(page = must(store->list_states(query))).empty(); all += '|') {
+        for (std::vector<StoredState> page; !(page = must(store->queries().list_states(query))).empty(); all += '|') {
             for (const StoredState &row : page) {
                 all += row.state.data;
                 query.after = row.actor;
@@ -36,7 +36,7 @@ class StoreContract : public StoreFixture, public testing::WithParamInterface<co
 
     std::string message_pages(MessageQuery query) {
         std::string all;
-        for (std::vector<StoredMessage> page; !(page = must(store->list_messages(query))).empty(); all += '|') {
+        for (std::vector<StoredMessage> page; !(page = must(store->admin().list_messages(query))).empty(); all += '|') {
             for (const StoredMessage &row : page) {
                 all += row.message.data;
                 query.after = row.row;
@@ -55,7 +55,7 @@ TEST_P(StoreContract, BelongsToTheFirstSystem) {
     const std::string id = reopen();
     EXPECT_EQ(id.size(), 16u);
     EXPECT_TRUE(fails(store->open("other"), R"(system "shop", and this one is "other")"));
-    EXPECT_FALSE(store->commit({}).ok());
+    EXPECT_FALSE(store->commits().commit({}).ok());
     EXPECT_EQ(must(store->open("")), id);
     EXPECT_EQ(reopen(), id);
 }
@@ -63,9 +63,9 @@ TEST_P(StoreContract, BelongsToTheFirstSystem) {
 TEST_P(StoreContract, EmptyRequestsSucceed) {
     start(0);
     commit({});
-    EXPECT_TRUE(must(store->check({}, 0)).claims.empty());
-    EXPECT_TRUE(must(store->load({})).empty());
-    EXPECT_TRUE(must(store->read({})).empty());
+    EXPECT_TRUE(must(store->commits().check({}, 0)).claims.empty());
+    EXPECT_TRUE(must(store->queries().load({})).empty());
+    EXPECT_TRUE(must(store->commits().read({})).empty());
 }
 
 TEST_P(StoreContract, StatesOutliveTheConnection) {
@@ -73,7 +73,8 @@ TEST_P(StoreContract, StatesOutliveTheConnection) {
     commit({.saves = {save("a", "1"), save("b", "2"), save("", "")}});
     commit({.saves = {{{kPath, "a"}, std::make_shared<State>(State{"New", 4, "3"})}, {{kPath, "b"}}, {{kPath, "c"}}}});
     reopen();
-    const auto states = must(store->load({claims, {{kPath, "b"}, {kPath, "a"}, {"/x", "a"}, {kPath, ""}}, 100}));
+    const auto states =
+        must(store->queries().load({claims, {{kPath, "b"}, {kPath, "a"}, {"/x", "a"}, {kPath, ""}}, 100}));
     ASSERT_TRUE(states.size() == 4 && !states[0] && states[1] && !states[2] && states[3]);
     EXPECT_EQ(states[1]->type + states[1]->data, "New3");
     EXPECT_EQ(states[1]->version, 4);
@@ -85,7 +86,7 @@ TEST_P(StoreContract, LoadEndsAtItsLimitInBytes) {
     commit({.saves = {save("a", "123"), save("c", "45"), save("d", "6")}});
     const std::vector<ActorId> actors{{kPath, "a"}, {kPath, "b"}, {kPath, "c"}, {kPath, "d"}};
     for (const auto &[bytes, count] : {std::pair{1, 1u}, {3, 1u}, {4, 3u}, {5, 3u}, {6, 4u}, {7, 4u}}) {
-        EXPECT_EQ(must(store->load({claims, actors, bytes})).size(), count) << bytes;
+        EXPECT_EQ(must(store->queries().load({claims, actors, bytes})).size(), count) << bytes;
     }
 }
 
@@ -93,7 +94,7 @@ TEST_P(StoreContract, LoadReturnsNothingIfAnOwnerOrTheLastCommitDiffers) {
     start(2);
     commit({.saves = {save("a", "1")}});
     const auto loaded = [&](const Claim &second, LastCommit known) {
-        return must(store->load({{claims[0], second}, {{kPath, "a"}}, 1, known})).size();
+        return must(store->queries().load({{claims[0], second}, {{kPath, "a"}}, 1, known})).size();
     };
     const Claim &own = claims[1];
     EXPECT_EQ(loaded(own, last), 1u);
@@ -130,18 +131,19 @@ TEST_P(StoreContract, KeepsAnyBytesOfAnyLength) {
 TEST_P(StoreContract, OneLostClaimRefusesTheWholeBatch) {
     start(2);
     commit(numbered(10));
-    must(store->claim(std::vector<Claim>{{kPath, 1, 2, 77, "successor"}}, 0));
-    EXPECT_FALSE(
-        must(store->commit({.claims = claims, .saves = {save("a", "1")}, .posts = {post("a", "1")}, .last = last})));
+    must(store->commits().claim(std::vector<Claim>{{kPath, 1, 2, 77, "successor"}}, 0));
+    EXPECT_FALSE(must(store->commits().commit(
+        {.claims = claims, .saves = {save("a", "1")}, .posts = {post("a", "1")}, .last = last})));
     EXPECT_EQ(load("a"), "none");
     EXPECT_EQ(message_pages({.key = "a"}), "");
 
     const auto [stored, number] =
-        must(store->check(std::vector<Claim>{claims[1], {"/x", 0, 1, 5}, claims[0]}, last.writer));
+        must(store->commits().check(std::vector<Claim>{claims[1], {"/x", 0, 1, 5}, claims[0]}, last.writer));
     EXPECT_TRUE(stored.at(0).owner == 77 && stored[0].node == "successor" && stored[0].count == 2);
     EXPECT_TRUE(stored.at(1).owner == 0 && stored[1].path == "/x");
     EXPECT_TRUE(stored.at(2).owner == claims[0].owner && number == 1);
-    const auto read = must(store->read({{{claims[1], {}, 9}, {claims[0], {}, 9}, {{"/x", 0, 1, 5}, {}, 9}}, 9, 99}));
+    const auto read =
+        must(store->commits().read({{{claims[1], {}, 9}, {claims[0], {}, 9}, {{"/x", 0, 1, 5}, {}, 9}}, 9, 99}));
     EXPECT_TRUE(!read.at(0).is_claimed && read[0].messages.empty());
     EXPECT_TRUE(read.at(1).is_claimed && !read[1].messages.empty());
     EXPECT_FALSE(read.at(2).is_claimed);
@@ -152,13 +154,13 @@ TEST_P(StoreContract, RepeatedBatchIsRefusedAlsoAfterLaterOnes) {
     const Batch batch{.claims = claims, .posts = {post("a", "1")}, .last = last};
     for (int later = 0; later < 3; ++later) {
         commit(later == 0 ? batch : Batch());
-        EXPECT_FALSE(must(store->commit(batch)));
-        EXPECT_FALSE(must(store->read({{{claims[0], {}, 9}}, 9, 99, batch.last})).at(0).is_claimed);
+        EXPECT_FALSE(must(store->commits().commit(batch)));
+        EXPECT_FALSE(must(store->commits().read({{{claims[0], {}, 9}}, 9, 99, batch.last})).at(0).is_claimed);
     }
     EXPECT_EQ(data_of(due()), "1");
-    EXPECT_FALSE(must(store->commit({.claims = claims, .last = {last.writer, last.number + 1}})));
+    EXPECT_FALSE(must(store->commits().commit({.claims = claims, .last = {last.writer, last.number + 1}})));
     EXPECT_EQ(check().number, 3);
-    EXPECT_EQ(must(store->check(claims, 5)).number, -1);
+    EXPECT_EQ(must(store->commits().check(claims, 5)).number, -1);
 }
 
 TEST_P(StoreContract, IdsRiseAndAreNotUsedAgain) {
@@ -241,7 +243,7 @@ TEST_P(StoreContract, MessagesFollowTheCountOfTheClaims) {
     const Claim dropped = claims.back();
     start(50);
     EXPECT_EQ(due().size(), 200u);
-    EXPECT_FALSE(must(store->commit({.claims = {dropped}})));
+    EXPECT_FALSE(must(store->commits().commit({.claims = {dropped}})));
     EXPECT_EQ(load("7"), "7");
 }
 
@@ -254,9 +256,10 @@ TEST_P(StoreContract, PostCountsOnceForItsPathUntilItExpires) {
     reopen();
     commit({.posts = {post("a", "6", "x")}, .now = 1000});
     EXPECT_EQ(message_pages({}), "1245|");
-    const auto found = must(store->recall({claims, {{"/user/b", "y"}, {"/user/b", "x"}, {"/user/b", ""}}, 1000}));
+    const auto found =
+        must(store->queries().recall({claims, {{"/user/b", "y"}, {"/user/b", "x"}, {"/user/b", ""}}, 1000}));
     EXPECT_TRUE(found.size() == 3 && !found[0].receipt && found[1].receipt && !found[2].receipt);
-    EXPECT_FALSE(must(store->recall({claims, {{"/user/b", "x"}}, 1001})).at(0).receipt);
+    EXPECT_FALSE(must(store->queries().recall({claims, {{"/user/b", "x"}}, 1001})).at(0).receipt);
     commit({.posts = {post("a", "7", "x")}, .now = 1001});
     EXPECT_EQ(message_pages({}), "12475|");
 }
@@ -283,21 +286,21 @@ TEST_P(StoreContract, DiscardKeepsAMessageUntilItsSenderIsToldAndNoRetryRunsIt) 
     const std::vector<Message> all = due();
     commit({.attempts = {failure(all[0], "no", Attempt::Then::waits),
                          {row_of(all[1]), Attempt::Then::parks, 1, "no", kFinal}}});
-    EXPECT_EQ(must(store->retry({})), 0);
-    EXPECT_EQ(must(store->discard({.path = kPath})), 4);
-    EXPECT_EQ(must(store->retry({})), 0);
-    EXPECT_EQ(must(store->discard({.only_parked = true})), 2);
+    EXPECT_EQ(must(store->admin().retry({})), 0);
+    EXPECT_EQ(must(store->admin().discard({.path = kPath})), 4);
+    EXPECT_EQ(must(store->admin().retry({})), 0);
+    EXPECT_EQ(must(store->admin().discard({.only_parked = true})), 2);
     Batch told;
-    for (const auto &[row, message] : must(store->list_messages({.only_parked = true}))) {
+    for (const auto &[row, message] : must(store->admin().list_messages({.only_parked = true}))) {
         EXPECT_EQ(message.starts, kDiscarded);
         EXPECT_EQ(message.origin, "o");
         told.handled.push_back(row);
     }
     EXPECT_EQ(message_pages({}), "13|");
-    EXPECT_TRUE(must(store->commit(told)));
+    EXPECT_TRUE(must(store->commits().commit(told)));
     EXPECT_EQ(message_pages({}), "");
     start();
-    EXPECT_EQ(must(store->survey(claims, 100)).partitions.at(0).count, 0);
+    EXPECT_EQ(must(store->queries().survey(claims, 100)).partitions.at(0).count, 0);
 }
 
 TEST_P(StoreContract, ReceiptGetsTheReplyOfItsPost) {
@@ -309,19 +312,19 @@ TEST_P(StoreContract, ReceiptGetsTheReplyOfItsPost) {
     first.message.attempts = 1;
     for (const bool is_repeat : {false, true}) {
         bool has_repeats = !is_repeat;
-        EXPECT_TRUE(must(store->commit({.posts = {first}}, &has_repeats)));
+        EXPECT_TRUE(must(store->commits().commit({.posts = {first}}, &has_repeats)));
         EXPECT_EQ(has_repeats, is_repeat);
     }
     EXPECT_TRUE(due().at(0).origin == first.message.origin && due().at(0).attempts == 1);
-    const Receipt open = must(store->recall({claims, {{kPath, "x"}}})).at(0).receipt.value();
+    const Receipt open = must(store->queries().recall({claims, {{kPath, "x"}}})).at(0).receipt.value();
     EXPECT_TRUE(open.digest == -5 && open.client == 6 && open.type.empty());
     const LastCommit outdated = last;
     commit({.receipts = {{kPath, "x", 1000, -5, 6, "Sum", "12"}, {kPath, "y", 1000, 1, 0, "Sum", "34"}}});
     commit({.receipts = {{kPath, "x", 999, -5, 6, "Sum", "of an earlier post with this id"}}});
-    const auto found = must(store->recall({claims, {{kPath, "x"}, {kPath, "y"}, {kPath, "x"}}, 0, 3}));
+    const auto found = must(store->queries().recall({claims, {{kPath, "x"}, {kPath, "y"}, {kPath, "x"}}, 0, 3}));
     ASSERT_EQ(found.size(), 2u);
     EXPECT_EQ(found[0].receipt.value().type + found[0].receipt.value().data + found[1].receipt.value().data, "Sum1234");
-    EXPECT_TRUE(must(store->recall({claims, {{kPath, "x"}}, 0, 99, outdated})).empty());
+    EXPECT_TRUE(must(store->queries().recall({claims, {{kPath, "x"}}, 0, 99, outdated})).empty());
 }
 
 TEST_P(StoreContract, RecallListsTheIdsWithAPrefixUnlessTheyAreTooMany) {
@@ -336,30 +339,30 @@ TEST_P(StoreContract, RecallListsTheIdsWithAPrefixUnlessTheyAreTooMany) {
         each.type = "Reply";
     }
     commit(batch);
-    auto found =
-        must(store->recall({claims, {{kPath, "a\xffnew", 2}, {kPath, "c", 1}, {kPath, "d", 1}, {kPath, "a"}}}));
+    auto found = must(
+        store->queries().recall({claims, {{kPath, "a\xffnew", 2}, {kPath, "c", 1}, {kPath, "d", 1}, {kPath, "a"}}}));
     EXPECT_EQ(std::multiset(found.at(0).listed.value().begin(), found[0].listed->end()),
               (std::multiset{hash_of_id("a\xff"), hash_of_id(long_id)}));
     EXPECT_EQ(std::ssize(found.at(1).listed.value()), Recall::kMaxListed);
     EXPECT_TRUE(found.at(2).listed.value().empty() && !found.at(3).listed);
     commit({.receipts = {{kPath, "c", 9, 0, 0, "Reply"}}});
-    EXPECT_FALSE(must(store->recall({claims, {{kPath, "c", 1}}})).at(0).listed);
+    EXPECT_FALSE(must(store->queries().recall({claims, {{kPath, "c", 1}}})).at(0).listed);
 }
 
 TEST_P(StoreContract, IsIdleOnlyWhileNothingIsDueAndNoCommitIsMissing) {
     start(3);
     commit({.reminders = {reminder("r", 500, "R")}});
-    const auto revision = [&](Millis now) { return must(store->revision_if_idle(last, now)); };
+    const auto revision = [&](Millis now) { return must(store->commits().revision_if_idle(last, now)); };
     const int64_t idle = revision(499);
     EXPECT_EQ(idle == 0, GetParam() == std::string("Postgres"));  // that store does not tell
     commit({.saves = {save("b", "1")}});
     EXPECT_EQ(revision(499), idle);
-    EXPECT_EQ(revision(500) + must(store->revision_if_idle({last.writer, 9}, 499)), 0);
+    EXPECT_EQ(revision(500) + must(store->commits().revision_if_idle({last.writer, 9}, 499)), 0);
     erase({kPath, "b"});
     EXPECT_TRUE(idle == 0 || revision(499) > idle);
     Post elsewhere = post("a", "1");
     elsewhere.message.actor.path = "/user/z";
-    must(store->commit({.posts = {elsewhere}}));
+    must(store->commits().commit({.posts = {elsewhere}}));
     EXPECT_EQ(revision(499), 0);
 }
 
@@ -393,20 +396,20 @@ TEST_P(StoreContract, ParkedMessagesAreRetriedOrDiscarded) {
     commit({.attempts = {parking(all.at(0), "x"), failure(all.at(1), "y", Attempt::Then::waits), parking(all[1], "z"),
                          parking(all.at(2), "x")}});
     EXPECT_EQ(data_of(due()), "3");
-    EXPECT_EQ(must(store->survey({}, 0)).parked, 3);
+    EXPECT_EQ(must(store->queries().survey({}, 0)).parked, 3);
     EXPECT_EQ(message_pages({.only_parked = true, .most = 2}), "R1|2|");
-    const Message parked = must(store->list_messages({.only_parked = true})).at(1).message;
+    const Message parked = must(store->admin().list_messages({.only_parked = true})).at(1).message;
     EXPECT_TRUE(parked.attempts == 1 && parked.error == "z" && parked.due == kParked);
 
-    EXPECT_EQ(must(store->retry(one(all[3]))) + must(store->retry({.id = std::pair(all[1].id, 1)})), 0);
-    EXPECT_EQ(must(store->retry(one(all[1]))), 1);
+    EXPECT_EQ(must(store->admin().retry(one(all[3]))) + must(store->admin().retry({.id = std::pair(all[1].id, 1)})), 0);
+    EXPECT_EQ(must(store->admin().retry(one(all[1]))), 1);
     const Message again = due().at(0);
     EXPECT_TRUE(again.id == all[1].id && again.due == kPost && again.attempts == 0 && again.error.empty());
-    EXPECT_EQ(must(store->discard(one(all[2]))), 1);
-    EXPECT_EQ(must(store->retry({})), 1);
+    EXPECT_EQ(must(store->admin().discard(one(all[2]))), 1);
+    EXPECT_EQ(must(store->admin().retry({})), 1);
     EXPECT_EQ(due().at(0).due, kOverdue);
     commit({.attempts = {parking(all[1], "x"), parking(all[3], "x")}});
-    EXPECT_EQ(must(store->discard({.only_parked = true})), 2);
+    EXPECT_EQ(must(store->admin().discard({.only_parked = true})), 2);
     EXPECT_EQ(message_pages({}), "R|");
     commit({});
 }
@@ -414,19 +417,19 @@ TEST_P(StoreContract, ParkedMessagesAreRetriedOrDiscarded) {
 TEST_P(StoreContract, DiscardingAWaitingMessageRevokesItsClaim) {
     start(7);
     commit({.reminders = {reminder("r", 5000, "R")}, .posts = {post("a", "1"), post("a", "2"), post("b", "3")}});
-    const Message first = must(store->list_messages({.key = "a"})).at(0).message;
+    const Message first = must(store->admin().list_messages({.key = "a"})).at(0).message;
     commit({.attempts = {failure(first, "no", Attempt::Then::waits)}});
-    EXPECT_EQ(must(store->discard({.id = std::pair(first.id, first.nonce + 1)})), 0);
-    EXPECT_EQ(must(store->discard(one(first))), 1);
+    EXPECT_EQ(must(store->admin().discard({.id = std::pair(first.id, first.nonce + 1)})), 0);
+    EXPECT_EQ(must(store->admin().discard(one(first))), 1);
     for (const Claim &claim : check().claims) {
         EXPECT_EQ(claim.owner == 0, claim.partition == partition_of_key("a", 7));
     }
     start(7);
     EXPECT_EQ(results({}).at(partition_of_key("a", 7)).strays, 0);
-    EXPECT_EQ(must(store->discard({.path = "/user/a"})), 0);
-    EXPECT_EQ(must(store->discard({.path = kPath, .key = "a"})), 2);
+    EXPECT_EQ(must(store->admin().discard({.path = "/user/a"})), 0);
+    EXPECT_EQ(must(store->admin().discard({.path = kPath, .key = "a"})), 2);
     EXPECT_EQ(message_pages({}), "3|");
-    EXPECT_EQ(must(store->discard({.path = kPath})), 1);
+    EXPECT_EQ(must(store->admin().discard({.path = kPath})), 1);
 }
 
 TEST_P(StoreContract, RowKeepsItsNonceAndItsRecordedStarts) {
@@ -484,14 +487,14 @@ TEST_P(StoreContract, HeldBacklogLastsUntilItsOwnerOrTheNextClaimEndsIt) {
 TEST_P(StoreContract, SurveyNamesTheOldestDueMessage) {
     start();
     commit({.reminders = {reminder("later", 500, "L"), reminder("start", kAtClaim, "S")}, .now = 10});
-    EXPECT_EQ(must(store->survey(claims, 100)).partitions.at(0).count, 0);
+    EXPECT_EQ(must(store->queries().survey(claims, 100)).partitions.at(0).count, 0);
     commit({.posts = {post("b", "1")}, .now = 20});
     commit({.attempts = {failure(due().at(0), "no", Attempt::Then::waits)}, .posts = {post("c", "22")}, .now = 30});
-    Waiting waiting = must(store->survey(claims, 100)).partitions.at(0);
+    Waiting waiting = must(store->queries().survey(claims, 100)).partitions.at(0);
     EXPECT_TRUE(waiting.count == 2 && waiting.size == 2 * kRowSize + 3 && waiting.since == 20);
     EXPECT_EQ(waiting.key + waiting.error, "bno");
     commit({.reminders = {reminder("early", 15, "E")}});
-    waiting = must(store->survey(claims, 100)).partitions.at(0);
+    waiting = must(store->queries().survey(claims, 100)).partitions.at(0);
     EXPECT_TRUE(waiting.count == 3 && waiting.since == 15 && waiting.key == "a");
 }
 
@@ -508,7 +511,7 @@ TEST_P(StoreContract, BacklogsCountTheirMessagesThroughAllChanges) {
         if (random.below(4) == 0) {
             batch.reminders = {reminder("r", 50, "R", static_cast<Change>(random.below(3)))};
         }
-        for (const StoredMessage &row : must(store->list_messages({}))) {
+        for (const StoredMessage &row : must(store->admin().list_messages({}))) {
             if (const uint64_t fate = random.below(12); row.message.due != kParked && fate < 5) {
                 fate < 3 ? batch.attempts.push_back(failure(row.message, "no", static_cast<Attempt::Then>(fate)))
                          : batch.handled.push_back(row_of(row.message));
@@ -516,15 +519,15 @@ TEST_P(StoreContract, BacklogsCountTheirMessagesThroughAllChanges) {
         }
         commit(batch);
         if (round % 10 == 0) {
-            must(round % 20 == 0 ? store->retry({}) : store->discard({.path = kPath, .key = key()}));
+            must(round % 20 == 0 ? store->admin().retry({}) : store->admin().discard({.path = kPath, .key = key()}));
             start();
         }
         std::pair<int64_t, int64_t> listed;
-        for (const StoredMessage &row : must(store->list_messages({}))) {
+        for (const StoredMessage &row : must(store->admin().list_messages({}))) {
             listed.first += row.message.due != kParked ? 1 : 0;
             listed.second += row.message.due != kParked ? row_size(row.message) : 0;
         }
-        const Waiting waiting = must(store->survey(claims, 100)).partitions.at(0);
+        const Waiting waiting = must(store->queries().survey(claims, 100)).partitions.at(0);
         ASSERT_EQ(std::pair(waiting.count, waiting.size), listed) << round;
     }
 }
@@ -552,7 +555,7 @@ TEST_P(StoreContract, DeletionsEndTheRemindersOfOneActor) {
     commit({.attempts = {failure(due().at(0), "waits in a backlog", Attempt::Then::waits)}});
     commit({.reminders = {reminder("", 0, "", Reminder::Change::cancel), reminder("y", 30, "3")}});
     EXPECT_EQ(message_pages({}), "p3o|");
-    EXPECT_EQ(must(store->survey(claims, 100)).partitions.at(0).count, 3);
+    EXPECT_EQ(must(store->queries().survey(claims, 100)).partitions.at(0).count, 3);
     EXPECT_EQ(erase({kPath, "a"}), 1);
     EXPECT_EQ(message_pages({}), "o|");
 }
@@ -562,19 +565,19 @@ TEST_P(StoreContract, ListsTheKeysOfOnePathInTheOrderOfTheirBytes) {
     Save other = save("b", "");
     other.actor.path += "2";
     commit({.saves = {save("\xff", ""), save("b", ""), save("ba", ""), save("B", ""), other}});
-    EXPECT_EQ(must(store->list_keys({kPath, ""}, 2)), (std::vector<std::string>{"B", "b"}));
-    EXPECT_EQ(must(store->list_keys({kPath, "b"}, 9)), (std::vector<std::string>{"b", "ba", "\xff"}));
+    EXPECT_EQ(must(store->queries().list_keys({kPath, ""}, 2)), (std::vector<std::string>{"B", "b"}));
+    EXPECT_EQ(must(store->queries().list_keys({kPath, "b"}, 9)), (std::vector<std::string>{"b", "ba", "\xff"}));
 }
 
 TEST_P(StoreContract, OnlySqliteWritesBackups) {
     start();
-    EXPECT_EQ(store->backup(folder + "/copy").code(), url.starts_with("sqlite:") ? Code::OK : Code::INVALID);
+    EXPECT_EQ(store->admin().backup(folder + "/copy").code(), url.starts_with("sqlite:") ? Code::OK : Code::INVALID);
 }
 
 TEST_P(StoreContract, InterruptFailsAllLaterCalls) {
     start();
     store->interrupt();
-    EXPECT_TRUE(fails(store->commit({claims, {save("a", "1")}}), "interrupted"));
+    EXPECT_TRUE(fails(store->commits().commit({claims, {save("a", "1")}}), "interrupted"));
     EXPECT_TRUE(fails(store->open("shop"), "interrupted"));
     reopen();
     EXPECT_EQ(load("a"), "none");

@@ -90,26 +90,26 @@ class StoreFixture : public testing::Test {
             claims.push_back({kPath, partition, count, last_owner -= 2, "node"});
         }
         last = {last_owner -= 2, 0};
-        must(store->claim(claims, last.writer));
+        must(store->commits().claim(claims, last.writer));
     }
 
     void commit(Batch batch) {
         batch.claims = claims;
         batch.last = last;
-        ASSERT_TRUE(must(store->commit(batch)));
+        ASSERT_TRUE(must(store->commits().commit(batch)));
         ++last.number;
     }
 
-    Checked check() { return must(store->check(claims, last.writer)); }
+    Checked check() { return must(store->commits().check(claims, last.writer)); }
 
     // Erases a key in all rounds, and returns the number of its posts and replies.
     int64_t erase(const ActorId &actor) {
         Erased erased{.has_more = true};
         int64_t count = 0;
         for (; erased.has_more; count += erased.count) {
-            erased = must(store->erase({.actor = actor, .ids = "none", .after = erased.after}));
+            erased = must(store->admin().erase({.actor = actor, .ids = "none", .after = erased.after}));
         }
-        while (must(store->finish_edit(actor, 0)) == Unfinished::rows) {
+        while (must(store->admin().finish_edit(actor, 0)) == Unfinished::rows) {
         }
         return count;
     }
@@ -137,7 +137,7 @@ class StoreFixture : public testing::Test {
     }
 
     std::string load(const std::string &key) {
-        const auto state = must(store->load({{}, {{kPath, key}}})).at(0);
+        const auto state = must(store->queries().load({{}, {{kPath, key}}})).at(0);
         return state ? state->data : "none";
     }
 
@@ -158,7 +158,7 @@ class StoreFixture : public testing::Test {
             request.partitions.push_back(
                 {claim, limits.busy, limits.most, limits.backlogs, limits.ahead, limits.full_at, limits.seen});
         }
-        return must(store->read(request));
+        return must(store->commits().read(request));
     }
 
     std::vector<Message> due() { return due(Limits()); }

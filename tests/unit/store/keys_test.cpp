@@ -9,7 +9,7 @@ class StoreKeys : public StoreFixture, public testing::WithParamInterface<const 
     void SetUp() override {
         create(GetParam());
         start();
-        must(store->heartbeat({"node", 0, 3600'000}));
+        must(store->queries().heartbeat({"node", 0, 3600'000}));
     }
 
     static Post sent(const std::string &key, const std::string &data, const std::string &sender) {
@@ -24,20 +24,20 @@ class StoreKeys : public StoreFixture, public testing::WithParamInterface<const 
     }
 
     std::string replace(const std::string &key, const std::string &data) {
-        const auto former = must(store->put({{kPath, key}, "Balance", {}, data}));
+        const auto former = must(store->admin().put({{kPath, key}, "Balance", {}, data}));
         return former ? former->data : "none";
     }
 
     std::string resume(int64_t known) {
-        const Resumed resumed = must(store->resume({claims[0], known, last}));
+        const Resumed resumed = must(store->commits().resume({claims[0], known, last}));
         last.number += !resumed.is_lost && resumed.edits.empty() ? 1 : 0;
         return resumed.is_lost ? "lost" : joined(resumed.edits, " ", std::mem_fn(&EditedKey::key));
     }
 
-    Unfinished finish() { return must(store->finish_edit({kPath, "a"}, 0)); }
+    Unfinished finish() { return must(store->admin().finish_edit({kPath, "a"}, 0)); }
 
     std::string reply_of(const std::string &once) {
-        return must(store->recall({.ids = {{kPath, once}}})).at(0).receipt.value().data;
+        return must(store->queries().recall({.ids = {{kPath, once}}})).at(0).receipt.value().data;
     }
 };
 
@@ -53,12 +53,12 @@ TEST_P(StoreKeys, ViewFindsPostsInEachPlaceAndSaysWhenItHasStoppedLooking) {
     const std::vector<Message> all = due();
     commit({.attempts = {parking(all.at(0), "no"), failure(all.at(1), "no", Attempt::Then::waits),
                          failure(all.at(2), "no", Attempt::Then::waits)}});
-    const KeyView view = must(store->view_key({{kPath, "a"}, "<a>", 20, 4}));
+    const KeyView view = must(store->admin().view_key({{kPath, "a"}, "<a>", 20, 4}));
     EXPECT_EQ(view.state->data + text_of(view.named) + text_of(view.waiting) + text_of(view.sent), "stateSL123xy");
     EXPECT_EQ(view.waiting.found.at(3).size, 5);
     EXPECT_GT(view.saved, 0);
-    EXPECT_EQ(text_of(must(store->view_key({{kPath, "a"}, "<a>", 1, 4})).waiting), "12");
-    const KeyView partial = must(store->view_key({{kPath, "a"}, "<a>", 20, 4, 3}));
+    EXPECT_EQ(text_of(must(store->admin().view_key({{kPath, "a"}, "<a>", 1, 4})).waiting), "12");
+    const KeyView partial = must(store->admin().view_key({{kPath, "a"}, "<a>", 20, 4, 3}));
     EXPECT_TRUE(partial.waiting.is_partial && partial.sent.is_partial);
 }
 
@@ -68,7 +68,7 @@ TEST_P(StoreKeys, PostsForAPathWithoutClaimsAreShownAndErased) {
         batch.posts.push_back({{.actor = {"/user/other", "a"}, .count = count, .data = "p"}});
     }
     commit(batch);
-    EXPECT_EQ(text_of(must(store->view_key({{"/user/other", "a"}, "<a>", 20, 4})).waiting), "ppp");
+    EXPECT_EQ(text_of(must(store->admin().view_key({{"/user/other", "a"}, "<a>", 20, 4})).waiting), "ppp");
     EXPECT_EQ(erase({"/user/other", "a"}), 3);
 }
 
@@ -78,15 +78,15 @@ TEST_P(StoreKeys, OwnerResumesOnlyWhenItKnowsAllEditsAndThatFencesItsOldBatch) {
     EXPECT_EQ(resume(0), "lost");
     EXPECT_EQ(replace("a", "put"), "1");
     const Batch stale{.claims = claims, .saves = {save("a", "stale")}, .last = last};
-    EXPECT_FALSE(must(store->commit(stale)));
+    EXPECT_FALSE(must(store->commits().commit(stale)));
     EXPECT_EQ(resume(0), "a");
     EXPECT_EQ(replace("b", "put"), "2");
     EXPECT_EQ(resume(1), "a b");
     EXPECT_EQ(finish(), Unfinished::owner);
     EXPECT_EQ(resume(2), "");
     EXPECT_EQ(finish(), Unfinished::nothing);
-    EXPECT_FALSE(must(store->commit(stale)));
-    EXPECT_EQ(must(store->load({claims, {{kPath, "a"}}, 1, last})).at(0)->version, 3);
+    EXPECT_FALSE(must(store->commits().commit(stale)));
+    EXPECT_EQ(must(store->queries().load({claims, {{kPath, "a"}}, 1, last})).at(0)->version, 3);
     commit({});
     EXPECT_EQ(load("a"), "put");
 }
@@ -96,7 +96,7 @@ TEST_P(StoreKeys, SuspendedClaimThatAnotherOwnerHasTakenIsLost) {
     (void)replace("a", "put");
     const Resume old{claims[0], 1, last};
     start();
-    EXPECT_TRUE(must(store->resume(old)).is_lost);
+    EXPECT_TRUE(must(store->commits().resume(old)).is_lost);
     EXPECT_EQ(finish(), Unfinished::nothing);
     commit({});
 }
@@ -110,23 +110,23 @@ TEST_P(StoreKeys, ErasureTakesTheNewestPostsFirstAndTheStateLast) {
             .posts = {post("a", "1", "a:4"), sent("a", "2", "<b>"), post("a", "3"), sent("b", "x", "<a>")}});
     commit({.attempts = {failure(due().at(0), "no", Attempt::Then::waits)}, .gathers = {{kPath, 0, 9}}});
     Erasure round{{kPath, "a"}, "<a>", "anonymous", "a:", {"Failure", 0, "erased"}, "", 2};
-    Erased erased = must(store->erase(round));
+    Erased erased = must(store->admin().erase(round));
     EXPECT_EQ(resume(1), "");
     EXPECT_EQ(data_of(due()) + load("a"), "x1state");
     while (erased.has_more) {
         EXPECT_EQ(load("a"), "state");
         round.after = erased.after;
-        erased = must(store->erase(round));
+        erased = must(store->admin().erase(round));
     }
     EXPECT_EQ(load("a") + reply_of("a:1") + reply_of("a:3") + reply_of("a:4") + reply_of("ab:1"),
               "noneerasederasederasedkept");
     start();
     EXPECT_EQ(due().at(0).origin, "anonymous");
     EXPECT_FALSE(results({}).at(0).has_backlogs);
-    const std::vector<StoredMessage> parked = must(store->list_messages({.only_parked = true}));
+    const std::vector<StoredMessage> parked = must(store->admin().list_messages({.only_parked = true}));
     EXPECT_EQ(parked.at(0).message.data + std::to_string(parked.size()), "21");
     EXPECT_EQ(parked.at(0).message.starts, kDiscarded);
-    EXPECT_EQ(must(store->erase(round)).count, 0);
+    EXPECT_EQ(must(store->admin().erase(round)).count, 0);
 }
 
 }  // namespace motet::store

@@ -21,12 +21,13 @@ class MemoryFaults : public StoreFixture {
             std::vector<Claim> next{{kPath, 0, 1, 7}};
             memory->set_faults(0.8);
             const bool is_slow = store->delay() > 2 * kMillisecond;
-            const bool is_answered =
-                of_claims ? store->claim(next, 0).ok() : store->commit({.claims = claims, .last = last}).ok();
+            const bool is_answered = of_claims ? store->commits().claim(next, 0).ok()
+                                               : store->commits().commit({.claims = claims, .last = last}).ok();
             memory->set_faults(0);
             reopen();
             int unchanged = 0;
-            while (unchanged < 5 && must(store->read({.partitions = {{claims[0]}}, .last = last})).at(0).is_claimed) {
+            while (unchanged < 5 &&
+                   must(store->commits().read({.partitions = {{claims[0]}}, .last = last})).at(0).is_claimed) {
                 ++unchanged;
             }
             const char *effect = unchanged == 0 ? "unanswered" : unchanged < 5 ? "late" : "lost";
@@ -47,7 +48,7 @@ TEST_F(MemoryFaults, SeedDecidesAmongAllFaults) {
 
 TEST_F(MemoryFaults, AwayStoreChangesNothing) {
     memory->set_away(true);
-    EXPECT_TRUE(fails(store->commit({claims}), "away"));
+    EXPECT_TRUE(fails(store->commits().commit({claims}), "away"));
     EXPECT_TRUE(fails(store->open("shop"), "away"));
     memory->set_away(false);
     must(store->open("shop"));
@@ -56,7 +57,7 @@ TEST_F(MemoryFaults, AwayStoreChangesNothing) {
 
 TEST_F(MemoryFaults, RevokedOwnerWritesOnlyIfClaimsAreIgnored) {
     memory->revoke(kPath, 0);
-    EXPECT_FALSE(must(store->commit({claims})));
+    EXPECT_FALSE(must(store->commits().commit({claims})));
     memory->set_checks_claims(false);
     commit({.posts = {post("a", "1")}});
     EXPECT_EQ(data_of(due()), "1");

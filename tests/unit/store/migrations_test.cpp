@@ -47,7 +47,7 @@ class StoreMigrations : public StoreFixture, public testing::WithParamInterface<
         return migrate(database, later, opener);
     }
 
-    int32_t version_of_state() { return must(store->load({{}, {{kPath, "a"}}})).at(0)->version; }
+    int32_t version_of_state() { return must(store->queries().load({{}, {{kPath, "a"}}})).at(0)->version; }
 
     std::unique_ptr<MemberTable> member() {
         return must(make_member_table(url, "shop", 300 * kSecond, std::string(64, 'k')));
@@ -84,11 +84,11 @@ TEST_P(StoreMigrations, RunningNodeWritesEachTableAfterItGotAColumn) {
             .posts = {post("b", "5", "second")}});
     EXPECT_EQ(load("a") + load("b"), "13");
     EXPECT_EQ(due().size(), 2u);
-    must(store->heartbeat({"another node", 0, 1000}));
+    must(store->queries().heartbeat({"another node", 0, 1000}));
 
     reopen();  // a rollback
     start();
-    const Moved moved = must(store->move_path({0, kPath, "/user/moved"}));
+    const Moved moved = must(store->admin().move_path({0, kPath, "/user/moved"}));
     EXPECT_EQ(moved.states, 2);
     EXPECT_EQ(moved.messages, 3);
 }
@@ -131,9 +131,9 @@ TEST_P(StoreMigrations, ReleaseIsLockedOutOnlyByTheOneAfterTheNext) {
     later.migrations.push_back(drop);
     add_columns({"states"});
     must(start_later_release());
-    EXPECT_FALSE(store->heartbeat({"node", 0, 1000}).ok());
+    EXPECT_FALSE(store->queries().heartbeat({"node", 0, 1000}).ok());
     EXPECT_TRUE(fails(store->open("shop"), "the store has format " + std::to_string(later.latest()) + " from Motet "));
-    EXPECT_FALSE(store->commit({claims}).ok());
+    EXPECT_FALSE(store->commits().commit({claims}).ok());
     EXPECT_TRUE(fails(another()->open(""), "use that release or the one before it"));
 }
 

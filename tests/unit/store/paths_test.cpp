@@ -16,7 +16,7 @@ class StorePaths : public StoreFixture, public testing::WithParamInterface<const
 
     std::string paths(const PathQuery &query = {}) {
         std::string all;
-        for (const auto &[path, host] : must(store->list_paths(query))) {
+        for (const auto &[path, host] : must(store->admin().list_paths(query))) {
             all += path + "=" + host + " ";
         }
         return all;
@@ -28,10 +28,10 @@ class StorePaths : public StoreFixture, public testing::WithParamInterface<const
         StateQuery states;
         MessageQuery messages;
         states.path = messages.path = path;
-        for (const StoredState &row : must(store->list_states(states))) {
+        for (const StoredState &row : must(store->queries().list_states(states))) {
             all.insert(row.actor.key + "=" + row.state.data + " ");
         }
-        for (const StoredMessage &row : must(store->list_messages(messages))) {
+        for (const StoredMessage &row : must(store->admin().list_messages(messages))) {
             EXPECT_EQ(row.row.partition, partition_of_key(row.message.actor.key, row.message.count));
             all.insert(row.message.actor.key + "<" + row.message.data + " ");
         }
@@ -41,7 +41,7 @@ class StorePaths : public StoreFixture, public testing::WithParamInterface<const
     // Takes the only claim that the fixture commits with.
     void claim_target(int32_t count) {
         claims = {{kTarget, 0, count, last_owner -= 2, "other"}};
-        must(store->claim(claims, 0));
+        must(store->commits().claim(claims, 0));
     }
 
     void commit_to_target(Batch batch) {
@@ -65,17 +65,19 @@ TEST_P(StorePaths, RivalIsARunningNodeOfAnotherCluster) {
     must(store->open("shop"));
     claims = {{"/user/a", 0, 2, make_owner(7, UINT64_MAX), "member"},
               {"/user/a", 1, 2, make_owner(0, UINT64_MAX), "plain"}};
-    must(store->claim(claims, 0));
-    const auto rival = [&](const char *path, int32_t cluster) { return store->find_rival({0, path, cluster}).value(); };
-    must(store->heartbeat({"plain", 0, 2'000'000}));
+    must(store->commits().claim(claims, 0));
+    const auto rival = [&](const char *path, int32_t cluster) {
+        return store->commits().find_rival({0, path, cluster}).value();
+    };
+    must(store->queries().heartbeat({"plain", 0, 2'000'000}));
     EXPECT_EQ(rival("/user/a", 9).node, "");
-    must(store->heartbeat({"member", 0, 1'000'000}));
+    must(store->queries().heartbeat({"member", 0, 1'000'000}));
     EXPECT_EQ(rival("/user/a", 9).node, "member");
     EXPECT_GT(rival("/user/a", 9).left, 1000);
     EXPECT_LE(rival("/user/a", 9).left, 1'000'000);
     EXPECT_EQ(rival("/user/a", 7).node, "");
     EXPECT_EQ(rival("/user/b", 9).node, "");
-    must(store->heartbeat({"member", 0, -1}));
+    must(store->queries().heartbeat({"member", 0, -1}));
     EXPECT_EQ(rival("/user/a", 9).node, "");
 }
 
@@ -85,14 +87,14 @@ TEST_P(StorePaths, PathIsHostedWhileItsNodeSendsHeartbeats) {
     commit({.saves = {save("a", "1")}});
     claim_target(1);
     commit_to_target({.posts = {post("a", "p")}});
-    must(store->heartbeat({"node", 0, 1'000'000}));
+    must(store->queries().heartbeat({"node", 0, 1'000'000}));
     EXPECT_EQ(paths(), "/user/accounts=node /user/wallets= ");
     EXPECT_EQ(paths({0, "", false, 1}), "/user/accounts=node ");
     EXPECT_EQ(paths({0, kPath}), "/user/wallets= ");
     EXPECT_EQ(paths({0, "", true, 1}), "/user/wallets= ");
-    EXPECT_EQ(must(store->move_path({0, kPath, kTarget})).host, "node");
+    EXPECT_EQ(must(store->admin().move_path({0, kPath, kTarget})).host, "node");
     EXPECT_EQ(rows(kPath), "a=1 ");
-    must(store->heartbeat({"node", 0, -1}));
+    must(store->queries().heartbeat({"node", 0, -1}));
     EXPECT_EQ(paths(), "/user/accounts= /user/wallets= ");
 }
 
@@ -106,7 +108,7 @@ TEST_P(StorePaths, PathThatWasNeverClaimedIsListedWithItsDueMessages) {
     commit(std::move(batch));
     EXPECT_EQ(paths(), "/user/a= /user/accounts= /user/b= /user/c= ");
     EXPECT_EQ(paths({0, "/user/a", true, 2}), "/user/accounts= /user/b= ");
-    const Inspection found = must(store->inspect(std::vector<std::string>{"/user/b", kPath, "/user/c"}, 100));
+    const Inspection found = must(store->queries().inspect(std::vector<std::string>{"/user/b", kPath, "/user/c"}, 100));
     EXPECT_EQ(std::tie(found.paths.at(0).count, found.paths[0].since, found.paths[0].key), std::tuple(1, 50, "1"));
     EXPECT_EQ(found.paths.at(1).count, 0);
     EXPECT_EQ(found.paths.at(2).count, DueOfPath::kMaxCounted);
@@ -119,18 +121,18 @@ TEST_P(StorePaths, ForkPausesAllMessagesOfAStoreThatNoNodeUses) {
             .reminders = {reminder("soon", 50, "S"), reminder("later", 500, "L")},
             .posts = {post("b", "1"), post("b", "2")}});
     commit({.attempts = {failure(due().at(1), "no", Attempt::Then::waits)}});
-    must(store->heartbeat({"node", 0, 1'000'000}));
-    EXPECT_TRUE(must(store->has_node("node", 0)) && !must(store->has_node("other", 0)));
-    EXPECT_EQ(must(store->fork(0)).host, "node");
+    must(store->queries().heartbeat({"node", 0, 1'000'000}));
+    EXPECT_TRUE(must(store->queries().has_node("node", 0)) && !must(store->queries().has_node("other", 0)));
+    EXPECT_EQ(must(store->admin().fork(0)).host, "node");
     EXPECT_EQ(reopen(), id);
 
-    must(store->heartbeat({"node", 0, -1}));
-    EXPECT_EQ(must(store->fork(0)).paused, 4);
+    must(store->queries().heartbeat({"node", 0, -1}));
+    EXPECT_EQ(must(store->admin().fork(0)).paused, 4);
     EXPECT_NE(reopen(), id);
-    EXPECT_FALSE(must(store->commit({claims})));
+    EXPECT_FALSE(must(store->commits().commit({claims})));
     start();
     EXPECT_EQ(load("a") + data_of(due({.now = 1000})), "1");
-    EXPECT_EQ(must(store->retry({})), 4);
+    EXPECT_EQ(must(store->admin().retry({})), 4);
     EXPECT_EQ(data_of(due()) + " " + data_of(due({.now = 500})), "S12 SL12");
 }
 
@@ -143,10 +145,10 @@ TEST_P(StorePaths, MoveTakesAllRowsAndFencesBothOwners) {
     const std::vector<Claim> old_claims = claims;
     claim_target(7);
     commit_to_target({.reminders = {reminder("both", 50, "new")}});
-    const Moved moved = must(store->move_path({0, kPath, kTarget}));
+    const Moved moved = must(store->admin().move_path({0, kPath, kTarget}));
     EXPECT_EQ(std::pair(moved.states, moved.messages), std::pair(int64_t{2}, int64_t{3}));
-    EXPECT_FALSE(must(store->commit({old_claims, {save("a", "late")}})));
-    EXPECT_FALSE(must(store->commit({claims})));
+    EXPECT_FALSE(must(store->commits().commit({old_claims, {save("a", "late")}})));
+    EXPECT_FALSE(must(store->commits().commit({claims})));
     claim_target(7);
     commit_to_target({.reminders = {reminder("kept", 50, "s")}, .posts = {post("a", "again", "id")}});
     EXPECT_EQ(rows(kPath), "");
@@ -160,12 +162,12 @@ TEST_P(StorePaths, MoveNeverReplacesAState) {
             .posts = {post("a", "p"), post("b", "q")}});
     claim_target(1);
     commit_to_target({.saves = {save("a", "new")}, .reminders = {reminder("both", 50, "s")}});
-    const Moved refused = must(store->move_path({0, kPath, kTarget}));
+    const Moved refused = must(store->admin().move_path({0, kPath, kTarget}));
     EXPECT_EQ(refused.existing, 1);
     EXPECT_EQ(refused.example, "a");
     EXPECT_EQ(rows(kTarget), "a<s a=new ");
     commit({});  // the claim stands
-    EXPECT_EQ(must(store->move_path({0, kPath, kTarget, true})).states, 1);
+    EXPECT_EQ(must(store->admin().move_path({0, kPath, kTarget, true})).states, 1);
     EXPECT_EQ(rows(kPath), "a<p a<r a=1 ");
     EXPECT_EQ(rows(kTarget), "a<s a=new b<q b=2 ");
 }
@@ -192,9 +194,9 @@ TEST_P(StorePaths, OutcomesFollowTheirSenders) {
         batch.posts.emplace_back(post("receiver", "p")).message.origin = before;
     }
     commit(batch);
-    EXPECT_EQ(must(store->move_path({0, from, kTarget, true})).states, 1);
-    EXPECT_FALSE(must(store->commit({claims}))) << "the owner of the receiver can have read the posts";
-    const std::vector<StoredMessage> rows = must(store->list_messages({.path = kPath}));
+    EXPECT_EQ(must(store->admin().move_path({0, from, kTarget, true})).states, 1);
+    EXPECT_FALSE(must(store->commits().commit({claims}))) << "the owner of the receiver can have read the posts";
+    const std::vector<StoredMessage> rows = must(store->admin().list_messages({.path = kPath}));
     ASSERT_EQ(rows.size(), before_and_after.size());
     for (size_t i = 0; i < rows.size(); ++i) {
         EXPECT_EQ(rows[i].message.origin, before_and_after[i].second) << i;
@@ -204,7 +206,7 @@ TEST_P(StorePaths, OutcomesFollowTheirSenders) {
 TEST_P(StorePaths, TargetThatWasNeverClaimedIsListed) {
     start(2);
     commit({.saves = {save("a", "1")}});
-    must(store->move_path({0, kPath, kTarget}));
+    must(store->admin().move_path({0, kPath, kTarget}));
     EXPECT_EQ(paths(), "/user/wallets= ");
 }
 

@@ -104,7 +104,7 @@ TEST_F(PostgresFaults, TriesEachHostAndNamesItsFault) {
 TEST_F(PostgresFaults, QueriesFailWhenTheServerStopsAcceptingWrites) {
     start();
     psql("ALTER SYSTEM SET default_transaction_read_only = on; SELECT pg_reload_conf()");
-    EXPECT_TRUE(soon([&] { return bool(fails(store->load({}), "does not accept writes")); }));
+    EXPECT_TRUE(soon([&] { return bool(fails(store->queries().load({}), "does not accept writes")); }));
     psql("ALTER SYSTEM RESET default_transaction_read_only");
     server("restart");
 }
@@ -120,7 +120,7 @@ TEST_F(PostgresFaults, DroppedSchemaWaitsForItsBackup) {
     commit({.saves = {save("a", "1")}, .posts = {post("a", "2")}});
     shell("pg_dump --schema=motet --format=custom --file=" + file + " $POSTGRES_URL");
     psql("DROP SCHEMA motet CASCADE");
-    EXPECT_TRUE(fails(store->commit({claims}), "does not exist"));
+    EXPECT_TRUE(fails(store->commits().commit({claims}), "does not exist"));
     EXPECT_TRUE(fails(store->open("shop"), "erased"));
     shell("pg_restore --single-transaction --dbname=$POSTGRES_URL " + file);
     must(store->open("shop"));
@@ -134,7 +134,7 @@ TEST_F(PostgresFaults, CommitsOutliveTheServer) {
     for (const char *end : {"stop", "kill"}) {
         commit({.saves = {save("a", end)}});
         server(end);
-        EXPECT_FALSE(store->commit({claims}).ok());
+        EXPECT_FALSE(store->commits().commit({claims}).ok());
         EXPECT_TRUE(fails(store->open("shop"), "Connection refused"));
         server("start");
         must(store->open("shop"));
@@ -148,7 +148,7 @@ TEST_F(PostgresFaults, PausedServerCausesTimeouts) {
     Nanos timeout = 100 * kMillisecond;
     ASSERT_TRUE(soon([&] { return (impatient = must(make_store(url, timeout *= 2)))->open("shop").ok(); }));
     server("pause");
-    EXPECT_TRUE(fails(impatient->commit({.claims = claims, .last = last}), "store.timeout"));
+    EXPECT_TRUE(fails(impatient->commits().commit({.claims = claims, .last = last}), "store.timeout"));
     EXPECT_TRUE(fails(impatient->open("shop"), "store.timeout"));
     server("resume");
     EXPECT_TRUE(soon([&] { return check().number == 1; }));
@@ -160,12 +160,13 @@ TEST_F(PostgresFaults, CheckWaitsForAnInterruptedCommit) {
          "'BEGIN PERFORM pg_advisory_xact_lock(1); RETURN NULL; END';"
          "CREATE TRIGGER hold AFTER INSERT ON motet.states EXECUTE FUNCTION motet.hold()");
     Session blocker = session("SELECT pg_advisory_lock(1)");
-    auto writing = std::async(
-        std::launch::async, [&] { return store->commit({.claims = claims, .saves = {save("a", "1")}, .last = last}); });
+    auto writing = std::async(std::launch::async, [&] {
+        return store->commits().commit({.claims = claims, .saves = {save("a", "1")}, .last = last});
+    });
     EXPECT_TRUE(soon_waiting(1, "Lock"));
     store->interrupt();
     EXPECT_TRUE(fails(writing.get(), "interrupted"));
-    auto checking = in_background([&](Store &other) { return other.check(claims, last.writer); });
+    auto checking = in_background([&](Store &other) { return other.commits().check(claims, last.writer); });
     EXPECT_TRUE(soon_waiting(2, "Lock"));
     blocker.reset();
     EXPECT_EQ(must(checking.get()).number, 1);
@@ -187,19 +188,20 @@ TEST_F(PostgresFaults, StoppedClientHoldsNoLock) {
     PQsendFlushRequest(stopped.get());
     PQclear(PQgetResult(stopped.get()));
     start(2);
-    EXPECT_EQ(must(store->check(claims, before.writer)).number, 1);
+    EXPECT_EQ(must(store->commits().check(claims, before.writer)).number, 1);
 }
 
 TEST_F(PostgresFaults, PostDuringAChangeOfTheCountIsFound) {
     use_unsafe_defaults();
     start();
     Session blocker = session("BEGIN; LOCK motet.once");  // the sender waits after it has read the count
-    auto sending = in_background([&](Store &other) { return other.commit({.posts = {post("a", "1", "once")}}); });
+    auto sending =
+        in_background([&](Store &other) { return other.commits().commit({.posts = {post("a", "1", "once")}}); });
     EXPECT_TRUE(soon_waiting(1, "Lock"));
     std::vector<Claim> next{{kPath, 0, 7, 1}};
-    auto claiming = in_background([&](Store &other) { return other.claim(next, 0); });
+    auto claiming = in_background([&](Store &other) { return other.commits().claim(next, 0); });
     EXPECT_TRUE(soon_waiting(2, "Lock"));
-    auto later = in_background([&](Store &other) { return other.commit({.posts = {post("a", "1")}}); });
+    auto later = in_background([&](Store &other) { return other.commits().commit({.posts = {post("a", "1")}}); });
     EXPECT_TRUE(soon_waiting(3, "Lock"));
     blocker.reset();
     EXPECT_TRUE(must(sending.get()) && must(later.get()));
@@ -223,7 +225,7 @@ TEST_F(PostgresFaults, FloorHidesNeitherALateCommitNorARetriedPost) {
     raise_floors();
     const auto visitor = another();
     must(visitor->open(""));
-    EXPECT_EQ(must(visitor->retry({})), 1);
+    EXPECT_EQ(must(visitor->admin().retry({})), 1);
     EXPECT_EQ(data_of(due()), "parked");
 }
 
@@ -256,17 +258,17 @@ TEST_F(PostgresFaults, UploadBecomesAStateOnlyWhenACommitNamesIt) {
     large.upload = -7;
     const auto second = store->connect_again();
     must(second->open(""));
-    must(second->upload({&large, 1}));
+    must(second->queries().upload({&large, 1}));
     EXPECT_EQ(load("a"), "old");
-    EXPECT_EQ(must(store->list_states({})).size(), 1u);
+    EXPECT_EQ(must(store->queries().list_states({})).size(), 1u);
     commit({.saves = {large}});
-    const auto stored = must(store->load({{}, {large.actor}})).at(0);
+    const auto stored = must(store->queries().load({{}, {large.actor}})).at(0);
     EXPECT_TRUE(stored->data == large.state->data && stored->type == "Balance" && stored->version == 3);
 
-    must(second->upload({&large, 1}));
+    must(second->queries().upload({&large, 1}));
     psql("UPDATE motet.states SET version = version - 3 WHERE path = ''");  // minutes
-    must(second->upload({}));
-    EXPECT_TRUE(fails(store->commit({claims, {large}}), "is gone"));
+    must(second->queries().upload({}));
+    EXPECT_TRUE(fails(store->commits().commit({claims, {large}}), "is gone"));
     EXPECT_EQ(psql("SELECT count(*) FROM motet.states"), "1");
 }
 
@@ -281,14 +283,14 @@ TEST_F(PostgresFaults, CommitWithoutItsStandbyIsNotConfirmed) {
     start();
     psql("ALTER SYSTEM SET synchronous_standby_names = 'absent'");
     server("restart");
-    auto writing = in_background([&](Store &other) { return other.commit({claims}); });
+    auto writing = in_background([&](Store &other) { return other.commits().commit({claims}); });
     const auto cancel = [] {
         EXPECT_TRUE(soon_waiting(1, "SyncRep"));
         psql("SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'");
     };
     cancel();
     EXPECT_TRUE(fails(writing.get(), "standby"));
-    auto checking = in_background([&](Store &other) { return other.check(claims, last.writer); });
+    auto checking = in_background([&](Store &other) { return other.commits().check(claims, last.writer); });
     cancel();
     EXPECT_TRUE(fails(checking.get(), "standby"));
     psql("ALTER SYSTEM RESET synchronous_standby_names");
@@ -302,7 +304,7 @@ TEST_F(PostgresFaults, FailedWriteStoresAndPrintsNothing) {
          "CREATE TRIGGER fail AFTER INSERT ON motet.messages EXECUTE FUNCTION motet.fail()");
     const Batch batch{.claims = claims, .saves = {save("a", "1")}, .posts = {post("a", "2", "once")}};
     testing::internal::CaptureStderr();
-    EXPECT_TRUE(fails(store->commit(batch), "disk_full"));
+    EXPECT_TRUE(fails(store->commits().commit(batch), "disk_full"));
     EXPECT_EQ(testing::internal::GetCapturedStderr(), "");
     psql("DROP FUNCTION motet.fail CASCADE");
     must(store->open("shop"));

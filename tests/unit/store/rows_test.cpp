@@ -17,7 +17,7 @@ class StoreRows : public StoreFixture, public testing::WithParamInterface<const 
     void SetUp() override {
         create(GetParam());
         start();
-        must(store->create_tables(std::vector{lines, members, state}));
+        must(store->queries().create_tables(std::vector{lines, members, state}));
     }
 
     static TableRef table(const std::string &collection, Table::Kind kind, const std::string &path = kPath) {
@@ -46,14 +46,14 @@ class StoreRows : public StoreFixture, public testing::WithParamInterface<const 
 
     // Returns the error of a batch that also saves a state, after it has checked that the store is open and unchanged.
     std::string rejection(RowChanges changes) {
-        const Result<bool> result =
-            store->commit({.claims = claims, .saves = {save("lost", "1")}, .rows = std::move(changes), .last = last});
+        const Result<bool> result = store->commits().commit(
+            {.claims = claims, .saves = {save("lost", "1")}, .rows = std::move(changes), .last = last});
         EXPECT_EQ(load("lost"), "none");
         EXPECT_EQ(check().number, last.number);
         return code_name(result.status().code()) + (" " + result.status().message());
     }
 
-    FoundRows find(RowRange range) { return must(store->scan({claims, {std::move(range)}, 1, last})).at(0); }
+    FoundRows find(RowRange range) { return must(store->queries().scan({claims, {std::move(range)}, 1, last})).at(0); }
 
     std::string found(RowRange range) {
         return joined(find(std::move(range)).rows, " ", [](const auto &row) { return sql_id(row.id) + row.data; });
@@ -65,7 +65,7 @@ class StoreRows : public StoreFixture, public testing::WithParamInterface<const 
 
     Counter counter(const std::string &key) { return find({lines, key}).counter; }
 
-    std::string keys() { return joined(must(store->list_row_keys(*state, {}, 100)), " "); }
+    std::string keys() { return joined(must(store->queries().list_row_keys(*state, {}, 100)), " "); }
 
     const TableRef lines = table("lines", Table::Kind::list);
     const TableRef members = table("teamMembers", Table::Kind::map);
@@ -125,7 +125,7 @@ TEST_P(StoreRows, RangesHaveTheOrderOfTheirIdsAndKeepTheirLimits) {
     EXPECT_EQ(counter("a"), (Counter{10, 1}));
 
     const RowRange one{lines, "a", {}, {}, false, 1};
-    EXPECT_EQ(must(store->scan({claims, {one, {lines, "b"}, one, one}, 2, last})).size(), 3u);
+    EXPECT_EQ(must(store->queries().scan({claims, {one, {lines, "b"}, one, one}, 2, last})).size(), 3u);
     write({.counters = {{lines, "a", {}}}});
     EXPECT_EQ(counter("a"), Counter());
 }
@@ -133,9 +133,9 @@ TEST_P(StoreRows, RangesHaveTheOrderOfTheirIdsAndKeepTheirLimits) {
 TEST_P(StoreRows, OldOwnerNeitherWritesNorReads) {
     const std::vector<Claim> old = claims;
     start();
-    EXPECT_FALSE(must(store->commit({.claims = old, .rows = {.rows = {put(lines, "a", 1, "x")}}})));
-    EXPECT_TRUE(must(store->scan({old, {{lines, "a"}}})).empty());
-    EXPECT_TRUE(must(store->scan({claims, {{lines, "a"}}, 1, {last.writer, 1}})).empty());
+    EXPECT_FALSE(must(store->commits().commit({.claims = old, .rows = {.rows = {put(lines, "a", 1, "x")}}})));
+    EXPECT_TRUE(must(store->queries().scan({old, {{lines, "a"}}})).empty());
+    EXPECT_TRUE(must(store->queries().scan({claims, {{lines, "a"}}, 1, {last.writer, 1}})).empty());
     EXPECT_EQ(all(lines, "a"), "");
 }
 
@@ -160,7 +160,7 @@ TEST_P(StoreRows, KeysAreAnyBytes) {
     }
     std::vector<std::string> listed;
     for (std::optional<std::string> after;; after = listed.back()) {
-        const std::vector<std::string> page = must(store->list_row_keys(*state, after, 1));
+        const std::vector<std::string> page = must(store->queries().list_row_keys(*state, after, 1));
         if (page.empty()) {
             break;
         }
@@ -189,20 +189,20 @@ TEST_P(StoreRows, LargeClearIsRememberedWithItsSparedRows) {
     EXPECT_EQ(counter("a").last, 0);
 
     reopen();
-    const std::vector<Clear> rest = must(store->list_clears());
+    const std::vector<Clear> rest = must(store->commits().list_clears());
     ASSERT_EQ(rest.size(), 1u);
     EXPECT_EQ(rest[0].spared, (decltype(Clear::spared){{lines->name, 1}, {lines->name, 2}}));
     write({.clears = rest});
     EXPECT_EQ(all(lines, "a") + all(lines, "b"), "1x 2y1");
     EXPECT_EQ(counter("b").last, 1);
-    EXPECT_TRUE(must(store->list_clears()).empty());
+    EXPECT_TRUE(must(store->commits().list_clears()).empty());
 }
 
 TEST_P(StoreRows, TrimGoesOnBelowItsCounter) {
     constexpr int64_t kLast = Clear::kMaxCleared + 3;
     fill("a", kLast);
     write({.clears = {{kPath, "a", lines->name, kLast - 2}}, .counters = {{lines, "a", {kLast, kLast - 2}}}});
-    write({.clears = must(store->list_clears())});
+    write({.clears = must(store->commits().list_clears())});
     EXPECT_EQ(all(lines, "a"), std::to_string(kLast - 1) + " " + std::to_string(kLast));
     write({.clears = {{kPath, "a", lines->name, kLast - 1}, {"/user/without", "a"}}});
     EXPECT_EQ(all(lines, "a"), std::to_string(kLast));
@@ -212,8 +212,8 @@ TEST_P(StoreRows, TrimGoesOnBelowItsCounter) {
 TEST_P(StoreRows, MarksAreReplacedAndDeleted) {
     write({.published = {{kPath, 0, "old"}, {kPath, 1, "old"}, {kTarget, 2, "other"}}});
     write({.published = {{kPath, 0, ""}, {kPath, 1, "\xffnew"}}});
-    must(store->create_tables({&state, 1}));
-    const std::vector<Published> marks = must(store->list_published(kPath));
+    must(store->queries().create_tables({&state, 1}));
+    const std::vector<Published> marks = must(store->queries().list_published(kPath));
     ASSERT_EQ(marks.size(), 1u);
     EXPECT_EQ(std::to_string(marks[0].partition) + marks[0].form, "1\xffnew");
 }
@@ -223,7 +223,7 @@ TEST_P(StoreRows, NameBelongsToOneCollection) {
     for (const TableRef &other :
          {table("lines", Table::Kind::map), table("", Table::Kind::state, "/user/accounts-lines"),
           table("teammembers", Table::Kind::map), table(std::string(50, 'x'), Table::Kind::map)}) {
-        const Status created = store->create_tables(std::vector{fresh, other});
+        const Status created = store->queries().create_tables(std::vector{fresh, other});
         EXPECT_EQ(created.code(), Code::INVALID);
         EXPECT_TRUE(fails(created, other->name));
     }
@@ -250,27 +250,28 @@ TEST_P(StoreRows, RowsMoveWithTheirStates) {
             .rows = {.clears = {{kPath, "deleted"}},
                      .rows = {put(members, "a", "x", "y"), publish("a", "x")},
                      .published = {{kPath, 0, "form"}, {kTarget, 0, "form"}}}});
-    EXPECT_EQ(must(store->move_path({0, kPath, kTarget, true})).states, 1);
+    EXPECT_EQ(must(store->admin().move_path({0, kPath, kTarget, true})).states, 1);
     start();
     const TableRef moved = table("lines", Table::Kind::list, kTarget);
     EXPECT_EQ(moved->name, "rows_all_user_ids_v2_http_wallets_lines");
     EXPECT_EQ(all(moved, "a") + all(table("teamMembers", Table::Kind::map, kTarget), "a"), "1 2xy");
     EXPECT_EQ(find({moved, "a"}).counter.last, 2);
-    EXPECT_EQ(must(store->list_row_keys(*table("", Table::Kind::state, kTarget), {}, 9)).size(), 1u);
+    EXPECT_EQ(must(store->queries().list_row_keys(*table("", Table::Kind::state, kTarget), {}, 9)).size(), 1u);
     EXPECT_EQ(all(moved, stays) + all(moved, "deleted") + all(lines, "deleted") + all(lines, "a") + keys(), "");
     EXPECT_EQ(all(lines, stays) + std::to_string(counter(stays).last) + std::to_string(counter("a").last), "110");
-    EXPECT_TRUE(must(store->list_clears()).empty());
-    EXPECT_TRUE(must(store->list_published(kPath)).empty() && must(store->list_published(kTarget)).empty());
-    must(store->create_tables({&moved, 1}));
+    EXPECT_TRUE(must(store->commits().list_clears()).empty());
+    EXPECT_TRUE(must(store->queries().list_published(kPath)).empty() &&
+                must(store->queries().list_published(kTarget)).empty());
+    must(store->queries().create_tables({&moved, 1}));
 }
 
 TEST_P(StoreRows, PathThatChangesOnlyItsSpellingKeepsItsTables) {
     fill("a", 1);
-    must(store->move_path({0, kPath, "/user/Accounts"}));
+    must(store->admin().move_path({0, kPath, "/user/Accounts"}));
     EXPECT_EQ(check().claims.at(0).owner, 0);
     start();
     const TableRef moved = table("lines", Table::Kind::list, "/user/Accounts");
-    must(store->create_tables({&moved, 1}));
+    must(store->queries().create_tables({&moved, 1}));
     EXPECT_EQ(all(moved, "a"), "1");
 }
 
@@ -319,23 +320,24 @@ TEST_P(StoreTables, DroppedTableIsInvalidUntilItIsCreatedAgain) {
     write({.clears = {{kPath, "a", lines->name}}, .rows = {publish("a", "x")}, .published = {{kPath, 0, "form"}}});
     sql("DROP TABLE rows_accounts_lines; DROP TABLE rows_accounts");
     EXPECT_TRUE(rejection({.rows = {put(lines, "a", 1, "")}}).starts_with("INVALID rows_accounts_lines: "));
-    EXPECT_EQ(store->list_row_keys(*state, {}, 1).status().code(), Code::INVALID);
+    EXPECT_EQ(store->queries().list_row_keys(*state, {}, 1).status().code(), Code::INVALID);
     write({.clears = {{kPath, "a", lines->name}, {kPath, "b"}}, .rows = {put(members, "a", "x", "")}});
-    EXPECT_TRUE(must(store->list_clears()).empty());
-    const auto both = must(store->scan({claims, {{lines, "a", {}, {}, false, 1}, {members, "a", {}, {}, false, 1}}}));
+    EXPECT_TRUE(must(store->commits().list_clears()).empty());
+    const auto both =
+        must(store->queries().scan({claims, {{lines, "a", {}, {}, false, 1}, {members, "a", {}, {}, false, 1}}}));
     EXPECT_TRUE(both.at(0).error.starts_with("rows_accounts_lines: ")) << both.at(0).error;
     EXPECT_EQ(both.at(1).rows.size(), 1u);
     EXPECT_EQ(both.at(1).error, "");
-    EXPECT_EQ(must(store->view_key({{kPath, "a"}})).collections.size(), 1u);
+    EXPECT_EQ(must(store->admin().view_key({{kPath, "a"}})).collections.size(), 1u);
 
-    must(store->create_tables(std::vector{lines, state}));
-    EXPECT_TRUE(must(store->list_published(kPath)).empty());
+    must(store->queries().create_tables(std::vector{lines, state}));
+    EXPECT_TRUE(must(store->queries().list_published(kPath)).empty());
     EXPECT_EQ(counter("a").last, Clear::kMaxCleared + 1);
     fill("a", 1);
     sql("DROP TABLE rows_accounts_lines; DROP TABLE rows_accounts");
-    must(store->create_tables(std::vector{table("lines", Table::Kind::map)}));
+    must(store->queries().create_tables(std::vector{table("lines", Table::Kind::map)}));
     EXPECT_EQ(counter("a").last, 0);
-    must(store->move_path({0, kPath, kTarget}));
+    must(store->admin().move_path({0, kPath, kTarget}));
 }
 
 TEST_P(StoreTables, SeveralNodesCreateATableAtOnce) {
@@ -345,7 +347,7 @@ TEST_P(StoreTables, SeveralNodesCreateATableAtOnce) {
         must(nodes.emplace_back(another())->open("shop"));
     }
     for (std::vector<std::jthread> threads; const auto &node : nodes) {
-        threads.emplace_back([&] { EXPECT_NO_THROW(must(node->create_tables(std::vector{lines, fresh}))); });
+        threads.emplace_back([&] { EXPECT_NO_THROW(must(node->queries().create_tables(std::vector{lines, fresh}))); });
     }
     EXPECT_EQ(sql("SELECT count(*) FROM rows_accounts_fresh"), "0");
 }
@@ -359,14 +361,14 @@ TEST_P(RowsInPostgres, DeferredConstraintRefusesTheBatch) {
 TEST_P(RowsInPostgres, DeadlockIsAnOrdinaryError) {
     sql("CREATE FUNCTION stop() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN RAISE deadlock_detected; END$$;"
         "CREATE TRIGGER stop BEFORE INSERT ON rows_accounts EXECUTE FUNCTION stop()");
-    EXPECT_EQ(store->commit({.rows = {.rows = {publish("a", "x")}}}).status().code(), Code::IO);
+    EXPECT_EQ(store->commits().commit({.rows = {.rows = {publish("a", "x")}}}).status().code(), Code::IO);
 }
 
 TEST_P(RowsInPostgres, ExistingTablesAreNotLocked) {
     PostgresConnection user(url, 300 * kSecond);
     must(user.open());
     must(user.run_script("BEGIN; LOCK motet.rows_accounts_lines"));
-    must(store->create_tables(std::vector{lines, table("fresh", Table::Kind::list)}));
+    must(store->queries().create_tables(std::vector{lines, table("fresh", Table::Kind::list)}));
 }
 
 TEST_P(RowsInPostgres, StatisticsOfAnEmptyTableMakeNoRequestReadAllRows) {
@@ -392,7 +394,7 @@ INSTANTIATE_TEST_SUITE_P(, RowsInAFile, testing::Values("Sqlite"));
 TEST_P(RowsInAFile, BackupHasAnIndexOnJson) {
     make_mail_unique();
     write({.rows = {publish("a", "x")}});
-    must(store->backup(folder + "/copy.db"));
+    must(store->admin().backup(folder + "/copy.db"));
     EXPECT_EQ(sql("SELECT key FROM rows_accounts INDEXED BY one_mail WHERE value->>'mail' = 'x'", folder + "/copy.db"),
               "a");
 }
@@ -402,10 +404,10 @@ TEST_P(RowsInAFile, VisitorWorksOnTheFormatBefore) {
     sql("DELETE FROM formats WHERE format > 6; DROP TABLE row_tables; DROP TABLE row_counters; DROP TABLE row_clears;"
         "DROP TABLE row_marks; DROP TABLE tasks; DROP TABLE task_hosts; DROP TABLE edits");
     must(store->open(""));
-    EXPECT_TRUE(fails(store->view_key({{kPath, "a"}}), "earlier release"));
+    EXPECT_TRUE(fails(store->admin().view_key({{kPath, "a"}}), "earlier release"));
     must(store->open(""));
-    EXPECT_EQ(must(store->retry({})) + must(store->discard({})), 0);
-    EXPECT_EQ(must(store->move_path({0, kPath, kTarget})).states, 2);
+    EXPECT_EQ(must(store->admin().retry({})) + must(store->admin().discard({})), 0);
+    EXPECT_EQ(must(store->admin().move_path({0, kPath, kTarget})).states, 2);
 }
 
 }  // namespace motet::store

@@ -48,7 +48,7 @@ TEST_F(SqliteFaults, FullDiskAtEachWriteStoresNothing) {
     const Batch batch{.claims = claims, .saves = {save("a", "2")}, .posts = {post("a", "1", "once")}, .last = last};
     for (int writes = 0;; ++writes) {
         fill_disk_after(writes);
-        const Result<bool> result = store->commit(batch);
+        const Result<bool> result = store->commits().commit(batch);
         if (result.ok()) {
             EXPECT_TRUE(result.value() && writes > 5);
             break;
@@ -66,7 +66,7 @@ TEST_F(SqliteFaults, TwoNodesNeverGiveTheSameMessageId) {
     const auto second = another();
     must(second->open("shop"));
     commit({.posts = {post("a", "1")}});
-    ASSERT_TRUE(must(second->commit({.posts = {post("a", "2")}})));
+    ASSERT_TRUE(must(second->commits().commit({.posts = {post("a", "2")}})));
     commit({.posts = {post("a", "3")}});
     EXPECT_EQ(data_of(due()), "123");
 }
@@ -89,14 +89,14 @@ TEST_F(SqliteFaults, ReadersAndKillLoseNoCommit) {
 
 TEST_F(SqliteFaults, DeletedFileConfirmsNothing) {
     std::filesystem::remove(file);
-    EXPECT_TRUE(fails(store->commit({claims}), "was deleted"));
+    EXPECT_TRUE(fails(store->commits().commit({claims}), "was deleted"));
     EXPECT_TRUE(fails(store->open("shop"), "was deleted"));
     EXPECT_FALSE(std::filesystem::exists(file));
 }
 
 TEST_F(SqliteFaults, WorksAgainWhenTheFileIsMovedBack) {
     std::filesystem::rename(file, folder + "/moved");
-    EXPECT_TRUE(fails(store->commit({claims}), "moved"));
+    EXPECT_TRUE(fails(store->commits().commit({claims}), "moved"));
     std::filesystem::rename(folder + "/moved", file);
     start();
     EXPECT_EQ(load("a"), "1");
@@ -104,7 +104,7 @@ TEST_F(SqliteFaults, WorksAgainWhenTheFileIsMovedBack) {
 
 TEST_F(SqliteFaults, DeletedLogLosesNoCommit) {
     ASSERT_TRUE(std::filesystem::remove(file + "-wal"));
-    EXPECT_TRUE(fails(store->commit({claims}), "-wal was deleted"));
+    EXPECT_TRUE(fails(store->commits().commit({claims}), "-wal was deleted"));
     start();
     EXPECT_EQ(load("a"), "1");
 }
@@ -118,7 +118,7 @@ TEST_F(SqliteFaults, DamagedPageIsNeverAMissingState) {
         std::fstream(file).seekp(at) << std::string(4096, 'x');
         const auto damaged = another();
         (void)damaged->open("shop");
-        const auto states = damaged->load({{}, {{kPath, "a"}}});
+        const auto states = damaged->queries().load({{}, {{kPath, "a"}}});
         EXPECT_TRUE(states.ok() ? states.value().at(0) != nullptr : bool(fails(states, "damaged"))) << at;
         errors += !states.ok();
     }
@@ -140,16 +140,16 @@ TEST_F(SqliteFaults, RefusesNewerFormatsAndOtherDatabases) {
 
 TEST_F(SqliteFaults, BackupIsCompleteOrAbsent) {
     const std::string copy = folder + "/backups/copy";
-    EXPECT_TRUE(fails(store->backup(copy), "No such file"));
+    EXPECT_TRUE(fails(store->admin().backup(copy), "No such file"));
     std::filesystem::create_directory(folder + "/backups");
     fill_disk_after(3);
-    EXPECT_TRUE(fails(store->backup(copy), "disk is full"));
+    EXPECT_TRUE(fails(store->admin().backup(copy), "disk is full"));
     EXPECT_TRUE(std::filesystem::is_empty(folder + "/backups"));
     fill_disk_after(INT32_MAX);
     const std::string id = must(store->open("shop"));
-    must(store->backup(copy));
+    must(store->admin().backup(copy));
     commit({.saves = {save("a", "2")}});
-    EXPECT_EQ(store->backup(copy).code(), Code::ALREADY_EXISTS);
+    EXPECT_EQ(store->admin().backup(copy).code(), Code::ALREADY_EXISTS);
     url = "sqlite:" + copy;
     EXPECT_EQ(reopen(), id);
     EXPECT_EQ(load("a"), "1");

@@ -23,7 +23,7 @@ class StoreTasks : public StoreFixture, public testing::WithParamInterface<const
     TaskExchange request(const std::string &node, int32_t room = 0, std::vector<TaskEnd> ends = {}) {
         return {.node = node, .now = 100, .nonce = ++nonce, .lasts = 60'000, .ends = ends, .offers = {{"mail", room}}};
     }
-    ExchangedTasks exchange(const TaskExchange &with) { return must(store->exchange_tasks(with)); }
+    ExchangedTasks exchange(const TaskExchange &with) { return must(store->queries().exchange_tasks(with)); }
     std::string taken(const TaskExchange &with) { return joined(exchange(with).taken, " ", std::mem_fn(&Task::data)); }
 
     static TaskEnd outcome(Then then, int64_t serial, int64_t run, const std::string &data) {
@@ -85,11 +85,11 @@ TEST_P(StoreTasks, CanceledOneIsReportedAndHasNoOutcome) {
 
 TEST_P(StoreTasks, FailureCountsOnceAndIsSurveyed) {
     commit({.tasks = {task("a", 1), task("b", 2), task("c", 3, 20)}});
-    EXPECT_FALSE(must(store->survey({}, 100)).tasks.at(0).has_host);
+    EXPECT_FALSE(must(store->queries().survey({}, 100)).tasks.at(0).has_host);
     (void)taken(request("x", 2));
     const TaskEnd failure{Then::waits, 1, nonce, 60, 1, 0, "no luck"};
     (void)taken(request("x", 0, {failure, failure}));
-    const TasksOfKind kind = must(store->survey({}, 100)).tasks.at(0);
+    const TasksOfKind kind = must(store->queries().survey({}, 100)).tasks.at(0);
     EXPECT_EQ(std::tie(kind.kind, kind.waiting, kind.running, kind.since, kind.has_host),
               std::tuple("mail", 2, 1, 20, true));
     EXPECT_EQ(std::tie(kind.failing, kind.failing_since, kind.error), std::tuple(1, 5, "no luck"));
@@ -132,7 +132,7 @@ TEST_P(StoreTasks, NodeThatLeavesReturnsItsOwn) {
 
 TEST_P(StoreTasks, MoveWithTheirActors) {
     commit({.saves = {save("a", "state")}, .tasks = {task("a", 1)}});
-    EXPECT_EQ(must(store->move_path({100, kPath, "/user/new"})).states, 1);
+    EXPECT_EQ(must(store->admin().move_path({100, kPath, "/user/new"})).states, 1);
     EXPECT_EQ(exchange(request("x", 1)).taken.at(0).path, "/user/new");
     erase({"/user/new", "a"});
     EXPECT_EQ(exchange(request("x")).canceled.size(), 1u);
@@ -144,11 +144,11 @@ TEST_P(StoreTasks, PauseInAForkUntilARetry) {
     }
     commit({.tasks = {task("a", 1), task("a", 2, 10, "other")}});
     (void)taken(request("x", 1));
-    EXPECT_EQ(must(store->fork(100)).paused, 2);
+    EXPECT_EQ(must(store->admin().fork(100)).paused, 2);
     EXPECT_EQ(taken(request("y", 9)), "");
-    EXPECT_EQ(must(store->retry({.path = kPath, .key = "other"})), 1);
+    EXPECT_EQ(must(store->admin().retry({.path = kPath, .key = "other"})), 1);
     EXPECT_EQ(taken(request("y", 9)), "2");
-    EXPECT_EQ(must(store->retry({})), 1);
+    EXPECT_EQ(must(store->admin().retry({})), 1);
     EXPECT_EQ(taken(request("y", 9)), "1");
 }
 
@@ -157,10 +157,10 @@ TEST_P(StoreTasks, ThatAForkHasPausedAreDiscardedWithTheParkedMessages) {
         return;
     }
     commit({.tasks = {task("a", 1)}});
-    EXPECT_EQ(must(store->discard({.only_parked = true})), 0);
-    EXPECT_EQ(must(store->fork(100)).paused, 1);
-    EXPECT_EQ(must(store->discard({.only_parked = true})), 1);
-    EXPECT_EQ(must(store->retry({})), 0);
+    EXPECT_EQ(must(store->admin().discard({.only_parked = true})), 0);
+    EXPECT_EQ(must(store->admin().fork(100)).paused, 1);
+    EXPECT_EQ(must(store->admin().discard({.only_parked = true})), 1);
+    EXPECT_EQ(must(store->admin().retry({})), 0);
 }
 
 }  // namespace motet::store
