@@ -92,7 +92,7 @@ Status Durables::open() {
         if (state_ != State::unused) {
             return state_ == State::open ? Status() : Status(Code::CLOSED, "the system is closed");
         }
-        writer_ = std::make_unique<Writer>(*system_, queue_, *store_);
+        writer_ = std::make_unique<Writer>(*system_, queue_, jobs_, *store_);
         tasks_ = std::make_unique<TaskRunner>(*system_, task_inbox_, writer_->node());
         if (!system_->driver()) {
             Result<std::thread> thread = start_thread("motet-store", [this] { work(); });
@@ -135,21 +135,15 @@ void Durables::on_open(std::function<void(const std::string &)> call) {
     notify();
 }
 
-Status Durables::with_store(std::function<Status(store::Store *)> work) {
-    {
-        const std::lock_guard lock(mutex_);
-        if (state_ != State::open) {
-            return state_ == State::closed ? Status(Code::CLOSED, "the system is closed")
-                                           : Status(Code::INVALID_STATE, "this node runs no durable actor");
-        }
-        if (constexpr size_t kMaxQueuedWork = 256; queued_work_.size() >= kMaxQueuedWork) {
-            return {Code::QUEUE_FULL,
-                    std::to_string(kMaxQueuedWork) + " listings and commands already wait for the store"};
-        }
-        queued_work_.push_back(std::move(work));
+Status Durables::post(Job job) {
+    if (const std::lock_guard lock(mutex_); state_ == State::unused) {
+        return {Code::INVALID_STATE, "this node runs no durable actor"};
     }
-    notify();
-    return {};
+    Status posted = jobs_.post(std::move(job));
+    if (posted.ok()) {
+        notify();
+    }
+    return posted;
 }
 
 Status Durables::wait_for_tables(Nanos timeout) {
@@ -262,12 +256,11 @@ void Durables::simulate() {
 Nanos Durables::run() {
     const Nanos of_writer = writer_->run();
     const Nanos next = std::min(of_writer, run_tasks());
+    jobs_.add_posted();
     decltype(on_open_) on_open;
-    decltype(queued_work_) queued_work;
     {
         const std::lock_guard lock(mutex_);
         has_run_.notify_all();
-        queued_work.swap(queued_work_);
         if (!writer_->report().id.empty()) {
             on_open.swap(on_open_);
         } else if (!writer_->report().error.empty()) {
@@ -278,17 +271,18 @@ Nanos Durables::run() {
         call(writer_->report().id);
     }
     send_wakes(writer_->take_posted());
-    for (const auto &work : queued_work) {
-        writer_->with_store(work);
-    }
+    writer_->run_jobs();
     ask_witnesses();
     return next;
 }
 
 Nanos Durables::run_tasks() {
     tasks_->advance(writer_->report().task_changes);
-    if (tasks_->is_due()) {
-        writer_->with_store([this](store::Store *store) { return tasks_->exchange(store); }, true);
+    if (tasks_->is_due() && writer_->is_open()) {
+        jobs_.add(tasks_->exchange());
+        writer_->run_jobs(true);
+    } else if (tasks_->is_due()) {
+        tasks_->postpone();
     }
     std::set<PartitionId> posted = tasks_->take_posted();
     std::erase_if(posted, [this](const PartitionId &id) {
@@ -318,16 +312,16 @@ StoreMatch Durables::compare_store(const UniqueAddress &member, const std::strin
 void Durables::ask_witnesses() {
     const auto [to_ask, to_call] = witnesses_.take_work(system_->clock().mono());
     for (const UniqueAddress &member : to_ask) {
-        writer_->with_store([&](store::Store *store) {
-            Status status =
-                store ? store->queries().heartbeat({writer_->node(), wall_time(*system_), kHeartbeatLasts}) : Status();
-            if (store && status.ok()) {
-                send(member.address.text(), types::durable_witness,
-                     encode_fields(WitnessFields{instance_of(member.uid), writer_->node(), {}}));
-            }
-            return status;
-        });
+        jobs_.add(store::Heartbeat{writer_->node(), wall_time(*system_), kHeartbeatLasts},
+                  &store::StoreQueries::heartbeat, [this, member](const store::Heartbeat &heartbeat, Status written) {
+                      if (written.ok()) {
+                          send(member.address.text(), types::durable_witness,
+                               encode_fields(WitnessFields{instance_of(member.uid), heartbeat.node, {}}));
+                      }
+                      return written;
+                  });
     }
+    writer_->run_jobs();
     for (const auto &call : to_call) {
         call();
     }
@@ -342,14 +336,22 @@ void Durables::on_witness(WitnessFields fields, Ref sender) {
     if (fields.witness != instance_of(system_->uid()) || printable(fields.node) != fields.node) {
         return;
     }
-    (void)with_store([this, fields, sender](store::Store *store) mutable {
-        Result<bool> is_found = store ? store->queries().has_node(fields.node, wall_time(*system_)) : Status(Code::IO);
+    struct Lookup {
+        std::string node;
+        const Clock &clock;  // because the job can wait for long
+    };
+    const auto ask = [](store::StoreQueries &store, const Lookup &lookup) {
+        return store.has_node(lookup.node, lookup.clock.now().wall / kMillisecond);
+    };
+    const auto take = [this, witness = fields.witness, sender](const Lookup &lookup, Result<bool> is_found) {
         if (is_found.ok()) {
-            fields = {fields.witness, fields.node, writer_->report().id, is_found.value(), witnesses_.is_copy()};
-            (void)sender->tell(types::durable_witness, encode_fields(fields), endpoint().get(), {});
+            const WitnessFields answer{witness, lookup.node, writer_->report().id, is_found.value(),
+                                       witnesses_.is_copy()};
+            (void)sender->tell(types::durable_witness, encode_fields(answer), endpoint().get(), {});
         }
         return std::move(is_found.status());
-    });
+    };
+    (void)post(make_job(Lookup{fields.node, system_->clock()}, ask, take));
 }
 
 Ptr<Cell> Durables::endpoint() {
@@ -392,7 +394,6 @@ void Durables::close(Nanos patience) {
     std::thread thread;
     Ptr<Cell> endpoint;  // these are destroyed after the lock is released
     decltype(on_open_) on_open;
-    decltype(queued_work_) queued_work;
     {
         const std::lock_guard lock(mutex_);
         state_ = State::closed;
@@ -401,8 +402,8 @@ void Durables::close(Nanos patience) {
         thread.swap(thread_);
         endpoint = std::move(endpoint_);
         on_open.swap(on_open_);
-        queued_work.swap(queued_work_);
     }
+    jobs_.close();
     if (thread.joinable()) {
         std::unique_lock lock(mutex_);
         changed_.notify_all();

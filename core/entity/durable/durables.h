@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "core/entity/durable/witnesses.h"
+#include "core/entity/job/jobs.h"
 #include "core/entity/step/writer_queue.h"
 #include "core/entity/task/task_inbox.h"
 #include "core/local/actor/system.h"
@@ -42,9 +43,9 @@ class Durables final : public Extension {
     // calls it with an empty id after each failure.
     void on_open(std::function<void(const std::string &id)> call);
 
-    // Runs work between two requests of the writer; see Writer::with_store(). A close drops it. Errors: INVALID_STATE
+    // Runs a job after the present round of the writer; see Writer::run_jobs(). A close drops it. Errors: INVALID_STATE
     // (this node uses no store), QUEUE_FULL, CLOSED.
-    Status with_store(std::function<Status(store::Store *)> work);
+    Status post(Job job);
 
     // Waits until the tables of all that this node hosts exist. Negative: no limit. Errors: TIMEOUT, CLOSED.
     Status wait_for_tables(Nanos timeout);
@@ -82,6 +83,7 @@ class Durables final : public Extension {
 
     System *system_ = nullptr;
     WriterQueue queue_;
+    Jobs jobs_;
     Witnesses witnesses_;
     std::unique_ptr<store::Store> store_;
     const std::function<std::unique_ptr<store::Store>()> connect_;
@@ -102,7 +104,6 @@ class Durables final : public Extension {
     Timer timer_ MOTET_GUARDED_BY(mutex_);
     Ptr<Cell> endpoint_ MOTET_GUARDED_BY(mutex_);
     std::vector<std::function<void(const std::string &)>> on_open_ MOTET_GUARDED_BY(mutex_);
-    std::vector<std::function<Status(store::Store *)>> queued_work_ MOTET_GUARDED_BY(mutex_);
 };
 
 }  // namespace motet::durable

@@ -36,14 +36,7 @@ struct KeyPageKeys {
 // The token is the first key of the next page, escaped because a key can have any bytes. So a listing holds nothing
 // between its pages, and any node can continue it.
 struct KeyListing {
-    Status answer(store::Store *store, const Durables &durables) const {
-        if (!is_open_ask(*request)) {
-            return {};
-        }
-        Result<std::vector<std::string>> found = Status(Code::IO, "it is not open: " + durables.report().error);
-        if (store) {
-            found = store->queries().list_keys(first, limit + 1);
-        }
+    Status answer(Result<std::vector<std::string>> found, const Durables &durables) const {
         if (!found.ok()) {
             Ask::fail(*request, Code::IO, "the store " + durables.report().name + ": " + found.status().message(),
                       nullptr);
@@ -64,9 +57,13 @@ struct KeyListing {
     }
 
     OwnedEnvelope request;
-    store::ActorId first;
     std::string prefix;
     int32_t limit;
+};
+
+struct KeyRange {
+    store::ActorId first;
+    int32_t most;
 };
 
 }  // namespace
@@ -92,12 +89,13 @@ void list_keys(Context &context, const std::string &path) {
     hold_ask(*copy);
     const std::string prefix(fields->prefix);
     const auto listing = std::make_shared<const KeyListing>(
-        KeyListing{std::move(copy),
-                   {path, std::max(prefix, unescape_name(fields->page_token))},
-                   prefix,
-                   fields->limit == 0 ? kMaxKeysOfPage : static_cast<int32_t>(fields->limit)});
-    const Status queued =
-        durables.with_store([listing, &durables](store::Store *store) { return listing->answer(store, durables); });
+        KeyListing{std::move(copy), prefix, fields->limit == 0 ? kMaxKeysOfPage : static_cast<int32_t>(fields->limit)});
+    Job job = make_job(
+        KeyRange{{path, std::max(prefix, unescape_name(fields->page_token))}, listing->limit + 1},
+        [](store::StoreQueries &store, const KeyRange &range) { return store.list_keys(range.first, range.most); },
+        [listing, &durables](const KeyRange &, auto found) { return listing->answer(std::move(found), durables); });
+    job.is_wanted = [listing] { return is_open_ask(*listing->request); };
+    const Status queued = durables.post(std::move(job));
     if (!queued.ok()) {
         context.drop(queued.code(), queued.message());
     }

@@ -107,26 +107,23 @@ store::TaskExchange TaskRunner::make_request(Nanos now) {
     return request;
 }
 
-Status TaskRunner::exchange(store::Store *store) {
+Job TaskRunner::exchange() {
     const Nanos now = system_.clock().mono();
-    if (!store) {  // the writer reports why
-        note_error({});
-        return {};
-    }
-    const store::TaskExchange request = make_request(now);
-    Result<store::ExchangedTasks> result = store->queries().exchange_tasks(request);
-    if (!result.ok()) {
-        note_error(result.status());
-        return std::move(result.status());
-    }
-    link_ = {};
-    has_news_ = false;
-    take(request, std::move(result.value()), now);
-    if (request.leaves) {
-        poll_at_ = INT64_MAX;
-        leave_.hold = nullptr;
-    }
-    return {};
+    const auto take_answer = [this, now](const store::TaskExchange &request, Result<store::ExchangedTasks> result) {
+        if (!result.ok()) {
+            note_error(result.status());
+            return std::move(result.status());
+        }
+        link_ = {};
+        has_news_ = false;
+        take(request, std::move(result.value()), now);
+        if (request.leaves) {
+            poll_at_ = INT64_MAX;
+            leave_.hold = nullptr;
+        }
+        return Status();
+    };
+    return make_job(make_request(now), &store::StoreQueries::exchange_tasks, take_answer);
 }
 
 // The request may have taken tasks, or deleted canceled ones, of which only a listing can tell now.

@@ -4,6 +4,7 @@
 // Knows: when to ask the store. Must never know: claims, the actors that have started the tasks.
 #pragma once
 
+#include "core/entity/job/jobs.h"
 #include "core/entity/task/task_attempts.h"
 #include "core/entity/task/task_hosts.h"
 
@@ -30,7 +31,10 @@ class TaskRunner {
     void advance(uint64_t changes);
 
     bool is_due() const { return system_.clock().mono() >= exchange_time(); }
-    Status exchange(store::Store *store);  // nullptr: it is not open
+
+    // One of these follows when it is due: the second if the store is not open, which the writer reports.
+    Job exchange();
+    void postpone() { note_error({}); }
 
     // Return the partitions that have got outcomes, and the addresses of the nodes that must look for changed tasks.
     std::set<PartitionId> take_posted() { return std::exchange(posted_, {}); }

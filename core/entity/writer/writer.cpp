@@ -27,8 +27,8 @@ static std::set<const store::Table *> tables_to_blame(const std::deque<Request> 
     return named == tables.end() ? tables : std::set{*named};
 }
 
-Writer::Writer(System &system, WriterQueue &queue, store::Store &store)
-    : system_(system), queue_(queue), store_(store),
+Writer::Writer(System &system, WriterQueue &queue, Jobs &jobs, store::Store &store)
+    : system_(system), queue_(queue), jobs_(jobs), store_(store),
       node_(system.address().text() + "#" + std::to_string(system.uid())) {
     report_.name = store.name();
     queue_.set_report(report_);
@@ -83,17 +83,21 @@ void Writer::finish() {
     }
 }
 
-void Writer::with_store(const std::function<Status(store::Store *)> &work, bool is_routine) {
-    report_.busy_since = system_.clock().mono();
-    queue_.set_report(report_);
-    if (!work(link_.is_open ? &store_ : nullptr).ok()) {
-        link_.is_open = false;
+void Writer::run_jobs(bool are_routine) {
+    while (!jobs_.is_empty()) {
+        report_.busy_since = system_.clock().mono();
+        queue_.set_report(report_);
+        if (link_.is_open) {
+            link_.is_open = jobs_.run_first(store_).ok();
+        } else {
+            jobs_.fail_first({Code::IO, "it is not open: " + report_.error});
+        }
+        if (!are_routine) {
+            surveyor_.hasten(next_.tick);
+        }
+        report_.busy_since.reset();
+        queue_.set_report(report_);
     }
-    if (!is_routine) {
-        surveyor_.hasten(next_.tick);
-    }
-    report_.busy_since.reset();
-    queue_.set_report(report_);
 }
 
 void Writer::take_requests() {

@@ -3,6 +3,7 @@
 // Knows: claims, and which batch is in doubt. Must never know: the kind of store, handlers.
 #pragma once
 
+#include "core/entity/job/jobs.h"
 #include "core/entity/writer/load_limit.h"
 #include "core/entity/writer/path_watch.h"
 #include "core/entity/writer/surveyor.h"
@@ -14,7 +15,7 @@ namespace motet::durable {
 
 class Writer {
   public:
-    Writer(System &system, WriterQueue &queue, store::Store &store);
+    Writer(System &system, WriterQueue &queue, Jobs &jobs, store::Store &store);
 
     // Makes at most one request of each kind, and blocks meanwhile. Returns when to call it again, unless the queue
     // gets work before.
@@ -24,9 +25,10 @@ class Writer {
     // counting against the stored messages that it has interrupted.
     void finish();
 
-    // Runs work with the store, or with nullptr if that is not open. It returns the error of the store, if any.
-    // is_routine: it changes nothing that an operator expects to see at once.
-    void with_store(const std::function<Status(store::Store *)> &work, bool is_routine = false);
+    // Runs the jobs that were added since run(). They fail without a request if the store is not open, as it is not
+    // while a batch is in doubt. are_routine: they change nothing that an operator expects to see at once.
+    void run_jobs(bool are_routine = false);
+    bool is_open() const { return link_.is_open; }
 
     // Returns the partitions of other nodes that have got posts since the last call.
     std::set<PartitionId> take_posted() { return std::exchange(posted_, {}); }
@@ -76,6 +78,7 @@ class Writer {
 
     System &system_;
     WriterQueue &queue_;
+    Jobs &jobs_;
     store::Store &store_;
     const std::string node_;
     PathWatch paths_{system_, store_};

@@ -10,6 +10,7 @@
 #include "core/local/actor/entity_ref.h"
 #include "core/local/actor/path.h"
 #include "core/node/console/key_view.h"
+#include "core/node/manage/node_store.h"
 #include "core/store/rules.h"
 
 namespace motet::console {
@@ -84,17 +85,23 @@ void read_key(System &system, const StateCommand &command, const std::function<v
     if (report.wait(now) >= kTimeForStore) {
         return refuse(report.error.empty() ? "it does not answer" : report.error);
     }
-    const Status queued = durables.with_store([&system, command, reply, refuse, now](store::Store *store) -> Status {
-        if (!store || system.clock().mono() - now >= kTimeForStore) {
-            refuse(store ? "it is too slow" : "it is not open");
-            return {};
+    durable::Job job =
+        durable::make_job(command, run_on_store, [reply, refuse](const StateCommand &, CommandAnswer found) {
+            if (found.ok() && found.value().ok()) {
+                reply(std::move(found.value().value()));
+            } else {
+                refuse((found.ok() ? found.value().status() : found.status()).message());
+            }
+            return std::move(found.status());
+        });
+    job.is_wanted = [&system, refuse, now] {
+        const bool is_late = system.clock().mono() - now >= kTimeForStore;
+        if (is_late) {
+            refuse("it is too slow");
         }
-        Result<std::string> found = Status(Code::NO_MEMORY);
-        Status status = command.run(*store, found);
-        status.ok() && found.ok() ? reply(std::move(found.value()))
-                                  : refuse(status.ok() ? found.status().message() : status.message());
-        return status;
-    });
+        return !is_late;
+    };
+    const Status queued = durables.post(std::move(job));
     if (!queued.ok()) {
         refuse(queued.message());
     }

@@ -13,28 +13,17 @@ namespace {
 
 // The writer can keep it longer than its caller waits.
 struct QueuedCommand {
-    explicit QueuedCommand(StateCommand of) : command(std::move(of)) {}
-
-    Status run(store::Store *store, const durable::Durables &durables) {
-        if (is_taken.exchange(true)) {
-            return {};
-        }
-        Result<std::string> result = Status(Code::NO_MEMORY);
-        const durable::StoreReport report = durables.report();
-        Status status = store ? command.run(*store, result) : Status(Code::IO, "it is not open: " + report.error);
-        if (!status.ok()) {
-            result = Status(status.code(), "the store " + report.name + ": " + status.message());
-        }
-        outcome.set_value(std::move(result));
-        return status;
-    }
-
-    const StateCommand command;
     std::atomic<bool> is_taken{false};  // by the writer, or back by the caller
     std::promise<Result<std::string>> outcome;
 };
 
 }  // namespace
+
+CommandAnswer run_on_store(store::Store &store, const StateCommand &command) {
+    Result<std::string> result = Status(Code::NO_MEMORY);
+    Status status = command.run(store, result);
+    return status.ok() ? CommandAnswer(std::move(result)) : CommandAnswer(std::move(status));
+}
 
 Result<std::string> run_on_node(const StateCommand &command, System &system) {
     constexpr Nanos kTimeToBegin = 8 * kSecond;  // less than the default timeout of the command motet
@@ -48,10 +37,18 @@ Result<std::string> run_on_node(const StateCommand &command, System &system) {
         return Status(Code::INVALID, "state copy: no node may run on the store; stop it, and use --store URL");
     }
     durable::Durables &durables = durable::Durables::of(system);
-    const auto job = std::make_shared<QueuedCommand>(command);
-    std::future<Result<std::string>> outcome = job->outcome.get_future();
-    const Status queued =
-        durables.with_store([job, &durables](store::Store *store) { return job->run(store, durables); });
+    const auto shared = std::make_shared<QueuedCommand>();
+    std::future<Result<std::string>> outcome = shared->outcome.get_future();
+    const auto take = [shared, &durables](const StateCommand &, CommandAnswer answer) {
+        Status &status = answer.status();
+        shared->outcome.set_value(
+            answer.ok() ? std::move(answer.value())
+                        : Status(status.code(), "the store " + durables.report().name + ": " + status.message()));
+        return std::move(status);
+    };
+    durable::Job job = durable::make_job(command, run_on_store, take);
+    job.is_wanted = [shared] { return !shared->is_taken.exchange(true); };
+    const Status queued = durables.post(std::move(job));
     if (!queued.ok()) {
         return Status(queued.code(), queued.message() + "; use another node, or --store URL");
     }
@@ -61,7 +58,7 @@ Result<std::string> run_on_node(const StateCommand &command, System &system) {
         if (system.guardians().closing()) {
             return Status(Code::CLOSED, "the node shuts down; the command may or may not have run");
         }
-        if (clock.mono() >= deadline && !job->is_taken.exchange(true)) {
+        if (clock.mono() >= deadline && !shared->is_taken.exchange(true)) {
             return Status(Code::TIMEOUT,
                           "the command has not run, because the node waits for the store " + durables.report().name);
         }
