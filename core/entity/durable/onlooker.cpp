@@ -94,7 +94,11 @@ void Onlooker::survey(store::Store &store) {
     report.name = store.name();
     Result<store::Inspection> found = store.open("").ok() ? store.queries().inspect({}, 0) : Status(Code::IO);
     const bool is_own = found.ok() && found.value().system == system_.name();
-    const bool has_looked = is_own && surveyor_.run(store, true, report).ok();
+    Jobs jobs;
+    if (is_own) {
+        surveyor_.survey(jobs, true, report);
+    }
+    const bool has_looked = is_own && jobs.run_all(store).ok();
     lock.lock();
     surveyed_ = has_looked ? std::move(report) : StoreReport();
     survey_at_ = system_.clock().mono() + (has_looked && !surveyor_.is_idle() ? 10 : 30) * kSecond;

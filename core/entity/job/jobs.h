@@ -31,13 +31,15 @@ struct Job {
     std::function<bool()> is_wanted = {};
 };
 
-// ask(store, request) returns a Status or a Result, which take(request, answer) gets. It is a method of StoreQueries,
-// or a function without captures, which takes either StoreQueries or the whole Store.
+// ask(store, request) returns a Status or a Result, which take(request, answer) gets. It is a method, or a function
+// without captures. Its store is StoreQueries, StoreAdmin or the whole Store, whichever it takes.
 template <typename Request, typename Ask, typename Take> Job make_job(Request request, Ask ask, Take take) {
     static_assert(!std::is_class_v<Ask> || std::is_empty_v<Ask>, "all that it needs belongs in the request");
     const auto call = [ask](store::Store &store, const Request &own) {
         if constexpr (std::is_invocable_v<Ask, store::StoreQueries &, const Request &>) {
             return std::invoke(ask, store.queries(), own);
+        } else if constexpr (std::is_invocable_v<Ask, store::StoreAdmin &, const Request &>) {
+            return std::invoke(ask, store.admin(), own);
         } else {
             return std::invoke(ask, store, own);
         }

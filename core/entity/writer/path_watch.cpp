@@ -11,20 +11,23 @@ namespace motet::durable {
 constexpr store::Millis kFreshHeartbeat = 2500;
 
 // A member of a cluster sends one in each round of its writer, which comes at least once a second.
-Status PathWatch::heartbeat(const std::string &node) {
+void PathWatch::heartbeat(Jobs &jobs, const std::string &node) {
     const Nanos interval = is_in_cluster_ ? kSecond / 2 : 4 * kSecond;
     const Nanos now = system_.clock().mono();
     if (now < heartbeat_at_) {
-        return {};
+        return;
     }
-    Status status = store_.queries().heartbeat({node, wall_time(system_), kHeartbeatLasts});
-    heartbeat_at_ = status.ok() ? now + interval : now;
-    return status;
+    jobs.add(store::Heartbeat{node, wall_time(system_), kHeartbeatLasts}, &store::StoreQueries::heartbeat,
+             [this, now, interval](const store::Heartbeat &, Status written) {
+                 heartbeat_at_ = written.ok() ? now + interval : now;
+                 return written;
+             });
 }
 
-void PathWatch::withdraw(const std::string &node) {
+void PathWatch::withdraw(Jobs &jobs, const std::string &node) {
     if (is_in_cluster_) {
-        (void)store_.queries().heartbeat({node, wall_time(system_), kHeartbeatLasts - kFreshHeartbeat});
+        jobs.add(store::Heartbeat{node, wall_time(system_), kHeartbeatLasts - kFreshHeartbeat},
+                 &store::StoreQueries::heartbeat, [](const store::Heartbeat &, Status written) { return written; });
     }
 }
 
@@ -41,7 +44,7 @@ Result<bool> PathWatch::admits(const std::string &path, int32_t cluster) {
     if (known != refusals_.end() && now - known->second.checked_at < kBetweenChecks) {
         return false;
     }
-    Result<store::Rival> rival = store_.commits().find_rival({wall_time(system_), path, cluster});
+    Result<store::Rival> rival = store_.find_rival({wall_time(system_), path, cluster});
     if (!rival.ok()) {
         return std::move(rival.status());
     }
@@ -68,7 +71,7 @@ Result<bool> PathWatch::admits(const std::string &path, int32_t cluster) {
 std::string PathWatch::describe_rival() const {
     for (const auto &[path, refusal] : refusals_) {
         if (refusal.is_confirmed && system_.clock().mono() - refusal.checked_at < 5 * kSecond) {
-            return "another cluster runs " + printable(path) + " from the store " + store_.name() + ", on " +
+            return "another cluster runs " + printable(path) + " from the store " + store_name_ + ", on " +
                    printable(refusal.node) +
                    "; give both the same cluster.url, so that they form one cluster, or give each a store of its own";
         }

@@ -9,6 +9,7 @@
 #include <map>
 #include <string>
 
+#include "core/entity/job/jobs.h"
 #include "core/local/actor/system.h"
 #include "core/store/store.h"
 
@@ -18,13 +19,14 @@ constexpr store::Millis kHeartbeatLasts = 12'000;  // cli/state.cpp waits for th
 
 class PathWatch {
   public:
-    PathWatch(System &system, store::Store &store) : system_(system), store_(store) {}
+    PathWatch(System &system, store::StoreCommits &store, std::string store_name)
+        : system_(system), store_(store), store_name_(std::move(store_name)) {}
 
-    // Makes its request only if that is due, and returns the error of the store. Call it before a claim.
-    Status heartbeat(const std::string &node);
+    // Adds its job only if that is due. Call it before a claim.
+    void heartbeat(Jobs &jobs, const std::string &node);
 
     // This node has made its last commit, so a cluster that starts now need not wait to see whether it still runs.
-    void withdraw(const std::string &node);
+    void withdraw(Jobs &jobs, const std::string &node);
 
     // Returns whether this node may claim partitions of a path, which it may not while another cluster runs it.
     Result<bool> admits(const std::string &path, int32_t cluster);
@@ -41,7 +43,8 @@ class PathWatch {
     };
 
     System &system_;
-    store::Store &store_;
+    store::StoreCommits &store_;
+    const std::string store_name_;
     Nanos heartbeat_at_ = 0;
     bool is_in_cluster_ = false;
     std::map<std::string, Refusal> refusals_;  // by path

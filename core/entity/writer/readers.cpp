@@ -106,47 +106,16 @@ void Readers::tick(PartitionWriter &hosted, Nanos now) {
     }
 }
 
-Status Readers::serve(Round &round) {
+void Readers::serve(Round &round) {
     has_more_ = false;
     if (reads_.empty() && followed_.empty()) {
-        return {};
+        return;
     }
-    Work work;
-    add_reads(round, work);
-    add_followers(round, work);
-    Status status = scan(round, work);
-    return status.ok() ? load_states(round, work) : std::move(status);
-}
-
-Result<Readers::Counters> Readers::read_counters(Round &round, const store::Load &load,
-                                                 std::span<PartitionWriter *> owners) {
-    Counters counters(owners.size());
-    store::Scan request{.claims = {}, .ranges = {}, .last = round.last};
-    std::vector<store::Counter *> places;
-    for (size_t at = 0; at < owners.size(); ++at) {
-        const Layout &layout = *owners[at]->partition->layout;
-        const size_t lists = layout.settings.row_lists.size();
-        counters[at] = lists > 0 ? std::make_unique<store::Counter[]>(lists) : nullptr;
-        for (size_t table = 0; table < lists; ++table) {
-            request.ranges.push_back({layout.tables[table], load.actors[at].key});
-            places.push_back(&counters[at][table]);
-        }
-    }
-    if (places.empty()) {
-        return counters;
-    }
-    request.claims = load.claims;
-    Result<std::vector<store::FoundRows>> found = round.store.queries().scan(request);
-    if (!found.ok()) {
-        return std::move(found.status());
-    }
-    if (found.value().size() != places.size()) {
-        round.doubted = load.claims;
-    }
-    for (size_t at = 0; round.doubted.empty() && at < places.size(); ++at) {
-        *places[at] = found.value()[at].counter;
-    }
-    return counters;
+    const auto work = std::make_shared<Work>();
+    add_reads(round, *work);
+    add_followers(round, *work);
+    scan(round, work);
+    load_states(round, work);
 }
 
 // A read waits until the earlier steps of its actor are stored, so only its own step is missing in the store.
@@ -209,63 +178,67 @@ void Readers::add_followers(Round &round, Work &work) {
 }
 
 // The next commit waits for this request, so it is small. Steps go before followers, which only catch up.
-Status Readers::scan(Round &round, Work &work) {
-    store::Scan request{work.claims(), {}, int64_t{1} << 20, round.last};
-    for (const auto &read : work.reads) {
+void Readers::scan(Round &round, const std::shared_ptr<const Work> &work) {
+    store::Scan request{work->claims(), {}, int64_t{1} << 20, round.last};
+    for (const auto &read : work->reads) {
         request.ranges.push_back(read->question->read->range);
     }
-    for (const auto &[hosted, need] : work.lists) {
+    for (const auto &[hosted, need] : work->lists) {
         request.ranges.push_back(*need.range);
     }
     if (request.ranges.empty()) {
-        return {};
+        return;
     }
-    Result<std::vector<store::FoundRows>> found = round.store.queries().scan(request);
-    if (!found.ok()) {
-        return std::move(found.status());
-    }
-    for (size_t at = 0; at < std::min(found.value().size(), request.ranges.size()); ++at) {
-        if (found.value()[at].is_locked) {
+    round.jobs.add(std::move(request), &store::StoreQueries::scan,
+                   [this, &round, work](const store::Scan &asked, auto found) {
+                       if (found.ok()) {
+                           take_rows(round, *work, asked, found.value());
+                       }
+                       return std::move(found.status());
+                   });
+}
+
+void Readers::take_rows(Round &round, const Work &work, const store::Scan &request, std::span<store::FoundRows> found) {
+    for (size_t at = 0; at < std::min(found.size(), request.ranges.size()); ++at) {
+        if (found[at].is_locked) {
             locks_.note(*request.ranges[at].table, TableLocks::Use::read);
             continue;
         }
-        if (const std::string &error = found.value()[at].error; !error.empty()) {
+        if (const std::string &error = found[at].error; !error.empty()) {
             faults_.note_rejected(*request.ranges[at].table, request.ranges[at].key, {Code::INVALID, error}, round.now);
         }
         if (at < work.reads.size()) {
-            answer_read(*work.reads[at]->question, found.value()[at]);
+            answer_read(*work.reads[at]->question, found[at]);
             reads_.erase(work.reads[at]);
         } else {
             const auto &[hosted, need] = work.lists[at - work.reads.size()];
-            hosted->followers.take_rows(need, found.value()[at]);
+            hosted->followers.take_rows(need, found[at]);
         }
     }
-    has_more_ = has_more_ || found.value().size() < request.ranges.size();
-    if (found.value().empty()) {
-        round.doubted = std::move(request.claims);
+    has_more_ = has_more_ || found.size() < request.ranges.size();
+    if (found.empty()) {
+        round.doubted = request.claims;
     }
-    return {};
 }
 
-Status Readers::load_states(Round &round, Work &work) {
-    if (work.states.empty()) {
-        return {};
+void Readers::load_states(Round &round, const std::shared_ptr<const Work> &work) {
+    if (work->states.empty()) {
+        return;
     }
-    store::Load request{work.claims(), {}, int64_t{1} << 20, round.last};
-    for (const auto &[hosted, need] : work.states) {
+    store::Load request{work->claims(), {}, int64_t{1} << 20, round.last};
+    for (const auto &[hosted, need] : work->states) {
         request.actors.push_back({hosted->partition->id.first, need.feed.first});
     }
-    auto found = round.store.queries().load(request);
-    if (!found.ok()) {
-        return std::move(found.status());
-    }
-    for (size_t at = 0; at < std::min(found.value().size(), work.states.size()); ++at) {
-        work.states[at].first->followers.take_state(work.states[at].second, std::move(found.value()[at]));
-    }
-    if (found.value().empty()) {
-        round.doubted = std::move(request.claims);
-    }
-    return {};
+    round.jobs.add(
+        std::move(request), &store::StoreQueries::load, [&round, work](const store::Load &asked, auto states) {
+            for (size_t at = 0; states.ok() && at < std::min(states.value().size(), work->states.size()); ++at) {
+                work->states[at].first->followers.take_state(work->states[at].second, std::move(states.value()[at]));
+            }
+            if (states.ok() && states.value().empty()) {
+                round.doubted = asked.claims;
+            }
+            return std::move(states.status());
+        });
 }
 
 }  // namespace motet::durable

@@ -3,19 +3,10 @@
 // Knows: what can be read now, and how much at once. Must never know: how steps are committed.
 #pragma once
 
-#include "core/entity/writer/partition_writer.h"
+#include "core/entity/writer/round.h"
 #include "core/entity/writer/table_locks.h"
 
 namespace motet::durable {
-
-// What the helpers of the Writer get for their requests. No batch is open meanwhile.
-struct Round {
-    Hosted &hosted;
-    store::Store &store;
-    store::LastCommit last;
-    Nanos now = 0;
-    std::vector<store::Claim> doubted = {};  // a request has found another owner or last commit
-};
 
 class Readers {
   public:
@@ -25,24 +16,20 @@ class Readers {
     void confirmed(PartitionWriter &hosted, const std::string &key, const Step &step);
     void tick(PartitionWriter &hosted, Nanos now);
 
-    Status serve(Round &round);
-
-    // Returns the counters for the first actors of a load. owners: their partitions.
-    using Counters = std::vector<std::unique_ptr<store::Counter[]>>;
-    static Result<Counters> read_counters(Round &round, const store::Load &load, std::span<PartitionWriter *> owners);
+    // Answers what needs no request, and adds jobs for the rest.
+    void serve(Round &round);
 
     // Returns whether serve() has left something that it could do at once.
     bool has_more() const { return has_more_; }
-
-    FollowLoad load;
 
   private:
     struct Work;
 
     void add_reads(Round &round, Work &work);
     void add_followers(Round &round, Work &work);
-    Status scan(Round &round, Work &work);
-    Status load_states(Round &round, Work &work);
+    void scan(Round &round, const std::shared_ptr<const Work> &work);
+    void take_rows(Round &round, const Work &work, const store::Scan &request, std::span<store::FoundRows> found);
+    static void load_states(Round &round, const std::shared_ptr<const Work> &work);
 
     DataFaults &faults_;
     TableLocks &locks_;

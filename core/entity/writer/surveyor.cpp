@@ -8,25 +8,69 @@
 
 namespace motet::durable {
 
+namespace {
+
+struct CountQuery {
+    std::vector<store::Claim> claims;
+    store::Millis now = 0;
+};
+
+struct InspectionQuery {
+    std::vector<std::string> paths;
+    store::Millis now = 0;
+    std::vector<store::ActorId> unreadable;  // an operator may have mended their states
+};
+
+struct Inspected {
+    store::Inspection inspection;
+    std::vector<std::pair<store::ActorId, std::shared_ptr<const store::State>>> states = {};
+};
+
+Result<Inspected> inspect_and_load(store::StoreQueries &store, const InspectionQuery &query) {
+    Result<store::Inspection> found = store.inspect(query.paths, query.now);
+    if (!found.ok()) {
+        return std::move(found.status());
+    }
+    Inspected all{std::move(found.value())};
+    for (const store::ActorId &actor : query.unreadable) {
+        auto states = store.load({{}, {actor}});
+        if (!states.ok()) {
+            return std::move(states.status());
+        }
+        if (!states.value().empty()) {
+            all.states.emplace_back(actor, std::move(states.value()[0]));
+        }
+    }
+    return all;
+}
+
+}  // namespace
+
 bool Surveyor::is_due(const Pace &pace, Nanos longer_if_idle) const {
     return system_.clock().mono() >= std::max(pace.at + (is_idle_ ? longer_if_idle : 0), pace.not_before);
 }
 
-Status Surveyor::run(store::Store &store, bool is_quiet, StoreReport &report) {
-    const bool counts = is_due(count_, 25 * kSecond), inspects = is_due(inspection_, 20 * kSecond);
-    Status status = counts ? count(store, report) : Status();
-    if (status.ok() && inspects) {
-        status = inspect(store, report);
+// A pass that fails does not reach its end, and so leaves the node not idle.
+void Surveyor::survey(Jobs &jobs, bool is_quiet, StoreReport &report) {
+    const bool counts = is_due(count_, 25 * kSecond);
+    const Pass pass{jobs, report, is_quiet, is_due(inspection_, 20 * kSecond)};
+    if (counts || pass.inspects) {
+        is_idle_ = false;
+        counts ? count(pass) : go_on(pass);
     }
-    if (counts || inspects) {
-        is_idle_ = status.ok() && is_quiet && report.waiting.count == 0 && !has_open_tasks_ && unhosted_.empty() &&
-                   report.findings.empty() && queue_.faults().unreadable().empty();
+}
+
+// Follows the count, and again the inspection.
+void Surveyor::go_on(Pass pass) {
+    if (std::exchange(pass.inspects, false)) {
+        return list_paths(pass);
     }
-    return status;
+    is_idle_ = pass.is_quiet && pass.report.waiting.count == 0 && !has_open_tasks_ && unhosted_.empty() &&
+               pass.report.findings.empty() && queue_.faults().unreadable().empty();
 }
 
 // By this request, a node without partitions also detects that its store is away.
-Status Surveyor::count(store::Store &store, StoreReport &report) {
+void Surveyor::count(Pass pass) {
     constexpr Nanos kPauseForEachRow = 100'000;
     const Nanos begin = system_.clock().mono();
     std::vector<store::Claim> claims;
@@ -40,71 +84,87 @@ Status Surveyor::count(store::Store &store, StoreReport &report) {
             }
         }
     }
-    const store::Millis now = wall_time(system_);
-    Result<store::Survey> found = store.queries().survey(claims, now);
-    if (!found.ok()) {
-        return std::move(found.status());
-    }
-    const store::Survey &survey = found.value();
-    WaitingMessages waiting;
-    for (size_t i = 0; i < std::min(claims.size(), survey.partitions.size()); ++i) {
-        waiting.add(*layouts[i], survey.partitions[i], now);
-    }
-    waiting.write_to(report);
-    tasks_.add(survey.tasks, now, report);
-    has_open_tasks_ = std::ranges::any_of(
-        survey.tasks, [](const store::TasksOfKind &kind) { return kind.waiting + kind.running + kind.failing > 0; });
-    count_ = {begin + 5 * kSecond, begin + (survey.cost + std::ssize(claims)) * kPauseForEachRow};
-    return survey.parked == report.parked ? Status() : name_parked(store, survey.parked, report);
+    const auto ask = [](store::StoreQueries &store, const CountQuery &query) {
+        return store.survey(query.claims, query.now);
+    };
+    const auto take = [this, pass, begin, layouts = std::move(layouts)](const CountQuery &query,
+                                                                        Result<store::Survey> found) {
+        if (!found.ok()) {
+            return std::move(found.status());
+        }
+        const store::Survey &survey = found.value();
+        WaitingMessages waiting;
+        for (size_t i = 0; i < std::min(layouts.size(), survey.partitions.size()); ++i) {
+            waiting.add(*layouts[i], survey.partitions[i], query.now);
+        }
+        waiting.write_to(pass.report);
+        tasks_.add(survey.tasks, query.now, pass.report);
+        has_open_tasks_ = std::ranges::any_of(survey.tasks, [](const store::TasksOfKind &kind) {
+            return kind.waiting + kind.running + kind.failing > 0;
+        });
+        count_ = {begin + 5 * kSecond, begin + (survey.cost + std::ssize(layouts)) * kPauseForEachRow};
+        survey.parked == pass.report.parked ? go_on(pass) : name_parked(pass, survey.parked);
+        return Status();
+    };
+    pass.jobs.add(CountQuery{std::move(claims), wall_time(system_)}, ask, take);
 }
 
-Status Surveyor::name_parked(store::Store &store, int64_t count, StoreReport &report) {
+void Surveyor::name_parked(Pass pass, int64_t count) {
     store::MessageQuery first;
     first.only_parked = true;
     first.most = 1;
-    Result<std::vector<store::StoredMessage>> found = store.admin().list_messages(first);
-    if (found.ok()) {
-        report.parked = count;
-        report.first_parked = found.value().empty() ? ActorId() : id_in_console(found.value()[0].message.actor);
-    }
-    return std::move(found.status());
+    pass.jobs.add(std::move(first), &store::StoreAdmin::list_messages,
+                  [this, pass, count](const store::MessageQuery &, auto found) {
+                      if (found.ok()) {
+                          pass.report.parked = count;
+                          pass.report.first_parked =
+                              found.value().empty() ? ActorId() : id_in_console(found.value()[0].message.actor);
+                          go_on(pass);
+                      }
+                      return std::move(found.status());
+                  });
 }
 
 // A path that this node can run is left to count().
-Status Surveyor::inspect(store::Store &store, StoreReport &report) {
-    constexpr Nanos kPauseForItsTime = 100;
-    const Nanos begin = system_.clock().mono();
+void Surveyor::list_paths(Pass pass) {
+    const auto take = [this, pass, begin = system_.clock().mono()](const store::PathQuery &,
+                                                                   Result<std::vector<store::StoredPath>> listed) {
+        if (!listed.ok()) {
+            return std::move(listed.status());
+        }
+        std::vector<std::string> paths;
+        for (store::StoredPath &each : listed.value()) {
+            if (const auto layout = queue_.find_layout(each.path); !layout || !layout->can_run) {
+                paths.push_back(std::move(each.path));
+            }
+        }
+        inspect(pass, std::move(paths), begin);
+        return Status();
+    };
     // The paths below /archive come before /user, and are meant to have no node.
-    Result<std::vector<store::StoredPath>> listed = store.admin().list_paths({wall_time(system_), "/user", true});
-    if (!listed.ok()) {
-        return std::move(listed.status());
-    }
-    std::vector<std::string> paths;
-    for (store::StoredPath &each : listed.value()) {
-        if (const auto layout = queue_.find_layout(each.path); !layout || !layout->can_run) {
-            paths.push_back(std::move(each.path));
+    pass.jobs.add(store::PathQuery{wall_time(system_), "/user", true}, &store::StoreAdmin::list_paths, take);
+}
+
+void Surveyor::inspect(Pass pass, std::vector<std::string> paths, Nanos begin) {
+    constexpr Nanos kPauseForItsTime = 100;
+    const auto take = [this, pass, begin](const InspectionQuery &query, Result<Inspected> found) {
+        if (!found.ok()) {
+            return std::move(found.status());
         }
-    }
-    Result<store::Inspection> found = store.queries().inspect(paths, wall_time(system_));
-    if (!found.ok()) {
-        return std::move(found.status());
-    }
-    for (const store::ActorId &actor : queue_.faults().unreadable()) {
-        auto states = store.queries().load({{}, {actor}});
-        if (!states.ok()) {
-            return std::move(states.status());
+        for (const auto &[actor, state] : found.value().states) {
+            queue_.faults().recheck(actor, state.get());
         }
-        if (!states.value().empty()) {
-            queue_.faults().recheck(actor, states.value()[0].get());
-        }
-    }
-    report.findings.clear();
-    judge_paths(paths, found.value().paths, report);
-    judge_snapshot(found.value().snapshot, report);
-    // One slow answer must not end the search for long, since it may only have waited for a lock.
-    const Nanos pause = std::min(system_.clock().mono() - begin, kSecond) * kPauseForItsTime;
-    inspection_ = {begin + 10 * kSecond, begin + pause};
-    return {};
+        pass.report.findings.clear();
+        judge_paths(query.paths, found.value().inspection.paths, pass.report);
+        judge_snapshot(found.value().inspection.snapshot, pass.report);
+        // One slow answer must not end the search for long, since it may only have waited for a lock.
+        const Nanos pause = std::min(system_.clock().mono() - begin, kSecond) * kPauseForItsTime;
+        inspection_ = {begin + 10 * kSecond, begin + pause};
+        go_on(pass);
+        return Status();
+    };
+    pass.jobs.add(InspectionQuery{std::move(paths), wall_time(system_), queue_.faults().unreadable()}, inspect_and_load,
+                  take);
 }
 
 // A path has no node for a moment while a cluster starts, or while its only node restarts. So its messages are reported

@@ -9,6 +9,7 @@
 #include <map>
 #include <string>
 
+#include "core/entity/job/jobs.h"
 #include "core/entity/step/writer_queue.h"
 #include "core/entity/task/task_report.h"
 #include "core/local/actor/system.h"
@@ -20,9 +21,9 @@ class Surveyor {
   public:
     Surveyor(System &system, WriterQueue &queue) : system_(system), queue_(queue) {}
 
-    // Makes the requests that are due, and writes their results to the report. Returns the error of the store.
+    // Adds the jobs that are due, one after the other. Their answers go to the report, which must outlive them.
     // is_quiet: the last poll has shown that no message is due.
-    Status run(store::Store &store, bool is_quiet, StoreReport &report);
+    void survey(Jobs &jobs, bool is_quiet, StoreReport &report);
 
     // Something has changed that an operator expects to see by this time.
     void hasten(Nanos time) {
@@ -33,7 +34,7 @@ class Surveyor {
     // The store has work, so the long pauses of an idle node end.
     void wake() { is_idle_ = false; }
 
-    // Returns whether the last run has found nothing that could become a problem.
+    // Returns whether the last survey has found nothing that could become a problem.
     bool is_idle() const { return is_idle_; }
 
   private:
@@ -42,10 +43,19 @@ class Surveyor {
         Nanos not_before = 0;
     };
 
+    struct Pass {
+        Jobs &jobs;
+        StoreReport &report;
+        bool is_quiet = false;
+        bool inspects = false;
+    };
+
     bool is_due(const Pace &pace, Nanos longer_if_idle) const;
-    Status count(store::Store &store, StoreReport &report);
-    Status name_parked(store::Store &store, int64_t count, StoreReport &report);
-    Status inspect(store::Store &store, StoreReport &report);
+    void count(Pass pass);
+    void name_parked(Pass pass, int64_t count);
+    void list_paths(Pass pass);
+    void inspect(Pass pass, std::vector<std::string> paths, Nanos begin);
+    void go_on(Pass pass);
     void judge_paths(std::span<const std::string> paths, std::span<const store::DueOfPath> due, StoreReport &report);
     void judge_snapshot(const std::optional<store::OldestSnapshot> &snapshot, StoreReport &report);
 

@@ -27,16 +27,19 @@ const Layout *find_hosted_layout(const Hosted &all, const std::string &path) {
     return first == all.end() || first->first.first != path ? nullptr : first->second.partition->layout.get();
 }
 
+struct WantedTables {
+    std::string path;
+    std::vector<store::TableRef> tables;
+    std::vector<std::string> fields;  // the collections that are declared or retired
+};
+
 // As with the fields of a state, a new collection beside one that is no longer declared looks like a renaming. It would
 // begin empty, and nothing could join its rows with the old ones afterwards.
-Status check_new_table(const store::Table &table, const Layout &layout, const std::vector<store::FormerTable> &former) {
-    const Durability &declared = layout.settings;
+Status check_new_table(const store::Table &table, const WantedTables &wanted,
+                       const std::vector<store::FormerTable> &former) {
     for (const auto &[old, exists] : former) {
-        const auto has_old = [&name = old.collection](const std::vector<std::string> &fields) {
-            return std::ranges::any_of(fields, [&](const std::string &field) { return equal_folded(field, name); });
-        };
-        if (exists && old.kind == table.kind && !has_old(declared.row_lists) && !has_old(declared.row_maps) &&
-            !has_old(declared.retired_fields)) {
+        const auto is_old = [&name = old.collection](const std::string &field) { return equal_folded(field, name); };
+        if (exists && old.kind == table.kind && std::ranges::none_of(wanted.fields, is_old)) {
             return {Code::INVALID,
                     table.name + " would begin empty, while " + old.name +
                         " belongs to no field any longer. If you have renamed the field, keep " + old.collection +
@@ -46,50 +49,121 @@ Status check_new_table(const store::Table &table, const Layout &layout, const st
     return {};
 }
 
-}  // namespace
-
-// The table of a state needs no check, because it is filled again.
-Status TableUpkeep::check_and_create(store::Store &store, const Layout &layout) {
-    Result<std::vector<store::FormerTable>> former = store.queries().list_tables(layout.path);
+// Returns the tables that had been dropped. The table of a state needs no check, because it is filled again.
+Result<std::vector<std::string>> check_and_create(store::StoreQueries &store, const WantedTables &wanted) {
+    Result<std::vector<store::FormerTable>> former = store.list_tables(wanted.path);
     if (!former.ok()) {
         return std::move(former.status());
     }
     std::vector<std::string> dropped;
-    for (const store::TableRef &table : layout.tables) {
+    for (const store::TableRef &table : wanted.tables) {
         const auto same = std::ranges::find(former.value(), table->name, [](auto &each) { return each.table.name; });
         if (table->kind == store::Table::Kind::state || (same != former.value().end() && same->exists)) {
             continue;
         }
         if (same != former.value().end()) {
             dropped.push_back(table->name);
-        } else if (Status status = check_new_table(*table, layout, former.value()); !status.ok()) {
+        } else if (Status status = check_new_table(*table, wanted, former.value()); !status.ok()) {
             return status;
         }
     }
-    Status created = store.queries().create_tables(layout.tables);
-    if (created.ok() && !dropped.empty()) {
-        system_.log().warning(layout.path + " begins with an empty table " + joined(dropped, " and ") +
-                              ": it was dropped, and its rows are lost unless you restore them from a backup");
+    if (Status created = store.create_tables(wanted.tables); !created.ok()) {
+        return created;
     }
-    return created;
+    return dropped;
 }
 
-Status TableUpkeep::prepare_tables(store::Store &store, const Layout &layout) {
-    Status created = check_and_create(store, layout);
-    return created.code() == Code::INVALID ? Status() : std::move(created);
+// One page of the search for the rows of a published state that have no state.
+struct OrphanQuery {
+    store::TableRef table;
+    std::optional<std::string> after;
+    int32_t count = 0;  // of the partitions
+    store::Load load;   // without actors. Only the partitions of its claims count
+};
+
+struct Orphans {
+    std::vector<std::string> keys = {};
+    std::optional<std::string> last = {};  // the last key at which it has looked; none if the table has ended
+    bool is_doubted = false;
+};
+
+Result<Orphans> find_orphans(store::StoreQueries &store, const OrphanQuery &query) {
+    auto keys = store.list_row_keys(*query.table, query.after, kKeysOfBatch);
+    if (!keys.ok()) {
+        return std::move(keys.status());
+    }
+    Orphans found{.last = keys.value().empty() ? std::nullopt : std::optional(keys.value().back())};
+    store::Load load = query.load;
+    for (std::string &key : keys.value()) {
+        if (std::ranges::binary_search(load.claims, store::partition_of_key(key, query.count), {},
+                                       &store::Claim::partition)) {
+            load.actors.push_back({load.claims.front().path, std::move(key)});
+        }
+    }
+    if (load.actors.empty()) {
+        return found;
+    }
+    auto states = store.load(load);
+    if (!states.ok()) {
+        return std::move(states.status());
+    }
+    found.is_doubted = states.value().empty();
+    for (size_t at = 0; at < states.value().size(); ++at) {
+        if (!states.value()[at]) {
+            found.keys.push_back(load.actors[at].key);
+        }
+    }
+    if (!found.is_doubted && states.value().size() < load.actors.size()) {
+        found.last = load.actors[states.value().size() - 1].key;
+    }
+    return found;
 }
 
-Result<bool> TableUpkeep::create_tables(store::Store &store, const Layout &layout) {
-    Status created = layout.tables.empty() ? Status() : check_and_create(store, layout);
-    if (created.code() != Code::INVALID) {
+}  // namespace
+
+// `then` gets INVALID if the tables cannot be created. It is not called after another error.
+void TableUpkeep::add_creation(Jobs &jobs, const Layout &layout, std::function<Status(Status)> then) {
+    const Durability &declared = layout.settings;
+    WantedTables wanted{layout.path, layout.tables, declared.row_lists};
+    wanted.fields.insert(wanted.fields.end(), declared.row_maps.begin(), declared.row_maps.end());
+    wanted.fields.insert(wanted.fields.end(), declared.retired_fields.begin(), declared.retired_fields.end());
+    jobs.add(
+        std::move(wanted), check_and_create, [this, then = std::move(then)](const WantedTables &asked, auto dropped) {
+            if (dropped.ok() && !dropped.value().empty()) {
+                system_.log().warning(asked.path + " begins with an empty table " + joined(dropped.value(), " and ") +
+                                      ": it was dropped, and its rows are lost unless you restore them from a backup");
+            }
+            Status &status = dropped.status();
+            return status.ok() || status.code() == Code::INVALID ? then(std::move(status)) : std::move(status);
+        });
+}
+
+void TableUpkeep::prepare_tables(Jobs &jobs, WriterQueue &queue) {
+    if (const std::shared_ptr<const Layout> layout = queue.first_unprepared()) {
+        add_creation(jobs, *layout, [this, &jobs, &queue, layout](Status) {
+            queue.note_prepared(layout);
+            prepare_tables(jobs, queue);
+            return Status();
+        });
+    }
+}
+
+Status TableUpkeep::create_tables(Jobs &jobs, const Layout &layout, const std::function<Status(bool)> &then) {
+    if (layout.tables.empty()) {
         conflicts_.erase(layout.path);
-        return created.ok() ? Result<bool>(true) : std::move(created);
+        return then(true);
     }
-    const std::string text = layout.path + " does not run, because its tables cannot be created: " + created.message();
-    if (std::exchange(conflicts_[layout.path], text) != text) {
-        system_.log().error(text);
-    }
-    return false;
+    add_creation(jobs, layout, [this, path = layout.path, then](Status created) {
+        if (created.ok()) {
+            conflicts_.erase(path);
+        } else if (const std::string text =
+                       path + " does not run, because its tables cannot be created: " + created.message();
+                   std::exchange(conflicts_[path], text) != text) {
+            system_.log().error(text);
+        }
+        return then(created.ok());
+    });
+    return {};
 }
 
 void TableUpkeep::claimed(const Layout &layout) {
@@ -149,31 +223,30 @@ void TableUpkeep::release(const Clearing &clearing, PartitionWriter &hosted) {
     }
 }
 
-Status TableUpkeep::list_clears(Round &round) {
+Status TableUpkeep::list_clears(Hosted &all, store::StoreCommits &store) {
     if (!needs_list_) {
         return {};
     }
-    Result<std::vector<store::Clear>> found = round.store.commits().list_clears();
+    Result<std::vector<store::Clear>> found = store.list_clears();
     if (!found.ok()) {
         return std::move(found.status());
     }
     needs_list_ = false;
-    std::erase_if(clears_,
-                  [&](auto &each) { return !find_claimed(round.hosted, each.second.partition, each.second.owner); });
+    std::erase_if(clears_, [&](auto &each) { return !find_claimed(all, each.second.partition, each.second.owner); });
     for (auto &[actor, clearing] : clears_) {
         clearing.left.clear();
     }
     for (store::Clear &clear : found.value()) {
-        const Layout *layout = find_hosted_layout(round.hosted, clear.path);
+        const Layout *layout = find_hosted_layout(all, clear.path);
         const PartitionId id{clear.path, store::partition_of_key(clear.key, layout ? layout->count : 1)};
-        if (const PartitionWriter *hosted = find_claimed(round.hosted, id, 0)) {
+        if (const PartitionWriter *hosted = find_claimed(all, id, 0)) {
             clears_.try_emplace({clear.path, clear.key}, Clearing{id, hosted->claim->owner})
                 .first->second.left.push_back(std::move(clear));
         }
     }
     std::erase_if(clears_, [&](auto &each) {
         if (each.second.left.empty()) {
-            release(each.second, round.hosted.at(each.second.partition));
+            release(each.second, all.at(each.second.partition));
         }
         return each.second.left.empty();
     });
@@ -181,9 +254,9 @@ Status TableUpkeep::list_clears(Round &round) {
 }
 
 // Clears go first, because their callers wait.
-Result<std::optional<store::Batch>> TableUpkeep::next_batch(Round &round) {
+void TableUpkeep::prepare_batch(Round &round) {
     if (round.now < next_at_ || needs_list_) {
-        return std::optional<store::Batch>();
+        return;
     }
     for (auto &[actor, clearing] : clears_) {
         const PartitionWriter *hosted = find_claimed(round.hosted, clearing.partition, clearing.owner);
@@ -192,18 +265,18 @@ Result<std::optional<store::Batch>> TableUpkeep::next_batch(Round &round) {
             store::Batch batch;
             batch.claims = {*hosted->claim};
             batch.rows.clears = {clearing.left.front()};
+            prepared_ = std::move(batch);
             last_ = actor;
-            return std::optional(std::move(batch));
+            return;
         }
     }
     for (auto each = fills_.begin(); each != fills_.end(); ++each) {
         if (round.now >= each->second.stuck.until) {
             last_ = each->first;
-            return next_of_fill(round, std::get<std::string>(last_), each->second);
+            return go_on_with_fill(round);
         }
     }
     next_at_ = clears_.empty() && fills_.empty() ? 0 : round.now + kSecond;
-    return std::optional<store::Batch>();
 }
 
 // The steps of other actors get at least half of the store's time.
@@ -256,110 +329,120 @@ std::string TableUpkeep::form_of(const Layout &layout) const {
     return std::to_string(layout.count) + " " + store::store_id_of(stable_hash(names));
 }
 
-Status TableUpkeep::begin_fill(Round &round, const std::string &path, Fill &fill) {
-    Result<std::vector<store::Published>> marks = round.store.queries().list_published(path);
-    if (!marks.ok()) {
-        return std::move(marks.status());
+// A pass is followed by another look at the marks, which finds the partitions that were claimed meanwhile.
+void TableUpkeep::go_on_with_fill(Round &round) {
+    const std::string &path = filled_path();
+    Fill &fill = fills_.at(path);
+    std::erase_if(fill.owners, [&](auto &each) {
+        return !find_claimed(round.hosted, {path, each.first}, each.second);
+    });
+    if (fill.cursor.stage != Fill::Stage::marks && !fill.owners.empty()) {
+        return read_page(round);
     }
+    round.jobs.add(path, &store::StoreQueries::list_published, [this, &round](const std::string &, auto marks) {
+        if (marks.ok()) {
+            begin_fill(round.hosted, marks.value());
+            read_page(round);
+        }
+        return std::move(marks.status());
+    });
+}
+
+void TableUpkeep::begin_fill(Hosted &all, std::span<const store::Published> marks) {
+    const std::string &path = filled_path();
+    Fill &fill = fills_.at(path);
     fill = {};
-    const Layout *layout = find_hosted_layout(round.hosted, path);
+    const Layout *layout = find_hosted_layout(all, path);
     for (int32_t number = 0; layout && layout->settings.publishes_state && number < layout->count; ++number) {
-        if (const PartitionWriter *hosted = find_claimed(round.hosted, {path, number}, 0)) {
+        if (const PartitionWriter *hosted = find_claimed(all, {path, number}, 0)) {
             fill.owners.emplace(number, hosted->claim->owner);
         }
     }
     const std::string form = layout ? form_of(*layout) : "";
-    for (const store::Published &mark : marks.value()) {
+    for (const store::Published &mark : marks) {
         if (mark.form == form) {
             fill.owners.erase(mark.partition);
         }
     }
     fill.cursor.stage = Fill::Stage::rows;
-    return {};
 }
 
-// A pass is followed by another look at the marks, which finds the partitions that were claimed meanwhile.
-Result<std::optional<store::Batch>> TableUpkeep::next_of_fill(Round &round, const std::string &path, Fill &fill) {
-    std::erase_if(fill.owners, [&](auto &each) {
-        return !find_claimed(round.hosted, {path, each.first}, each.second);
-    });
-    if (fill.cursor.stage == Fill::Stage::marks || fill.owners.empty()) {
-        if (Status status = begin_fill(round, path, fill); !status.ok()) {
-            return status;
-        }
-    }
+// Ends the fill if no partition needs it.
+void TableUpkeep::read_page(Round &round) {
+    const std::string &path = filled_path();
+    const Fill &fill = fills_.at(path);
     if (fill.owners.empty()) {
         fills_.erase(path);
-        return std::optional<store::Batch>();
+        return;
     }
-    store::Batch batch;
+    std::vector<store::Claim> claims;
     for (const auto &[number, owner] : fill.owners) {
-        batch.claims.push_back(*round.hosted.at({path, number}).claim);
+        claims.push_back(*round.hosted.at({path, number}).claim);
     }
     const Layout &layout = *round.hosted.at({path, fill.owners.begin()->first}).partition->layout;
-    const Nanos begin = system_.clock().mono();
-    Status status = fill.cursor.stage == Fill::Stage::rows ? add_deletions(round, layout, fill, batch)
-                                                           : add_states(round, layout, fill, batch);
+    fill.cursor.stage == Fill::Stage::rows ? add_deletions(round, layout, std::move(claims))
+                                           : add_states(round, layout, std::move(claims));
+}
+
+void TableUpkeep::add_deletions(Round &round, const Layout &layout, std::vector<store::Claim> claims) {
+    const auto take = [this, &round, begin = system_.clock().mono()](const OrphanQuery &query, Result<Orphans> found) {
+        store::Batch batch;
+        batch.claims = query.load.claims;
+        if (found.ok()) {
+            const auto &[keys, last, is_doubted] = found.value();
+            fills_.at(filled_path()).next = {last ? Fill::Stage::rows : Fill::Stage::states, last};
+            for (const std::string &key : keys) {
+                batch.rows.rows.push_back({query.table, key, 0, nullptr});
+            }
+            if (is_doubted) {
+                round.doubted = batch.claims;
+            }
+        }
+        return end_page(round, std::move(found.status()), std::move(batch), begin);
+    };
+    round.jobs.add(OrphanQuery{layout.tables.back(),
+                               fills_.at(layout.path).cursor.after,
+                               layout.count,
+                               {std::move(claims), {}, int64_t{1} << 20, round.last}},
+                   find_orphans, take);
+}
+
+void TableUpkeep::add_states(Round &round, const Layout &layout, std::vector<store::Claim> claims) {
+    const auto take = [this, &round, &layout, claims = std::move(claims), begin = system_.clock().mono()](
+                          const store::StateQuery &, Result<std::vector<store::StoredState>> page) {
+        store::Batch batch;
+        batch.claims = claims;
+        if (page.ok()) {
+            Fill &fill = fills_.at(layout.path);
+            for (const auto &[actor, state] : page.value()) {
+                if (fill.owners.contains(store::partition_of_key(actor.key, layout.count))) {
+                    batch.rows.rows.push_back({layout.tables.back(), actor.key, 0, published_row(system_, state)});
+                }
+            }
+            fill.next = page.value().empty() ? Fill::Cursor()
+                                             : Fill::Cursor{Fill::Stage::states, page.value().back().actor.key};
+            for (auto each = fill.owners.begin(); page.value().empty() && each != fill.owners.end(); ++each) {
+                batch.rows.published.push_back({layout.path, each->first, form_of(layout)});
+            }
+        }
+        return end_page(round, std::move(page.status()), std::move(batch), begin);
+    };
+    const std::optional<std::string> &after = fills_.at(layout.path).cursor.after;
+    round.jobs.add(
+        store::StateQuery{layout.path, after ? store::ActorId{layout.path, *after} : store::ActorId(), kKeysOfBatch},
+        &store::StoreQueries::list_states, take);
+}
+
+// A page that has nothing to write is done without a commit.
+Status TableUpkeep::end_page(const Round &round, Status status, store::Batch batch, Nanos begin) {
     if (status.code() == Code::INVALID) {
         rejected(status, round.now);
     } else if (!status.ok()) {
         return status;
     } else if (!batch.rows.is_empty()) {
-        return std::optional(std::move(batch));
+        prepared_ = std::move(batch);
     } else if (round.doubted.empty()) {
         confirmed(begin, system_.clock().mono());
-    }
-    return std::optional<store::Batch>();
-}
-
-Status TableUpkeep::add_deletions(Round &round, const Layout &layout, Fill &fill, store::Batch &batch) {
-    auto keys = round.store.queries().list_row_keys(*layout.tables.back(), fill.cursor.after, kKeysOfBatch);
-    if (!keys.ok()) {
-        return std::move(keys.status());
-    }
-    fill.next =
-        keys.value().empty() ? Fill::Cursor{Fill::Stage::states} : Fill::Cursor{Fill::Stage::rows, keys.value().back()};
-    store::Load load{batch.claims, {}, int64_t{1} << 20, round.last};
-    for (std::string &key : keys.value()) {
-        if (fill.owners.contains(store::partition_of_key(key, layout.count))) {
-            load.actors.push_back({layout.path, std::move(key)});
-        }
-    }
-    if (load.actors.empty()) {
-        return {};
-    }
-    auto states = round.store.queries().load(load);
-    if (!states.ok() || states.value().empty()) {
-        round.doubted = states.ok() ? batch.claims : round.doubted;
-        return std::move(states.status());
-    }
-    for (size_t at = 0; at < states.value().size(); ++at) {
-        if (!states.value()[at]) {
-            batch.rows.rows.push_back({layout.tables.back(), load.actors[at].key, 0, nullptr});
-        }
-    }
-    if (states.value().size() < load.actors.size()) {
-        fill.next.after = load.actors[states.value().size() - 1].key;
-    }
-    return {};
-}
-
-Status TableUpkeep::add_states(Round &round, const Layout &layout, Fill &fill, store::Batch &batch) {
-    const store::ActorId after = fill.cursor.after ? store::ActorId{layout.path, *fill.cursor.after} : store::ActorId();
-    Result<std::vector<store::StoredState>> page =
-        round.store.queries().list_states({layout.path, after, kKeysOfBatch});
-    if (!page.ok()) {
-        return std::move(page.status());
-    }
-    for (const auto &[actor, state] : page.value()) {
-        if (fill.owners.contains(store::partition_of_key(actor.key, layout.count))) {
-            batch.rows.rows.push_back({layout.tables.back(), actor.key, 0, published_row(system_, state)});
-        }
-    }
-    fill.next =
-        page.value().empty() ? Fill::Cursor() : Fill::Cursor{Fill::Stage::states, page.value().back().actor.key};
-    for (auto each = fill.owners.begin(); page.value().empty() && each != fill.owners.end(); ++each) {
-        batch.rows.published.push_back({layout.path, each->first, form_of(layout)});
     }
     return {};
 }

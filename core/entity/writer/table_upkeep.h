@@ -10,7 +10,9 @@
 // Knows: what is unfinished. Must never know: how a batch is committed.
 #pragma once
 
-#include "core/entity/writer/readers.h"
+#include <variant>
+
+#include "core/entity/writer/round.h"
 
 namespace motet::durable {
 
@@ -18,13 +20,13 @@ class TableUpkeep {
   public:
     explicit TableUpkeep(System &system) : system_(system) {}
 
-    // Creates the tables of a path that this node has just begun to host, even if it never gets a partition. Only a
+    // Creates the tables of the paths that this node has just begun to host, even if it never gets a partition. Only a
     // claim reports that they cannot be created.
-    Status prepare_tables(store::Store &store, const Layout &layout);
+    void prepare_tables(Jobs &jobs, WriterQueue &queue);
 
-    // Precedes each claim, so that a restored or dropped table comes back. Returns false if the path must not be
-    // claimed.
-    Result<bool> create_tables(store::Store &store, const Layout &layout);
+    // Precedes each claim, so that a restored or dropped table comes back. `then` gets false if the path must not be
+    // claimed. It is called at once if the path has no tables, and not at all after an error of the store.
+    Status create_tables(Jobs &jobs, const Layout &layout, const std::function<Status(bool exist)> &then);
     void claimed(const Layout &layout);
 
     // Pauses the output of an actor whose step with a long clear has just been stored.
@@ -39,10 +41,14 @@ class TableUpkeep {
     bool delays_load(const Ptr<Cell> &actor);
 
     // Learns which clears are unfinished, if that may have changed. It must come before the loads.
-    Status list_clears(Round &round);
+    Status list_clears(Hosted &all, store::StoreCommits &store);
 
-    // Returns the next batch, if it is time. One of the next two functions follows, unless a claim is lost.
-    Result<std::optional<store::Batch>> next_batch(Round &round);
+    // Prepares the next batch if it is time, with jobs if that needs requests. A fill is safe only if no commit comes
+    // between these and its batch.
+    void prepare_batch(Round &round);
+
+    // Returns that batch, if there is one. One of the next two functions follows, unless a claim is lost.
+    std::optional<store::Batch> take_batch() { return std::exchange(prepared_, std::nullopt); }
     void confirmed(Nanos begin, Nanos end);
     void rejected(const Status &why, Nanos now);
 
@@ -81,12 +87,15 @@ class TableUpkeep {
         Stuck stuck;
     };
 
-    Status check_and_create(store::Store &store, const Layout &layout);
+    void add_creation(Jobs &jobs, const Layout &layout, std::function<Status(Status)> then);
     static void release(const Clearing &clearing, PartitionWriter &hosted);
-    Status begin_fill(Round &round, const std::string &path, Fill &fill);
-    Status add_deletions(Round &round, const Layout &layout, Fill &fill, store::Batch &batch);
-    Status add_states(Round &round, const Layout &layout, Fill &fill, store::Batch &batch);
-    Result<std::optional<store::Batch>> next_of_fill(Round &round, const std::string &path, Fill &fill);
+    void go_on_with_fill(Round &round);
+    void begin_fill(Hosted &all, std::span<const store::Published> marks);
+    void read_page(Round &round);
+    void add_deletions(Round &round, const Layout &layout, std::vector<store::Claim> claims);
+    void add_states(Round &round, const Layout &layout, std::vector<store::Claim> claims);
+    Status end_page(const Round &round, Status status, store::Batch batch, Nanos begin);
+    const std::string &filled_path() const { return std::get<std::string>(last_); }
     std::string form_of(const Layout &layout) const;
 
     System &system_;
@@ -95,7 +104,8 @@ class TableUpkeep {
     std::map<store::ActorId, Clearing> clears_;
     std::map<std::string, Fill> fills_;  // by path
     Nanos next_at_ = 0;
-    std::variant<store::ActorId, std::string> last_;  // whose batch was the last one
+    std::variant<store::ActorId, std::string> last_;  // whose batch was the last one, or is being prepared
+    std::optional<store::Batch> prepared_;
 };
 
 }  // namespace motet::durable

@@ -1,14 +1,15 @@
-// Writer makes all requests of a node to its store: it commits the steps in groups, claims partitions, loads states and
-// reads stored messages. It has no thread or timer. docs/internals/store.md explains why its protocol is safe.
-// Knows: claims, and which batch is in doubt. Must never know: the kind of store, handlers.
+// Writer makes all requests of a node to its store, in rounds. It hands the requests of actors to its parts, and gives
+// each part its turn. It has no thread or timer. docs/internals/store.md explains why its protocol is safe.
+// Knows: the order of the requests. Must never know: the kind of store, handlers.
 #pragma once
 
-#include "core/entity/job/jobs.h"
-#include "core/entity/writer/load_limit.h"
-#include "core/entity/writer/path_watch.h"
+#include "core/entity/writer/claimer.h"
+#include "core/entity/writer/committer.h"
+#include "core/entity/writer/due_messages.h"
+#include "core/entity/writer/loader.h"
+#include "core/entity/writer/store_link.h"
 #include "core/entity/writer/surveyor.h"
 #include "core/entity/writer/suspects.h"
-#include "core/entity/writer/table_upkeep.h"
 #include "core/entity/writer/uploads.h"
 
 namespace motet::durable {
@@ -18,7 +19,7 @@ class Writer {
     Writer(System &system, WriterQueue &queue, Jobs &jobs, store::Store &store);
 
     // Makes at most one request of each kind, and blocks meanwhile. Returns when to call it again, unless the queue
-    // gets work before.
+    // gets work before. REQUIRES: run_jobs() has left no job.
     Nanos run();
 
     // Stores what the actors have left behind at their stop, unless the store fails. That keeps an orderly close from
@@ -28,110 +29,63 @@ class Writer {
     // Runs the jobs that were added since run(). They fail without a request if the store is not open, as it is not
     // while a batch is in doubt. are_routine: they change nothing that an operator expects to see at once.
     void run_jobs(bool are_routine = false);
-    bool is_open() const { return link_.is_open; }
+    bool is_open() const { return link_.is_open(); }
 
     // Returns the partitions of other nodes that have got posts since the last call.
     std::set<PartitionId> take_posted() { return std::exchange(posted_, {}); }
 
-    const StoreReport &report() const { return report_; }
-
-    // Returns the name of this node in claims and heartbeats.
-    const std::string &node() const { return node_; }
+    const StoreReport &report() const { return link_.report; }
+    const std::string &node() const { return fence_.node(); }
 
   private:
+    using Stage = Status (Writer::*)();
+
     void take_requests();
     void take(Request &request);
-    PartitionWriter &host(const std::shared_ptr<ClaimGroup> &partition);
-    PartitionWriter *find(const Cell &actor);
     void tick();
-    Nanos partitions_due() const;
+    Nanos next_time() const;
+    void note_stored(const store::Batch &batch);
 
     Status make_requests();
-    Status serve_partitions();
-    void note_result(const Status &status);
-    Status open();
+    Status run_stages(std::initializer_list<Stage> stages);
+
+    Status commit();
     Status recall();
     Status watch_paths();
     Status poll();
+    Status serve_partitions();
     Status claim();
-    Status send_claims(std::span<const store::Claim> claims);
     Status load();
-    Status recheck(std::span<const store::Claim> claims);
     Status read();
-    void note_lag(const store::Message &message, store::Millis now);
+    Status try_suspects();
+    Status prepare_tables();
+    Status serve_readers();
+    Status keep_tables();
+    Status recheck();
     Status survey();
-    Status serve_tables();
-
-    Status commit();
-    std::set<const PartitionWriter *> add_changes(store::Batch &batch, int64_t bytes);
-    bool gathers(bool has_changes);
-    void build_batch();
-    Status settle();
-    Status reject(const Status &why);
-    void begin_anew(const std::string &why);
-    void confirm(bool has_repeats);
-    void confirm_steps(Now now);
-    Status meet_owners(std::span<const store::Claim> own, std::span<const store::Claim> stored);
-    Result<bool> resume(PartitionWriter &hosted);
-    void lose_all(Code code);
-    void lose(const store::Claim &own, const store::Claim *found, Code code);
 
     System &system_;
     WriterQueue &queue_;
     Jobs &jobs_;
-    store::Store &store_;
-    const std::string node_;
-    PathWatch paths_{system_, store_};
-    StoreReport report_;
-    Nanos now_ = 0;
-    struct {
-        Nanos tick = 0;
-        Nanos partitions = 0;  // until then, no partition needs more than the commit of its steps
-        Nanos lag_reset = 0;
-    } next_;
-    Surveyor surveyor_{system_, queue_};
-    struct {
-        bool is_due = false;
-        int64_t revision = 0;  // see Store::revision_if_idle()
-    } poll_;
-
-    struct {
-        bool is_open = false;
-        int failures = 0;  // in a row
-        Nanos retry_at = 0;
-        size_t claims_at_once = 4;
-    } link_;
-    LoadLimit load_limit_;
-
+    StoreLink link_;
     std::deque<Request> requests_;
-    int64_t known_ids_ = 0;
-    struct {
-        TableLocks locks;
-        Readers readers;
-        TableUpkeep upkeep;
-    } tables_{TableLocks(system_), {queue_.faults(), tables_.locks}, TableUpkeep(system_)};
-    Hosted hosted_;
     std::set<PartitionId> posted_;
-    Suspects suspects_;
-    Uploads uploads_{queue_, store_};
+    Nanos tick_at_ = 0;
 
-    std::deque<Request> steps_;          // that are not confirmed, except those that wait for a lock
-    std::optional<store::Batch> batch_;  // of the first ones
-    struct {
-        size_t steps = 0;
-        bool is_in_doubt = false;  // an attempt to commit it has had no answer
-        bool is_upkeep = false;
-        size_t suspects = 0;  // the store has rejected one of so many first steps
-    } of_batch_;
-    struct {
-        store::LastCommit commit;
-        Nanos time = 0;
-        Nanos duration = 0;
-    } last_;
-    struct {
-        int32_t steps = 0;  // of the posts that have gone straight to their actors since the last batch
-        Nanos until = 0;
-    } awaited_;
+    Partitions partitions_{queue_};
+    TableLocks locks_{system_};
+    Readers readers_{queue_.faults(), locks_};
+    TableUpkeep upkeep_{system_};
+    Fence fence_{system_, link_.store.commits(), link_.report, partitions_, upkeep_};
+    Round round_{partitions_.all(), jobs_, fence_.last()};
+    PathWatch paths_{system_, link_.store.commits(), link_.report.name};
+    Claimer claimer_{system_, fence_, paths_, upkeep_};
+    Loader loader_{system_, upkeep_};
+    DueMessages messages_{system_, link_.store.commits(), link_.report};
+    Suspects suspects_;
+    Surveyor surveyor_{system_, queue_};
+    Uploads uploads_{queue_, link_.store};
+    Committer committer_;
 };
 
 }  // namespace motet::durable

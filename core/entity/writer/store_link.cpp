@@ -1,0 +1,63 @@
+#include "core/entity/writer/store_link.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace motet::durable {
+
+StoreLink::StoreLink(System &system, WriterQueue &queue, store::Store &connection)
+    : store(connection), system_(system), queue_(queue) {
+    report.name = store.name();
+    queue_.set_report(report);
+}
+
+Status StoreLink::open() {
+    if (is_open_) {
+        return {};
+    }
+    Result<std::string> id = store.open(system_.name());
+    if (!id.ok()) {
+        return std::move(id.status());
+    }
+    if (!report.id.empty() && id.value() != report.id) {
+        return {Code::INCOMPATIBLE, "it has the id " + id.value() + ", but had " + report.id +
+                                        " before; bring that store back, or restart the node to use this one"};
+    }
+    if (report.id.empty()) {
+        system_.log().info("durable actors use the store " + report.name);
+    }
+    report.id = std::move(id.value());
+    queue_.set_report(report);  // before any actor runs
+    is_open_ = true;
+    return {};
+}
+
+void StoreLink::set_busy(std::optional<Nanos> since) {
+    report.busy_since = since;
+    queue_.set_report(report);
+}
+
+void StoreLink::end_round(const Status &status, Nanos begin) {
+    const Nanos now = system_.clock().mono();
+    if (status.ok() && failures_ > 0) {
+        system_.log().info("the store " + report.name + " works again");
+    }
+    if (status.ok()) {
+        failures_ = 0;
+        report.error.clear();
+        report.latency.add(now - begin, now);
+    } else {
+        const bool is_new = std::exchange(report.error, status.message()) != status.message();
+        if (const std::optional<std::string> more = is_new ? system_.log().admit("store", now) : std::nullopt) {
+            system_.log().error("durable actors wait for the store " + report.name + ": " + report.error + *more);
+        }
+        report.failing_since = failures_ == 0 ? begin : report.failing_since;
+        retry_at_ = now + (10 * kMillisecond << failures_);
+        failures_ = std::min(failures_ + 1, 7);
+        is_open_ = false;
+        ++report.errors;
+    }
+    set_busy(std::nullopt);
+}
+
+}  // namespace motet::durable

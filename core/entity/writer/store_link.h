@@ -1,0 +1,44 @@
+// StoreLink is the writer's connection to the store. It opens that, spaces out the attempts after a failure, and keeps
+// the report by which other threads see how the store is doing.
+// Knows: whether the store works. Must never know: what is requested.
+#pragma once
+
+#include <optional>
+
+#include "core/entity/step/writer_queue.h"
+#include "core/local/actor/system.h"
+#include "core/store/store.h"
+
+namespace motet::durable {
+
+class StoreLink {
+  public:
+    StoreLink(System &system, WriterQueue &queue, store::Store &connection);
+
+    store::Store &store;
+    StoreReport report;
+
+    // Connects, unless it is open.
+    Status open();
+    bool is_open() const { return is_open_; }
+
+    // Follows an error of the store, after which the next request must be open().
+    void close() { is_open_ = false; }
+
+    // Publishes the report. since: the start of the requests that run now; none if they have ended.
+    void set_busy(std::optional<Nanos> since);
+
+    // Notes the result of a round of requests. After an error, the next round must wait until retry_at().
+    void end_round(const Status &status, Nanos begin);
+    bool is_failing() const { return failures_ > 0; }
+    Nanos retry_at() const { return retry_at_; }
+
+  private:
+    System &system_;
+    WriterQueue &queue_;
+    bool is_open_ = false;
+    int failures_ = 0;  // in a row
+    Nanos retry_at_ = 0;
+};
+
+}  // namespace motet::durable
