@@ -60,9 +60,10 @@ Status Fence::meet_owners(std::span<const store::Claim> own, std::span<const sto
         if (stored[i].owner == own[i].owner || !hosted || !met.insert(hosted).second) {
             continue;
         }
+        partitions_.change(*hosted);
         const bool is_suspended =
             stored[i].owner == store::suspended(own[i].owner) && hosted->claim && !hosted->is_over();
-        Result<bool> resumed = is_suspended ? resume(partitions_.change(*hosted), now) : false;
+        Result<bool> resumed = is_suspended ? resume(*hosted, now) : false;
         if (!resumed.ok()) {
             return std::move(resumed.status());
         }
